@@ -67,7 +67,7 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
         }
     }
     if !history.operations.is_empty() {
-        print += &format!("{} judged.\n", history.counted());
+        print += &format!("{}\n", history.summary());
     }
     Ok(judged(plain(&print)))
 }
@@ -80,28 +80,28 @@ fn meaning(name: &str, verdict: &Verdict) -> &'static str {
             "No order that respects real time explains what these returned.",
         ),
         "sequential" => (
-            "One order of all operations that keeps to each session's own explains what was returned.",
-            "No order that keeps to each session's own explains what these returned.",
+            "One order of all operations explains every answer, and keeps the order of each session.",
+            "No order of these operations explains their answers and keeps the order of each session.",
         ),
         "causal" => (
-            "Each operation saw the last of the writes that happened before it, in an order common to all.",
-            "No order common to all makes what these saw the last of the writes that happened before them.",
+            "All sessions can agree on one order of the writes, and each operation saw the last write that happened before it.",
+            "In any order of the writes, one of these operations missed the last write that happened before it.",
         ),
         "read_your_writes" => (
             "No session read anything older than what it had written to that key itself.",
             "A session read something older than what it had written to that key itself.",
         ),
         "monotonic_reads" => (
-            "No session read anything older than what it had read of that key before.",
-            "A session read something older than what it had read of that key before.",
+            "No session read anything older than what it had read from that key before.",
+            "A session read something older than what it had read from that key before.",
         ),
         "monotonic_writes" => (
-            "Each session's writes to a key stand in the order in which it made them.",
-            "A session's writes to a key do not stand in the order in which it made them.",
+            "Each session's writes to a key took effect in the order in which it made them.",
+            "A session's writes to a key did not take effect in the order in which it made them.",
         ),
         _ => (
-            "Each session's writes to a key stand after what it had read of it.",
-            "A session's write to a key does not stand after what it had read of it.",
+            "Each session's writes to a key took effect after what it had read from that key.",
+            "A session's write to a key did not take effect after what it had read from that key.",
         ),
     };
     match verdict {

@@ -112,7 +112,8 @@ pub use direction::turns;
 pub use json::{Decimal, Scalar};
 pub use picture::{Bar, Picture, cut, picture, short_picture};
 pub use read::{
-    FILE_BYTES_MAX, KEYS_MAX, LINES_MAX, NoText, SESSIONS_MAX, Trouble, lines, no_text, read,
+    FILE_BYTES_MAX, KEYS_MAX, LINES_MAX, NoText, SESSIONS_MAX, Trouble, Unused, lines, no_text,
+    read,
 };
 pub use report::{Budget, Report, Verdict, judge};
 
@@ -147,6 +148,8 @@ pub struct History {
     pub unanswered_reads: usize,
     /// What the file leaves open, in sentences, such as times that look rounded. [`History::doubts`] has these and more.
     pub doubts: Vec<String>,
+    /// The fields of the file that don't count.
+    pub unused: Unused,
 }
 
 /// One operation.
@@ -217,17 +220,19 @@ impl History {
         alike.chain(self.doubts.iter().cloned()).collect()
     }
 
-    /// How much there is to judge: "3 operations of 2 sessions on 1 key".
-    pub fn counted(&self) -> String {
+    /// What is judged, and which fields are not: "3 operations of 2 sessions on 1 key judged."
+    pub fn summary(&self) -> String {
         let count = |number: usize, one: &str| match number {
             1 => format!("1 {one}"),
             _ => format!("{number} {one}s"),
         };
+        let unused = self.unused.said().map(|said| format!(" {said}"));
         format!(
-            "{} of {} on {}",
+            "{} of {} on {} judged.{}",
             count(self.operations.len(), "operation"),
             count(self.sessions.len(), "session"),
-            count(self.keys.len(), "key")
+            count(self.keys.len(), "key"),
+            unused.unwrap_or_default()
         )
     }
 

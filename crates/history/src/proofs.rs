@@ -265,6 +265,7 @@ fn of(steps: &[(usize, bool, usize, u32)]) -> History {
         operations: operations.collect(),
         unanswered_reads: 0,
         doubts: Vec::new(),
+        unused: crate::Unused::default(),
     }
 }
 

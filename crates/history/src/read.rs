@@ -5,6 +5,7 @@ mod csv;
 mod edn;
 mod objects;
 mod time;
+mod unused;
 
 use std::borrow::Cow;
 use std::fmt::{self, Write as _};
@@ -15,6 +16,7 @@ use crate::{Action, History, KeyId, Operation, SessionId, ValueId, rounded};
 
 pub use bytes::{NoText, no_text};
 use bytes::{decoded, not_utf_8, without_fence};
+pub use unused::Unused;
 
 /// The largest size of a file, in bytes.
 pub const FILE_BYTES_MAX: usize = 256_000_000;
@@ -233,6 +235,7 @@ fn table(text: &str, mut file: File) -> Result<History, Trouble> {
     let table = csv::table(text)?;
     file.doubts = table.doubts;
     file.rounded = table.rounded;
+    file.unused = table.unused;
     let count = table.operations.len();
     limit(None, "the file", count, LINES_MAX, "operations")?;
     for (line, fields) in table.operations {
@@ -286,6 +289,7 @@ struct File {
     operations: Vec<Raw>,
     unanswered_reads: usize,
     doubts: Vec<String>,
+    unused: Unused,
     /// A sentence about a field that may say that an operation has failed, or what it read, but does not count.
     failure: Option<String>,
 }
@@ -374,7 +378,9 @@ impl File {
         if self.failure.is_none() {
             self.failure = failure(line, &fields).or_else(|| other_value(line, &fields));
         }
-        // Other fields don't matter here, such as the replica that answered.
+        for (name, _) in fields.iter().filter(|(name, _)| !csv::counts(name)) {
+            self.unused.add(name);
+        }
         let mut line = Line { line, fields };
         let op = line.op()?;
         let session = self.sessions.place(line.name("session")?);
@@ -492,6 +498,7 @@ impl File {
             operations: Vec::new(),
             unanswered_reads: self.unanswered_reads,
             doubts: self.doubts,
+            unused: self.unused,
         };
         for (key, place) in self.initial {
             history.initial[key as usize] = value(place);

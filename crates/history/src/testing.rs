@@ -112,6 +112,7 @@ pub(crate) fn random_history(random: &mut Random, sort: Sort) -> History {
         operations,
         unanswered_reads: 0,
         doubts: Vec::new(),
+        unused: crate::Unused::default(),
     }
 }
 
@@ -409,5 +410,6 @@ pub(crate) fn stored(seed: u64, store: Store) -> History {
         operations,
         unanswered_reads: 0,
         doubts: Vec::new(),
+        unused: crate::Unused::default(),
     }
 }

@@ -204,7 +204,7 @@ fn said(history: &History, report: &Report, text: &str) -> String {
     let operations = history.operations.len();
     let mut said = match report.reason("linearizable") {
         Some(reason) if operations == 0 => format!("Nothing was judged. {reason}"),
-        _ => format!("{} judged.", history.counted()),
+        _ => history.summary(),
     };
     for doubt in history.doubts() {
         said += &[" ", &doubt].concat();

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::{FAILURES, Trouble, is_comment, trouble};
+use super::{FAILURES, Trouble, Unused, is_comment, trouble};
 use crate::alike::is_blank;
 use crate::json::{self, Fields, Json, Scalar, quoted};
 use crate::rounded::{all_cut_off, has_power, has_zeros};
@@ -86,6 +86,8 @@ pub struct Table {
     pub doubts: Vec<String>,
     /// A sentence about a time or a value that looks rounded.
     pub rounded: Option<String>,
+    /// The columns that don't count.
+    pub unused: Unused,
 }
 
 /// Reads a table.
@@ -202,6 +204,10 @@ pub fn table(text: &str) -> Result<Table, Trouble> {
         let allowed = format!("all times with a point before the decimals, and nothing after the thousands. Here the {name} may be either. If decimals follow it, give whole numbers some too: 13{mark}0");
         trouble(line, "a time", quoted(time), &allowed)
     })?;
+    notes.extend(marks::guessed(separator, mark, cells(&TIMES)));
+    if separator == ',' && !are_quoted {
+        notes.extend(doubts::parted_number(&rows, &names, &columns));
+    }
     let of_values = marks::sure_mark(cells(&VALUES)).unwrap_or(mark);
     notes.extend(doubts::same_number(&rows, &columns, of_values));
     let mut times = cells(&TIMES).filter(|(_, time)| has_power(time));
@@ -243,10 +249,17 @@ pub fn table(text: &str) -> Result<Table, Trouble> {
         }
         (line, fields)
     };
+    let mut unused = Unused::default();
+    for (name, column) in names.iter().zip(&columns) {
+        if column.is_none() && !name.text.is_empty() {
+            unused.add(&name.text);
+        }
+    }
     Ok(Table {
         operations: rows.into_iter().map(operation).collect(),
         doubts: notes,
         rounded,
+        unused,
     })
 }
 
@@ -346,6 +359,11 @@ fn maybe_keys(
     let others = others.filter(|(place, (_, column))| column.is_none() && is_full(*place));
     let others: Vec<String> = others.map(|(_, (name, _))| quoted(&name.text)).collect();
     (!columns.contains(&Some("key")) && !others.is_empty()).then(|| others.join(" or "))
+}
+
+/// Whether a field of an operation counts, by its name here.
+pub fn counts(name: &str) -> bool {
+    COLUMNS.iter().any(|(column, _)| *column == name)
 }
 
 /// The column that a name means; `None` if it does not matter here.

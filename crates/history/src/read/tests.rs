@@ -4,6 +4,7 @@ use super::*;
 use crate::{Budget, Verdict, judge};
 
 mod foreign;
+mod guesses;
 
 const WRITE: &str = r#"{"session":"A","op":"write","key":"x","value":1,"invoke":0,"return":1}"#;
 

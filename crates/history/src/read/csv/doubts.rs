@@ -1,6 +1,6 @@
 //! What a table leaves open, in sentences: it may not mean what it says.
 
-use super::{Cell, VALUES, marks};
+use super::{Cell, TIMES, VALUES, marks};
 use crate::json::{self, Json, Scalar, quoted};
 use crate::read::is_write;
 
@@ -24,6 +24,41 @@ pub fn long_quote(rows: &[(usize, Vec<Cell>)], separator: char) -> Option<String
     let last = line + value.matches('\n').count();
     Some(format!(
         "Line {line} has a quote, and the next one is in line {last}. So what is between them is one value. If it is several operations, remove the quotes."
+    ))
+}
+
+/// A sentence about digits in the column after the last time or value, if commas separate the columns. A comma in a number
+/// may have pushed them there. If a time has a point, numbers have no commas.
+pub fn parted_number(
+    rows: &[(usize, Vec<Cell>)],
+    names: &[Cell],
+    columns: &[Option<&str>],
+) -> Option<String> {
+    let is_number = |name: &str| TIMES.contains(&name) || VALUES.contains(&name);
+    let next = columns
+        .iter()
+        .rposition(|name| name.is_some_and(is_number))?
+        + 1;
+    let name = names.get(next).filter(|_| columns[next].is_none())?;
+    let [invoke, returns] = TIMES.map(|name| columns.iter().position(|one| *one == Some(name)));
+    let (invoke, returns) = (invoke?, returns?);
+    let has_digits = |cells: &[Cell], place: usize| {
+        let cell = cells
+            .get(place)
+            .filter(|cell| !cell.is_quoted && !cell.is_empty());
+        cell.is_some_and(|cell| cell.text.bytes().all(|byte| byte.is_ascii_digit()))
+    };
+    if !rows.iter().all(|(_, cells)| has_digits(cells, invoke)) {
+        return None;
+    }
+    let is_it = |cells: &[Cell]| has_digits(cells, returns) && has_digits(cells, next);
+    let (line, cells) = rows.iter().find(|(_, cells)| is_it(cells))?;
+    Some(format!(
+        "Line {line} begins at {} and returns at {}. Its {} in the column {} does not count. If that is part of a number with a comma, write a point, as 0.5.",
+        cells[invoke].text,
+        cells[returns].text,
+        cells[next].text,
+        quoted(&name.text)
     ))
 }
 

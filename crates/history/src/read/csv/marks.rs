@@ -51,6 +51,31 @@ pub fn decimal_mark<'a>(
     }
 }
 
+/// A sentence about how a time is read, if no time shows the decimal mark and the other mark would give another order.
+pub fn guessed<'a>(
+    separator: char,
+    mark: char,
+    times: impl Iterator<Item = (usize, &'a str)> + Clone,
+) -> Option<String> {
+    // Between commas, a point is a decimal point.
+    let is_open = |time: &str| time.contains(',') || (separator != ',' && time.contains('.'));
+    let (line, time) = times.clone().find(|(_, time)| is_open(time))?;
+    let number = plain(time, mark)?;
+    let matters = || order(MARKS[0], times.clone()) != order(MARKS[1], times.clone());
+    (sure_mark(times.clone()).is_none() && matters()).then(|| {
+        let (name, what) = match time.contains(mark) {
+            true => (
+                "decimals",
+                "thousands, save the table without marks for them",
+            ),
+            false => ("thousands", "decimals, write them after a point"),
+        };
+        format!(
+            "The time {time} in line {line} is read with {name}, as {number}. If it has {what}."
+        )
+    })
+}
+
 /// The decimal mark that some of these values must have; `None` if there is none, or if they contradict each other.
 pub fn sure_mark<'a>(values: impl Iterator<Item = (usize, &'a str)>) -> Option<char> {
     let mut sure = [false; 2];
@@ -73,15 +98,7 @@ fn by_order<'a>(
     separator: char,
     times: impl Iterator<Item = (usize, &'a str)> + Clone,
 ) -> Option<char> {
-    let [by_point, by_comma] = MARKS.map(|mark| {
-        let times = times.clone();
-        let times = times.filter_map(|(line, time)| match json::parse(&plain(time, mark)?) {
-            Ok(Json::Scalar(Scalar::Number(time))) => Some((line, time)),
-            _ => None,
-        });
-        let (lines, times): (Vec<usize>, Vec<Decimal>) = times.unzip();
-        (lines, numbered(&times).0)
-    });
+    let [by_point, by_comma] = MARKS.map(|mark| order(mark, times.clone()));
     let (point, comma) = (steps_back(&by_point), steps_back(&by_comma));
     match () {
         // A program separates columns with semicolons if its decimal mark is the comma.
@@ -90,6 +107,16 @@ fn by_order<'a>(
         () if point.0 > 0 && comma.0 == 0 => Some(','),
         () => None,
     }
+}
+
+/// The line and the rank of each time, with this decimal mark.
+fn order<'a>(mark: char, times: impl Iterator<Item = (usize, &'a str)>) -> (Vec<usize>, Vec<u32>) {
+    let times = times.filter_map(|(line, time)| match json::parse(&plain(time, mark)?) {
+        Ok(Json::Scalar(Scalar::Number(time))) => Some((line, time)),
+        _ => None,
+    });
+    let (lines, times): (Vec<usize>, Vec<Decimal>) = times.unzip();
+    (lines, numbered(&times).0)
 }
 
 /// How many operations return before they begin, and how often a line has an earlier time than the line before it.

@@ -1,0 +1,55 @@
+//! If the reader guesses or leaves something out, it says so.
+
+use super::*;
+
+fn summary_of(text: &str) -> String {
+    read(text.as_bytes()).unwrap().summary()
+}
+
+#[test]
+fn fields_that_do_not_count_are_named() {
+    let said =
+        r#"1 operation of 1 session on 1 key judged. These fields were ignored: "table", "rc"."#;
+    let table = "client,op,table,key,value,start,end,rc,\nA,write,users,x,1,0,1,E7,\n";
+    assert_eq!(summary_of(table), said);
+    let line = r#"{"client":"A","op":"write","table":"users","key":"x","value":1,"start":0,"end":1,"rc":7}"#;
+    assert_eq!(summary_of(line), said);
+    let many: String = (0..50).map(|place| format!(r#","f{place}":0"#)).collect();
+    let many = summary_of(&line.replace(":7", &format!(":7{many}")));
+    assert!(many.ends_with(r#""f9", and more."#), "{many}");
+    let plain = "session,op,key,value,invoke,return\nA,write,x,1,0,1\n";
+    assert!(summary_of(plain).ends_with("judged."));
+}
+
+#[test]
+fn a_number_that_a_comma_may_have_parted_is_named() {
+    let of = |row: &str| {
+        doubts_of(&format!(
+            "session,op,key,value,invoke,return,note,host\n{row}\n"
+        ))
+    };
+    let doubts = of("A,write,x,1,0,5,1,5");
+    let said = "Line 2 begins at 0 and returns at 5. Its 1 in the column \"note\" does not count.";
+    assert!(doubts[0].starts_with(said), "{doubts:?}");
+    for clear in [
+        "A,write,x,1,0.5,1.5,1,5",
+        "A,write,x,1,0,5,slow,5",
+        "A,write,x,1,0,5",
+    ] {
+        assert_eq!(of(clear), [""; 0], "{clear}");
+    }
+}
+
+#[test]
+fn a_decimal_mark_is_named_if_it_is_a_guess_that_matters() {
+    let of = |first: &str, second: &str| {
+        doubts_of(&format!(
+            "session;op;key;value;invoke;return\nA;write;x;1;{first}\nB;read;x;1;{second}\n"
+        ))
+    };
+    let doubts = of("0;1,500", "200;300");
+    let said = "The time 1,500 in line 2 is read with decimals, as 1.500.";
+    assert!(doubts[0].starts_with(said), "{doubts:?}");
+    assert_eq!(of("0,5;1,500", "200;300"), [""; 0]);
+    assert_eq!(of("1,100;1,500", "1,600;1,700"), [""; 0]);
+}
