@@ -39,27 +39,32 @@ pub const KEYS: &[(&str, &str)] = &[
     ("Shift ← →", "in the diagram: earlier, later"),
 ];
 
-/// A cell of a log, and what it means.
-pub const CELLS: [(CellState, &str); 6] = [
+/// A cell of a log, what it looks like, and what it means.
+pub const CELLS: [(CellState, &str, &str); 6] = [
     (
         CellState::Filled,
+        "Filled cell",
         "A write in a log, or in a copy, on disk.",
     ),
     (
         CellState::Memory,
+        "Hollow cell",
         "The same, but only in memory: a crash would lose it.",
     ),
-    (CellState::Missing, "Not there yet."),
+    (CellState::Missing, "Dashed cell", "Not there yet."),
     (
         CellState::Replaced,
+        "Pale cell",
         "It was here, and a later write has replaced it.",
     ),
     (
         CellState::NoOp,
+        "Grey bar",
         "The first entry of a new leader. It changes no data.",
     ),
     (
         CellState::Discarded,
+        "Striped cell",
         "Discarded, or soon to be discarded: the new leader never had it.",
     ),
 ];
@@ -68,11 +73,12 @@ pub const CELLS: [(CellState, &str); 6] = [
 pub const CROSS: &str =
     "A message was lost here. The link was cut or lost it, or somebody dropped it.";
 
-/// The classes of a replica's card that mark leaders, and what they mean.
-pub const CROWNS: [(&str, &str); 2] = [
-    ("node crowned", "It leads."),
+/// The classes of a replica's card that mark leaders, what they look like, and what they mean.
+pub const CROWNS: [(&str, &str, &str); 2] = [
+    ("node crowned", "Crown", "It leads."),
     (
         "node deposed",
+        "Hollow crown",
         "It was the leader. Another replica leads in a later epoch, and this one may not know it yet.",
     ),
 ];
@@ -82,22 +88,30 @@ pub const BEHIND: (&str, &str) = (
     "How far behind it is: two writes are not visible here yet, the older one for 90 ms. “Not shown” means that it has them.",
 );
 
-/// A mark of the time line, how far up it has to be moved to be centred, and what it means.
-pub const MARKS: [(Shape, f64, &str); 5] = [
-    (Shape::Broken, 4.0, "A promise is broken."),
-    (Shape::Leader, 12.0, "Another one leads from here on."),
+/// A mark of the time line, what it looks like, how far up it has to be moved to be centred, and what it means.
+pub const MARKS: [(Shape, &str, f64, &str); 5] = [
+    (Shape::Broken, "Triangle", 4.0, "A promise is broken."),
+    (
+        Shape::Leader,
+        "Small crown",
+        12.0,
+        "Another one leads from here on.",
+    ),
     (
         Shape::Fault,
+        "Bar",
         12.5,
         "Another important event: a fault, its repair, a changed setting or a conflict.",
     ),
     (
         Shape::Fork,
+        "Small fork",
         12.5,
         "Another run was copied from this one here, and then changed.",
     ),
     (
         Shape::Parting,
+        "Large fork",
         9.0,
         "From here on, the two compared runs differ.",
     ),

@@ -15,72 +15,99 @@ const TEXT_SIZE: f64 = 11.5;
 /// The write that they carry, if they carry one.
 const WRITE: WriteId = WriteId(7);
 
-/// The messages, in the order in which a visitor meets them, and what each means.
-const ROWS: [(ChipShape, &str, &str); 16] = [
+/// The messages, in the order in which a visitor meets them: what each looks like, its text, and what it means.
+const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     (
         ChipShape::Request,
+        "Square with an outline",
         "7",
         "A client’s write. It keeps its number and colour everywhere.",
     ),
     (
         ChipShape::Replicate,
+        "Square",
         "7",
         "That write, on its way to another copy.",
     ),
     (
         ChipShape::NoOp,
+        "Small bar",
         "",
         "The first log entry of a new leader, on its way to another copy. It changes no data.",
     ),
     (
         ChipShape::AckCheck,
+        "Hollow circle with a tick",
         "",
         "“I have it”: a copy tells the sender.",
     ),
     (
         ChipShape::Done,
+        "Green circle with a tick",
         "",
         "“Done”: the client hears that its write is safe. How safe it is depends on the settings.",
     ),
-    (ChipShape::ReadRequest, "", "A client asks for a value."),
+    (
+        ChipShape::ReadRequest,
+        "Circle with a question mark",
+        "",
+        "A client asks for a value.",
+    ),
     (
         ChipShape::Answer,
+        "Oval with a value",
         "$40 · #7",
         "The answer: a value, and the write that it comes from.",
     ),
     (
         ChipShape::Refusal,
+        "Oval with a reason",
         "too few",
         "A refusal: no answer rather than a wrong one.",
     ),
     (
         ChipShape::Heartbeat,
+        "Dot",
         "",
         "“I am alive.” If none arrives for long, the sender is considered down.",
     ),
-    (ChipShape::VoteRequest, "", "“May I lead?”"),
-    (ChipShape::Vote, "", "“You may.”"),
+    (
+        ChipShape::VoteRequest,
+        "Box with a question mark",
+        "",
+        "“May I lead?”",
+    ),
+    (ChipShape::Vote, "Box with a tick", "", "“You may.”"),
     (
         ChipShape::Appoint,
+        "Box with a crown",
         "",
         "“Lead!”: the failover manager, or whoever counted the votes, appoints a replica.",
     ),
     (
         ChipShape::Hint,
+        "Diamond",
         "7",
         "A hint: kept for a replica that can’t be reached.",
     ),
     (
         ChipShape::Handoff,
+        "Diamond with an outline",
         "7",
         "The hint, handed over once the replica is back.",
     ),
     (
         ChipShape::Repair,
+        "Circle with a plus",
         "",
         "A repair: a value that a copy misses.",
     ),
-    (ChipShape::Snapshot, "all", "A snapshot: all data at once."),
+    (
+        ChipShape::Snapshot,
+        "Stack of squares",
+        "all",
+        "A snapshot: all data at once.",
+    ),
 ];
 
 /// One line of the legend.
@@ -88,16 +115,20 @@ const ROWS: [(ChipShape, &str, &str); 16] = [
 pub struct LegendRow {
     /// The message as it would be on the stage, with a chip of [`CHIP_RADIUS`].
     pub flight: Flight,
+    /// What it looks like, for those who can't see it.
+    pub looks: &'static str,
     /// What it means.
     pub words: &'static str,
 }
 
 /// The legend.
 pub fn legend() -> Vec<LegendRow> {
-    let row = |(shape, text, words): &(ChipShape, &str, &'static str)| LegendRow {
-        flight: flight(*shape, text),
-        words,
-    };
+    let row =
+        |(shape, looks, text, words): &(ChipShape, &'static str, &str, &'static str)| LegendRow {
+            flight: flight(*shape, text),
+            looks,
+            words,
+        };
     ROWS.iter().map(row).collect()
 }
 

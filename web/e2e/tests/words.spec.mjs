@@ -64,6 +64,7 @@ test('help shows what is what on the stage', async ({ page, axe }) => {
   await page.keyboard.press('?');
   const help = page.getByRole('dialog', { name: 'Help' });
   await expect(help.locator('.legend dt svg')).not.toHaveCount(0);
+  await expect(help.locator('.legend').getByRole('img', { name: /\w/ })).toHaveCount(await help.locator('.legend dt').count());
   await expect(help).toContainText('A client’s write.');
   await expect(help).toContainText('Another one leads from here on.');
   const sizes = await help.locator('.legend dt svg > *').evaluateAll((/** @type {SVGGraphicsElement[]} */ drawn) => drawn.map((each) => each.getBBox()));

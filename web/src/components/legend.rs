@@ -18,10 +18,11 @@ const WIDTH: f64 = 84.0;
 /// A picture and its words for each shape.
 #[component]
 pub fn Legend() -> Html {
-    let crown = |(class, words): (&'static str, &'static str)| {
+    let crown = |(class, looks, words): (&'static str, &'static str, &'static str)| {
         let at = Rect::around(Point::default(), 18.0, 11.0);
         drawn(
             html! { <g {class}><path class="crown" d={glyphs::crown(at)}/></g> },
+            looks,
             words,
         )
     };
@@ -31,24 +32,25 @@ pub fn Legend() -> Html {
         <h3>{ "What is what on the stage" }</h3>
         <dl class="legend">
             for row in legend().iter() { { message(row) } }
-            { drawn(html! { <path class="lost" d={glyphs::cross(Point::default(), 0.5 * CHIP_RADIUS)}/> }, CROSS) }
-            for (state, words) in CELLS { { cell(state, words) } }
+            { drawn(html! { <path class="lost" d={glyphs::cross(Point::default(), 0.5 * CHIP_RADIUS)}/> }, "Cross", CROSS) }
+            for (state, looks, words) in CELLS { { cell(state, looks, words) } }
             for each in CROWNS { { crown(each) } }
-            { drawn(html! { <text class="f-mono t-warn" y="4" font-size="12" text-anchor="middle">{ behind }</text> }, words) }
+            { drawn(html! { <text class="f-mono t-warn" y="4" font-size="12" text-anchor="middle">{ behind }</text> }, behind, words) }
         </dl>
         <h3>{ "On the time line" }</h3>
         <dl class="legend">
-            for (shape, up, words) in MARKS { { mark(shape, up, words) } }
+            for (shape, looks, up, words) in MARKS { { mark(shape, looks, up, words) } }
         </dl>
         </>
     }
 }
 
-fn mark(shape: Shape, up: f64, words: &'static str) -> Html {
+fn mark(shape: Shape, looks: &'static str, up: f64, words: &'static str) -> Html {
     let (class, d) = shape.drawn();
     let transform = format!("translate(0 {})", number(-up));
     drawn(
         html! { <g class="marks" {transform}><path {class} {d}/></g> },
+        looks,
         words,
     )
 }
@@ -56,10 +58,10 @@ fn mark(shape: Shape, up: f64, words: &'static str) -> Html {
 fn message(row: &LegendRow) -> Html {
     let class = format!("chip {}", row.flight.class());
     let all = shapes(&row.flight.shapes(CHIP_RADIUS));
-    drawn(html! { <g {class}>{ all }</g> }, row.words)
+    drawn(html! { <g {class}>{ all }</g> }, row.looks, row.words)
 }
 
-fn cell(state: CellState, words: &'static str) -> Html {
+fn cell(state: CellState, looks: &'static str, words: &'static str) -> Html {
     let place = Rect::around(Point::default(), 17.0, 17.0);
     let Rect { x, y, w, h } = state.shape(place);
     let class = format!("cell {} v7", state.class());
@@ -69,15 +71,15 @@ fn cell(state: CellState, words: &'static str) -> Html {
             if state == CellState::Discarded { <path class="hatch" d={glyphs::hatch(place)}/> }
         </>
     };
-    drawn(picture, words)
+    drawn(picture, looks, words)
 }
 
-/// A picture, with its origin in the middle, and its words.
-fn drawn(picture: Html, words: &'static str) -> Html {
+/// A picture, with its origin in the middle, its name for screen readers, and its words.
+fn drawn(picture: Html, looks: &'static str, words: &'static str) -> Html {
     let view = format!("{} {} {WIDTH} {HEIGHT}", -WIDTH / 2.0, -HEIGHT / 2.0);
     html! {
         <div>
-            <dt><svg class="scene" viewBox={view} width={number(WIDTH)} height={number(HEIGHT)} aria-hidden="true">{ picture }</svg></dt>
+            <dt><svg class="scene" viewBox={view} width={number(WIDTH)} height={number(HEIGHT)} role="img" aria-label={looks}>{ picture }</svg></dt>
             <dd>{ words }</dd>
         </div>
     }
