@@ -255,6 +255,25 @@ fn now_and_then_the_lag_rises_as_far_as_the_scenario_says() {
     }
 }
 
+#[test]
+fn a_crash_loses_much_more_often_if_all_followers_are_late_at_once() {
+    let large_losses = |together: bool| {
+        let spikes = json!({ "to_ms": 5000, "every_ms": 20_000, "together": together });
+        let scenario = with_spikes(json!({ "mode": "async" }), spikes).with_all([
+            ("/script/0/at_ms", json!(6000)),
+            ("/limits/time_ms", json!(16_000)),
+        ]);
+        let scenario = Arc::new(scenario.expect("valid"));
+        let lost = |seed| measured(whole_run(&scenario, seed).as_ref()).acked_writes_lost;
+        (0..300).map(lost).filter(|lost| *lost > 5).count()
+    };
+    // A follower is far behind for a little less than a quarter of the time. For two that are late independently, that
+    // is a twentieth.
+    let (together, alone) = (large_losses(true), large_losses(false));
+    assert!((48..=90).contains(&together), "{together} of 300");
+    assert!((5..=28).contains(&alone), "{alone} of 300");
+}
+
 /// How long clients waited for "done" before the leader crashed, in milliseconds.
 fn waits_ms(run: &dyn Run) -> Vec<u64> {
     let (mut invoked, mut waits) = (BTreeMap::new(), Vec::new());

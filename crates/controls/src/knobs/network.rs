@@ -6,7 +6,7 @@ use replication::scenario::ProtocolKind;
 use serde_json::{Map, Value as Json, json};
 
 use super::parts::{
-    Board, Change, Dial, Entry, Knob, List, Slider, fraction, ms, percent, scaled, why,
+    Board, Change, Dial, Entry, Knob, List, Slider, Toggle, fraction, ms, percent, scaled, why,
 };
 
 const LAGS_MS: &[u64] = &[
@@ -65,6 +65,13 @@ const SPIKES_EVERY: Dial = Dial {
     null: None,
     written: ms,
     ..SPIKES
+};
+
+const SPIKES_TOGETHER: Toggle = Toggle {
+    id: "lag-spikes-together",
+    name: "For all followers at once",
+    pointer: "/network/lag_spikes/together",
+    note: "That happens if the leader is the cause, for example with a very large write.",
 };
 
 /// Where replication lag can arise: the fields of the scenario that get equal parts of it, a name on the page, and what it
@@ -235,6 +242,7 @@ pub fn knobs(board: &Board) -> Knob {
         knobs.push(board.dial(&SPIKES));
         if let Some(spikes) = network.lag.spikes {
             knobs.push(board.dial_at(&SPIKES_EVERY, spikes.spells.every_us / 1000));
+            knobs.push(board.toggle(&SPIKES_TOGETHER));
         }
         knobs.extend(places(board));
     }

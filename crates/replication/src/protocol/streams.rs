@@ -192,7 +192,11 @@ fn in_spike_us(
     most_us: impl FnOnce(LagSpikes) -> u64,
 ) -> u64 {
     let Some(spikes) = lag.spikes else { return 0 };
-    let left_us = chance.left_us(Address::spikes(from, to, partition), now, spikes.spells);
+    let place = match spikes.together {
+        true => Address::spikes(from, from, PartitionId(0)),
+        false => Address::spikes(from, to, partition),
+    };
+    let left_us = chance.left_us(place, now, spikes.spells);
     most_us(spikes).min(left_us)
 }
 

@@ -133,7 +133,7 @@ fn lag_spikes(network: &Object<'_>, lag_ms: f64, peer_ms: f64) -> Read<Option<La
     let Some(at) = network.unless_null("lag_spikes") else {
         return Ok(None);
     };
-    let spikes = at.object(&["to_ms", "for_ms", "every_ms"])?;
+    let spikes = at.object(&["to_ms", "for_ms", "every_ms", "together"])?;
     let to_ms = spikes.at("to_ms").number(limits::LAG_MS)?;
     let to_us = (to_ms * 1000.0 + 0.5) as u64;
     let time = |at: At<'_>| at.ms_as_us(limits::TIMEOUT_MS);
@@ -148,6 +148,7 @@ fn lag_spikes(network: &Object<'_>, lag_ms: f64, peer_ms: f64) -> Read<Option<La
         on_the_wire_us: more_us(1),
         unapplied_us: more_us(2),
         spells: Spells { lasts_us, every_us },
+        together: spikes.or("together", false, |at| at.boolean())?,
     }))
 }
 

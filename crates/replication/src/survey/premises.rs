@@ -45,6 +45,9 @@ pub struct Premises {
     /// With leaders: how high the lag rises now and then, and how often, in microseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub spikes_us: Option<[u64; 2]>,
+    /// Whether it rises for all followers at once.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub spikes_together: bool,
     /// With leaders in several regions: the replication lag to the replica that is farthest from the first region, in
     /// microseconds, with the distance.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -125,6 +128,7 @@ impl Premises {
             halves_lag: halves_lag(scenario),
             skips_lag: skips_lag(scenario),
             spikes_us: spikes_us(scenario),
+            spikes_together: network.lag.spikes.is_some_and(|spikes| spikes.together),
             far_lag_us: far_lag_us(scenario).filter(|_| has_leaders),
             written_keys: written_keys.iter().count(),
             shares_keys: scenario.structure.kind == ProtocolKind::MultiLeader

@@ -159,15 +159,19 @@ impl Survey {
         }
         if let Some([to_us, every_us]) = premises.spikes_us {
             remarks.push(format!(
-                "For each follower alone, the lag rises to {} about every {}.{}{}",
+                "For {}, the lag rises to {} about every {}.{}{}",
+                match premises.spikes_together {
+                    true => "all followers at once",
+                    false => "each follower alone",
+                },
                 time(to_us),
                 time(every_us),
-                match self.lost_writes.some.hits {
-                    0 => "",
-                    _ => " If it rises for all of them at once in your system, a crash loses more than here.",
-                },
                 match premises.guesses_spikes {
                     true => " That is a guess, and many figures depend on it: set “That happens about every” (“every_ms” in “lag_spikes”).",
+                    false => "",
+                },
+                match self.lost_writes.some.hits > 0 && !premises.spikes_together {
+                    true => " If it rises for all followers at once in your system, a crash loses more: tick “For all followers at once” (“together” in “lag_spikes”).",
                     false => "",
                 }
             ));

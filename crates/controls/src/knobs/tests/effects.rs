@@ -335,6 +335,7 @@ fn the_knobs_of_the_network_and_backups() {
             slide("run-length", 3).writes("/limits/time_ms", 5000),
             slide("lag-spikes", 3).writes("/network/lag_spikes/to_ms", 500),
             slide("lag-spikes-every", 0).writes("/network/lag_spikes/every_ms", 1000),
+            tick("lag-spikes-together").writes("/network/lag_spikes/together", true),
             slide("lag-spikes", 0).writes("/network/lag_spikes", Json::Null),
             choose("lag-split", "unsent").writes("/network/lag_split", json!({ "unsent": 1 })),
             choose("lag-split", "unsent unapplied")

@@ -642,7 +642,7 @@ pub(super) fn full() -> [Json; 3] {
         "/protocol/log_keeps": 9, "/protocol/snapshot_ms": 9, "/protocol/stream": "statement",
         "/protocol/upgraded": ["F1"], "/protocol/together": [["x", "y"]],
         "/network": {
-            "lag_spikes": { "to_ms": 9, "for_ms": 9, "every_ms": 9 },
+            "lag_spikes": { "to_ms": 9, "for_ms": 9, "every_ms": 9, "together": true },
             "duplicate_percent": 1, "reorder_percent": 1, "reorder_ms": 9, "distance_ms": 9,
             "distances": [{ "between": ["us-east", "eu-west"], "ms": 8 }]
         },

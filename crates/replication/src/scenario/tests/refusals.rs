@@ -72,7 +72,7 @@ fn a_refusal_of_a_new_field_of_one_leader_names_what_is_allowed() {
 /network/lag_spikes = {"to_ms":9,"every_ms":0}
     /network/lag_spikes/every_ms: 0 is not allowed: a whole number from 1 to 600000
 /network/lag_spikes = {"up_to_ms":9}
-    /network/lag_spikes/up_to_ms: unknown field; allowed: to_ms, for_ms, every_ms
+    /network/lag_spikes/up_to_ms: unknown field; allowed: to_ms, for_ms, every_ms, together
 /network/stream_writes_per_s = 0
     /network/stream_writes_per_s: 0 is not allowed: a number from 0.1 to 1000000
 /protocol/log_keeps = 0

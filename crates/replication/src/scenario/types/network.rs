@@ -80,7 +80,7 @@ pub struct LagPlaces {
     pub spikes: Option<LagSpikes>,
 }
 
-/// Times in which a stream is further behind than usual. Each stream has its own.
+/// Times in which a stream is further behind than usual.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LagSpikes {
     /// How much longer a write waits at the sender, at most, in microseconds.
@@ -91,4 +91,6 @@ pub struct LagSpikes {
     pub unapplied_us: u64,
     /// When they come, and how long they last.
     pub spells: Spells,
+    /// Whether they come at the same times for all streams of a sender. Otherwise each stream has its own.
+    pub together: bool,
 }
