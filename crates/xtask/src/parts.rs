@@ -7,13 +7,17 @@
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{env, fs};
+use std::sync::Mutex;
+use std::{env, fs, thread};
 
 use crate::project::{Project, cargo_home};
 use crate::{offline, one_file, shell};
 
 /// The name of the script that loads the parts, before it is in the site.
 const LOADER: &str = "__wasm_split.js";
+
+/// A part with fewer bytes than this is done before Node.js has compiled `wasm-opt` for speed, so it need not try.
+const SMALL_BYTES: u64 = 200_000;
 
 /// Changes a command of Trunk so that it builds the page in parts.
 ///
@@ -53,15 +57,7 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     let folder = dist.join(script.trim_end_matches(".js"));
     let parts = target(project).join("wasm-bindgen/release/parts");
     write(&folder, &parts, dist, &script)?;
-    for part in wasm_in(&folder)? {
-        let mut small = project.command("wasm-opt");
-        // The first kilobyte of memory is the far end of the stack, which is not used. `index.html` has the same
-        // options for the first part.
-        small.args(["--low-memory-unused", "--flatten", "--rereloop"]);
-        small.args(["-Oz", "-Oz", "--reorder-functions-by-name"]);
-        small.arg(&part).arg("-o").arg(&part);
-        run(small)?;
-    }
+    shrink_all(project, wasm_in(&folder)?)?;
     // Trunk's own minifier fails on the page's script.
     let mut small = project.command("esbuild");
     small.args(["--minify", "--allow-overwrite", "--log-level=warning"]);
@@ -78,6 +74,34 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     run(small)?;
     one_file::write(project, dist, &script)?;
     offline::write(project, dist)
+}
+
+/// Makes the parts smaller, on all cores.
+fn shrink_all(project: &Project, parts: Vec<PathBuf>) -> Result<(), String> {
+    let parts = Mutex::new(parts);
+    let next = || parts.lock().expect("no thread panics").pop();
+    let work = || std::iter::from_fn(next).try_for_each(|part| shrink(project, &part));
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    thread::scope(|scope| {
+        let threads: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
+        threads
+            .into_iter()
+            .try_for_each(|thread| thread.join().expect("no thread panics"))
+    })
+}
+
+fn shrink(project: &Project, part: &Path) -> Result<(), String> {
+    let mut small = project.command("node");
+    if fs::metadata(part).is_ok_and(|file| file.len() < SMALL_BYTES) {
+        small.arg("--liftoff-only");
+    }
+    small.arg(project.npm().join("node_modules/binaryen/bin/wasm-opt"));
+    // The first kilobyte of memory is the far end of the stack, which is not used. `index.html` has the same options for
+    // the first part.
+    small.args(["--low-memory-unused", "--flatten", "--rereloop"]);
+    small.args(["-Oz", "-Oz", "--reorder-functions-by-name"]);
+    small.arg(part).arg("-o").arg(part);
+    run(small)
 }
 
 fn run(command: Command) -> Result<(), String> {
