@@ -232,15 +232,10 @@ fn yaml(text: &str) -> Option<&str> {
 
 /// Reads a table.
 fn table(text: &str, mut file: File) -> Result<History, Trouble> {
-    let table = csv::table(text)?;
+    let table = csv::table(text, |line, fields| file.operation(line, fields))?;
     file.doubts = table.doubts;
     file.rounded = table.rounded;
     file.unused = table.unused;
-    let count = table.operations.len();
-    limit(None, "the file", count, LINES_MAX, "operations")?;
-    for (line, fields) in table.operations {
-        file.operation(line, fields)?;
-    }
     file.history()
 }
 

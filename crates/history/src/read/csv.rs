@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::{FAILURES, Trouble, Unused, is_comment, trouble};
+use super::{FAILURES, LINES_MAX, Trouble, Unused, is_comment, limit, trouble};
 use crate::alike::is_blank;
 use crate::json::{self, Fields, Json, Scalar, quoted};
 use crate::rounded::{all_cut_off, has_power, has_zeros};
@@ -77,11 +77,9 @@ fn has_needed<'a>(names: impl Iterator<Item = &'a str>) -> bool {
     needed.all(|needed| columns.contains(&Some(needed)))
 }
 
-/// What a table says.
+/// What a table says, besides its operations.
 #[derive(Default)]
 pub struct Table {
-    /// The operations, each with its line and the fields that a line of JSON would have.
-    pub operations: Vec<(usize, Fields)>,
     /// What the table leaves open, in sentences.
     pub doubts: Vec<String>,
     /// A sentence about a time or a value that looks rounded.
@@ -90,8 +88,12 @@ pub struct Table {
     pub unused: Unused,
 }
 
-/// Reads a table.
-pub fn table(text: &str) -> Result<Table, Trouble> {
+/// Reads a table. `take` gets each operation, with its line and the fields that a line of JSON would have. All of them at
+/// once would need much memory.
+pub fn table(
+    text: &str,
+    mut take: impl FnMut(usize, Fields) -> Result<(), Trouble>,
+) -> Result<Table, Trouble> {
     let first = text.trim_start().lines().next().unwrap_or("");
     let first = header(text).unwrap_or(first);
     let separator = SEPARATORS
@@ -218,7 +220,8 @@ pub fn table(text: &str) -> Result<Table, Trouble> {
         format!("Line {line} has the number {number}, which looks rounded. If a program has rounded it, a broken promise can look kept. Then save the history again with all digits.")
     });
     drop((times, values));
-    let operation = |(line, cells): (usize, Vec<Cell>)| {
+    limit(None, "the file", rows.len(), LINES_MAX, "operations")?;
+    for (line, cells) in rows {
         let mut fields = Fields::new();
         for (column, cell) in columns.iter().zip(cells) {
             let Some(name) = column else { continue };
@@ -247,16 +250,15 @@ pub fn table(text: &str) -> Result<Table, Trouble> {
                 Json::Scalar(Scalar::Text("register".to_owned())),
             ));
         }
-        (line, fields)
-    };
+        take(line, fields)?;
+    }
     let mut unused = Unused::default();
     for (name, column) in names.iter().zip(&columns) {
-        if column.is_none() && !name.text.is_empty() {
+        if !column.is_some_and(counts) && !name.text.is_empty() {
             unused.add(&name.text);
         }
     }
     Ok(Table {
-        operations: rows.into_iter().map(operation).collect(),
         doubts: notes,
         rounded,
         unused,
@@ -497,6 +499,7 @@ fn trimmed(mut row: Vec<Cell>) -> Option<Vec<Cell>> {
     for cell in row.iter_mut().filter(|cell| !cell.is_quoted) {
         cell.text = cell.text.trim_matches(is_blank).to_owned();
     }
+    row.shrink_to_fit();
     let is_something = |cell: &Cell| cell.is_quoted || !cell.text.is_empty();
     row.iter().any(is_something).then_some(row)
 }

@@ -84,11 +84,14 @@ pub fn empty_write(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> Opt
     ))
 }
 
-/// A sentence about a word that stands for a missing value in other programs, and is a text here.
+/// A sentence about a word or an empty text that stands for a missing value in other programs, and is a text here.
 pub fn missing_value(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> Option<String> {
     let is_value = |column: &Option<&str>| column.is_some_and(|name| VALUES.contains(&name));
     let is_word = |text: &str| MISSING.iter().any(|one| text.eq_ignore_ascii_case(one));
-    let is_it = |cell: &Cell| !cell.is_quoted && is_word(&cell.text);
+    let is_it = |cell: &Cell| match cell.is_quoted {
+        true => cell.text.is_empty(),
+        false => is_word(&cell.text),
+    };
     let (line, word) = rows.iter().find_map(|(line, cells)| {
         let mut values = cells.iter().zip(columns);
         let (cell, _) = values.find(|(cell, column)| is_value(column) && is_it(cell))?;

@@ -53,3 +53,12 @@ fn a_decimal_mark_is_named_if_it_is_a_guess_that_matters() {
     assert_eq!(of("0,5;1,500", "200;300"), [""; 0]);
     assert_eq!(of("1,100;1,500", "1,600;1,700"), [""; 0]);
 }
+
+#[test]
+fn an_empty_text_may_mean_that_there_is_no_value() {
+    let doubts = doubts_of("session,op,key,value,invoke,return\nB,read,x,\"\",0,1\n");
+    assert!(
+        doubts[0].starts_with("\"\" in line 2 counts as a text."),
+        "{doubts:?}"
+    );
+}
