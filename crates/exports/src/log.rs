@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
-use replication::promise::Violation;
+use replication::promise::{DETAILS_MAX, Promise, Violation};
 use replication::run::Run;
 use scene::{SceneIndex, log_words};
 
@@ -49,6 +49,13 @@ pub fn log(run: &dyn Run) -> Log {
                 &format!("BROKEN: {promise}. {}", violation.sentence),
             );
         }
+    }
+    let all = Promise::ALL.map(|promise| run.verdict(promise).violations);
+    if all.iter().any(|count| *count > DETAILS_MAX) {
+        let words = format!(
+            "If a promise has broken {DETAILS_MAX} times, this log has only one case in each second."
+        );
+        tell(run.now().0, &words);
     }
     Log { text, left_out }
 }

@@ -81,7 +81,7 @@ pub fn transport(desk: &Desk) -> Html {
                     <button type="button" class="icon" aria-label="Previous broken promise" title="Previous broken promise (Shift+N)" aria-disabled={idle(player.violation_behind().is_none())} onclick={desk.does(Desk::previous_violation)}>{ "◂ ✗" }</button>
                     <button type="button" class="icon" aria-label="Next broken promise" title="Next broken promise (N)" aria-disabled={idle(player.is_known() && player.violation_ahead().is_none())} onclick={desk.does(Desk::next_violation)}>{ "✗ ▸" }</button>
                 }
-                <span class="time" data-now-us={now.0.to_string()}><span>{ format!("t = {}", clock(now.0)) }</span></span>
+                <span class="time" data-now-us={now.0.to_string()}><span class={(now.0 >= 100_000_000).then_some("long")}>{ format!("t = {}", clock(now.0)) }</span></span>
                 if is_whole {
                     <span class="speed">
                         <label>

@@ -1,7 +1,7 @@
 //! The broken promise: who was told what, when, why the answer was old, and what would have helped.
 
 use controls::violations::{moment_of, others_at, violations_until};
-use replication::promise::Promise;
+use replication::promise::{DETAILS_MAX, Promise};
 use replication::run::Run;
 use scene::quantity::moment;
 use yew::prelude::*;
@@ -53,10 +53,13 @@ pub fn violation_card(desk: &Desk) -> Html {
                 if !lit { <button type="button" onclick={show(told)}>{ "Show me" }</button> }
                 <Fixes key={violation.promise.name()} desk={desk.clone()} promise={violation.promise}/>
             </div>
+            if so_far < all as usize {
+                <p>{ format!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>
+            }
             if desk.store().explores && so_far > 1 {
                 <details class="all-so-far">
                     <summary>{ format!("All {all} so far") }</summary>
-                    if listed < all as usize { <p>{ format!("Details of the last {listed}:") }</p> }
+                    if listed < all as usize { <p>{ format!("The last {listed} that have a mark:") }</p> }
                     <ol>{ for desk.with(|run, _| list(run, so_far, listed, told, &show)) }</ol>
                 </details>
             }

@@ -2,7 +2,7 @@
 //!
 //! For each promise, a history lists the records at which it was tested, was broken, or came into or out of
 //! danger. To know how it stood at a cursor, count the records before the cursor. All violations are counted,
-//! but only the first [`DETAILS_MAX`] of each promise are explained and kept.
+//! but after the first [`DETAILS_MAX`] of a promise, only one in each second is explained and kept.
 
 use crate::promise::bounded_staleness::BoundedStaleness;
 use crate::promise::causal::Causal;
@@ -22,7 +22,8 @@ use crate::promise::{Monitor, Promise, State, Verdict, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record, Seq};
 
-/// How many violations of one promise are explained and kept. Later ones are only counted.
+/// How many violations of one promise are explained and kept. After that, only the first of each second is. So
+/// people still see for how long the promise is broken.
 pub const DETAILS_MAX: u32 = 1_000;
 
 /// Groups of records, as a set of bits. Each monitor names the groups that it needs.
@@ -299,7 +300,7 @@ fn moment(what: &[Record]) -> Seq {
     }
 }
 
-/// The explained violations, and the largest number for each promise.
+/// The explained violations, and up to which number each one of a promise is explained.
 struct Kept<'a> {
     violations: &'a mut Vec<Violation>,
     details_max: u32,
@@ -353,7 +354,11 @@ impl<M: Monitor> Watched<M> {
     /// Records the new findings as violations at this record.
     fn keep_found(&mut self, seq: Seq, case: &Case<'_>, kept: &mut Kept<'_>) {
         for finding in self.found.drain(..) {
-            if self.history.broken.len() < kept.details_max as usize {
+            let second = |seq: &Seq| case.trace[seq.index()].at.0 / 1_000_000;
+            let broken = &self.history.broken;
+            if broken.len() < kept.details_max as usize
+                || kept.details_max > 0 && broken.last().map(second) != Some(second(&seq))
+            {
                 kept.keep(self.monitor.explain(&finding, case));
             }
             self.history.broken.push(seq);
@@ -448,6 +453,23 @@ mod tests {
                 .violations()
                 .is_sorted_by_key(|violation| violation.at)
         );
+    }
+
+    #[test]
+    fn after_very_many_violations_one_in_each_second_is_explained() {
+        let mut history = History::of(one_leader(3));
+        history.at(10).wrote(ALICE, BALANCE);
+        for number in 0..1500 {
+            history
+                .at(1000 + 100 * number)
+                .read(ALICE, BALANCE, F1, Held::default());
+        }
+        let watch = history.watched();
+        let own = watch.violations().iter();
+        let own = own.filter(|violation| violation.promise == Promise::ReadYourWrites);
+        let seconds = own.map(|violation| history.trace[violation.at.index()].at.0 / 1_000_000);
+        let later: Vec<u64> = seconds.skip(super::DETAILS_MAX as usize).collect();
+        assert_eq!(later, Vec::from_iter(101..=150));
     }
 
     #[test]
