@@ -37,10 +37,11 @@ const BATCH_MS: f64 = 100.0;
 const WITHOUT_EFFECT: [&str; 4] = ["seed", "story", "narration", "expect"];
 
 /// Warnings next to runs that are of another story than the first ones, or have other events.
-const OTHER_PEOPLE: &str = "But other people read and write in these runs.";
-const OTHER_LENGTH: &str = "But these runs are longer or shorter, so don’t compare the shares of writes and reads that fail.";
+const OTHER_PEOPLE: &str = "Other people read and write in these runs.";
+const OTHER_LENGTH: &str =
+    "These runs have another length, so don’t compare how many writes and reads fail.";
 const OTHER_SCRIPT: &str =
-    "But other things happen in these runs: their script is not that of the first settings.";
+    "Other things happen in these runs: their script is not that of the first settings.";
 
 /// Settings, and the results of many runs with them.
 pub struct Line {

@@ -59,7 +59,7 @@ pub fn quorum_words(settings: &Settings, structure: &Structure) -> String {
 }
 
 /// Leaderless: whose answers a request waits for.
-fn among_words(among: Among, count: u8) -> String {
+pub(crate) fn among_words(among: Among, count: u8) -> String {
     match among {
         Among::All if count == 1 => "any copy".to_owned(),
         Among::All => format!("any {count} copies"),

@@ -140,11 +140,11 @@ fn of_promise(case: &Case, desk: &Desk) -> Html {
             <dt>{ title }</dt>
             <dd>
                 if let Some((share, onclick)) = seen {
-                    { format!("This happens in {share} of the runs above. ") }
+                    { format!("Yes. This happens in {share} of the runs above. ") }
                     <button type="button" class="link" aria-label={format!("Show a run: {title}")} {onclick}>{ "Show" }</button>
-                    if !case.says.is_empty() { { " The search looks for a short run. " } }
+                } else {
+                    { &case.says }
                 }
-                { &case.says }
                 if let Some(run) = run {
                     { " " }
                     <button type="button" class="link" aria-label={format!("Show the shortest run: {title}")} onclick={show(desk, run, run.seed, promise)}>{ "Show" }</button>

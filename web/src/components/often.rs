@@ -8,7 +8,7 @@ use controls::often::{LINES_MAX, Lab, Line, name_of, premises};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::survey::Survey;
-use scene::often::{Group, Note, against, curves, notes, sentences, table};
+use scene::often::{Group, Note, against, curves, designs, notes, sentences, table};
 use yew::prelude::*;
 
 use crate::components::ever::Ever;
@@ -33,12 +33,25 @@ enum Work {
     Failed,
 }
 
+/// What is shown beside the name of each column.
+#[derive(Clone, Copy)]
+struct Shown {
+    has_curve: bool,
+    is_going: bool,
+    has_sentences: bool,
+}
+
 /// Sentences, a chart and a table, which are updated while the runs are made.
 #[component]
 pub fn Often(props: &OfDesk) -> Html {
     let desk = &props.desk;
     let redraw = use_force_update();
     let work = use_state_eq(|| Work::Going);
+    let has_details = use_state(|| false);
+    let ondetails = {
+        let has_details = has_details.clone();
+        Callback::from(move |_: Event| has_details.set(!*has_details))
+    };
     let area = use_node_ref();
     let (width, _) = use_size(&area, |_| ());
     open_link(desk);
@@ -65,9 +78,17 @@ pub fn Often(props: &OfDesk) -> Html {
         let names: Vec<&str> = lines.iter().map(|line| line.name.as_str()).collect();
         let notes = notes(&surveys, &names);
         let chart = curves(&surveys, (width, HEIGHT));
-        let premises = premises(lines);
+        let scenarios: Vec<&Scenario> = lines.iter().map(|line| &*line.scenario).collect();
+        let groups = (lines.len() > 1).then(|| designs(&scenarios));
+        let groups = groups.into_iter().chain(table(&surveys, *has_details));
+        let shown = Shown {
+            has_curve: chart.is_some(),
+            is_going: *work == Work::Going,
+            // About more columns, a table is easier to read.
+            has_sentences: *has_details || lines.len() <= 2,
+        };
         html! {
-            <section class="figure often" aria-label="How often?">
+            <section class={if shown.has_sentences { "figure often" } else { "figure often brief" }} aria-label="How often?">
                 <div class="head">
                     <h2>{ "How often does it happen?" }</h2>
                     <span class="row">
@@ -82,7 +103,7 @@ pub fn Often(props: &OfDesk) -> Html {
                 <p role="status">{ if lab.keeps && lines.len() < LINES_MAX { "Kept. Now change a setting: the new results appear beside these." } else { "" } }</p>
                 <ul class="lines">
                     for (place, line) in lines.iter().enumerate() {
-                        { in_words(lab, place, line, &surveys, chart.is_some(), *work == Work::Going, &redraw) }
+                        { in_words(lab, place, line, &surveys, shown, &redraw) }
                     }
                 </ul>
                 <div class="chart-area" ref={area}>
@@ -90,12 +111,13 @@ pub fn Often(props: &OfDesk) -> Html {
                         <svg class="scene" width={number(width)} height={number(HEIGHT)} role="img" aria-label="Reads that miss a write, by the time since. The table below has the numbers.">{ shapes(&chart.shapes) }</svg>
                     }
                 </div>
+                <label class="flip details"><input type="checkbox" checked={*has_details} onchange={ondetails}/><span>{ "Show all numbers and settings" }</span></label>
                 <table>
                     if lines.len() > 1 {
                         <thead><tr><td/>{ for lines.iter().map(|line| html! { <th scope="col">{ &line.name }</th> }) }</tr></thead>
                     }
                     // In a fragment of its own, each group keeps its buttons when others appear.
-                    <>{ for table(&surveys).iter().map(|group| body(group, lines, desk)) }</>
+                    <>{ for groups.map(|group| body(&group, lines, desk)) }</>
                 </table>
                 if !notes.is_empty() {
                     <h3>{ "What to know about these numbers" }</h3>
@@ -103,8 +125,10 @@ pub fn Often(props: &OfDesk) -> Html {
                 }
                 // The answers of a search only hold for these settings. The key removes them when the settings change.
                 <Ever key={lines.iter().map(|line| format!("{} ", line.id)).collect::<String>()} desk={desk.clone()}/>
-                <h3>{ "Settings of these runs" }</h3>
-                { listed(premises, "notes quiet-words") }
+                if *has_details {
+                    <h3>{ "Settings of these runs" }</h3>
+                    { listed(premises(lines), "notes quiet-words") }
+                }
                 <p class="quiet-words">{ "The small numbers are the 95 % confidence interval: the true value is likely in that range. The address of this page leads to the same settings. Once the runs have stopped, it leads to the same numbers too." }</p>
                 <a class="address" href={address.clone()}>{ address }</a>
             </section>
@@ -254,8 +278,7 @@ fn in_words(
     place: usize,
     line: &Line,
     surveys: &[&Survey],
-    has_curve: bool,
-    is_going: bool,
+    shown: Shown,
     redraw: &UseForceUpdateHandle,
 ) -> Html {
     let id = line.id;
@@ -276,21 +299,18 @@ fn in_words(
         })
     };
     let first = &lab.lines()[0];
-    let costs = match id == first.id {
-        true => String::new(),
-        false => {
-            let mut costs = against(&first.survey, &line.survey, line.is_as_long(first));
-            costs.extend(line.warning(first).map(str::to_owned));
-            costs.join(" ")
-        }
-    };
+    let mut said = Vec::new();
+    if shown.has_sentences {
+        said = sentences(&line.survey, surveys);
+        said.extend(against(&first.survey, &line.survey, line.is_as_long(first)));
+    }
+    said.extend(line.warning(first).map(str::to_owned));
     html! {
         <li key={id}>
-            if has_curve { <svg width="28" height="10" aria-hidden="true"><path class={format!("curve c{place}")} d="M0 5H28"/></svg> }
+            if shown.has_curve { <svg width="28" height="10" aria-hidden="true"><path class={format!("curve c{place}")} d="M0 5H28"/></svg> }
             if surveys.len() > 1 { <input type="text" aria-label="Name of these settings" title="Type another name" size={line.name.chars().count().max(12).to_string()} value={line.name.clone()} oninput={rename}/>{ " " } }
-            if is_going && !line.survey.seeds.is_empty() && lab.is_early(line) { <em>{ "So far: " }</em> }
-            { sentences(&line.survey, surveys).join(" ") }
-            { " " }{ costs }
+            if shown.is_going && shown.has_sentences && !line.survey.seeds.is_empty() && lab.is_early(line) { <em>{ "So far: " }</em> }
+            { said.join(" ") }{ " " }
             if place + 1 < surveys.len() { <button type="button" class="link" onclick={forget}>{ "Remove" }</button> }
         </li>
     }

@@ -2,8 +2,8 @@
 
 use replication::promise::Promise;
 use replication::survey::{
-    AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, Outcomes, PerRun, Point, Share, Staleness, Survey,
-    Timed,
+    AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, Outcomes, PerRun, Period, Point, Share, Staleness,
+    Survey, Timed,
 };
 
 use super::OfFile;
@@ -45,15 +45,13 @@ pub fn table(surveys: &[OfFile]) -> String {
     table.add_latency("Read latency", usually, Timed::Reads);
     table.add_latency("Read latency", " after that", Timed::ReadsAfterFault);
     table.add_failed("Reads", |survey| &survey.reads);
-    table.add_share("Stale reads", |survey| Some(&survey.stale));
-    for (place, budget_us) in BUDGETS_US.into_iter().enumerate() {
-        let name = format!("Values more than {} old", time(budget_us));
-        if surveys.iter().any(|file| file.survey.old[place].hits > 0) {
-            table.add_share(&name, |survey| Some(&survey.old[place]));
-        }
-    }
-    table.add_curve("Newest write missed", |survey| &survey.any_reads);
-    table.add_curve("Own write missed", |survey| &survey.own_reads);
+    let before = if usually.is_empty() {
+        ""
+    } else {
+        "Until something fails: "
+    };
+    table.add_reads(before, Period::Usual);
+    table.add_reads("After that: ", Period::AfterFault);
     if surveys.iter().any(|file| file.survey.dropped.hits > 0) {
         table.add_share("Writes dropped in conflicts", |survey| {
             Some(&survey.dropped)
@@ -129,6 +127,26 @@ impl Table<'_> {
                 });
             }
         }
+    }
+
+    /// Adds how stale the reads of a period were. The name of each row begins with `when`.
+    fn add_reads(&mut self, when: &str, period: Period) {
+        self.add_share(&format!("{when}Stale reads"), |survey| {
+            Some(survey.seen(period).stale)
+        });
+        for (place, budget_us) in BUDGETS_US.into_iter().enumerate() {
+            let name = format!("{when}Values more than {} old", time(budget_us));
+            let mut files = self.surveys.iter();
+            if files.any(|file| file.survey.seen(period).old[place].hits > 0) {
+                self.add_share(&name, |survey| Some(&survey.seen(period).old[place]));
+            }
+        }
+        self.add_curve(&format!("{when}Newest write missed"), |survey| {
+            survey.seen(period).any_reads
+        });
+        self.add_curve(&format!("{when}Own write missed"), |survey| {
+            survey.seen(period).own_reads
+        });
     }
 
     fn add_share(&mut self, name: &str, of: impl Fn(&Survey) -> Option<&Share>) {

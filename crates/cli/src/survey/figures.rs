@@ -1,7 +1,7 @@
 //! The results of a survey as a list of figures, for JSON and for tables.
 
 use replication::survey::{
-    BUDGETS_US, Estimate, Latencies, Outcomes, PerRun, Point, Share, Survey, Timed,
+    BUDGETS_US, Estimate, Latencies, Outcomes, PerRun, Period, Point, Seen, Share, Survey, Timed,
 };
 use serde::Serialize;
 
@@ -65,15 +65,14 @@ impl Figure {
 /// All figures of a survey. If something was not measured or never happened, it has no figure.
 pub fn figures(survey: &Survey) -> Vec<Figure> {
     let mut all = Vec::new();
-    for (name, curve) in [
-        ("missed_newest_write", survey.any_reads.curve()),
-        ("missed_own_write", survey.own_reads.curve()),
-    ] {
-        all.extend(curve.into_iter().map(|point| missed(name, &point)));
-    }
-    all.extend(share("stale_reads", &survey.stale));
-    for (budget_us, old) in BUDGETS_US.into_iter().zip(&survey.old) {
-        all.extend(share(&format!("older_than_{}_ms", budget_us / 1000), old));
+    all.extend(reads(survey.seen(Period::Whole)));
+    if survey.reads_after_faults() {
+        for (period, when) in [(Period::Usual, "before"), (Period::AfterFault, "after")] {
+            all.extend(reads(survey.seen(period)).into_iter().map(|figure| Figure {
+                figure: format!("{}_{when}_fault", figure.figure),
+                ..figure
+            }));
+        }
     }
     all.extend(latencies(survey, None));
     for latency in &survey.regions {
@@ -94,6 +93,23 @@ pub fn figures(survey: &Survey) -> Vec<Figure> {
     for fared in &survey.promises {
         let name = format!("broken_{}", fared.promise.name());
         all.extend(share(&name, &fared.runs));
+    }
+    all
+}
+
+/// How stale the reads of a period were.
+fn reads(seen: Seen<'_>) -> Vec<Figure> {
+    let mut all = Vec::new();
+    for (name, curve) in [
+        ("missed_newest_write", seen.any_reads),
+        ("missed_own_write", seen.own_reads),
+    ] {
+        all.extend(curve.curve().iter().map(|point| missed(name, point)));
+    }
+    all.extend(share("stale_reads", seen.stale));
+    all.extend(share("reads_without_own_write", seen.missed_own));
+    for (budget_us, old) in BUDGETS_US.into_iter().zip(seen.old) {
+        all.extend(share(&format!("older_than_{}_ms", budget_us / 1000), old));
     }
     all
 }

@@ -1,6 +1,6 @@
 //! Surveys for people: a few sentences for each scenario, then a table with all of them side by side.
 
-use replication::survey::{Outcomes, PerRun, Point, Staleness, Survey};
+use replication::survey::{Outcomes, PerRun, Period, Point, Seen, Staleness, Survey};
 
 use super::OfFile;
 use super::beside::table;
@@ -56,19 +56,7 @@ fn sentences(survey: &Survey, all: &[OfFile]) -> Vec<String> {
     if ended.whole == 0 {
         return sentences;
     }
-    // The sentences of all surveys are about the same moment, so that they can be compared.
-    let beside = |of: fn(&Survey) -> &Staleness| -> Vec<&Staleness> {
-        all.iter().map(|file| of(&file.survey)).collect()
-    };
-    let any = survey.any_reads.told(&beside(|survey| &survey.any_reads));
-    let own = survey.own_reads.told(&beside(|survey| &survey.own_reads));
-    if let Some(point) = &any {
-        sentences.push(missed("the newest write", point));
-        sentences.extend(later(&survey.any_reads, point));
-    }
-    if let Some(point) = own.filter(|own| any.is_none_or(|any| any != *own)) {
-        sentences.push(missed("the reader’s own write", &point));
-    }
+    sentences.extend(reads(survey, all));
     sentences.extend(failed(survey));
     if survey.asked.losses {
         sentences.push(lost(survey));
@@ -79,6 +67,31 @@ fn sentences(survey: &Survey, all: &[OfFile]) -> Vec<String> {
     }
     let all: Vec<&Survey> = all.iter().map(|file| &file.survey).collect();
     sentences.extend(survey.remarks(&all));
+    sentences
+}
+
+/// Sentences about stale reads.
+fn reads(survey: &Survey, all: &[OfFile]) -> Vec<String> {
+    let period = survey.main_period();
+    // The sentences of all surveys are about the same moment, so that they can be compared.
+    let told = |of: for<'a> fn(Seen<'a>) -> &'a Staleness| {
+        let beside = all.iter().map(|file| of(file.survey.seen(period)));
+        of(survey.seen(period)).told(&beside.collect::<Vec<_>>())
+    };
+    let (any, own) = (told(|seen| seen.any_reads), told(|seen| seen.own_reads));
+    let mut sentences = Vec::new();
+    if let Some(point) = &any {
+        sentences.push(missed("the newest write", point));
+        sentences.extend(later(survey.seen(period).any_reads, point));
+    }
+    if let Some(point) = own.filter(|own| any.is_none_or(|any| any != *own)) {
+        sentences.push(missed("the reader’s own write", &point));
+    }
+    let after = survey.seen(Period::AfterFault).stale.estimate();
+    sentences.extend(after.filter(|_| period == Period::Usual).map(|stale| {
+        let stale = percent_of(stale, "reads");
+        format!("That holds until something fails. After that, {stale} miss a write.")
+    }));
     sentences
 }
 
@@ -123,7 +136,13 @@ fn failed(survey: &Survey) -> Option<String> {
     });
     let ends: Vec<String> = ends.collect();
     let all = ends.join(" ");
-    (!ends.is_empty()).then(|| format!("{all} The latencies are only of the others."))
+    let faults = match survey.has_faults() {
+        true => {
+            " That depends on how long the runs are. After something has failed, only operations with an answer have a latency."
+        }
+        false => "",
+    };
+    (!ends.is_empty()).then(|| format!("{all}{faults}"))
 }
 
 fn missed(write: &str, point: &Point) -> String {

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::absent::{Absents, Ask, Waited};
+use super::absent::{Absents, Ask, Fate, Waited};
+use super::periods::{Value, Values};
 use super::regions::{Took, with_clients};
-use super::staleness::RunReads;
-use super::{Asked, BUDGETS_US, Outcomes, Timed};
+use super::{Asked, Outcomes, Period, Timed};
 use crate::ground::ids::{KeyId, OpId, Version, WriteId};
 use crate::ground::time::SimTime;
 use crate::measure::outage::Outages;
@@ -53,6 +53,8 @@ pub(super) struct Gauge {
     has_ended: bool,
     /// What the run adds to a survey.
     pub run: Measured,
+    /// The values that were read, by [`Period`].
+    pub values: [Values; 3],
 }
 
 /// The measurements of a run.
@@ -62,14 +64,6 @@ pub(super) struct Measured {
     pub reads: Outcomes,
     /// How long operations took, for each region that has clients.
     pub took_us: Vec<Took>,
-    /// Reads by the time since the newest write.
-    pub any: RunReads,
-    /// Reads by the time since the reader's own write.
-    pub own: RunReads,
-    pub values_read: u64,
-    pub stale: u64,
-    /// The values that were older than each of [`BUDGETS_US`].
-    pub old: [u64; BUDGETS_US.len()],
     /// Includes those that are away.
     pub lost_writes: u64,
     pub lost_us: u64,
@@ -144,6 +138,7 @@ impl Gauge {
             crashes: Vec::new(),
             absents: Absents::new(scenario, regions.len()),
             has_ended: false,
+            values: Default::default(),
             run: Measured {
                 took_us: vec![Took::default(); regions.len()],
                 ..Measured::default()
@@ -183,6 +178,7 @@ impl Gauge {
         self.crashes.clear();
         self.absents.clear();
         self.run.clear();
+        self.values.iter_mut().for_each(Values::clear);
     }
 
     /// Whether an operation has just ended and only operations are measured. If that was the last operation,
@@ -217,23 +213,25 @@ impl Gauge {
     fn add_absents(&mut self) {
         let run = &mut self.run;
         let patience_us = self.scenario.settings.client_timeout_us;
-        self.absents.finish(|absent, took_us| {
-            let (outcomes, [before, after]) = match absent.ask {
-                Ask::Write => (&mut run.writes, [Timed::Writes, Timed::WritesAfterFault]),
-                Ask::Read => (&mut run.reads, [Timed::Reads, Timed::ReadsAfterFault]),
+        let outages = self.outages.all();
+        let is_outage_at = |us: u64| {
+            let begun = &outages[..outages.partition_point(|outage| outage.since.0 <= us)];
+            begun
+                .last()
+                .is_some_and(|outage| outage.until.is_none_or(|until| us < until.0))
+        };
+        self.absents.finish(is_outage_at, |absent| {
+            let (outcomes, timed) = match absent.ask {
+                Ask::Write => (&mut run.writes, Timed::Writes),
+                Ask::Read => (&mut run.reads, Timed::Reads),
             };
-            let timed = if absent.is_after_fault { after } else { before };
-            match took_us {
-                Some(us) => {
-                    outcomes.absent_ok += 1;
-                    run.took_us[absent.region][timed as usize].push(us);
-                }
-                None => {
-                    outcomes.absent_unknown += 1;
-                    if !absent.is_after_fault {
-                        run.took_us[absent.region][before as usize].push(patience_us);
-                    }
-                }
+            match absent.fate {
+                Fate::Answered => outcomes.absent_ok += 1,
+                Fate::Refused => outcomes.refused += 1,
+                Fate::Unanswered => outcomes.absent_unknown += 1,
+            }
+            if !absent.is_after_fault && absent.fate != Fate::Refused {
+                run.took_us[absent.region][timed as usize].push(absent.took_us.min(patience_us));
             }
         });
     }
@@ -352,25 +350,36 @@ impl Gauge {
         else {
             return;
         };
-        self.run.values_read += 1;
+        let mut value = Value {
+            in_outage: open.in_outage,
+            ..Value::default()
+        };
         if let Some(newest) = self.known[client].iter().find(|newest| newest.key == key) {
             let mut versions = newest.versions.iter();
             let missed = !versions.all(|version| shown::covers(what, *version));
-            self.run.stale += u64::from(missed);
-            let after_us = open.since.since_us(newest.since);
-            self.run.any.add(after_us, missed, open.in_outage);
+            value.any = Some((open.since.since_us(newest.since), missed));
+            let acked = &self.acked[usize::from(key.0)][..newest.writes];
+            value.most_age_us = open.since.since_us(acked[0].since);
             if missed {
-                let acked = &self.acked[usize::from(key.0)][..newest.writes];
-                let age_us = open.since.since_us(oldest_missed(acked, what));
-                for (old, budget_us) in self.run.old.iter_mut().zip(BUDGETS_US) {
-                    *old += u64::from(age_us > budget_us);
-                }
+                value.age_us = open.since.since_us(oldest_missed(acked, what));
             }
         }
-        if let Some(own) = self.own[client * self.newest.len() + usize::from(key.0)] {
-            let missed = !shown::covers(what, own.version);
-            let after_us = open.since.since_us(own.since);
-            self.run.own.add(after_us, missed, open.in_outage);
+        let own = self.own[client * self.newest.len() + usize::from(key.0)];
+        value.own = own.map(|own| {
+            (
+                open.since.since_us(own.since),
+                !shown::covers(what, own.version),
+            )
+        });
+        self.values[Period::Whole as usize].add(value);
+        // Without a script, nothing fails.
+        if !self.scenario.script.is_empty() {
+            let period = if self.has_failed {
+                Period::AfterFault
+            } else {
+                Period::Usual
+            };
+            self.values[period as usize].add(value);
         }
     }
 
@@ -381,25 +390,28 @@ impl Gauge {
         };
         self.has_ended = true;
         let outcomes = self.run.outcomes(open.action);
-        match outcome {
-            Outcome::Written { .. } | Outcome::Answered => outcomes.ok += 1,
-            Outcome::Refused | Outcome::PositionLost => outcomes.refused += 1,
-            Outcome::Unknown => outcomes.unknown += 1,
-        }
+        let (count, fate) = match outcome {
+            Outcome::Written { .. } | Outcome::Answered => (&mut outcomes.ok, Fate::Answered),
+            Outcome::Refused | Outcome::PositionLost => (&mut outcomes.refused, Fate::Refused),
+            Outcome::Unknown => (&mut outcomes.unknown, Fate::Unanswered),
+        };
+        *count += 1;
         let took_us = record.at.since_us(open.since);
-        if self.asked.latencies && !matches!(outcome, Outcome::Refused | Outcome::PositionLost) {
-            self.absents.take(Waited {
-                ask: match open.action {
-                    Action::Write { .. } => Ask::Write,
-                    Action::Read { .. } => Ask::Read,
-                },
+        if self.asked.latencies {
+            self.absents.take(
                 client,
-                region: self.region[client],
-                since_us: open.since.0,
-                took_us,
-                is_answered: outcome != Outcome::Unknown,
-                is_after_fault: self.has_failed,
-            });
+                Waited {
+                    ask: match open.action {
+                        Action::Write { .. } => Ask::Write,
+                        Action::Read { .. } => Ask::Read,
+                    },
+                    region: self.region[client],
+                    since_us: open.since.0,
+                    took_us,
+                    fate,
+                    is_after_fault: self.has_failed,
+                },
+            );
         }
         match (open.action, outcome) {
             (Action::Write { write, key, .. }, Outcome::Written { version }) => {
@@ -541,19 +553,10 @@ impl Measured {
 
     /// Empties everything, but keeps the memory.
     fn clear(&mut self) {
-        let Measured {
-            mut took_us,
-            mut any,
-            mut own,
-            ..
-        } = std::mem::take(self);
+        let mut took_us = std::mem::take(&mut self.took_us);
         took_us.iter_mut().flatten().for_each(Vec::clear);
-        any.clear();
-        own.clear();
         *self = Measured {
             took_us,
-            any,
-            own,
             ..Measured::default()
         };
     }

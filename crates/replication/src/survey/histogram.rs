@@ -282,6 +282,12 @@ impl Latencies {
     pub fn quantile(&self, share: f64) -> Option<Estimate> {
         let all = self.all();
         let value = all.quantile(share)?;
+        // If many operations take the longest time, such as a timeout, the groups differ only below it.
+        let has_many = all.len() as f64 * (1.0 - share) >= 10.0;
+        let value = match has_many && all.up_to(value) == all.len() {
+            true => value - value.div_ceil(100),
+            false => value,
+        };
         let mut no_longer = Share::default();
         for (number, group) in self.groups.iter().enumerate() {
             no_longer.add_run(number as u64, group.len(), group.up_to(value));

@@ -48,6 +48,7 @@ use crate::view::End;
 mod absent;
 mod gauge;
 mod histogram;
+mod periods;
 mod premises;
 mod regions;
 mod remarks;
@@ -61,6 +62,8 @@ mod tests;
 use gauge::Gauge;
 use histogram::bucket;
 pub use histogram::{Histogram, Latencies, PerRun, Worst};
+use periods::Sums;
+pub use periods::{Period, Seen};
 pub use premises::{Premises, Reach};
 pub use regions::{RegionLatency, Timed};
 pub use seeds::SeedSet;
@@ -136,9 +139,9 @@ pub struct Survey {
     pub writes: Outcomes,
     /// How reads ended.
     pub reads: Outcomes,
-    /// The time from the beginning of a write until its client heard "done". Like that of reads, it includes the operations
-    /// that independent users would have begun while a client waited. Until something fails, operations without an answer
-    /// count with the time after which clients [give up](Survey::is_given_up). After that, the outages tell more.
+    /// The time from the beginning of a write until its client heard "done". Until something fails, it includes the
+    /// operations that independent users would have begun while a client waited, and operations without an answer count with
+    /// the time after which clients [give up](Survey::is_given_up). After that, only real answers count.
     pub write_latency: Latencies,
     /// The time from the beginning of a read to its answer.
     pub read_latency: Latencies,
@@ -161,7 +164,10 @@ pub struct Survey {
     /// acknowledged before the read began. This is the same as
     /// [`Metrics::stale_reads`](crate::measure::Metrics::stale_reads).
     pub stale: Share,
-    /// For each of [`BUDGETS_US`], the values that were older than that, among all values that were read.
+    /// The values that missed the reader's own latest write, among those that it read after such a write.
+    #[serde(default)]
+    pub missed_own: Share,
+    /// For each of [`BUDGETS_US`], the values that were older than that, among those whose key was first written so long ago.
     /// When the read began, a write that they miss had been acknowledged for longer than that.
     #[serde(default)]
     pub old: [Share; BUDGETS_US.len()],
@@ -171,6 +177,12 @@ pub struct Survey {
     /// The reads that missed the reader's own latest acknowledged write to the key, by the time since that
     /// write.
     pub own_reads: Staleness,
+    /// The same about reads until the first fault of their run. Empty if the scenario has no script.
+    #[serde(default, skip_serializing_if = "Sums::is_empty")]
+    before_fault: Sums,
+    /// The same about reads after that.
+    #[serde(default, skip_serializing_if = "Sums::is_empty")]
+    after_fault: Sums,
     /// Among the acknowledged writes: those that were dropped for a conflicting one without a word. They are not among the lost
     /// writes.
     #[serde(default)]
@@ -202,7 +214,7 @@ pub struct Survey {
 pub struct Outcomes {
     /// Acknowledged, or answered.
     pub ok: u64,
-    /// They certainly had no effect.
+    /// They certainly had no effect. This includes those that clients left out while they waited.
     pub refused: u64,
     /// No answer in time.
     pub unknown: u64,
@@ -312,7 +324,10 @@ impl Survey {
             failed_writes: Share::default(),
             failed_reads: Share::default(),
             stale: Share::default(),
+            missed_own: Share::default(),
             old: Default::default(),
+            before_fault: Sums::default(),
+            after_fault: Sums::default(),
             any_reads: Staleness::default(),
             own_reads: Staleness::default(),
             lost_writes: PerRun::default(),
@@ -357,12 +372,7 @@ impl Survey {
         RegionLatency::merge(&mut self.regions, &other.regions);
         self.failed_writes.merge(&other.failed_writes);
         self.failed_reads.merge(&other.failed_reads);
-        self.stale.merge(&other.stale);
-        for (old, other) in self.old.iter_mut().zip(&other.old) {
-            old.merge(other);
-        }
-        self.any_reads.merge(&other.any_reads);
-        self.own_reads.merge(&other.own_reads);
+        self.merge_values(other);
         self.lost_writes.merge(&other.lost_writes);
         self.dropped.merge(&other.dropped);
         self.may_return.merge(&other.may_return);
@@ -430,14 +440,7 @@ impl Survey {
         ] {
             failed.add_run(seed, of.all(), of.refused.saturating_add(of.unanswered()));
         }
-        if self.asked.staleness {
-            self.stale.add_run(seed, run.values_read, run.stale);
-            for (old, hits) in self.old.iter_mut().zip(run.old) {
-                old.add_run(seed, run.values_read, hits);
-            }
-            self.any_reads.add_run(seed, &run.any);
-            self.own_reads.add_run(seed, &run.own);
-        }
+        self.add_values(seed, &gauge.values);
         if self.asked.losses {
             self.lost_writes.add_run(seed, run.lost_writes);
             let (lost, away) = (run.lost_writes > 0, run.writes_away > 0);

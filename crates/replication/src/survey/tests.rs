@@ -15,6 +15,8 @@ use crate::promise::writes_away;
 use crate::run;
 use crate::trace::{Kind, Record};
 
+mod faults;
+
 /// Every shipped scenario.
 fn shipped() -> Vec<Arc<Scenario>> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
@@ -316,13 +318,11 @@ fn a_value_is_as_old_as_the_first_write_that_it_lacks() {
     let new = survey.any_reads.worst_from(1_000_000);
     let before_the_crash = |point: Point| point.is_of_outages() || point.share.value < 0.01;
     assert!(new.is_none_or(before_the_crash));
-    let shares = survey
-        .old
-        .each_ref()
-        .map(|old| old.estimate().unwrap().value);
+    let shares = [0, 1, 2].map(|place| survey.old[place].estimate().unwrap().value);
     // Half of the reads go to the follower.
     assert!(shares[0] > 0.3 && shares[1] > 0.3, "{shares:?}");
-    assert!(shares[0] >= shares[1] && shares[2] < 0.5 && shares[3] == 0.0);
+    assert!(survey.old[0].hits >= survey.old[1].hits && shares[2] < 0.5);
+    assert_eq!(survey.old[3], Share::default());
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! What one choice gives, and what it costs, compared with another.
 
-use replication::survey::{Estimate, Share, Staleness, Survey, Timed};
+use replication::survey::{Estimate, Period, Share, Staleness, Survey, Timed};
 
 use super::{lasted, percent};
 use crate::quantity::{duration, listed};
@@ -23,13 +23,28 @@ struct Quantity {
 /// The share of stale reads at the same time after a write in both surveys. It would be unfair to compare all reads:
 /// during an outage, for instance, there is nothing new to miss.
 fn at_one_moment(survey: &Survey, beside: &Survey) -> Option<Estimate> {
-    let us = moment(survey, beside)?;
-    survey.any_reads.at(us).map(|point| point.share)
+    let seen = survey.seen(period(survey, beside));
+    match moment(survey, beside) {
+        Some(us) => seen.any_reads.at(us).map(|point| point.share),
+        None => seen.stale.estimate(),
+    }
+}
+
+/// Usual reads are compared if both surveys have some, and if any of them is stale.
+fn period(one: &Survey, other: &Survey) -> Period {
+    let usual = [one, other].map(|survey| survey.seen(Period::Usual).stale);
+    match usual.iter().all(|stale| stale.tests > 0) && usual.iter().any(|stale| stale.hits > 0) {
+        true => Period::Usual,
+        false => Period::Whole,
+    }
 }
 
 fn moment(one: &Survey, other: &Survey) -> Option<u64> {
-    Staleness::moment_of_all(&[&one.any_reads, &other.any_reads])
+    Staleness::moment_of_all(&[one, other].map(|survey| survey.seen(period(one, other)).any_reads))
 }
+
+/// By which part of its value a quantity must change to count as better or worse.
+const WORTH_SAYING: f64 = 0.1;
 
 /// How many of the quantities depend on how long the runs are.
 const OF_LENGTH: usize = 2;
@@ -51,7 +66,7 @@ const QUANTITIES: [Quantity; 11] = [
         written: share,
     },
     Quantity {
-        of: |survey, beside, _| at_one_moment(survey, beside).or_else(|| survey.stale.estimate()),
+        of: |survey, beside, _| at_one_moment(survey, beside),
         words: ["fewer reads miss a write", "more reads miss a write"],
         has_moment: true,
         has_regions: false,
@@ -186,6 +201,7 @@ pub fn against(first: &Survey, second: &Survey, is_as_long: bool) -> Vec<String>
             };
             // Their confidence intervals do not overlap.
             let side = match () {
+                () if (one.value - other.value).abs() < WORTH_SAYING * one.value => continue,
                 () if other.high < one.low => 0,
                 () if other.low > one.high => 1,
                 () => continue,

@@ -1,6 +1,7 @@
-//! How many reads miss a write, by the time since that write. Each of the settings has a curve with its range.
+//! How many reads miss a write, by the time since that write. Each of the settings has a curve with its range. Reads
+//! after a fault are left out.
 
-use replication::survey::{Point as Reads, Survey};
+use replication::survey::{Period, Point as Reads, Survey};
 
 use crate::geometry::{Point, tenths};
 use crate::quantity::duration;
@@ -31,7 +32,7 @@ pub struct Curves {
 /// Draws the chart in this size. `None` if there is too little for a curve, or if no read missed anything.
 pub fn curves(surveys: &[&Survey], (width, height): (f64, f64)) -> Option<Curves> {
     let line = |survey: &&Survey| -> Vec<Reads> {
-        let points = survey.any_reads.curve().into_iter();
+        let points = survey.seen(Period::Usual).any_reads.curve().into_iter();
         let is_sure = |point: &Reads| point.share.high - point.share.low <= RANGE_MAX;
         points
             .filter(|point| middle_us(point) >= FROM_US && is_sure(point))

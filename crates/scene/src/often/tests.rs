@@ -66,10 +66,10 @@ fn runs_without_anything_wrong_say_so() {
 #[test]
 fn the_table_has_a_cell_for_each_setting_and_a_run_that_shows_it() {
     let (late, early) = (survey(&reads_after(5000), 50), survey(&reads_after(50), 50));
-    let groups = table(&[&late, &early]);
+    let groups = table(&[&late, &early], true);
     let rows = || groups.iter().flat_map(|group| &group.rows);
     assert!(rows().all(|row| row.cells.len() == 2));
-    let row = rows().find(|row| row.name == "Read your writes");
+    let row = rows().find(|row| row.name == "Read your writes: broken in");
     let cells = &row.expect("it was tested").cells;
     assert_eq!((cells[0].value.as_str(), cells[0].seed), ("0 %", None));
     let seed = cells[1].seed.expect("a run that breaks it");
@@ -118,19 +118,17 @@ fn only_reads_at_the_same_moment_are_compared() {
 #[test]
 fn a_lag_budget_counts_the_reads_that_exceed_it() {
     let early = survey(&reads_after(150), 300);
-    let groups = table(&[&early]);
+    let groups = table(&[&early], true);
     let rows = || {
-        groups
+        groups[0]
+            .rows
             .iter()
-            .filter(|group| group.title == "Reads of old data")
+            .filter(|row| row.name.ends_with(" old"))
     };
-    let names: Vec<&str> = rows()
-        .flat_map(|group| &group.rows)
-        .map(|row| row.name.as_str())
-        .collect();
-    assert_eq!(names, ["more than 100 ms old"]);
+    let names: Vec<&str> = rows().map(|row| row.name.as_str()).collect();
+    assert_eq!(names, ["a write that is more than 100 ms old"]);
     let stale = early.any_reads.at(150_000).expect("each run has a read");
-    let cell = &rows().next().expect("one group").rows[0].cells[0];
+    let cell = &rows().next().expect("one row").cells[0];
     let percent: f64 = cell.value.trim_end_matches(" %").parse().expect("a number");
     assert!(
         (percent - 100.0 * stale.share.value).abs() < 0.1,
@@ -152,10 +150,10 @@ fn cut_off() -> Survey {
 #[test]
 fn an_outage_shows_where_it_matters() {
     let survey = cut_off();
-    let groups = table(&[&survey]);
+    let groups = table(&[&survey], true);
     let cell = |name: &str| {
         let mut rows = groups.iter().flat_map(|group| &group.rows);
-        let row = rows.find(|row| row.name == name);
+        let row = rows.rfind(|row| row.name == name);
         row.unwrap_or_else(|| panic!("{name}: {groups:?}")).cells[0].clone()
     };
     assert_eq!(
@@ -163,7 +161,7 @@ fn an_outage_shows_where_it_matters() {
         "at least 3 s"
     );
     assert_ne!(cell("writes without an answer").value, "0 %");
-    let late = cell("later than 250 ms after a write, at worst");
+    let late = cell("anybody’s write, at worst after 250 ms or more");
     assert!(late.range.ends_with(", mostly during outages"), "{late:?}");
 }
 
@@ -212,14 +210,14 @@ fn a_system_that_refuses_a_region_is_not_called_better() {
     assert!(other.contains("fewer reads fail ("), "{other}");
     let alone = sentences(&local, &[&local]).join(" ");
     assert!(alone.contains("fail: they are refused or get no answer."));
-    let groups = table(&[&leader, &local]);
+    let groups = table(&[&leader, &local], true);
     let cells = |name: &str| {
         let mut rows = groups.iter().flat_map(|group| &group.rows);
         let row = rows.find(|row| row.name == name);
         &row.unwrap_or_else(|| panic!("{name}: {groups:?}")).cells
     };
     assert_ne!(cells("writes that are refused")[1].value, "0 %");
-    let [leader, local] = &cells("“done” writes that are dropped without a word")[..] else {
+    let [leader, local] = &cells("“done” writes that a conflict drops")[..] else {
         panic!("{groups:?}")
     };
     assert_eq!(leader.value, "0 %");
@@ -227,11 +225,9 @@ fn a_system_that_refuses_a_region_is_not_called_better() {
     let outage = &cells("Time in which a region can’t write: median")[1].value;
     assert!(outage.starts_with("at least "), "{outage}");
     // After the crash, only the replica overseas can confirm a write.
-    let medians = [
-        "writes from here until something fails, median",
-        "writes from here after that, median",
-    ];
-    let [usual, after] = medians.map(|name| &cells(name)[0].value);
+    let rows = groups.iter().flat_map(|group| &group.rows);
+    let mut medians = rows.filter(|row| row.name == "writes from here, median");
+    let [usual, after] = [(); 2].map(|()| &medians.next().expect("two periods").cells[0].value);
     assert_ne!(usual, after);
 }
 
@@ -244,15 +240,15 @@ fn latencies_are_told_by_the_region_of_the_clients() {
         crashed(&protocol, "leader")
     };
     let (alone, sync) = (survey("async"), survey("sync"));
-    let groups = table(&[&alone, &sync]);
+    let groups = table(&[&alone, &sync], true);
     let rows = groups.iter().flat_map(|group| &group.rows);
     let names: Vec<&str> = rows.map(|row| row.name.as_str()).collect();
     for region in ["here", "there"] {
-        let name = format!("writes from {region} until something fails, median");
+        let name = format!("writes from {region}, median");
         assert!(names.contains(&name.as_str()), "{names:?}");
     }
     // The median of both regions together is a time that nobody sees.
-    assert!(!names.contains(&"writes until something fails, median"));
+    assert!(!names.contains(&"writes, median"));
     let said = against(&alone, &sync, true).concat();
     let costs = said.split_once("writes take longer (from here: ");
     let (_, costs) = costs.unwrap_or_else(|| panic!("{said}"));
@@ -326,7 +322,7 @@ fn how_long_writes_take_that_clients_give_up_on_is_not_known() {
     let scenario = Scenario::from_bytes(document.as_bytes()).unwrap();
     let mut surveyor = Surveyor::new(&Arc::new(scenario), Asked::all());
     surveyor.add(0..20);
-    let groups = table(&[surveyor.survey()]);
+    let groups = table(&[surveyor.survey()], true);
     let value = |name: &str| {
         let mut rows = groups.iter().flat_map(|group| &group.rows);
         let row = rows.find(|row| row.name == name);

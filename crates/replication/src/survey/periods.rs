@@ -1,0 +1,212 @@
+//! What reads returned before something failed, and after that.
+//!
+//! After a crash, a system is another one: it has fewer replicas, or no leader. A share of all reads mixes the two, and
+//! depends on how long the runs go on. So it is true of neither.
+
+use serde::{Deserialize, Serialize};
+
+use super::staleness::RunReads;
+use super::{BUDGETS_US, Share, Staleness, Survey};
+
+/// A part of each run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Period {
+    /// All of it.
+    Whole,
+    /// Until its first fault. If nothing fails, all of it.
+    Usual,
+    /// After its first fault.
+    AfterFault,
+}
+
+/// How stale the reads of a period were. The fields are like those of [`Survey`].
+#[derive(Clone, Copy, Debug)]
+pub struct Seen<'a> {
+    /// The stale values.
+    pub stale: &'a Share,
+    /// The values that missed the reader's own write.
+    pub missed_own: &'a Share,
+    /// The values that were older than each of [`BUDGETS_US`].
+    pub old: &'a [Share; BUDGETS_US.len()],
+    /// The reads that missed the newest write, by the time since.
+    pub any_reads: &'a Staleness,
+    /// The reads that missed the reader's own write, by the time since.
+    pub own_reads: &'a Staleness,
+}
+
+/// The sums behind a [`Seen`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Sums {
+    stale: Share,
+    missed_own: Share,
+    old: [Share; BUDGETS_US.len()],
+    any_reads: Staleness,
+    own_reads: Staleness,
+}
+
+/// Sums that grow. Those of whole runs are fields of the survey itself, as in its first JSON.
+struct Growing<'a> {
+    shares: [&'a mut Share; 2],
+    old: &'a mut [Share; BUDGETS_US.len()],
+    curves: [&'a mut Staleness; 2],
+}
+
+/// One value that was read.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Value {
+    /// How long after the newest acknowledged write the read began, and whether it missed that write.
+    pub any: Option<(u64, bool)>,
+    /// The same for the reader's own write.
+    pub own: Option<(u64, bool)>,
+    /// For how long the oldest write that it misses had been acknowledged.
+    pub age_us: u64,
+    /// For how long the first write to its key had been acknowledged. No value can be older.
+    pub most_age_us: u64,
+    pub in_outage: bool,
+}
+
+/// The values that were read in a period of one run. Each pair has the tests and the hits.
+#[derive(Debug, Default)]
+pub(super) struct Values {
+    stale: [u64; 2],
+    missed_own: [u64; 2],
+    old: [[u64; 2]; BUDGETS_US.len()],
+    any: RunReads,
+    own: RunReads,
+}
+
+impl Survey {
+    /// How stale the reads of a period were.
+    pub fn seen(&self, period: Period) -> Seen<'_> {
+        match period {
+            Period::AfterFault => self.after_fault.seen(),
+            Period::Usual if self.reads_after_faults() => self.before_fault.seen(),
+            _ => Seen {
+                stale: &self.stale,
+                missed_own: &self.missed_own,
+                old: &self.old,
+                any_reads: &self.any_reads,
+                own_reads: &self.own_reads,
+            },
+        }
+    }
+
+    /// Whether a value was read after something had failed.
+    pub fn reads_after_faults(&self) -> bool {
+        !self.after_fault.is_empty()
+    }
+
+    /// The period to tell of if there is room for only one: the usual one, unless nobody read a write in it.
+    pub fn main_period(&self) -> Period {
+        match self.reads_after_faults() && self.before_fault.any_reads == Staleness::default() {
+            true => Period::AfterFault,
+            false => Period::Usual,
+        }
+    }
+
+    /// Adds the values of a run, in the order of [`Period`].
+    pub(super) fn add_values(&mut self, seed: u64, run: &[Values; 3]) {
+        let periods = self.growing().into_iter().zip(run);
+        for (sums, run) in periods.filter(|(_, run)| run.stale[0] > 0) {
+            let counts = [run.stale, run.missed_own].into_iter().chain(run.old);
+            for (share, [tests, hits]) in sums.shares.into_iter().chain(sums.old).zip(counts) {
+                share.add_run(seed, tests, hits);
+            }
+            for (curve, reads) in sums.curves.into_iter().zip([&run.any, &run.own]) {
+                curve.add_run(seed, reads);
+            }
+        }
+    }
+
+    /// Adds the values of another survey.
+    pub(super) fn merge_values(&mut self, other: &Survey) {
+        let others = [
+            other.seen(Period::Whole),
+            other.before_fault.seen(),
+            other.after_fault.seen(),
+        ];
+        for (sums, other) in self.growing().into_iter().zip(others) {
+            let shares = [other.stale, other.missed_own].into_iter().chain(other.old);
+            for (share, other) in sums.shares.into_iter().chain(sums.old).zip(shares) {
+                share.merge(other);
+            }
+            for (curve, other) in sums
+                .curves
+                .into_iter()
+                .zip([other.any_reads, other.own_reads])
+            {
+                curve.merge(other);
+            }
+        }
+    }
+
+    fn growing(&mut self) -> [Growing<'_>; 3] {
+        let whole = Growing {
+            shares: [&mut self.stale, &mut self.missed_own],
+            old: &mut self.old,
+            curves: [&mut self.any_reads, &mut self.own_reads],
+        };
+        [
+            whole,
+            self.before_fault.growing(),
+            self.after_fault.growing(),
+        ]
+    }
+}
+
+impl Sums {
+    /// Whether no value was read.
+    pub fn is_empty(&self) -> bool {
+        self.stale.tests == 0
+    }
+
+    fn seen(&self) -> Seen<'_> {
+        Seen {
+            stale: &self.stale,
+            missed_own: &self.missed_own,
+            old: &self.old,
+            any_reads: &self.any_reads,
+            own_reads: &self.own_reads,
+        }
+    }
+
+    fn growing(&mut self) -> Growing<'_> {
+        Growing {
+            shares: [&mut self.stale, &mut self.missed_own],
+            old: &mut self.old,
+            curves: [&mut self.any_reads, &mut self.own_reads],
+        }
+    }
+}
+
+impl Values {
+    /// Adds a value.
+    pub fn add(&mut self, value: Value) {
+        let count = |[tests, hits]: &mut [u64; 2], is_hit: bool| {
+            *tests += 1;
+            *hits += u64::from(is_hit);
+        };
+        count(&mut self.stale, value.any.is_some_and(|(_, missed)| missed));
+        if let Some((after_us, missed)) = value.any {
+            self.any.add(after_us, missed, value.in_outage);
+        }
+        if let Some((after_us, missed)) = value.own {
+            count(&mut self.missed_own, missed);
+            self.own.add(after_us, missed, value.in_outage);
+        }
+        for (old, budget_us) in self.old.iter_mut().zip(BUDGETS_US) {
+            // Otherwise short runs would seem to have fewer old values.
+            if value.most_age_us > budget_us {
+                count(old, value.age_us > budget_us);
+            }
+        }
+    }
+
+    /// Removes all values, but keeps the memory.
+    pub fn clear(&mut self) {
+        (self.stale, self.missed_own, self.old) = Default::default();
+        self.any.clear();
+        self.own.clear();
+    }
+}

@@ -1,0 +1,68 @@
+//! What a crash does must not show in the usual figures, and what clients leave out meanwhile must not distort the others.
+
+use super::*;
+
+/// PostgreSQL in two regions. If `crashes`, its primary dies after 5 s, and nobody leads for 30 of 40 s.
+fn postgresql(preset: &str, policy: &str, crashes: bool) -> Survey {
+    let client = |number: usize| {
+        let region = ["here", "there"][number % 2];
+        json!({ "name": format!("C{number}"), "region": region,
+            "random": { "writes_per_s": 1, "reads_per_s": 5, "keys": ["x"] } })
+    };
+    let crash = crashes.then(|| json!({ "at_ms": 5000, "crash": "leader" }));
+    let scenario = read(json!({
+        "version": 1, "title": "T", "preset": preset,
+        "regions": [{ "name": "here", "nodes": 2 }, { "name": "there", "nodes": 1 }],
+        "protocol": { "failure_timeout_ms": 30_000 },
+        "network": { "replication_lag_ms": 200, "client_ms": 5 },
+        "reads": { "policy": policy },
+        "clients": (0..4).map(client).collect::<Vec<_>>(),
+        "script": Vec::from_iter(crash),
+        "limits": { "time_ms": if crashes { 40_000 } else { 5000 } }
+    }));
+    surveyed(&scenario, 0..100)
+}
+
+#[test]
+fn a_later_crash_does_not_change_what_reads_usually_miss() {
+    let [calm, crashed] = [false, true].map(|crashes| postgresql("postgresql-on", "any", crashes));
+    let [usual, before] = [&calm, &crashed].map(|survey| survey.seen(Period::Usual));
+    assert!(usual.missed_own.hits > 0);
+    assert_eq!((usual.own_reads, usual.old), (before.own_reads, before.old));
+    let after = crashed.seen(Period::AfterFault).stale;
+    assert!(after.tests > 0 && !calm.reads_after_faults());
+    assert_eq!(before.stale.tests + after.tests, crashed.stale.tests);
+    // In 5 s, no value can become more than 5 s old. So these runs can't tell.
+    assert_eq!(usual.old[2].estimate(), None);
+}
+
+#[test]
+fn as_many_writes_fail_in_an_outage_wherever_reads_go() {
+    for (policy, reads) in [("any", 0.0..0.03), ("leader", 0.66..0.76)] {
+        let survey = postgresql("postgresql", policy, true);
+        let share = |failed: &Share| failed.estimate().unwrap().value;
+        let failed = [&survey.failed_writes, &survey.failed_reads].map(share);
+        // Some of those from the last 2 s of the outage still get an answer.
+        assert!((0.66..0.76).contains(&failed[0]), "{policy}: {failed:?}");
+        assert!(reads.contains(&failed[1]), "{policy}: {failed:?}");
+    }
+}
+
+#[test]
+fn after_a_crash_no_latency_is_estimated() {
+    let survey = postgresql("postgresql", "any", true);
+    // A read gets its answer from overseas at worst, or none.
+    let slowest_us = survey.read_latency_after_fault.all().quantile(1.0);
+    assert!(slowest_us.is_some_and(|us| us < 150_000), "{slowest_us:?}");
+}
+
+#[test]
+fn a_percentile_is_certain_if_many_operations_take_the_longest_time() {
+    let mut latencies = Latencies::default();
+    for seed in 0..1000 {
+        let mut us = [20; 20];
+        us[0] = if seed % 3 == 0 { 20 } else { 200 };
+        latencies.add_run(seed, &us);
+    }
+    assert_eq!(latencies.quantile(0.999).unwrap().low, 200.0);
+}

@@ -1,0 +1,361 @@
+//! The results of one to four settings, side by side.
+
+use replication::ids::{NodeId, Place};
+use replication::promise::Promise;
+use replication::scenario::{ProtocolKind, ReadPolicy, Scenario};
+use replication::survey::{
+    AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, Outcomes, Period, Seen, Share, Staleness, Survey,
+    Timed,
+};
+
+use super::cells::{Cell, after, between, lasted, missed, part, share, time, typical, worst};
+use crate::quantity::{decimal, duration};
+use crate::settings::{ack_name, among_words, reads_name};
+
+/// Rows that belong together.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Group {
+    /// What they are about.
+    pub title: &'static str,
+    /// The rows.
+    pub rows: Vec<Row>,
+}
+
+/// One result for each of the settings.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Row {
+    /// Its name: "writes, median".
+    pub name: String,
+    /// Its value for each of the settings.
+    pub cells: Vec<Cell>,
+    /// The promise that it is about. A run that shows the result breaks it.
+    pub promise: Option<Promise>,
+    /// Whether it is only for readers who ask for all numbers.
+    pub is_detail: bool,
+}
+
+/// The results for all settings: the main ones, or all. A result is left out if no run has it.
+pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<Group> {
+    let mut table = Table {
+        surveys,
+        groups: Vec::new(),
+    };
+    let [misses, takes] = match table.any(&Survey::has_faults) {
+        true => [
+            "Until something fails: reads that miss a write",
+            "Until something fails: how long it takes",
+        ],
+        false => ["Reads that miss a write", "How long it takes"],
+    };
+    table.reads(misses, Period::Usual);
+    table.latencies(takes, Period::Usual);
+    table.failures();
+    table.reads(
+        "After a failure: reads that miss a write",
+        Period::AfterFault,
+    );
+    table.latencies(
+        "After a failure: how long it takes, if an answer comes",
+        Period::AfterFault,
+    );
+    table.whole_runs();
+    let is_shown = |row: &Row| {
+        (with_details || !row.is_detail) && row.cells.iter().any(|cell| !cell.value.is_empty())
+    };
+    table.groups.retain_mut(|group| {
+        group.rows.retain(is_shown);
+        !group.rows.is_empty()
+    });
+    table.groups
+}
+
+/// The settings that the results depend on most, in words. Designs may differ in more than the reader has chosen.
+pub fn designs(scenarios: &[&Scenario]) -> Group {
+    let row = |name: &str, words: fn(&Scenario) -> String| {
+        let cell = |scenario: &&Scenario| Cell {
+            value: words(scenario),
+            ..Cell::default()
+        };
+        Row::new(name, scenarios.iter().map(cell).collect())
+    };
+    let rows = vec![
+        row("Replicas", replicas),
+        row(
+            "“Done” waits for",
+            |Scenario {
+                 structure,
+                 settings,
+                 ..
+             }| match structure.kind {
+                ProtocolKind::SingleLeader => ack_name(settings.ack),
+                ProtocolKind::MultiLeader if structure.has_one_log() => {
+                    "a majority of the leaders".to_owned()
+                }
+                ProtocolKind::MultiLeader => "one leader".to_owned(),
+                ProtocolKind::Leaderless => among_words(settings.write_quorum, settings.w),
+            },
+        ),
+        row(
+            "Reads go to",
+            |Scenario {
+                 structure,
+                 settings,
+                 ..
+             }| match (structure.kind, settings.reads) {
+                (ProtocolKind::Leaderless, _) => among_words(settings.read_quorum, settings.r),
+                (_, ReadPolicy::Any) if structure.regions > 1 => {
+                    "any replica in any region, leaders too".to_owned()
+                }
+                (_, policy) => reads_name(policy).to_string(),
+            },
+        ),
+        row("Each run has", |scenario| {
+            let writes: f64 = scenario
+                .settings
+                .rates
+                .iter()
+                .map(|rates| rates.writes_per_s)
+                .sum();
+            let time = duration(scenario.limits.time.0);
+            match (writes * 100.0).round() as u64 {
+                0 => time,
+                writes => format!("{time}, {} writes a second", decimal(writes, 100)),
+            }
+        }),
+    ];
+    Group {
+        title: "What is compared",
+        rows,
+    }
+}
+
+/// "3", or "2 in us-east, 1 in eu-west".
+fn replicas(
+    Scenario {
+        structure, names, ..
+    }: &Scenario,
+) -> String {
+    if structure.regions < 2 {
+        return structure.nodes.to_string();
+    }
+    let regions = names.regions.iter().zip(0..).map(|(name, region)| {
+        let is_there = |node: &u8| structure.region_of(Place::Node(NodeId(*node))).0 == region;
+        format!(
+            "{} in {name}",
+            (0..structure.nodes).filter(is_there).count()
+        )
+    });
+    regions.collect::<Vec<_>>().join(", ")
+}
+
+impl Row {
+    fn new(name: &str, cells: Vec<Cell>) -> Self {
+        Row {
+            name: name.to_owned(),
+            cells,
+            promise: None,
+            is_detail: false,
+        }
+    }
+
+    fn about(&mut self, promise: Promise) -> &mut Self {
+        self.promise = Some(promise);
+        self
+    }
+
+    fn detail_if(&mut self, is_detail: bool) {
+        self.is_detail = is_detail;
+    }
+}
+
+/// The table while it is built.
+struct Table<'a> {
+    surveys: &'a [&'a Survey],
+    groups: Vec<Group>,
+}
+
+/// The reads that miss some kind of write: all of them, and by the time since.
+type Misses = for<'a> fn(Seen<'a>) -> (&'a Share, &'a Staleness);
+/// How writes or reads ended.
+type Operations = fn(&Survey) -> &Outcomes;
+/// How many of them ended in some way.
+type Ended = fn(&Outcomes) -> u64;
+
+impl Table<'_> {
+    fn group(&mut self, title: &'static str) {
+        self.groups.push(Group {
+            title,
+            rows: Vec::new(),
+        });
+    }
+
+    fn row(&mut self, name: &str, cell: &dyn Fn(&Survey) -> Cell) -> &mut Row {
+        let cells = self.surveys.iter().map(|survey| cell(survey)).collect();
+        let group = self.groups.last_mut().expect("a title comes first");
+        group.rows.push_mut(Row::new(name, cells))
+    }
+
+    fn any(&self, holds: &dyn Fn(&Survey) -> bool) -> bool {
+        self.surveys.iter().any(|survey| holds(survey))
+    }
+
+    fn reads(&mut self, title: &'static str, period: Period) {
+        self.group(title);
+        let is_usual = period == Period::Usual;
+        let kinds: [(&str, Misses, Promise); 2] = [
+            (
+                "the reader’s own write",
+                |seen| (seen.missed_own, seen.own_reads),
+                Promise::ReadYourWrites,
+            ),
+            (
+                "anybody’s write",
+                |seen| (seen.stale, seen.any_reads),
+                Promise::Linearizable,
+            ),
+        ];
+        for (write, of, promise) in kinds {
+            self.row(&format!("{write}, at any time"), &|survey| {
+                share(of(survey.seen(period)).0)
+            })
+            .about(promise);
+            let buckets = AFTER_US.windows(2);
+            for bucket in buckets.filter(|bucket| MOMENTS_US.contains(&bucket[0])) {
+                let us = bucket[0];
+                let is_main = is_usual
+                    && promise == Promise::ReadYourWrites
+                    && (50_000..=1_000_000).contains(&us);
+                let name = format!("{write}, after {}", between(us, bucket[1]));
+                let cell = |survey: &Survey| missed(of(survey.seen(period)).1.at(us), "");
+                self.row(&name, &cell).about(promise).detail_if(!is_main);
+            }
+            let name = format!("{write}, at worst after {} or more", duration(LATE_US));
+            let cell = |survey: &Survey| {
+                let worst = of(survey.seen(period)).1.worst_from(LATE_US);
+                let when = worst.as_ref().map(after).unwrap_or_default();
+                missed(worst, &when)
+            };
+            self.row(&name, &cell).about(promise).detail_if(true);
+        }
+        for (place, us) in BUDGETS_US.into_iter().enumerate() {
+            if self.any(&|survey| survey.seen(period).old[place].hits > 0) {
+                let name = format!("a write that is more than {} old", duration(us));
+                self.row(&name, &|survey| share(&survey.seen(period).old[place]))
+                    .detail_if(!is_usual);
+            }
+        }
+    }
+
+    fn latencies(&mut self, title: &'static str, period: Period) {
+        self.group(title);
+        let ranks = [
+            ("median", 0.5),
+            ("99th percentile", 0.99),
+            ("99.9th percentile", 0.999),
+        ];
+        let is_usual = period == Period::Usual;
+        let kinds = match is_usual {
+            true => [Timed::Writes, Timed::Reads],
+            false => [Timed::WritesAfterFault, Timed::ReadsAfterFault],
+        };
+        for (what, timed) in ["writes", "reads"].into_iter().zip(kinds) {
+            for region in Survey::regions_of(self.surveys) {
+                let from = region.map_or_else(String::new, |region| format!(" from {region}"));
+                for (rank, share) in ranks {
+                    let is_main = match is_usual {
+                        true => share != 0.99,
+                        false => share == 0.5 && timed == Timed::WritesAfterFault,
+                    };
+                    let cell = |survey: &Survey| {
+                        time(survey, survey.latency(timed, region).quantile(share))
+                    };
+                    self.row(&format!("{what}{from}, {rank}"), &cell)
+                        .detail_if(!is_main);
+                }
+            }
+        }
+    }
+
+    fn failures(&mut self) {
+        // If nothing fails, "0 %" would look like a promise.
+        let has_failed = |survey: &Survey| {
+            survey.has_faults() || survey.lost_writes.some.hits + survey.outage_us.some.hits > 0
+        };
+        if !self.any(&has_failed) {
+            return;
+        }
+        self.group("When something fails");
+        self.row("Runs that lose an acknowledged write", &|survey| {
+            share(&survey.lost_writes.some)
+        })
+        .about(Promise::NoAckedWriteLost);
+        if self.any(&|survey| survey.may_return.hits > 0) {
+            self.row("Of these: it returns if its leader does", &|survey| {
+                share(&survey.may_return)
+            });
+        }
+        let writes = |writes: u64| writes.to_string();
+        self.row("Writes lost in such a run: median", &|survey| {
+            typical(&survey.lost_writes, &writes)
+        });
+        self.row("Writes lost in such a run: most so far", &|survey| {
+            worst(&survey.lost_writes, &writes)
+        });
+        self.row("The oldest lost write was “done” for", &|survey| {
+            worst(&survey.lost_us, &duration)
+        });
+        // One region may still write while another can't.
+        let who = match self.any(&|survey| survey.premises.client_regions > 1) {
+            true => "a region can’t",
+            false => "nobody can",
+        };
+        self.row(
+            &format!("Time in which {who} write: median"),
+            &|survey| match survey.longest_outage_us.some.hits {
+                0 => Cell {
+                    value: "none".to_owned(),
+                    ..Cell::default()
+                },
+                _ => typical(&survey.longest_outage_us, &|us| lasted(survey, us)),
+            },
+        );
+        self.row(&format!("Time in which {who} write: most"), &|survey| {
+            worst(&survey.longest_outage_us, &|us| lasted(survey, us))
+        });
+    }
+
+    fn whole_runs(&mut self) {
+        self.group("In whole runs");
+        let kinds: [(&str, Operations); 2] = [
+            ("writes", |survey| &survey.writes),
+            ("reads", |survey| &survey.reads),
+        ];
+        let ends: [(&str, Ended); 2] = [
+            ("that are refused", |outcomes| outcomes.refused),
+            ("without an answer", Outcomes::unanswered),
+        ];
+        for (what, of) in kinds {
+            for (how, ended) in ends {
+                if self.any(&|survey| ended(of(survey)) > 0) {
+                    self.row(&format!("{what} {how}"), &|survey| {
+                        part((ended(of(survey)), of(survey).all()))
+                    });
+                }
+            }
+        }
+        if self.any(&|survey| survey.dropped.hits > 0) {
+            let name = "“done” writes that a conflict drops";
+            self.row(name, &|survey| share(&survey.dropped))
+                .about(Promise::NoSilentOverwrite);
+        }
+        self.group("Runs that break a promise at least once");
+        let first = self.surveys.first().into_iter();
+        for (place, fared) in first.flat_map(|survey| &survey.promises).enumerate() {
+            let is_broken = self.any(&|survey| survey.promises[place].runs.hits > 0);
+            let name = format!("{}: broken in", fared.promise.title());
+            self.row(&name, &|survey| share(&survey.promises[place].runs))
+                .about(fared.promise)
+                .detail_if(!is_broken && fared.promise != Promise::ReadYourWrites);
+        }
+    }
+}
