@@ -176,3 +176,11 @@ export async function fingerprints(page, document, seeds) {
     return Promise.all(seeds.map((seed) => core.fingerprint(text, seed)));
   }, { text: JSON.stringify(document), seeds });
 }
+
+/**
+ * Unfolds all groups of settings.
+ * @param {import('@playwright/test').Page} page
+ */
+export const unfoldAll = (page) => page.locator('.knobs details').evaluateAll((all) => {
+  for (const group of all) group.setAttribute('open', '');
+});

@@ -1,6 +1,6 @@
 // The knobs from the visitor's view. Tests in `crates/controls` check what each of them writes into the scenario.
 import { test, expect } from '../fixtures.mjs';
-import { documentOf, fingerprints, load, now_us, open, scrub, stageInWords } from '../helpers.mjs';
+import { documentOf, fingerprints, load, now_us, open, scrub, stageInWords, unfoldAll } from '../helpers.mjs';
 
 const SEED = 5;
 const busy = (name, keys, more = {}) => ({ name, random: { writes_per_s: 6, reads_per_s: 8, keys }, ...more });
@@ -28,9 +28,6 @@ const none = scenario(
 
 const choose = (page, id, value) => page.locator(`#${id} input[value=${value}]`).check({ force: true });
 const slide = (page, id, place) => page.locator(`#${id}`).fill(String(place));
-const unfoldAll = (page) => page.locator('.knobs details').evaluateAll((all) => {
-  for (const group of all) group.setAttribute('open', '');
-});
 
 test('a choice, a slider, a box and a list write into the scenario, and the run is another one', { tag: '@once' }, async ({ page }) => {
   await open(page);

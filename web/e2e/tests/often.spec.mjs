@@ -1,7 +1,7 @@
 // "How often?": many runs of the settings, next to others that the visitor has kept.
 import { readFileSync } from 'node:fs';
 import { test, expect } from '../fixtures.mjs';
-import { now_us, open } from '../helpers.mjs';
+import { now_us, open, unfoldAll } from '../helpers.mjs';
 
 /** @param {import('@playwright/test').Page} page */
 async function ask(page) {
@@ -12,6 +12,15 @@ async function ask(page) {
 
 /** @param {import('@playwright/test').Page} page */
 const runs = async (page) => Number(/^\d+/.exec(await page.locator('.often > .row > span').innerText())?.[0]);
+
+/**
+ * How many sheets of paper the page fills.
+ * @param {import('@playwright/test').Page} page
+ */
+async function sheets(page) {
+  const pdf = (await page.pdf({ format: 'A4', preferCSSPageSize: true })).toString('latin1');
+  return pdf.match(/\/Type\s*\/Page\b/g)?.length;
+}
 
 test('runs are made until there are enough, and can be stopped', { tag: '@firefox' }, async ({ page, axe }) => {
   await ask(page);
@@ -152,10 +161,33 @@ test('four settings fit on one page of paper', { tag: '@once' }, async ({ page }
   }
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(50);
   await expect(page.getByText('To keep these too, remove one.')).toBeVisible();
-  const pdf = (await page.pdf({ format: 'A4', preferCSSPageSize: true })).toString('latin1');
-  expect(pdf.match(/\/Type\s*\/Page\b/g)).toHaveLength(1);
+  expect(await sheets(page)).toBe(1);
   await page.getByRole('button', { name: 'Remove all other columns' }).click();
   await expect(page.getByLabel('Name of these settings')).toHaveCount(0);
+});
+
+test('four designs in two regions, with a crash, fit on one page of paper until all numbers are asked for', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#everyone-reads-and-writes?often=');
+  await page.locator('#preset').selectOption('postgresql');
+  await unfoldAll(page);
+  for (const [slider, comes] of [['lag-spikes', 'lag-spikes-together'], ['regions', 'region-0']]) {
+    await page.locator(`#${slider}`).press('ArrowRight');
+    await expect(page.locator(`#${comes}`)).toBeVisible();
+  }
+  await page.getByLabel('In each run, a replica crashes').check();
+  for (const [place, preset] of ['postgresql-on', 'cassandra-quorum', 'cassandra-local-quorum'].entries()) {
+    await page.getByRole('button', { name: 'Keep these to compare' }).click();
+    await page.locator('#preset').selectOption(preset);
+    await expect(page.getByLabel('Name of these settings')).toHaveCount(place + 2);
+  }
+  await expect(page.getByRole('cell', { name: '…' })).toHaveCount(0, { timeout: 20_000 });
+  await page.getByRole('button', { name: 'Stop', exact: true }).click();
+  await expect(page.getByRole('row', { name: /^Replicas/ })).toContainText('2 in us-east, 1 in eu-west');
+  expect(await sheets(page)).toBe(1);
+  const details = page.getByRole('row', { name: /, 99th percentile/ });
+  await expect(details).toHaveCount(0);
+  await page.getByLabel('Show all numbers and settings').check();
+  await expect(details).toHaveCount(8);
 });
 
 test('a search says what can ever happen, and shows the shortest run', { tag: '@firefox' }, async ({ page, axe }) => {
