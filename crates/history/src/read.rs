@@ -714,6 +714,10 @@ impl Line {
             _ if is_write(&op) => Ok("write"),
             "read" | "r" | "get" => Ok("read"),
             "cas" => Ok("cas"),
+            "op" | "operation" => {
+                let allowed = format!("{OPS}. If this line repeats the header, delete it");
+                Err(self.trouble("op", quoted(&op), &allowed))
+            }
             _ => Err(self.trouble("op", quoted(&op), OPS)),
         }
     }

@@ -61,7 +61,7 @@ pub(super) fn not_utf_8(bytes: &[u8], at: usize) -> Trouble {
     let begin = before.iter().rposition(|byte| *byte == b'\n');
     let start = String::from_utf8_lossy(&before[begin.map_or(0, |at| at + 1)..]);
     let value = format!("character {}", start.chars().count() + 1);
-    let allowed = "text in UTF-8. Save the file as UTF-8";
+    let allowed = "only UTF-8. Save the file as UTF-8";
     trouble(line, "the line", value, allowed)
 }
 

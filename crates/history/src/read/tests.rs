@@ -161,7 +161,7 @@ fn blank_lines_count_and_marks_of_other_systems_are_tolerated() {
     let latin = [WRITE.as_bytes(), b"\n{\"session\":\"\xe9\"}"].concat();
     assert_eq!(
         read(&latin).unwrap_err().to_string(),
-        "line 2: the line: character 13 is not allowed: text in UTF-8. Save the file as UTF-8"
+        "line 2: the line: character 13 is not allowed: only UTF-8. Save the file as UTF-8"
     );
 }
 
@@ -779,7 +779,7 @@ fn a_file_that_is_no_text_is_refused_for_that() {
     let table = b"session;op;key;value;invoke;return\nJ\xfcrgen;write;x;1;0;1\n";
     assert_eq!(
         read(table).unwrap_err().to_string(),
-        "line 2: the line: character 2 is not allowed: text in UTF-8. Save the file as UTF-8"
+        "line 2: the line: character 2 is not allowed: only UTF-8. Save the file as UTF-8"
     );
     for (first, said) in [
         (
