@@ -93,10 +93,18 @@ pub fn fit(text: &str, face: Face, size: f64, room: f64) -> String {
         return text.to_owned();
     }
     let mut kept: Vec<char> = text.chars().collect();
+    // Names often differ only in a number at their end.
+    let number = &text[text
+        .trim_end_matches(|next: char| next.is_ascii_digit())
+        .len()..];
+    let is_name = number.len() <= 3 && number != text && !text.contains(' ');
     while kept.pop().is_some() {
         let mut shorter: String = kept.iter().collect();
         shorter.truncate(shorter.trim_end().len());
         shorter.push('…');
+        if is_name && kept.len() > 2 {
+            shorter.push_str(number);
+        }
         if width(&shorter, face, size) <= room {
             return shorter;
         }
@@ -226,5 +234,6 @@ mod tests {
     #[test]
     fn no_room_is_no_text() {
         assert_eq!(fit("Alice", Face::Plain, 12.0, 0.0), "");
+        assert!(fit("checkout-service-12", Face::Plain, 12.0, 70.0).ends_with("…12"));
     }
 }
