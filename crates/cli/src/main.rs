@@ -69,15 +69,27 @@ fn main() -> ExitCode {
     let printed = print(&outcome.print);
     let complaints = outcome.complaints.iter().cloned();
     let complaints: Vec<String> = complaints.chain(printed.as_ref().err().cloned()).collect();
-    for complaint in &complaints {
-        // If this fails too, there is no way left to report it.
-        let _ = writeln!(io::stderr(), "replicascope: {}", plain(complaint));
-    }
+    complaints.iter().for_each(|complaint| complain(complaint));
     ExitCode::from(if printed.is_ok() {
         outcome.exit
     } else {
         BAD_INPUT
     })
+}
+
+fn complain(complaint: &str) {
+    // If this fails too, there is no way left to report it.
+    let _ = writeln!(io::stderr(), "replicascope: {}", plain(complaint));
+}
+
+/// Says what may be wrong with a scenario. Call it before the runs, which can take long.
+fn warn(file: &str, scenario: &Scenario) {
+    let names = &scenario.names;
+    let alike = alike("clients", &names.clients).or_else(|| alike("keys", &names.keys));
+    let doubts = [scenario.too_late(), alike.or_else(|| scenario.unwritten())];
+    for doubt in doubts.into_iter().flatten() {
+        complain(&format!("{file}: {doubt}"));
+    }
 }
 
 fn carry_out(command: Command) -> Result<Outcome, Vec<String>> {
@@ -126,6 +138,7 @@ fn logged(run: &dyn Run) -> Outcome {
 fn run_one(arguments: &RunArguments) -> Result<Outcome, String> {
     let file = &arguments.file;
     let scenario = load_changed(file, &arguments.changes)?;
+    warn(&shown(file), &scenario);
     let scenario = Arc::new(scenario);
     let seed = match &arguments.seeds {
         Seeds::Each(seeds) => {
@@ -160,17 +173,13 @@ fn run_one(arguments: &RunArguments) -> Result<Outcome, String> {
             .map(|unmet| format!("{}: {unmet}", shown(file)))
             .collect();
     }
-    let names = &scenario.names;
-    let alike = alike("clients", &names.clients).or_else(|| alike("keys", &names.keys));
-    let names = alike.or_else(|| scenario.unwritten());
-    let names = names.map(|names| format!("{}: {names}", shown(file)));
-    outcome.complaints.extend(names);
     Ok(outcome)
 }
 
 /// Tries the known fixes for the promises that a run breaks. The command succeeds even if no fix helps.
 fn fix(arguments: &FixesArguments) -> Result<Outcome, String> {
     let scenario = Arc::new(load(&arguments.file)?);
+    warn(&shown(&arguments.file), &scenario);
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let fixes = Fixes::of(&scenario, seed, arguments.promise);
     Ok(Outcome::fine(if arguments.json {
@@ -194,6 +203,7 @@ fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
     let mut failed = 0;
     for (file, scenario) in files.iter().zip(loaded.into_iter().flatten()) {
         let (file, seed) = (shown(file), scenario.seed);
+        warn(&file, &scenario);
         let run = run_to_the_end(&Arc::new(scenario), seed);
         let mut unmet = unmet(run.as_ref());
         unmet.extend(goal_missed(run.scenario()));

@@ -465,3 +465,23 @@ fn clients_that_look_the_same_are_named() {
     let said = "\"Alice\" and \"Alice\\u{200b}\" count as two clients.";
     assert!(given.stderr.contains(said), "{given:?}");
 }
+
+#[test]
+fn each_command_says_that_a_crash_comes_after_the_end_of_the_run() {
+    let mut scenario = document();
+    scenario["script"] = json!([{ "at_ms": 15_000, "crash": "leader" }]);
+    let said = "/script/0 never happens: it waits until 15000 ms, but the run ends at ";
+    for command in [
+        "run -",
+        "run - --log",
+        "run - --seeds 0..2",
+        "check -",
+        "fixes - --promise convergence",
+        "survey - --seeds 0..2",
+    ] {
+        let arguments: Vec<&str> = command.split(' ').collect();
+        let given = replicascope(&arguments, scenario.to_string().as_bytes());
+        assert!(given.stderr.contains(said), "{command}: {given:?}");
+        assert_eq!(given.stdout.contains(said), arguments[0] == "survey");
+    }
+}

@@ -3,12 +3,14 @@
 use history::alike;
 use replication::scenario::Scenario;
 
-/// A sentence about names that look alike, or about a key that clients read and nobody writes.
+/// Sentences about names that look alike, a key that clients read and nobody writes, and plans for after the end of the run.
 pub fn doubt(scenario: &Scenario) -> Option<String> {
     let names = &scenario.names;
-    alike("clients", &names.clients)
+    let names = alike("clients", &names.clients)
         .or_else(|| alike("keys", &names.keys))
-        .or_else(|| scenario.unwritten())
+        .or_else(|| scenario.unwritten());
+    let doubts = scenario.too_late().into_iter().chain(names);
+    doubts.reduce(|one, other| one + " " + &other)
 }
 
 #[cfg(test)]
@@ -35,6 +37,21 @@ mod tests {
         assert!(clients.is_some_and(|said| said.contains("count as two clients")));
         let keys = said(["Alice", "Bob"], ["comment", "coment"]);
         assert!(keys.is_some_and(|said| said.starts_with("Clients read \"coment\"")));
+    }
+
+    #[test]
+    fn a_step_after_the_end_of_the_run_is_doubted() {
+        let steps =
+            json!([{ "wait_ms": 3000, "write": { "x": 1 } }, { "wait_ms": 3000, "read": ["x"] }]);
+        let said = |time_ms: u32| {
+            let scenario = Scenario::from_document(json!({
+                "version": 1, "title": "T", "protocol": { "kind": "single_leader" },
+                "clients": [{ "name": "Ann", "does": steps }], "limits": { "time_ms": time_ms }
+            }));
+            doubt(&scenario.expect("it can run"))
+        };
+        assert!(said(5000).is_some_and(|said| said.starts_with("/clients/0/does/1 never happens")));
+        assert_eq!(said(7000), None);
     }
 
     #[test]

@@ -24,7 +24,7 @@ use replication::survey::{Asked, Survey, Surveyor};
 use serde_json::Value as Json;
 
 use crate::arguments::{MergeArguments, Shape, SurveyArguments};
-use crate::{INTERRUPTED, Outcome, bytes_of, load, plain, shown};
+use crate::{INTERRUPTED, Outcome, bytes_of, load, plain, shown, warn};
 use document::Document;
 use progress::Progress;
 
@@ -73,6 +73,9 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     }
     if !refused.is_empty() {
         return Err(refused);
+    }
+    for (file, scenario) in &scenarios {
+        warn(file, scenario);
     }
     let seeds = arguments.shard.of(&arguments.seeds);
     let is_stopped = stop_with_ctrl_c();

@@ -29,6 +29,7 @@ mod shown_as;
 pub(crate) mod systems;
 #[cfg(test)]
 mod tests;
+mod too_late;
 mod typed;
 mod types;
 mod unwritten;
