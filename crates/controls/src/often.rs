@@ -3,6 +3,7 @@
 //! A lab has a line for the current settings, and one for each of the settings that the visitor keeps to compare. It
 //! does not make the runs itself: the caller asks for a [`Batch`] and brings the result.
 
+mod conditions;
 mod link;
 mod premises;
 
@@ -170,6 +171,10 @@ impl Lab {
     /// Adds a crash of the leader to each run, or removes it. All runs start again.
     pub fn crash(&mut self, crashes: bool) {
         self.crashes = crashes;
+        self.start_again();
+    }
+
+    fn start_again(&mut self) {
         for line in take(&mut self.lines) {
             self.add(&line.settings, &line.name, None);
         }
@@ -416,7 +421,11 @@ pub fn name_of(store: &Store) -> String {
     while let Some(branch) = next {
         next = branch.parent.and_then(|id| branches.get(id));
         let is_story = next.is_none() && store.compared.is_empty();
-        if is_story || branch.scenario.structure.kind != scenario.structure.kind {
+        if branch.scenario.structure.kind != scenario.structure.kind {
+            // The kind of replication says more than a later change.
+            return scene::change_words(&branch.scenario, scenario, (0, 0));
+        }
+        if is_story {
             break;
         }
         let document = branch.scenario.in_force(SimTime::ZERO);

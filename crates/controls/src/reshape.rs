@@ -6,6 +6,8 @@ mod delays;
 mod replicas;
 mod script;
 
+pub(crate) use delays::LAG;
+
 use replication::scenario::{ProtocolKind, Scenario, limits};
 use serde_json::{Map, Value as Json, json};
 

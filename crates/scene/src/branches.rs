@@ -254,7 +254,7 @@ impl Branches {
 /// The change that made one run from another, in a few words: "crash L at 1.200 s", "seed 8", "5 copies".
 pub fn change_words(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> String {
     let (seed_before, seed_after) = seeds;
-    if seed_before != seed_after {
+    if seed_before != seed_after && before.structure == after.structure {
         return format!("seed {seed_after}");
     }
     if before.title != after.title && before.clients != after.clients {
@@ -323,6 +323,9 @@ fn structure_words(before: &Scenario, after: &Scenario) -> String {
     }
     if was.regions != is.regions {
         return count(is.regions.into(), "region", "regions");
+    }
+    if was.keys != is.keys {
+        return count(is.keys.into(), "key", "keys");
     }
     let words = if was.conflicts != is.conflicts {
         match is.conflicts {

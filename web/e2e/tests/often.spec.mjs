@@ -60,7 +60,7 @@ test('a result leads to a run that shows it', { tag: '@once' }, async ({ page })
 
 test('an example shows the promise that was asked for, and leads back to the same runs', { tag: '@once' }, async ({ page }) => {
   await page.goto('./#everyone-reads-and-writes?often=');
-  await page.getByLabel('In each run, a replica crashes half-way: the leader, if there is one').check();
+  await page.getByLabel('In each run, a replica crashes: the leader, if there is one').check();
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(100);
   await page.getByRole('button', { name: 'Stop', exact: true }).click();
   const made = await runs(page);
@@ -98,20 +98,21 @@ test('the address leads to the same settings and numbers', { tag: '@once' }, asy
   // It makes 20,000 runs twice.
   test.slow();
   await ask(page);
-  const row = page.getByRole('row', { name: /^Acknowledged writes survive/ });
+  const row = page.getByRole('row', { name: /^Runs that lose an acknowledged write/ });
   await page.getByRole('button', { name: 'Keep these to compare' }).click();
   await page.locator('#reads input[value=leader]').check({ force: true });
-  await page.getByLabel('In each run, a replica crashes half-way: the leader, if there is one').check();
+  await page.getByLabel('In each run, a replica crashes: the leader, if there is one').check();
   await expect(page.locator('.often > .row [role=status]')).toHaveText('20000 runs', { timeout: 60_000 });
   const cells = await row.getByRole('cell').allInnerTexts();
   await expect(page).toHaveURL(/often=/);
   // Its address is only for paper.
   const printed = page.locator('.often > .address');
   await expect(printed).toBeHidden();
-  await expect(printed).toContainText('often=');
+  expect((await page.pdf()).toString('latin1')).toMatch(/\/URI \(http[^)]*often=/);
+  const link = String(await printed.getAttribute('href'));
 
-  await page.reload();
-  await expect(page.getByLabel('In each run, a replica crashes half-way: the leader, if there is one')).toBeChecked({ timeout: 20_000 });
+  await page.goto(link);
+  await expect(page.getByLabel('In each run, a replica crashes: the leader, if there is one')).toBeChecked({ timeout: 20_000 });
   await expect(page.locator('.often > .row [role=status]')).toHaveText('20000 runs', { timeout: 60_000 });
   expect(await row.getByRole('cell').allInnerTexts()).toEqual(cells);
   expect(cells[0]).not.toMatch(/^0 %/);
@@ -144,6 +145,18 @@ test('another system beside this one keeps the crash, and a column can have anot
   await names.nth(1).blur();
   await expect(page.getByRole('columnheader', { name: '(c) quorum' })).toBeVisible();
   await expect(page.locator('.often')).not.toContainText('their script is not that of the first');
+});
+
+test('a corrected assumption can be given to all columns', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#everyone-reads-and-writes?often=');
+  await page.getByRole('button', { name: 'Keep these to compare' }).click();
+  await page.locator('#reads input[value=leader]').check({ force: true });
+  const lags = page.getByRole('row', { name: /^Lag/ }).getByRole('cell');
+  await expect(lags).toHaveText(['100 ms', '100 ms'], { timeout: 20_000 });
+  await page.locator('#lag').press('ArrowRight');
+  await expect(lags).toHaveText(['100 ms', '120 ms']);
+  await page.getByRole('button', { name: 'Use this network and these clients in all columns' }).click();
+  await expect(lags).toHaveText(['120 ms', '120 ms']);
 });
 
 test('another kind of replication has delays of its own, and the page says so', { tag: '@once' }, async ({ page }) => {

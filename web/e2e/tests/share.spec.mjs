@@ -168,7 +168,7 @@ test('beside the results of many runs, the saved story does what these runs did'
   const story = 'The story, to open again (JSON)';
   const script = async () => JSON.parse((await save(page, story)).content.toString()).script ?? [];
   await page.goto('./#everyone-reads-and-writes?often=');
-  const crash = page.getByLabel('In each run, a replica crashes half-way');
+  const crash = page.getByLabel('In each run, a replica crashes');
   await crash.check();
   const [last] = (await script()).slice(-1);
   expect(last.crash).toBe('leader');

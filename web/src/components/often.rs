@@ -78,8 +78,10 @@ pub fn Often(props: &OfDesk) -> Html {
         let names: Vec<&str> = lines.iter().map(|line| line.name.as_str()).collect();
         let notes = notes(&surveys, &names);
         let chart = curves(&surveys, (width, HEIGHT));
-        let scenarios: Vec<&Scenario> = lines.iter().map(|line| &*line.scenario).collect();
-        let groups = (lines.len() > 1).then(|| designs(&scenarios));
+        let scenarios = lines
+            .iter()
+            .map(|line| (&*line.scenario, &line.survey.premises));
+        let groups = (lines.len() > 1).then(|| designs(&scenarios.collect::<Vec<_>>()));
         let groups = groups.into_iter().chain(table(&surveys, *has_details));
         let shown = Shown {
             has_curve: chart.is_some(),
@@ -130,7 +132,7 @@ pub fn Often(props: &OfDesk) -> Html {
                     { listed(premises(lines), "notes quiet-words") }
                 }
                 <p class="quiet-words">{ "The small numbers are the 95 % confidence interval: the true value is likely in that range. The address of this page leads to the same settings. Once the runs have stopped, it leads to the same numbers too." }</p>
-                <a class="address" href={address.clone()}>{ address }</a>
+                <a class="address" href={address}>{ format!("Open this comparison at {} (in a PDF, click here)", platform::site()) }</a>
             </section>
         }
     })
@@ -146,7 +148,10 @@ fn use_address(desk: &Desk, scenario: &Arc<Scenario>, is_going: bool) -> String 
         lab.to_link(is_going)
     });
     links::set_often(&link);
-    let address = format!("{}#{}", platform::site(), links::address(desk, true));
+    // In a PDF, a link to the very page that was printed would lead nowhere. So this one differs in its query.
+    let site = platform::site();
+    let query = if site.contains('?') { '&' } else { '?' };
+    let address = format!("{site}{query}print#{}", links::address(desk, true));
     let desk = desk.clone();
     use_effect_with(link, move |_| {
         late::with(Later::Pages, move |pages| (pages.follow)(&desk));
@@ -225,18 +230,11 @@ fn buttons(lab: &Lab, work: &UseStateHandle<Work>, redraw: &UseForceUpdateHandle
             redraw.force_update();
         })
     };
-    let crash = {
+    // These changes need new runs.
+    let anew = |change: fn(&mut Lab)| {
         let (work, redraw) = (work.setter(), redraw.clone());
-        Callback::from(move |_: Event| {
-            with_lab(|lab| lab.crash(!lab.crashes()));
-            work.set(Work::Going);
-            redraw.force_update();
-        })
-    };
-    let reads = {
-        let (work, redraw) = (work.setter(), redraw.clone());
-        Callback::from(move |_: MouseEvent| {
-            with_lab(Lab::each_read);
+        Callback::from(move |()| {
+            with_lab(change);
             work.set(Work::Going);
             redraw.force_update();
         })
@@ -266,8 +264,9 @@ fn buttons(lab: &Lab, work: &UseStateHandle<Work>, redraw: &UseForceUpdateHandle
             <button type="button" disabled={columns == LINES_MAX} onclick={keep}>{ if lab.keeps { "Don’t keep these" } else { "Keep these to compare" } }</button>
             if columns == LINES_MAX { <em>{ format!("There is room for {LINES_MAX} columns. To keep these too, remove one.") }</em> }
             if columns > 2 { <button type="button" onclick={forget_others}>{ "Remove all other columns" }</button> }
-            if lab.other_reads() > 0 { <button type="button" onclick={reads}>{ "A column for each kind of read" }</button> }
-            <label class="flip"><input type="checkbox" checked={lab.crashes()} onchange={crash}/><span>{ "In each run, a replica crashes half-way: the leader, if there is one" }</span></label>
+            if lab.other_reads() > 0 { <button type="button" onclick={anew(Lab::each_read).reform(drop)}>{ "A column for each kind of read" }</button> }
+            if lab.has_other_conditions() { <button type="button" onclick={anew(Lab::share_conditions).reform(drop)}>{ "Use this network and these clients in all columns" }</button> }
+            <label class="flip"><input type="checkbox" checked={lab.crashes()} onchange={anew(|lab| lab.crash(!lab.crashes())).reform(drop)}/><span>{ "In each run, a replica crashes: the leader, if there is one" }</span></label>
         </div>
     }
 }

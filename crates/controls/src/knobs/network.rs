@@ -80,7 +80,7 @@ const PLACES: [(&[&str], &str, &str); 5] = [
     (
         &[],
         "Not known",
-        "Monitoring often shows only how long it is. Half of it counts as not sent yet: if the leader crashes, that half is lost. “Done” does not wait for it.",
+        "Monitoring often shows only how long it is. Half of it counts as not sent yet: if the leader crashes, that half is lost. If “done” waits for a follower, it does not wait for the usual lag, but for half of each rise.",
     ),
     (
         &["unsent", "unapplied"],

@@ -11,7 +11,7 @@ use serde_json::{Map, Value as Json, json};
 use super::fields_of;
 
 /// The settings that describe replication lag.
-const LAG: [&str; 5] = [
+pub(crate) const LAG: [&str; 5] = [
     "/network/replication_lag_ms",
     "/network/lag_split",
     "/network/lag_spikes",

@@ -8,13 +8,17 @@ use super::regions::with_clients;
 use crate::ground::delay::Delay;
 use crate::ground::ids::{KeyId, KeySet, NodeId, Place, RegionId};
 use crate::scenario::{
-    Ack, AckWhen, Act, Among, Deed, Does, Intervention, ProtocolKind, ReadPolicy, Scenario,
+    Ack, AckWhen, Act, Among, Deed, Does, Intervention, Promotion, ProtocolKind, ReadPolicy,
+    Scenario, Token, Visible,
 };
 
 /// Facts about a scenario that are the same under every seed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Premises {
+    /// A sentence about what the scenario plans for after the end of its runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub too_late: Option<String>,
     /// How many clients there are.
     pub clients: usize,
     /// In how many regions they are.
@@ -42,6 +46,12 @@ pub struct Premises {
     pub halves_lag: bool,
     /// Whether "done" waits for a follower, but not for the usual lag, because the scenario does not say where that is.
     pub skips_lag: bool,
+    /// Whether "done" waits for some followers, but a failover may promote one of the others.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub may_promote_others: bool,
+    /// Whether a follower can show a write before its leader, and a session token does not notice that.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub leader_shows_later: bool,
     /// With leaders: how high the lag rises now and then, and how often, in microseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub spikes_us: Option<[u64; 2]>,
@@ -96,6 +106,7 @@ impl Premises {
         let settings = &scenario.settings;
         let network = &settings.network;
         let has_leaders = scenario.structure.kind != ProtocolKind::Leaderless;
+        let has_one_leader = scenario.structure.kind == ProtocolKind::SingleLeader;
         let both = |one, other| Some([median_us(one)?, median_us(other)?]);
         let keys = keys(scenario);
         let conflicts = reach(scenario, &keys, |(_, written)| written);
@@ -103,6 +114,7 @@ impl Premises {
         let written = keys.iter().flat_map(|(_, written)| written.iter());
         written.for_each(|key| written_keys.insert(key));
         Premises {
+            too_late: scenario.too_late(),
             clients: scenario.clients.len(),
             client_regions: with_clients(scenario).len(),
             reads: reach(scenario, &keys, |(read, _)| read),
@@ -116,7 +128,7 @@ impl Premises {
                 ReadPolicy::LagBudget { report_us, .. } => Some([report_us, settings.heartbeat_us]),
                 _ => None,
             },
-            silence_us: (scenario.structure.kind == ProtocolKind::SingleLeader)
+            silence_us: has_one_leader
                 .then_some([settings.failure_timeout_us, settings.heartbeat_us]),
             rest_us: rest_us(scenario),
             lag_us: median_us(&network.replication).filter(|_| has_leaders),
@@ -127,6 +139,16 @@ impl Premises {
                 .is_some(),
             halves_lag: halves_lag(scenario),
             skips_lag: skips_lag(scenario),
+            may_promote_others: has_one_leader
+                && scenario.structure.promotion == Promotion::Reachable
+                && matches!(
+                    settings.ack,
+                    Ack::SemiSync { .. } | Ack::Quorum | Ack::Standbys { .. }
+                ),
+            leader_shows_later: has_one_leader
+                && settings.ack != Ack::Async
+                && (settings.visible, settings.token) == (Visible::OnAck, Token::Position)
+                && matches!(settings.reads, ReadPolicy::SessionToken { .. }),
             spikes_us: spikes_us(scenario),
             spikes_together: network.lag.spikes.is_some_and(|spikes| spikes.together),
             far_lag_us: far_lag_us(scenario).filter(|_| has_leaders),

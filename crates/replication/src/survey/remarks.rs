@@ -9,7 +9,7 @@ impl Survey {
     /// surveys that this one is compared with.
     pub fn remarks(&self, all: &[&Survey]) -> Vec<String> {
         let premises = &self.premises;
-        let mut remarks = Vec::new();
+        let mut remarks = Vec::from_iter(premises.too_late.clone());
         let nobody_reads = match premises.reads {
             Reach::Any => None,
             Reach::OwnRegion => Some("what was written in another region"),
@@ -159,7 +159,7 @@ impl Survey {
         }
         if let Some([to_us, every_us]) = premises.spikes_us {
             remarks.push(format!(
-                "For {}, the lag rises to {} about every {}.{}{}",
+                "For {}, the lag rises to {} about every {}.{}",
                 match premises.spikes_together {
                     true => "all followers at once",
                     false => "each follower alone",
@@ -170,10 +170,6 @@ impl Survey {
                     true => " That is a guess, and many figures depend on it: set “That happens about every” (“every_ms” in “lag_spikes”).",
                     false => "",
                 },
-                match self.lost_writes.some.hits > 0 && !premises.spikes_together {
-                    true => " If it rises for all followers at once in your system, a crash loses more: tick “For all followers at once” (“together” in “lag_spikes”).",
-                    false => "",
-                }
             ));
         }
         let worst_us = self.lost_us.worst.as_ref().map_or(0, |worst| worst.value);
@@ -186,8 +182,46 @@ impl Survey {
                 time(more_us)
             ));
         }
+        remarks.extend(self.conditions(has_many_leaders));
         remarks.extend(self.assumptions());
         remarks
+    }
+
+    /// Why results are as good or as bad as they are, if the table can't show it.
+    fn conditions(&self, has_many_leaders: bool) -> impl Iterator<Item = String> {
+        let premises = &self.premises;
+        let loses = self.lost_writes.some.hits > 0;
+        let has_outages = self.outage_us.some.hits > 0;
+        let goes_back =
+            |fared: &Fared| fared.promise == Promise::MonotonicReads && fared.runs.hits > 0;
+        let all = [
+            (
+                premises.may_promote_others && has_outages && self.asked.losses && !loses,
+                "No write is lost here, because the failover reaches a follower that has it. If that follower is down or cut off too, writes can be lost, and no session token prevents that.",
+            ),
+            (
+                premises.leader_shows_later && self.promises.iter().any(goes_back),
+                "Reads go back in time even without a failover: a follower can show a write before the leader does.",
+            ),
+            (
+                premises.reports_us.is_some() && has_outages && self.failed_reads.hits > 0,
+                "If no replica is known to be within the budget, a read goes to the leader. So reads fail too while there is none.",
+            ),
+            (
+                has_many_leaders && loses,
+                "Between leaders, all lag that is not on the way counts as not sent yet. So a crash can lose more than with one leader.",
+            ),
+            (
+                loses
+                    && premises.spikes_us.is_some()
+                    && !premises.spikes_together
+                    && !has_many_leaders,
+                "If the lag rises for all followers at once in your system, a crash loses more: tick “For all followers at once” (“together” in “lag_spikes”).",
+            ),
+        ];
+        all.into_iter()
+            .filter(|(holds, _)| *holds)
+            .map(|(_, words)| words.to_owned())
     }
 
     /// What these results assume about the replication lag.
@@ -201,7 +235,7 @@ impl Survey {
                         "The latencies of writes assume that “done” does not wait for the usual replication lag."
                     }
                     Some(_) => {
-                        "The latencies of writes assume that “done” does not wait for the usual replication lag, but does wait for half of each rise. So the slowest writes can take long."
+                        "The latencies of writes assume that “done” does not wait for the usual replication lag, but does wait for half of each rise. So the slowest writes take long, and fewer reads miss a write. If the lag is all in applying, neither is true."
                     }
                 },
             ),

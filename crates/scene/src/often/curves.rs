@@ -142,7 +142,7 @@ impl Ground {
         shapes.push(text(
             at,
             Anchor::Start,
-            "reads that miss the write".to_owned(),
+            "reads that miss anybody’s newest write".to_owned(),
         ));
         shapes
     }

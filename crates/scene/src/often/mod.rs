@@ -3,6 +3,7 @@
 mod against;
 mod cells;
 mod curves;
+mod designs;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -16,7 +17,8 @@ pub use against::against;
 pub use cells::{Cell, share};
 use cells::{after, lasted, percent};
 pub use curves::{Curves, curves};
-pub use table::{Group, Row, designs, table};
+pub use designs::designs;
+pub use table::{Group, Row, table};
 
 /// What the runs say about these settings, in a few sentences. If there are several settings, all sentences are about
 /// the same moment. Empty before the first run.

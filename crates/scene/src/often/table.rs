@@ -1,16 +1,13 @@
 //! The results of one to four settings, side by side.
 
-use replication::ids::{NodeId, Place};
 use replication::promise::Promise;
-use replication::scenario::{ProtocolKind, ReadPolicy, Scenario};
 use replication::survey::{
     AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, Outcomes, Period, Seen, Share, Staleness, Survey,
     Timed,
 };
 
 use super::cells::{Cell, after, between, lasted, missed, part, share, time, typical, worst};
-use crate::quantity::{decimal, duration};
-use crate::settings::{ack_name, among_words, reads_name};
+use crate::quantity::duration;
 
 /// Rows that belong together.
 #[derive(Clone, Debug, PartialEq)]
@@ -59,9 +56,7 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<Group> {
         Period::AfterFault,
     );
     table.whole_runs();
-    let is_shown = |row: &Row| {
-        (with_details || !row.is_detail) && row.cells.iter().any(|cell| !cell.value.is_empty())
-    };
+    let is_shown = |row: &Row| (with_details || !row.is_detail) && row.has_values();
     table.groups.retain_mut(|group| {
         group.rows.retain(is_shown);
         !group.rows.is_empty()
@@ -69,93 +64,18 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<Group> {
     table.groups
 }
 
-/// The settings that the results depend on most, in words. Designs may differ in more than the reader has chosen.
-pub fn designs(scenarios: &[&Scenario]) -> Group {
-    let row = |name: &str, words: fn(&Scenario) -> String| {
-        let cell = |scenario: &&Scenario| Cell {
-            value: words(scenario),
-            ..Cell::default()
-        };
-        Row::new(name, scenarios.iter().map(cell).collect())
-    };
-    let rows = vec![
-        row("Replicas", replicas),
-        row(
-            "“Done” waits for",
-            |Scenario {
-                 structure,
-                 settings,
-                 ..
-             }| match structure.kind {
-                ProtocolKind::SingleLeader => ack_name(settings.ack),
-                ProtocolKind::MultiLeader if structure.has_one_log() => {
-                    "a majority of the leaders".to_owned()
-                }
-                ProtocolKind::MultiLeader => "one leader".to_owned(),
-                ProtocolKind::Leaderless => among_words(settings.write_quorum, settings.w),
-            },
-        ),
-        row(
-            "Reads go to",
-            |Scenario {
-                 structure,
-                 settings,
-                 ..
-             }| match (structure.kind, settings.reads) {
-                (ProtocolKind::Leaderless, _) => among_words(settings.read_quorum, settings.r),
-                (_, ReadPolicy::Any) if structure.regions > 1 => {
-                    "any replica in any region, leaders too".to_owned()
-                }
-                (_, policy) => reads_name(policy).to_string(),
-            },
-        ),
-        row("Each run has", |scenario| {
-            let writes: f64 = scenario
-                .settings
-                .rates
-                .iter()
-                .map(|rates| rates.writes_per_s)
-                .sum();
-            let time = duration(scenario.limits.time.0);
-            match (writes * 100.0).round() as u64 {
-                0 => time,
-                writes => format!("{time}, {} writes a second", decimal(writes, 100)),
-            }
-        }),
-    ];
-    Group {
-        title: "What is compared",
-        rows,
-    }
-}
-
-/// "3", or "2 in us-east, 1 in eu-west".
-fn replicas(
-    Scenario {
-        structure, names, ..
-    }: &Scenario,
-) -> String {
-    if structure.regions < 2 {
-        return structure.nodes.to_string();
-    }
-    let regions = names.regions.iter().zip(0..).map(|(name, region)| {
-        let is_there = |node: &u8| structure.region_of(Place::Node(NodeId(*node))).0 == region;
-        format!(
-            "{} in {name}",
-            (0..structure.nodes).filter(is_there).count()
-        )
-    });
-    regions.collect::<Vec<_>>().join(", ")
-}
-
 impl Row {
-    fn new(name: &str, cells: Vec<Cell>) -> Self {
+    pub(super) fn new(name: &str, cells: Vec<Cell>) -> Self {
         Row {
             name: name.to_owned(),
             cells,
             promise: None,
             is_detail: false,
         }
+    }
+
+    pub(super) fn has_values(&self) -> bool {
+        self.cells.iter().any(|cell| !cell.value.is_empty())
     }
 
     fn about(&mut self, promise: Promise) -> &mut Self {
@@ -352,10 +272,12 @@ impl Table<'_> {
         let first = self.surveys.first().into_iter();
         for (place, fared) in first.flat_map(|survey| &survey.promises).enumerate() {
             let is_broken = self.any(&|survey| survey.promises[place].runs.hits > 0);
+            // The rows about failures say this, and count the writes that may return too.
+            let is_said = fared.promise == Promise::NoAckedWriteLost;
             let name = format!("{}: broken in", fared.promise.title());
             self.row(&name, &|survey| share(&survey.promises[place].runs))
                 .about(fared.promise)
-                .detail_if(!is_broken && fared.promise != Promise::ReadYourWrites);
+                .detail_if(is_said || !is_broken && fared.promise != Promise::ReadYourWrites);
         }
     }
 }

@@ -331,3 +331,25 @@ fn how_long_writes_take_that_clients_give_up_on_is_not_known() {
     assert_eq!(value("writes, 99th percentile"), "over 2 s");
     assert!(value("writes, median").ends_with(" ms"));
 }
+
+#[test]
+fn the_table_says_what_is_compared() {
+    let scenario = Scenario::from_bytes(include_bytes!("../../../cli/tests/cut-off.json")).unwrap();
+    let scenario = scenario
+        .with("/network/lag_split/unapplied", 1.into())
+        .unwrap();
+    let premises = Survey::new(&scenario, Asked::all()).premises;
+    let rows = designs(&[(&scenario, &premises)]).rows;
+    let said: Vec<&str> = rows.iter().map(|row| row.cells[0].value.as_str()).collect();
+    assert_eq!(
+        said,
+        [
+            "3",
+            "the leader alone",
+            "any replica",
+            "100 ms, before applying",
+            "10 writes/s to 1 key",
+            "9 s, crash at 6 s, failover after 5 s"
+        ]
+    );
+}

@@ -66,3 +66,19 @@ fn a_percentile_is_certain_if_many_operations_take_the_longest_time() {
     }
     assert_eq!(latencies.quantile(0.999).unwrap().low, 200.0);
 }
+
+#[test]
+fn the_conditions_of_a_result_are_named() {
+    let [plain, token, budget] = [
+        ("postgresql", "any"),
+        ("postgresql-on", "session_token"),
+        ("postgresql", "lag_budget"),
+    ]
+    .map(|(preset, policy)| postgresql(preset, policy, true).remarks(&[]).concat());
+    for (said, words) in [
+        (&token, "the failover reaches a follower that has it"),
+        (&budget, "So reads fail too"),
+    ] {
+        assert!(said.contains(words) && !plain.contains(words), "{said}");
+    }
+}
