@@ -226,9 +226,17 @@ impl History {
             1 => format!("1 {one}"),
             _ => format!("{number} {one}s"),
         };
+        let open = self.operations.iter().filter(|one| one.ends.is_none());
+        let open = match open.count() {
+            0 => String::new(),
+            open => format!(
+                " {} may not have happened: there was an error, or no answer.",
+                count(open, "write")
+            ),
+        };
         let unused = self.unused.said().map(|said| format!(" {said}"));
         format!(
-            "{} of {} on {} judged.{}",
+            "{} of {} on {} judged.{open}{}",
             count(self.operations.len(), "operation"),
             count(self.sessions.len(), "session"),
             count(self.keys.len(), "key"),

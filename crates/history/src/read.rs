@@ -752,7 +752,7 @@ impl Line {
     ) -> Result<Option<Decimal>, Trouble> {
         match self.take(name) {
             Some(Json::Scalar(Scalar::Number(time))) => {
-                forms.number(self.line);
+                forms.number(self.line, &time);
                 Ok(Some(time))
             }
             Some(Json::Scalar(Scalar::Null)) => Ok(None),

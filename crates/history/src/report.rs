@@ -313,7 +313,7 @@ impl Report {
                     "This took too much work: the search was given up before it had an answer."
                 }
                 _ => {
-                    "The history does not settle this. Often it does not say which of two writes is newer: add a version_order in its first line."
+                    "The history does not settle this. Often it does not say which of two writes is newer: add a version_order in its first line. That needs JSON Lines. If one primary takes all writes, the command’s --one-primary can help too."
                 }
             }),
             Verdict::Unknown => Some(match (self.content, name) {

@@ -54,6 +54,11 @@ impl Decimal {
         }
     }
 
+    /// How many digits it has before its point, without zeros at the beginning.
+    pub(crate) fn whole_digits(&self) -> usize {
+        usize::try_from(self.exponent).unwrap_or(0)
+    }
+
     /// The digits, from the first to the last that is not 0.
     fn digits(&self) -> String {
         let digits = self.head.to_string() + &self.tail;

@@ -17,6 +17,8 @@ pub struct Date {
 #[derive(Default)]
 pub struct Forms {
     number: Option<usize>,
+    /// By the number of digits before the point. Nanoseconds since 1970 have 19.
+    by_digits: [Option<usize>; 20],
     with_zone: Option<usize>,
     without_zone: Option<usize>,
     without_seconds: Option<usize>,
@@ -25,8 +27,11 @@ pub struct Forms {
 
 impl Forms {
     /// Adds a number on this line.
-    pub fn number(&mut self, line: usize) {
+    pub fn number(&mut self, line: usize, time: &Decimal) {
         self.number.get_or_insert(line);
+        if let Some(first) = self.by_digits.get_mut(time.whole_digits()) {
+            first.get_or_insert(line);
+        }
     }
 
     /// Adds a date on this line.
@@ -67,7 +72,20 @@ impl Forms {
         let zones = self.with_zone.zip(self.without_zone).map(|(with, without)| {
             format!("Line {with} has a time with a zone, and line {without} has one without. The one without counts as UTC. If it is not, the verdicts are wrong. Then write its zone, such as +02:00.")
         });
-        kinds.into_iter().chain(zones)
+        kinds.into_iter().chain(zones).chain(self.far_apart())
+    }
+
+    /// A sentence if some times may count from 1970, and others are far smaller. The smallest don't count: people give them
+    /// to the writes of initial values.
+    fn far_apart(&self) -> Option<String> {
+        let sizes = self.by_digits.iter().enumerate().skip(2);
+        let sizes = sizes.filter_map(|(digits, line)| Some((digits, (*line)?)));
+        let mut pairs = sizes.clone().zip(sizes.skip(1));
+        let ((few, line), (many, other)) =
+            pairs.find(|((few, _), (many, _))| *many >= 10 && many - few >= 3)?;
+        Some(format!(
+            "Line {line} has a time with {few} digits, and line {other} has one with {many}. If they have different units or clocks, the verdicts are wrong."
+        ))
     }
 }
 

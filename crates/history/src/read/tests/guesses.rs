@@ -68,3 +68,26 @@ fn joined_tables_are_told_that_their_header_comes_twice() {
     let table = "session,op,key,value,invoke,return\nA,write,x,1,0,1\n";
     assert!(trouble_of(&table.repeat(2)).ends_with("repeats the header, delete it"));
 }
+
+#[test]
+fn times_of_very_different_sizes_may_have_different_units() {
+    let of = |read: &str| {
+        doubts_of(&format!(
+            "session,op,key,value,invoke,return\nA,write,x,1,1760000000000,1760000000007\nB,read,x,,{read}\n"
+        ))
+    };
+    let doubts = of("1760000005.1,1760000005.2");
+    assert!(
+        doubts[0].starts_with("Line 3 has a time with 10 digits, and line 2 has one with 13."),
+        "{doubts:?}"
+    );
+    for alike in ["1760000005100,1760000005200", "0,1"] {
+        assert_eq!(of(alike), [""; 0]);
+    }
+}
+
+#[test]
+fn writes_without_an_answer_are_counted() {
+    let said = summary_of("session,op,key,value,invoke,return\nA,write,x,1,0,\n");
+    assert!(said.contains("1 write may not have happened"), "{said}");
+}
