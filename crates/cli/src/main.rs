@@ -24,8 +24,8 @@ use exports::Format;
 use replication::engine::time::SimTime;
 use replication::fixes::{Attempt, Outcome as Attempted};
 use replication::run::{self, Run};
-use replication::scenario::Scenario;
 use replication::scenario::limits::FILE_BYTES;
+use replication::scenario::{Scenario, text_of, thousands};
 use serde_json::Value as Json;
 
 use crate::arguments::{Command, FixesArguments, RunArguments, Seeds};
@@ -262,7 +262,12 @@ fn load(file: &OsStr) -> Result<Scenario, String> {
             "{file}: the file is {kind}: a scenario is a text in JSON{unpack}"
         ));
     }
-    Scenario::from_typed(&bytes).map_err(|error| format!("{}: {error}", shown(file)))
+    let scenario =
+        Scenario::from_typed(&bytes).map_err(|error| format!("{}: {error}", shown(file)))?;
+    if let Some(doubt) = text_of(&bytes).and_then(|text| thousands(&text)) {
+        complain(&format!("{}: {doubt}", shown(file)));
+    }
+    Ok(scenario)
 }
 
 /// Reads a scenario and makes the changes of `--set`.

@@ -1,15 +1,20 @@
 //! What may be wrong with a scenario that can run.
 
 use history::alike;
-use replication::scenario::Scenario;
+use replication::scenario::{Scenario, thousands};
 
-/// Sentences about names that look alike, a key that clients read and nobody writes, and plans for after the end of the run.
-pub fn doubt(scenario: &Scenario) -> Option<String> {
+/// Sentences about names that look alike, a key that clients read and nobody writes, plans for after the end of the run,
+/// and numbers in the scenario's text that may mean something else.
+pub fn doubt(scenario: &Scenario, text: &str) -> Option<String> {
     let names = &scenario.names;
     let names = alike("clients", &names.clients)
         .or_else(|| alike("keys", &names.keys))
         .or_else(|| scenario.unwritten());
-    let doubts = scenario.too_late().into_iter().chain(names);
+    let doubts = scenario
+        .too_late()
+        .into_iter()
+        .chain(thousands(text))
+        .chain(names);
     doubts.reduce(|one, other| one + " " + &other)
 }
 
@@ -30,7 +35,7 @@ mod tests {
                     { "name": names[1], "does": [{ "read": [keys[1]] }] }
                 ]
             }));
-            doubt(&scenario.expect("it can run"))
+            doubt(&scenario.expect("it can run"), "")
         };
         assert_eq!(said(["Alice", "Bob"], ["comment"; 2]), None);
         let clients = said(["Alice", "\u{410}lice"], ["comment"; 2]);
@@ -48,7 +53,7 @@ mod tests {
                 "version": 1, "title": "T", "protocol": { "kind": "single_leader" },
                 "clients": [{ "name": "Ann", "does": steps }], "limits": { "time_ms": time_ms }
             }));
-            doubt(&scenario.expect("it can run"))
+            doubt(&scenario.expect("it can run"), "")
         };
         assert!(said(5000).is_some_and(|said| said.starts_with("/clients/0/does/1 never happens")));
         assert_eq!(said(7000), None);
@@ -57,7 +62,7 @@ mod tests {
     #[test]
     fn no_shipped_story_is_doubted() {
         for (file, story) in shipped::all() {
-            assert_eq!(doubt(&story), None, "{file}");
+            assert_eq!(doubt(&story, &story.to_text()), None, "{file}");
         }
     }
 }

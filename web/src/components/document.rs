@@ -74,7 +74,7 @@ pub fn Document(props: &OfDesk) -> Html {
                 .unwrap_or_else(|| platform::value_of(&text).into());
             match Scenario::from_typed(typed.as_bytes()) {
                 Ok(scenario) => {
-                    if let Some(doubt) = new_doubt(&scenario) {
+                    if let Some(doubt) = new_doubt(&scenario, &typed) {
                         return refused.set(Some(Refused::Doubt(doubt)));
                     }
                     SCENARIO.keep("");
@@ -118,7 +118,7 @@ pub fn Document(props: &OfDesk) -> Html {
             let refused = refused.clone();
             let check = move || {
                 refused.set(match Scenario::from_typed(text.as_bytes()) {
-                    Ok(scenario) => new_doubt(&scenario).map(Refused::Doubt),
+                    Ok(scenario) => new_doubt(&scenario, &text).map(Refused::Doubt),
                     Err(error) => Some(Refused::Text(format!("{name}: {error}"))),
                 });
             };
@@ -171,8 +171,8 @@ thread_local! {
 }
 
 /// What may be wrong with a scenario, unless the visitor has just read that.
-fn new_doubt(scenario: &Scenario) -> Option<String> {
-    let doubt = doubts::doubt(scenario);
+fn new_doubt(scenario: &Scenario, text: &str) -> Option<String> {
+    let doubt = doubts::doubt(scenario, text);
     let said = SAID.replace(doubt.clone());
     doubt.filter(|doubt| said.as_ref() != Some(doubt))
 }

@@ -29,6 +29,7 @@ mod shown_as;
 pub(crate) mod systems;
 #[cfg(test)]
 mod tests;
+mod thousands;
 mod too_late;
 mod typed;
 mod types;
@@ -38,6 +39,7 @@ mod visible;
 pub use network::PEER_MS;
 pub use reader::ScenarioError;
 pub use shown_as::ShownAs;
+pub use thousands::thousands;
 pub use typed::text_of;
 pub use types::*;
 

@@ -347,7 +347,12 @@ impl<'a> Typed<'a> {
                 "0" if plain.starts_with("0x") => "a decimal number".to_owned(),
                 _ if number.starts_with('.') => format!("0{number}"),
                 _ if number.ends_with('.') => format!("{number}0"),
-                _ if number.len() < plain.len() => format!("a number alone, as {number}"),
+                _ if ["ms", "%"].contains(&&plain[number.len()..]) => {
+                    format!("a number alone, as {number}")
+                }
+                _ if number.len() < plain.len() => {
+                    "a number alone. Times are in milliseconds: 2 s is 2000".to_owned()
+                }
                 _ => "a number, as 7 or 0.5".to_owned(),
             }));
         }

@@ -181,3 +181,14 @@ fn a_mangled_scenario_is_read_as_before_or_refused() {
     });
     assert!(counts.iter().all(|count| *count > 100), "{counts:?}");
 }
+
+#[test]
+fn seconds_are_not_advised_to_become_milliseconds() {
+    let said = crate::scenario::Scenario::from_typed(b"{ at_ms: 5s }")
+        .unwrap_err()
+        .to_string();
+    assert!(
+        said.contains("Times are in milliseconds") && !said.contains("as 5"),
+        "{said}"
+    );
+}
