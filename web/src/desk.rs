@@ -324,8 +324,8 @@ impl Desk {
         self.store.dispatch(Action::Compared(scenarios));
     }
 
-    /// Opens a run that serves as an example, where it first breaks this promise. Without a promise, or if it is kept,
-    /// that is where it first breaks any.
+    /// Opens a run that serves as an example, where it first breaks this promise. If it is kept, that is where it first
+    /// breaks any. Without a promise, it is where its script begins, for example with a crash.
     pub fn show_seed(&self, scenario: &Arc<Scenario>, seed: u64, promise: Option<Promise>) {
         if scenario.document != self.store.scenario.document {
             self.rewrite(Ok(Scenario::clone(scenario)));
@@ -334,7 +334,12 @@ impl Desk {
         self.reseed(&seed.to_string());
         match promise {
             Some(promise) => self.first_violation_of(promise),
-            None => self.next_violation(),
+            None => self.wait_at(
+                scenario
+                    .script
+                    .first()
+                    .map_or(SimTime::ZERO, |entry| entry.at),
+            ),
         }
     }
 

@@ -416,16 +416,12 @@ fn with_change(name: &str, change: String) -> String {
 /// system, unless a link has brought it here to compare it.
 pub fn name_of(store: &Store) -> String {
     let (branches, scenario) = (&store.branches, &store.scenario);
-    let systems = presets();
+    let (systems, kind) = (presets(), scenario.structure.kind);
     let mut next = Some(branches.current());
     while let Some(branch) = next {
         next = branch.parent.and_then(|id| branches.get(id));
         let is_story = next.is_none() && store.compared.is_empty();
-        if branch.scenario.structure.kind != scenario.structure.kind {
-            // The kind of replication says more than a later change.
-            return scene::change_words(&branch.scenario, scenario, (0, 0));
-        }
-        if is_story {
+        if is_story || branch.scenario.structure.kind != kind {
             break;
         }
         let document = branch.scenario.in_force(SimTime::ZERO);
@@ -441,8 +437,15 @@ pub fn name_of(store: &Store) -> String {
             };
         }
     }
+    let earlier = iter::successors(branches.parent(), |branch| branches.get(branch.parent?));
+    let mut others = earlier
+        .map(|branch| &branch.scenario)
+        .chain(store.compared.iter());
+    let has_other_kinds = others.any(|other| other.structure.kind != kind);
     match branches.parent() {
         None => scenario.title.clone(),
+        // Beside other kinds of replication, the kind says more than the last change.
+        Some(_) if has_other_kinds => scene::protocol_words(kind).to_owned(),
         Some(_) => store.name.clone(),
     }
 }
@@ -511,18 +514,25 @@ fn count(seeds: &Range<u64>) -> u64 {
 }
 
 /// The same scenario with a crash half-way: of the leader, or of the first replica if there is none. The replica does
-/// not restart. The run is longer by the time until a failover, so that all designs take writes for equally long.
+/// not restart. The run is longer by the time until a failover, so that all designs take writes for equally long. It
+/// also has time for random clients to give up on the dead replica, and to go on elsewhere.
 fn with_crash(settings: &Arc<Scenario>) -> Arc<Scenario> {
     let (who, outage_us) = match settings.structure.kind {
         ProtocolKind::SingleLeader => ("leader", settings.settings.failure_timeout_us),
         _ => (settings.names.nodes[0].as_str(), 0),
     };
-    let time_ms = (settings.limits.time.0 + outage_us) / 1000;
+    let half_us = settings.limits.time.0 / 2;
+    let is_random = |client: &ClientPlan| matches!(client.does, Does::Random { .. });
+    let more_us = match settings.clients.iter().any(is_random) {
+        true => (settings.settings.client_timeout_us * 5 / 2).saturating_sub(half_us),
+        false => 0,
+    };
+    let time_ms = (settings.limits.time.0 + outage_us + more_us) / 1000;
     let mut script = settings.document["script"]
         .as_array()
         .cloned()
         .unwrap_or_default();
-    script.push(json!({ "at_us": settings.limits.time.0 / 2, "crash": who }));
+    script.push(json!({ "at_us": half_us, "crash": who }));
     let crashed = settings.with_all([
         ("/script", script.into()),
         ("/limits/time_ms", time_ms.min(*RUN_MS.end()).into()),
@@ -862,6 +872,11 @@ mod tests {
         let network = &many.scenario.document["network"];
         assert_eq!(network["replication_lag_ms"], 40);
         assert_eq!(network["lag_spikes"]["to_ms"], 5000);
+        let patient = crate::knobs::Change::set("/network/client_timeout_ms", 10_000);
+        let patient = crate::edits::change(&many, SimTime::ZERO, &patient);
+        let patient = many.after(patient.expect("it fits").action);
+        assert_eq!(name_of(&patient), "many leaders");
+        assert_eq!(with_crash(&patient.scenario).limits.time.0, 30_000_000);
         let fewer = shaped(crate::reshape::Shape::Copies(4));
         assert_eq!(name_of(&fewer), "Cassandra, QUORUM: 4 copies");
     }

@@ -302,15 +302,19 @@ fn short(differences: &[String]) -> String {
     }
 }
 
+/// "many leaders".
+pub fn protocol_words(kind: ProtocolKind) -> &'static str {
+    match kind {
+        ProtocolKind::SingleLeader => "one leader",
+        ProtocolKind::MultiLeader => "many leaders",
+        ProtocolKind::Leaderless => "no leader",
+    }
+}
+
 fn structure_words(before: &Scenario, after: &Scenario) -> String {
     let (was, is) = (&before.structure, &after.structure);
     if was.kind != is.kind {
-        return match is.kind {
-            ProtocolKind::SingleLeader => "one leader",
-            ProtocolKind::MultiLeader => "many leaders",
-            ProtocolKind::Leaderless => "no leader",
-        }
-        .to_owned();
+        return protocol_words(is.kind).to_owned();
     }
     if was.copies != is.copies {
         return count(is.copies.into(), "copy", "copies");

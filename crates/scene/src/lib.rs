@@ -73,7 +73,7 @@ pub use backups::{BackupRow, BackupStrip, backup_strip};
 pub use beats::{
     all_lines, beats, beats_of_both, first_breaks, is_about, is_told, told_breaks, told_lines,
 };
-pub use branches::{Branch, BranchRow, Branches, change_words};
+pub use branches::{Branch, BranchRow, Branches, change_words, protocol_words};
 pub use charts::{Tally, charts, trilemma};
 pub use compare::{Course, Outcome, OutcomeRow, course, outcome_rows};
 pub use discards::{DiscardedWrite, discarded_writes};

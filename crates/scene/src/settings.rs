@@ -408,6 +408,13 @@ pub(crate) fn differences(before: &Settings, after: &Settings) -> Vec<String> {
         format!("messages to and from {} have a new delay", listed(&slower)),
     );
     note(
+        before.client_timeout_us != after.client_timeout_us,
+        format!(
+            "clients give up after {}",
+            duration(after.client_timeout_us)
+        ),
+    );
+    note(
         before.rates != after.rates,
         "the clients work at a new rate".to_owned(),
     );

@@ -86,6 +86,13 @@ test('an example shows the promise that was asked for, and leads back to the sam
   expect(text.match(/"crash"/g)).toHaveLength(1);
 });
 
+test('an example of an outage begins at its crash', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#everyone-reads-and-writes?often=');
+  await page.getByLabel('In each run, a replica crashes').check();
+  await page.getByRole('button', { name: 'Show a run: Time in which nobody can write: most' }).click({ timeout: 20_000 });
+  await expect.poll(() => now_us(page)).toBe(5_000_000);
+});
+
 test('a search first names a run that was found above', { tag: '@once' }, async ({ page }) => {
   await page.goto('./#everyone-reads-and-writes?often=');
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(10);

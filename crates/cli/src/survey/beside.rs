@@ -56,6 +56,11 @@ pub fn table(surveys: &[OfFile]) -> String {
         table.add_share("Writes dropped in conflicts", |survey| {
             Some(&survey.dropped)
         });
+        if !before.is_empty() {
+            table.add_share("The same until something fails", |survey| {
+                Some(&survey.usually_dropped)
+            });
+        }
     }
     // The promise is only broken by writes that are lost for good.
     let mut files = surveys.iter();
@@ -72,6 +77,11 @@ pub fn table(surveys: &[OfFile]) -> String {
     table.add_amount("They go back", |survey| &survey.lost_us, |_, us| time(us));
     table.add_share("Runs with an outage", |survey| Some(&survey.outage_us.some));
     table.add_amount("Outages last", |survey| &survey.outage_us, lasted);
+    table.add_amount(
+        "Longest wait of a client after a failure",
+        |survey| &survey.longest_wait_us,
+        lasted,
+    );
     for promise in Promise::ALL {
         table.add_share(&format!("Runs that break: {}", promise.title()), |survey| {
             let mut promises = survey.promises.iter();

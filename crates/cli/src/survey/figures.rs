@@ -82,6 +82,12 @@ pub fn figures(survey: &Survey) -> Vec<Figure> {
         all.extend(without_success(name, outcomes));
     }
     all.extend(share("dropped_writes", &survey.dropped));
+    if survey.has_faults() {
+        all.extend(share(
+            "dropped_writes_before_fault",
+            &survey.usually_dropped,
+        ));
+    }
     all.extend(share("lost_writes_runs", &survey.lost_writes.some));
     all.extend(share("lost_writes_may_return", &survey.may_return));
     all.extend(per_run("lost_writes", "", &survey.lost_writes));
@@ -90,6 +96,7 @@ pub fn figures(survey: &Survey) -> Vec<Figure> {
     all.extend(per_run("outage", "_us", &survey.outage_us));
     all.extend(per_run("longest_outage", "_us", &survey.longest_outage_us));
     all.extend(share("outage_unended_runs", &survey.unended_outages));
+    all.extend(per_run("longest_wait", "_us", &survey.longest_wait_us));
     for fared in &survey.promises {
         let name = format!("broken_{}", fared.promise.name());
         all.extend(share(&name, &fared.runs));

@@ -64,6 +64,13 @@ fn sentences(survey: &Survey, all: &[OfFile]) -> Vec<String> {
     }
     if survey.asked.outages {
         sentences.push(outage(survey));
+        let waits = &survey.longest_wait_us;
+        sentences.extend(waits.typical().map(|us| {
+            format!(
+                "After a failure, the longest wait of a client is typically {}.",
+                lasted(waits, us)
+            )
+        }));
     }
     let all: Vec<&Survey> = all.iter().map(|file| &file.survey).collect();
     sentences.extend(survey.remarks(&all));
@@ -200,10 +207,21 @@ fn dropped(survey: &Survey) -> Option<String> {
         .dropped
         .estimate()
         .filter(|_| survey.dropped.hits > 0)?;
+    let usual = survey
+        .usually_dropped
+        .estimate()
+        .filter(|_| survey.has_faults());
+    let usual = usual.map(|usual| {
+        format!(
+            " Until something fails, they drop {} %.",
+            percent(usual.value)
+        )
+    });
     Some(format!(
-        "Conflicts drop {} without a word, as in {}.",
+        "Conflicts drop {} without a word, as in {}.{}",
         percent_of(dropped, "acknowledged writes"),
-        seeds(survey.dropped.seeds.seeds())
+        seeds(survey.dropped.seeds.seeds()),
+        usual.unwrap_or_default()
     ))
 }
 

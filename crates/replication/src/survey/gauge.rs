@@ -8,6 +8,7 @@ use smallvec::SmallVec;
 use super::absent::{Absents, Ask, Fate, Waited};
 use super::periods::{Value, Values};
 use super::regions::{Took, with_clients};
+use super::waits::Waits;
 use super::{Asked, Outcomes, Period, Timed};
 use crate::ground::ids::{KeyId, OpId, Version, WriteId};
 use crate::ground::time::SimTime;
@@ -53,6 +54,8 @@ pub(super) struct Gauge {
     has_ended: bool,
     /// What the run adds to a survey.
     pub run: Measured,
+    /// For how long clients waited after a fault.
+    pub waits: Waits,
     /// The values that were read, by [`Period`].
     pub values: [Values; 3],
 }
@@ -64,6 +67,8 @@ pub(super) struct Measured {
     pub reads: Outcomes,
     /// How long operations took, for each region that has clients.
     pub took_us: Vec<Took>,
+    /// If something has failed: how many writes had been acknowledged until then, and how many dropped in conflicts.
+    pub before_fault: Option<[u64; 2]>,
     /// Includes those that are away.
     pub lost_writes: u64,
     pub lost_us: u64,
@@ -138,6 +143,7 @@ impl Gauge {
             crashes: Vec::new(),
             absents: Absents::new(scenario, regions.len()),
             has_ended: false,
+            waits: Waits::default(),
             values: Default::default(),
             run: Measured {
                 took_us: vec![Took::default(); regions.len()],
@@ -177,6 +183,7 @@ impl Gauge {
         self.acknowledged.clear();
         self.crashes.clear();
         self.absents.clear();
+        self.waits.begin(clients);
         self.run.clear();
         self.values.iter_mut().for_each(Values::clear);
     }
@@ -196,6 +203,11 @@ impl Gauge {
         for open in self.open.iter().flatten() {
             let outcomes = self.run.outcomes(open.action);
             outcomes.pending += 1;
+            if self.has_failed {
+                let client = usize::from(open.op.client.0);
+                self.waits
+                    .take(client, ask(open.action), [open.since.0, now.0], None);
+            }
             let is_early = now.since_us(open.since) < self.scenario.settings.client_timeout_us / 2;
             outcomes.cut_off += u64::from(is_early);
         }
@@ -293,7 +305,11 @@ impl Gauge {
             self.outages
                 .take(slice::from_ref(record), Some(&self.scenario));
         }
-        self.has_failed |= is_a_fault(&record.kind);
+        if !self.has_failed && is_a_fault(&record.kind) {
+            self.has_failed = true;
+            let dropped = self.count(Promise::NoSilentOverwrite).broken;
+            self.run.before_fault = Some([self.run.writes.ok, dropped.into()]);
+        }
         match record.kind {
             Kind::Invoked { op, action } => self.invoked(op, action, record.at),
             Kind::Saw { op, key, .. } => self.saw(op, key, what),
@@ -396,15 +412,20 @@ impl Gauge {
             Outcome::Unknown => (&mut outcomes.unknown, Fate::Unanswered),
         };
         *count += 1;
+        if self.has_failed {
+            self.waits.take(
+                client,
+                ask(open.action),
+                [open.since.0, record.at.0],
+                Some(fate),
+            );
+        }
         let took_us = record.at.since_us(open.since);
         if self.asked.latencies {
             self.absents.take(
                 client,
                 Waited {
-                    ask: match open.action {
-                        Action::Write { .. } => Ask::Write,
-                        Action::Read { .. } => Ask::Read,
-                    },
+                    ask: ask(open.action),
                     region: self.region[client],
                     since_us: open.since.0,
                     took_us,
@@ -482,6 +503,13 @@ impl Gauge {
         if open.again.is_none() || own.is_none_or(|own| !own.version.covers(&version)) {
             *own = Some(Acked { version, since });
         }
+    }
+}
+
+fn ask(action: Action) -> Ask {
+    match action {
+        Action::Write { .. } => Ask::Write,
+        Action::Read { .. } => Ask::Read,
     }
 }
 

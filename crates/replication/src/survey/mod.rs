@@ -58,6 +58,7 @@ mod staleness;
 mod surveyor;
 #[cfg(test)]
 mod tests;
+mod waits;
 
 use gauge::Gauge;
 use histogram::bucket;
@@ -187,6 +188,9 @@ pub struct Survey {
     /// writes.
     #[serde(default)]
     pub dropped: Share,
+    /// The same until the first fault of each run. After a crash, fewer leaders may be left to conflict.
+    #[serde(default)]
+    pub usually_dropped: Share,
     /// By run: how many acknowledged writes were lost. With many leaders, this includes those that only regions have whose
     /// leader was down when the run ended.
     pub lost_writes: PerRun,
@@ -204,6 +208,10 @@ pub struct Survey {
     /// longer than measured.
     #[serde(default)]
     pub unended_outages: Share,
+    /// By run in which something failed: the longest time after that in which a client waited for one answer, or in which all
+    /// its writes or all its reads failed, in microseconds.
+    #[serde(default)]
+    pub longest_wait_us: PerRun,
     /// The promises that were asked for.
     pub promises: Vec<Fared>,
 }
@@ -332,6 +340,8 @@ impl Survey {
             own_reads: Staleness::default(),
             lost_writes: PerRun::default(),
             dropped: Share::default(),
+            usually_dropped: Share::default(),
+            longest_wait_us: PerRun::default(),
             may_return: Share::default(),
             lost_us: PerRun::default(),
             outage_us: PerRun::default(),
@@ -375,6 +385,8 @@ impl Survey {
         self.merge_values(other);
         self.lost_writes.merge(&other.lost_writes);
         self.dropped.merge(&other.dropped);
+        self.usually_dropped.merge(&other.usually_dropped);
+        self.longest_wait_us.merge(&other.longest_wait_us);
         self.may_return.merge(&other.may_return);
         self.lost_us.merge(&other.lost_us);
         self.outage_us.merge(&other.outage_us);
@@ -458,11 +470,20 @@ impl Survey {
             self.unended_outages
                 .add_run(seed, outage.into(), unended.into());
         }
+        if self.asked.outages && run.before_fault.is_some() {
+            let waits = &gauge.waits;
+            match waits.is_cut_off {
+                true => self.longest_wait_us.add_cut_off_run(seed, waits.longest_us),
+                false => self.longest_wait_us.add_run(seed, waits.longest_us),
+            }
+        }
         for fared in &mut self.promises {
             let count = gauge.count(fared.promise);
             if fared.promise == Promise::NoSilentOverwrite {
-                self.dropped
-                    .add_run(seed, run.writes.ok, u64::from(count.broken));
+                let whole = [run.writes.ok, count.broken.into()];
+                let usual = run.before_fault.unwrap_or(whole);
+                self.dropped.add_run(seed, whole[0], whole[1]);
+                self.usually_dropped.add_run(seed, usual[0], usual[1]);
             }
             let (was_tested, was_broken) = (count.tested > 0, count.broken > 0);
             fared

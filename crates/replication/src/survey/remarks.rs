@@ -208,6 +208,10 @@ impl Survey {
                 "If no replica is known to be within the budget, a read goes to the leader. So reads fail too while there is none.",
             ),
             (
+                !has_outages && self.longest_wait_us.some.hits > 0 && self.failed_writes.hits > 0,
+                "There is no outage, but a client that asks a dead replica waits until it gives up. Real clients may notice sooner, if their connection breaks.",
+            ),
+            (
                 has_many_leaders && loses,
                 "Between leaders, all lag that is not on the way counts as not sent yet. So a crash can lose more than with one leader.",
             ),

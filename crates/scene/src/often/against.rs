@@ -83,7 +83,10 @@ const QUANTITIES: [Quantity; 11] = [
         written: share,
     },
     Quantity {
-        of: |survey, _, _| survey.dropped.estimate(),
+        of: |survey, beside, _| match survey.usually_dropped.hits + beside.usually_dropped.hits {
+            0 => survey.dropped.estimate(),
+            _ => survey.usually_dropped.estimate(),
+        },
         words: [
             "fewer writes are dropped in conflicts",
             "more writes are dropped in conflicts",
@@ -147,7 +150,7 @@ const QUANTITIES: [Quantity; 11] = [
         words: ["outages are shorter", "outages are longer"],
         has_moment: false,
         has_regions: false,
-        written: |survey, us| lasted(survey, us.value as u64),
+        written: |survey, us| lasted(&survey.longest_outage_us, us.value as u64),
     },
     Quantity {
         // Without any outage, none lasts until the end.

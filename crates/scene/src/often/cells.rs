@@ -60,9 +60,9 @@ pub(super) fn part((count, all): (u64, u64)) -> Cell {
     }
 }
 
-/// For how long nobody could write: "at least 2 s" if some run ended too soon to tell.
-pub(super) fn lasted(survey: &Survey, us: u64) -> String {
-    match survey.longest_outage_us.is_at_least(us) {
+/// How long an outage or a wait was: "at least 2 s" if some run ended too soon to tell.
+pub(super) fn lasted(runs: &PerRun, us: u64) -> String {
+    match runs.is_at_least(us) {
         true => format!("at least {}", duration(us)),
         false => duration(us),
     }

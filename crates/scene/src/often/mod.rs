@@ -111,7 +111,7 @@ fn of_reads(survey: &Survey, all: &[&Survey]) -> [Option<String>; 3] {
 /// Something that has to be said beside the results of some settings.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Note {
-    /// What it is about: "PostgreSQL and MySQL". `None` if that is all settings.
+    /// What it is about: "“PostgreSQL” and “MySQL”". `None` if that is all settings.
     pub about: Option<String>,
     /// What is said.
     pub words: String,
@@ -128,8 +128,8 @@ pub fn notes(surveys: &[&Survey], names: &[&str]) -> Vec<Note> {
     for (survey, name) in whole {
         for remark in remarks(survey, surveys) {
             match said.iter_mut().find(|(words, _)| *words == remark) {
-                Some((_, about)) => about.push((*name).to_owned()),
-                None => said.push((remark, vec![(*name).to_owned()])),
+                Some((_, about)) => about.push(format!("“{name}”")),
+                None => said.push((remark, vec![format!("“{name}”")])),
             }
         }
     }

@@ -25,7 +25,7 @@ pub struct Row {
     pub name: String,
     /// Its value for each of the settings.
     pub cells: Vec<Cell>,
-    /// The promise that it is about. A run that shows the result breaks it.
+    /// The promise that it is about. A run that shows the result breaks it. Without one, the row is about a failure.
     pub promise: Option<Promise>,
     /// Whether it is only for readers who ask for all numbers.
     pub is_detail: bool,
@@ -161,6 +161,7 @@ impl Table<'_> {
             if self.any(&|survey| survey.seen(period).old[place].hits > 0) {
                 let name = format!("a write that is more than {} old", duration(us));
                 self.row(&name, &|survey| share(&survey.seen(period).old[place]))
+                    .about(Promise::Linearizable)
                     .detail_if(!is_usual);
             }
         }
@@ -220,10 +221,12 @@ impl Table<'_> {
         });
         self.row("Writes lost in such a run: most so far", &|survey| {
             worst(&survey.lost_writes, &writes)
-        });
+        })
+        .about(Promise::NoAckedWriteLost);
         self.row("The oldest lost write was “done” for", &|survey| {
             worst(&survey.lost_us, &duration)
-        });
+        })
+        .about(Promise::NoAckedWriteLost);
         // One region may still write while another can't.
         let who = match self.any(&|survey| survey.premises.client_regions > 1) {
             true => "a region can’t",
@@ -236,11 +239,20 @@ impl Table<'_> {
                     value: "none".to_owned(),
                     ..Cell::default()
                 },
-                _ => typical(&survey.longest_outage_us, &|us| lasted(survey, us)),
+                _ => typical(&survey.longest_outage_us, &|us| {
+                    lasted(&survey.longest_outage_us, us)
+                }),
             },
         );
         self.row(&format!("Time in which {who} write: most"), &|survey| {
-            worst(&survey.longest_outage_us, &|us| lasted(survey, us))
+            worst(&survey.longest_outage_us, &|us| {
+                lasted(&survey.longest_outage_us, us)
+            })
+        });
+        self.row("Longest wait of a client: median", &|survey| {
+            typical(&survey.longest_wait_us, &|us| {
+                lasted(&survey.longest_wait_us, us)
+            })
         });
     }
 
@@ -264,8 +276,14 @@ impl Table<'_> {
             }
         }
         if self.any(&|survey| survey.dropped.hits > 0) {
-            let name = "“done” writes that a conflict drops";
-            self.row(name, &|survey| share(&survey.dropped))
+            self.group("“Done” writes that a conflict drops");
+            if self.any(&Survey::has_faults) {
+                self.row("until something fails", &|survey| {
+                    share(&survey.usually_dropped)
+                })
+                .about(Promise::NoSilentOverwrite);
+            }
+            self.row("in whole runs", &|survey| share(&survey.dropped))
                 .about(Promise::NoSilentOverwrite);
         }
         self.group("Runs that break a promise at least once");

@@ -217,7 +217,7 @@ fn a_system_that_refuses_a_region_is_not_called_better() {
         &row.unwrap_or_else(|| panic!("{name}: {groups:?}")).cells
     };
     assert_ne!(cells("writes that are refused")[1].value, "0 %");
-    let [leader, local] = &cells("“done” writes that a conflict drops")[..] else {
+    let [leader, local] = &cells("until something fails")[..] else {
         panic!("{groups:?}")
     };
     assert_eq!(leader.value, "0 %");
@@ -297,7 +297,7 @@ fn what_is_true_of_several_settings_is_said_once() {
     let guess = |note: &&Note| note.words.contains("That is a guess");
     let guesses: Vec<&Note> = said.iter().filter(guess).collect();
     assert_eq!(guesses.len(), 1, "{said:?}");
-    assert_eq!(guesses[0].about.as_deref(), Some("A and B"));
+    assert_eq!(guesses[0].about.as_deref(), Some("“A” and “B”"));
     assert!(
         sentences(&one, &[&one])
             .concat()

@@ -82,3 +82,42 @@ fn the_conditions_of_a_result_are_named() {
         assert!(said.contains(words) && !plain.contains(words), "{said}");
     }
 }
+
+#[test]
+fn clients_of_a_dead_leader_wait_although_there_is_no_outage() {
+    let scenario = two_regions(json!([{ "at_ms": 10_000, "crash": "us-east" }]));
+    let survey = |patience_ms: u32| {
+        let patient = scenario.with("/network/client_timeout_ms", patience_ms.into());
+        surveyed(&Arc::new(patient.unwrap()), 0..30)
+    };
+    for (patience_ms, waits_ms, is_cut_off) in
+        [(3000, 2980..3020, false), (60_000, 9000..10_100, true)]
+    {
+        let survey = survey(patience_ms);
+        assert_eq!(survey.outage_us.some.hits, 0);
+        let us = survey.longest_wait_us.typical().unwrap();
+        assert!(waits_ms.contains(&(us / 1000)), "{us}");
+        assert_eq!(survey.longest_wait_us.is_at_least(us), is_cut_off);
+    }
+    let one_leader_us = postgresql("postgresql", "any", true)
+        .longest_wait_us
+        .typical()
+        .unwrap();
+    assert!(
+        (28_000_000..33_000_000).contains(&one_leader_us),
+        "{one_leader_us}"
+    );
+}
+
+#[test]
+fn a_crash_does_not_make_conflicts_look_rare() {
+    let [calm, crashed] = [json!([]), json!([{ "at_ms": 10_000, "crash": "us-east" }])]
+        .map(|script| surveyed(&two_regions(script), 0..50));
+    assert_eq!(calm.dropped, calm.usually_dropped);
+    let [calm, usual, whole] = [calm.dropped, crashed.usually_dropped, crashed.dropped]
+        .map(|dropped| dropped.estimate().unwrap().value);
+    assert!(
+        (usual / calm - 1.0).abs() < 0.15 && whole < 0.7 * calm,
+        "{calm}, {usual}, {whole}"
+    );
+}
