@@ -134,8 +134,8 @@ test('an engineer finds many runs of people who read and write all the time', { 
   await page.getByRole('link', { name: 'For engineers: compare designs' }).click();
   await expect(page.getByRole('heading', { name: 'How often does it happen?' })).toBeVisible();
   await expect(page.getByRole('slider', { name: 'Everyone writes' })).toBeEnabled();
-  for (const after of ['50 ms', '200 ms', '1 s']) {
-    const row = page.getByRole('row', { name: `${after} after the reader’s own write` });
+  for (const after of ['50 to 63 ms', '200 to 250 ms', '1 to 1.25 s']) {
+    const row = page.getByRole('row', { name: `the reader’s own write, after ${after}` });
     await expect(row.getByRole('cell')).toContainText('%', { timeout: 20_000 });
   }
   await page.goBack();
