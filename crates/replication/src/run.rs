@@ -18,7 +18,7 @@ pub use crate::view::{
 };
 
 /// The version of the simulation. Increase it if a scenario may now give a different run.
-pub const ENGINE: u32 = 1;
+pub const ENGINE: u32 = 2;
 
 /// Opens a run at its start.
 ///

@@ -1,6 +1,6 @@
 //! Decides which replica gets a client's operation.
 
-use crate::ground::chance::{Address, Chance, Choice};
+use crate::ground::chance::{Address, Chance, Choice, Draw};
 use crate::ground::ids::{ClientId, KeyId, NodeId, OpId, PartitionId, Place, RegionId};
 use crate::protocol::Lag;
 use crate::protocol::defect::{self, Defect};
@@ -59,10 +59,8 @@ pub fn target(
         structure.kind != ProtocolKind::Leaderless || structure.coordinator == Coordinator::Node
     );
     // The draw does not depend on which replicas are silent. So one crash does not reroute all other reads.
-    let mut any = || {
-        let draw = chance.draw(Address::choice(Choice::Target, op, partition));
-        NodeId(draw.pick(usize::from(structure.nodes)) as u8)
-    };
+    let address = Address::choice(Choice::Target, op, partition);
+    let mut any = || drawn(chance.draw(address), structure);
     let one_leader = structure.kind == ProtocolKind::SingleLeader;
     let to_leader = (knows.leader, true);
     match settings.reads {
@@ -91,7 +89,10 @@ pub fn target(
         }
         ReadPolicy::Sticky if defect::is(structure, Defect::StickyWanders) => (any(), false),
         ReadPolicy::Sticky => (knows.sticky, false),
-        ReadPolicy::Nearest => (nearest(any(), knows, structure, settings), false),
+        ReadPolicy::Nearest => (
+            nearest(chance.draw(address), knows, structure, settings),
+            false,
+        ),
         _ => (next_answering(any(), knows.silent, structure), false),
     }
 }
@@ -130,13 +131,28 @@ pub fn avoided(silent: u16, structure: &Structure) -> u16 {
     if answers(avoided) { avoided } else { silent }
 }
 
-/// The nearest replica that is not known to be silent. Among equals, the first one from `drawn` on.
-fn nearest(drawn: NodeId, knows: Knows<'_>, structure: &Structure, settings: &Settings) -> NodeId {
+/// The nearest replica that is not known to be silent. Among equals, each is equally likely.
+fn nearest(draw: Draw, knows: Knows<'_>, structure: &Structure, settings: &Settings) -> NodeId {
     let own = structure.region_of(Place::Client(knows.client));
     let distance = |node: &NodeId| distance(*node, own, knows.silent, structure, settings);
-    around(drawn, structure)
-        .min_by_key(distance)
-        .unwrap_or(drawn)
+    let least = structure.replicas().map(|node| distance(&node)).min();
+    let near = || {
+        structure
+            .replicas()
+            .filter(|node| Some(distance(node)) == least)
+    };
+    // If the replica that any read would go to is near, it stays. So runs with other settings remain comparable.
+    let any = drawn(draw, structure);
+    let other = || near().nth((draw.uniform() * near().count() as f64) as usize);
+    near()
+        .find(|node| *node == any)
+        .or_else(other)
+        .unwrap_or(any)
+}
+
+/// Any replica.
+fn drawn(draw: Draw, structure: &Structure) -> NodeId {
+    NodeId(draw.pick(usize::from(structure.nodes)) as u8)
 }
 
 /// How far a replica is from a region. Silent replicas are farther than all others.

@@ -643,3 +643,22 @@ fn busy_clients_show_as_many_slow_writes_as_calm_ones() {
     assert!(calm > 0.05, "{calm}");
     assert!((busy / calm - 1.0).abs() < 0.25, "{busy} and {calm}");
 }
+
+/// Followers get nothing in these short runs, so a read misses the write unless it goes to the leader.
+#[test]
+fn equally_near_replicas_get_equally_many_reads_however_many_others_there_are() {
+    for others in [1, 9] {
+        let scenario = read(json!({
+            "version": 1, "title": "T", "protocol": { "kind": "single_leader", "ack": { "mode": "async" } },
+            "regions": [{ "name": "here", "nodes": 3 }, { "name": "there", "nodes": others }],
+            "network": { "replication_lag_ms": 5000, "jitter": 1 }, "reads": { "policy": "nearest" },
+            "clients": [{ "name": "Ann", "region": "here", "does": [{ "write": { "x": 1 } }, { "read": ["x"] }] }],
+            "limits": { "time_ms": 200 }
+        }));
+        let missed = surveyed(&scenario, 0..3000).missed_own.hits;
+        assert!(
+            (1900..2100).contains(&missed),
+            "{missed} of 3,000, with {others} far away"
+        );
+    }
+}
