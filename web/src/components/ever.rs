@@ -137,7 +137,7 @@ fn of_promise(case: &Case, desk: &Desk) -> Html {
     }
     html! {
         <>
-            <dt>{ title }</dt>
+            <dt>{ format!("Can “{title}” be broken?") }</dt>
             <dd>
                 if let Some((share, onclick)) = seen {
                     { format!("Yes. This happens in {share} of the runs above. ") }

@@ -31,7 +31,9 @@ pub fn sentence(
                 Limit::Memory => "the limit on memory",
                 Limit::Steps => "the limit on steps",
             };
-            format!("Nothing found with {with}, but the search stopped at {limit}. {covered}")
+            format!(
+                "Nothing found with {with}, but the search stopped at {limit}. So it may still happen. {covered}"
+            )
         }
         Answer::Open => format!("Nothing found yet with {with}. {covered}"),
     }

@@ -38,6 +38,8 @@ pub(super) struct Gauge {
     open: Vec<Option<Open>>,
     /// By client: for the keys of its open read, what had been acknowledged when the read began.
     known: Vec<Vec<Newest>>,
+    /// When a client first heard "done".
+    first_done: Option<SimTime>,
     /// By key.
     newest: Vec<Newest>,
     /// By key: its acknowledged writes, in order.
@@ -127,6 +129,7 @@ impl Gauge {
         let mut gauge = Gauge {
             region: by_client.collect(),
             has_failed: false,
+            first_done: None,
             scenario: Arc::clone(scenario),
             asked: asked.clone(),
             group: Vec::new(),
@@ -163,6 +166,7 @@ impl Gauge {
         self.group.clear();
         self.at = SimTime::ZERO;
         self.has_failed = false;
+        self.first_done = None;
         let promises = self.asked.watched();
         self.counters = (!promises.is_empty()).then(|| Counters::new(&self.scenario, promises));
         self.outages = Outages::default();
@@ -368,6 +372,9 @@ impl Gauge {
         };
         let mut value = Value {
             in_outage: open.in_outage,
+            most_age_us: self
+                .first_done
+                .map_or(0, |first| open.since.0.saturating_sub(first.0)),
             ..Value::default()
         };
         if let Some(newest) = self.known[client].iter().find(|newest| newest.key == key) {
@@ -375,7 +382,6 @@ impl Gauge {
             let missed = !versions.all(|version| shown::covers(what, *version));
             value.any = Some((open.since.since_us(newest.since), missed));
             let acked = &self.acked[usize::from(key.0)][..newest.writes];
-            value.most_age_us = open.since.since_us(acked[0].since);
             if missed {
                 value.age_us = open.since.since_us(oldest_missed(acked, what));
             }
@@ -481,6 +487,7 @@ impl Gauge {
         open: &Open,
         since: SimTime,
     ) {
+        self.first_done.get_or_insert(since);
         let keys = self.newest.len();
         let newest = &mut self.newest[usize::from(key.0)];
         let acked = &mut self.acked[usize::from(key.0)];

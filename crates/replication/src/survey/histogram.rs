@@ -283,7 +283,7 @@ impl Latencies {
         let all = self.all();
         let value = all.quantile(share)?;
         // If many operations take the longest time, such as a timeout, the groups differ only below it.
-        let has_many = all.len() as f64 * (1.0 - share) >= 10.0;
+        let has_many = all.len() as f64 * (1.0 - share) >= 1.0;
         let value = match has_many && all.up_to(value) == all.len() {
             true => value - value.div_ceil(100),
             false => value,

@@ -168,7 +168,7 @@ pub struct Survey {
     /// The values that missed the reader's own latest write, among those that it read after such a write.
     #[serde(default)]
     pub missed_own: Share,
-    /// For each of [`BUDGETS_US`], the values that were older than that, among those whose key was first written so long ago.
+    /// For each of [`BUDGETS_US`], the values that were older than that, among those read so long after the first write.
     /// When the read began, a write that they miss had been acknowledged for longer than that.
     #[serde(default)]
     pub old: [Share; BUDGETS_US.len()],

@@ -61,7 +61,7 @@ pub(super) struct Value {
     pub own: Option<(u64, bool)>,
     /// For how long the oldest write that it misses had been acknowledged.
     pub age_us: u64,
-    /// For how long the first write to its key had been acknowledged. No value can be older.
+    /// For how long the first write of the run had been acknowledged. No value can be older.
     pub most_age_us: u64,
     pub in_outage: bool,
 }

@@ -10,7 +10,7 @@ struct Quantity {
     /// Its value in the first survey. The second survey helps to choose a moment that both have. The region is that of the
     /// clients.
     of: fn(&Survey, &Survey, Option<&str>) -> Option<Estimate>,
-    /// What there is less or more of: "fewer reads miss a write", "more reads miss a write".
+    /// What there is less or more of: "fewer reads miss anybody’s write", "more reads miss anybody’s write".
     words: [&'static str; 2],
     /// Whether it is about reads after a write. Then the sentence names the moment.
     has_moment: bool,
@@ -67,7 +67,10 @@ const QUANTITIES: [Quantity; 11] = [
     },
     Quantity {
         of: |survey, beside, _| at_one_moment(survey, beside),
-        words: ["fewer reads miss a write", "more reads miss a write"],
+        words: [
+            "fewer reads miss anybody’s write",
+            "more reads miss anybody’s write",
+        ],
         has_moment: true,
         has_regions: false,
         written: share,

@@ -118,7 +118,12 @@ fn clients(scenario: &Scenario, premises: &Premises) -> Vec<String> {
     let per_s: f64 = rates.map(|rates| rates.writes_per_s).sum();
     let writes = decimal((per_s * 100.0).round() as u64, 100);
     let keys = count(premises.written_keys as u64, "key", "keys");
-    Vec::from_iter((per_s > 0.0).then(|| format!("{writes} writes/s to {keys}")))
+    let all = if premises.written_keys > 1 {
+        "; a client reads all its keys at once"
+    } else {
+        ""
+    };
+    Vec::from_iter((per_s > 0.0).then(|| format!("{writes} writes/s to {keys}{all}")))
 }
 
 fn run(scenario: &Scenario, premises: &Premises) -> Vec<String> {

@@ -92,7 +92,7 @@ fn of_reads(survey: &Survey, all: &[&Survey]) -> [Option<String>; 3] {
             let (missed, range) = percent(Some(point.share));
             let after = after(&point);
             Some(format!(
-                "A read {after} after a write misses it in {missed} of cases ({range})."
+                "A read {after} after anybody’s write misses it in {missed} of cases ({range})."
             ))
         }
         None => (seen.stale.tests > 0)

@@ -43,7 +43,7 @@ fn the_sentences_say_how_often_and_how_sure_that_is() {
     );
     assert!(
         said[1].starts_with(&format!(
-            "A read 120 ms after a write misses it in {percent} of cases ("
+            "A read 120 ms after anybody’s write misses it in {percent} of cases ("
         )),
         "{said:?}"
     );
@@ -88,12 +88,12 @@ fn a_choice_is_told_by_what_it_gives_and_what_it_costs() {
     let said = against(&early, &late, true);
     assert_eq!(said.len(), 1, "{said:?}");
     assert!(
-        said[0].starts_with("It is better: fewer reads miss a write (0 %, not "),
+        said[0].starts_with("It is better: fewer reads miss anybody’s write (0 %, not "),
         "{said:?}"
     );
     let said = against(&late, &early, true);
     assert!(
-        said[0].starts_with("It is worse: more reads miss a write ("),
+        said[0].starts_with("It is worse: more reads miss anybody’s write ("),
         "{said:?}"
     );
     assert_eq!(against(&early, &early, true), [""; 0]);
@@ -112,7 +112,7 @@ fn only_reads_at_the_same_moment_are_compared() {
     let stale = [&calm, &busy].map(|survey| survey.stale.estimate().expect("there are reads"));
     assert!(stale[0].high < stale[1].low);
     let said = against(&calm, &busy, true).join(" ");
-    assert!(!said.contains("miss a write"), "{said}");
+    assert!(!said.contains("miss anybody’s write"), "{said}");
 }
 
 #[test]
