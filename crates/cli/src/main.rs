@@ -86,8 +86,8 @@ fn complain(complaint: &str) {
 fn warn(file: &str, scenario: &Scenario) {
     let names = &scenario.names;
     let alike = alike("clients", &names.clients).or_else(|| alike("keys", &names.keys));
-    let doubts = [scenario.too_late(), alike.or_else(|| scenario.unwritten())];
-    for doubt in doubts.into_iter().flatten() {
+    let names = alike.or_else(|| scenario.unwritten());
+    for doubt in scenario.slips().into_iter().chain(names) {
         complain(&format!("{file}: {doubt}"));
     }
 }

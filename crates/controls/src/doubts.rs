@@ -3,7 +3,7 @@
 use history::alike;
 use replication::scenario::{Scenario, thousands};
 
-/// Sentences about names that look alike, a key that clients read and nobody writes, plans for after the end of the run,
+/// Sentences about names that look alike, a key that clients read and nobody writes, slips,
 /// and numbers in the scenario's text that may mean something else.
 pub fn doubt(scenario: &Scenario, text: &str) -> Option<String> {
     let names = &scenario.names;
@@ -11,7 +11,7 @@ pub fn doubt(scenario: &Scenario, text: &str) -> Option<String> {
         .or_else(|| alike("keys", &names.keys))
         .or_else(|| scenario.unwritten());
     let doubts = scenario
-        .too_late()
+        .slips()
         .into_iter()
         .chain(thousands(text))
         .chain(names);

@@ -33,7 +33,7 @@ pub const BUDGET: [(Until, &str, usize); 4] = [
     (Until::Seen, "until it is seen", 22_600),
     (Until::Played, "until it can be played", 449_400),
     (Until::Whole, "the whole page", 883_000),
-    (Until::Asked, "with what is asked for", 1_596_000),
+    (Until::Asked, "with what is asked for", 1_599_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.

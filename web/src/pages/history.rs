@@ -136,7 +136,7 @@ fn verdicts(judged: &Judged, is_old: bool) -> Html {
     html! {
         <section aria-labelledby="verdicts-title" aria-busy={is_old.then_some("true")}>
             <h3 id="verdicts-title">{ "What it keeps" }</h3>
-            <p class="of" role="status">{ &judged.said }</p>
+            <p class={if judged.said.contains('\n') { "of doubted" } else { "of" }} role="status">{ &judged.said }</p>
             <ul class="verdicts">{ for judged.rows.iter().map(row) }</ul>
         </section>
     }

@@ -31,7 +31,7 @@ const CHARACTER: usize = 7;
 /// A history that was judged.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Judged {
-    /// How much was judged, in a sentence or two.
+    /// How much was judged, in a sentence or two. Each further line is a warning.
     pub said: String,
     /// The verdict on each promise.
     pub rows: Vec<Row>,
@@ -207,7 +207,7 @@ fn said(history: &History, report: &Report, text: &str) -> String {
         _ => history.summary(),
     };
     for doubt in history.doubts() {
-        said += &[" ", &doubt].concat();
+        said += &["\nWarning: ", &doubt].concat();
     }
     if text.trim().is_empty() {
         said += " The grey lines in the box are only an example.";

@@ -26,6 +26,7 @@ mod reads;
 mod script;
 mod settings;
 mod shown_as;
+mod slips;
 pub(crate) mod systems;
 #[cfg(test)]
 mod tests;

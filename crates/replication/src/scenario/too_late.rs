@@ -4,7 +4,7 @@ use super::{Does, Scenario};
 
 impl Scenario {
     /// A sentence if the run ends before an entry of the script, or before a client's step can begin.
-    pub fn too_late(&self) -> Option<String> {
+    pub(crate) fn too_late(&self) -> Option<String> {
         let end_us = self.limits.time.0;
         let entry = self.script.iter().find(|entry| entry.at.0 > end_us);
         let entry = entry.map(|entry| (format!("/script/{}", entry.entry), entry.at.0));
