@@ -11,8 +11,8 @@ impl History {
 }
 
 /// A sentence about two of these names that look alike. They may differ in blanks, invisible characters, capital
-/// letters, the width of letters, the spelling of accents, Greek and Cyrillic letters that look like Latin ones, or a
-/// last full stop. They count as two names, because a store may have both.
+/// letters, the width of letters, the spelling of accents, Greek and Cyrillic letters that look like Latin ones, marks
+/// around them such as quotes, or a last full stop. They count as two names, because a store may have both.
 pub fn alike(what: &str, names: &[String]) -> Option<String> {
     let has_accents = names.iter().any(|name| name.contains(is_accent));
     let seen = names.iter().map(|name| (plain(name, has_accents), name));
@@ -27,13 +27,23 @@ pub fn alike(what: &str, names: &[String]) -> Option<String> {
 }
 
 /// What a reader sees of a value. So a number and the same digits in quotes are the same, and so are texts that differ
-/// in invisible characters or in capital letters.
+/// in invisible characters, capital letters, accents, or marks between thousands.
 pub(crate) fn looks(value: &Scalar) -> String {
     match value {
-        Scalar::Text(text) => plain(text, false),
+        Scalar::Text(text)
+            if text
+                .chars()
+                .all(|it| it.is_ascii_digit() || ",'".contains(it)) =>
+        {
+            text.replace([',', '\''], "")
+        }
+        Scalar::Text(text) => plain(text, true),
         other => plain(&other.to_string(), false),
     }
 }
+
+/// What people put around a name, to quote it or to stress it.
+const AROUND: [char; 9] = ['`', '*', '_', '"', '\'', '“', '”', '‘', '’'];
 
 /// Greek and Cyrillic letters, and the Latin letters that they look like.
 const LOOKS_LATIN: [&str; 2] = [
@@ -60,6 +70,7 @@ fn number(name: &str) -> Option<&str> {
 /// as the same.
 fn plain(name: &str, has_accents: bool) -> String {
     let mut plain = String::new();
+    let name = name.trim_matches(AROUND);
     let name = number(name).unwrap_or(name);
     for letter in name.chars().filter(|letter| is_seen(*letter)) {
         match letter {
@@ -134,6 +145,8 @@ mod tests {
             ("Alice", "\u{410}lice"),
             ("x", "\u{445}"),
             ("1", "1.0"),
+            ("A", "`A`"),
+            ("A", "“A”"),
         ] {
             let said = alike(one, other).unwrap();
             assert!(said.contains("count as two sessions"), "{said}");

@@ -92,6 +92,7 @@ mod json;
 mod large;
 mod linearizable;
 mod lists;
+mod merged;
 mod parts;
 mod picture;
 mod possible;
@@ -213,11 +214,12 @@ impl Operation {
 }
 
 impl History {
-    /// Why the verdicts may be wrong although the file could be read, in sentences: names that look alike, times that
-    /// look rounded, and what a table or a field leaves open.
+    /// Why the verdicts may be wrong although the file could be read, in sentences: names that look alike, lost letters,
+    /// values that are all equal, times that look rounded, and what a table or a field leaves open.
     pub fn doubts(&self) -> Vec<String> {
-        let alike = self.alike().into_iter();
-        alike.chain(self.doubts.iter().cloned()).collect()
+        let names = [self.alike(), self.lost_letters()].into_iter().flatten();
+        let all = names.chain(self.doubts.iter().cloned());
+        all.chain(self.one_value()).collect()
     }
 
     /// What is judged, and which fields are not: "3 operations of 2 sessions on 1 key judged."

@@ -15,7 +15,7 @@ use crate::json::{self, Decimal, Fields, Json, Scalar, quoted};
 use crate::{Action, History, KeyId, Operation, SessionId, ValueId, rounded};
 
 pub use bytes::{NoText, no_text};
-use bytes::{decoded, not_utf_8, without_fence};
+use bytes::{decoded, not_utf_8, two_encodings, without_fence};
 pub use unused::Unused;
 
 /// The largest size of a file, in bytes.
@@ -116,6 +116,9 @@ fn is_scenario(bytes: &[u8]) -> bool {
 fn read_lines(bytes: &[u8]) -> Result<History, Trouble> {
     let mut file = File::default();
     let text = std::str::from_utf8(bytes).map_err(|error| not_utf_8(bytes, error.valid_up_to()))?;
+    if let Some(at) = bytes.iter().position(|byte| *byte == 0) {
+        return Err(two_encodings(bytes, at));
+    }
     if edn::is_edn(text) {
         let (operations, doubt) = edn::operations(text)?;
         file.doubts.extend(doubt);

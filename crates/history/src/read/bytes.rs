@@ -56,12 +56,21 @@ pub fn no_text(bytes: &[u8]) -> Option<NoText> {
 
 /// The error for a text that is not UTF-8. `at` is the first wrong byte.
 pub(super) fn not_utf_8(bytes: &[u8], at: usize) -> Trouble {
+    wrong_byte(bytes, at, "only UTF-8. Save the file as UTF-8")
+}
+
+/// The error for a text with a zero byte, which is at `at`.
+pub(super) fn two_encodings(bytes: &[u8], at: usize) -> Trouble {
+    let allowed = "only UTF-8, without zero bytes. This part looks like UTF-16, as `>>` of PowerShell adds it. Write all lines in one encoding";
+    wrong_byte(bytes, at, allowed)
+}
+
+fn wrong_byte(bytes: &[u8], at: usize, allowed: &str) -> Trouble {
     let before = &bytes[..at];
     let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
     let begin = before.iter().rposition(|byte| *byte == b'\n');
     let start = String::from_utf8_lossy(&before[begin.map_or(0, |at| at + 1)..]);
     let value = format!("character {}", start.chars().count() + 1);
-    let allowed = "only UTF-8. Save the file as UTF-8";
     trouble(line, "the line", value, allowed)
 }
 

@@ -67,7 +67,7 @@ fn header(text: &str) -> Option<&str> {
     let mut lines = text.lines().take(ABOVE_MAX);
     lines.find(|line| {
         let cells = line.split(SEPARATORS);
-        has_needed(cells.map(|cell| cell.trim().trim_matches('"')))
+        has_needed(cells.map(|cell| cell.trim().trim_matches(['"', '`', '*'])))
     })
 }
 
@@ -105,6 +105,11 @@ pub fn table(
         _ => Cow::Borrowed(text),
     };
     let mut rows = rows(&text, separator)?;
+    rows.retain(|(_, row)| !is_decoration(row));
+    if separator == '|' {
+        let cells = rows.iter_mut().flat_map(|(_, row)| row);
+        cells.for_each(Cell::remove_markdown);
+    }
     // Skips the lines above the names.
     let mut above = rows.iter().take(ABOVE_MAX);
     let names = above.position(|(_, row)| has_needed(row.iter().map(|cell| cell.text.as_str())));
@@ -294,6 +299,18 @@ fn drop_comments(rows: &mut Vec<(usize, Vec<Cell>)>, columns: &[Option<&str>]) -
     doubt
 }
 
+/// Whether it is a row that a database's command line adds: dashes below the names, or "(3 rows)" at the end.
+fn is_decoration(row: &[Cell]) -> bool {
+    match row {
+        [Cell { text, .. }] => {
+            text.starts_with('(') && text.ends_with(')') && text.contains(" row")
+        }
+        _ => row
+            .iter()
+            .all(|cell| cell.text.starts_with('-') && cell.text.trim_matches('-').is_empty()),
+    }
+}
+
 /// A table as Markdown has it, without the lines at its edges, the one below the names, and the text around it.
 fn without_frame(text: &str) -> Cow<'_, str> {
     let lines = text.split('\n').map(|line| {
@@ -419,6 +436,21 @@ struct Cell {
 impl Cell {
     fn is_empty(&self) -> bool {
         self.text.is_empty() && !self.is_quoted
+    }
+
+    /// Removes the marks with which Markdown shows a cell in bold, in italics or as code.
+    fn remove_markdown(&mut self) {
+        for mark in ["**", "*", "`"] {
+            let inner = self
+                .text
+                .strip_prefix(mark)
+                .and_then(|rest| rest.strip_suffix(mark));
+            if let Some(inner) =
+                inner.filter(|inner| !self.is_quoted && !inner.trim_matches('*').is_empty())
+            {
+                self.text = inner.to_owned();
+            }
+        }
     }
 
     /// The value of a cell. In quotes, a number is a text.

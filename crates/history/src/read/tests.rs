@@ -624,8 +624,9 @@ fn times_that_were_rounded_are_doubted() {
         let doubts = doubts_of(&with(rounded));
         assert!(doubts[0].contains("looks rounded"), "{doubts:?}");
     }
-    for exact in ["1.5e+1", "1E0", "12.5", "1234567890123001", "100000"] {
-        assert!(doubts_of(&with(exact)).is_empty(), "{exact}");
+    for value in ["1.5e+1", "1E0", "12.5", "1234567890123001", "100000"] {
+        let table = exact.replace(",x,1,", &format!(",x,{value},"));
+        assert!(doubts_of(&table).is_empty(), "{value}");
     }
 }
 

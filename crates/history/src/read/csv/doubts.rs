@@ -5,8 +5,8 @@ use crate::json::{self, Json, Scalar, quoted};
 use crate::read::is_write;
 
 /// What programs write for a missing value, in small letters.
-const MISSING: [&str; 9] = [
-    "none", "nil", "(nil)", "nan", "(null)", "<null>", "na", "n/a", "#n/a",
+const MISSING: [&str; 12] = [
+    "-", "–", "—", "none", "nil", "(nil)", "nan", "(null)", "<null>", "na", "n/a", "#n/a",
 ];
 
 /// How many values with a point or an exponent are compared with all others.

@@ -177,3 +177,31 @@ fn a_day_that_does_not_exist_is_refused() {
         assert!(read(at(day).as_bytes()).is_err(), "{day}");
     }
 }
+
+#[test]
+fn bold_and_code_in_a_table_of_markdown_are_no_part_of_names_and_values() {
+    let table = "| **session** | **op** | `key` | value | invoke | return |\n|---|---|---|---|---|---|\n\
+        | A | write | x | 1 | 0 | 1 |\n| A | write | `x` | `2` | 2 | 3 |\n| **B** | *read* | **`x`** | **2** | **4** | 5 |\n";
+    assert_eq!(linearizable(table), Verdict::Yes);
+    assert_eq!(doubts_of(table), [""; 0]);
+    let stale = table.replace("**2**", "**1**");
+    assert_eq!(linearizable(&stale), Verdict::No(vec![4, 5]));
+}
+
+#[test]
+fn the_dashes_and_the_count_that_sqlcmd_adds_are_skipped() {
+    let table = "session,op,key,value,invoke,return\n-------,--,---,-----,------,------\n\
+        A,write,x,1,0,1\nB,read,x,1,2,3\n\n(2 rows affected)\n";
+    assert_eq!(linearizable(table), Verdict::Yes);
+}
+
+#[test]
+fn lines_in_utf_16_after_lines_in_utf_8_are_refused_with_that_reason() {
+    let line = r#"{"session":"A","op":"write","key":"x","value":1,"invoke":0,"return":1}"#;
+    let wide: String = line.chars().flat_map(|letter| [letter, '\0']).collect();
+    let said = trouble_of(&format!("{line}\n{wide}"));
+    assert!(
+        said.starts_with("line 2") && said.contains("UTF-16"),
+        "{said}"
+    );
+}
