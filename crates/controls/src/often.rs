@@ -307,6 +307,14 @@ impl Lab {
             .retain(|line| line.id != id || Some(id) == current);
     }
 
+    /// Makes a line the last one, so that the next change applies to it. Returns its settings, which the caller must open.
+    pub fn take_up(&mut self, id: u32) -> Option<Arc<Scenario>> {
+        let place = self.lines.iter().position(|line| line.id == id)?;
+        self.lines[place..].rotate_left(1);
+        self.keeps = false;
+        self.lines.last().map(|line| Arc::clone(&line.settings))
+    }
+
     /// Removes all lines but the last one.
     pub fn forget_others(&mut self) {
         let others = self.lines.len().saturating_sub(1);

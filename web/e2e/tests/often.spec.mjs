@@ -51,6 +51,18 @@ test('settings that are kept stand beside the new ones', async ({ page }) => {
   await expect(row.getByRole('cell')).toHaveCount(1);
 });
 
+test('a column that was kept can be changed, and the others stay', { tag: '@once' }, async ({ page }) => {
+  await ask(page);
+  const reads = page.getByRole('row', { name: /^Reads go to/ }).getByRole('cell');
+  await page.getByRole('button', { name: 'Keep these to compare' }).click();
+  await page.locator('#reads input[value=leader]').check({ force: true });
+  await expect(reads).toHaveText(['any replica', 'the leader']);
+  await page.getByRole('button', { name: 'Change', exact: true }).click();
+  await expect(reads).toHaveText(['the leader', 'any replica']);
+  await page.locator('#reads input[value=sticky]').check({ force: true });
+  await expect(reads).toHaveText(['the leader', /same/]);
+});
+
 test('a result leads to a run that shows it', { tag: '@once' }, async ({ page }) => {
   await ask(page);
   await page.getByRole('button', { name: 'Show a run: Read your writes' }).click({ timeout: 20_000 });

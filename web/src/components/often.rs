@@ -8,7 +8,7 @@ use controls::often::{LINES_MAX, Lab, Line, name_of, premises};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::survey::Survey;
-use scene::often::{Group, Note, against, curves, designs, notes, sentences, table};
+use scene::often::{DESIGNS, Group, Note, against, curves, designs, notes, sentences, table};
 use yew::prelude::*;
 
 use crate::components::ever::Ever;
@@ -78,9 +78,7 @@ pub fn Often(props: &OfDesk) -> Html {
         let names: Vec<&str> = lines.iter().map(|line| line.name.as_str()).collect();
         let notes = notes(&surveys, &names);
         let chart = curves(&surveys, (width, HEIGHT));
-        let scenarios = lines
-            .iter()
-            .map(|line| (&*line.scenario, &line.survey.premises));
+        let scenarios = lines.iter().map(|line| (&*line.scenario, &line.survey));
         let groups = (lines.len() > 1).then(|| designs(&scenarios.collect::<Vec<_>>()));
         let groups = groups.into_iter().chain(table(&surveys, *has_details));
         let shown = Shown {
@@ -104,8 +102,8 @@ pub fn Often(props: &OfDesk) -> Html {
                 // Screen readers tell what appears in an element that was there before.
                 <p role="status">{ if lab.keeps && lines.len() < LINES_MAX { "Kept. Now change a setting: the new results appear beside these." } else { "" } }</p>
                 <ul class="lines">
-                    for (place, line) in lines.iter().enumerate() {
-                        { in_words(lab, place, line, &surveys, shown, &redraw) }
+                    for place in 0..lines.len() {
+                        { in_words(lab, place, &surveys, shown, &redraw, desk) }
                     }
                 </ul>
                 <div class="chart-area" ref={area}>
@@ -275,12 +273,19 @@ fn buttons(lab: &Lab, work: &UseStateHandle<Work>, redraw: &UseForceUpdateHandle
 fn in_words(
     lab: &Lab,
     place: usize,
-    line: &Line,
     surveys: &[&Survey],
     shown: Shown,
     redraw: &UseForceUpdateHandle,
+    desk: &Desk,
 ) -> Html {
+    let line = &lab.lines()[place];
     let id = line.id;
+    let change = desk.does(move |desk| {
+        if let Some(settings) = with_lab(|lab| lab.take_up(id)) {
+            desk.rewrite(Ok(Scenario::clone(&settings)));
+            platform::focus_on(".knobs");
+        }
+    });
     let forget = {
         let redraw = redraw.clone();
         Callback::from(move |_: MouseEvent| {
@@ -310,7 +315,10 @@ fn in_words(
             if surveys.len() > 1 { <input type="text" aria-label="Name of these settings" title="Type another name" size={line.name.chars().count().max(12).to_string()} value={line.name.clone()} oninput={rename}/>{ " " } }
             if shown.is_going && shown.has_sentences && !line.survey.seeds.is_empty() && lab.is_early(line) { <em>{ "So far: " }</em> }
             { said.join(" ") }{ " " }
-            if place + 1 < surveys.len() { <button type="button" class="link" onclick={forget}>{ "Remove" }</button> }
+            if place + 1 < surveys.len() {
+                <button type="button" class="link" title="This column moves to the end, and the settings then change it" onclick={change}>{ "Change" }</button>{ " " }
+                <button type="button" class="link" onclick={forget}>{ "Remove" }</button>
+            }
         </li>
     }
 }
@@ -372,7 +380,7 @@ fn body(group: &Group, lines: &[Line], desk: &Desk) -> Html {
                     <th scope="row">{ &row.name }</th>
                     for (cell, line) in row.cells.iter().zip(lines) {
                         <td>
-                            <span>{ if line.survey.seeds.is_empty() { "…" } else if cell.value.is_empty() { "–" } else { &cell.value } }</span>
+                            <span>{ if line.survey.seeds.is_empty() && group.title != DESIGNS { "…" } else if cell.value.is_empty() { "–" } else { &cell.value } }</span>
                             if !cell.range.is_empty() { { " " }<small>{ &cell.range }</small> }
                             if let Some(seed) = cell.seed { { " " }<button type="button" class="link" aria-label={format!("Show a run: {}", row.name)} onclick={show(desk, &line.scenario, seed, row.promise)}>{ "Show" }</button> }
                         </td>

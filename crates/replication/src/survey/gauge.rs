@@ -9,7 +9,7 @@ use super::absent::{Absents, Ask, Fate, Waited};
 use super::periods::{Value, Values};
 use super::regions::{Took, with_clients};
 use super::waits::Waits;
-use super::{Asked, Outcomes, Period, Timed};
+use super::{Asked, Outcomes, Period, Rate, Timed};
 use crate::ground::ids::{KeyId, OpId, Version, WriteId};
 use crate::ground::time::SimTime;
 use crate::measure::outage::Outages;
@@ -71,6 +71,8 @@ pub(super) struct Measured {
     pub took_us: Vec<Took>,
     /// If something has failed: how many writes had been acknowledged until then, and how many dropped in conflicts.
     pub before_fault: Option<[u64; 2]>,
+    /// The acknowledged writes until something failed, or until the end.
+    pub usual_rate: Rate,
     /// Includes those that are away.
     pub lost_writes: u64,
     pub lost_us: u64,
@@ -215,6 +217,9 @@ impl Gauge {
             let is_early = now.since_us(open.since) < self.scenario.settings.client_timeout_us / 2;
             outcomes.cut_off += u64::from(is_early);
         }
+        if !self.has_failed {
+            self.note_rate(now);
+        }
         self.add_absents();
         self.run.outage_us = self.outages.total_us(now);
         self.run.longest_outage_us = self
@@ -223,6 +228,11 @@ impl Gauge {
             .map_or(0, |longest| longest.us_until(now));
         self.run.has_unended_outage = self.run.outage_us > 0 && self.is_in_outage();
         self.measure_losses();
+    }
+
+    fn note_rate(&mut self, now: SimTime) {
+        let (writes, us) = (self.run.writes.ok, now.0);
+        self.run.usual_rate = Rate { writes, us };
     }
 
     /// Adds the operations that independent users would have begun while clients waited.
@@ -311,6 +321,7 @@ impl Gauge {
         }
         if !self.has_failed && is_a_fault(&record.kind) {
             self.has_failed = true;
+            self.note_rate(record.at);
             let dropped = self.count(Promise::NoSilentOverwrite).broken;
             self.run.before_fault = Some([self.run.writes.ok, dropped.into()]);
         }

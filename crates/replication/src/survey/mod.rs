@@ -50,6 +50,7 @@ mod gauge;
 mod histogram;
 mod periods;
 mod premises;
+mod rate;
 mod regions;
 mod remarks;
 mod seeds;
@@ -66,6 +67,7 @@ pub use histogram::{Histogram, Latencies, PerRun, Worst};
 use periods::Sums;
 pub use periods::{Period, Seen};
 pub use premises::{Premises, Reach};
+pub use rate::Rate;
 pub use regions::{RegionLatency, Timed};
 pub use seeds::SeedSet;
 pub use share::{Estimate, Examples, Share};
@@ -138,6 +140,9 @@ pub struct Survey {
     pub ended: Ends,
     /// How writes ended.
     pub writes: Outcomes,
+    /// How often writes were acknowledged until the first fault of each run.
+    #[serde(default)]
+    pub usual_rate: Rate,
     /// How reads ended.
     pub reads: Outcomes,
     /// The time from the beginning of a write until its client heard "done". Until something fails, it includes the
@@ -323,6 +328,7 @@ impl Survey {
             seeds: SeedSet::default(),
             ended: Ends::default(),
             writes: Outcomes::default(),
+            usual_rate: Rate::default(),
             reads: Outcomes::default(),
             write_latency: Latencies::default(),
             read_latency: Latencies::default(),
@@ -372,6 +378,7 @@ impl Survey {
         self.seeds.merge(&other.seeds);
         self.ended.merge(&other.ended);
         self.writes.merge(other.writes);
+        self.usual_rate.merge(other.usual_rate);
         self.reads.merge(other.reads);
         self.write_latency.merge(&other.write_latency);
         self.read_latency.merge(&other.read_latency);
@@ -431,6 +438,7 @@ impl Survey {
         }
         let run = &gauge.run;
         self.writes.merge(run.writes);
+        self.usual_rate.merge(run.usual_rate);
         self.reads.merge(run.reads);
         if self.asked.latencies {
             for (place, took) in run.took_us.iter().enumerate() {

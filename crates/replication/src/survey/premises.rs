@@ -70,6 +70,9 @@ pub struct Premises {
     /// Whether random clients write so often that their latest write is seldom a second old.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub writes_often: bool,
+    /// How often random clients plan to write, all together. `None` if they don't write, or if the script changes that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub writes_per_1000_s: Option<u64>,
     /// How long clients wait for an answer before they give up, in microseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub patience_us: Option<u64>,
@@ -156,6 +159,7 @@ impl Premises {
             shares_keys: scenario.structure.kind == ProtocolKind::MultiLeader
                 && conflicts != Reach::Own,
             writes_often: writes_often(scenario),
+            writes_per_1000_s: writes_per_1000_s(scenario),
             patience_us: Some(settings.client_timeout_us),
             may_lose_us: network.lag.spikes.and_then(|spikes| {
                 let can_lose =
@@ -209,6 +213,15 @@ fn local_copies(scenario: &Scenario) -> Option<usize> {
         })
     });
     copies.min().filter(|_| is_local)
+}
+
+fn writes_per_1000_s(scenario: &Scenario) -> Option<u64> {
+    let rates = &scenario.settings.rates;
+    let changes =
+        |does: &Intervention| matches!(does, Intervention::Set(later) if later.rates != *rates);
+    let is_steady = !scenario.script.iter().any(|entry| changes(&entry.does));
+    let per_s: f64 = rates.iter().map(|rates| rates.writes_per_s).sum();
+    (is_steady && per_s > 0.0).then(|| (per_s * 1e3).round() as u64)
 }
 
 fn writes_often(scenario: &Scenario) -> bool {

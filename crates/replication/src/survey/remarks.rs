@@ -10,6 +10,7 @@ impl Survey {
     pub fn remarks(&self, all: &[&Survey]) -> Vec<String> {
         let premises = &self.premises;
         let mut remarks = Vec::from_iter(premises.too_late.clone());
+        remarks.extend(self.of_the_rate());
         let nobody_reads = match premises.reads {
             Reach::Any => None,
             Reach::OwnRegion => Some("what was written in another region"),

@@ -2,14 +2,17 @@
 
 use replication::ids::{NodeId, Place};
 use replication::scenario::{Intervention, ProtocolKind, ReadPolicy, Scenario};
-use replication::survey::Premises;
+use replication::survey::Survey;
 
 use super::{Cell, Group, Row};
 use crate::quantity::{count, decimal, duration};
 use crate::settings::{ack_name, among_words, reads_name};
 
+/// The title of these rows. They are known before any run is made.
+pub const DESIGNS: &str = "What is compared";
+
 /// The parts of a cell. Commas stand between them.
-type Words = fn(&Scenario, &Premises) -> Vec<String>;
+type Words = fn(&Scenario, &Survey) -> Vec<String>;
 
 const ROWS: [(&str, Words); 6] = [
     ("Replicas", replicas),
@@ -20,17 +23,17 @@ const ROWS: [(&str, Words); 6] = [
     ("Each run", run),
 ];
 
-/// The rows for these designs, each with the premises of its survey.
-pub fn designs(designs: &[(&Scenario, &Premises)]) -> Group {
+/// The rows for these designs, each with its survey.
+pub fn designs(designs: &[(&Scenario, &Survey)]) -> Group {
     let rows = ROWS.iter().map(|(name, words)| {
-        let cells = designs.iter().map(|(scenario, premises)| Cell {
-            value: words(scenario, premises).join(", "),
+        let cells = designs.iter().map(|(scenario, survey)| Cell {
+            value: words(scenario, survey).join(", "),
             ..Cell::default()
         });
         Row::new(name, cells.collect())
     });
     Group {
-        title: "What is compared",
+        title: DESIGNS,
         rows: rows.filter(Row::has_values).collect(),
     }
 }
@@ -39,7 +42,7 @@ fn replicas(
     Scenario {
         structure, names, ..
     }: &Scenario,
-    _: &Premises,
+    _: &Survey,
 ) -> Vec<String> {
     if structure.regions < 2 {
         return vec![structure.nodes.to_string()];
@@ -60,7 +63,7 @@ fn done(
         settings,
         ..
     }: &Scenario,
-    _: &Premises,
+    _: &Survey,
 ) -> Vec<String> {
     vec![match structure.kind {
         ProtocolKind::SingleLeader => ack_name(settings.ack),
@@ -76,7 +79,7 @@ fn reads(
         settings,
         ..
     }: &Scenario,
-    _: &Premises,
+    _: &Survey,
 ) -> Vec<String> {
     let name = reads_name(settings.reads);
     let budget_us = settings.paths.first().and_then(|path| path.max_us);
@@ -92,7 +95,7 @@ fn reads(
     }]
 }
 
-fn lag(scenario: &Scenario, premises: &Premises) -> Vec<String> {
+fn lag(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
     let Some(lag_us) = premises.lag_us else {
         return Vec::new();
     };
@@ -113,7 +116,8 @@ fn lag(scenario: &Scenario, premises: &Premises) -> Vec<String> {
     words
 }
 
-fn clients(scenario: &Scenario, premises: &Premises) -> Vec<String> {
+fn clients(scenario: &Scenario, survey: &Survey) -> Vec<String> {
+    let premises = &survey.premises;
     let rates = scenario.settings.rates.iter();
     let per_s: f64 = rates.map(|rates| rates.writes_per_s).sum();
     let writes = decimal((per_s * 100.0).round() as u64, 100);
@@ -123,10 +127,14 @@ fn clients(scenario: &Scenario, premises: &Premises) -> Vec<String> {
     } else {
         ""
     };
+    let writes = match survey.slowed_writes_per_s() {
+        Some(made) => format!("only {made} of {writes} planned"),
+        None => writes,
+    };
     Vec::from_iter((per_s > 0.0).then(|| format!("{writes} writes/s to {keys}{all}")))
 }
 
-fn run(scenario: &Scenario, premises: &Premises) -> Vec<String> {
+fn run(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
     let mut words = vec![duration(scenario.limits.time.0)];
     let crash = scenario.script.iter().find_map(|entry| match entry.does {
         Intervention::Crash { within_us: 0, .. } => Some(("at", entry.at)),

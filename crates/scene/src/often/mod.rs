@@ -17,7 +17,7 @@ pub use against::against;
 pub use cells::{Cell, share};
 use cells::{after, lasted, percent};
 pub use curves::{Curves, curves};
-pub use designs::designs;
+pub use designs::{DESIGNS, designs};
 pub use table::{Group, Row, table};
 
 /// What the runs say about these settings, in a few sentences. If there are several settings, all sentences are about

@@ -223,7 +223,10 @@ impl Table<'_> {
             worst(&survey.lost_writes, &writes)
         })
         .about(Promise::NoAckedWriteLost);
-        self.row("The oldest lost write was “done” for", &|survey| {
+        self.row("How far back the losses go: median", &|survey| {
+            typical(&survey.lost_us, &duration)
+        });
+        self.row("How far back the losses go: most so far", &|survey| {
             worst(&survey.lost_us, &duration)
         })
         .about(Promise::NoAckedWriteLost);

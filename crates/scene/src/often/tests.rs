@@ -338,8 +338,8 @@ fn the_table_says_what_is_compared() {
     let scenario = scenario
         .with("/network/lag_split/unapplied", 1.into())
         .unwrap();
-    let premises = Survey::new(&scenario, Asked::all()).premises;
-    let rows = designs(&[(&scenario, &premises)]).rows;
+    let mut survey = Survey::new(&scenario, Asked::all());
+    let rows = designs(&[(&scenario, &survey)]).rows;
     let said: Vec<&str> = rows.iter().map(|row| row.cells[0].value.as_str()).collect();
     assert_eq!(
         said,
@@ -351,5 +351,11 @@ fn the_table_says_what_is_compared() {
             "10 writes/s to 1 key",
             "9 s, crash at 6 s, failover after 5 s"
         ]
+    );
+    (survey.usual_rate.writes, survey.usual_rate.us) = (420, 100_000_000);
+    let rows = designs(&[(&scenario, &survey)]).rows;
+    assert_eq!(
+        rows[4].cells[0].value,
+        "only 4.2 of 10 planned writes/s to 1 key"
     );
 }

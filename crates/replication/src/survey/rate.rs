@@ -1,0 +1,108 @@
+//! How often clients really write.
+//!
+//! A client waits for each answer before it asks again. If answers take long, it writes less often than its scenario plans.
+//! Then a crash loses fewer writes, too.
+
+use serde::{Deserialize, Serialize};
+
+use super::Survey;
+
+/// If clients make less than this share of the planned writes, they are too slow.
+const ENOUGH: f64 = 0.85;
+/// With fewer planned writes than this in all runs, that may be chance.
+const PLANNED_MIN: f64 = 500.0;
+
+/// The acknowledged writes until the first fault of each run, and that time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Rate {
+    /// How many writes there were.
+    pub writes: u64,
+    /// The time, in microseconds.
+    pub us: u64,
+}
+
+impl Rate {
+    /// Adds the writes and the time of other runs.
+    pub(super) fn merge(&mut self, other: Rate) {
+        self.writes = self.writes.saturating_add(other.writes);
+        self.us = self.us.saturating_add(other.us);
+    }
+}
+
+impl Survey {
+    /// How many writes a second were acknowledged until something failed, if that is clearly less than planned.
+    pub fn slowed_writes_per_s(&self) -> Option<f64> {
+        let seconds = self.usual_rate.us as f64 / 1e6;
+        let planned = self.premises.writes_per_1000_s? as f64 / 1e3 * seconds;
+        let made = self.usual_rate.writes as f64;
+        let per_s = made / seconds;
+        let round = if per_s < 10.0 { 10.0 } else { 1.0 };
+        (planned >= PLANNED_MIN && made < ENOUGH * planned).then(|| (per_s * round).round() / round)
+    }
+
+    /// Sentences about what depends on the rate of writes.
+    pub(super) fn of_the_rate(&self) -> impl Iterator<Item = String> {
+        let planned = self.premises.writes_per_1000_s;
+        let slowed = self.slowed_writes_per_s().zip(planned);
+        let slowed = slowed.map(|(made, planned)| {
+            let near = match self.has_faults() && !self.regions.is_empty() {
+                true => " Quick answers also count more often, so latencies after a failure look too short.",
+                false => "",
+            };
+            format!(
+                "Clients make only {made} of the {} writes a second that are planned, because each waits for its answer. So fewer writes are lost or in conflict than at the planned rate.{near}",
+                planned as f64 / 1e3
+            )
+        });
+        let loses = planned.is_some() && self.lost_writes.some.hits > 0;
+        let loses = loses.then(|| {
+            "With more writes a second, more crashes lose some, and each loses more. For your own system, multiply its writes a second by how far back the losses go.".to_owned()
+        });
+        slowed.into_iter().chain(loses)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use serde_json::json;
+
+    use crate::scenario::Scenario;
+    use crate::survey::{Asked, Survey, Surveyor};
+
+    /// One client, whose writes take 20 ms, and a crash after 5 s.
+    fn survey(writes_per_s: u32) -> Survey {
+        let scenario = Scenario::from_document(json!({
+            "version": 1, "title": "T",
+            "protocol": { "kind": "single_leader", "ack": { "mode": "async" }, "disk_ms": 0 },
+            "network": { "replication_lag_ms": 400, "client_ms": 10, "jitter": 1 },
+            "clients": [{ "name": "Ann", "random": { "writes_per_s": writes_per_s, "keys": ["x"] } }],
+            "script": [{ "at_ms": 5000, "crash": "leader" }], "limits": { "time_ms": 8000 }
+        }));
+        let mut surveyor = Surveyor::new(&Arc::new(scenario.unwrap()), Asked::all());
+        surveyor.add(0..40);
+        surveyor.take()
+    }
+
+    #[test]
+    fn clients_that_cannot_keep_their_rate_are_named_with_the_rate_that_they_reach() {
+        let busy = survey(100);
+        let made = busy.slowed_writes_per_s().unwrap();
+        assert!((45.0..=50.0).contains(&made), "{made}");
+        let said = busy.remarks(&[]).join(" ");
+        assert!(
+            said.contains(&format!("only {made} of the 100 writes")),
+            "{said}"
+        );
+
+        let calm = survey(4);
+        assert_eq!(calm.slowed_writes_per_s(), None);
+        assert!(
+            calm.remarks(&[])
+                .join(" ")
+                .contains("With more writes a second")
+        );
+    }
+}
