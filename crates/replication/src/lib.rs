@@ -14,8 +14,9 @@
 //! 4. [`protocol`]: the replicas. [`promise`]: the monitors. These two do not know each other.
 //! 5. [`engine`]: the world around the replicas.
 //! 6. [`run`]: a world with a cursor that moves in time, watched by the monitors.
-//! 7. [`measure`], [`history`] and [`fixes`]: results from one run. [`survey`]: results from many runs.
-//!    [`explore`]: a search through all possible runs.
+//! 7. [`measure`] and [`history`]: results from one run.
+//! 8. [`fixes`]: what would have kept a promise. [`survey`]: results from many runs. [`explore`]: a search through all
+//!    possible runs.
 
 #![forbid(unsafe_code)]
 

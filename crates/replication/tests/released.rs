@@ -5,8 +5,9 @@
 use std::sync::Arc;
 
 use replication::engine::time::SimTime;
-use replication::run;
+use replication::run::{self, ENGINE};
 use replication::scenario::Scenario;
+use replication::trace::fingerprint;
 use serde_json::Value as Json;
 
 #[test]
@@ -23,4 +24,22 @@ fn every_released_scenario_is_read_whole_and_runs_to_its_end() {
         run.seek(SimTime(u64::MAX));
         assert!(run.ended().is_some(), "line {number} does not end");
     }
+}
+
+/// Links and surveys name the version of the simulation, so that nobody takes another run for the same one.
+#[test]
+fn runs_only_change_with_the_version_of_the_simulation() {
+    let files = include_str!("released/scenarios-of-version-1.jsonl");
+    let mut records = Vec::new();
+    for line in files.lines().take(43) {
+        let scenario = Arc::new(Scenario::from_bytes(line.as_bytes()).expect("it can be read"));
+        let mut run = run::open(scenario.clone(), scenario.seed);
+        run.seek(SimTime(u64::MAX));
+        records.extend_from_slice(run.records());
+    }
+    assert_eq!(
+        (ENGINE, fingerprint(&records).as_str()),
+        (2, "a1362df61049370f"),
+        "if runs are meant to change, raise `ENGINE`, and write both values here"
+    );
 }
