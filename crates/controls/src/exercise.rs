@@ -88,7 +88,7 @@ fn not_asked_for(attempt: &Attempt) -> String {
     match titles.is_empty() {
         true => String::new(),
         false => format!(
-            " Red marks are now about {}. This exercise does not ask for that.",
+            " Some runs still break {}, but this exercise does not ask for that.",
             listed(&titles)
         ),
     }

@@ -390,13 +390,14 @@ pub(crate) fn differences(before: &Settings, after: &Settings) -> Vec<String> {
     let delays = [
         (
             (&one.replication, one.lag.spikes) != (&other.replication, other.lag.spikes),
-            "followers",
+            "the replication lag",
         ),
-        (one.peer != other.peer, "replicas"),
-        (one.client != other.client, "clients"),
+        (one.peer != other.peer, "the delay between replicas"),
+        (one.client != other.client, "the delay of clients"),
         (
-            (&one.w, &one.a, &one.r, &one.s) != (&other.w, &other.a, &other.r, &other.s),
-            "copies",
+            (&one.w, &one.a, &one.r, &one.s) != (&other.w, &other.a, &other.r, &other.s)
+                && one.replication == other.replication,
+            "the delay of copies",
         ),
     ];
     let slower: Vec<&str> = delays
@@ -405,7 +406,7 @@ pub(crate) fn differences(before: &Settings, after: &Settings) -> Vec<String> {
         .collect();
     note(
         !slower.is_empty(),
-        format!("messages to and from {} have a new delay", listed(&slower)),
+        format!("there is a new value for {}", listed(&slower)),
     );
     note(
         before.client_timeout_us != after.client_timeout_us,

@@ -372,7 +372,7 @@ fn promises(object: &Object<'_>, name: &str, named: &mut Vec<Promise>) -> Read<V
     let one = |at: &At<'_>| {
         let promise = at.one_of(&choices)?;
         if named.contains(&promise) {
-            return Err(at.refuse("it is expected something already; each promise once"));
+            return Err(at.refuse("each promise only once, as broken or as kept"));
         }
         named.push(promise);
         Ok(promise)

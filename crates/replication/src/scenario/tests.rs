@@ -503,7 +503,7 @@ fn a_refusal_names_the_field_the_value_and_what_is_allowed() {
 /knobs/0 = "reads"
     /knobs/0: "reads" is not allowed: a JSON pointer, as /reads/policy
 /expect/kept/0 = "monotonic_reads"
-    /expect/kept/0: "monotonic_reads" is not allowed: it is expected something already; each promise once
+    /expect/kept/0: "monotonic_reads" is not allowed: each promise only once, as broken or as kept
 "#;
     check_refusals(&one_leader(), table);
 }
