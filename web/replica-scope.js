@@ -170,7 +170,12 @@
     #hear = ({ source, data }) => {
       if (!this.#frame || source !== this.#frame.contentWindow || data?.replicascope !== VERSION) return;
       const { replicascope: _, type, ...detail } = data;
-      if (type === 'resize') this.#frame.style.height = `${Math.min(Number(detail.height) || 480, 2000)}px`;
+      const height = `${Math.min(Number(detail.height) || 480, 2000)}px`;
+      if (type === 'resize' && height !== this.#frame.style.height) {
+        this.#frame.style.height = height;
+        // Slides are centred again only if their window seems to have another size.
+        dispatchEvent(new Event('resize'));
+      }
       this.dispatchEvent(new CustomEvent(`replica-${type}`, { detail, bubbles: true }));
     };
   }

@@ -66,6 +66,8 @@ pub struct Desk {
     renews: bool,
     /// Why time has stopped, on this desk or on the one that takes it along.
     stopped: Option<Stopped>,
+    /// Whether the pictures leave out what went wrong, on this desk or on the one that takes it along.
+    pub is_exam: bool,
 }
 
 /// Equal if a component would draw the same: with the same run, cursor and state of the page.
@@ -137,6 +139,7 @@ pub fn use_desk(open: impl FnOnce() -> Store) -> Desk {
         only_watched: false,
         renews: false,
         stopped: store.stopped,
+        is_exam: store.is_exam,
         store,
     }
 }
@@ -199,6 +202,7 @@ impl Desk {
     pub fn taken_along_by(&self, other: &Self) -> Self {
         Desk {
             stopped: other.store.stopped,
+            is_exam: other.is_exam,
             // It is also drawn again when the other desk's visitor has changed something.
             revision: self.revision.wrapping_add(other.revision),
             ..self.to_watch()
@@ -224,7 +228,8 @@ impl Desk {
     pub fn focus(&self) -> Option<usize> {
         let stopped = self.stopped == Some(Stopped::Violation);
         let here = || self.with(|run, _| most_telling(run, run.now()));
-        self.store.focus.or_else(|| stopped.then(here).flatten())
+        let focus = self.store.focus.or_else(|| stopped.then(here).flatten());
+        focus.filter(|_| !self.is_exam)
     }
 
     /// Calls `look` with the run and the highlighted violation.
@@ -415,10 +420,9 @@ impl Desk {
         }));
     }
 
-    /// Highlights this violation, or what time has stopped at; with neither, nothing.
-    pub fn mark(&self, focus: Option<usize>, stopped: Option<Stopped>) {
-        let stops = stopped.map(Action::Stop);
-        self.store.dispatch(stops.unwrap_or(Action::Focus(focus)));
+    /// Leaves out of the pictures what went wrong, or shows it again.
+    pub fn toggle_exam(&self) {
+        self.store.dispatch(Action::Exam(!self.store.is_exam));
     }
 
     /// Sets the speed.

@@ -14,7 +14,7 @@ use replication::fixes::{self, Task};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use wasm_bindgen::JsValue;
-use yew::Callback;
+use yew::prelude::*;
 
 use crate::away::Away;
 use crate::platform;
@@ -39,6 +39,14 @@ struct Inner<W> {
     piece: RefCell<Option<Timeout>>,
     listener: Callback<()>,
     version: Cell<u32>,
+}
+
+/// A runner of the component's own. The component is drawn again when there are new results.
+#[hook]
+pub fn use_runner<W: Work + 'static>() -> Runner<W> {
+    let redraw = use_force_update();
+    let runner = use_state(|| Runner::new(Callback::from(move |()| redraw.force_update())));
+    Runner::clone(&runner)
 }
 
 impl<W: Work + 'static> Runner<W> {

@@ -36,6 +36,7 @@ use crate::components::in_turn::in_turn;
 use crate::components::keys::Keys;
 use crate::components::knobs::{knobs, told_knobs};
 use crate::components::lecture::lecture;
+use crate::components::luck::Luck;
 use crate::components::making::Making;
 use crate::components::marks::marks;
 use crate::components::menu::{Menu, Whose};
@@ -44,6 +45,7 @@ use crate::components::promises::Promises;
 use crate::components::results::Results;
 use crate::components::share::Share;
 use crate::components::stage::twin;
+use crate::components::title::Title;
 use crate::components::welcome::welcome;
 use crate::components::words::{Prose, TermCard};
 use crate::desk::{Desk, Part};
@@ -65,7 +67,7 @@ type Failure = std::convert::Infallible;
 /// The views that later parts draw.
 #[derive(Clone, PartialEq)]
 pub enum View {
-    /// What screen readers announce.
+    /// What screen readers announce. It also asks for [`View::Luck`].
     Announce,
     /// The visitor's other runs.
     Branches,
@@ -77,7 +79,7 @@ pub enum View {
     Document,
     /// The goal of an exercise.
     Exercise,
-    /// Continues a story by itself.
+    /// Continues a story by itself, and names it in the title of the page.
     Flow,
     /// The messages between a figure and the page around it.
     Host,
@@ -89,6 +91,8 @@ pub enum View {
     ToldKnobs,
     /// The buttons of the lecture view.
     Lecture,
+    /// Finds out whether a change has helped only by luck.
+    Luck,
     /// How much of a long run is made.
     Making,
     /// The marks above the scrubber.
@@ -194,6 +198,7 @@ fn pages() -> Result<Offered, Failure> {
                 View::Exercise => html! { <Exercise {desk} part={Part::Read}/> },
                 View::Keys => html! { <Keys {desk}/> },
                 View::Lecture => in_turn(&desk, Part::Player, lecture),
+                View::Luck => html! { <Luck {desk}/> },
                 View::Menu(whose, beside, (width, height)) => html! {
                     <Menu {desk} whose={*whose} beside={*beside} width={*width} height={*height}/>
                 },
@@ -283,8 +288,13 @@ fn searches() -> Result<Offered, Failure> {
 fn draw(desk: &Desk, view: &View) -> Html {
     let desk = desk.clone();
     match view {
-        View::Announce => html! { <Announce {desk} part={Part::Told}/> },
-        View::Flow => html! { <Flow {desk}/> },
+        View::Announce => html! {
+            <>
+                <Announce desk={desk.clone()} part={Part::Told}/>
+                if desk.player().reel().may_be_luck() { <Asked {desk} view={View::Luck}/> }
+            </>
+        },
+        View::Flow => html! { <><Flow desk={desk.clone()}/><Title {desk}/></> },
         View::Making => html! { <Making {desk}/> },
         View::Marks => marks(&desk),
         View::Onward => html! { <Onward {desk}/> },

@@ -69,7 +69,7 @@ pub fn open(desk: &Desk) {
                 "A page from your disk can’t read {path}. Press “Show all settings and panels”, then “Open or edit…”, and open the file there."
             )),
             None => desk.complain(format!(
-                "The story {path} did not load from the folder of this site. Check its name and your connection."
+                "The story {path} did not load, so you see another one. Check its name, its folder and your connection."
             )),
         }
     });

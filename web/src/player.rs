@@ -20,6 +20,7 @@ use controls::watched::Watched;
 use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
 use replication::engine::time::SimTime;
+use replication::fixes::Sample;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use scene::SceneIndex;
@@ -221,6 +222,12 @@ impl Player {
         let seed = story.seed;
         self.0.watched.tell_like(open(story, seed));
         self.changed();
+    }
+
+    /// Has the end of a changed story say how its runs under other seeds went.
+    pub fn tell_luck(&self, others: Sample) {
+        self.reel_mut().tell_luck(others);
+        self.0.show(false);
     }
 
     /// Continues the run with another scenario from the cursor on, and moves the cursor to `at`.

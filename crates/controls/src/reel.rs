@@ -3,18 +3,20 @@
 use std::cell::RefCell;
 use std::mem;
 use std::rc::Rc;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use replication::engine::time::SimTime;
+use replication::fixes::{Attempt, SEEDS, Sample};
 use replication::promise::{Promise, State};
 use replication::run::{End, Run};
+use replication::scenario::Scenario;
 use scene::retold::By;
 use scene::timeline::Marker;
 use scene::{Outcome, SceneIndex};
 
 /// Rewrites the narration of a changed story so that it says what is different: [`scene::retold::retell`], once that
 /// code is loaded.
-type Retell = fn(&mut SceneIndex, &dyn Run, (&dyn Run, &SceneIndex), By);
+type Retell = fn(&mut SceneIndex, &dyn Run, (&dyn Run, &SceneIndex), By, Option<&Sample>);
 
 static RETELL: OnceLock<Retell> = OnceLock::new();
 
@@ -25,6 +27,9 @@ pub fn arrive() {
 
 /// The page looks ahead in pieces of this many events. It looks at the clock after each piece.
 const EVENTS_AT_ONCE: u32 = 100;
+
+/// About how many events the runs may have that show whether a change has helped by luck.
+const LUCK_EVENTS: usize = 2_000_000;
 
 /// How many records are known, and whether the end of the run is known.
 pub type Known = (usize, bool);
@@ -53,6 +58,8 @@ struct Before {
     by: By,
     /// How much of both runs was known when they were last compared.
     compared: Option<(Known, Known)>,
+    /// The runs after the change under other seeds, once they are made.
+    others: Option<Rc<Sample>>,
 }
 
 impl Reel {
@@ -104,6 +111,7 @@ impl Reel {
             reel,
             by,
             compared: None,
+            others: None,
         });
     }
 
@@ -125,9 +133,33 @@ impl Reel {
             if before.compared != both {
                 before.compared = both;
                 let told = (reel.run.as_ref(), &reel.index);
-                retell(&mut self.index, self.run.as_ref(), told, before.by);
+                let others = before.others.as_deref();
+                retell(&mut self.index, self.run.as_ref(), told, before.by, others);
             }
         }
+    }
+
+    /// Whether the visitor's change has kept a promise in this run, and nobody knows yet whether that was luck.
+    pub fn may_be_luck(&self) -> bool {
+        let before = self.before.as_ref().filter(|_| self.run.ended().is_some());
+        before.is_some_and(|before| {
+            let saved = scene::retold::saved(self.run.as_ref(), before.reel.borrow().run.as_ref());
+            before.by == By::Reader && before.others.is_none() && !saved.is_empty()
+        })
+    }
+
+    /// The runs that tell whether it was luck. If runs are long, there are fewer.
+    pub fn luck_attempt(&self, scenario: &Arc<Scenario>) -> Attempt {
+        let seeds = LUCK_EVENTS / self.run.records().len().max(1);
+        Attempt::new(scenario, Some(seeds.clamp(10, SEEDS) as u32))
+    }
+
+    /// Takes the results of these runs. The end of the story then says what they show.
+    pub fn tell_luck(&mut self, others: Sample) {
+        if let Some(before) = &mut self.before {
+            (before.others, before.compared) = (Some(Rc::new(others)), None);
+        }
+        self.retell();
     }
 
     /// Why the run ends, if the cursor is there.
@@ -241,11 +273,9 @@ impl Reel {
 mod tests {
     use std::cell::Cell;
 
-    use std::sync::Arc;
-
     use replication::run;
     use replication::scenario::NarrationEvent;
-    use serde_json::json;
+    use serde_json::{Value as Json, json};
 
     use super::*;
     use crate::edits::untold;
@@ -315,14 +345,32 @@ mod tests {
     }
 
     /// The narration of a story after a change of one setting.
-    fn said_after(name: &str, place: &str, value: &str) -> Vec<String> {
+    fn said_after(name: &str, place: &str, value: impl Into<Json>) -> Vec<String> {
+        said_after_all(name, &[(place, value.into())])
+    }
+
+    fn said_after_all(name: &str, changes: &[(&str, Json)]) -> Vec<String> {
         let mut reel = reel(name);
         reel.seek(SimTime(u64::MAX));
         let scenario = reel.run.scenario().clone();
-        let changed = untold(&scenario).and_then(|bare| bare.with(place, json!(value)));
+        let changed = untold(&scenario).and_then(|bare| bare.with_all(changes.iter().cloned()));
         let changed = Arc::new(changed.expect("the setting is allowed"));
-        reel.replace(run::open(changed, scenario.seed));
+        reel.replace(run::open(changed.clone(), scenario.seed));
         reel.seek(SimTime(u64::MAX));
+        if reel.may_be_luck() {
+            let lines = scene::all_lines(reel.run.as_ref(), &reel.index);
+            let end = lines.last().expect("a story has an end");
+            assert!(
+                end.starts_with("Your change has helped this time."),
+                "{end}"
+            );
+            let mut attempt = reel.luck_attempt(&changed);
+            while let Some(task) = attempt.next_task() {
+                attempt.take(task.run());
+            }
+            reel.tell_luck(attempt.sample().clone());
+            assert!(!reel.may_be_luck());
+        }
         let lines = scene::all_lines(reel.run.as_ref(), &reel.index);
         lines.into_iter().map(str::to_owned).collect()
     }
@@ -335,9 +383,70 @@ mod tests {
             [
                 "What is different now: reads go to the leader.",
                 "Now Alice sees 40. Before your change, it was 100.",
-                "Your change has helped. This run keeps “Read your writes” and 2 other promises.",
+                "Your change has helped. This run keeps “Read your writes” and 2 other promises. So do all 1000 runs that we tried with other delays.",
             ]
         );
+    }
+
+    #[test]
+    fn a_change_that_helps_only_by_luck_is_not_praised() {
+        for (place, value) in [
+            ("/protocol/ack/mode", json!("quorum")),
+            ("/network/replication_lag_ms", json!(80)),
+        ] {
+            let end = said_after("double-transfer", place, value).pop().unwrap();
+            let luck = "This run went well, but that was luck. With other delays, “Read your writes” is still broken in ";
+            assert!(end.starts_with(luck), "{end}");
+        }
+    }
+
+    #[test]
+    fn the_change_that_a_story_advises_is_no_luck() {
+        let mut ends = Vec::new();
+        for (name, changes) in [
+            ("vanishing-comment", json!({ "/reads/policy": "sticky" })),
+            (
+                "leader-crash-async",
+                json!({ "/protocol/ack/mode": "quorum" }),
+            ),
+            ("two-titles", json!({ "/protocol/conflicts": "siblings" })),
+            (
+                "quorum-no-overlap",
+                json!({ "/protocol/w": 2, "/protocol/r": 2 }),
+            ),
+            (
+                "quorum-overlap",
+                json!({ "/protocol/repair": "write_back" }),
+            ),
+            ("in-sync-set-of-one", json!({ "/protocol/ack/min": 2 })),
+            ("power-cut", json!({ "/protocol/flush_ms": null })),
+            (
+                "persisted-is-not-visible",
+                json!({ "/protocol/ack/when": "applied" }),
+            ),
+            ("seen-then-gone", json!({ "/protocol/visible": "on_ack" })),
+            (
+                "failover-manager-loses-a-quorum-write",
+                json!({ "/protocol/promotion": "majority" }),
+            ),
+            ("thirty-seconds", json!({ "/protocol/ack/mode": "quorum" })),
+            ("trap-two-writes", json!({ "/protocol/versions": "dotted" })),
+        ] {
+            let changes = changes.as_object().unwrap().iter();
+            let changes: Vec<_> = changes
+                .map(|(place, value)| (&**place, value.clone()))
+                .collect();
+            ends.push((name, said_after_all(name, &changes).pop().unwrap()));
+        }
+        ends.retain(|(_, end)| !end.starts_with("Your change has helped. "));
+        assert!(ends.is_empty(), "{ends:#?}");
+    }
+
+    #[test]
+    fn a_write_that_is_no_longer_lost_but_not_done_either_is_named_as_the_price() {
+        let end = said_after("leader-crash-async", "/protocol/ack/mode", "quorum").pop();
+        let end = end.unwrap();
+        assert!(end.ends_with("The price: 1 write is not “done”."), "{end}");
     }
 
     #[test]

@@ -41,6 +41,8 @@ pub struct Store {
     pub focus: Option<usize>,
     /// The one thing that is open over the page.
     pub open: Open,
+    /// Whether the pictures leave out what went wrong. Anything else that the visitor does ends this.
+    pub is_exam: bool,
     /// Why the last change was refused.
     pub refused: Option<String>,
     /// What the last change did to the run, in words.
@@ -147,6 +149,8 @@ pub enum Action {
     Explore(bool),
     /// Lights a violation, or none.
     Focus(Option<usize>),
+    /// Leaves out of the pictures what went wrong, or shows it again.
+    Exam(bool),
     /// Opens one thing, or closes it.
     Show(Open),
     /// Another run takes the place of this one, which is kept.
@@ -196,6 +200,7 @@ impl Store {
             stopped: None,
             focus: None,
             open: Open::Nothing,
+            is_exam: false,
             refused: None,
             notice: None,
             compared: Vec::new(),
@@ -203,11 +208,6 @@ impl Store {
             lecture: false,
             often: false,
         }
-    }
-
-    /// Whether time ran until the visitor opened what is open now.
-    pub fn ran(&self) -> bool {
-        self.played > 0 && self.revision == self.played + 1
     }
 
     /// Whether only this limit keeps time from running on past it. That is no longer so once the visitor has stopped time.
@@ -244,6 +244,7 @@ impl Store {
     pub fn after(&self, action: Action) -> Self {
         let mut store = self.clone();
         store.revision = store.revision.wrapping_add(1);
+        store.is_exam = false;
         match action {
             Action::Play(until) => {
                 store.playing = true;
@@ -290,6 +291,7 @@ impl Store {
                 }
                 store.open = open;
             }
+            Action::Exam(is_exam) => store.is_exam = is_exam,
             Action::Replace {
                 new,
                 left,
@@ -460,13 +462,7 @@ mod tests {
         let store = open().after(Action::Play(None));
         assert!(store.after(Action::Show(Open::Nothing)).playing);
         let store = store.after(Action::Show(Open::Keys));
-        assert!(!store.playing && store.ran());
-        assert!(
-            !store
-                .after(Action::Pause)
-                .after(Action::Show(Open::Keys))
-                .ran()
-        );
+        assert!(!store.playing);
         assert_eq!(store.after(Action::Play(None)).open, Open::Nothing);
     }
 

@@ -1,17 +1,18 @@
 //! The narration of a story that somebody has changed. It has the story's own lines until something differs, and then
 //! it says what differs.
 
+use replication::fixes::Sample;
 use replication::ids::ClientId;
 use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::scenario::NarrationEvent;
 use replication::trace::{Action, Kind, Outcome};
 
-use crate::beats::{first_breaks, is_about, numbered, set_off};
+use crate::beats::{first_breaks, is_about, numbered, set_off, told_breaks};
 use crate::branches::change_words;
 use crate::index::{Line, SceneIndex};
 use crate::moment::Moment;
-use crate::quantity::{duration, listed};
+use crate::quantity::{count, duration, listed};
 
 /// How many promises one sentence may name.
 const NAMES_MAX: usize = 2;
@@ -26,20 +27,36 @@ pub enum By {
 }
 
 /// Writes the narration of a changed story: how it differs from the run before the change, as far as both are known.
+/// `others` are the runs of the changed story under other seeds, once they are made.
 pub fn retell(
     index: &mut SceneIndex,
     run: &dyn Run,
     (before, its): (&dyn Run, &SceneIndex),
     by: By,
+    others: Option<&Sample>,
 ) {
     let same = in_common(run, before, index.in_common());
-    let lines = retold(&Moment::of(run, index), &Moment::of(before, its), same, by);
+    let (now, before) = (Moment::of(run, index), Moment::of(before, its));
+    let lines = retold(&now, &before, same, by, others);
     index.tell(lines, same);
+}
+
+/// The promises that the run before a change breaks, and the run after it does not.
+pub fn saved(now: &dyn Run, before: &dyn Run) -> Vec<Promise> {
+    let old = first_breaks(before).map(|first| first.promise);
+    old.filter(|promise| first_breaks(now).all(|first| first.promise != *promise))
+        .collect()
 }
 
 /// The lines for a run, as far as it is known. `before` is the run before the change, and `same` is how many records
 /// the two have in common.
-fn retold(now: &Moment<'_>, before: &Moment<'_>, same: usize, by: By) -> Vec<Line> {
+fn retold(
+    now: &Moment<'_>,
+    before: &Moment<'_>,
+    same: usize,
+    by: By,
+    others: Option<&Sample>,
+) -> Vec<Line> {
     let (old, new) = (before.run.scenario(), now.run.scenario());
     // A change during the run is no difference at the start.
     let is_from_start = old.script.len() == new.script.len() && old.settings != new.settings
@@ -63,7 +80,7 @@ fn retold(now: &Moment<'_>, before: &Moment<'_>, same: usize, by: By) -> Vec<Lin
     });
     let seen = first_breaks(before.run).filter_map(|violation| seen(now, before, violation, by));
     let end = now.run.ended().and_then(|_| {
-        let promises = end(now.run, before.run, by);
+        let promises = end(now, before, by, others);
         promises.or_else(|| served(now, before, by))
     });
     let end = end.map(|say| (usize::MAX, say));
@@ -125,33 +142,79 @@ fn seen(now: &Moment<'_>, before: &Moment<'_>, violation: &Violation, by: By) ->
 }
 
 /// How the promises fare that one of the runs breaks; `None` if neither breaks any.
-fn end(now: &dyn Run, before: &dyn Run, by: By) -> Option<String> {
-    let old: Vec<Promise> = first_breaks(before).map(|first| first.promise).collect();
-    let new: Vec<Promise> = first_breaks(now).map(|first| first.promise).collect();
-    let (mut still, kept): (Vec<_>, Vec<_>) = old.iter().partition(|promise| new.contains(promise));
-    let more = new.iter().filter(|promise| !old.contains(promise));
-    let mut more: Vec<_> = more.collect();
+fn end(now: &Moment<'_>, before: &Moment<'_>, by: By, others: Option<&Sample>) -> Option<String> {
+    let was_broken = |promise: &Promise| first_breaks(before.run).any(|it| it.promise == *promise);
     // What the story was never about would only confuse.
-    for broken in [&mut still, &mut more] {
-        broken.retain(|promise| is_about(now, **promise));
+    let broken = told_breaks(now.run).map(|first| first.promise);
+    let (still, more): (Vec<_>, Vec<_>) = broken.partition(was_broken);
+    let kept = saved(now.run, before.run);
+    let mut said = match (by, kept.is_empty()) {
+        (By::Reader, false) => helped(now.run, &kept, others),
+        (By::Reader, true) if !still.is_empty() => "Your change has not helped. ".to_owned(),
+        _ => this_run("keeps", &kept),
+    };
+    said += &this_run("still breaks", &still);
+    said += &this_run("now breaks", &more);
+    // A write that is never "done" can't break a promise, but it is missing all the same.
+    let unfinished = [now, before].map(|run| Served::of(run).not_done);
+    if !kept.is_empty() && unfinished[0] > unfinished[1] {
+        said += &format!("The price: {}.", not_done(unfinished[0]));
     }
-    let own = match (kept.is_empty(), still.is_empty()) {
-        _ if by == By::Link => "",
-        (false, _) => "Your change has helped. ",
-        (true, false) => "Your change has not helped. ",
-        (true, true) => "",
+    (!said.is_empty()).then(|| said.trim_end().to_owned())
+}
+
+/// What a change is worth that keeps these promises in one run. Other runs tell whether that was luck.
+fn helped(run: &dyn Run, kept: &[Promise], others: Option<&Sample>) -> String {
+    let Some(others) = others else {
+        return format!(
+            "Your change has helped this time. {}",
+            this_run("keeps", kept)
+        );
     };
-    let say = |what: &str, promises: &[&Promise]| match promises {
+    let (sure, lucky): (Vec<_>, Vec<_>) = kept.iter().partition(|it| others.broken(**it) == 0);
+    let is_meant = |promise: &&Promise| is_about(run, **promise);
+    let runs = count(others.len() as u64, "run", "runs");
+    let luck = lucky
+        .iter()
+        .find(is_meant)
+        .or(lucky.first().filter(|_| sure.is_empty()));
+    let luck = luck.map(|promise| {
+        format!(
+            "With other delays, “{}” is still broken in {} of {runs}. ",
+            promise.title(),
+            others.broken(*promise)
+        )
+    });
+    match luck {
+        None => format!(
+            "Your change has helped. {}So do all {runs} that we tried with other delays. ",
+            this_run("keeps", &sure)
+        ),
+        Some(luck) if sure.iter().any(|promise| is_meant(&promise)) => {
+            format!(
+                "Your change has helped in part. {}{luck}",
+                this_run("keeps", &sure)
+            )
+        }
+        Some(luck) => format!("This run went well, but that was luck. {luck}"),
+    }
+}
+
+/// A sentence such as "This run keeps …", and a space. It is empty without promises.
+fn this_run(does: &str, promises: &[Promise]) -> String {
+    match promises {
         [] => String::new(),
-        promises => format!("This run {what} {}. ", named(promises)),
-    };
-    let all = [
-        say("keeps", &kept),
-        say("still breaks", &still),
-        say("now breaks", &more),
-    ];
-    let all = all.concat();
-    (!all.is_empty()).then(|| format!("{own}{}", all.trim_end()))
+        promises => format!("This run {does} {}. ", named(promises)),
+    }
+}
+
+/// How many writes are not "done", in words.
+fn not_done(writes: usize) -> String {
+    match writes {
+        0 => "every write is “done”".to_owned(),
+        1 => "1 write is not “done”".to_owned(),
+        count => format!("{count} writes are not “done”"),
+    }
 }
 
 /// What a change means for the clients, if neither run breaks a promise that the story is about. `None` if the end of the run before the change is not
@@ -161,11 +224,7 @@ fn served(now: &Moment<'_>, before: &Moment<'_>, by: By) -> Option<String> {
     let (old, new) = (Served::of(before), Served::of(now));
     let wait = duration(new.longest_us);
     let (is_better, here, was) = if new.not_done != old.not_done {
-        let here = match new.not_done {
-            0 => "every write is “done”".to_owned(),
-            1 => "1 write is not “done”".to_owned(),
-            count => format!("{count} writes are not “done”"),
-        };
+        let here = not_done(new.not_done);
         let was = match old.not_done {
             0 => "every write was".to_owned(),
             1 => "1 was not".to_owned(),
@@ -233,7 +292,7 @@ impl Served {
 }
 
 /// The names of promises. If there are many, it names only some.
-fn named(promises: &[&Promise]) -> String {
+fn named(promises: &[Promise]) -> String {
     let mut names: Vec<String> = promises
         .iter()
         .map(|promise| format!("“{}”", promise.title()))

@@ -71,6 +71,21 @@ pub fn stage(
     }
 }
 
+/// Leaves out what would answer an exam's question: which writes are lost. A stage without a focus has no other answers.
+pub fn hide_answers(stage: &mut Stage) {
+    for card in &mut stage.nodes {
+        card.labels.retain(|label| label.tone != Tone::Bad);
+        for cell in &mut card.cells {
+            if cell.state == CellState::Discarded {
+                cell.state = CellState::Filled;
+                if let Some(label) = &mut cell.label {
+                    label.face = Face::Inverse;
+                }
+            }
+        }
+    }
+}
+
 fn grounds(moment: &Moment<'_>, layout: &Layout) -> Vec<Ground> {
     let m = layout.metrics;
     let grounds = layout.grounds.iter().zip(&moment.names.regions);

@@ -85,9 +85,19 @@ fn stopped(sentence: &str) -> String {
 }
 
 /// What is going on at the cursor, in a story or not. A broken promise comes first, in the story's words if it has any for
-/// it. It stays until something else has happened, or as long as it is lit.
+/// it. It stays until something else has happened, or as long as it is lit. A story also has its first sentence at the
+/// start, and its result at the end.
 pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&Violation>) -> Caption {
     let now = Moment::of(run, index);
+    let is_edge =
+        |after: usize| after == 0 && now.now_us == 0 || after == usize::MAX && is_over(&now);
+    let edge = lines(&now, index).find(|(after, _)| is_edge(*after));
+    if let (None, Some((_, say))) = (focus, edge) {
+        return Caption {
+            headline: stopped(first_sentence(say).0),
+            text: state_words(&now),
+        };
+    }
     let Some(violation) = focus.or_else(|| last_broken(&now)) else {
         return untold(&now);
     };

@@ -217,7 +217,7 @@ fn a_write_without_an_answer_that_stands_is_told_beside_the_last_that_was_acknow
         note("sync-one-dead-follower", 60_000),
         expect![[r#"
             12A: #1 is the last “done” write; #3 is not “done”, and is on 2 of 3 copies
-        "#]],
+            L can’t say “done” yet: 2 copies have #3, and it needs 3 copies."#]],
     );
     // Once somebody has seen the write, nobody may be shown anything older.
     check(

@@ -208,3 +208,35 @@ test.describe('on a first visit', { tag: '@once' }, () => {
     expect(await page.evaluate(() => scrollY)).toBeGreaterThanOrEqual(before);
   });
 });
+
+test('the title of the page says which story or page is open', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#split-brain');
+  await expect(page).toHaveTitle(/^Split brain · Replicascope/);
+  await page.goto('./#glossary');
+  await expect(page).toHaveTitle(/^What the words mean · Replicascope/);
+});
+
+test('“Go on” in the card of a broken promise leaves the focus on the player', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./');
+  await page.locator('.violation-card').getByRole('button', { name: 'Go on' }).press('Enter', { timeout: 30_000 });
+  await expect(page.locator('.transport .play')).toBeFocused();
+});
+
+test('at 400 % zoom, a menu does not hide the button that has the focus', { tag: '@once' }, async ({ page }) => {
+  await page.setViewportSize({ width: 320, height: 180 });
+  await page.goto('./#double-transfer?at=broken');
+  await expect(page.locator('.caption h2')).toHaveText('Her payment is missing.');
+  await page.locator('[data-place=n2] .hit').press('Enter');
+  const crash = page.getByRole('button', { name: 'Crash it' });
+  await crash.focus();
+  await expect(crash).toBeInViewport({ ratio: 1 });
+  const [head, button] = [await page.locator('.menu h3').boundingBox(), await crash.boundingBox()];
+  expect(button.y).toBeGreaterThanOrEqual(head.y + head.height);
+});
+
+test('with the system’s own colours, pictures follow the system and not the chosen theme', { tag: '@once' }, async ({ page }) => {
+  await page.emulateMedia({ forcedColors: 'active', colorScheme: 'light' });
+  await page.goto('./#double-transfer?at=broken&theme=dark');
+  await expect(page.locator('.stage .node text').first()).toHaveCSS('fill', 'rgb(29, 36, 48)');
+  await expect(page.getByRole('button', { name: 'Dark' })).toBeHidden();
+});

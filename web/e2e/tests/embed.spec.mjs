@@ -125,6 +125,17 @@ test('an element shows two runs, as wide as its page, even if that limits its fr
   await page.goto(host.url);
   await expect(page.frameLocator('iframe').locator('.compare [data-stage-ready]')).toHaveCount(2);
   expect((await page.locator('iframe').boundingBox()).width).toBe(700);
+  await expect(page.frameLocator('iframe').locator('.says').first()).toContainText('Alice puts $100 into her account.');
+  // Nothing would lead to the two runs again.
+  await expect(page.frameLocator('iframe').getByRole('button', { name: 'Back to the run' })).toHaveCount(0);
+  await host.close();
+});
+
+test('a slide hears that an element has grown, so that it can centre it again', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<script>onresize = () => { document.title = document.querySelector("iframe").style.height }</script><replica-scope story="exercise-quorums"></replica-scope>');
+  await page.goto(host.url);
+  await expect(page).toHaveTitle(/^6\d\dpx$/);
   await host.close();
 });
 
@@ -140,7 +151,7 @@ test('a file is found beside the page of the figure, and else in the folder of t
   await expect(figure(0).locator('[data-run-title]')).toHaveAttribute('data-run-title', 'Mine, “ü”');
   await expect(figure(1).locator('[data-run-title]')).toHaveAttribute('data-run-title', 'Split brain');
   await page.locator('iframe').nth(2).scrollIntoViewIfNeeded();
-  await expect(figure(2).getByRole('alert')).toContainText('nowhere.json did not load from the folder of this site');
+  await expect(figure(2).getByRole('alert')).toContainText('nowhere.json did not load, so you see another one');
   await host.close();
 });
 

@@ -66,7 +66,16 @@ test('whoever changes a setting sees the story again, and hears what is differen
   await axe();
   await play.click();
   await expect(play).toHaveText('Play again', { timeout: 20_000 });
-  await expect(page.locator('.caption')).toContainText('This run keeps “Read your writes”');
+  await expect(page.locator('.caption')).toContainText(/This run keeps “Read your writes”.* So do all 1000 runs/, { timeout: 20_000 });
+});
+
+test('a change that helps only by luck is called luck', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#double-transfer?at=broken');
+  const lag = page.locator('.welcome').getByRole('slider', { name: 'Replication lag' });
+  await lag.fill(String(Number(await lag.inputValue()) - 6));
+  await expect(page.locator('.caption h2')).toContainText('What is different now');
+  await page.getByRole('slider', { name: 'Moment of the run' }).press('End');
+  await expect(page.locator('.caption')).toContainText(/that was luck.*“Read your writes” is still broken in \d+ of 1000 runs/, { timeout: 20_000 });
 });
 
 test('where a promise is broken, the page says why in simple words, and shows how it goes on', async ({ page }) => {

@@ -60,15 +60,17 @@ test('a run that comes out differently than when its link was made is not passed
   await expect(page.getByRole('alert')).toContainText('made with version 0 of the simulation');
 });
 
-test('a story that plays by itself is shared from its start, in the colours that one chooses', { tag: '@once' }, async ({ page }) => {
+test('a link opens at the moment that one sees, and a figure at its start, in the colours that one chooses', { tag: '@once' }, async ({ page }) => {
   await open(page);
   await page.locator('.play').click();
   await expect.poll(() => now_us(page)).toBeGreaterThan(0);
   await page.getByRole('button', { name: 'Share', exact: true }).click();
   const dialog = page.getByRole('dialog');
-  await expect(dialog.getByLabel('Start at this moment')).not.toBeChecked();
+  await expect(dialog.getByLabel('Link', { exact: true })).toHaveValue(/#double-transfer\?at=/);
   await dialog.getByLabel('Colours').selectOption('Always light');
   await expect(dialog.getByRole('textbox', { name: 'Figure for your page' })).toHaveValue(/#double-transfer\?view=figure&amp;theme=light" title/);
+  await dialog.getByLabel('The figures start at this moment').check();
+  await expect(dialog.getByRole('textbox', { name: 'Figure for your page' })).toHaveValue(/#double-transfer\?at=/);
 });
 
 test('what one shares leads back to the run', async ({ page, axe }) => {
@@ -81,7 +83,7 @@ test('what one shares leads back to the run', async ({ page, axe }) => {
   const link = dialog.getByLabel('Link', { exact: true });
   // Within a story one means this moment.
   await expect(link).toHaveValue(/#double-transfer\?at=1200&made=/);
-  await dialog.getByLabel('Start at this moment').uncheck();
+  await dialog.getByLabel('The link opens at this moment').uncheck();
   await expect(link).toHaveValue(/#double-transfer$/);
   await dialog.getByRole('button', { name: 'Copy: Link' }).click();
   await expect(dialog.getByRole('button', { name: 'Copied: Link' })).toBeVisible();

@@ -99,7 +99,8 @@ test('two runs, and the diagram below a run, are pictures too', { tag: '@desk' }
   await page.goto('./#leader-crash-async?beside=/protocol/ack:(mode:quorum)&at=1000');
   await expect(page.locator('.compare [data-stage-ready]')).toHaveCount(2);
   const both = (await save(page, 'Picture of the stage (SVG)', true)).content.toString();
-  for (const name of await page.locator('.side option:checked').allTextContents()) expect(both).toContain(name);
+  const bare = (await save(page, 'Picture of the stage (SVG)')).content.toString();
+  for (const name of await page.locator('.side option:checked').allTextContents()) for (const svg of [both, bare]) expect(svg).toContain(name);
   await page.goto('./#leader-crash-async?at=1000&theme=dark');
   await expect(page.locator('.lanes .scene')).toBeVisible();
   const diagram = (await save(page, 'Space-time diagram (SVG)')).content.toString();
@@ -108,18 +109,23 @@ test('two runs, and the diagram below a run, are pictures too', { tag: '@desk' }
 });
 
 test('a picture for an exam does not show what went wrong', { tag: '@once' }, async ({ page }) => {
-  await page.goto('./#double-transfer?at=broken');
-  const marks = page.locator('.stage .bad');
-  await expect(marks.first()).toBeAttached();
-  const marked = (await save(page, 'Picture of the stage (SVG)')).content.toString();
-  const choice = page.getByLabel('Show in red what went wrong');
-  await choice.uncheck();
-  await expect(marks).toHaveCount(0);
-  const exam = (await save(page, 'Picture of the stage (SVG)')).content.toString();
-  const red = /stroke="rgb\(178, 53, 18\)"/;
-  expect([marked, exam].map((svg) => red.test(svg))).toEqual([true, false]);
-  await choice.check();
-  await expect(marks.first()).toBeAttached();
+  const red = /"rgb\(178, 53, 18\)"/;
+  for (const { address, picture, answer } of [
+    { address: 'double-transfer?at=broken', picture: 'Picture of the stage (SVG)', answer: red },
+    { address: 'double-transfer?at=3000', picture: 'Space-time diagram (SVG)', answer: red },
+    { address: 'leader-crash-async?at=broken', picture: 'Picture of the stage (SVG)', answer: /never got/ },
+  ]) {
+    await page.goto(`./#${address}`);
+    await expect(page.locator('.lanes .bracket').first()).toBeAttached();
+    const marked = (await save(page, picture)).content.toString();
+    const choice = page.getByLabel('For an exam');
+    await choice.check();
+    await expect(page.locator('.stage :is(.bad, .hatch)')).toHaveCount(0);
+    const exam = (await save(page, picture)).content.toString();
+    expect([marked, exam].map((svg) => answer.test(svg)), address).toEqual([true, false]);
+    await page.getByRole('button', { name: 'Close' }).click();
+  }
+  await expect(page.locator('.stage .hatch')).toBeAttached();
 });
 
 test('a story is saved as a file that the page opens again', { tag: '@once' }, async ({ page }) => {

@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::components::host::say;
 use crate::desk::{Desk, Turning, use_turns};
-use crate::fixes::Runner;
+use crate::fixes::{Runner, use_runner};
 
 /// The exercise, if the scenario is one.
 #[component]
@@ -71,8 +71,7 @@ fn show(desk: &Desk, seed: u64) {
 /// Makes runs under many seeds. At the end, the page around a figure gets the result.
 #[hook]
 pub fn use_attempt() -> Runner<Attempt> {
-    let redraw = use_force_update();
-    let attempt = use_state(|| Runner::new(Callback::from(move |()| redraw.force_update())));
+    let attempt = use_runner::<Attempt>();
     let is_done = attempt.look(|job| job.progress() == Progress::Done);
     let (is_done, told) = (is_done == Some(true), attempt.clone());
     use_effect_with(is_done, move |is_done| {
@@ -80,5 +79,5 @@ pub fn use_attempt() -> Runner<Attempt> {
             told.look(|job| say(&result(job.work())));
         }
     });
-    Runner::clone(&attempt)
+    attempt
 }

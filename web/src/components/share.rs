@@ -11,7 +11,6 @@ use crate::desk::{Desk, OfDesk};
 use crate::files;
 use crate::links;
 use crate::platform;
-use crate::store::Stopped;
 
 /// The colours of what is shared.
 const THEMES: [(&str, Option<Theme>); 3] = [
@@ -27,17 +26,11 @@ pub fn Share(props: &OfDesk) -> Html {
     let dialog = use_node_ref();
     use_modal(&dialog);
     let store = desk.store();
-    // Whoever goes to a moment within a story means that one. Who only watches does not.
-    let has_stopped = !store.ran() && store.stopped.is_none();
+    // A friend should see what the visitor sees. A figure for a course should not begin with its answer.
     let is_within = desk.player().now().0 > 0 && desk.player().over().is_none();
-    let here = use_state(|| has_stopped && is_within);
+    let (link_here, figure_here) = (use_state(|| is_within), use_state(|| false));
     let copied = use_state(|| None::<&'static str>);
-    let address = links::address(desk, *here);
-    let theme = use_state(|| address.theme);
-    let address = Address {
-        theme: *theme,
-        ..address
-    };
+    let theme = use_state(|| links::address(desk, false).theme);
     // A page that was opened from a disk.
     let is_file = platform::site().starts_with("file:");
     let scenario = &store.scenario;
@@ -45,13 +38,25 @@ pub fn Share(props: &OfDesk) -> Html {
         knobs: desk.with(|run, _| told(&Board::of(scenario, run)).len()),
         has_goal: scenario.goal.is_some(),
     };
-    let texts = shared(&address, &platform::site(), &scenario.title, below);
-    let onhere = {
-        let (here, copied) = (here.clone(), copied.setter());
-        Callback::from(move |_: Event| {
-            here.set(!*here);
+    let texts = |is_here: bool| {
+        let address = Address {
+            theme: *theme,
+            ..links::address(desk, is_here)
+        };
+        shared(&address, &platform::site(), &scenario.title, below)
+    };
+    let (link, figure) = (texts(*link_here).link, texts(*figure_here));
+    let moment = |here: &UseStateHandle<bool>, words: &'static str| {
+        let (is_here, here, copied) = (**here, here.setter(), copied.setter());
+        let onchange = Callback::from(move |_: Event| {
+            here.set(!is_here);
             copied.set(None);
-        })
+        });
+        html! {
+            if desk.player().now().0 > 0 {
+                <label class="flip"><input type="checkbox" checked={is_here} {onchange}/><span>{ words }</span></label>
+            }
+        }
     };
     let ontheme = {
         let (theme, copied) = (theme.setter(), copied.setter());
@@ -87,15 +92,6 @@ pub fn Share(props: &OfDesk) -> Html {
         let has_words = has_words.clone();
         Callback::from(move |_: Event| has_words.set(!*has_words))
     };
-    // In an exam, the marks of a broken promise would be the answer.
-    let marks = (store.focus, store.stopped);
-    let first_marks = *use_state(|| marks);
-    let is_marked = marks == first_marks;
-    let (focus, stopped) = match is_marked {
-        true => (None, None),
-        false => first_marks,
-    };
-    let onmarks = desk.does(move |desk| desk.mark(focus, stopped));
     let saved = use_state(String::new);
     let save = {
         let (file, saved, has_words) = (file.clone(), saved.setter(), *has_words);
@@ -120,9 +116,6 @@ pub fn Share(props: &OfDesk) -> Html {
             if is_file {
                 <p>{ "You have opened this page from a file, so these links work only on this computer. To share one, open the site on the web." }</p>
             }
-            if desk.player().now().0 > 0 {
-                <label class="flip"><input type="checkbox" checked={*here} onchange={onhere}/><span>{ "Start at this moment" }</span></label>
-            }
             <label class="field">
                 <span>{ "Colours" }</span>{ " " }
                 <select onchange={ontheme}>
@@ -131,9 +124,11 @@ pub fn Share(props: &OfDesk) -> Html {
                     }
                 </select>
             </label>
-            { text("share-link", "Link", "2", texts.link) }
-            { text("share-frame", "Figure for your page", "3", texts.frame) }
-            { text("share-element", "Figure that sets its own height (needs scripts in your page)", "3", texts.element) }
+            { text("share-link", "Link", "2", link) }
+            { moment(&link_here, "The link opens at this moment") }
+            { text("share-frame", "Figure for your page", "3", figure.frame) }
+            { text("share-element", "Figure that sets its own height (needs scripts in your page)", "3", figure.element) }
+            { moment(&figure_here, "The figures start at this moment") }
             <div class="shared">
                 <label for="share-file">{ "File" }</label>
                 <select id="share-file" ref={file}>
@@ -144,9 +139,7 @@ pub fn Share(props: &OfDesk) -> Html {
                 <button type="button" onclick={save}>{ "Save" }</button>
             </div>
             <label class="flip"><input type="checkbox" checked={*has_words} onchange={onwords}/><span>{ "Add title and explanation to pictures" }</span></label>
-            if first_marks.0.is_some() || first_marks.1 == Some(Stopped::Violation) {
-                <label class="flip"><input type="checkbox" checked={is_marked} onchange={onmarks}/><span>{ "Show in red what went wrong" }</span></label>
-            }
+            <label class="flip"><input type="checkbox" checked={desk.is_exam} onchange={desk.does(Desk::toggle_exam)}/><span>{ "For an exam: don’t mark what went wrong" }</span></label>
             <p role="status">{ &*saved }</p>
             <a class="quiet" href="embedding.html" target="_blank">{ "How to put a figure into a course page" }</a>
             <div class="row">

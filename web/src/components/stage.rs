@@ -77,7 +77,11 @@ pub fn Stage(props: &Turning) -> Html {
     let is_measured = size.0 > 0.0;
     let scene = desk.with_lit(|run, index, focus| {
         let stage = is_measured.then(|| scene::stage(run, index, size.0, size.1, focus));
-        Rc::new(stage.unwrap_or_default())
+        let mut stage = stage.unwrap_or_default();
+        if desk.is_exam {
+            scene::stage::hide_answers(&mut stage);
+        }
+        Rc::new(stage)
     });
     {
         // The chips are painted again if places have moved, or if the run or the highlighted violation is another one.

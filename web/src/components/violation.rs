@@ -9,6 +9,7 @@ use yew::prelude::*;
 use crate::components::fixes::Fixes;
 use crate::components::words::Prose;
 use crate::desk::Desk;
+use crate::platform;
 use crate::store::Stopped;
 
 /// How many violations the list shows.
@@ -27,6 +28,14 @@ pub fn violation_card(desk: &Desk) -> Html {
     let all: u32 = all.iter().sum();
     let show = |number: usize| desk.does(move |desk| desk.show_violation(number));
     let paused_here = desk.store().stopped == Some(Stopped::Violation);
+    let go_on = {
+        let desk = desk.clone();
+        Callback::from(move |event: MouseEvent| {
+            // This button disappears, so the player gets the focus.
+            platform::focus_on_player(platform::around(&event, "[data-figure]"));
+            desk.play();
+        })
+    };
     let lit = desk.focus() == Some(told);
     let listed = so_far.min(LISTED_MAX);
     html! {
@@ -49,7 +58,7 @@ pub fn violation_card(desk: &Desk) -> Html {
                 </p>
             }
             <div class="row">
-                if paused_here { <button type="button" class="primary" onclick={desk.does(Desk::play)}>{ "Go on" }</button> }
+                if paused_here { <button type="button" class="primary" onclick={go_on}>{ "Go on" }</button> }
                 if !lit { <button type="button" onclick={show(told)}>{ "Show me" }</button> }
                 <Fixes key={violation.promise.name()} desk={desk.clone()} promise={violation.promise}/>
             </div>

@@ -23,9 +23,9 @@ pub fn welcome(desk: &Desk) -> Html {
             } else {
                 <h2>{ "How this works" }</h2>
                 <ol>
-                    <li>{ "The story stops when there is something to read. Press Next to go on." }</li>
+                    <li>{ "The story stops when there is something to read. Then press “Next” or “Go on”." }</li>
                     <li>{ "When the database breaks a promise, the page says what went wrong." }</li>
-                    <li>{ "Then you can change a setting here, and try again." }</li>
+                    <li>{ "After that, you can change a setting here, and try again." }</li>
                 </ol>
             }
             <button type="button" class="explore" onclick={desk.does(|desk: &Desk| desk.explore(true))}>{ "Show all settings and panels" }</button>

@@ -4,7 +4,7 @@ use scene::glossary::{TERMS, Term};
 use yew::prelude::*;
 
 use crate::components::words::Prose;
-use crate::pages::Back;
+use crate::pages::{Back, Page};
 
 /// The page.
 #[component]
@@ -12,7 +12,7 @@ pub fn Glossary(props: &Back) -> Html {
     html! {
         <main class="limits glossary" id="glossary" tabindex="-1">
             <nav aria-label="Back"><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
-            <h2>{ "What the words mean" }</h2>
+            <h2>{ Page::Glossary.title() }</h2>
             <p class="intro">{ "What the words mean on this page. Some entries also name the words that other systems use." }</p>
             <dl class="terms">{ for TERMS.iter().map(row) }</dl>
         </main>

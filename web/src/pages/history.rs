@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use crate::components::text_file::{Refused, read_chosen};
 use crate::desk::Desk;
+use crate::pages::Page;
 use judging::{Judging, bytes_of, use_judging};
 
 const EXAMPLE: &str = r#"{"initial":{"price":10}}
@@ -65,7 +66,7 @@ pub fn HistoryPage(props: &Props) -> Html {
     html! {
         <main class="history" id="history" tabindex="-1">
             <nav><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
-            <h2>{ "Judge a history" }</h2>
+            <h2>{ Page::History.title() }</h2>
             <p class="intro">
                 { "What did the clients of your store do, and what were they told? Give that as one JSON object a line, as Jepsen’s history.edn or as a table, and see which promises it keeps. Nothing leaves this page." }
             </p>

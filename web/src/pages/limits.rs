@@ -3,7 +3,7 @@
 use controls::limits::{LIMITS, Limit};
 use yew::prelude::*;
 
-use crate::pages::Back;
+use crate::pages::{Back, Page};
 
 /// The page.
 #[component]
@@ -25,7 +25,7 @@ pub fn Limits(props: &Back) -> Html {
     html! {
         <main class="limits" id="limits" tabindex="-1">
             <nav><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
-            <h2>{ "What this does not model" }</h2>
+            <h2>{ Page::Limits.title() }</h2>
             <p class="intro">
                 { "Replicascope runs replication protocols message by message. Everything else that a database does is missing or simplified. If your question depends on one of these points, you won’t find the answer here." }
             </p>

@@ -29,6 +29,15 @@ impl Page {
         pages.find(|page| address == page.name())
     }
 
+    /// Its heading.
+    pub fn title(self) -> &'static str {
+        match self {
+            Page::Limits => "What this does not model",
+            Page::History => "Judge a history",
+            Page::Glossary => "What the words mean",
+        }
+    }
+
     /// The address of the page, which is also the id of its element.
     pub fn name(self) -> &'static str {
         match self {

@@ -16,7 +16,9 @@ use crate::platform;
 pub const RUN: &str = ".stage";
 /// The space-time diagram, where it is drawn.
 pub const DIAGRAM: &str = ".lanes:not(.as-text)";
-/// What is said of them: the name of each run that is compared, and the sentences.
+/// The name of each run that is compared.
+const NAMES: &str = ".side .field option:checked";
+/// All that is said of the parts: these names, and the sentences.
 const SAID: &str = ".field option:checked, .words > *, .says";
 
 /// What decides where a shape is.
@@ -63,7 +65,7 @@ const LINE: f64 = 18.0;
 const LETTERS: f64 = 13.0;
 
 /// These parts of the page side by side, as SVG. With words it has the run's title above them, and below each what is said of it.
-/// Without, there is nothing around what is drawn. It is as light as paper, unless the page's address asks for dark.
+/// Without, only two runs have their names. It is as light as paper, unless the page's address asks for dark.
 ///
 /// # Errors
 /// If there is no such part, or the browser can't.
@@ -113,8 +115,8 @@ fn draw_as_seen(title: &str, parts: &str, has_words: bool) -> Result<String, JsV
             true => top + high + 0.5 * MARGIN,
             false => top + last_y,
         };
-        if let Some(around) = part.closest(".figure, .side")?.filter(|_| has_words) {
-            let said = around.query_selector_all(SAID)?;
+        if let Some(around) = part.closest(".figure, .side")? {
+            let said = around.query_selector_all(if has_words { SAID } else { NAMES })?;
             for place in 0..said.length() {
                 let said: Element = said.item(place).ok_or(JsValue::NULL)?.unchecked_into();
                 let is_bold = said.matches("h2, option")?;

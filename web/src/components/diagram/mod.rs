@@ -215,7 +215,7 @@ fn Opened(props: &Turning) -> Html {
         <>
             { tools(&sight, &as_text) }
             <div
-                class={classes!("lanes", (picture.lanes.len() > LANES_LOW).then_some("many"), as_text.then_some("as-text"))}
+                class={classes!("lanes", (picture.lanes.len() > LANES_LOW).then_some("many"), as_text.then_some("as-text"), desk.is_exam.then_some("exam"))}
                 ref={area}
                 tabindex="0"
                 role={if lines.is_empty() { "group" } else { "listbox" }}

@@ -23,8 +23,8 @@ use crate::components::stage::Stage;
 use crate::components::transport::transport;
 use crate::components::words::Prose;
 use crate::desk::{Desk, OfDesk, Part, use_desk};
-use crate::platform;
 use crate::store::{Beside, Rival, Store};
+use crate::{platform, stories};
 use choose::Choose;
 use results::{Results, use_outcomes};
 
@@ -50,7 +50,10 @@ pub fn Compare(props: &OfDesk) -> Html {
     let head = html! {
         <div class="compare-head">
             <h2>{ TITLE }</h2>
-            <button type="button" onclick={desk.does(Desk::compare_no_more)}>{ "Back to the run" }</button>
+            // In a figure that begins with two runs, nothing would lead here again.
+            if !stories::is_small() || desk.store().branches.parent().is_some() {
+                <button type="button" onclick={desk.does(Desk::compare_no_more)}>{ "Back to the run" }</button>
+            }
         </div>
     };
     let title = desk.store().scenario.title.clone();

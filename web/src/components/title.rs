@@ -1,0 +1,25 @@
+//! The title of the browser's tab. Screen readers and people with many tabs tell pages apart by it.
+
+use yew::prelude::*;
+
+use crate::desk::OfDesk;
+use crate::pages::Page;
+use crate::platform;
+
+/// Puts the name of what the address shows before the title of the site. It draws nothing.
+#[component]
+pub fn Title(props: &OfDesk) -> Html {
+    let site = use_state(|| platform::document().map(|document| document.title()));
+    let name = match Page::asked() {
+        Some(page) => Some(page.title()),
+        None if platform::fragment().is_empty() => None,
+        None => Some(&*props.desk.store().scenario.title),
+    };
+    use_effect_with(name.map(str::to_owned), move |name| {
+        if let (Some(document), Some(site)) = (platform::document(), &*site) {
+            let name = name.as_ref().map(|name| format!("{name} · {site}"));
+            document.set_title(name.as_ref().unwrap_or(site));
+        }
+    });
+    Html::default()
+}
