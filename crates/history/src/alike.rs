@@ -58,12 +58,16 @@ fn latin(letter: char) -> Option<char> {
     latin.chars().nth(place)
 }
 
-/// A number without the zeros at its end: `1.0` is `1`.
+/// A number without the zeros that a spreadsheet drops: `1.0` and `001` are `1`.
 fn number(name: &str) -> Option<&str> {
-    let (whole, decimals) = name.split_once('.')?;
+    let (whole, decimals) = name.split_once('.').unwrap_or((name, "0"));
     let are_digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
-    let is_number = are_digits(whole) && are_digits(decimals);
-    is_number.then(|| name.trim_end_matches('0').trim_end_matches('.'))
+    let short = match name.contains('.') {
+        true => name.trim_end_matches('0').trim_end_matches('.'),
+        false => name,
+    };
+    let digits = whole.trim_start_matches('0').len().max(1);
+    (are_digits(whole) && are_digits(decimals)).then(|| &short[whole.len() - digits..])
 }
 
 /// What a reader sees of a name. If some names write accents as separate characters, all letters with an accent count
@@ -145,6 +149,8 @@ mod tests {
             ("Alice", "\u{410}lice"),
             ("x", "\u{445}"),
             ("1", "1.0"),
+            ("7", "007"),
+            ("0", "00.0"),
             ("A", "`A`"),
             ("A", "“A”"),
         ] {

@@ -15,7 +15,7 @@
 
 use crate::evidence;
 use crate::graph::{Graph, Pasts};
-use crate::sequential::without_causes;
+use crate::sequential::{overwritten, without_causes};
 use crate::{Action, History, Operation, Steps, ValueId, Verdict, parts};
 
 #[cfg(test)]
@@ -34,14 +34,29 @@ fn judge_part(operations: &[Operation], initial: &[ValueId], steps: &mut Steps) 
         Some(true) => Verdict::Yes,
         None => Verdict::Unknown,
         Some(false) => {
-            let mut steps = Steps::new(evidence::STEPS);
-            let some = without_causes(operations, initial, &mut steps);
-            let some = some.as_deref().unwrap_or(operations);
-            Verdict::No(evidence::of_sessions(operations, some, &mut |some| {
-                is_kept(some, initial, &mut steps).map(|is_kept| !is_kept)
-            }))
+            let some = without_causes(operations, initial, &mut Steps::new(evidence::STEPS));
+            proof(operations, initial, some.as_deref().unwrap_or(operations))
         }
     }
+}
+
+/// The verdict "no", if one pass over the history shows it.
+pub(crate) fn is_plainly_no(
+    History {
+        operations,
+        initial,
+        ..
+    }: &History,
+) -> Option<Verdict> {
+    overwritten(operations, initial).map(|some| proof(operations, initial, &some))
+}
+
+/// The verdict on operations that do not converge. `some` of them are enough to prove it, or nearly enough.
+fn proof(operations: &[Operation], initial: &[ValueId], some: &[Operation]) -> Verdict {
+    let mut steps = Steps::new(evidence::STEPS);
+    Verdict::No(evidence::of_sessions(operations, some, &mut |some| {
+        is_kept(some, initial, &mut steps).map(|is_kept| !is_kept)
+    }))
 }
 
 /// Whether the history certainly does not converge.

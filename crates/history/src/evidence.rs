@@ -4,6 +4,8 @@
 //! it has all writes that may have written it. Then an order that explains the whole also explains the part. So if no
 //! order explains the part, none explains the whole.
 
+use std::cell::Cell;
+
 use crate::{Action, Operation, ValueId};
 
 /// How many steps the whole search for evidence may take.
@@ -149,10 +151,10 @@ pub(crate) fn smallest(
     closure: &Closure,
     proves: &mut dyn FnMut(&[Operation]) -> Option<bool>,
 ) -> Vec<Operation> {
-    let mut is_spent = false;
+    let is_spent = Cell::new(false);
     let mut proves = |some: &[Operation]| {
-        let proof = if is_spent { None } else { proves(some) };
-        is_spent |= proof.is_none();
+        let proof = if is_spent.get() { None } else { proves(some) };
+        is_spent.set(proof.is_none());
         proof == Some(true)
     };
     let mut closed_proves = |some: &[usize]| -> Option<Vec<usize>> {
@@ -164,7 +166,8 @@ pub(crate) fn smallest(
     let mut needed: Vec<usize> = Vec::new();
     let mut upto = order.len();
     let mut best = None;
-    loop {
+    // Without a budget nothing is a proof any more, and the search would go through all operations one by one.
+    while !is_spent.get() {
         if let Some(closed) = closed_proves(&needed) {
             best = Some(closed);
             break;

@@ -79,3 +79,27 @@ fn proofs_without_time_are_short_if_all_values_differ() {
     }
     assert!(broken > 10, "{broken}");
 }
+
+/// The search for a short proof runs out of steps here, and must end then.
+#[test]
+fn one_very_old_read_after_many_operations_is_found() {
+    let mut table = String::from("session,op,key,value,invoke,return\n");
+    let mut newest = [0; 7];
+    for at in 0..200_000 {
+        let (session, key) = (at % 10, at % 7);
+        let op = if at < 7 || at % 3 == 0 {
+            newest[key] = at + 1;
+            "write"
+        } else {
+            "read"
+        };
+        let (value, begins, ends) = (newest[key], 2 * at, 2 * at + 1);
+        table += &format!("s{session},{op},k{key},{value},{begins},{ends}\n");
+    }
+    table += "s0,read,k0,1,9000000,9000001\n";
+    let report = judged(&crate::read(table.as_bytes()).unwrap());
+    for verdict in [&report.linearizable, &report.sequential, &report.causal] {
+        let is_short = matches!(verdict, Verdict::No(lines) if lines.len() <= 10);
+        assert!(is_short, "{}", verdict.word());
+    }
+}

@@ -9,7 +9,12 @@ use crate::{Action, History, Operation, Scalar, ValueId};
 impl History {
     /// A sentence about a name or a value that seems to have lost letters.
     pub(crate) fn lost_letters(&self) -> Option<String> {
-        let is_lost = |text: &&String| text.contains(['?', char::REPLACEMENT_CHARACTER]);
+        let is_lost = |text: &&String| {
+            // If a program takes UTF-8 for Windows-1252, é becomes Ã©.
+            let mut after = text.split(['Ã', 'Ð']).skip(1);
+            text.contains(['?', char::REPLACEMENT_CHARACTER])
+                || after.any(|rest| rest.starts_with(|next| ('\u{a0}'..='\u{bf}').contains(&next)))
+        };
         // A value may be a question.
         let is_question = |text: &str| {
             let before = text.strip_suffix('?').unwrap_or("");
@@ -21,7 +26,7 @@ impl History {
         });
         let mut all = self.keys.iter().chain(&self.sessions).chain(texts);
         Some(format!(
-            "{} may have lost letters when the file was saved. Then different names or values count as one, and each verdict can be wrong. If so, save the history again from its source, as UTF-8.",
+            "{} may have lost letters when the file was saved. Then names or values can be mixed up, and each verdict can be wrong. If so, save the history again from its source, as UTF-8.",
             spelt(all.find(is_lost)?)
         ))
     }
@@ -67,6 +72,7 @@ mod tests {
         for (keys, values) in [
             (["??", "??"], ["1", "2"]),
             (["user?", "user?"], ["1", "2"]),
+            (["café", "cafÃ©"], ["1", "2"]),
             (["x", "x"], ["???", "??"]),
             (["x", "x"], ["?ód?", "Rome"]),
             (["x", "x"], ["caf\u{fffd}", "tea"]),

@@ -13,6 +13,9 @@ use crate::{History, KeyId, Operation, Steps, ValueId, causal, linearizable, seq
 mod fewer;
 mod said;
 
+/// With more operations than this, the searches may run out of steps before a proof is short.
+const LONG: usize = 2_000;
+
 /// The verdict on one promise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
@@ -255,6 +258,11 @@ fn unwritten(history: &History) -> Option<&Operation> {
 
 /// The verdicts on sequential and causal consistency. Whatever is sequential is causal.
 fn without_time(history: &History, budget: Budget) -> (Verdict, Verdict) {
+    if history.operations.len() > LONG
+        && let Some(no) = causal::is_plainly_no(history)
+    {
+        return (no.clone(), no);
+    }
     // One of the two may be easy to judge even if the other is hard.
     let little = budget.steps / 16;
     let mut causal = causal::judge(history, &mut Steps::new(little));

@@ -14,7 +14,7 @@ pub struct NoText {
 }
 
 /// Such kinds, by their first bytes.
-const KINDS: [(&[u8], &str, bool); 15] = [
+const KINDS: [(&[u8], &str, bool); 16] = [
     (b"PK\x03\x04", "a ZIP file", true),
     (b"\x1f\x8b", "a gzip file", true),
     (b"\x28\xb5\x2f\xfd", "a zstd file", true),
@@ -23,6 +23,7 @@ const KINDS: [(&[u8], &str, bool); 15] = [
     (b"7z\xbc\xaf", "a 7z file", true),
     (b"Rar!", "a RAR file", true),
     (b"\xd0\xcf\x11\xe0", WORKBOOK, false),
+    (b"{\\rtf", "a rich text (RTF)", false),
     (b"%PDF", "a PDF", false),
     (b"\x89PNG", "a picture", false),
     (b"\xff\xd8\xff", "a picture", false),

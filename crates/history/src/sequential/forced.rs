@@ -28,6 +28,9 @@ pub(super) struct Edge {
 /// How many words the vectors of pasts may take.
 pub(super) const WORDS_MAX: usize = 64 << 20;
 
+/// How many paths of a circle are explained even if no steps are left.
+const WAYS_MIN: usize = 20;
+
 /// What an operation saw.
 #[derive(Clone, Copy)]
 pub(super) enum Source {
@@ -201,7 +204,7 @@ impl Following {
         self.edges.extend(edges);
     }
 
-    /// The operations of a circle, and those that its edges depend on.
+    /// The operations of a circle, and those that its edges depend on. If the steps run out, some of the latter are missing.
     fn circle(&self, pairs: &[(usize, usize)], steps: &mut Steps) -> Vec<Operation> {
         let mut is_in = vec![false; self.graph.nodes.len()];
         // Paths that still have to be explained, each only by edges of earlier rounds.
@@ -209,7 +212,10 @@ impl Following {
         let start = self.graph.on_circle(pairs);
         ways.extend(start.map(|node| (node, node, self.edges.len())));
         let mut shown = ways.clone();
-        while let Some((from, to, upto)) = ways.pop() {
+        // Each path takes a pass over the whole history.
+        while let Some((from, to, upto)) = ways.pop()
+            && (!steps.is_spent() || shown.len() - ways.len() <= WAYS_MIN)
+        {
             for (node, edge) in self.way(from, to, upto, steps) {
                 is_in[node] = true;
                 let Some(edge) = edge else { continue };

@@ -15,10 +15,12 @@ use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict, parts};
 
 pub(crate) use forced::without_causes;
 pub(crate) use installed::went_back;
+pub(crate) use overwritten::overwritten;
 
 mod forced;
 mod installed;
 mod lanes;
+mod overwritten;
 mod replay;
 #[cfg(test)]
 mod tests;
