@@ -321,22 +321,17 @@ impl Lab {
         self.lines.drain(..others);
     }
 
-    /// The next batch, for the line that has the most runs left.
+    /// The next batch, for the line that has the fewest runs so far.
     pub fn next_batch(&mut self) -> Option<Batch> {
         while let Some(batch) = self.given_back.pop() {
             if self.lines.iter().any(|line| line.id == batch.line) {
                 return Some(batch);
             }
         }
-        // The runs of a link are made line by line, so that the first lines soon have the numbers of its sender. Else all
-        // lines grow together. If several have equally many runs left, this takes the last of them.
-        let is_link = self.has_more();
-        let line = self.lines.iter_mut();
-        let mut line = line.filter(|line| !line.left.is_empty());
-        let line = match is_link {
-            true => line.next(),
-            false => line.max_by_key(|line| line.left.iter().map(count).sum::<u64>()),
-        }?;
+        // All lines grow together. If several are equally far, this takes the last of them.
+        let lines = self.lines.iter_mut().filter(|line| !line.left.is_empty());
+        let begun = |line: &&mut Line| line.progress().1 - line.left.iter().map(count).sum::<u64>();
+        let line = lines.rev().min_by_key(begun)?;
         // The first batch has a single run, and shows how long a run takes.
         let fit = line
             .run_ms

@@ -96,6 +96,7 @@ pub fn Often(props: &OfDesk) -> Html {
                         <button type="button" onclick={desk.does(Desk::toggle_often)}>{ "Back to the run" }</button>
                     </span>
                 </div>
+                <a class="address" href={address}>{ format!("Open this comparison at {} (in a PDF, click here)", platform::site()) }</a>
                 <p>{ "These settings run again and again. Each run has other delays, drawn by chance. Change a setting, and the runs begin anew." }</p>
                 if let Some(notice) = notice { <p role="status">{ notice }</p> }
                 { buttons(lab, &work, &redraw) }
@@ -130,7 +131,6 @@ pub fn Often(props: &OfDesk) -> Html {
                     { listed(premises(lines), "notes quiet-words") }
                 }
                 <p class="quiet-words">{ "The small numbers are the 95 % confidence interval: the true value is likely in that range. The address of this page leads to the same settings. Once the runs have stopped, it leads to the same numbers too." }</p>
-                <a class="address" href={address}>{ format!("Open this comparison at {} (in a PDF, click here)", platform::site()) }</a>
             </section>
         }
     })

@@ -157,15 +157,19 @@ mod tests {
         let mut there = Lab::default();
         there.open_link(&lab.to_link(false)).expect("its own link");
         there.follow(&shipped::one("double-transfer"), "what it is called there");
-        // The first line has the sender's numbers before the second one begins.
-        while there.is_early(&there.lines()[0]) {
+        // No line has to wait until another one is complete.
+        for _ in 0..there.lines().len() {
             assert!(there.status(true).contains("the numbers can change"));
-            assert!(there.lines()[1].survey.seeds.is_empty());
             let batch = there.next_batch().expect("runs to be made");
             let given = crate::often::run(&batch.document, batch.seeds.clone());
             there.take(&batch, &given.unwrap(), 30.0).unwrap();
         }
-        assert_eq!(there.lines()[0].survey, lab.lines()[0].survey);
+        assert!(
+            there
+                .lines()
+                .iter()
+                .all(|line| !line.survey.seeds.is_empty())
+        );
         work(&mut there);
         assert!(
             there

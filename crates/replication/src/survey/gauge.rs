@@ -9,7 +9,7 @@ use super::absent::{Absents, Ask, Fate, Waited};
 use super::periods::{Value, Values};
 use super::regions::{Took, with_clients};
 use super::waits::Waits;
-use super::{Asked, Outcomes, Period, Rate, Timed};
+use super::{Asked, Outcomes, Period, Premises, Rate, Timed};
 use crate::ground::ids::{KeyId, OpId, Version, WriteId};
 use crate::ground::time::SimTime;
 use crate::measure::outage::Outages;
@@ -40,6 +40,8 @@ pub(super) struct Gauge {
     known: Vec<Vec<Newest>>,
     /// When a client first heard "done".
     first_done: Option<SimTime>,
+    /// Reads do not count for so long after that, in microseconds: see [`Settling`](super::Settling).
+    settling_us: u64,
     /// By key.
     newest: Vec<Newest>,
     /// By key: its acknowledged writes, in order.
@@ -128,10 +130,12 @@ impl Gauge {
         let regions = with_clients(scenario);
         let by_client = scenario.structure.region_by_client.iter();
         let by_client = by_client.map(|region| regions.partition_point(|other| other < region));
+        let settling = Premises::of(scenario).settling;
         let mut gauge = Gauge {
             region: by_client.collect(),
             has_failed: false,
             first_done: None,
+            settling_us: settling.filter(|it| it.is_left_out).map_or(0, |it| it.us),
             scenario: Arc::clone(scenario),
             asked: asked.clone(),
             group: Vec::new(),
@@ -388,6 +392,9 @@ impl Gauge {
                 .map_or(0, |first| open.since.0.saturating_sub(first.0)),
             ..Value::default()
         };
+        if value.most_age_us < self.settling_us {
+            return;
+        }
         if let Some(newest) = self.known[client].iter().find(|newest| newest.key == key) {
             let mut versions = newest.versions.iter();
             let missed = !versions.all(|version| shown::covers(what, *version));

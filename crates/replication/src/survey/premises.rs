@@ -4,6 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Settling;
 use super::regions::with_clients;
 use crate::ground::delay::Delay;
 use crate::ground::ids::{KeyId, KeySet, NodeId, Place, RegionId};
@@ -55,6 +56,9 @@ pub struct Premises {
     /// With leaders: how high the lag rises now and then, and how often, in microseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub spikes_us: Option<[u64; 2]>,
+    /// Lag budget: how long clients need at the beginning of a run to notice such a rise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub settling: Option<Settling>,
     /// Whether it rises for all followers at once.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub spikes_together: bool,
@@ -153,6 +157,7 @@ impl Premises {
                 && (settings.visible, settings.token) == (Visible::OnAck, Token::Position)
                 && matches!(settings.reads, ReadPolicy::SessionToken { .. }),
             spikes_us: spikes_us(scenario),
+            settling: spikes_us(scenario).and_then(|[to_us, _]| Settling::of(scenario, to_us)),
             spikes_together: network.lag.spikes.is_some_and(|spikes| spikes.together),
             far_lag_us: far_lag_us(scenario).filter(|_| has_leaders),
             written_keys: written_keys.iter().count(),

@@ -57,7 +57,7 @@ impl Survey {
         });
         let loses = planned.is_some() && self.lost_writes.some.hits > 0;
         let loses = loses.then(|| {
-            "With more writes a second, more crashes lose some, and each loses more. For your own system, multiply its writes a second by how far back the losses go.".to_owned()
+            "If clients write more often, more crashes lose writes, and each crash loses more. For your own system, multiply its writes a second by how far back the losses go.".to_owned()
         });
         slowed.into_iter().chain(loses)
     }
@@ -102,7 +102,7 @@ mod tests {
         assert!(
             calm.remarks(&[])
                 .join(" ")
-                .contains("With more writes a second")
+                .contains("If clients write more often")
         );
     }
 }

@@ -213,6 +213,12 @@ impl Survey {
                 "There is no outage, but a client that asks a dead replica waits until it gives up. Real clients may notice sooner, if their connection breaks.",
             ),
             (
+                premises
+                    .settling
+                    .is_some_and(|settling| !settling.is_left_out),
+                "The runs are too short for this budget: clients first have to notice which followers are late. So stale reads look too frequent. Raise “time_ms” in “limits”.",
+            ),
+            (
                 has_many_leaders && loses,
                 "Between leaders, all lag that is not on the way counts as not sent yet. So a crash can lose more than with one leader.",
             ),

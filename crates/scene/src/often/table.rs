@@ -278,6 +278,12 @@ impl Table<'_> {
                 }
             }
         }
+        self.row("reads that are older than their budget", &|survey| {
+            let mut promises = survey.promises.iter();
+            let bounded =
+                promises.find(|it| it.promise == Promise::BoundedStaleness && it.tested > 0);
+            bounded.map_or_else(Cell::default, |it| part((it.violations, it.tested)))
+        });
         if self.any(&|survey| survey.dropped.hits > 0) {
             self.group("“Done” writes that a conflict drops");
             if self.any(&Survey::has_faults) {
