@@ -226,10 +226,14 @@ impl Desk {
 
     /// The violation that is highlighted: the chosen one, or the one at which time has just stopped.
     pub fn focus(&self) -> Option<usize> {
+        self.chosen().filter(|_| !self.is_exam)
+    }
+
+    /// The same, even if it is not shown because of an exam.
+    pub fn chosen(&self) -> Option<usize> {
         let stopped = self.stopped == Some(Stopped::Violation);
         let here = || self.with(|run, _| most_telling(run, run.now()));
-        let focus = self.store.focus.or_else(|| stopped.then(here).flatten());
-        focus.filter(|_| !self.is_exam)
+        self.store.focus.or_else(|| stopped.then(here).flatten())
     }
 
     /// Calls `look` with the run and the highlighted violation.
@@ -449,7 +453,10 @@ impl Desk {
             self.player.catch_up();
         }
         let renewing = match change {
-            Change::Set(changes) if self.renews => Some(Change::Renew(changes.clone())),
+            // At a broken promise, the visitor wants to prevent it. For that, a change from here on is too late.
+            Change::Set(changes) if self.renews || self.focus().is_some() => {
+                Some(Change::Renew(changes.clone()))
+            }
             _ => None,
         };
         let change = renewing.as_ref().unwrap_or(change);

@@ -30,7 +30,7 @@ pub fn set_surveyed(scenario: Option<&Arc<Scenario>>) {
     SURVEYED.set(scenario.cloned());
 }
 
-/// Draws a picture as PNG, and saves it. It stands beside the page.
+/// Draws a picture as PNG, and saves it. It stands beside the page. The page that is a single file has an element with this id.
 const PNG: &str = "png.js";
 
 /// What a file has in it.
@@ -166,7 +166,13 @@ fn offer_png(svg: &str, name: &str, told: Callback<String>) -> Result<(), JsValu
     let script = document.create_element("script")?;
     script.set_attribute("data-svg", svg)?;
     script.set_attribute("data-name", name)?;
-    script.set_attribute("src", PNG)?;
+    match document.get_element_by_id(PNG) {
+        Some(inside) => {
+            script.set_text_content(inside.text_content().as_deref());
+            told.emit("Saved.".to_owned());
+        }
+        None => script.set_attribute("src", PNG)?,
+    }
     for (event, words) in [("load", "Saved."), ("error", REFUSED)] {
         let told = told.clone();
         EventListener::once(&script, event, move |_| told.emit(words.to_owned())).forget();

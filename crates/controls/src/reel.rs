@@ -383,7 +383,7 @@ mod tests {
             [
                 "What is different now: reads go to the leader.",
                 "Now Alice sees 40. Before your change, it was 100.",
-                "Your change has helped. This run keeps “Read your writes” and 2 other promises. So do all 1000 runs that we tried with other delays.",
+                "Your change has helped. This run keeps “Read your writes” and 2 other promises. We ran this story 1000 more times with other delays, and the result was the same.",
             ]
         );
     }
@@ -395,7 +395,7 @@ mod tests {
             ("/network/replication_lag_ms", json!(80)),
         ] {
             let end = said_after("double-transfer", place, value).pop().unwrap();
-            let luck = "This run went well, but that was luck. With other delays, “Read your writes” is still broken in ";
+            let luck = "This run went well, but that was luck. We ran this story 1000 more times with other delays, and “Read your writes” was broken in ";
             assert!(end.starts_with(luck), "{end}");
         }
     }
@@ -443,10 +443,13 @@ mod tests {
     }
 
     #[test]
-    fn a_write_that_is_no_longer_lost_but_not_done_either_is_named_as_the_price() {
+    fn a_write_that_is_no_longer_lost_but_not_done_either_is_named() {
         let end = said_after("leader-crash-async", "/protocol/ack/mode", "quorum").pop();
         let end = end.unwrap();
-        assert!(end.ends_with("The price: 1 write is not “done”."), "{end}");
+        assert!(
+            end.ends_with("But 1 write is not “done”, so the client must try again."),
+            "{end}"
+        );
     }
 
     #[test]

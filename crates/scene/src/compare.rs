@@ -260,7 +260,7 @@ fn parting(
 fn clause(sentence: &str) -> String {
     let sentence = sentence.trim_end_matches('.');
     match sentence.split_once(' ') {
-        Some(("The" | "A" | "All" | "Nobody", _)) => uncapitalised(sentence),
+        Some(("The" | "A" | "All" | "Nobody" | "From", _)) => uncapitalised(sentence),
         _ => sentence.to_owned(),
     }
 }
@@ -270,7 +270,7 @@ fn one_sided(
     record: &Record,
     (there, that): (&Side<'_>, &str),
 ) -> Option<String> {
-    let words = clause(&here.words(record)?);
+    let sentence = here.words(record)?;
     let after = there.told.partition_point(|other| other.at <= record.at);
     let later = &there.told[after..];
     let same = later
@@ -283,11 +283,16 @@ fn one_sided(
             Some((at_us, words)) => {
                 format!("in the {that}, at {}, {}", moment(at_us), clause(&words))
             }
-            None if there.known_us == u64::MAX => format!("in the {that}, it does not happen"),
-            None => format!("in the {that}, it does not happen, as far as that is known"),
+            None if there.known_us == u64::MAX => {
+                return Some(format!("Only in the {this} run: {sentence}"));
+            }
+            None => return Some(format!("So far only in the {this} run: {sentence}")),
         },
     };
-    Some(format!("In the {this} run, {words}; {other}."))
+    Some(format!(
+        "In the {this} run, {}; {other}.",
+        clause(&sentence)
+    ))
 }
 
 /// Whether two records are about the same thing, perhaps with another result.

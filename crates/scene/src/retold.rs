@@ -12,7 +12,7 @@ use crate::beats::{first_breaks, is_about, numbered, set_off, told_breaks};
 use crate::branches::change_words;
 use crate::index::{Line, SceneIndex};
 use crate::moment::Moment;
-use crate::quantity::{count, duration, listed};
+use crate::quantity::{duration, listed};
 
 /// How many promises one sentence may name.
 const NAMES_MAX: usize = 2;
@@ -158,7 +158,10 @@ fn end(now: &Moment<'_>, before: &Moment<'_>, by: By, others: Option<&Sample>) -
     // A write that is never "done" can't break a promise, but it is missing all the same.
     let unfinished = [now, before].map(|run| Served::of(run).not_done);
     if !kept.is_empty() && unfinished[0] > unfinished[1] {
-        said += &format!("The price: {}.", not_done(unfinished[0]));
+        said += &format!(
+            "But {}, so the client must try again.",
+            not_done(unfinished[0])
+        );
     }
     (!said.is_empty()).then(|| said.trim_end().to_owned())
 }
@@ -173,21 +176,24 @@ fn helped(run: &dyn Run, kept: &[Promise], others: Option<&Sample>) -> String {
     };
     let (sure, lucky): (Vec<_>, Vec<_>) = kept.iter().partition(|it| others.broken(**it) == 0);
     let is_meant = |promise: &&Promise| is_about(run, **promise);
-    let runs = count(others.len() as u64, "run", "runs");
+    let tried = format!(
+        "We ran this story {} more times with other delays",
+        others.len()
+    );
     let luck = lucky
         .iter()
         .find(is_meant)
         .or(lucky.first().filter(|_| sure.is_empty()));
     let luck = luck.map(|promise| {
         format!(
-            "With other delays, “{}” is still broken in {} of {runs}. ",
+            "{tried}, and “{}” was broken in {} of them. ",
             promise.title(),
             others.broken(*promise)
         )
     });
     match luck {
         None => format!(
-            "Your change has helped. {}So do all {runs} that we tried with other delays. ",
+            "Your change has helped. {}{tried}, and the result was the same. ",
             this_run("keeps", &sure)
         ),
         Some(luck) if sure.iter().any(|promise| is_meant(&promise)) => {

@@ -71,10 +71,36 @@ pub fn stage(
     }
 }
 
-/// Leaves out what would answer an exam's question: which writes are lost. A stage without a focus has no other answers.
-pub fn hide_answers(stage: &mut Stage) {
-    for card in &mut stage.nodes {
+/// The stage without the answers to an exam's question: nothing marks old values and lost writes. It still shows who took
+/// part in the violation `asked`.
+pub fn for_exam(
+    run: &dyn Run,
+    index: &SceneIndex,
+    (width, height): (f64, f64),
+    asked: Option<&Violation>,
+) -> Stage {
+    let mut plain = stage(run, index, width, height, None);
+    for wire in stage(run, index, width, height, asked).wires {
+        if plain
+            .wires
+            .iter()
+            .all(|it| (it.from, it.to) != (wire.from, wire.to))
+        {
+            let (tone, dashed) = (Tone::Wire, false);
+            plain.wires.push(Wire {
+                tone,
+                dashed,
+                ..wire
+            });
+        }
+    }
+    for card in &mut plain.nodes {
         card.labels.retain(|label| label.tone != Tone::Bad);
+        for label in &mut card.labels {
+            if (label.face, label.tone) == (Face::Value, Tone::Warn) {
+                label.tone = Tone::Ink;
+            }
+        }
         for cell in &mut card.cells {
             if cell.state == CellState::Discarded {
                 cell.state = CellState::Filled;
@@ -84,6 +110,7 @@ pub fn hide_answers(stage: &mut Stage) {
             }
         }
     }
+    plain
 }
 
 fn grounds(moment: &Moment<'_>, layout: &Layout) -> Vec<Ground> {

@@ -61,6 +61,11 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     let mut body = format!("<style>{}</style>", read(&dist.join("figure.css"))?);
     // The pages of `docs/` are not in it, so neither are the links to them.
     body += "<style>a[href$=\".html\"]{display:none!important}</style>";
+    let png = read(&dist.join("png.js"))?;
+    let _ = write!(
+        body,
+        "<script type=\"text/plain\" id=\"png.js\">{png}</script>"
+    );
     let program = script.trim_end_matches(".js");
     let main = format!("{program}_bg.wasm");
     let mut files = vec![dist.join(&main)];

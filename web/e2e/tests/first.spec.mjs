@@ -66,7 +66,7 @@ test('whoever changes a setting sees the story again, and hears what is differen
   await axe();
   await play.click();
   await expect(play).toHaveText('Play again', { timeout: 20_000 });
-  await expect(page.locator('.caption')).toContainText(/This run keeps “Read your writes”.* So do all 1000 runs/, { timeout: 20_000 });
+  await expect(page.locator('.caption')).toContainText(/This run keeps “Read your writes”.* 1000 more times.*the same/, { timeout: 20_000 });
 });
 
 test('a change that helps only by luck is called luck', { tag: '@once' }, async ({ page }) => {
@@ -75,7 +75,7 @@ test('a change that helps only by luck is called luck', { tag: '@once' }, async 
   await lag.fill(String(Number(await lag.inputValue()) - 6));
   await expect(page.locator('.caption h2')).toContainText('What is different now');
   await page.getByRole('slider', { name: 'Moment of the run' }).press('End');
-  await expect(page.locator('.caption')).toContainText(/that was luck.*“Read your writes” is still broken in \d+ of 1000 runs/, { timeout: 20_000 });
+  await expect(page.locator('.caption')).toContainText(/that was luck.*“Read your writes” was broken in \d+ of them/, { timeout: 20_000 });
 });
 
 test('where a promise is broken, the page says why in simple words, and shows how it goes on', async ({ page }) => {
@@ -150,4 +150,14 @@ test('an engineer finds many runs of people who read and write all the time', { 
   await page.goBack();
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
   await expect(page.getByRole('heading', { name: 'How often does it happen?' })).toBeHidden();
+});
+
+test('with all settings, too, a change at a broken promise applies from the start', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./');
+  await expect(page.locator('.violation-card')).toBeVisible({ timeout: 30_000 });
+  await page.getByRole('button', { name: 'Show all settings and panels' }).click();
+  await expect(page.getByText('Your changes apply from the start.')).toBeVisible();
+  await page.locator('#reads input[value=leader]').check({ force: true });
+  await expect(page.locator('[data-now-us]')).toHaveAttribute('data-now-us', '0');
+  await expect(page).toHaveURL(/#double-transfer\?set=\/reads\/policy:leader$/);
 });

@@ -24,6 +24,10 @@ test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ pa
   await page.getByRole('button', { name: 'Share', exact: true }).click();
   await expect(page.getByRole('dialog').getByRole('textbox').first()).toBeVisible();
   await expect(page.locator('a[href$=".html"]:visible')).toHaveCount(0);
+  await page.getByRole('dialog').getByLabel('File').selectOption('Picture of the stage (PNG)');
+  const saving = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Save', exact: true }).click();
+  expect((await readFile(await (await saving).path())).toString('latin1', 1, 4)).toBe('PNG');
 });
 
 test('it plays in a frame that may only run scripts', { tag: '@once' }, async ({ page, complaints }) => {

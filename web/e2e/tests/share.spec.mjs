@@ -119,8 +119,10 @@ test('a picture for an exam does not show what went wrong', { tag: '@once' }, as
     await expect(page.locator('.lanes .bracket').first()).toBeAttached();
     const marked = (await save(page, picture)).content.toString();
     const choice = page.getByLabel('For an exam');
+    const wires = await page.locator('.stage .wire').count();
     await choice.check();
-    await expect(page.locator('.stage :is(.bad, .hatch)')).toHaveCount(0);
+    await expect(page.locator('.stage :is(.bad, .hatch, .f-value.t-warn)')).toHaveCount(0);
+    await expect(page.locator('.stage .wire')).toHaveCount(wires);
     const exam = (await save(page, picture)).content.toString();
     expect([marked, exam].map((svg) => answer.test(svg)), address).toEqual([true, false]);
     await page.getByRole('button', { name: 'Close' }).click();

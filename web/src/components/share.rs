@@ -2,6 +2,7 @@
 
 use controls::address::{Address, Below, Theme, shared};
 use controls::knobs::{Board, told};
+use replication::fixes::from_the_start;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
@@ -34,6 +35,8 @@ pub fn Share(props: &OfDesk) -> Html {
     // A page that was opened from a disk.
     let is_file = platform::site().starts_with("file:");
     let scenario = &store.scenario;
+    let has_late_settings =
+        from_the_start(scenario).is_ok_and(|whole| whole.script.len() != scenario.script.len());
     let below = Below {
         knobs: desk.with(|run, _| told(&Board::of(scenario, run)).len()),
         has_goal: scenario.goal.is_some(),
@@ -115,6 +118,9 @@ pub fn Share(props: &OfDesk) -> Html {
             <p>{ "The link contains the story and your settings. Nothing is stored on a server." }</p>
             if is_file {
                 <p>{ "You have opened this page from a file, so these links work only on this computer. To share one, open the site on the web." }</p>
+            }
+            if has_late_settings {
+                <p>{ "You have changed settings during the run. If a link or a figure starts at the beginning, they apply from there. So it can end differently." }</p>
             }
             <label class="field">
                 <span>{ "Colours" }</span>{ " " }

@@ -72,16 +72,20 @@ pub fn Stage(props: &Turning) -> Html {
             }
         });
     }
-    let focus = desk.focus();
+    let (focus, chosen) = (desk.focus(), desk.chosen());
     // Nothing is placed before the size of the stage is known. By then, the whole page has its listeners too.
     let is_measured = size.0 > 0.0;
     let scene = desk.with_lit(|run, index, focus| {
-        let stage = is_measured.then(|| scene::stage(run, index, size.0, size.1, focus));
-        let mut stage = stage.unwrap_or_default();
-        if desk.is_exam {
-            scene::stage::hide_answers(&mut stage);
-        }
-        Rc::new(stage)
+        let stage = is_measured.then(|| match desk.is_exam {
+            true => scene::stage::for_exam(
+                run,
+                index,
+                size,
+                chosen.and_then(|it| run.violations().get(it)),
+            ),
+            false => scene::stage(run, index, size.0, size.1, focus),
+        });
+        Rc::new(stage.unwrap_or_default())
     });
     {
         // The chips are painted again if places have moved, or if the run or the highlighted violation is another one.

@@ -138,16 +138,21 @@ pub fn of_run(store: &Store, base: Option<Story>, now: SimTime, records: &[Recor
 /// The address of the store's run from its start, with the visitor's settings in force from there on. `base` is as for
 /// [`of_run`].
 pub fn of_whole_run(store: &Store, base: Option<Story>) -> Address {
-    let of = |store: &Store| of_run(store, base.clone(), SimTime::ZERO, &[]);
-    match from_the_start(&store.scenario) {
-        // What is compared is this run with its changes where they are.
-        Ok(scenario) if store.beside.is_none() => of(&Store::open(
-            Arc::new(scenario),
-            store.seed,
-            store.written.clone(),
-        )),
-        _ => of(store),
+    let settled = |scenario: &Arc<Scenario>| {
+        from_the_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new)
+    };
+    let mut whole = Store::open(settled(&store.scenario), store.seed, store.written.clone());
+    whole.beside.clone_from(&store.beside);
+    if let Some(Beside::Run(rival)) = &mut whole.beside {
+        rival.scenario = settled(&rival.scenario);
+        // Two runs may differ only in the moment of a change.
+        if rival.seed == store.seed
+            && !fixes::differs(&rival.scenario, &whole.branches.current().scenario)
+        {
+            return of_run(store, base, SimTime::ZERO, &[]);
+        }
     }
+    of_run(&whole, base, SimTime::ZERO, &[])
 }
 
 /// The run as its story with a few changes; `None` if there are too many.

@@ -274,6 +274,18 @@ fn from_its_start_a_run_has_the_settings_that_it_ends_with() {
     assert!(here.contains("at_us:1240175"), "{here}");
     let whole = of_whole_run(&store, base()).to_string();
     assert_eq!(whole, "double-transfer?set=/reads/policy:leader");
+    // Beside the story, too. Otherwise the change would come too late to make a difference.
+    let story = Rival {
+        name: String::new(),
+        seed: scenario.seed,
+        scenario: scenario.clone(),
+        branch: None,
+    };
+    let pair = store.after(Action::Compare(Some(Beside::Run(story))));
+    assert_eq!(
+        of_whole_run(&pair, base()).to_string(),
+        "double-transfer?set=/reads/policy:leader&beside=/reads/policy:any"
+    );
 }
 
 /// Somebody changes a setting and compares that with the run before: the link says only the setting.

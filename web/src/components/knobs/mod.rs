@@ -20,17 +20,18 @@ struct Standing {
     revision: u32,
     /// What has been done to the run up to the cursor: settings, faults, backups.
     turns: usize,
-    at_start: bool,
+    /// Whether a change applies from the start: there, and at a broken promise.
+    from_start: bool,
     is_over: bool,
 }
 
 /// All knobs, and what one can break.
 pub fn knobs(desk: &Desk) -> Html {
-    let at_start = desk.player().now() == SimTime::ZERO;
+    let from_start = desk.player().now() == SimTime::ZERO || desk.focus().is_some();
     let standing = Standing {
         revision: desk.store().revision,
         turns: desk.with(scene::turns_so_far),
-        at_start,
+        from_start,
         is_over: desk.is_over(),
     };
     html! { <Panel desk={desk.clone()} {standing}/> }
@@ -69,7 +70,9 @@ impl PartialEq for Props {
 /// From when on a knob holds.
 fn lead(standing: Standing) -> &'static str {
     match standing {
-        Standing { at_start: true, .. } => "Your changes apply from the start.",
+        Standing {
+            from_start: true, ..
+        } => "Your changes apply from the start.",
         Standing { is_over: true, .. } => "The run is over: a change starts a new one.",
         _ => "A change counts from this moment on. To change the whole run, go to the start first.",
     }
