@@ -2,8 +2,9 @@
 
 use std::fmt;
 
+use replication::measure::stranded::writes_away;
 use replication::measure::{Latency, Metrics, measure_run};
-use replication::promise::{Promise, State, writes_away};
+use replication::promise::{Promise, State};
 use replication::run::{End, Run};
 use replication::trace::fingerprint;
 use serde::{Serialize, Serializer};

@@ -16,6 +16,7 @@ use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 pub mod outage;
+pub mod stranded;
 
 use outage::Outages;
 

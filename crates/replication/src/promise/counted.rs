@@ -64,10 +64,6 @@ impl<M: Monitor> Counted<M> {
         }
     }
 
-    pub fn monitor(&self) -> &M {
-        &self.monitor
-    }
-
     pub fn observe(&mut self, what: &[Record], lost: &mut Vec<LostWrite>) {
         self.monitor.observe(what, &mut self.found);
         // One call tests the promise at most once.

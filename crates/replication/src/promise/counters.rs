@@ -5,7 +5,7 @@
 
 use crate::promise::Promise;
 use crate::promise::counted::{Count, LostWrite, Promises};
-use crate::promise::watch::{Counting, together};
+use crate::promise::watch::Counting;
 use crate::scenario::Scenario;
 use crate::trace::Record;
 
@@ -44,23 +44,4 @@ impl Counters {
     pub fn lost(&self) -> &[LostWrite] {
         &self.lost
     }
-
-    /// The acknowledged writes that only regions have whose leader is down. This needs the same monitor.
-    pub fn away(&self) -> Vec<LostWrite> {
-        self.monitors.away()
-    }
-}
-
-/// Many leaders: how many acknowledged writes only regions have whose leader is down after these records. The others go on
-/// without them.
-pub fn writes_away(scenario: &Scenario, records: &[Record]) -> usize {
-    let lost = Promises::from_iter([Promise::NoAckedWriteLost]);
-    let mut counters = Counters::new(scenario, lost);
-    let mut left = records;
-    while !left.is_empty() {
-        let (what, rest) = left.split_at(together(left));
-        counters.observe(what);
-        left = rest;
-    }
-    counters.away().len()
 }

@@ -50,7 +50,6 @@ mod soundness;
 mod testing;
 
 pub use counted::LostWrite;
-pub use counters::writes_away;
 pub use evidence::{Case, Index};
 pub use linearizable::{Judgement, linearizable};
 pub use watch::{DETAILS_MAX, Heard, Watch};

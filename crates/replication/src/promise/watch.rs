@@ -263,14 +263,6 @@ pub(crate) fn together(records: &[Record]) -> usize {
     }
 }
 
-impl Counting {
-    /// The acknowledged writes that only regions have whose leader is down.
-    pub fn away(&self) -> Vec<LostWrite> {
-        let monitor = self.no_acked_write_lost.as_ref();
-        monitor.map_or_else(Vec::new, |counted| counted.monitor().away())
-    }
-}
-
 /// Whether a record belongs together with an earlier one, if all records between them do too.
 pub(crate) fn belongs(first: &Record, other: &Record) -> bool {
     match (first.kind, other.kind) {

@@ -13,6 +13,7 @@ use super::{Asked, Outcomes, Period, Premises, Rate, Timed};
 use crate::ground::ids::{KeyId, OpId, Version, WriteId};
 use crate::ground::time::SimTime;
 use crate::measure::outage::Outages;
+use crate::measure::stranded::Stranded;
 use crate::promise::counted::Count;
 use crate::promise::counters::Counters;
 use crate::promise::{Promise, belongs, shown};
@@ -30,6 +31,8 @@ pub(super) struct Gauge {
     at: SimTime,
     counters: Option<Counters>,
     outages: Outages,
+    /// Many leaders, if losses are asked for and something can fail.
+    stranded: Option<Stranded>,
     /// By client: the place of its region in [`Measured::took_us`].
     region: Vec<usize>,
     /// Whether something has failed in this run.
@@ -142,6 +145,7 @@ impl Gauge {
             at: SimTime::ZERO,
             counters: None,
             outages: Outages::default(),
+            stranded: None,
             open: Vec::new(),
             known: vec![Vec::new(); scenario.clients.len()],
             newest: Vec::new(),
@@ -176,6 +180,8 @@ impl Gauge {
         let promises = self.asked.watched();
         self.counters = (!promises.is_empty()).then(|| Counters::new(&self.scenario, promises));
         self.outages = Outages::default();
+        let can_lose = self.asked.losses && !self.scenario.script.is_empty();
+        self.stranded = can_lose.then(|| Stranded::new(&self.scenario)).flatten();
         self.open.clear();
         self.open.resize(clients, None);
         self.newest.clear();
@@ -278,8 +284,17 @@ impl Gauge {
         let Some(counters) = self.counters.as_ref().filter(|_| self.asked.losses) else {
             return;
         };
-        let away = counters.away();
-        let lost = [counters.lost(), &away].concat();
+        let mut stranded = self
+            .stranded
+            .as_ref()
+            .map_or_else(Vec::new, Stranded::writes);
+        stranded.retain(|(write, _)| counters.lost().iter().all(|lost| lost.told != write.told));
+        let away = stranded
+            .iter()
+            .filter(|(_, may_return)| *may_return)
+            .count();
+        let mut lost = counters.lost().to_vec();
+        lost.extend(stranded.iter().map(|(write, _)| *write));
         let (mut first, mut last) = (None, None);
         for lost in &lost {
             let done = self
@@ -294,7 +309,7 @@ impl Gauge {
             last = last.max(Some(since)).max(crash);
         }
         self.run.lost_writes = lost.len() as u64;
-        self.run.writes_away = away.len() as u64;
+        self.run.writes_away = away as u64;
         if let (Some(first), Some(last)) = (first, last) {
             self.run.lost_us = last.since_us(first);
         }
@@ -318,6 +333,9 @@ impl Gauge {
                 self.at = record.at;
             }
             counters.observe(what);
+        }
+        if let Some(stranded) = &mut self.stranded {
+            what.iter().for_each(|record| stranded.take(record));
         }
         if self.asked.outages {
             self.outages

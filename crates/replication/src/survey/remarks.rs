@@ -133,9 +133,6 @@ impl Survey {
         if has_many_leaders && self.has_faults() && self.stale.hits > 0 {
             remarks.push("While a region’s leader is down, the other replicas there get no new writes, so reads there can miss more.".to_owned());
         }
-        if has_many_leaders && self.has_faults() && premises.shares_keys && self.asked.losses {
-            remarks.push("If a newer write has replaced one that only a dead leader has, it does not count as lost. So with few keys, crashes seem to lose less: let clients write more “Different values” (“keys”).".to_owned());
-        }
         if let Some(lag_us) = premises.lag_us
             && let Some(far_us) = premises.far_lag_us
             && self.stale.hits > 0
@@ -425,13 +422,8 @@ mod tests {
         let many = many.with("/reads", json!({ "policy": "any" })).unwrap();
         let crash = json!([{ "at_ms": 2000, "crash": many.names.nodes[0] }]);
         let crashed = many.with("/script", crash).unwrap();
-        for words in [
-            "While a region’s leader is down",
-            "crashes seem to lose less",
-        ] {
-            assert!(!said(many.clone(), words), "{words}");
-            assert!(said(crashed.clone(), words), "{words}");
-        }
+        let words = "While a region’s leader is down";
+        assert!(!said(many.clone(), words) && said(crashed, words));
     }
 
     #[test]

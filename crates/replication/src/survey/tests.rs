@@ -11,7 +11,7 @@ use super::share::wilson;
 use super::*;
 use crate::ground::time::SimTime;
 use crate::measure::measure_run;
-use crate::promise::writes_away;
+use crate::measure::stranded::writes_away;
 use crate::run;
 use crate::trace::{Kind, Record};
 

@@ -106,15 +106,6 @@ impl NoAckedWriteLost {
             checked: 0,
         }
     }
-
-    /// Many leaders: the acknowledged writes that only regions have whose leader is down. The promise is not broken yet,
-    /// because they come back with that leader. But if it stays away, nobody sees them again.
-    pub fn away(&self) -> Vec<LostWrite> {
-        match &self.disks {
-            Disks::Logs(_) => Vec::new(),
-            Disks::Registers(registers) => registers.away().collect(),
-        }
-    }
 }
 
 impl Monitor for NoAckedWriteLost {

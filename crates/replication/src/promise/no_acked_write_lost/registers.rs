@@ -2,10 +2,9 @@
 
 use smallvec::SmallVec;
 
-use crate::ground::ids::{KeyId, NodeId, Place, Version, WriteId};
-use crate::promise::counted::LostWrite;
+use crate::ground::ids::{KeyId, NodeId, Version, WriteId};
 use crate::promise::no_acked_write_lost::{Acked, Finding};
-use crate::scenario::{ProtocolKind, Structure};
+use crate::scenario::Structure;
 use crate::trace::{Kind, Record, Seq};
 
 /// The registers of all replicas.
@@ -26,20 +25,6 @@ pub(super) struct Registers {
     risks: Vec<bool>,
     /// How many keys are at risk.
     pub at_risk: usize,
-    /// By node.
-    up: Vec<bool>,
-    /// Many leaders, by node: the leader of its region. Otherwise empty.
-    leaders: Vec<usize>,
-    /// The acknowledged writes that only regions have whose leader is down. The others go on without them.
-    away: Vec<Away>,
-}
-
-/// An acknowledged write that only regions have whose leader is down.
-#[derive(Clone, Copy, Debug)]
-struct Away {
-    acked: Acked,
-    /// Since when.
-    since: Seq,
 }
 
 /// An acknowledged version.
@@ -60,10 +45,6 @@ struct Hint {
 impl Registers {
     pub fn new(structure: &Structure) -> Self {
         let (nodes, keys) = (usize::from(structure.nodes), usize::from(structure.keys));
-        let leader = |node| {
-            let region = structure.region_of(Place::Node(node));
-            usize::from(structure.leader_of(region).0)
-        };
         Registers {
             nodes,
             keys,
@@ -74,18 +55,11 @@ impl Registers {
             told: vec![SmallVec::new(); keys],
             risks: vec![false; keys],
             at_risk: 0,
-            up: vec![true; nodes],
-            leaders: match structure.kind {
-                ProtocolKind::MultiLeader => structure.replicas().map(leader).collect(),
-                _ => Vec::new(),
-            },
-            away: Vec::new(),
         }
     }
 
     pub fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
         let seq = what[0].seq;
-        self.follow(what[0].kind);
         match what[0].kind {
             Kind::Stored { key, .. } => {
                 if self.take_in(&what[0]) || self.forgotten[usize::from(key.0)].is_some() {
@@ -135,65 +109,6 @@ impl Registers {
             }
             _ => {}
         }
-        if let Kind::Crashed { .. } = what[0].kind {
-            for key in (0..self.keys as u8).map(KeyId) {
-                self.miss(key, seq);
-            }
-        }
-    }
-
-    /// The acknowledged writes that only regions have whose leader is down, and since when that is so. They come back with
-    /// that leader.
-    pub fn away(&self) -> impl Iterator<Item = LostWrite> {
-        let lost = |away: &Away| LostWrite {
-            told: away.acked.ended,
-            at: away.since,
-        };
-        self.away.iter().map(lost)
-    }
-
-    /// Whether others get the writes of this replica: it is up, and so is the leader of its region.
-    fn passes_on(&self, node: usize) -> bool {
-        self.up[node] && self.leaders.get(node).is_none_or(|leader| self.up[*leader])
-    }
-
-    /// Takes note of who is up, and of writes that are no longer away.
-    fn follow(&mut self, kind: Kind) {
-        match kind {
-            Kind::Stored { node, write, .. } if self.passes_on(node.0.into()) => {
-                self.away.retain(|away| away.acked.write != write);
-            }
-            Kind::Crashed { node, .. } | Kind::Restarted { node }
-                if usize::from(node.0) < self.nodes =>
-            {
-                let node = usize::from(node.0);
-                self.up[node] = matches!(kind, Kind::Restarted { .. });
-                let mut away = std::mem::take(&mut self.away);
-                away.retain(|Away { acked, .. }| {
-                    // Other regions may have later writes, which cover this one too.
-                    let same = |other: &usize| self.leaders[*other] == self.leaders[node];
-                    let mut holders = self.holders(acked).filter(same);
-                    !holders.any(|holder| self.passes_on(holder))
-                });
-                self.away = away;
-            }
-            _ => {}
-        }
-    }
-
-    /// Finds the acknowledged writes of a key that only regions have whose leader is down.
-    fn miss(&mut self, key: KeyId, since: Seq) {
-        if self.leaders.is_empty() || !self.up.contains(&false) || !self.up.contains(&true) {
-            return;
-        }
-        for Told { acked, lost } in &self.told[usize::from(key.0)] {
-            let is_known = self.away.iter().any(|away| away.acked.write == acked.write);
-            let is_held = self.holders(acked).any(|node| self.passes_on(node));
-            if !lost && !is_known && !is_held {
-                let acked = *acked;
-                self.away.push(Away { acked, since });
-            }
-        }
     }
 
     /// A client hears "done".
@@ -209,7 +124,6 @@ impl Registers {
         let lost = false;
         told.push(Told { acked, lost });
         self.lose(acked.key, acked.ended, found);
-        self.miss(acked.key, acked.ended);
         self.weigh(acked.key);
     }
 
@@ -278,7 +192,6 @@ impl Registers {
                     continue; // The deletion still has its effect: the key has no value.
                 }
                 self.told[usize::from(key.0)][place].lost = true;
-                self.away.retain(|away| away.acked.write != acked.write);
                 found.push(Finding {
                     acked,
                     at,
