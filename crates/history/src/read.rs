@@ -286,6 +286,8 @@ struct File {
     version_order: Vec<(u32, Vec<usize>)>,
     operations: Vec<Raw>,
     unanswered_reads: usize,
+    /// The first line with a read that has a value, but no time of its answer.
+    without_return: Option<usize>,
     doubts: Vec<String>,
     unused: Unused,
     /// A sentence about a field that may say that an operation has failed, or what it read, but does not count.
@@ -412,8 +414,14 @@ impl File {
             "write" => RawAction::Write(self.field(&mut line, "value")?),
             "read" if is_known => RawAction::Read(self.field(&mut line, "value")?),
             "read" => {
-                if line.fields.iter().any(|(name, _)| name == "value") {
+                let value = line.fields.iter().find(|(name, _)| name == "value");
+                let is_answer =
+                    value.map(|(_, value)| !matches!(value, Json::Scalar(Scalar::Null)));
+                if let Some(is_answer) = is_answer {
                     self.field(&mut line, "value")?;
+                    if is_answer && !has_failed {
+                        self.without_return.get_or_insert(line.line);
+                    }
                 }
                 // A read without an answer says nothing.
                 self.unanswered_reads += 1;
@@ -531,7 +539,10 @@ impl File {
             false => None,
         });
         let doubts = rounded.into_iter().chain(self.forms.mixed());
-        let doubts = doubts.chain(self.failure);
+        let left_out = self.without_return.map(|line| {
+            format!("The read in line {line} has a value but no return, so it does not count. If it got that answer, add the time.")
+        });
+        let doubts = doubts.chain(self.failure).chain(left_out);
         let doubts = doubts.chain(foreign_order(&history));
         history.doubts.splice(0..0, doubts);
         Ok(history)

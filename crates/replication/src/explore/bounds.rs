@@ -143,7 +143,7 @@ pub(super) fn check(scenario: &Scenario, sought: Sought, bounds: &Bounds) -> Res
     let elects =
         structure.kind == ProtocolKind::SingleLeader && structure.promotion == Promotion::Majority;
     if bounds.faults.elections > 0 && !elects {
-        return refuse("elections need one leader, and promotion by majority".to_owned());
+        return refuse("elections need one leader, and promotion by majority. With a failover manager, use --crashes and --timers-ms".to_owned());
     }
     if bounds.faults.elections > 0 && bounds.time_us > 0 {
         return refuse("either elections at any time, or timers: not both".to_owned());

@@ -271,7 +271,7 @@ fn what_it_can_t_answer_is_refused() {
     );
     assert_eq!(
         refused(&scenario, Promise::Linearizable, elections(1)),
-        "elections need one leader, and promotion by majority"
+        "elections need one leader, and promotion by majority. With a failover manager, use --crashes and --timers-ms"
     );
     let random = json!([{ "name": "Alice", "random": { "writes_per_s": 1, "keys": ["x"] } }]);
     assert_eq!(

@@ -20,7 +20,7 @@ pub const PEER_MS: u32 = 5;
 const DISTANCE_US: u64 = 40_000;
 
 /// One way between regions with well-known names, in microseconds: half the round trip.
-const KNOWN: [(&str, &str, u64); 5] = [
+pub(super) const KNOWN: [(&str, &str, u64); 5] = [
     ("us-east", "eu-west", 40_000),
     ("us-east", "us-west", 43_500),
     ("us-east", "ap-northeast", 72_500),

@@ -1,5 +1,6 @@
 //! Parts of a valid scenario that probably don't do what their author means.
 
+use super::network::KNOWN;
 use super::{Deed, Does, Intervention, Scenario, Step};
 use crate::ground::ids::{Change, KeyId, Value};
 
@@ -12,6 +13,7 @@ impl Scenario {
             never_seen(self),
             nothing_to_end(self),
             idle(self),
+            unknown_distance(self),
         ];
         all.into_iter().flatten().collect()
     }
@@ -132,6 +134,19 @@ fn idle(scenario: &Scenario) -> Option<String> {
     ))
 }
 
+/// Two regions whose distance would be known if their names were in small letters.
+fn unknown_distance(scenario: &Scenario) -> Option<String> {
+    let network = &scenario.document["network"];
+    let regions = &scenario.names.regions;
+    let written = |known: &str| regions.iter().find(|name| name.eq_ignore_ascii_case(known));
+    let is_open = network["distance_ms"].is_null() && network["distances"].is_null();
+    KNOWN.iter().filter(|_| is_open).find_map(|(one, other, _)| {
+        (written(one)? != one || written(other)? != other).then(|| {
+            format!("These regions get the usual distance. For the real one, write \"{one}\" and \"{other}\" in small letters, or set “distance_ms”.")
+        })
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::json;
@@ -172,6 +187,11 @@ mod tests {
                 "/script/1",
                 json!({ "at_ms": 2, "resume": "F1" }),
                 "/script/1 has nothing to end",
+            ),
+            (
+                "/regions",
+                json!([{ "name": "London" }, { "name": "Frankfurt" }]),
+                "in small letters",
             ),
             (
                 "/clients/1/random/writes_per_s",

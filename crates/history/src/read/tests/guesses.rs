@@ -91,3 +91,14 @@ fn writes_without_an_answer_are_counted() {
     let said = summary_of("session,op,key,value,invoke,return\nA,write,x,1,0,\n");
     assert!(said.contains("1 write may not have happened"), "{said}");
 }
+
+#[test]
+fn a_read_with_a_value_but_without_a_return_is_named() {
+    let of = |read: &str| {
+        doubts_of(&format!(
+            "session,op,key,value,invoke,return\nA,write,x,1,0,1\n{read}\n"
+        ))
+    };
+    assert!(of("B,read,x,1,4,")[0].starts_with("The read in line 3 has a value but no return"));
+    assert_eq!(of("B,read,x,,4,"), [""; 0]);
+}
