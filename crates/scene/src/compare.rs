@@ -278,7 +278,7 @@ fn one_sided(
         .find(|other| are_same((here, record), (there, other)));
     let close = || later.iter().find(|other| is_about_the_same(record, other));
     let other = match same {
-        Some(same) => format!("in the {that}, it comes at {}", moment(same.at.0)),
+        Some(same) => format!("in the {that}, this happens at {}", moment(same.at.0)),
         None => match close().and_then(|close| Some((close.at.0, there.words(close)?))) {
             Some((at_us, words)) => {
                 format!("in the {that}, at {}, {}", moment(at_us), clause(&words))

@@ -156,12 +156,11 @@ fn end(now: &Moment<'_>, before: &Moment<'_>, by: By, others: Option<&Sample>) -
     said += &this_run("still breaks", &still);
     said += &this_run("now breaks", &more);
     // A write that is never "done" can't break a promise, but it is missing all the same.
-    let unfinished = [now, before].map(|run| Served::of(run).not_done);
-    if !kept.is_empty() && unfinished[0] > unfinished[1] {
-        said += &format!(
-            "But {}, so the client must try again.",
-            not_done(unfinished[0])
-        );
+    if !kept.is_empty()
+        && let [after, at_first] = [now, before].map(|run| Served::of(run).not_done)
+        && after > at_first
+    {
+        said += &format!("But {}, so the client must try again.", not_done(after));
     }
     (!said.is_empty()).then(|| said.trim_end().to_owned())
 }

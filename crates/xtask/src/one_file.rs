@@ -59,8 +59,8 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     text.replace_range(start..start + app.len(), BODY);
 
     let mut body = format!("<style>{}</style>", read(&dist.join("figure.css"))?);
-    // The pages of `docs/` are not in it, so neither are the links to them.
-    body += "<style>a[href$=\".html\"]{display:none!important}</style>";
+    // The pages of `docs/` are not in it, so neither are the links to them. Nor is the script of the element.
+    body += "<style>a[href$=\".html\"],.shared:has(#share-element){display:none!important}</style>";
     let png = read(&dist.join("png.js"))?;
     let _ = write!(
         body,

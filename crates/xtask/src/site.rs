@@ -32,8 +32,8 @@ pub enum Until {
 pub const BUDGET: [(Until, &str, usize); 4] = [
     (Until::Seen, "until it is seen", 22_600),
     (Until::Played, "until it can be played", 450_400),
-    (Until::Whole, "the whole page", 886_500),
-    (Until::Asked, "with what is asked for", 1_610_000),
+    (Until::Whole, "the whole page", 885_500),
+    (Until::Asked, "with what is asked for", 1_612_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.

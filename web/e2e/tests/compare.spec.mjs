@@ -28,7 +28,7 @@ test('async beside semi-sync, under the same crash, in two clicks', { tag: '@fir
   const lost = page.getByRole('row', { name: /^acknowledged writes lost/ });
   await expect(lost.getByRole('cell')).toHaveText(['1', '0'], { timeout: 15_000 });
   await expect(page.getByRole('row', { name: /^time span of lost writes/ }).getByRole('cell')).toHaveText([/^\d+ ms$/, 'none']);
-  await expect(page.locator('.parting-words')).toContainText(/The same until .*In the first run, L says “done” for #1; in the second, it comes at/);
+  await expect(page.locator('.parting-words')).toContainText(/The same until .*In the first run, L says “done” for #1; in the second, this happens at/);
   await page.getByRole('button', { name: 'Go there' }).click();
   const parted_us = await now_us(page);
   expect(parted_us).toBeGreaterThan(0);

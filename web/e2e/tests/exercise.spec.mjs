@@ -23,3 +23,16 @@ test('a wrong try shows a run that went wrong, a costly one says so, and the sol
   await check.click();
   await expect(said).toContainText('Solved: it works in all 50 runs.', { timeout: 30_000 });
 });
+
+test('a check right after an arrow key is about the new setting', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#exercise-quorums?set=/protocol/w:2&view=figure');
+  const exercise = page.getByRole('region', { name: 'Exercise' });
+  const check = exercise.getByRole('button', { name: 'Check my settings' });
+  const reads = page.getByRole('slider', { name: 'Copies for a read (R)' });
+  await expect(page.getByRole('slider', { name: 'Copies for a write (W)' })).toHaveValue('2');
+  for (const [key, verdict] of [['ArrowRight', 'Solved'], ['ArrowLeft', 'Not yet']]) {
+    await reads.press(key);
+    await check.press('Enter');
+    await expect(exercise.getByRole('status')).toContainText(verdict, { timeout: 30_000 });
+  }
+});

@@ -24,6 +24,7 @@ test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ pa
   await page.getByRole('button', { name: 'Share', exact: true }).click();
   await expect(page.getByRole('dialog').getByRole('textbox').first()).toBeVisible();
   await expect(page.locator('a[href$=".html"]:visible')).toHaveCount(0);
+  await expect(page.locator('#share-element')).toBeHidden();
   await page.getByRole('dialog').getByLabel('File').selectOption('Picture of the stage (PNG)');
   const saving = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Save', exact: true }).click();

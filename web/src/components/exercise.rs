@@ -19,6 +19,17 @@ pub fn Exercise(props: &Turning) -> Html {
     let desk = &use_turns(&props.desk, props.part);
     let attempt = use_attempt();
     let scenario = &desk.store().scenario;
+    // The page around a figure would take a result of other settings for one of these.
+    let is_astray = attempt
+        .look(|job| job.task().is_some() && job.work().scenario().document != scenario.document);
+    use_effect_with(is_astray == Some(true), {
+        let attempt = attempt.clone();
+        move |is_astray| {
+            if *is_astray {
+                attempt.forget();
+            }
+        }
+    });
     let Some(goal) = &scenario.goal else {
         return Html::default();
     };

@@ -12,6 +12,7 @@ use yew::prelude::*;
 
 use crate::desk::Desk;
 use crate::paint::number;
+use crate::stories;
 
 #[derive(Properties)]
 struct Props {
@@ -39,7 +40,11 @@ pub fn marks(desk: &Desk) -> Html {
 #[component]
 fn Line(props: &Props) -> Html {
     let desk = &props.desk;
-    let marks = marks::marks(desk.player(), &desk.store().branches, desk.store().explores);
+    let marks = marks::marks(
+        desk.player(),
+        &desk.store().branches,
+        desk.store().explores && !stories::is_small(),
+    );
     html! {
         <div class="marks" aria-hidden="true">
             <svg>{ for marks.iter().map(|each| mark(each, props.length_us, desk)) }</svg>

@@ -1,5 +1,7 @@
 //! A slider. It shows its value while the visitor drags it, and acts once when they release it. For a browser each key
-//! press is a release, so after a key the slider waits for the next one.
+//! press is a release, so after a key the slider waits for the next one, or until it loses the focus.
+
+use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
@@ -50,28 +52,45 @@ pub struct Props {
 pub fn Slider(props: &Props) -> Html {
     let dragged = use_state(|| None::<u32>);
     let is_by_key = use_mut_ref(|| false);
-    let waiting = use_mut_ref(|| None::<Timeout>);
+    // The place that the visitor has chosen, and the timeout after which the slider acts.
+    let waiting = use_mut_ref(|| None::<(Option<u32>, Timeout)>);
+    let turn = {
+        let (dragged, on_turn, waiting) = (
+            dragged.setter(),
+            props.on_turn.clone(),
+            Rc::downgrade(&waiting),
+        );
+        Callback::from(move |value: Option<u32>| {
+            drop(waiting.upgrade().map(|waiting| waiting.take()));
+            dragged.set(None);
+            value.into_iter().for_each(|value| on_turn.emit(value));
+        })
+    };
     let oninput = {
         let dragged = dragged.setter();
         Callback::from(move |event: InputEvent| dragged.set(platform::changed(&event)))
     };
     let onchange = {
-        let (dragged, on_turn, before) = (dragged.setter(), props.on_turn.clone(), props.value);
-        let is_by_key = is_by_key.clone();
+        let (turn, before) = (turn.clone(), props.value);
+        let (is_by_key, waiting) = (is_by_key.clone(), waiting.clone());
         Callback::from(move |event: Event| {
-            let (dragged, on_turn) = (dragged.clone(), on_turn.clone());
             let value = platform::changed(&event).filter(|value| *value != before);
-            let turn = move || {
-                dragged.set(None);
-                value.into_iter().for_each(|value| on_turn.emit(value));
-            };
-            waiting.take();
+            let turn = turn.clone();
             match is_by_key.take() {
-                true => drop(waiting.replace(Some(Timeout::new(KEYS_MS, turn)))),
-                false => turn(),
+                true => drop(waiting.replace(Some((
+                    value,
+                    Timeout::new(KEYS_MS, move || turn.emit(value)),
+                )))),
+                false => turn.emit(value),
             }
         })
     };
+    // Whatever the visitor does next must use the value that they see.
+    let onblur = Callback::from(move |_: FocusEvent| {
+        if let Some((value, _)) = waiting.take() {
+            turn.emit(value);
+        }
+    });
     let onkeydown = Callback::from(move |_: KeyboardEvent| *is_by_key.borrow_mut() = true);
     let value = dragged.unwrap_or(props.value);
     let written = props.written.emit(value);
@@ -104,6 +123,7 @@ pub fn Slider(props: &Props) -> Html {
                 {oninput}
                 {onchange}
                 {onkeydown}
+                {onblur}
             />
             if let Some(note) = &props.note { <p class="why" id={note_id}><Prose text={note.clone()}/></p> }
         </div>

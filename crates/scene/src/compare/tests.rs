@@ -69,7 +69,8 @@ fn async_and_semi_sync_part_where_one_says_done() {
     let mut done = done.filter(|record| matches!(record.kind, Kind::Acknowledged { .. }));
     assert_eq!(done.next().unwrap().at.0, at_us);
     assert!(
-        words.starts_with("In the first run, L says “done” for #1; in the second, it comes at "),
+        words
+            .starts_with("In the first run, L says “done” for #1; in the second, this happens at "),
         "{words}"
     );
     // If the runs are exchanged, the sentence exchanges them, too.
