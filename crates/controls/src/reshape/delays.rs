@@ -130,7 +130,7 @@ pub(crate) fn delays_words(old: &Scenario, new: &Scenario) -> Option<String> {
             written(&network.w)
         )),
         [false, true] => Some(format!(
-            "The delay of a write to a copy did not come along, because it is no replication lag: that is {} here.",
+            "The settings before had no replication lag. Here it is {}.",
             written(&network.replication)
         )),
         _ => None,

@@ -243,7 +243,7 @@ impl Survey {
                         "The latencies of writes assume that “done” does not wait for the usual replication lag."
                     }
                     Some(_) => {
-                        "The latencies of writes assume that “done” does not wait for the usual replication lag, but does wait for half of each rise. So the slowest writes take long, and fewer reads miss a write. If the lag is all in applying, neither is true."
+                        "Latencies and stale reads both assume that “done” does not wait for the usual replication lag, but does wait for half of each rise. So the slowest writes take long, and fewer reads miss a write. If the lag is all in applying, neither is true."
                     }
                 },
             ),
