@@ -476,7 +476,7 @@ mod tests {
         assert_eq!(document["protocol"]["failure_timeout_ms"], 30_000);
         assert_eq!(document["reads"]["policy"], "any");
         let notice = postgresql.notice.as_deref().unwrap_or_default();
-        assert!(notice.ends_with("that is 40 ms here."), "{notice}");
+        assert!(notice.ends_with("Here it is 40 ms."), "{notice}");
     }
 
     #[test]

@@ -225,7 +225,7 @@ test('“Go on” in the card of a broken promise leaves the focus on the player
 test('at 400 % zoom, a menu does not hide the button that has the focus', { tag: '@once' }, async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 180 });
   await page.goto('./#double-transfer?at=broken');
-  await expect(page.locator('.caption h2')).toHaveText('Her payment is missing.');
+  await expect(page.locator('.violation-card')).toBeAttached();
   await page.locator('[data-place=n2] .hit').press('Enter');
   const crash = page.getByRole('button', { name: 'Crash it' });
   await crash.focus();

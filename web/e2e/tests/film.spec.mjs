@@ -133,10 +133,13 @@ test('whoever moves the time line before the later parts came stays there', { ta
   const scrubber = page.getByRole('slider', { name: 'Moment of the run' });
   const last = await scrubber.getAttribute('max');
   await scrubber.fill(last);
-  await expect.poll(() => now_us(page)).toBe(4_000_000);
+  // If time was running, it stops with the next frame, a moment after the end.
+  await expect(page.locator('.transport .play')).toHaveText('Play again');
+  const at_us = await now_us(page);
+  expect(at_us).toBeGreaterThanOrEqual(4_000_000);
   deliverRest();
   await expect(page.getByRole('heading', { name: 'Alice’s own write was missing' })).toBeVisible();
-  expect(await now_us(page)).toBe(4_000_000);
+  expect(await now_us(page)).toBe(at_us);
 });
 
 test('a menu that was opened before the later parts came stays open', { tag: '@once' }, async ({ page }) => {
