@@ -133,13 +133,15 @@ test('whoever moves the time line before the later parts came stays there', { ta
   const scrubber = page.getByRole('slider', { name: 'Moment of the run' });
   const last = await scrubber.getAttribute('max');
   await scrubber.fill(last);
-  // If time was running, it stops with the next frame, a moment after the end.
+  // If time was running, it may stop a frame later. The second move finds it standing.
   await expect(page.locator('.transport .play')).toHaveText('Play again');
-  const at_us = await now_us(page);
-  expect(at_us).toBeGreaterThanOrEqual(4_000_000);
+  await scrubber.fill('0');
+  await expect.poll(() => now_us(page)).toBe(0);
+  await scrubber.fill(last);
+  await expect.poll(() => now_us(page)).toBe(4_000_000);
   deliverRest();
   await expect(page.getByRole('heading', { name: 'Alice’s own write was missing' })).toBeVisible();
-  expect(await now_us(page)).toBe(at_us);
+  expect(await now_us(page)).toBe(4_000_000);
 });
 
 test('a menu that was opened before the later parts came stays open', { tag: '@once' }, async ({ page }) => {
