@@ -1,20 +1,18 @@
-//! The stories of the site: the list of them, and the opening story. The other stories are files next to the page,
+//! The stories of the site: the list of them, and the playground. The stories are files next to the page,
 //! loaded when they are chosen (see [`stories`](crate::stories)). The list is such a file too, so anyone who hosts the
 //! site can add stories.
 
 use std::rc::Rc;
-use std::sync::Arc;
 
-use replication::scenario::Scenario;
 use serde_json::Value as Json;
 use yew::prelude::*;
 
 use crate::platform;
 
-/// The story on which the page opens.
-const OPENING: &str = include_str!("../../scenarios/double-transfer.json");
-/// The name of its file.
-pub const OPENING_FILE: &str = "double-transfer";
+/// The playground's name in an address.
+pub const PLAYGROUND: &str = "playground";
+/// The story that an address means if it has parts, but no name.
+pub const UNNAMED: &str = "double-transfer";
 
 /// A heading of the list, and the stories under it.
 #[derive(PartialEq)]
@@ -67,14 +65,4 @@ fn read(list: &str) -> Rc<[Chapter]> {
         stories: all(&of["stories"]).into_iter().map(story).collect(),
     };
     all(&list["chapters"]).into_iter().map(chapter).collect()
-}
-
-/// The story on which the page opens.
-pub fn opening() -> Arc<Scenario> {
-    Arc::new(Scenario::from_bytes(OPENING.as_bytes()).expect("a shipped scenario is valid"))
-}
-
-/// The opening story's text, as it was written.
-pub fn opening_text() -> &'static str {
-    OPENING
 }

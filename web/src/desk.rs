@@ -3,6 +3,7 @@
 //! Components get the desk as a property and call its verbs. They never change the run themselves.
 
 mod courses;
+mod playground;
 
 use std::sync::Arc;
 
@@ -21,6 +22,7 @@ use scene::SceneIndex;
 use serde_json::Value as Json;
 use yew::prelude::*;
 
+pub use self::playground::Wish;
 use crate::fixes::Runner;
 use crate::player::{Heard, Player};
 use crate::store::{Action, Kept, Open, Stopped, Store};
@@ -271,8 +273,12 @@ impl Desk {
     /// Starts time, from the beginning if the run has ended. The store only notes this; the effect in `use_desk` starts
     /// the clock.
     pub fn play(&self) {
-        if self.player.over().is_some() {
-            self.player.seek(SimTime::ZERO);
+        // The playground has no end: `Flow` opens its next round.
+        if self.player.over().is_some() && !self.store.is_playground() {
+            self.player.seek(self.start());
+        }
+        if self.is_searching() && !self.store.explores {
+            self.search.forget();
         }
         self.store.dispatch(Action::Play(recording::limit()));
     }
@@ -360,7 +366,7 @@ impl Desk {
 
     /// Plays if the run is paused, and pauses if it plays.
     pub fn toggle(&self) {
-        if self.store.playing {
+        if self.store.is_going() {
             self.pause()
         } else {
             self.play()
@@ -369,7 +375,8 @@ impl Desk {
 
     /// Moves the cursor. If time runs, it goes on from there.
     pub fn seek(&self, to: SimTime) {
-        if self.store.focus.is_some() || self.store.stopped.is_some() {
+        let store = &self.store;
+        if store.focus.is_some() || store.stopped.is_some() || store.held.is_some() {
             self.store.dispatch(Action::Focus(None));
         }
         self.player.seek(to);
@@ -383,7 +390,7 @@ impl Desk {
 
     /// Goes to the start, and pauses there.
     pub fn restart(&self) {
-        self.wait_at(SimTime::ZERO);
+        self.wait_at(self.start());
     }
 
     /// Goes to the next event, and pauses there.
@@ -439,7 +446,12 @@ impl Desk {
 
     /// Makes the change of a knob.
     pub fn change(&self, change: &Change) {
-        if let Err(why) = self.try_change(change) {
+        self.slide(change, None);
+    }
+
+    /// The same for a slider, which has this name.
+    pub fn slide(&self, change: &Change, slider: Option<&str>) {
+        if let Err(why) = self.change_by(change, slider) {
             self.complain(why);
         }
     }
@@ -449,23 +461,27 @@ impl Desk {
     /// # Errors
     /// If the scenario refuses the change.
     pub fn try_change(&self, change: &Change) -> Result<(), String> {
+        self.change_by(change, None)
+    }
+
+    fn change_by(&self, change: &Change, slider: Option<&str>) -> Result<(), String> {
         if self.player.now() > SimTime::ZERO && !self.is_over() {
             self.player.catch_up();
         }
         let renewing = match change {
-            // At a broken promise, the visitor wants to prevent it. For that, a change from here on is too late.
-            Change::Set(changes) if self.renews || self.focus().is_some() => {
+            Change::Set(changes) if self.changes_whole_run() => {
                 Some(Change::Renew(changes.clone()))
             }
             _ => None,
         };
         let change = renewing.as_ref().unwrap_or(change);
-        edits::change(&self.store, self.player.now(), change).map(|edit| self.enter(edit))
+        let edited = edits::change(&self.store, self.player.now(), change);
+        edited.map(|edit| self.enter_holding(edit, slider))
     }
 
-    /// Starts a new run, from 0, of a scenario that `make` builds from the current one.
+    /// Runs a scenario that `make` builds from the current one. The picture keeps its event.
     pub fn remake(&self, make: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>) {
-        self.edit(edits::remake(&self.store, self.player.now(), make));
+        self.edit_holding(edits::remake(&self.store, self.player.now(), make));
     }
 
     /// Does something to the run, a microsecond after the cursor, and moves the cursor there.
@@ -478,6 +494,7 @@ impl Desk {
         if !self.is_over() {
             self.player.catch_up();
         }
+        self.make_room();
         self.edit(edits::act(&self.store, self.player.now(), interventions));
     }
 
@@ -493,6 +510,12 @@ impl Desk {
         let search = fixes::Search::new(&store.scenario, store.seed, promise);
         self.search
             .start(Job::new(&store.scenario, store.seed, search));
+    }
+
+    /// Whether there is a search for this run, or its results.
+    pub fn is_searching(&self) -> bool {
+        let is_about = |job: &Job| job.is_about(&self.store.scenario, self.store.seed);
+        self.search.look(is_about).unwrap_or_default()
     }
 
     /// Stops the search. The results stay.
@@ -511,17 +534,9 @@ impl Desk {
         self.search.with(&store.scenario, store.seed, promise, look)
     }
 
-    /// The same run with one change, at the same moment: the same seed, and the same interventions.
+    /// The same run with one change, at the same event: the same seed, and the same interventions.
     pub fn run_with(&self, fix: &Fix) {
-        let edited = edits::run_with(&self.store, self.player.now(), fix);
-        // If this run is at its end, the new one starts at 0. Otherwise there would be nothing to see.
-        self.edit(edited.map(|edit| match self.player.over() {
-            Some(_) => Edit {
-                at: SimTime::ZERO,
-                ..edit
-            },
-            None => edit,
-        }));
+        self.edit_holding(edits::run_with(&self.store, self.player.now(), fix));
     }
 
     /// Opens another story.
@@ -538,6 +553,14 @@ impl Desk {
     fn edit(&self, edited: Edited) {
         match edited {
             Ok(edit) => self.enter(edit),
+            Err(why) => self.complain(why),
+        }
+    }
+
+    /// The same, but the picture keeps its event.
+    fn edit_holding(&self, edited: Edited) {
+        match edited {
+            Ok(edit) => self.enter_holding(edit, None),
             Err(why) => self.complain(why),
         }
     }

@@ -1,7 +1,7 @@
 //! The parts of the program that load after the first picture.
 //!
-//! The opening story needs the stage, its caption, the player and one protocol. The program's first part has only
-//! these, so that the story can start soon. The rest loads by itself. The judge of histories, and everything else with
+//! The playground needs the stage, its caption, the player and one protocol. The program's first part has only
+//! these, so that it can start soon. The rest loads by itself. The judge of histories, and everything else with
 //! a page or a dialog of its own, loads on request.
 //!
 //! Each later part is one function that returns other functions. Those can be called like any function. A later part
@@ -26,6 +26,7 @@ use yew::prelude::*;
 
 use crate::components::announce::Announce;
 use crate::components::branches::Branches;
+use crate::components::caption::narration;
 use crate::components::diagram::Diagram;
 use crate::components::document::Document;
 use crate::components::ended::ended;
@@ -41,14 +42,17 @@ use crate::components::making::Making;
 use crate::components::marks::marks;
 use crate::components::menu::{Menu, Whose};
 use crate::components::often::Often;
+use crate::components::panels::lamps::{lamps, unlit};
+use crate::components::panels::offer::Offer;
+use crate::components::panels::toolbar::Extras;
 use crate::components::promises::Promises;
 use crate::components::results::Results;
 use crate::components::share::Share;
 use crate::components::stage::twin;
 use crate::components::title::Title;
-use crate::components::welcome::welcome;
+use crate::components::topbar::Ways;
 use crate::components::words::{Prose, TermCard};
-use crate::desk::{Desk, Part};
+use crate::desk::{Desk, Part, Wish};
 use crate::files;
 use crate::flow::{Flow, waits};
 use crate::links;
@@ -79,6 +83,8 @@ pub enum View {
     Document,
     /// The goal of an exercise.
     Exercise,
+    /// The playground's settings that no slider shows.
+    Extras,
     /// Continues a story by itself, and names it in the title of the page.
     Flow,
     /// The messages between a figure and the page around it.
@@ -89,6 +95,8 @@ pub enum View {
     Knobs,
     /// The settings that the story is about.
     ToldKnobs,
+    /// The lamps of the promises.
+    Lamps,
     /// The buttons of the lecture view.
     Lecture,
     /// Finds out whether a change has helped only by luck.
@@ -99,6 +107,10 @@ pub enum View {
     Marks,
     /// A menu on the stage: what it belongs to, the place of that, and the size of the stage.
     Menu(Whose, Rect, (f64, f64)),
+    /// The caption of a story.
+    Narration,
+    /// The fix that a broken promise offers.
+    Offer,
     /// The results of many runs.
     Often,
     /// The next story.
@@ -125,8 +137,8 @@ pub enum View {
     Unseen,
     /// The choice whether a story waits for its reader.
     Waits,
-    /// What a first visitor can do here.
-    Welcome,
+    /// The ways to the rest of the site.
+    Ways,
 }
 
 /// The functions that a later part offers.
@@ -136,6 +148,8 @@ pub struct Offered {
     draw: fn(&Desk, &View) -> Html,
     /// Does what a key stands for. Returns whether it did something.
     act: fn(&Desk, &KeyboardEvent) -> bool,
+    /// Changes a mode or a slider of the playground.
+    pub grant: fn(&Desk, Wish),
     /// Answers a question about a scenario and a seed.
     pub answer: fn(Question, &str, f64) -> Result<String, String>,
     /// Judges the bytes of a history, and returns the page's words about it as JSON.
@@ -162,6 +176,7 @@ pub struct Offered {
 const NOTHING: Offered = Offered {
     draw: |_, _| Html::default(),
     act: |_, _| false,
+    grant: |_, _| {},
     answer: |_, _, _| Err(String::new()),
     judge: |_, _| String::new(),
     survey: |_, _, _| Err(String::new()),
@@ -182,6 +197,7 @@ fn rest() -> Result<Offered, Failure> {
     Ok(Offered {
         draw,
         act: watch::act_more,
+        grant: Desk::grant,
         answer: |question, text, seed| outside::answer(question, text, seed, &platform::now_ms),
         ..NOTHING
     })
@@ -206,7 +222,6 @@ fn pages() -> Result<Offered, Failure> {
                 View::Page(Page::Limits, back) => html! { <Limits back={back.clone()}/> },
                 View::Host => html! { <Host {desk} part={Part::Player}/> },
                 View::Share => html! { <Share {desk}/> },
-                View::ToldKnobs => in_turn(&desk, Part::Read, told_knobs),
                 _ => Html::default(),
             }
         },
@@ -308,7 +323,12 @@ fn draw(desk: &Desk, view: &View) -> Html {
         View::Twin => in_turn(&desk, Part::Told, twin),
         View::Unseen => html! { <Unseen/> },
         View::Waits => waits(&desk),
-        View::Welcome => in_turn(&desk, Part::Read, welcome),
+        View::Ways => html! { <Ways {desk}/> },
+        View::Extras => html! { <Extras {desk}/> },
+        View::Lamps => in_turn(&desk, Part::Said, lamps),
+        View::Narration => narration(&desk),
+        View::Offer => html! { <Offer {desk}/> },
+        View::ToldKnobs => in_turn(&desk, Part::Read, told_knobs),
         _ => Html::default(),
     }
 }
@@ -488,6 +508,7 @@ pub fn Late(props: &Props) -> Html {
     match (state, &props.view) {
         (State::Here(part), view) => (part.draw)(&props.desk, view),
         (_, View::Prose(text, _)) => html! { { text } },
+        (_, View::Lamps) => unlit(),
         // The place is reserved, so that the stage does not move when the diagram appears.
         (_, View::Diagram) => html! { <div class="diagram"></div> },
         _ => Html::default(),

@@ -4,8 +4,7 @@ use std::cell::RefCell;
 
 use controls::address::{self, Address, Moment, Play, Story, Theme};
 use controls::edits::Edit;
-use controls::runs;
-use replication::engine::time::SimTime;
+use controls::{playground, runs};
 use yew::Callback;
 
 use crate::catalogue;
@@ -50,9 +49,10 @@ pub fn open(desk: &Desk) {
     }
     let path = match &address.story {
         Story::Text(text) => return enter(desk, &address, text, damage),
-        Story::Named(name) if name.is_empty() || name == catalogue::OPENING_FILE => {
-            return enter(desk, &address, catalogue::opening_text(), damage);
+        Story::Named(name) if name == catalogue::PLAYGROUND => {
+            return enter(desk, &address, playground::OPENING, damage);
         }
+        Story::Named(name) if name.is_empty() => catalogue::address_of(catalogue::UNNAMED),
         Story::Named(name) => catalogue::address_of(name),
         Story::File(path) => path.clone(),
     };
@@ -66,7 +66,7 @@ pub fn open(desk: &Desk) {
         match text {
             Some(text) => enter(&desk, &address, &text, damage.clone()),
             None if platform::site().starts_with("file:") => desk.complain(format!(
-                "A page from your disk can’t read {path}. Press “Show all settings and panels”, then “Open or edit…”, and open the file there."
+                "A page from your disk can’t read {path}. Press “Open or edit…”, and open the file there."
             )),
             None => desk.complain(format!(
                 "The story {path} did not load, so you see another one. Check its name, its folder and your connection."
@@ -84,7 +84,7 @@ fn enter(desk: &Desk, address: &Address, text: &str, damage: Option<String>) {
     };
     let at = match address.at {
         Some(Moment::Time(at)) => at,
-        _ => SimTime::ZERO,
+        _ => playground::start_of(&opened.scenario),
     };
     let (desk, address, text) = (desk.clone(), address.clone(), text.to_owned());
     let fragment = platform::fragment();
@@ -161,9 +161,8 @@ pub fn address(desk: &Desk, is_here: bool) -> Address {
     let old = Address::read(&fragment).unwrap_or_else(|_| without_parts(&fragment));
     let base = match old.story {
         Story::Text(_) => None,
-        Story::Named(name) if name.is_empty() => {
-            Some(Story::Named(catalogue::OPENING_FILE.to_owned()))
-        }
+        _ if fragment.is_empty() => Some(Story::Named(catalogue::PLAYGROUND.to_owned())),
+        Story::Named(name) if name.is_empty() => Some(Story::Named(catalogue::UNNAMED.to_owned())),
         other => Some(other),
     };
     let run = desk.with(|run, _| match is_here {

@@ -217,6 +217,26 @@ impl Player {
         self.put(open(scenario, seed), at);
     }
 
+    /// Replaces the run, with the cursor at the moment that `find` returns as soon as enough of the run is known.
+    pub fn replace_at(
+        &self,
+        scenario: Arc<Scenario>,
+        seed: u64,
+        find: impl Fn(&Watched) -> Option<SimTime> + 'static,
+    ) {
+        self.0.watched.replace(open(scenario, seed));
+        self.0.is_stopped.set(false);
+        self.look_ahead(&platform::now_ms);
+        if let Some(at) = find(self) {
+            return self.arrive(at);
+        }
+        self.arrive(SimTime::ZERO);
+        let player = self.clone();
+        let found =
+            Callback::from(move |at: Option<SimTime>| player.arrive(at.unwrap_or_default()));
+        self.wait_for(find, found);
+    }
+
     /// Compares this run with the story that a link has changed, so that the narration says what is different.
     pub fn tell_like(&self, story: Arc<Scenario>) {
         let seed = story.seed;

@@ -5,7 +5,7 @@
 
 use std::cell::RefCell;
 
-use replication::engine::time::SimTime;
+use controls::playground;
 use yew::Callback;
 
 use crate::catalogue;
@@ -13,6 +13,7 @@ use crate::desk::Desk;
 use crate::drafts::RUNS;
 use crate::late::{self, Later};
 use crate::platform;
+use crate::store::Stopped;
 
 thread_local! {
     /// The address of the open run, when it was opened or when the run was last written into the address. If the
@@ -32,11 +33,10 @@ pub fn note_address() {
     SHOWN.set(platform::fragment());
 }
 
-/// Call this when a story was opened. It brings back the runs that the visitor has tried in it before. A figure has only
-/// the run that its address names.
+/// Call this when a story was opened. It brings back the runs that the visitor has tried in it before.
 pub fn arrive(desk: &Desk) {
     note_address();
-    if !is_small() && !RUNS.all().is_empty() {
+    if keeps_runs(desk) && !RUNS.all().is_empty() {
         let desk = desk.clone();
         late::with(Later::Pages, move |links| (links.recall_runs)(&desk));
     }
@@ -46,10 +46,15 @@ pub fn arrive(desk: &Desk) {
 /// may not have its runs yet.
 pub fn keep_runs(desk: &Desk) {
     let is_worth_it = || desk.store().branches.count() > 1 || !RUNS.all().is_empty();
-    if is_shown() && !is_small() && is_worth_it() {
+    if is_shown() && keeps_runs(desk) && is_worth_it() {
         let desk = desk.clone();
         late::with(Later::Pages, move |links| (links.keep_runs)(&desk));
     }
+}
+
+/// A figure has only the run that its address names, and the runs of the playground last for one round.
+fn keeps_runs(desk: &Desk) -> bool {
+    !is_small() && !playground::is_round(&desk.store().scenario)
 }
 
 /// Whether the open run is the one in the address.
@@ -57,29 +62,20 @@ pub fn is_shown() -> bool {
     SHOWN.with_borrow(|shown| *shown == platform::fragment())
 }
 
-/// Whether the address names the unchanged opening story, which is part of the program.
+/// Whether the address is that of the home page, whose run is part of the program.
 pub fn is_opening() -> bool {
-    ["", catalogue::OPENING_FILE].contains(&platform::fragment().as_str())
+    platform::fragment().is_empty()
 }
 
-/// The name of the story in the address; `None` if it is the opening story.
-fn asked() -> Option<String> {
-    let fragment = platform::fragment();
-    let name = fragment.split('?').next().unwrap_or_default();
-    (!name.is_empty() && name != catalogue::OPENING_FILE).then(|| name.to_owned())
-}
-
-/// Whether another run is loading: another story, or one that the address describes. Until then, the opening story should
-/// not be visible.
+/// Whether another run is loading: a story, or one that the address describes. Until then, the playground should not be
+/// visible.
 pub fn is_awaited() -> bool {
-    platform::fragment().contains('?') || asked().is_some_and(|name| !platform::is_here(&name))
+    !is_opening() && !platform::is_here(&platform::fragment())
 }
 
-/// Whether a returning visitor is at the opening story again.
+/// Whether a visitor who has seen stories before is on the home page again.
 pub fn is_return() -> bool {
-    let is_opening = platform::fragment().is_empty()
-        || platform::fragment().starts_with(catalogue::OPENING_FILE);
-    is_opening && platform::kept(platform::SEEN).is_some()
+    is_opening() && platform::kept(platform::SEEN).is_some()
 }
 
 /// The part of an address that turns the page into a figure for other pages.
@@ -102,8 +98,10 @@ pub fn whole_page() -> String {
 pub fn has_moved(desk: &Desk) -> bool {
     let store = desk.store();
     let is_made = store.branches.count() > 1 || store.beside.is_some();
-    let is_elsewhere = desk.player().now() > SimTime::ZERO && store.stopped.is_none();
-    is_shown() && !store.playing && (is_made || is_elsewhere || platform::fragment().contains('?'))
+    let is_elsewhere = desk.player().now() > desk.start() && store.stopped.is_none();
+    let is_between_rounds = store.resumes && store.stopped == Some(Stopped::End);
+    let stands = !store.playing && !is_between_rounds;
+    is_shown() && stands && (is_made || is_elsewhere || platform::fragment().contains('?'))
 }
 
 /// Opens a story.
@@ -116,13 +114,20 @@ pub fn go_to(desk: &Desk, file: &str) {
     }
 }
 
+/// Leaves a story for the playground, at once. The browser's Back leads to the story again.
+pub fn turn_to_playground(desk: &Desk) {
+    platform::set_fragment(catalogue::PLAYGROUND);
+    desk.load(playground::OPENING);
+    arrive(desk);
+}
+
 /// Opens what was opened last, as it was then.
 pub fn open_again(desk: &Desk) {
     platform::replace_fragment(&OPENED.with_borrow(String::clone));
     open_named(desk);
 }
 
-/// Opens the story or run in the address, or the opening story if the address is empty.
+/// Opens the story or run in the address, or the playground if the address is empty.
 pub fn open_named(desk: &Desk) {
     let fragment = platform::fragment();
     OPENED.set(fragment.clone());
@@ -130,12 +135,9 @@ pub fn open_named(desk: &Desk) {
         let desk = desk.clone();
         return late::with(Later::Pages, move |links| (links.open)(&desk));
     }
-    let name = match fragment.as_str() {
-        "" => catalogue::OPENING_FILE,
-        name => name,
-    };
-    if name == catalogue::OPENING_FILE {
-        return open(desk, catalogue::opening_text(), fragment);
+    let name = fragment.as_str();
+    if ["", catalogue::PLAYGROUND].contains(&name) {
+        return open(desk, playground::OPENING, fragment);
     }
     if platform::is_here(name) {
         // The link led to a part of the page. The browser is there now, and the run stays the same.
@@ -164,6 +166,9 @@ fn open(desk: &Desk, text: &str, fragment: String) {
         if platform::fragment() == fragment {
             desk.load(&text);
             arrive(&desk);
+            if desk.store().is_playground() && !platform::prefers_still() {
+                desk.play();
+            }
         }
     });
 }

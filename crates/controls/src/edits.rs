@@ -12,8 +12,9 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::isolated::as_written;
 use crate::knobs::Change;
+use crate::playground::{is_round, start_of};
 use crate::reshape::{delays_words, with_delays_of, with_replicas_of, with_script_of};
-use crate::store::{Action, Beside, NewRun, Rival, Store};
+use crate::store::{Action, Beside, Held, NewRun, Rival, Store};
 
 /// The notice for a visitor if an edit only started a new run.
 pub const NEW_RUN: &str = "This started a new run from 0.";
@@ -130,6 +131,43 @@ fn earlier(store: &Store, kind: ProtocolKind) -> Option<&Scenario> {
     Some(last)
 }
 
+/// Turns an edit that starts a new run from 0 into one that keeps an event in the picture. The page finds that event, so
+/// the cursor of the edit no longer counts. Other edits stay as they are.
+pub fn holding(store: &Store, edit: Edit, held: Held) -> Edit {
+    let Action::Replace {
+        mut new,
+        left,
+        notice,
+        goes_on: false,
+        ..
+    } = edit.action
+    else {
+        return edit;
+    };
+    let is_dragged_on = store.is_dragged_on(held.slider.as_deref());
+    if let Some(before) = store.branches.parent().filter(|_| is_dragged_on) {
+        new.name = scene::change_words(&before.scenario, &new.scenario, (before.seed, new.seed));
+    }
+    let notice = notice.map(|words| words.replace(NEW_RUN, "").trim().to_owned());
+    Edit {
+        action: Action::Adjust {
+            new,
+            left,
+            notice: notice.filter(|words| !words.is_empty()),
+            held,
+        },
+        at: edit.at,
+    }
+}
+
+/// Runs the playground's round with other settings.
+///
+/// # Errors
+/// If the round is invalid.
+pub fn adjust(store: &Store, now: SimTime, round: Result<Scenario, ScenarioError>) -> Edited {
+    from_start(store, now, round, store.seed, None)
+}
+
 /// Does several things to the run at once, a microsecond after the cursor.
 ///
 /// # Errors
@@ -153,7 +191,7 @@ pub fn act(store: &Store, now: SimTime, interventions: &[Json]) -> Edited {
             },
             left: now,
             forked_at: at,
-            notice: Some(FORKED.to_owned()),
+            notice: (!store.is_playground()).then(|| FORKED.to_owned()),
             goes_on: true,
         },
         at,
@@ -242,8 +280,8 @@ pub fn go_on_with_rival(store: &Store, now: SimTime) -> Option<Edit> {
 pub fn load(written: &str) -> Edited {
     let scenario = Scenario::from_bytes(written.as_bytes()).map_err(text)?;
     Ok(Edit {
+        at: start_of(&scenario),
         action: Action::Load(Arc::new(scenario), written.into()),
-        at: SimTime::ZERO,
     })
 }
 
@@ -269,8 +307,8 @@ fn from_start(
         scenario: Arc::new(scenario),
         seed,
     };
-    let notice = notice.map(str::to_owned);
-    Ok(replace(new, now, SimTime::ZERO, notice))
+    let (start, notice) = (start_of(&new.scenario), notice.map(str::to_owned));
+    Ok(replace(new, now, start, notice))
 }
 
 /// A new run in place of this one. The two share no beginning.
@@ -302,6 +340,10 @@ pub fn untold(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
 
 fn changed_by(store: &Store, fix: &Fix) -> Result<Scenario, ScenarioError> {
     let changed = fix.applied_to(&untold(&store.scenario)?)?;
+    if is_round(&changed) {
+        // The next change may take the fix away again, and the title would outlast it.
+        return Ok(changed);
+    }
     let title = format!("{} · {}", store.scenario.title, fix.name);
     // After several changes, the title may be too long. Then the scenario keeps the old one.
     Ok(changed.with("/title", json!(title)).unwrap_or(changed))

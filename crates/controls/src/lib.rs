@@ -12,6 +12,7 @@ pub mod doubts;
 pub mod drafts;
 #[cfg(test)]
 mod each_promise;
+pub mod editing;
 pub mod edits;
 pub mod exercise;
 pub mod explore;
@@ -22,12 +23,14 @@ pub mod host;
 pub mod isolated;
 pub mod judged;
 pub mod knobs;
+pub mod lamps;
 pub mod limits;
 pub mod marks;
 pub mod offers;
 pub mod often;
 pub mod outside;
 pub mod plan;
+pub mod playground;
 pub mod presets;
 #[cfg(test)]
 mod read_in_time;

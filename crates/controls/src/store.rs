@@ -13,6 +13,9 @@ use replication::scenario::Scenario;
 use replication::trace::Seq;
 use scene::{Branch, Branches};
 
+use crate::editing::anchor::Anchor;
+use crate::lamps::Tally;
+use crate::playground::is_round;
 use crate::speed::Speed;
 pub use crate::stops::Stopped;
 
@@ -35,6 +38,12 @@ pub struct Store {
     pub speed: Speed,
     /// Whether a told story goes on by itself once it could be read, or waits for its reader.
     pub flows: bool,
+    /// Whether the playground goes on by itself whenever time has stopped: the visitor has not paused it.
+    pub resumes: bool,
+    /// What the earlier rounds of the playground have broken.
+    pub tally: Rc<Tally>,
+    /// The event that the picture holds while settings change. Anything else that the visitor does lets it go.
+    pub held: Option<Held>,
     /// Whether all panels are open, or only those that a first visitor needs.
     pub explores: bool,
     /// The violation that is lit on the stage, by its place among the run's.
@@ -57,6 +66,15 @@ pub struct Store {
     pub lecture: bool,
     /// Whether the page shows what many runs gave, in place of the one.
     pub often: bool,
+}
+
+/// An event that stays in the picture while settings change.
+#[derive(Clone)]
+pub struct Held {
+    /// The event.
+    pub anchor: Anchor,
+    /// The slider that has made the last change, if a slider has.
+    pub slider: Option<Rc<str>>,
 }
 
 /// What a run is compared with.
@@ -166,6 +184,31 @@ pub enum Action {
         /// Whether it goes on from the same moment. If time runs, it then goes on running.
         goes_on: bool,
     },
+    /// A run with other settings takes the place of this one, and shows the same event. If the same slider moves again,
+    /// only its last run is kept.
+    Adjust {
+        /// The run.
+        new: NewRun,
+        /// Where the cursor of the run that is left stood.
+        left: SimTime,
+        /// What the visitor should know besides.
+        notice: Option<String>,
+        /// The event.
+        held: Held,
+    },
+    /// Lights the violation of the event that is held.
+    Light(usize),
+    /// Another round of the playground, with nothing to go back to.
+    Round {
+        /// The round.
+        round: Arc<Scenario>,
+        /// Its seed.
+        seed: u64,
+        /// What the rounds before it have broken.
+        tally: Tally,
+        /// What had to change for it.
+        notice: Option<String>,
+    },
     /// Another story, with nothing to go back to. The page shows its run.
     Load(Arc<Scenario>, Rc<str>),
     /// The runs that the visitor has tried in this story before, and the story's text. The current run stays.
@@ -193,6 +236,9 @@ impl Store {
             speed: Speed::fitting(&scenario),
             branches: Branches::of(scenario, seed),
             flows: false,
+            resumes: false,
+            tally: Rc::default(),
+            held: None,
             explores: false,
             playing: false,
             played: 0,
@@ -213,6 +259,22 @@ impl Store {
     /// Whether only this limit keeps time from running on past it. That is no longer so once the visitor has stopped time.
     pub fn is_limited_by(&self, limit: SimTime) -> bool {
         self.until == Some(limit) && (self.playing || self.stopped == Some(Stopped::There))
+    }
+
+    /// Whether the run is a round of the playground, and is not one of two that are compared.
+    pub fn is_playground(&self) -> bool {
+        is_round(&self.scenario) && self.beside.is_none()
+    }
+
+    /// Whether time runs, or will go on by itself in a moment. Then the visitor can pause it.
+    pub fn is_going(&self) -> bool {
+        self.playing || self.resumes
+    }
+
+    /// Whether a change by this slider continues the last one.
+    pub fn is_dragged_on(&self, slider: Option<&str>) -> bool {
+        let last = self.held.as_ref().and_then(|held| held.slider.as_deref());
+        slider.is_some() && last == slider
     }
 
     /// The scenario's text: as it was written, if it is a story that nobody has changed.
@@ -245,9 +307,11 @@ impl Store {
         let mut store = self.clone();
         store.revision = store.revision.wrapping_add(1);
         store.is_exam = false;
+        store.held = None;
         match action {
             Action::Play(until) => {
                 store.playing = true;
+                store.resumes = store.is_playground();
                 store.played = store.revision;
                 store.until = until;
                 store.stopped = None;
@@ -309,13 +373,50 @@ impl Store {
                     Some(branch) => Some(forgot(&branch.name)),
                     None => notice,
                 };
-                let playing = store.playing;
                 store.begin();
-                store.playing = playing && goes_on;
+                if goes_on {
+                    (store.playing, store.resumes) = (self.playing, self.resumes);
+                }
+            }
+            Action::Adjust {
+                new,
+                left,
+                notice,
+                held,
+            } => {
+                store.notice = notice;
+                if self.is_dragged_on(held.slider.as_deref()) {
+                    store.branches.amend(new.name, new.scenario);
+                } else {
+                    let (branches, start) = (&mut store.branches, SimTime::ZERO);
+                    let forgotten = branches.grow(new.name, new.scenario, new.seed, left, start);
+                    store.notice = forgotten.map(|it| forgot(&it.name)).or(store.notice);
+                }
+                store.begin();
+                store.tally = Rc::default();
+                store.resumes = self.resumes;
+                // Under a slider, the picture has to stand still to be compared.
+                store.playing = self.playing && held.slider.is_none();
+                store.held = (!store.playing).then_some(held);
+            }
+            Action::Light(number) => {
+                store.focus = Some(number);
+                store.held.clone_from(&self.held);
+            }
+            Action::Round {
+                round,
+                seed,
+                tally,
+                notice,
+            } => {
+                store.branches = Branches::of(round, seed);
+                store.begin();
+                (store.tally, store.notice) = (Rc::new(tally), notice);
             }
             Action::Load(scenario, written) => {
                 store.written = written;
                 store.compared.clear();
+                store.tally = Rc::default();
                 store.beside = None;
                 store.often = false;
                 store.notice = None;
@@ -352,12 +453,14 @@ impl Store {
     /// The visitor stops time. So it must not go on by itself when its limit is lifted.
     fn halt(&mut self) {
         self.playing = false;
+        self.resumes = false;
         self.until = None;
     }
 
     /// Another run becomes the current one. Messages about the last run are removed.
     fn begin(&mut self) {
         self.playing = false;
+        self.resumes = false;
         self.stopped = None;
         self.focus = None;
         self.open = Open::Nothing;

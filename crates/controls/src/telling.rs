@@ -60,13 +60,13 @@ impl Told {
         self.turn_to(moment);
         self.go_on(moment);
         let Moment { store, lit, .. } = moment;
-        let has_paused = store.stopped == Some(Stopped::Violation);
+        let has_paused = store.stopped == Some(Stopped::Violation) && !store.resumes;
         let paused = if has_paused { "Paused. " } else { "" };
         let which = match self.turned {
             true => format!("{} ", self.words),
             false => String::new(),
         };
-        let words = match (lit, moment.over.filter(|_| !store.playing)) {
+        let words = match (lit, moment.over.filter(|_| !store.is_going())) {
             (Some(lit), _) => format!("{which}{paused}{}", sentences(lit)),
             (None, Some(end)) => {
                 format!("{which}{} {}", over(end), scene::verdict_words(moment.run))
@@ -90,6 +90,8 @@ impl Told {
         let words = match &store.notice {
             _ if is_first => String::new(),
             Some(notice) => notice.clone(),
+            // Nobody has asked for the next round, and it looks like the one before.
+            None if store.is_playground() && store.branches.count() == 1 => String::new(),
             None => format!("{}: {}.", store.scenario.title, store.name),
         };
         *self = Told {

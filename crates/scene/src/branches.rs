@@ -193,6 +193,14 @@ impl Branches {
         forgotten
     }
 
+    /// Gives the current branch another scenario. So all moves of one slider make a single branch.
+    pub fn amend(&mut self, name: String, scenario: Arc<Scenario>) {
+        let (id, mut all) = (self.current, self.all.iter_mut());
+        if let Some(branch) = all.find(|branch| branch.id == id) {
+            (branch.name, branch.scenario) = (name, scenario);
+        }
+    }
+
     /// Goes to another branch, and remembers the cursor of the current one.
     pub fn go_to(&mut self, id: u32, left: SimTime) {
         if self.get(id).is_some() {

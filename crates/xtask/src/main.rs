@@ -41,7 +41,8 @@ cargo xtask COMMAND
   texts               write the manuals and the learning path as pages; only Trunk calls this
   pictures            each scenario at its most telling moment, as PNGs in pictures/
                         --out DIR puts them elsewhere, --scenario NAME takes only that one
-  bench               measure, and print a table
+  animation           record the playground as the README's moving picture
+  bench               measure, and print a table; --only WORD measures one group
   swarm               run random scenarios against what theory says of them
                         --seeds FIRST..END which (0..2000), --document N prints the scenario of a seed
 
@@ -93,9 +94,14 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
             arguments.done()?;
             pictures::pictures(&project, out.as_deref(), &scenarios)
         }
-        Some("bench") => {
+        Some("animation") => {
             arguments.done()?;
-            bench::bench(&project)
+            pictures::animation(&project)
+        }
+        Some("bench") => {
+            let only = arguments.values("--only")?;
+            arguments.done()?;
+            bench::bench(&project, &only)
         }
         Some("swarm") => {
             let seeds = arguments.values("--seeds")?.pop();

@@ -1,6 +1,6 @@
-//! `cargo xtask pictures`: a picture of each shipped scenario at its most telling moment.
+//! `cargo xtask pictures` and `animation`: pictures of the built page.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use crate::project::Project;
@@ -16,16 +16,26 @@ pub fn pictures(
     out: Option<&str>,
     scenarios: &[String],
 ) -> Result<ExitCode, String> {
-    install::require(project, &[&tools::CHROMIUM])?;
-    dist::build(project)?;
     let out = out.map_or_else(|| project.root().join("pictures"), PathBuf::from);
     let out = std::path::absolute(&out).map_err(|error| error.to_string())?;
-    println!("taking pictures (a few seconds a scenario)");
+    take(project, "web/e2e/pictures.mjs", &out, scenarios)
+}
+
+/// Builds the site and records the moving picture of the README with `web/e2e/animation.mjs`.
+///
+/// # Errors
+/// As [`pictures`].
+pub fn animation(project: &Project) -> Result<ExitCode, String> {
+    let out = project.root().join("docs/playground.gif");
+    take(project, "web/e2e/animation.mjs", &out, &[])
+}
+
+fn take(project: &Project, script: &str, out: &Path, more: &[String]) -> Result<ExitCode, String> {
+    install::require(project, &[&tools::CHROMIUM])?;
+    dist::build(project)?;
+    println!("taking pictures (some seconds for each story)");
     let mut command = project.command("node");
-    command
-        .arg("web/e2e/pictures.mjs")
-        .arg(&out)
-        .args(scenarios);
+    command.arg(script).arg(out).args(more);
     if let Some(browser) = tools::browser(project) {
         command.env("CHROMIUM", browser);
     }
@@ -33,6 +43,6 @@ pub fn pictures(
     if !status.success() {
         return Err("the pictures could not be taken".to_owned());
     }
-    println!("they are in {}", out.display());
+    println!("see {}", out.display());
     Ok(ExitCode::SUCCESS)
 }

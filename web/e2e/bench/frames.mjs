@@ -10,6 +10,7 @@ import { ARGUMENTS, executablePath } from '../chromium.mjs';
 import { load, open, openAllPanels } from '../helpers.mjs';
 import { serve } from '../server.mjs';
 import { trace } from '../tasks.mjs';
+import { memoryOf, mib, rank, round, watchMemory } from './figures.mjs';
 
 const PLAYED_MS = 6000;
 const STILL_MS = 3000;
@@ -21,18 +22,7 @@ const browser = await chromium.launch({ executablePath: executablePath(), args: 
 const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, baseURL: site.url });
 await openAllPanels(context);
 const page = await context.newPage();
-// The module's memory is its own affair, and so is seen only from where it is made.
-await page.addInitScript(() => {
-  for (const name of ['instantiate', 'instantiateStreaming']) {
-    const made = WebAssembly[name];
-    WebAssembly[name] = async (...given) => {
-      const result = await made.apply(WebAssembly, given);
-      // The first part has it, and the later ones use it.
-      globalThis.wasmMemory ??= (result.instance ?? result).exports.memory;
-      return result;
-    };
-  }
-});
+await watchMemory(page);
 const cdp = await context.newCDPSession(page);
 const tracing = await browser.newBrowserCDPSession();
 const figures = {
@@ -137,7 +127,7 @@ async function long() {
   const { painted_ms, all_ms } = bySteps(tasks);
   const memory = [];
   for (let round = 0; round <= ROUNDS; round += 1) {
-    memory.push(await memoryNow());
+    memory.push(await memoryOf(page, cdp));
     await seek(1);
     await seek(0);
   }
@@ -152,13 +142,6 @@ async function long() {
     heap_grown_mib: mib(last.heap - first.heap),
     nodes_grown: last.nodes - first.nodes,
   };
-}
-
-async function memoryNow() {
-  await cdp.send('HeapProfiler.collectGarbage');
-  const { usedSize } = await cdp.send('Runtime.getHeapUsage');
-  const { nodes } = await cdp.send('Memory.getDOMCounters');
-  return { wasm: await page.evaluate(() => globalThis.wasmMemory?.buffer.byteLength ?? 0), heap: usedSize, nodes };
 }
 
 async function fresh(document) {
@@ -249,18 +232,6 @@ function share({ tasks, lasted_ms }) {
 function waited({ tasks }) {
   const sum = (of) => tasks.reduce((sum, task) => sum + of(task), 0);
   return round((sum((task) => task.waited_ms) / sum((task) => task.ms + task.waited_ms)) * 100);
-}
-
-function rank(sorted, percent) {
-  return round(sorted[Math.ceil((sorted.length * percent) / 100) - 1] ?? 0);
-}
-
-function mib(bytes) {
-  return round(bytes / 2 ** 20);
-}
-
-function round(number) {
-  return Math.round(number * 100) / 100;
 }
 
 function readJson(url) {

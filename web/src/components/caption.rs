@@ -1,14 +1,30 @@
 //! The sentence above the stage, which says what it shows.
 
+use controls::playground;
+use scene::Caption;
 use yew::prelude::*;
 
 use crate::desk::Desk;
 use crate::late::{Late, View};
 use crate::platform;
 
-/// A headline, and one or two more sentences.
+/// A headline, and one or two more sentences. The words of stories come with the second part of the program.
 pub fn caption(desk: &Desk) -> Html {
-    let caption = desk.with_lit(scene::caption);
+    match desk.store().is_playground() {
+        true => view(
+            desk,
+            desk.with_lit(|run, _, lit| playground::caption(run, lit)),
+        ),
+        false => html! { <Late desk={desk.clone()} view={View::Narration}/> },
+    }
+}
+
+/// The caption of a story.
+pub fn narration(desk: &Desk) -> Html {
+    view(desk, desk.with_lit(scene::caption))
+}
+
+fn view(desk: &Desk, caption: Caption) -> Html {
     let headline = AttrValue::from(caption.headline);
     html! {
         <div class="caption" onclick={pauses_for_words(desk)}>
@@ -25,7 +41,7 @@ pub fn pauses_for_words(desk: &Desk) -> Callback<MouseEvent> {
     let desk = desk.clone();
     Callback::from(move |event: MouseEvent| {
         let store = desk.store();
-        if (store.playing || store.flows) && platform::around(&event, ".term").is_some() {
+        if (store.is_going() || store.flows) && platform::around(&event, ".term").is_some() {
             desk.pause();
         }
     })

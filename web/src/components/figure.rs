@@ -25,15 +25,15 @@ pub struct Props {
 #[component]
 pub fn Figure(props: &Props) -> Html {
     let desk = &props.desk;
-    // A changed run has no story, so this is the story of the first run.
-    let story = &desk.store().branches.first().scenario.story;
-    let whose = match desk.store().scenario.story.is_empty() {
-        true => "The original story: ",
-        false => "This story: ",
-    };
+    // The figure of a story is about that story's promise alone.
+    let has_lamps = !props.is_small || desk.store().is_playground();
     html! {
         <section class="figure" aria-label="The run">
-            { in_turn(desk, Part::Said, caption) }
+            <div class="heading">
+                { in_turn(desk, Part::Said, caption) }
+                if has_lamps { <Late desk={desk.clone()} view={View::Lamps}/> }
+                <Late desk={desk.clone()} view={View::Offer}/>
+            </div>
             <Stage desk={desk.clone()} part={Part::Stage}/>
             { in_turn(desk, Part::Player, transport) }
             // In a small figure, the settings come before the exercise.
@@ -42,15 +42,8 @@ pub fn Figure(props: &Props) -> Html {
             }
             if !props.is_small && desk.store().explores {
                 <Late desk={desk.clone()} view={View::Diagram}/>
-            } else if !props.is_small {
-                <div class="diagram about">
-                    <h2>{ "See what goes wrong when a database copies your data." }</h2>
-                    if !story.is_empty() {
-                        <p class="summary"><b>{ whose }</b>{ story }</p>
-                    }
-                    <p class="summary"><a href="learn.html">{ "Learn it step by step, in eight short chapters" }</a></p>
-                </div>
-            } else if !platform::is_framed() {
+            }
+            if !platform::is_framed() && (props.is_small || !desk.store().explores) {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
                 <Late desk={desk.clone()} view={View::Promises}/>
             }

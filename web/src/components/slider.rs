@@ -1,5 +1,5 @@
-//! A slider. It shows its value while the visitor drags it, and acts once when they release it. For a browser each key
-//! press is a release, so after a key the slider waits for the next one, or until it loses the focus.
+//! A slider. If it is live, it acts at each move. Otherwise it acts once, when the visitor releases it. For a browser each
+//! key press is a release, so after a key it then waits for the next one, or until it loses the focus.
 
 use std::rc::Rc;
 
@@ -28,8 +28,11 @@ pub struct Props {
     pub last: u32,
     /// The text of a place.
     pub written: Callback<u32, String>,
-    /// Called when the visitor releases the slider.
+    /// Called with its new place.
     pub on_turn: Callback<u32>,
+    /// Whether it acts while it moves.
+    #[prop_or_default]
+    pub is_live: bool,
     /// A remark about it.
     #[prop_or_default]
     pub note: Option<AttrValue>,
@@ -67,14 +70,17 @@ pub fn Slider(props: &Props) -> Html {
         })
     };
     let oninput = {
-        let dragged = dragged.setter();
-        Callback::from(move |event: InputEvent| dragged.set(platform::changed(&event)))
+        let (dragged, turn, is_live) = (dragged.setter(), turn.clone(), props.is_live);
+        Callback::from(move |event: InputEvent| match is_live {
+            true => turn.emit(platform::changed(&event)),
+            false => dragged.set(platform::changed(&event)),
+        })
     };
     let onchange = {
-        let (turn, before) = (turn.clone(), props.value);
+        let (turn, before, is_live) = (turn.clone(), props.value, props.is_live);
         let (is_by_key, waiting) = (is_by_key.clone(), waiting.clone());
         Callback::from(move |event: Event| {
-            let value = platform::changed(&event).filter(|value| *value != before);
+            let value = platform::changed(&event).filter(|value| *value != before && !is_live);
             let turn = turn.clone();
             match is_by_key.take() {
                 true => drop(waiting.replace(Some((

@@ -9,8 +9,6 @@ use yew::prelude::*;
 use crate::components::fixes::Fixes;
 use crate::components::words::Prose;
 use crate::desk::Desk;
-use crate::platform;
-use crate::store::Stopped;
 
 /// How many violations the list shows.
 const LISTED_MAX: usize = 50;
@@ -27,15 +25,6 @@ pub fn violation_card(desk: &Desk) -> Html {
     let all = Promise::ALL.map(|promise| desk.with(|run, _| run.verdict(promise).violations));
     let all: u32 = all.iter().sum();
     let show = |number: usize| desk.does(move |desk| desk.show_violation(number));
-    let paused_here = desk.store().stopped == Some(Stopped::Violation);
-    let go_on = {
-        let desk = desk.clone();
-        Callback::from(move |event: MouseEvent| {
-            // This button disappears, so the player gets the focus.
-            platform::focus_on_player(platform::around(&event, "[data-figure]"));
-            desk.play();
-        })
-    };
     let lit = desk.focus() == Some(told);
     let listed = so_far.min(LISTED_MAX);
     html! {
@@ -58,7 +47,6 @@ pub fn violation_card(desk: &Desk) -> Html {
                 </p>
             }
             <div class="row">
-                if paused_here { <button type="button" class="primary" onclick={go_on}>{ "Go on" }</button> }
                 if !lit { <button type="button" onclick={show(told)}>{ "Show me" }</button> }
                 <Fixes key={violation.promise.name()} desk={desk.clone()} promise={violation.promise}/>
             </div>

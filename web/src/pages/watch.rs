@@ -1,13 +1,16 @@
 //! The page on which one watches a run.
 
+use std::sync::Arc;
+
+use controls::playground;
 use gloo_timers::callback::Timeout;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
-use crate::catalogue;
 use crate::components::figure::Figure;
 use crate::components::fold::Fold;
+use crate::components::panels::toolbar::Toolbar;
 use crate::components::topbar::Topbar;
 use crate::desk::{Desk, OfDesk, use_desk};
 use crate::late::{self, Asked, Late, Later, Missing, View};
@@ -25,12 +28,12 @@ const FOLLOW_MS: u32 = 500;
 #[component]
 pub fn Watch() -> Html {
     let desk = use_desk(|| {
-        let scenario = catalogue::opening();
+        let scenario = Arc::new(playground::opening());
         let seed = scenario.seed;
         Store {
             flows: platform::is_chosen(platform::FLOW),
             explores: stories::is_small() || platform::is_chosen(platform::EXPLORE),
-            ..Store::open(scenario, seed, catalogue::opening_text().into())
+            ..Store::open(scenario, seed, playground::OPENING.into())
         }
     });
     use_recording(&desk);
@@ -42,6 +45,9 @@ pub fn Watch() -> Html {
     }
     use_focus(desk.store().beside.is_some(), None);
     use_focus(desk.store().explores, Some(".knobs"));
+    let has_results = desk.store().explores && !desk.store().lecture;
+    let shows_fixes = !has_results && desk.is_searching() && desk.told().is_some();
+    use_focus(shows_fixes, Some(".results"));
     use_focus(desk.store().often, Some(".watch"));
     use_focus(desk.store().lecture, Some(".lecture-bar .on"));
     use_focus(beside.is_some(), None);
@@ -71,24 +77,7 @@ pub fn Watch() -> Html {
             } else if is_small {
                 <Small desk={desk.clone()}/>
             } else {
-                <main class={classes!("watch", store.lecture.then_some("lecture"), store.often.then_some("surveyed"))} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()}>
-                    if store.lecture { <Asked desk={desk.clone()} view={View::Lecture}/> }
-                    if store.often {
-                        <Asked desk={desk.clone()} view={View::Often}/>
-                    } else {
-                        <Figure desk={desk.clone()}/>
-                        <Late desk={desk.clone()} view={View::Results}/>
-                    }
-                    <div class="knobs" tabindex="-1">
-                        if store.explores {
-                            <Fold id="knobs" name="Settings" open={store.revision > 0}><Late desk={if store.often { desk.to_renew() } else { desk.clone() }} view={View::Knobs}/></Fold>
-                            <button type="button" class="explore" onclick={desk.does(|desk: &Desk| desk.explore(false))}>{ "Show fewer panels" }</button>
-                            { " " }<a class="quiet" href="learn.html">{ "Learn it step by step" }</a>
-                        } else {
-                            <Late desk={desk.clone()} view={View::Welcome}/>
-                        }
-                    </div>
-                </main>
+                { whole(&desk, shows_fixes) }
             }
             if store.open == Open::Document { <Asked desk={desk.clone()} view={View::Document}/> }
             if store.open == Open::Keys { <Asked desk={desk.clone()} view={View::Keys}/> }
@@ -97,6 +86,37 @@ pub fn Watch() -> Html {
             <Late desk={desk.clone()} view={View::Flow}/>
             if platform::is_framed() { <Asked desk={desk.clone()} view={View::Host}/> }
         </div>
+    }
+}
+
+/// The run with the toolbar, and beside it what the visitor has asked for: all settings and results, or only the fixes.
+fn whole(desk: &Desk, shows_fixes: bool) -> Html {
+    let store = desk.store();
+    let explores = (store.explores || store.often) && !store.lecture;
+    let class = classes!(
+        "watch",
+        store.lecture.then_some("lecture"),
+        store.often.then_some("surveyed"),
+        explores.then_some("explores"),
+        shows_fixes.then_some("shows-fixes"),
+    );
+    let has_toolbar = !store.often && (!store.lecture || store.is_playground());
+    html! {
+        <main {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()}>
+            if store.lecture { <Asked desk={desk.clone()} view={View::Lecture}/> }
+            if has_toolbar { <Toolbar desk={desk.clone()} has_more={!store.lecture}/> }
+            if store.often {
+                <Asked desk={desk.clone()} view={View::Often}/>
+            } else {
+                <Figure desk={desk.clone()}/>
+                if explores || shows_fixes { <Late desk={desk.clone()} view={View::Results}/> }
+            }
+            if explores {
+                <div class="knobs" tabindex="-1">
+                    <Fold id="knobs" name="Settings" open={store.revision > 0}><Late desk={if store.often { desk.to_renew() } else { desk.clone() }} view={View::Knobs}/></Fold>
+                </div>
+            }
+        </main>
     }
 }
 
@@ -130,7 +150,11 @@ fn Small(props: &OfDesk) -> Html {
     html! {
         <main class="watch" data-figure="" data-run-title={desk.store().scenario.title.clone()}>
             <Figure desk={desk.clone()} is_small=true/>
-            <div class="knobs"><Asked desk={desk.clone()} view={View::ToldKnobs}/></div>
+            if desk.store().is_playground() {
+                <Toolbar desk={desk.clone()} has_more=false/>
+            } else {
+                <div class="knobs"><Late desk={desk.clone()} view={View::ToldKnobs}/></div>
+            }
             if desk.store().scenario.goal.is_some() { <Asked desk={desk.clone()} view={View::Exercise}/> }
         </main>
     }

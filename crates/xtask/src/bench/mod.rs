@@ -6,6 +6,7 @@ mod core;
 mod explore;
 mod histories;
 mod page;
+mod playground;
 mod size;
 mod survey;
 
@@ -50,17 +51,29 @@ const GROUPS: &[(&str, Measure)] = &[
     ("histories", histories::rows),
     ("the site", size::rows),
     ("the page", page::rows),
+    ("the playground", playground::rows),
 ];
 
-/// Builds the site, measures everything and prints the table.
+/// Builds the site, measures and prints the table. With words in `only`, it measures the groups that have one in their name.
 ///
 /// # Errors
 /// If the site can't be built or something is missing.
-pub fn bench(project: &Project) -> Result<ExitCode, String> {
+pub fn bench(project: &Project, only: &[String]) -> Result<ExitCode, String> {
+    let names = || GROUPS.iter().map(|(name, _)| *name);
+    if let Some(word) = only
+        .iter()
+        .find(|word| !names().any(|name| name.contains(*word)))
+    {
+        let names = names().collect::<Vec<_>>().join("; ");
+        return Err(format!(
+            "--only {word}: no group has this word. The groups: {names}"
+        ));
+    }
+    let is_asked = |name: &str| only.is_empty() || only.iter().any(|word| name.contains(word));
     install::require(project, &[&tools::CHROMIUM])?;
     dist::build(project)?;
     let mut code = ExitCode::SUCCESS;
-    for (group, measure) in GROUPS {
+    for (group, measure) in GROUPS.iter().filter(|(name, _)| is_asked(name)) {
         println!("\n{group}");
         match measure(project) {
             Ok(rows) => rows.iter().for_each(|row| {

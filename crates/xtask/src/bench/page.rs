@@ -30,7 +30,7 @@ fn often(project: &Project) -> Result<Vec<Row>, String> {
     };
     let rows = [
         ("smallest", "a survey: one write and one read"),
-        ("story", "a survey: the opening story"),
+        ("story", "a survey: the double transfer"),
         ("twelve", "a survey: 12 replicas, 12 clients, 2 s"),
         ("states", "a search: states"),
     ];
@@ -52,12 +52,7 @@ fn first_stage(project: &Project) -> Result<Row, String> {
 
 fn frames(project: &Project) -> Result<Vec<Row>, String> {
     let report = report(project, "web/e2e/bench/frames.mjs")?;
-    let row = |what: &str, group: &str, field: &str, unit: &'static str| {
-        let value = report[group][field].as_f64();
-        let value = value.ok_or_else(|| format!("no {group}.{field}: {report}"))?;
-        Ok(Row::new(what, value, unit))
-    };
-    [
+    let rows = [
         ("an empty page: a frame, p95", "bare", "frame_p95_ms", "ms"),
         (
             "an empty page that moves 200 chips: a frame, p95",
@@ -146,14 +141,25 @@ fn frames(project: &Project) -> Result<Vec<Row>, String> {
             "MiB",
         ),
         ("the same: DOM nodes grown", "long", "nodes_grown", ""),
-    ]
-    .into_iter()
-    .map(|(what, group, field, unit)| row(what, group, field, unit))
-    .collect()
+    ];
+    rows_of(&report, &rows)
+}
+
+/// Rows from a report. Each has its name, the group and the field of its figure, and its unit.
+pub fn rows_of(
+    report: &Value,
+    rows: &[(&str, &str, &str, &'static str)],
+) -> Result<Vec<Row>, String> {
+    let row = |&(what, group, field, unit): &(&str, &str, &str, &'static str)| {
+        let value = report[group][field].as_f64();
+        let value = value.ok_or_else(|| format!("no {group}.{field}: {report}"))?;
+        Ok(Row::new(what, value, unit))
+    };
+    rows.iter().map(row).collect()
 }
 
 /// The report that a benchmark script prints in its last line.
-fn report(project: &Project, script: &str) -> Result<Value, String> {
+pub fn report(project: &Project, script: &str) -> Result<Value, String> {
     let mut command = project.command("node");
     command.arg(script);
     if let Some(browser) = tools::browser(project) {

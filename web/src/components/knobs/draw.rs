@@ -92,8 +92,8 @@ fn draw_slider(desk: &Desk, slider: Slider) -> Html {
         Callback::from(move |number| places[at(number)].words.clone())
     };
     let on_turn = {
-        let desk = desk.clone();
-        Callback::from(move |number| desk.change(&places[at(number)].change))
+        let (desk, id) = (desk.clone(), id.clone());
+        Callback::from(move |number| desk.slide(&places[at(number)].change, Some(&id)))
     };
     html! {
         <SliderOf
@@ -106,6 +106,7 @@ fn draw_slider(desk: &Desk, slider: Slider) -> Html {
             {last}
             {written}
             {on_turn}
+            is_live={desk.is_live()}
             note={slider.note.map(AttrValue::from)}
             described_by={slider.described_by.map(AttrValue::Static)}
             story={slider.is_told}

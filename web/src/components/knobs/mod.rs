@@ -10,6 +10,7 @@ use yew::prelude::*;
 use crate::components::seed::Seed;
 use crate::components::verbs::verbs;
 use crate::desk::Desk;
+use crate::stories;
 use draw::draw;
 use presets::Presets;
 
@@ -20,14 +21,14 @@ struct Standing {
     revision: u32,
     /// What has been done to the run up to the cursor: settings, faults, backups.
     turns: usize,
-    /// Whether a change applies from the start: there, and at a broken promise.
+    /// Whether a change applies from the start: there, at a broken promise, and in the playground.
     from_start: bool,
     is_over: bool,
 }
 
 /// All knobs, and what one can break.
 pub fn knobs(desk: &Desk) -> Html {
-    let from_start = desk.player().now() == SimTime::ZERO || desk.focus().is_some();
+    let from_start = desk.player().now() == SimTime::ZERO || desk.changes_whole_run();
     let standing = Standing {
         revision: desk.store().revision,
         turns: desk.with(scene::turns_so_far),
@@ -37,11 +38,15 @@ pub fn knobs(desk: &Desk) -> Html {
     html! { <Panel desk={desk.clone()} {standing}/> }
 }
 
-/// The knobs that the story is about, for a figure. If they are many, most of them are folded away.
+/// The knobs that the story is about. In a figure, if they are many, most of them are folded away.
 pub fn told_knobs(desk: &Desk) -> Html {
     let desk = &desk.to_renew();
     let mut knobs = desk.with(|run, _| told(&Board::of(&desk.store().scenario, run)));
-    let more = knobs.split_off(knobs.len().min(IN_A_FIGURE));
+    let shown = match stories::is_small() {
+        true => knobs.len().min(IN_A_FIGURE),
+        false => knobs.len(),
+    };
+    let more = knobs.split_off(shown);
     html! {
         <>
             for knob in knobs { { draw(desk, knob) } }

@@ -6,7 +6,6 @@ use controls::offers::Offer;
 use yew::prelude::*;
 
 use super::take;
-use crate::components::welcome::engineers;
 use crate::desk::Desk;
 
 #[derive(PartialEq, Properties)]
@@ -37,7 +36,6 @@ pub fn Choose(props: &Props) -> Html {
     html! {
         <div class="choose">
             <p class="intro">{ format!("Compare “{title}”{name} with which run? If only a setting is different, delays, losses and faults stay the same.") }</p>
-            { engineers() }
             <div class="offers">
                 for (number, offer) in props.offers.iter().enumerate() {
                     <section key={number} aria-labelledby={format!("offer-{number}")}>

@@ -1,0 +1,4 @@
+//! What helps the visitor to change a run.
+
+pub mod anchor;
+pub mod best_fix;

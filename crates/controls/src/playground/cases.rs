@@ -1,0 +1,116 @@
+//! Finds a round in which a promise breaks, as close as possible to what the visitor has set.
+
+use std::sync::Arc;
+
+use replication::engine::time::SimTime;
+use replication::promise::Promise;
+use replication::run;
+use replication::scenario::Scenario;
+use serde_json::{Value as Json, json};
+
+use super::{Mode, Setup, is_round, opening};
+use crate::violations::{first_of, moment_of, most_telling};
+
+/// The people of a case for consistent prefix, which needs two keys: a question and its answer.
+const CHAT: &str = include_str!("chat.json");
+/// How many seeds are tried for each setup.
+const SEEDS: u64 = 60;
+/// How much later Bob and Carol may look, in milliseconds. If "done" waits, the question takes longer to be seen.
+const LATER_MS: [u64; 3] = [0, 200, 400];
+
+/// A round that breaks a promise.
+pub struct Case {
+    /// The round.
+    pub round: Scenario,
+    /// What had to change for it, if anything.
+    pub notice: Option<String>,
+}
+
+/// A round in which this promise breaks. `None` if none was found, which can only be for a promise without a lamp.
+///
+/// It has the settings of `scenario`, if that is a round and they allow it. Otherwise it has the mode and the sliders
+/// alone, then the usual lag too, and in the end it waits for fewer copies.
+pub fn case(scenario: &Scenario, promise: Promise) -> Option<Case> {
+    let first = opening();
+    let round = if is_round(scenario) { scenario } else { &first };
+    let (own, usual) = (Setup::of(round), Setup::of(&first));
+    let casts = casts(&first, promise);
+    let is_cast = round.document["shown_as"] == casts[0]["shown_as"];
+    let as_it_is = is_cast.then(|| round.with("/script", json!([])).ok());
+    let lagging = Setup {
+        lag_ms: usual.lag_ms,
+        n: own.n.max(usual.n),
+        ..own
+    };
+    let weakest = |mode| Setup {
+        mode,
+        w: 1,
+        r: 1,
+        ..lagging
+    };
+    let leaderless = (own.mode == Mode::Leaderless).then(|| weakest(Mode::Leaderless));
+    let setups = [own, lagging].into_iter().chain(leaderless);
+    let setups = setups.chain([weakest(Mode::Async)]);
+    let plain = setups.flat_map(|setup| {
+        let casts = casts.iter();
+        casts.filter_map(move |cast| setup.alone_in(cast.clone()).ok())
+    });
+    let mut tried: Vec<Json> = Vec::new();
+    let found = as_it_is.flatten().into_iter().chain(plain).find_map(|it| {
+        let mut document = it.document.clone();
+        document["seed"] = Json::Null;
+        let is_new = !tried.contains(&document);
+        tried.push(document);
+        is_new.then(|| breaking(it, promise))?
+    })?;
+    Some(Case {
+        notice: is_round(scenario).then(|| notice(round, &found)).flatten(),
+        round: found,
+    })
+}
+
+/// The first round with people who can break this promise: one document for each timing that is worth a try.
+fn casts(first: &Scenario, promise: Promise) -> Vec<Json> {
+    if promise != Promise::ConsistentPrefix {
+        return vec![first.document.clone()];
+    }
+    let chat: Json = serde_json::from_str(CHAT).expect("the chat is JSON");
+    let cast = |later_ms: u64| {
+        let mut document = first.document.clone();
+        for field in ["shown_as", "clients"] {
+            document[field] = chat[field].clone();
+        }
+        for reader in [1, 2] {
+            let wait = &mut document["clients"][reader]["does"][0]["wait_ms"];
+            *wait = json!(wait.as_u64().unwrap_or_default() + later_ms);
+        }
+        document
+    };
+    LATER_MS.map(cast).into()
+}
+
+/// The scenario under the first seed with which this promise is the main thing that goes wrong at some moment.
+fn breaking(scenario: Scenario, promise: Promise) -> Option<Scenario> {
+    let scenario = Arc::new(scenario);
+    let breaks = |seed: &u64| {
+        let mut run = run::open(Arc::clone(&scenario), *seed);
+        run.seek(SimTime(u64::MAX));
+        let run = run.as_ref();
+        first_of(run, promise).is_some_and(|it| most_telling(run, moment_of(run, it)) == Some(it))
+    };
+    let seed = (1..=SEEDS).find(breaks)?;
+    scenario.with("/seed", json!(seed)).ok()
+}
+
+/// Says why the mode, a slider or another setting is not what the visitor has chosen.
+fn notice(before: &Scenario, case: &Scenario) -> Option<String> {
+    let (own, found) = (Setup::of(before), Setup::of(case));
+    let has_same_reads = before.settings.reads == case.settings.reads;
+    let Setup { n, w, r, .. } = found;
+    (own != found || !has_same_reads).then(|| {
+        let (mode, lag_ms) = (found.mode.name(), found.lag_ms);
+        format!(
+            "It did not break with your settings. Now: {mode}, N = {n}, W = {w}, R = {r}, lag {lag_ms} ms."
+        )
+    })
+}

@@ -1,0 +1,49 @@
+//! The playground: gentle traffic without an end, under settings that the visitor changes while it plays.
+//!
+//! The traffic is a row of short runs, the rounds. Each is an ordinary scenario, so it has an address, and the playground
+//! needs no state of its own: modes and sliders are read from the scenario. A round is short enough to be run again for
+//! each move of a slider, and an hour of them needs no more memory than one.
+
+mod caption;
+mod cases;
+mod rounds;
+mod setup;
+#[cfg(test)]
+mod tests;
+
+use replication::engine::time::SimTime;
+use replication::scenario::Scenario;
+
+pub use caption::caption;
+pub use cases::{Case, case};
+pub use rounds::{has_room, next_round};
+pub use setup::{Dial, Mode, Setup, without_extras};
+
+/// The first round, as a scenario's text.
+///
+/// Alice writes nine times, and writes have eight colours. So a round ends in the colour in which the next one begins.
+pub const OPENING: &str = include_str!("opening.json");
+
+/// Where the visitor joins a round. Before that, a first write has given all copies their value.
+pub const START: SimTime = SimTime(5_000_000);
+
+/// The title and the chapter of every round.
+const NAME: &str = "Playground";
+
+/// Whether a scenario is a round. Under another title it is a story, which ends.
+pub fn is_round(scenario: &Scenario) -> bool {
+    scenario.chapter == NAME && scenario.title.starts_with(NAME)
+}
+
+/// Where a scenario is worth watching from.
+pub fn start_of(scenario: &Scenario) -> SimTime {
+    match is_round(scenario) {
+        true => START,
+        false => SimTime::ZERO,
+    }
+}
+
+/// The first round.
+pub fn opening() -> Scenario {
+    Scenario::from_bytes(OPENING.as_bytes()).expect("the first round is valid")
+}

@@ -1,0 +1,334 @@
+//! The modes and the four sliders: what they say about a round, and the round that they make.
+
+use replication::scenario::{Ack, ProtocolKind, Scenario, ScenarioError};
+use serde_json::{Value as Json, json};
+
+use super::opening;
+use crate::reshape::with_script_of;
+
+/// The places of the slider for the lag, in milliseconds.
+const LAGS_MS: [u32; 15] = [
+    5, 10, 20, 40, 60, 80, 120, 160, 240, 320, 400, 500, 640, 800, 1000,
+];
+/// With a single copy, W and R would have nothing to choose from. More than seven don't fit side by side on a phone.
+const COPIES: (u32, u32) = (2, 7);
+/// The regions of many leaders. The first person lives in the first one, and the others in the second.
+const REGIONS: [&str; 2] = ["Oslo", "Lima"];
+
+/// When a write is "done", and who says so.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    /// One leader, which waits for nobody.
+    Async,
+    /// One leader, which waits for some followers.
+    SemiSync,
+    /// One leader, which waits for all followers.
+    Sync,
+    /// One leader, which waits for a majority.
+    Majority,
+    /// No leader: quorums of W and R.
+    Leaderless,
+    /// A leader in each of two regions.
+    MultiLeader,
+    /// One leader, with a rule that only the other settings offer.
+    Other,
+}
+
+/// One of the sliders.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Dial {
+    /// N: how many copies there are.
+    Copies,
+    /// W: how many copies have a write when it is "done".
+    Write,
+    /// R: how many copies a read hears from.
+    Read,
+    /// How long a write usually takes to reach another copy.
+    Lag,
+}
+
+/// The mode and the values of the sliders.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Setup {
+    /// The mode.
+    pub mode: Mode,
+    /// N.
+    pub n: u32,
+    /// W. A leader counts as one of the copies.
+    pub w: u32,
+    /// R.
+    pub r: u32,
+    /// The median lag.
+    pub lag_ms: u32,
+}
+
+impl Mode {
+    /// The modes that the visitor can choose, in the order of the screen.
+    pub const ALL: [Mode; 6] = [
+        Mode::Async,
+        Mode::SemiSync,
+        Mode::Sync,
+        Mode::Majority,
+        Mode::Leaderless,
+        Mode::MultiLeader,
+    ];
+
+    /// Its name on the screen.
+    pub fn name(self) -> &'static str {
+        match self {
+            Mode::Async => "Async",
+            Mode::SemiSync => "Semi-sync",
+            Mode::Sync => "Sync",
+            Mode::Majority => "Majority",
+            Mode::Leaderless => "Leaderless",
+            Mode::MultiLeader => "Multi-leader",
+            Mode::Other => "One leader",
+        }
+    }
+
+    fn kind(self) -> ProtocolKind {
+        match self {
+            Mode::Leaderless => ProtocolKind::Leaderless,
+            Mode::MultiLeader => ProtocolKind::MultiLeader,
+            _ => ProtocolKind::SingleLeader,
+        }
+    }
+}
+
+impl Dial {
+    /// All of them, in the order of the screen.
+    pub const ALL: [Dial; 4] = [Dial::Copies, Dial::Write, Dial::Read, Dial::Lag];
+
+    /// Its name on the screen.
+    pub fn name(self) -> &'static str {
+        match self {
+            Dial::Copies => "Copies N",
+            Dial::Write => "Write W",
+            Dial::Read => "Read R",
+            Dial::Lag => "Lag",
+        }
+    }
+
+    /// What it means, for whoever asks.
+    pub fn meaning(self) -> &'static str {
+        match self {
+            Dial::Copies => "How many copies of the data there are",
+            Dial::Write => "How many copies must have a write before it is “done”",
+            Dial::Read => "How many copies a read hears from",
+            Dial::Lag => "How long a write usually takes to reach another copy",
+        }
+    }
+}
+
+impl Setup {
+    /// The setup of a round.
+    pub fn of(round: &Scenario) -> Setup {
+        let (settings, n) = (&round.settings, u32::from(round.structure.nodes));
+        let (mode, w, r) = match (round.structure.kind, settings.ack) {
+            (ProtocolKind::Leaderless, _) => {
+                (Mode::Leaderless, settings.w.into(), settings.r.into())
+            }
+            (ProtocolKind::MultiLeader, _) => (Mode::MultiLeader, 1, 1),
+            (_, Ack::Async) => (Mode::Async, 1, 1),
+            (_, Ack::SemiSync { k, .. }) => (Mode::SemiSync, u32::from(k) + 1, 1),
+            (_, Ack::Sync) => (Mode::Sync, n, 1),
+            (_, Ack::Quorum) => (Mode::Majority, majority(n), 1),
+            (_, Ack::Standbys { count, .. }) => (Mode::Other, u32::from(count) + 1, 1),
+            (_, Ack::InSync { .. }) => (Mode::Other, n, 1),
+        };
+        let lag_ms = round.document["network"]["replication_lag_ms"].as_f64();
+        Setup {
+            mode,
+            n,
+            w,
+            r,
+            lag_ms: lag_ms.unwrap_or_default() as u32,
+        }
+    }
+
+    /// The first place of a slider, its current one and its last one.
+    pub fn places(self, dial: Dial) -> [u32; 3] {
+        match dial {
+            Dial::Copies => [COPIES.0, self.n, COPIES.1.max(self.n)],
+            Dial::Write => [1, self.w, self.n],
+            Dial::Read => [1, self.r, self.n],
+            Dial::Lag => {
+                let last = LAGS_MS.len() as u32 - 1;
+                let below = LAGS_MS.iter().filter(|ms| **ms < self.lag_ms).count();
+                [0, last.min(below as u32), last]
+            }
+        }
+    }
+
+    /// The value of a slider, in words.
+    pub fn written(self, dial: Dial) -> String {
+        match dial {
+            Dial::Lag => format!("{} ms", self.lag_ms),
+            _ => self.places(dial)[1].to_string(),
+        }
+    }
+
+    /// The same copies and the same lag in another mode.
+    #[must_use]
+    pub fn in_mode(self, mode: Mode) -> Setup {
+        let (w, r) = match mode {
+            _ if mode == self.mode => (self.w, self.r),
+            Mode::Async | Mode::MultiLeader | Mode::Other => (1, 1),
+            Mode::SemiSync => (2, 1),
+            Mode::Sync => (self.n, 1),
+            Mode::Majority => (majority(self.n), 1),
+            Mode::Leaderless => (majority(self.n), majority(self.n)),
+        };
+        Setup { mode, w, r, ..self }
+    }
+
+    /// The setup with a slider at another place. If the mode has no such value, the mode follows the slider.
+    #[must_use]
+    pub fn turned(self, dial: Dial, place: u32) -> Setup {
+        let [first, now, last] = self.places(dial);
+        let place = place.clamp(first, last);
+        let mut next = self;
+        match dial {
+            Dial::Lag => next.lag_ms = LAGS_MS[place as usize],
+            _ if place == now => {}
+            Dial::Copies => {
+                next.n = place;
+                next.r = self.r.min(place);
+                next.w = match self.mode {
+                    Mode::Sync => place,
+                    Mode::Majority => majority(place),
+                    _ => self.w.min(place),
+                };
+            }
+            Dial::Write => {
+                next.w = place;
+                next.mode = match place {
+                    _ if self.mode == Mode::Leaderless => Mode::Leaderless,
+                    1 => Mode::Async,
+                    _ if place == self.n => Mode::Sync,
+                    3.. if place == majority(self.n) => Mode::Majority,
+                    _ => Mode::SemiSync,
+                };
+            }
+            Dial::Read => (next.mode, next.r) = (Mode::Leaderless, place),
+        }
+        next
+    }
+
+    /// The same round with this setup. Other settings and what the visitor has done stay, as far as they fit.
+    ///
+    /// # Errors
+    /// If the visitor has given the people steps that this mode refuses.
+    pub fn applied_to(self, round: &Scenario) -> Result<Scenario, ScenarioError> {
+        let before = Setup::of(round);
+        let made = |is_fresh: bool| {
+            let mut document = round.document.clone();
+            document["script"] = json!([]);
+            if is_fresh {
+                self.write_kind(&mut document);
+            }
+            self.write_values(&mut document, Some(before).filter(|_| !is_fresh));
+            Scenario::from_document(document)
+        };
+        let bare = match before.mode.kind() == self.mode.kind() {
+            true => made(false).or_else(|_| made(true)),
+            false => made(true),
+        };
+        Ok(with_script_of(round, bare?))
+    }
+
+    /// Writes the settings with which this kind of replication begins.
+    fn write_kind(self, document: &mut Json) {
+        let first = opening().document;
+        for field in ["protocol", "network", "reads"] {
+            document[field] = first[field].clone();
+        }
+        for field in ["regions", "writes"] {
+            remove(document, field);
+        }
+        let keys = document["shown_as"]
+            .as_object()
+            .map_or(1, |keys| keys.len());
+        match self.mode {
+            Mode::Leaderless => {
+                // A copy that is merely slow must not count as down.
+                document["protocol"] = json!({ "kind": "leaderless", "doubt_after_ms": 5000 });
+                // Here the lag can only be on the wire.
+                remove(&mut document["network"], "lag_split");
+            }
+            Mode::MultiLeader => {
+                document["protocol"] = json!({ "kind": "multi_leader" });
+                // The distance comes on top of the lag. It only has to say which copies are near.
+                document["network"]["distance_ms"] = json!(1);
+                document["reads"] = json!({ "policy": "nearest" });
+            }
+            // In a single log, no key could overtake another.
+            _ if keys > 1 => document["protocol"]["partitions"] = json!(keys),
+            _ => {}
+        }
+        let people = document["clients"].as_array_mut().into_iter().flatten();
+        for (number, person) in people.enumerate() {
+            match self.mode {
+                Mode::MultiLeader => person["region"] = json!(REGIONS[number.min(1)]),
+                _ => remove(person, "region"),
+            }
+        }
+    }
+
+    /// Writes the values of the sliders. `before` is what the document says so far.
+    fn write_values(self, document: &mut Json, before: Option<Setup>) {
+        let Setup { mode, n, w, r, .. } = self;
+        document["network"]["replication_lag_ms"] = json!(self.lag_ms);
+        if before.is_some_and(|it| (it.mode, it.n, it.w, it.r) == (mode, n, w, r)) {
+            return;
+        }
+        if mode == Mode::MultiLeader {
+            document["regions"] = json!([
+                { "name": REGIONS[0], "nodes": n.div_ceil(2) },
+                { "name": REGIONS[1], "nodes": n / 2 },
+            ]);
+            return remove(&mut document["protocol"], "nodes");
+        }
+        let protocol = &mut document["protocol"];
+        protocol["nodes"] = json!(n);
+        match mode {
+            Mode::Async => protocol["ack"] = json!({ "mode": "async" }),
+            Mode::SemiSync => protocol["ack"] = json!({ "mode": "semi_sync", "k": w - 1 }),
+            Mode::Sync => protocol["ack"] = json!({ "mode": "sync" }),
+            Mode::Majority => protocol["ack"] = json!({ "mode": "quorum" }),
+            Mode::Leaderless => (protocol["w"], protocol["r"]) = (json!(w), json!(r)),
+            Mode::MultiLeader | Mode::Other => {}
+        }
+    }
+
+    /// The same people and the same seed with this mode and these sliders, and with the usual values for all other settings.
+    pub(super) fn alone_in(self, mut document: Json) -> Result<Scenario, ScenarioError> {
+        self.write_kind(&mut document);
+        self.write_values(&mut document, None);
+        Scenario::from_document(document)
+    }
+}
+
+/// The round without the settings that no mode and no slider shows, such as a fix. `None` if it has none.
+pub fn without_extras(round: &Scenario) -> Option<Scenario> {
+    let mut setup = Setup::of(round);
+    if setup.mode == Mode::Other {
+        setup = setup.in_mode(Mode::Async);
+    }
+    let mut document = round.document.clone();
+    document["script"] = json!([]);
+    remove(&mut document, "backups");
+    let plain = setup.alone_in(document).ok()?;
+    let is_same = plain.settings == round.settings && plain.structure == round.structure;
+    (!is_same).then(|| with_script_of(round, plain))
+}
+
+fn majority(n: u32) -> u32 {
+    n / 2 + 1
+}
+
+fn remove(object: &mut Json, field: &str) {
+    if let Some(object) = object.as_object_mut() {
+        object.shift_remove(field);
+    }
+}

@@ -1,0 +1,63 @@
+//! A lamp for each of three promises, and for others once they break.
+
+use controls::lamps::{ALWAYS, Lamp};
+use controls::words::meaning;
+use yew::prelude::*;
+
+use crate::desk::Desk;
+
+/// The lamps at the cursor. A click on one shows how its promise breaks.
+pub fn lamps(desk: &Desk) -> Html {
+    if desk.is_exam {
+        return unlit();
+    }
+    let (lamps, more) = desk.with(|run, _| desk.store().tally.lamps(run));
+    let lit = desk.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
+    let view = |lamp: Lamp| {
+        let (promise, count) = (lamp.promise, lamp.count);
+        let (class, sign, state) = match (count, lamp.is_tested) {
+            (0, false) => ("untested", "–", "not tested yet".to_owned()),
+            (0, true) => ("kept", "✓", "kept".to_owned()),
+            (1, _) => ("broken", "✗", "broken once".to_owned()),
+            _ => ("broken", "✗", format!("broken {count} times")),
+        };
+        let does = match count {
+            0 => "Show how it breaks",
+            _ => "Go to that moment",
+        };
+        html! {
+            <button
+                key={promise.name()}
+                type="button"
+                class={classes!("lamp", class, (lit == Some(promise)).then_some("lit"))}
+                aria-label={format!("{}: {state}. {does}", promise.title())}
+                title={format!("{}\n{does}", meaning(promise))}
+                onclick={desk.does(move |desk| desk.show_promise(promise))}
+            >
+                <i>{ sign }</i>
+                <span>{ promise.title() }</span>
+                // With a new key, the number is drawn afresh, and flashes.
+                if count > 0 { <b key={count}>{ count }</b> }
+            </button>
+        }
+    };
+    html! {
+        <div class="lamps" role="group" aria-label="Promises">
+            <>{ for lamps.into_iter().map(view) }</>
+            if more > 0 && !desk.store().explores {
+                <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={desk.does(|desk: &Desk| desk.explore(true))}>{ format!("+{more}") }</button>
+            }
+        </div>
+    }
+}
+
+/// The lamps before the monitors are loaded, and in a picture for an exam.
+pub fn unlit() -> Html {
+    html! {
+        <div class="lamps">
+            for promise in ALWAYS {
+                <span class="lamp untested"><i aria-hidden="true">{ "–" }</i><span>{ promise.title() }</span></span>
+            }
+        </div>
+    }
+}

@@ -1,0 +1,65 @@
+//! What a broken promise offers: its best fix as one button, and the others behind a second one.
+
+use std::sync::Arc;
+
+use controls::editing::best_fix::best_fix;
+use gloo_timers::callback::Timeout;
+use replication::fixes::Fix;
+use yew::prelude::*;
+
+use crate::desk::{Desk, OfDesk};
+use crate::platform;
+use crate::stories;
+
+/// How long a violation has to stay before fixes are tried, in milliseconds. So a slider that passes by never waits.
+const REST_MS: u32 = 250;
+
+/// The buttons, while a violation is lit.
+#[component]
+pub fn Offer(props: &OfDesk) -> Html {
+    let (desk, store) = (&props.desk, props.desk.store());
+    let promise = desk.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
+    // In an exercise, the fix is the answer.
+    let promise = promise.filter(|_| store.scenario.goal.is_none());
+    let about = promise.map(|promise| (Arc::as_ptr(&store.scenario), store.seed, promise));
+    let found = use_state(|| None);
+    {
+        let (desk, found) = (desk.clone(), found.setter());
+        use_effect_with((about, desk.player().is_known()), move |&(about, _)| {
+            let search = about.map(|about| {
+                Timeout::new(REST_MS, move || {
+                    let scenario = Arc::clone(&desk.store().scenario);
+                    let fix = desk.with(|run, _| best_fix(&scenario, run, about.2));
+                    // While the scenario is kept here, no other one can have its address.
+                    found.set(Some((about, fix, scenario)));
+                })
+            });
+            move || drop(search)
+        });
+    }
+    let Some((about, fix, _)) = found.as_ref().filter(|(of, ..)| Some(*of) == about) else {
+        return html! { <div class="offer"></div> };
+    };
+    let promise = about.2;
+    html! {
+        <div class="offer">
+            if let Some(fix) = fix { { try_it(desk, fix) } }
+            if !stories::is_small() {
+                <button type="button" onclick={desk.does(move |desk| desk.search(promise))}>
+                    { if fix.is_some() { "Other fixes" } else { "Look for a fix" } }
+                </button>
+            }
+        </div>
+    }
+}
+
+fn try_it(desk: &Desk, fix: &Fix) -> Html {
+    let words = format!("Try: {}", fix.name);
+    let (desk, why, fix) = (desk.clone(), fix.why.clone(), fix.clone());
+    let onclick = Callback::from(move |event: MouseEvent| {
+        // This button disappears with the violation, so the player gets the focus.
+        platform::focus_on_player(platform::around(&event, "[data-figure]"));
+        desk.run_with(&fix);
+    });
+    html! { <button type="button" class="best" title={why} {onclick}>{ words }</button> }
+}

@@ -1,0 +1,107 @@
+//! The controls that are always in sight: the playground's modes and sliders, or the settings that a story is about.
+
+use controls::playground::{self, Dial, Mode, Setup};
+use yew::prelude::*;
+
+use crate::desk::{Desk, OfDesk, Wish};
+use crate::late::{self, Late, Later, View};
+use crate::platform;
+
+/// The properties of the toolbar.
+#[derive(Properties)]
+pub struct Props {
+    /// The desk.
+    pub desk: Desk,
+    /// Whether it leads to all other settings. In a figure it does not.
+    pub has_more: bool,
+}
+
+impl PartialEq for Props {
+    fn eq(&self, other: &Self) -> bool {
+        self.desk.is_of_same_intent(&other.desk)
+    }
+}
+
+/// The toolbar.
+#[component]
+pub fn Toolbar(props: &Props) -> Html {
+    let (desk, store) = (&props.desk, props.desk.store());
+    let (is_playground, explores) = (store.is_playground(), store.explores);
+    let onclick = desk.does(move |desk: &Desk| desk.explore(!explores));
+    html! {
+        <section class={classes!("toolbar", is_playground.then_some("of-playground"))} aria-label="Main settings">
+            if is_playground {
+                { modes(desk, Setup::of(&store.scenario).mode) }
+                { dials(desk, Setup::of(&store.scenario)) }
+                <Late desk={desk.clone()} view={View::Extras}/>
+            } else if !explores {
+                <div class="told"><Late desk={desk.clone()} view={View::ToldKnobs}/></div>
+            }
+            if props.has_more {
+                <button type="button" class="explore" aria-expanded={if explores { "true" } else { "false" }} {onclick}>{ "More settings" }</button>
+            }
+        </section>
+    }
+}
+
+fn modes(desk: &Desk, chosen: Mode) -> Html {
+    html! {
+        <div class="modes" role="radiogroup" aria-label="Mode">
+            for mode in Mode::ALL {
+                <label>
+                    <input type="radio" name="mode" checked={mode == chosen} onchange={desk.does(move |desk| wish(desk, Wish::Mode(mode)))}/>
+                    <span>{ mode.name() }</span>
+                </label>
+            }
+        </div>
+    }
+}
+
+fn dials(desk: &Desk, setup: Setup) -> Html {
+    let slider = |dial: Dial| {
+        let [first, now, last] = setup.places(dial).map(|place| place.to_string());
+        let desk = desk.clone();
+        let oninput = Callback::from(move |event: InputEvent| {
+            if let Some(place) = platform::changed(&event) {
+                wish(&desk, Wish::Turn(dial, place));
+            }
+        });
+        html! {
+            <label class="dial" title={dial.meaning()}>
+                <span>{ dial.name() }</span>
+                <b aria-hidden="true">{ setup.written(dial) }</b>
+                <input type="range" min={first} max={last} value={now} aria-valuetext={setup.written(dial)} {oninput}/>
+            </label>
+        }
+    };
+    html! { <div class="dials">{ for Dial::ALL.map(slider) }</div> }
+}
+
+/// Other protocols and the monitors are in the second part of the program, so a wish waits for it.
+fn wish(desk: &Desk, wish: Wish) {
+    let desk = desk.clone();
+    late::with(Later::Rest, move |rest| (rest.grant)(&desk, wish));
+}
+
+/// A button that names the settings that no mode and no slider shows, such as a fix, and takes them back.
+#[component]
+pub fn Extras(props: &OfDesk) -> Html {
+    let (desk, round) = (&props.desk, &props.desk.store().scenario);
+    let Some(plain) = playground::without_extras(round) else {
+        return Html::default();
+    };
+    let words = scene::change_words(&plain, round, (0, 0));
+    let onclick = {
+        let desk = desk.clone();
+        Callback::from(move |event: MouseEvent| {
+            // This button disappears, so the player gets the focus.
+            platform::focus_on_player(platform::around(&event, "[data-figure]"));
+            desk.adjust(Ok(plain.clone()), None);
+        })
+    };
+    html! {
+        <button type="button" class="extras" aria-label={format!("Take back: {words}")} title={format!("Take back: {words}")} {onclick}>
+            <span>{ words }</span>{ "✕" }
+        </button>
+    }
+}
