@@ -29,7 +29,7 @@ pub fn Figure(props: &Props) -> Html {
     let has_lamps = !props.is_small || desk.store().is_playground();
     html! {
         <section class="figure" aria-label="The run">
-            <div class="heading">
+            <div class={classes!("heading", (!desk.store().is_playground()).then_some("of-story"))}>
                 { in_turn(desk, Part::Said, caption) }
                 if has_lamps { <Late desk={desk.clone()} view={View::Lamps}/> }
                 <Late desk={desk.clone()} view={View::Offer}/>

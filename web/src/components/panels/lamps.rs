@@ -16,7 +16,7 @@ pub fn lamps(desk: &Desk) -> Html {
     let view = |lamp: Lamp| {
         let (promise, count) = (lamp.promise, lamp.count);
         let (class, sign, state) = match (count, lamp.is_tested) {
-            (0, false) => ("untested", "–", "not tested yet".to_owned()),
+            (0, false) => ("unknown", "–", "not tested yet".to_owned()),
             (0, true) => ("kept", "✓", "kept".to_owned()),
             (1, _) => ("broken", "✗", "broken once".to_owned()),
             _ => ("broken", "✗", format!("broken {count} times")),
@@ -56,7 +56,7 @@ pub fn unlit() -> Html {
     html! {
         <div class="lamps">
             for promise in ALWAYS {
-                <span class="lamp untested"><i aria-hidden="true">{ "–" }</i><span>{ promise.title() }</span></span>
+                <span class="lamp unknown"><i aria-hidden="true">{ "–" }</i><span>{ promise.title() }</span></span>
             }
         </div>
     }
