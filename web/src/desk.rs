@@ -9,8 +9,8 @@ use std::sync::Arc;
 use controls::edits::{self, Edit, Edited};
 use controls::fixes::Job;
 use controls::knobs::Change;
-use controls::speed::Speed;
-pub use controls::turns::Part;
+use controls::playback::speed::Speed;
+pub use controls::playback::turns::Part;
 use controls::violations::{moment_of, most_telling, told};
 use replication::engine::time::SimTime;
 use replication::fixes::{self, Fix};
@@ -124,8 +124,8 @@ pub fn use_desk(open: impl FnOnce() -> Store) -> Desk {
         // Visitors who see the speed control get exactly the speed that it shows.
         let hurries = !store.explores;
         use_effect_with(pace, move |(speed, until, _)| {
-            let rest_us = player.rest_us().filter(|_| hurries);
-            let hurry = |speed: Speed| rest_us.map_or(speed, |rest_us| speed.hurried(rest_us));
+            let rest_ms = player.rest_ms().filter(|_| hurries);
+            let hurry = |speed: Speed| rest_ms.map_or(speed, |rest_ms| speed.hurried(rest_ms));
             player.pace(speed.map(hurry), *until);
         });
     }

@@ -28,7 +28,6 @@ use crate::components::announce::Announce;
 use crate::components::branches::Branches;
 use crate::components::diagram::Diagram;
 use crate::components::document::Document;
-use crate::components::ended::ended;
 use crate::components::exercise::Exercise;
 use crate::components::figures::Figures;
 use crate::components::host::Host;
@@ -37,10 +36,10 @@ use crate::components::keys::Keys;
 use crate::components::knobs::{knobs, told_knobs};
 use crate::components::lecture::lecture;
 use crate::components::luck::Luck;
-use crate::components::making::Making;
-use crate::components::marks::marks;
 use crate::components::menu::{Menu, Whose};
 use crate::components::often::Often;
+use crate::components::player::timeline::Timeline;
+use crate::components::player::tools::PlayerTools;
 use crate::components::promises::Promises;
 use crate::components::results::Results;
 use crate::components::share::Share;
@@ -50,7 +49,7 @@ use crate::components::welcome::welcome;
 use crate::components::words::{Prose, TermCard};
 use crate::desk::{Desk, Part};
 use crate::files;
-use crate::flow::{Flow, waits};
+use crate::flow::Flow;
 use crate::links;
 use crate::pages::compare::Compare;
 use crate::pages::glossary::Glossary;
@@ -58,7 +57,7 @@ use crate::pages::history::HistoryPage;
 use crate::pages::limits::Limits;
 use crate::pages::{Page, watch};
 use crate::platform;
-use crate::progress::{Onward, Unseen};
+use crate::progress::Unseen;
 
 /// Why a part did not load. In a program with a single part, this can't happen.
 #[cfg(not(feature = "parts"))]
@@ -93,18 +92,12 @@ pub enum View {
     Lecture,
     /// Finds out whether a change has helped only by luck.
     Luck,
-    /// How much of a long run is made.
-    Making,
-    /// The marks above the scrubber.
-    Marks,
     /// A menu on the stage: what it belongs to, the place of that, and the size of the stage.
     Menu(Whose, Rect, (f64, f64)),
     /// The results of many runs.
     Often,
-    /// The next story.
-    Onward,
-    /// Why the run is over, and the verdict on its promises.
-    Over,
+    /// The player's tools and notices, and the diagram below it.
+    PlayerTools,
     /// A page beside the run, and the address that leads back to the run.
     Page(Page, String),
     /// The verdicts on the promises, for paper.
@@ -119,12 +112,12 @@ pub enum View {
     TermCard,
     /// The links that lead to the run from elsewhere.
     Share,
+    /// The time line of the player.
+    Timeline,
     /// The stage in words.
     Twin,
     /// The next story, for visitors who have been here before.
     Unseen,
-    /// The choice whether a story waits for its reader.
-    Waits,
     /// What a first visitor can do here.
     Welcome,
 }
@@ -295,10 +288,8 @@ fn draw(desk: &Desk, view: &View) -> Html {
             </>
         },
         View::Flow => html! { <><Flow desk={desk.clone()}/><Title {desk}/></> },
-        View::Making => html! { <Making {desk}/> },
-        View::Marks => marks(&desk),
-        View::Onward => html! { <Onward {desk}/> },
-        View::Over => in_turn(&desk, Part::Player, ended),
+        View::PlayerTools => html! { <PlayerTools {desk}/> },
+        View::Timeline => html! { <Timeline {desk}/> },
         View::Prose(text, after) => html! { <Prose text={text.clone()} after={after.clone()}/> },
         View::Promises => html! {
             <div class="on-paper"><Promises {desk} part={Part::Promises}/></div>
@@ -307,7 +298,6 @@ fn draw(desk: &Desk, view: &View) -> Html {
         View::TermCard => html! { <TermCard/> },
         View::Twin => in_turn(&desk, Part::Told, twin),
         View::Unseen => html! { <Unseen/> },
-        View::Waits => waits(&desk),
         View::Welcome => in_turn(&desk, Part::Read, welcome),
         _ => Html::default(),
     }

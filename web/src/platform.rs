@@ -198,12 +198,6 @@ pub fn bring_into_sight(element: &Element) {
 /// The height of a window that has no room for a whole stage and its player, in pixels. It may be a large one, enlarged.
 const LOW: f64 = 500.0;
 
-/// Whether the window is that low.
-pub fn is_low() -> bool {
-    let height = web_sys::window().and_then(|window| window.inner_height().ok()?.as_f64());
-    height.is_some_and(|height| height < LOW)
-}
-
 /// How far the page is scrolled down, in pixels.
 pub fn scrolled() -> f64 {
     let window = web_sys::window();

@@ -1,6 +1,6 @@
 //! The player. It owns the run, outside the virtual DOM, and moves its cursor.
 //!
-//! [`controls::watched`] finds the moments worth seeing, and [`controls::clock`] decides how the cursor moves. This
+//! [`controls::watched`] finds the moments worth seeing, and [`controls::playback::clock`] decides how the cursor moves. This
 //! module adds the browser's frames and timeouts. While time runs, the player moves the cursor at each turn, paints,
 //! and lets Yew draw the parts of the page whose turn it is. If the messages can't move by themselves until the next
 //! turn, the cursor moves with each frame. If time stands still, or nobody can see the page, nothing runs at all.
@@ -11,11 +11,11 @@ use std::ops::Deref;
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
-use controls::clock::Clock;
-pub use controls::clock::Pace;
 use controls::isolated::for_screen;
-use controls::speed::Speed;
-use controls::turns::{Drawer, Part, Turns};
+use controls::playback::clock::Clock;
+pub use controls::playback::clock::Pace;
+use controls::playback::speed::Speed;
+use controls::playback::turns::{Drawer, Part, Turns};
 use controls::watched::Watched;
 use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
@@ -183,7 +183,10 @@ impl Player {
     pub fn catch_up(&self) {
         let (cursor, next_stop) = self.0.ahead();
         let mut clock = self.0.clock.borrow_mut();
-        if let Some(to) = clock.catch_up(cursor, next_stop, platform::now_ms()) {
+        let now_ms = platform::now_ms();
+        if let Some(to) =
+            self.with_pacing(|pacing| clock.catch_up(pacing, cursor, next_stop, now_ms))
+        {
             self.0.watched.seek(to);
             self.0.count(true);
         }
@@ -413,7 +416,9 @@ impl Inner {
             if this.again.get() == Again::Turn {
                 let (cursor, next_stop) = this.ahead();
                 let clock = this.clock.borrow();
-                let wait_ms = clock.wait_ms(cursor, next_stop, platform::now_ms());
+                let wait_ms = this.watched.with_pacing(|pacing| {
+                    clock.wait_ms(pacing, cursor, next_stop, platform::now_ms())
+                });
                 let on_turn = move || Inner::on_frame(&weak, platform::now_ms());
                 return Box::new(Timeout::new(wait_ms, on_turn));
             }
@@ -477,7 +482,10 @@ impl Inner {
 
     fn on_frame(weak: &Weak<Self>, now_ms: f64) {
         let Some(this) = weak.upgrade() else { return };
-        let to = this.clock.borrow_mut().go_on(this.watched.now(), now_ms);
+        let cursor = this.watched.now();
+        let to = this
+            .watched
+            .with_pacing(|pacing| this.clock.borrow_mut().go_on(pacing, cursor, now_ms));
         let Some(to) = to else { return };
         if this.advance(to) {
             Inner::paint_and_draw(&this);
@@ -525,7 +533,9 @@ impl Inner {
     fn pace(&self) -> Pace {
         let (cursor, next_stop) = self.ahead();
         let clock = self.clock.borrow();
-        let pace = clock.pace(cursor, next_stop, platform::now_ms());
+        let pace = self
+            .watched
+            .with_pacing(|pacing| clock.pace(pacing, cursor, next_stop, platform::now_ms()));
         Pace {
             since_ms: platform::since_1970_ms(pace.since_ms),
             ..pace

@@ -67,11 +67,17 @@ fn take_over(player: &Player) -> bool {
     };
     let end = SimTime(u64::from(number("data-end-us")).saturating_sub(1));
     END.set(Some(end));
+    let start = SimTime(number("data-start-us").into());
     if platform::prefers_still() {
+        player.seek(start);
         return false;
     }
-    let us_per_s = number("data-us-per-s");
-    let at = SimTime((f64::from(film.get_current_time()) * f64::from(us_per_s)) as u64);
+    // The pacing is only that of the recording once the run is known as far as the recording goes.
+    while !player.is_known_at(end) {
+        player.look_ahead(&platform::now_ms);
+    }
+    let played_ms = f64::from(film.get_current_time()) * 1000.0;
+    let at = player.with_pacing(|pacing| pacing.moment(pacing.screen_ms(start) + played_ms));
     let runs = !film.animations_paused();
     film.pause_animations();
     // The page plays the last part itself, and says why it stops there.

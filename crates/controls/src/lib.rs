@@ -6,7 +6,6 @@
 #![forbid(unsafe_code)]
 
 pub mod address;
-pub mod clock;
 pub mod commands;
 pub mod doubts;
 pub mod drafts;
@@ -28,6 +27,7 @@ pub mod offers;
 pub mod often;
 pub mod outside;
 pub mod plan;
+pub mod playback;
 pub mod presets;
 #[cfg(test)]
 mod read_in_time;
@@ -37,14 +37,11 @@ pub mod reshape;
 pub mod runs;
 #[cfg(test)]
 mod shipped;
-pub mod speed;
-pub mod stops;
 pub mod store;
 #[cfg(test)]
 mod stories;
 pub mod stretch;
 pub mod telling;
-pub mod turns;
 pub mod violations;
 pub mod watched;
 pub mod words;

@@ -6,7 +6,7 @@
 use scene::{Flight, Form, Shape};
 use serde_json::{Value, json};
 
-use crate::clock::Pace;
+use crate::playback::clock::Pace;
 
 /// After this many looks, the worker forgets them all and starts again.
 const LOOKS_MAX: usize = 1000;

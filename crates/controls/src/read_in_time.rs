@@ -7,8 +7,8 @@ use replication::engine::time::SimTime;
 use replication::run;
 use replication::scenario::{NarrationEvent, Scenario};
 
+use crate::playback::speed::Speed;
 use crate::shipped;
-use crate::speed::Speed;
 use crate::store::Stopped;
 use crate::watched::Watched;
 
@@ -17,7 +17,7 @@ const FRAME_MS: f64 = 16.0;
 /// What the page says, and for how long, in milliseconds, if the story continues by itself after each sentence.
 fn said(scenario: &Arc<Scenario>) -> Vec<(String, f64)> {
     let watched = Watched::of(run::open(scenario.clone(), scenario.seed));
-    let frame_us = (Speed::fitting(scenario).us_per_ms() * FRAME_MS) as u64;
+    watched.look_ahead(&|| 0.0);
     let caption = || {
         let caption = watched.with(|run, index| scene::caption(run, index, None));
         format!("{} {}", caption.headline, caption.text)
@@ -39,7 +39,9 @@ fn said(scenario: &Arc<Scenario>) -> Vec<(String, f64)> {
         if watched.over().is_some() {
             return said;
         }
-        stopped = watched.advance(watched.now().after_us(frame_us));
+        let now = watched.now();
+        let to = watched.with_pacing(|pacing| pacing.moment(pacing.screen_ms(now) + FRAME_MS));
+        stopped = watched.advance(to.max(now.after_us(1)));
     }
 }
 
@@ -80,7 +82,7 @@ fn the_opening_story_plays_by_itself_and_its_first_sentence_can_be_read_meanwhil
     let watched = Watched::of(run::open(scenario.clone(), scenario.seed));
     watched.look_ahead(&|| 0.0);
     let (at, _) = watched.next_stop(SimTime::ZERO).expect("something to tell");
-    let shown_ms = at.0 as f64 / Speed::fitting(&scenario).us_per_ms();
+    let shown_ms = watched.with_pacing(|pacing| pacing.screen_ms(at));
     assert!(
         shown_ms >= scene::reading_ms(&scenario.narration[0].say),
         "{shown_ms}"
@@ -96,11 +98,11 @@ fn nobody_waits_long_for_the_next_sentence() {
         let watched = Watched::of(run::open(scenario.clone(), scenario.seed));
         watched.look_ahead(&|| 0.0);
         while watched.over().is_none() {
-            let rest_us = watched.rest_us().unwrap_or_else(|| panic!("{file}"));
-            let speed = Speed::fitting(&scenario).hurried(rest_us);
-            let rest_ms = rest_us as f64 / speed.us_per_ms();
-            assert!(rest_ms <= 10_000.0, "{file}: {rest_ms} ms");
-            watched.seek(watched.now().after_us(rest_us.max(1)));
+            let rest_ms = watched.rest_ms().unwrap_or_else(|| panic!("{file}"));
+            let real_ms = rest_ms / Speed::USUAL.hurried(rest_ms).factor();
+            assert!(real_ms <= 20_000.0, "{file}: {real_ms} ms");
+            let next = watched.next_stop(watched.now());
+            watched.seek(next.map_or(SimTime(u64::MAX), |(at, _)| at));
         }
     }
 }

@@ -13,8 +13,8 @@ use replication::scenario::Scenario;
 use replication::trace::Seq;
 use scene::{Branch, Branches};
 
-use crate::speed::Speed;
-pub use crate::stops::Stopped;
+use crate::playback::speed::Speed;
+pub use crate::playback::stops::Stopped;
 
 /// What the visitor wants.
 #[derive(Clone)]
@@ -190,7 +190,7 @@ impl Store {
         Store {
             revision: 0,
             written,
-            speed: Speed::fitting(&scenario),
+            speed: Speed::USUAL,
             branches: Branches::of(scenario, seed),
             flows: false,
             explores: false,
@@ -319,7 +319,7 @@ impl Store {
                 store.beside = None;
                 store.often = false;
                 store.notice = None;
-                store.speed = Speed::fitting(&scenario);
+                store.speed = Speed::USUAL;
                 let seed = scenario.seed;
                 store.branches = Branches::of(scenario, seed);
                 store.begin();

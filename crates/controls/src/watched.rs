@@ -7,11 +7,11 @@ use std::rc::Rc;
 
 use replication::engine::time::SimTime;
 use replication::run::{End, Run};
-use scene::timeline::Marker;
+use scene::timeline::{Marker, Pacing};
 use scene::{Course, SceneIndex};
 
+use crate::playback::stops::Stopped;
 use crate::reel::{Known, Reel};
-use crate::stops::Stopped;
 use crate::violations::{next_violation, previous_violation};
 
 /// How far a step looks ahead at once if nothing more is known, in microseconds.
@@ -27,6 +27,7 @@ pub struct Watched {
     beside: RefCell<Option<Rc<RefCell<Reel>>>>,
     /// Where the two runs diverge, and how much of both was known when that was computed.
     course: RefCell<Option<((Known, Known), Course)>>,
+    pacing: RefCell<Pacing>,
 }
 
 impl Watched {
@@ -36,6 +37,7 @@ impl Watched {
             own: Rc::new(RefCell::new(Reel::of(run))),
             beside: RefCell::default(),
             course: RefCell::default(),
+            pacing: RefCell::default(),
         }
     }
 
@@ -43,6 +45,7 @@ impl Watched {
     pub fn replace(&self, run: Box<dyn Run>) {
         self.own.borrow_mut().replace(run);
         self.course.take();
+        self.pacing.take();
     }
 
     /// Compares this run with the story that a link has changed, so that the narration says what is different.
@@ -55,6 +58,7 @@ impl Watched {
     pub fn put_beside(&self, other: Option<&Watched>) {
         self.beside.replace(other.map(|other| other.own.clone()));
         self.course.take();
+        self.pacing.take();
     }
 
     /// The run, with what the screen caches about it.
@@ -78,6 +82,16 @@ impl Watched {
         let beside = self.beside.borrow();
         let reel = beside.as_ref()?.borrow();
         Some(look(reel.run.as_ref(), &reel.index))
+    }
+
+    /// Calls `look` with the pacing of the runs, as far as they are known. `look` must not ask for it again.
+    pub fn with_pacing<T>(&self, look: impl FnOnce(&Pacing) -> T) -> T {
+        let mut pacing = self.pacing.borrow_mut();
+        self.with(|own, _| {
+            self.with_beside(|other, _| pacing.update(&[own, other]))
+                .unwrap_or_else(|| pacing.update(&[own]));
+        });
+        look(&pacing)
     }
 
     /// Whether there is a second run.
@@ -160,15 +174,15 @@ impl Watched {
         }
     }
 
-    /// How long a story runs until it stops again or ends, in microseconds; `None` if that is not known, or if the run
-    /// has no narrator.
-    pub fn rest_us(&self) -> Option<u64> {
+    /// How long a story runs until it stops again or ends, in milliseconds of screen time; `None` if that is not known,
+    /// or if the run has no narrator.
+    pub fn rest_ms(&self) -> Option<f64> {
         let now = self.now();
         let is_told = self.with(scene::is_told);
         let next = self.next_stop(now).map(|(at, _)| at.0);
         let end = || self.is_known().then(|| self.length_us());
         let until = next.or_else(end).filter(|_| is_told)?;
-        Some(until.saturating_sub(now.0))
+        Some(self.with_pacing(|pacing| pacing.screen_ms(SimTime(until)) - pacing.screen_ms(now)))
     }
 
     /// The next moment at which any promise is broken, as far as the runs are known.

@@ -1,7 +1,7 @@
 //! The beginning of a run as a recording: an SVG that moves by itself (SMIL), without any script.
 //!
 //! The page shows it until its code is loaded. It looks like the page itself: the same stage at the same size, with
-//! the same messages on the same paths. It ends when the first promise is broken, because the page stops there too.
+//! the same messages at the same pace. It ends when the first promise is broken, because the page stops there too.
 //!
 //! An element that is not visible is scaled to nothing. A change of `display` would do the same, but Firefox counts
 //! that as style, and the page's policy forbids it. Only elements that appear later have a `transform` attribute. So
@@ -22,7 +22,7 @@ use crate::index::SceneIndex;
 use crate::picture::{Stage, Wire};
 use crate::shape::Shape;
 use crate::stage::stage;
-use crate::timeline;
+use crate::timeline::{self, Pacing};
 use crate::words::{Caption, caption};
 
 /// The recorded beginning of a run.
@@ -34,6 +34,8 @@ pub struct Film {
     pub said: Vec<(f64, Caption)>,
     /// The length of the recording, in seconds.
     pub length_s: f64,
+    /// The moment of the run at which it ends.
+    pub end: SimTime,
 }
 
 /// The attribute of an element that is not visible at the beginning.
@@ -43,17 +45,16 @@ const SEEN_S: f64 = 0.05;
 /// A caption that would stay for a shorter time is left out, in seconds.
 const READ_S: f64 = 0.5;
 
-/// Records a scenario from its start up to the first broken promise, for a stage of this width and height in pixels.
-///
-/// `us_per_s` is how many microseconds of model time pass in one second of the recording.
-pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), us_per_s: f64) -> Film {
+/// Records a scenario from `start` up to the next broken promise, for a stage of this width and height in pixels.
+pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTime) -> Film {
     let mut run = run::open(Arc::clone(scenario), scenario.seed);
     let mut index = SceneIndex::new();
     run.seek(SimTime(u64::MAX));
-    let end = match run.violations().first() {
-        Some(violation) => moment_of(run.as_ref(), violation),
-        None => SimTime(timeline::length_us(run.as_ref())),
-    };
+    let pacing = Pacing::of(run.as_ref());
+    let end = (run.violations().iter())
+        .map(|violation| moment_of(run.as_ref(), violation))
+        .find(|at| *at > start)
+        .unwrap_or(SimTime(timeline::length_us(run.as_ref())));
     let broken = run.violations().iter();
     // If several promises are broken at once, the page lights the most telling one, which is the first in this
     // order.
@@ -61,10 +62,11 @@ pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), us_per_s: f64
         .filter(|violation| moment_of(run.as_ref(), violation) == end)
         .min_by_key(|violation| violation.promise)
         .cloned();
-    let seconds = |us: u64| us as f64 / us_per_s;
+    let seconds = |us: u64| (pacing.screen_ms(SimTime(us)) - pacing.screen_ms(start)) / 1000.0;
     let records = run.records().iter();
     let mut moments: Vec<SimTime> = records.map(|record| record.at).collect();
-    moments.retain(|at| *at < end);
+    moments.retain(|at| start < *at && *at < end);
+    moments.insert(0, start);
     moments.dedup();
     moments.push(end);
     let mut reel = Reel::default();
@@ -84,7 +86,7 @@ pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), us_per_s: f64
             }
         }
         let next = moments.get(place + 1);
-        let stays_s = next.map_or(f64::INFINITY, |next| seconds(next.0 - at.0));
+        let stays_s = next.map_or(f64::INFINITY, |next| seconds(next.0) - seconds(at.0));
         if place == 0 || stays_s >= SEEN_S {
             reel.take(seconds(at.0), groups(&stage));
             said.push((seconds(at.0), caption(run.as_ref(), &index, lit)));
@@ -94,13 +96,14 @@ pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), us_per_s: f64
     let mut picture = reel.written();
     picture.push_str("<g class=\"chip\">\n");
     for chip in &chips {
-        picture += &moving(chip, chip_radius, end.0, &seconds);
+        picture += &moving(chip, chip_radius, (start.0, end.0), &pacing, &seconds);
     }
     picture.push_str("</g>\n");
     Film {
         picture,
         said,
         length_s: seconds(end.0),
+        end,
     }
 }
 
@@ -253,21 +256,39 @@ fn set(shown: bool, from_s: f64, until_s: Option<f64>) -> String {
 }
 
 /// A message, from its sending to its end. If the recording ends first, the message stops there.
-fn moving(flight: &Flight, radius: f64, end_us: u64, seconds: &dyn Fn(u64) -> f64) -> String {
+fn moving(
+    flight: &Flight,
+    radius: f64,
+    (start_us, end_us): (u64, u64),
+    pacing: &Pacing,
+    seconds: &dyn Fn(u64) -> f64,
+) -> String {
     let trip = &flight.trip;
     let stays = trip.ends_us > end_us;
-    let until_us = trip.ends_us.min(end_us);
-    let (from_s, until_s) = (seconds(trip.sent_us), seconds(until_us));
+    let (from_us, until_us) = (trip.sent_us.max(start_us), trip.ends_us.min(end_us));
+    let (from_s, until_s) = (seconds(from_us), seconds(until_us));
     if until_s - from_s < if stays { 0.01 } else { SEEN_S } {
         return String::new();
     }
-    let Curve { from, bend, to } = flight.curve.between(0.0, trip.share(until_us as f64));
+    let (first, last) = (trip.share(from_us as f64), trip.share(until_us as f64));
+    let Curve { from, bend, to } = flight.curve.between(first, last);
+    // The message is faster or slower from each change of the pace on.
+    let changes = pacing.changes_after(SimTime(from_us));
+    let (mut times, mut points) = (String::new(), String::new());
+    for at in changes.take_while(|at| at.0 < until_us && first < last) {
+        times += &(hundredths((seconds(at.0) - from_s) / (until_s - from_s)) + ";");
+        points += &(hundredths((trip.share(at.0 as f64) - first) / (last - first)) + ";");
+    }
+    let keys = match times.is_empty() {
+        true => String::new(),
+        false => format!(" calcMode=\"linear\" keyTimes=\"0;{times}1\" keyPoints=\"0;{points}1\""),
+    };
     let [from, bend, to] = [from, bend, to].map(point);
     let shown = set(true, from_s, (!stays).then_some(until_s));
     let freeze = if stays { " fill=\"freeze\"" } else { "" };
     let class = flight.class();
     let mut out = format!(
-        "<g class=\"{class}\"{HIDDEN}>{shown}<animateMotion path=\"M{from}Q{bend} {to}\" begin=\"{}\" dur=\"{}\"{freeze}/>",
+        "<g class=\"{class}\"{HIDDEN}>{shown}<animateMotion path=\"M{from}Q{bend} {to}\" begin=\"{}\" dur=\"{}\"{keys}{freeze}/>",
         hundredths(from_s),
         hundredths(until_s - from_s),
     );
@@ -302,7 +323,7 @@ fn point(at: Point) -> String {
     format!("{} {}", tenths(at.x), tenths(at.y))
 }
 
-/// Seconds, rounded to a hundredth.
+/// Seconds or a share, rounded to a hundredth.
 fn hundredths(seconds: f64) -> String {
     let all = format!("{seconds:.2}");
     all.trim_end_matches('0').trim_end_matches('.').to_owned()

@@ -81,7 +81,7 @@ pub use events::{event_words, foremost_event, log_words};
 pub use fixes::{FixRow, Pair, fix_rows, shown_fixes};
 pub use flights::{ChipShape, Flight, Mark, Soon, flights, flights_of, marks, position, soon};
 pub use index::SceneIndex;
-pub use pace::{FLIGHT_MS, reading_ms, usual_flight_ms};
+pub use pace::reading_ms;
 pub use plain::plain_words;
 pub use records::is_quiet;
 pub use screens::{Screen, what_they_see};

@@ -1,4 +1,4 @@
-//! How fast a run is played. It depends on how long a write travels, and it decides how long something can be read.
+//! How long a text takes to read, in real time and roughly in model time.
 
 use replication::engine::delay::Delay;
 use replication::scenario::{ProtocolKind, Scenario};
@@ -6,14 +6,14 @@ use replication::scenario::{ProtocolKind, Scenario};
 /// How many words a second are read by somebody who learned English later.
 const WORDS_PER_S: f64 = 3.0;
 /// How long a usual flight takes on a page, in milliseconds. The eye can follow that.
-pub const FLIGHT_MS: f64 = 1250.0;
+const FLIGHT_MS: f64 = 1250.0;
 /// The smallest and the largest model time that passes on a page in a millisecond, in microseconds.
 const US_PER_MS: (f64, f64) = (100.0, 1_000.0);
-/// A page has only a few speeds, so time may pass faster there by this factor.
+/// A page hurries through silence, so time may pass faster there by about this factor.
 const FASTER: f64 = 1.5;
 
 /// How long a write usually travels to a replica, in milliseconds of model time.
-pub fn usual_flight_ms(scenario: &Scenario) -> f64 {
+fn usual_flight_ms(scenario: &Scenario) -> f64 {
     let network = &scenario.settings.network;
     match scenario.structure.kind {
         ProtocolKind::SingleLeader | ProtocolKind::MultiLeader => usual_ms(&network.replication),

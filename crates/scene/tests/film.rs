@@ -8,14 +8,14 @@ use std::fmt::Write;
 use std::path::Path;
 use std::sync::Arc;
 
+use replication::engine::time::SimTime;
 use replication::scenario::Scenario;
 use scene::film::{Film, film};
 
 /// The story on which the page opens.
 const OPENING: &str = include_str!("../../../scenarios/double-transfer.json");
-/// How much model time passes in a second of this story, in microseconds. The page shows this speed
-/// as 1/4×.
-const US_PER_S: f64 = 250_000.0;
+/// The moment of that story at which the page opens.
+const START: SimTime = SimTime::ZERO;
 /// The size of the stage on a desk with a window of 1440 by 900, and on a phone with one of 390 by 844.
 const SIZES: [(&str, (f64, f64)); 2] = [("on-desk", (816.0, 372.0)), ("on-phone", (390.0, 354.0))];
 /// The recording is between these lines of the page.
@@ -48,7 +48,7 @@ fn part_of_page() -> String {
     let scenario = Arc::new(scenario);
     let films: Vec<Film> = SIZES
         .iter()
-        .map(|(_, size)| film(&scenario, *size, US_PER_S))
+        .map(|(_, size)| film(&scenario, *size, START))
         .collect();
     let mut out = "<div class=\"caption\">\n".to_owned();
     for (place, (from_s, words)) in films[0].said.iter().enumerate() {
@@ -68,11 +68,24 @@ fn part_of_page() -> String {
         };
         let _ = writeln!(
             out,
-            "<svg class=\"scene film {class}\"{display} viewBox=\"0 0 {width} {height}\" data-us-per-s=\"{US_PER_S}\" data-end-us=\"{}\" role=\"img\" aria-label=\"Alice, a leader, and the two followers to which it copies what she writes\">\n{}</svg>",
-            (film.length_s * US_PER_S).round(),
-            film.picture
+            "<svg class=\"scene film {class}\"{display} viewBox=\"0 0 {width} {height}\" data-start-us=\"{}\" data-end-us=\"{}\" role=\"img\" aria-label=\"Alice, a leader, and the two followers to which it copies what she writes\">\n{}</svg>",
+            START.0, film.end.0, film.picture
         );
     }
     out += "</div>\n";
     out
+}
+
+#[test]
+fn a_recording_from_just_before_the_payment_reaches_the_broken_promise_within_four_seconds() {
+    let scenario = Arc::new(Scenario::from_bytes(OPENING.as_bytes()).unwrap());
+    let from = |start| film(&scenario, SIZES[0].1, start);
+    let (whole, later) = (from(SimTime::ZERO), from(SimTime(800_000)));
+    assert_eq!(later.end, whole.end);
+    assert!(
+        later.length_s < whole.length_s.min(4.0),
+        "{}",
+        later.length_s
+    );
+    assert!(!later.picture.contains("begin=\"-"));
 }

@@ -7,7 +7,7 @@ test.beforeEach(async ({ page }) => {
   // The whole run is known, and the cursor is in the middle.
   await scrub(page, 1);
   await scrub(page, 0.3);
-  const unfold = page.getByRole('button', { name: 'Who sent what to whom, and when' });
+  const unfold = page.getByRole('button', { name: 'Diagram', exact: true });
   if ((await unfold.getAttribute('aria-expanded')) === 'false') await unfold.click();
   await expect(page.locator('.lane').first()).toBeAttached();
 });

@@ -17,7 +17,7 @@ for (const [address, heading] of [
 test('nothing keeps people out where a promise was broken, with everything unfolded', async ({ page, axe }) => {
   await open(page);
   await unfoldKnobs(page);
-  const diagram = page.getByRole('button', { name: 'Who sent what to whom, and when' });
+  const diagram = page.getByRole('button', { name: 'Diagram', exact: true });
   if ((await diagram.getAttribute('aria-expanded')) === 'false') await diagram.click();
   const folded = page.locator('.knobs details:not([open]) > summary');
   while ((await folded.count()) > 0) await folded.first().click();

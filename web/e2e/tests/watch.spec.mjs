@@ -16,12 +16,12 @@ test('opens on the double transfer, with one sentence and one button', async ({ 
 test('pauses by itself where the promise is broken, and says who was told what', { tag: '@firefox' }, async ({ page, axe }) => {
   await playFast(page);
 
-  await expect(page.getByText('Paused: a promise was broken.')).toBeVisible();
+  await expect(page.locator('.play')).toHaveText('Go on');
   const card = page.locator('.violation-card');
   await expect(card.getByRole('heading')).toContainText('Alice');
   await expect(card).toContainText('“done”');
   await expect(card).toContainText('Read your writes');
-  const moment = (await page.locator('[data-now-us]').textContent()).replace('t = ', '');
+  const moment = (await page.locator('[data-now-us]').textContent()).trim();
   await expect(card).toContainText(`at ${moment}`);
   await expect(page.locator('.promise.broken').first()).toContainText('Read your writes');
   await expect(page.locator('.node.bad')).toHaveCount(1);
@@ -33,7 +33,7 @@ test('pauses by itself where the promise is broken, and says who was told what',
   await expect(page.locator('.play')).toHaveText('Pause');
 });
 
-test('time stops where each promise of the story is first broken, and who jumps there is told so', { tag: '@once' }, async ({ page }) => {
+test('time stops where each promise of the story is first broken, and a button leads back to each broken promise', { tag: '@once' }, async ({ page }) => {
   await page.goto('./#split-brain');
   await expect(page.locator('[data-run-title="Split brain"] [data-stage-ready]')).toBeVisible();
   const card = page.locator('.violation-card');
@@ -41,7 +41,7 @@ test('time stops where each promise of the story is first broken, and who jumps 
   const told = new Set();
   for (;;) {
     await playFast(page);
-    if ((await page.locator('.paused-note').count()) === 0) break;
+    if ((await page.locator('.play').textContent()) !== 'Go on') break;
     stops_us.push(await now_us(page));
     const time = await card.locator('.time').first().innerText();
     for (const name of [time.split(' · ')[0], ...(await card.locator('.also button').allInnerTexts())]) told.add(name);
@@ -55,15 +55,12 @@ test('time stops where each promise of the story is first broken, and who jumps 
   await page.getByRole('button', { name: 'Previous broken promise' }).click();
   // The promise that only has a mark is broken later.
   expect(await now_us(page)).toBeGreaterThan(stops_us.at(-1));
-  await expect(page.getByText('Here a promise is broken.')).toBeVisible();
-  await page.getByRole('button', { name: '◂ step' }).click();
-  await expect(page.getByText('Here a promise is broken.')).toHaveCount(0);
+  await expect(card).toContainText('Linearizable');
 });
 
 test('that a promise was broken comes into sight on a small screen too', async ({ page }) => {
   await page.setViewportSize({ width: page.viewportSize().width, height: 620 });
   await playFast(page);
-  await expect(page.locator('.paused-note')).toBeInViewport({ ratio: 1 });
   // The whole card is visible. The ratio is not quite 1, because the browser divides two areas in single precision.
   await expect(page.locator('[data-place=n2] .body')).toBeInViewport({ ratio: 0.999999 });
 });
@@ -112,7 +109,7 @@ test('the scrubber goes anywhere', { tag: '@desk' }, async ({ page }) => {
 });
 
 test('a click in the diagram goes to its moment', { tag: '@firefox' }, async ({ page, axe }) => {
-  const unfold = page.getByRole('button', { name: 'Who sent what to whom, and when' });
+  const unfold = page.getByRole('button', { name: 'Diagram', exact: true });
   if ((await unfold.getAttribute('aria-expanded')) === 'false') await unfold.click();
   const lanes = page.locator('.lanes');
   await expect(lanes.locator('.lane')).toHaveCount(4);

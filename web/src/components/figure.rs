@@ -5,8 +5,8 @@ use yew::prelude::*;
 
 use crate::components::caption::caption;
 use crate::components::in_turn::in_turn;
+use crate::components::player::transport;
 use crate::components::stage::Stage;
-use crate::components::transport::transport;
 use crate::desk::{Desk, Part};
 use crate::late::{Asked, Late, View};
 use crate::platform;
@@ -40,9 +40,7 @@ pub fn Figure(props: &Props) -> Html {
             if !props.is_small && desk.store().scenario.goal.is_some() {
                 <Asked desk={desk.clone()} view={View::Exercise}/>
             }
-            if !props.is_small && desk.store().explores {
-                <Late desk={desk.clone()} view={View::Diagram}/>
-            } else if !props.is_small {
+            if !props.is_small && !desk.store().explores {
                 <div class="diagram about">
                     <h2>{ "See what goes wrong when a database copies your data." }</h2>
                     if !story.is_empty() {
@@ -50,7 +48,7 @@ pub fn Figure(props: &Props) -> Html {
                     }
                     <p class="summary"><a href="learn.html">{ "Learn it step by step, in eight short chapters" }</a></p>
                 </div>
-            } else if !platform::is_framed() {
+            } else if props.is_small && !platform::is_framed() {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
                 <Late desk={desk.clone()} view={View::Promises}/>
             }

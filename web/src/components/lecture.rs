@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::components::transport::idle;
+use crate::components::player::idle;
 use crate::desk::Desk;
 
 /// The buttons: back, on, start again, and leave.

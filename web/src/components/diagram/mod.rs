@@ -29,27 +29,18 @@ use tools::tools;
 
 /// With more lanes than this, the diagram is higher.
 const LANES_LOW: usize = 8;
-/// The diagram is open at first on these screens, which have room for it below the stage.
-const ROOMY: &str = "(min-width: 1120px) and (min-height: 820px)";
 /// How near to a thing a mouse has to be, in pixels.
 const REACH: f64 = 7.0;
 /// How near to a thing a finger has to be, in pixels.
 const REACH_FINGER: f64 = 14.0;
 
-/// The diagram, under a heading that folds it.
+/// The diagram, with its tools.
 #[component]
 pub fn Diagram(props: &Turning) -> Html {
-    let open = use_state(|| platform::matches_media(ROOMY));
-    let onclick = {
-        let open = open.clone();
-        Callback::from(move |_: MouseEvent| open.set(!*open))
-    };
     html! {
         <div class="diagram">
-            <button type="button" class="quiet unfold" aria-expanded={if *open { "true" } else { "false" }} {onclick}>
-                { "Who sent what to whom, and when" }
-            </button>
-            if *open { <Opened desk={props.desk.clone()} part={props.part}/> }
+            <p class="diagram-title">{ "Who sent what to whom, and when" }</p>
+            <Opened desk={props.desk.clone()} part={props.part}/>
         </div>
     }
 }

@@ -1,4 +1,7 @@
-//! The scrubber's markers, and stepping from event to event.
+//! The time line: its markers, its strip, its pacing, and stepping from event to event.
+
+mod pacing;
+mod strip;
 
 use std::mem::discriminant;
 
@@ -13,6 +16,8 @@ use crate::index::SceneIndex;
 use crate::moment::Moment;
 use crate::quantity::moment;
 use crate::tone::Tone;
+pub use pacing::{Pacing, hop_us};
+pub use strip::{BARS_MAX, Bar, BarKind, Lane, Scale, Strip, Stripe};
 
 /// A marker on the scrubber.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,0 +1,8 @@
+//! How a run is played: the clock that moves the cursor, its speed, where it stops, and when the page is drawn.
+//!
+//! How much time each moment gets on the screen is decided by [`scene::timeline::Pacing`].
+
+pub mod clock;
+pub mod speed;
+pub mod stops;
+pub mod turns;

@@ -1,0 +1,235 @@
+//! Pacing: how much time on the screen each stretch of model time gets.
+//!
+//! A *hop* is the flight of a message that matters. Each hop gets enough time to be seen, however short it is, and hops
+//! that overlap share their time. Silence is hurried through. In a busy run nobody can follow single hops, so time
+//! passes evenly there.
+//!
+//! The result is a piecewise linear function. It only reads records, and each of them once.
+
+use std::collections::VecDeque;
+
+use replication::engine::time::SimTime;
+use replication::ids::Place;
+use replication::run::Run;
+use replication::scenario::Scenario;
+use replication::trace::{Kind, MessageKind, Record};
+
+use crate::records::{Message, is_chatter};
+
+/// The least time that a hop is on the screen, in milliseconds.
+const HOP_MS_MIN: f64 = 500.0;
+/// The most time that a hop asks for, in milliseconds.
+const HOP_MS_MAX: f64 = 1200.0;
+/// Between these limits a hop is shown four times slower than it is, so that a slow link looks slow.
+const HOP_MS_PER_US: f64 = 0.004;
+/// The most time for a stretch without hops, in milliseconds.
+const SILENCE_MS_MAX: f64 = 500.0;
+/// The pace of a short silence, of a busy run, and of what is not known yet: half of real time.
+const EVEN_MS_PER_US: f64 = 0.002;
+/// A run is busy while it has more than this many hops within [`BUSY_US`].
+const BUSY_HOPS: usize = 200;
+const BUSY_US: u64 = 4_000_000;
+
+/// A mapping between model time and screen time, for one run or for several that share a cursor.
+///
+/// Screen time is in milliseconds since the start of the run, at the usual speed.
+#[derive(Clone, Debug, Default)]
+pub struct Pacing {
+    /// Stretches of constant pace, in order and without gaps, from 0. Time passes evenly after the last one.
+    segments: Vec<Segment>,
+    /// What later records can't change: the number of segments, and the last of them as it was then.
+    settled: (usize, Segment),
+    /// The hops that are on the wire at the end of the settled part, without those that ask for nothing more than
+    /// another one does. So each ends later than the one before, and is faster.
+    on_wire: Vec<Hop>,
+    /// When the last hops began, the oldest first.
+    recent_us: VecDeque<u64>,
+    /// For each run: how many records were read, and the last of them.
+    read: Vec<(usize, Option<Record>)>,
+}
+
+/// A stretch of constant pace, by its end.
+#[derive(Clone, Copy, Debug, Default)]
+struct Segment {
+    end_us: u64,
+    end_ms: f64,
+    ms_per_us: f64,
+}
+
+/// A hop, and the pace that it asks for until it ends.
+#[derive(Clone, Copy, Debug)]
+struct Hop {
+    end_us: u64,
+    ms_per_us: f64,
+}
+
+impl Pacing {
+    /// The pacing of a run, as far as it is known.
+    pub fn of(run: &dyn Run) -> Self {
+        let mut pacing = Pacing::default();
+        pacing.update(&[run]);
+        pacing
+    }
+
+    /// Takes in the records that are new since the last call. If it is shown other runs, it starts again.
+    pub fn update(&mut self, runs: &[&dyn Run]) {
+        let is_same = |(run, (count, last)): (&&dyn Run, &(usize, Option<Record>))| {
+            last.is_none() || run.records().get(count - 1) == last.as_ref()
+        };
+        if runs.len() != self.read.len() || !runs.iter().zip(&self.read).all(is_same) {
+            *self = Pacing::default();
+            self.read.resize(runs.len(), (0, None));
+        }
+        let (count, last) = self.settled;
+        self.segments.truncate(count.saturating_sub(1));
+        self.segments.extend((count > 0).then_some(last));
+        while let Some((number, record)) = self.next_record(runs) {
+            self.read[number] = (record.seq.index() + 1, Some(*record));
+            if let Some(flight_us) = hop_us(record, runs[number].scenario()) {
+                self.add_hop(record.at.0, flight_us, BUSY_HOPS * runs.len());
+            }
+        }
+        self.settled = (self.segments.len(), self.last());
+
+        // The rest holds only until more records are known.
+        let known_us = runs.iter().map(|run| match run.ended() {
+            Some((_, end)) => end.0,
+            None => run.records().last().map_or(0, |record| record.at.0),
+        });
+        let on_wire = self.on_wire.clone();
+        let landed_us = on_wire.last().map_or(0, |hop| hop.end_us);
+        self.extend_to(known_us.fold(landed_us, u64::max));
+        self.on_wire = on_wire;
+    }
+
+    /// When a moment is on the screen.
+    pub fn screen_ms(&self, at: SimTime) -> f64 {
+        let next = self.segments.partition_point(|of| of.end_us <= at.0);
+        let (start, ms_per_us) = self.segment(next);
+        start.end_ms + (at.0 - start.end_us) as f64 * ms_per_us
+    }
+
+    /// The moment that is on the screen at a time.
+    pub fn moment(&self, screen_ms: f64) -> SimTime {
+        let next = self.segments.partition_point(|of| of.end_ms <= screen_ms);
+        let (start, ms_per_us) = self.segment(next);
+        // Without the small addition, rounding could turn the screen time of a moment into the moment before it.
+        let within_us = (screen_ms - start.end_ms) / ms_per_us + 0.001;
+        SimTime(start.end_us.saturating_add(within_us as u64))
+    }
+
+    /// The moments after `at` at which the pace changes, in order.
+    pub fn changes_after(&self, at: SimTime) -> impl Iterator<Item = SimTime> {
+        let next = self.segments.partition_point(|of| of.end_us <= at.0);
+        self.segments[next..].iter().map(|of| SimTime(of.end_us))
+    }
+
+    /// The segment before the one with this number, and the pace after it.
+    fn segment(&self, number: usize) -> (Segment, f64) {
+        let before = number.checked_sub(1).map(|before| self.segments[before]);
+        let own = self.segments.get(number);
+        let ms_per_us = own.map_or(EVEN_MS_PER_US, |own| own.ms_per_us);
+        (before.unwrap_or_default(), ms_per_us)
+    }
+
+    fn last(&self) -> Segment {
+        self.segments.last().copied().unwrap_or_default()
+    }
+
+    /// The earliest record that was not read yet, and the number of its run. `None` if a run may still get an earlier
+    /// one.
+    fn next_record<'a>(&self, runs: &[&'a dyn Run]) -> Option<(usize, &'a Record)> {
+        let mut earliest: Option<(usize, &Record)> = None;
+        for (number, run) in runs.iter().enumerate() {
+            match run.records().get(self.read[number].0) {
+                Some(record) if earliest.is_none_or(|(_, other)| record.at < other.at) => {
+                    earliest = Some((number, record));
+                }
+                None if run.ended().is_none() => return None,
+                _ => {}
+            }
+        }
+        earliest
+    }
+
+    fn add_hop(&mut self, sent_us: u64, flight_us: u64, busy_hops: usize) {
+        self.extend_to(sent_us);
+        self.recent_us.push_back(sent_us);
+        let is_full = self.recent_us.len() > busy_hops;
+        let oldest_us = is_full.then(|| self.recent_us.pop_front()).flatten();
+        let is_busy = oldest_us.is_some_and(|oldest_us| sent_us - oldest_us < BUSY_US);
+        let length_us = flight_us as f64;
+        let hop = Hop {
+            end_us: sent_us + flight_us,
+            ms_per_us: match is_busy {
+                true => EVEN_MS_PER_US.min(HOP_MS_MAX / length_us),
+                false => (length_us * HOP_MS_PER_US).clamp(HOP_MS_MIN, HOP_MS_MAX) / length_us,
+            },
+        };
+        let covers = |a: &Hop, b: &Hop| a.end_us >= b.end_us && a.ms_per_us >= b.ms_per_us;
+        if !self.on_wire.iter().any(|other| covers(other, &hop)) {
+            self.on_wire.retain(|other| !covers(&hop, other));
+            let place = self.on_wire.partition_point(|of| of.end_us < hop.end_us);
+            self.on_wire.insert(place, hop);
+        }
+    }
+
+    /// Adds segments up to a moment. The slowest hop on the wire sets the pace.
+    fn extend_to(&mut self, until_us: u64) {
+        while let Some(hop) = self.on_wire.first().copied() {
+            self.push(hop.end_us.min(until_us), hop.ms_per_us);
+            if hop.end_us > until_us {
+                return;
+            }
+            self.on_wire.remove(0);
+        }
+        let silence_us = until_us.saturating_sub(self.last().end_us) as f64;
+        self.push(until_us, EVEN_MS_PER_US.min(SILENCE_MS_MAX / silence_us));
+    }
+
+    fn push(&mut self, end_us: u64, ms_per_us: f64) {
+        let last = self.last();
+        if end_us <= last.end_us {
+            return;
+        }
+        if last.ms_per_us == ms_per_us {
+            self.segments.pop();
+        }
+        self.segments.push(Segment {
+            end_us,
+            end_ms: last.end_ms + (end_us - last.end_us) as f64 * ms_per_us,
+            ms_per_us,
+        });
+    }
+}
+
+/// If a hop begins with a record: how long it is on the wire, in microseconds.
+pub fn hop_us(record: &Record, scenario: &Scenario) -> Option<u64> {
+    let flight_us = match record.kind {
+        // A message that is held up arrives later than its sending said.
+        Kind::Delayed { ends } => ends.0.saturating_sub(record.at.0),
+        _ => {
+            let message = Message::of(record)?;
+            // Copies compare their data again and again. Only the answer that they differ matters.
+            let is_routine = message.kind == MessageKind::Compare
+                || is_chatter(message.kind, message.carries.op.is_none());
+            if is_routine || !is_drawn(&message, scenario) {
+                return None;
+            }
+            // A lost message goes only half of its way.
+            message.flight_us / if message.lost { 2 } else { 1 }
+        }
+    };
+    (flight_us > 0).then_some(flight_us)
+}
+
+/// Whether the stage shows a message. It leaves out a proxy, and so the way between a client and the proxy.
+fn is_drawn(message: &Message, scenario: &Scenario) -> bool {
+    let Some(proxy) = scenario.structure.proxy() else {
+        return true;
+    };
+    !matches!(
+        (message.from, message.to),
+        (Place::Client(_), Place::Node(node)) | (Place::Node(node), Place::Client(_)) if node == proxy
+    )
+}

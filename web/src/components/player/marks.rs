@@ -1,0 +1,44 @@
+//! Draws the marks on the time line, which [`controls::marks`] names.
+//!
+//! A click goes to the moment of a mark. With the keyboard, visitors go from event to event, or from one broken promise
+//! to the next.
+
+use controls::marks::{self, Mark, Shape};
+use replication::engine::time::SimTime;
+use scene::timeline::Scale;
+use yew::prelude::*;
+
+use crate::desk::Desk;
+use crate::paint::number;
+use crate::stories;
+
+/// The marks of a desk's run, and of the one beside it.
+pub fn marks(desk: &Desk, scale: Scale<'_>) -> Html {
+    let mut marks = marks::marks(desk.player(), &desk.store().branches, shows_all(desk));
+    marks.retain(|mark| !desk.is_exam || mark.shape != Shape::Broken);
+    html! { <svg class="marks">{ for marks.iter().map(|each| mark(each, scale, desk)) }</svg> }
+}
+
+/// Whether broken promises that the story is not about are shown too.
+pub fn shows_all(desk: &Desk) -> bool {
+    desk.store().explores && !stories::is_small()
+}
+
+/// A place on the time line, from 0 to 1, as a length for SVG.
+pub fn percent(place: f64) -> String {
+    format!("{}%", number(place * 100.0))
+}
+
+fn mark(mark: &Mark, scale: Scale<'_>, desk: &Desk) -> Html {
+    let (class, d) = mark.shape.drawn();
+    let at = SimTime(mark.at_us);
+    html! {
+        <svg x={percent(scale.place(at))} y={mark.below.then_some("100%")} overflow="visible">
+            <g class={mark.below.then_some("below")} onclick={desk.does(move |desk| desk.wait_at(at))}>
+                <title>{ &mark.words }</title>
+                <path class="hit" d={mark.shape.hit()}/>
+                <path {class} {d}/>
+            </g>
+        </svg>
+    }
+}

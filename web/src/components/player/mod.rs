@@ -1,0 +1,88 @@
+//! The player, for one run or for two side by side: the main button, the time line, and more tools on request.
+//!
+//! This file has what the first seconds need. The other files are in a later part of the program.
+
+mod marks;
+mod notices;
+pub mod timeline;
+pub mod tools;
+
+use replication::engine::time::SimTime;
+use scene::quantity::{clock, moment};
+use yew::prelude::*;
+
+use crate::desk::Desk;
+use crate::late::{Late, View};
+use crate::platform;
+use crate::store::Stopped;
+use crate::stories;
+
+/// The number of places on the scrubber.
+const PLACES: u64 = 2000;
+
+const PLAY: &str = "M2 0.5L13 7L2 13.5z";
+const PAUSE: &str = "M2 1h3.6v12H2zM8.4 1H12v12H8.4z";
+const AGAIN: &str = "M7 1a6 6 0 1 0 6 6h-2.2A3.8 3.8 0 1 1 7 3.2V6l4.4-3.6L7-1z";
+
+/// The player of a desk.
+pub fn transport(desk: &Desk) -> Html {
+    let store = desk.store();
+    let player = desk.player();
+    let (now, length_us) = (player.now(), player.length_us());
+    // The keys move in equal steps of model time, which is what a screen reader says.
+    let place_us = length_us.div_ceil(PLACES).max(1);
+    let on_scrub = {
+        let desk = desk.clone();
+        Callback::from(move |event: InputEvent| {
+            if let Some(place) = platform::changed::<u64>(&event) {
+                desk.seek(SimTime(place * place_us));
+            }
+        })
+    };
+    let (play, picture) = match (store.playing, store.stopped, player.over().is_some()) {
+        (true, _, _) => ("Pause", PAUSE),
+        (false, _, true) => ("Play again", AGAIN),
+        (false, Some(Stopped::Violation), _) => ("Go on", PLAY),
+        (false, Some(Stopped::Told), _) => ("Next", PLAY),
+        _ => ("Play", PLAY),
+    };
+    let class = match shows_tools(desk) {
+        true => "transport with-tools",
+        false => "transport",
+    };
+    html! {
+        <div {class} role="group" aria-label="Player">
+            <button type="button" class="primary play" onclick={desk.does(Desk::toggle)}>
+                <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
+                <span>{ play }</span>
+            </button>
+            <div class="scrub">
+                <Late desk={desk.clone()} view={View::Timeline}/>
+                <input
+                    type="range"
+                    aria-label="Moment of the run"
+                    min="0"
+                    max={length_us.div_ceil(place_us).to_string()}
+                    step="1"
+                    value={(now.0 / place_us).to_string()}
+                    aria-valuetext={moment(now.0)}
+                    oninput={on_scrub}
+                />
+            </div>
+            <span class="time" data-now-us={now.0.to_string()}>{ clock(now.0) }</span>
+            <Late desk={desk.clone()} view={View::PlayerTools}/>
+        </div>
+    }
+}
+
+/// Whether the tools are always in sight. First visitors need few buttons, but visitors who compare two runs need all.
+fn shows_tools(desk: &Desk) -> bool {
+    let store = desk.store();
+    (store.explores || store.beside.is_some()) && !stories::is_small()
+}
+
+/// The value of `aria-disabled` for a button that does nothing now. The button is not really disabled: if the visitor
+/// has just pressed it, that would take away the focus.
+pub fn idle(is_idle: bool) -> &'static str {
+    if is_idle { "true" } else { "false" }
+}

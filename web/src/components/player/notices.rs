@@ -1,0 +1,50 @@
+//! The notices of the player: why the run has stopped, and what the visitor can do next.
+
+use yew::prelude::*;
+
+use crate::components::ended::ended;
+use crate::components::making::Making;
+use crate::desk::Desk;
+use crate::progress::{self, Onward};
+use crate::store::Stopped;
+use crate::{platform, stories};
+
+/// The notices that hold at the cursor. Usually there are none.
+pub fn notices(desk: &Desk) -> Html {
+    let store = desk.store();
+    let undo = {
+        let desk = desk.clone();
+        Callback::from(move |event: MouseEvent| {
+            let figure = platform::around(&event, "[data-figure]");
+            desk.undo();
+            // The button disappears with its run. The next step is to play, so the player gets the focus.
+            platform::focus_on_player(figure);
+        })
+    };
+    html! {
+        <div class="notice-row">
+            <Making desk={desk.clone()}/>
+            { status(desk) }
+            if let Some(notice) = &store.notice { <span class="notice-words">{ notice }</span> }
+            if store.branches.parent().is_some() && store.beside.is_none() {
+                <button type="button" class="link" onclick={undo}>{ "Undo your last change" }</button>
+                <button type="button" class="link" onclick={desk.does(Desk::compare_with_parent)}>{ "Compare with the previous run" }</button>
+            }
+            if progress::is_at_end(desk) && !stories::is_small() { <Onward desk={desk.clone()}/> }
+        </div>
+    }
+}
+
+/// Why the run has stopped, if the caption does not say it.
+fn status(desk: &Desk) -> Html {
+    let (store, player) = (desk.store(), desk.player());
+    if store.stopped == Some(Stopped::Violation) && player.is_pair() {
+        return html! { <><strong class="paused-note">{ "Paused: a promise was broken." }</strong>{ ended(desk) }</> };
+    }
+    // The narration already says how the story ended.
+    let is_said = !store.explores && desk.with(scene::is_told);
+    match player.over().is_some() && !is_said {
+        true => ended(desk),
+        false => Html::default(),
+    }
+}

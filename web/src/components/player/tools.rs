@@ -1,0 +1,119 @@
+//! The player's other controls: speed, steps, branches and the diagram. A first visitor opens them with one button.
+
+use controls::playback::speed::Speed;
+use replication::engine::time::SimTime;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::notices::notices;
+use super::{idle, shows_tools};
+use crate::desk::{Desk, OfDesk};
+use crate::flow::waits;
+use crate::late::{Late, View};
+use crate::{platform, stories};
+
+/// These screens have room for the diagram below the stage.
+const ROOMY: &str = "(min-width: 1120px) and (min-height: 820px)";
+
+/// Everything in the player but the main button and the time line.
+#[component]
+pub fn PlayerTools(props: &OfDesk) -> Html {
+    let desk = &props.desk;
+    let store = desk.store();
+    let is_open = use_state_eq(|| false);
+    let opener = use_node_ref();
+    let is_roomy = *use_state(|| platform::matches_media(ROOMY));
+    // Whether the diagram is open, once the visitor has chosen that.
+    let chosen = use_state_eq(|| None::<bool>);
+
+    let is_single = store.beside.is_none() && !stories::is_small();
+    let has_diagram = is_single && chosen.unwrap_or(store.explores && is_roomy);
+    let to_diagram = is_single.then(|| {
+        let (chosen, is_open) = (chosen.setter(), is_open.setter());
+        let onclick = Callback::from(move |_: MouseEvent| {
+            chosen.set(Some(!has_diagram));
+            is_open.set(false);
+        });
+        html! { <button type="button" class="to-diagram" aria-expanded={has_diagram.to_string()} {onclick}>{ "Diagram" }</button> }
+    });
+    let toggle = {
+        let is_open = is_open.clone();
+        Callback::from(move |_: MouseEvent| is_open.set(!*is_open))
+    };
+    let onkeydown = {
+        let (is_open, opener) = (is_open.clone(), opener.clone());
+        Callback::from(move |event: KeyboardEvent| {
+            if *is_open && event.key() == "Escape" {
+                event.stop_propagation();
+                is_open.set(false);
+                platform::focus(opener.cast::<Element>());
+            }
+        })
+    };
+    let speed = store.speed.written();
+    html! {
+        <>
+            if !shows_tools(desk) {
+                <button
+                    type="button"
+                    class="to-tools"
+                    ref={opener}
+                    aria-label={format!("{speed}: speed and steps")}
+                    title="Speed and steps"
+                    aria-expanded={is_open.to_string()}
+                    onclick={toggle}
+                    onkeydown={onkeydown.clone()}
+                >{ speed }</button>
+            }
+            if shows_tools(desk) || *is_open {
+                <div class="player-tools" {onkeydown}>
+                    { steps(desk) }
+                    { speed_slider(desk) }
+                    if is_single && desk.with(scene::is_told) { { waits(desk) } }
+                    // A phone has no room for it beside the time line.
+                    { to_diagram.clone() }
+                    if is_single { <Late desk={desk.clone()} view={View::Branches}/> }
+                </div>
+            }
+            { to_diagram }
+            { notices(desk) }
+            if has_diagram { <Late desk={desk.clone()} view={View::Diagram}/> }
+        </>
+    }
+}
+
+fn steps(desk: &Desk) -> Html {
+    let player = desk.player();
+    let at_start = player.now() == SimTime::ZERO;
+    let mut broken = player.each(|run, _| !run.violations().is_empty());
+    html! {
+        <>
+            <button type="button" class="icon to-start" aria-label="To the start" title="To the start" aria-disabled={idle(at_start)} onclick={desk.does(Desk::restart)}>{ "|◂" }</button>
+            <button type="button" aria-disabled={idle(at_start)} onclick={desk.does(Desk::step_back)}>{ "◂ step" }</button>
+            <button type="button" aria-disabled={idle(player.over().is_some())} onclick={desk.does(Desk::step)}>{ "step ▸" }</button>
+            if broken.any(|is_broken| is_broken) {
+                <button type="button" class="icon" aria-label="Previous broken promise" title="Previous broken promise (Shift+N)" aria-disabled={idle(player.violation_behind().is_none())} onclick={desk.does(Desk::previous_violation)}>{ "◂ ✗" }</button>
+                <button type="button" class="icon" aria-label="Next broken promise" title="Next broken promise (N)" aria-disabled={idle(player.is_known() && player.violation_ahead().is_none())} onclick={desk.does(Desk::next_violation)}>{ "✗ ▸" }</button>
+            }
+        </>
+    }
+}
+
+fn speed_slider(desk: &Desk) -> Html {
+    let speed = desk.store().speed;
+    let desk = desk.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        if let Some(step) = platform::changed(&event) {
+            desk.pace(Speed::at(step));
+        }
+    });
+    html! {
+        <span class="speed">
+            <label>
+                { "Speed" }
+                <input type="range" min="0" max={Speed::LAST.to_string()} step="1" value={speed.step().to_string()} aria-valuetext={speed.written()} {oninput}/>
+            </label>
+            <output>{ speed.written() }</output>
+        </span>
+    }
+}
