@@ -195,9 +195,6 @@ pub fn bring_into_sight(element: &Element) {
     element.scroll_into_view_with_scroll_into_view_options(&options);
 }
 
-/// The height of a window that has no room for a whole stage and its player, in pixels. It may be a large one, enlarged.
-const LOW: f64 = 500.0;
-
 /// How far the page is scrolled down, in pixels.
 pub fn scrolled() -> f64 {
     let window = web_sys::window();

@@ -29,9 +29,6 @@ test('a read of a few milliseconds is a bar, and a drag over it moves the cursor
   await expect.poll(() => now_us(page)).toBeGreaterThan(from_us);
   const until_us = await now_us(page);
   expect(until_us - from_us).toBeLessThan(100_000);
-
-  await page.keyboard.press('Home');
-  await expect.poll(() => now_us(page)).toBe(0);
 });
 
 test('the speed button opens the tools, and Escape closes them', async ({ page, axe }) => {

@@ -69,9 +69,6 @@ fn follow(desk: &Desk, area: &HtmlElement, event: &PointerEvent, is_press: bool)
             return;
         }
         let _ = area.set_pointer_capture(pointer);
-        // The arrow keys go on from here, as after a click on any slider.
-        event.prevent_default();
-        platform::focus(area.next_element_sibling());
     } else if !area.has_pointer_capture(pointer) {
         return;
     }

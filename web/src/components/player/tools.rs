@@ -68,10 +68,10 @@ pub fn PlayerTools(props: &OfDesk) -> Html {
             if shows_tools(desk) || *is_open {
                 <div class="player-tools" {onkeydown}>
                     { steps(desk) }
-                    { speed_slider(desk) }
-                    if is_single && desk.with(scene::is_told) { { waits(desk) } }
                     // A phone has no room for it beside the time line.
                     { to_diagram.clone() }
+                    { speed_slider(desk) }
+                    if is_single && desk.with(scene::is_told) { { waits(desk) } }
                     if is_single { <Late desk={desk.clone()} view={View::Branches}/> }
                 </div>
             }
