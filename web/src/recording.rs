@@ -1,9 +1,10 @@
-//! A recording of the first story plays until the program is loaded. Then the run continues from the same moment.
+//! A recording of the playground plays until the program is loaded. Then the run continues from the same moment.
 //!
 //! `scene::film` made the recording. `web/boot.js` shows it, and removes it as soon as the stage is drawn.
 
 use std::cell::Cell;
 
+use controls::playground::START;
 use replication::engine::time::SimTime;
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, SvgsvgElement};
@@ -56,6 +57,7 @@ pub fn use_recording(desk: &Desk) {
 /// Moves the cursor to the moment of the recording, and stops the recording. Returns whether time should run.
 fn take_over(player: &Player) -> bool {
     let Some(film) = film() else {
+        player.seek(START);
         return false;
     };
     // These attributes are whole numbers, because the code that parses fractions is large.
@@ -68,10 +70,15 @@ fn take_over(player: &Player) -> bool {
     let end = SimTime(u64::from(number("data-end-us")).saturating_sub(1));
     END.set(Some(end));
     if platform::prefers_still() {
+        player.seek(START);
         return false;
     }
-    let us_per_s = number("data-us-per-s");
-    let at = SimTime((f64::from(film.get_current_time()) * f64::from(us_per_s)) as u64);
+    // The pacing is only that of the recording once the run is known as far as the recording goes.
+    while !player.is_known_at(end) {
+        player.look_ahead(&platform::now_ms);
+    }
+    let played_ms = f64::from(film.get_current_time()) * 1000.0;
+    let at = player.with_pacing(|pacing| pacing.moment(pacing.screen_ms(START) + played_ms));
     let runs = !film.animations_paused();
     film.pause_animations();
     // The page plays the last part itself, and says why it stops there.

@@ -15,9 +15,9 @@ use scene::{Branch, Branches};
 
 use crate::editing::anchor::Anchor;
 use crate::lamps::Tally;
+use crate::playback::speed::Speed;
+pub use crate::playback::stops::Stopped;
 use crate::playground::is_round;
-use crate::speed::Speed;
-pub use crate::stops::Stopped;
 
 /// What the visitor wants.
 #[derive(Clone)]
@@ -233,7 +233,7 @@ impl Store {
         Store {
             revision: 0,
             written,
-            speed: Speed::fitting(&scenario),
+            speed: Speed::USUAL,
             branches: Branches::of(scenario, seed),
             flows: false,
             resumes: false,
@@ -420,7 +420,7 @@ impl Store {
                 store.beside = None;
                 store.often = false;
                 store.notice = None;
-                store.speed = Speed::fitting(&scenario);
+                store.speed = Speed::USUAL;
                 let seed = scenario.seed;
                 store.branches = Branches::of(scenario, seed);
                 store.begin();

@@ -5,8 +5,8 @@ use yew::prelude::*;
 
 use crate::components::caption::caption;
 use crate::components::in_turn::in_turn;
+use crate::components::player::transport;
 use crate::components::stage::Stage;
-use crate::components::transport::transport;
 use crate::desk::{Desk, Part};
 use crate::late::{Asked, Late, View};
 use crate::platform;
@@ -39,9 +39,6 @@ pub fn Figure(props: &Props) -> Html {
             // In a small figure, the settings come before the exercise.
             if !props.is_small && desk.store().scenario.goal.is_some() {
                 <Asked desk={desk.clone()} view={View::Exercise}/>
-            }
-            if !props.is_small && desk.store().explores {
-                <Late desk={desk.clone()} view={View::Diagram}/>
             }
             if !platform::is_framed() && (props.is_small || !desk.store().explores) {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
