@@ -184,3 +184,25 @@ export async function fingerprints(page, document, seeds) {
 export const unfoldAll = (page) => page.locator('.knobs details').evaluateAll((all) => {
   for (const group of all) group.setAttribute('open', '');
 });
+
+/**
+ * A button or link at the top of the page. If it is in the menu, this opens the menu.
+ * @param {Page} page
+ * @param {string} name
+ */
+export async function atTheTop(page, name) {
+  const ways = page.getByRole('navigation', { name: 'Site' });
+  await expect(ways).toBeVisible();
+  const way = ways.getByRole('button', { name, exact: true }).or(ways.getByRole('link', { name, exact: true }));
+  if (!(await way.isVisible())) await ways.getByRole('button', { name: 'Menu' }).click();
+  return way;
+}
+
+/**
+ * Clicks a button or link at the top of the page.
+ * @param {Page} page
+ * @param {string} name
+ */
+export async function choose(page, name) {
+  await (await atTheTop(page, name)).click();
+}

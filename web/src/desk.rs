@@ -451,20 +451,18 @@ impl Desk {
 
     /// The same for a slider, which has this name.
     pub fn slide(&self, change: &Change, slider: Option<&str>) {
-        if let Err(why) = self.change_by(change, slider) {
-            self.complain(why);
-        }
+        self.edit_holding(self.changed(change), slider);
     }
 
-    /// Makes the change of a knob, or returns the reason why it is refused.
+    /// Makes a change that the page around a figure asks for. If that starts a new run, the cursor goes to its start.
     ///
     /// # Errors
     /// If the scenario refuses the change.
     pub fn try_change(&self, change: &Change) -> Result<(), String> {
-        self.change_by(change, None)
+        self.changed(change).map(|edit| self.enter(edit))
     }
 
-    fn change_by(&self, change: &Change, slider: Option<&str>) -> Result<(), String> {
+    fn changed(&self, change: &Change) -> Edited {
         if self.player.now() > SimTime::ZERO && !self.is_over() {
             self.player.catch_up();
         }
@@ -475,13 +473,12 @@ impl Desk {
             _ => None,
         };
         let change = renewing.as_ref().unwrap_or(change);
-        let edited = edits::change(&self.store, self.player.now(), change);
-        edited.map(|edit| self.enter_holding(edit, slider))
+        edits::change(&self.store, self.player.now(), change)
     }
 
     /// Runs a scenario that `make` builds from the current one. The picture keeps its event.
     pub fn remake(&self, make: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>) {
-        self.edit_holding(edits::remake(&self.store, self.player.now(), make));
+        self.edit_holding(edits::remake(&self.store, self.player.now(), make), None);
     }
 
     /// Does something to the run, a microsecond after the cursor, and moves the cursor there.
@@ -536,7 +533,7 @@ impl Desk {
 
     /// The same run with one change, at the same event: the same seed, and the same interventions.
     pub fn run_with(&self, fix: &Fix) {
-        self.edit_holding(edits::run_with(&self.store, self.player.now(), fix));
+        self.edit_holding(edits::run_with(&self.store, self.player.now(), fix), None);
     }
 
     /// Opens another story.
@@ -553,14 +550,6 @@ impl Desk {
     fn edit(&self, edited: Edited) {
         match edited {
             Ok(edit) => self.enter(edit),
-            Err(why) => self.complain(why),
-        }
-    }
-
-    /// The same, but the picture keeps its event.
-    fn edit_holding(&self, edited: Edited) {
-        match edited {
-            Ok(edit) => self.enter_holding(edit, None),
             Err(why) => self.complain(why),
         }
     }

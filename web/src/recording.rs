@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use crate::desk::Desk;
 use crate::player::Player;
-use crate::{late, platform};
+use crate::{late, platform, stories};
 
 thread_local! {
     /// The moment just before the recording ends, where a promise is broken. It is set until the monitors are loaded,
@@ -58,7 +58,8 @@ pub fn use_recording(desk: &Desk) {
 fn take_over(player: &Player) -> bool {
     let Some(film) = film() else {
         player.seek(START);
-        return false;
+        // In a tab in the background, time stands still until the visitor comes.
+        return stories::is_opening() && !platform::prefers_still();
     };
     // These attributes are whole numbers, because the code that parses fractions is large.
     let number = |name| -> u32 {

@@ -15,7 +15,7 @@ pub fn Keys(props: &OfDesk) -> Html {
     html! {
         <dialog ref={dialog} aria-labelledby="keys-title" onclose={props.desk.does(Desk::close)}>
             <h2 id="keys-title" tabindex="-1" autofocus=true>{ "Help" }</h2>
-            <p>{ "Press Play. Click, or tap, a replica, a person, a link or a message to break something there, or to write and read. Tap a word with dots under it to see what it means. Here are " }<a href="#glossary">{ "all words" }</a>{ "." }</p>
+            <p>{ "The small buttons on the stage write, read, crash and cut. For more, click or tap a replica, a person, a link or a message. Tap a word with dots under it to see what it means. Here are " }<a href="#glossary">{ "all words" }</a>{ "." }</p>
             <Legend/>
             <div class="keyboard">
                 <h3>{ "Keys" }</h3>

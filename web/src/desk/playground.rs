@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use controls::editing::anchor::Anchor;
-use controls::edits::{self, Edit};
+use controls::edits::{self, Edit, Edited};
 use controls::lamps::{Tally, violation_of};
 use controls::playground::{self, Dial, Mode, START, Setup};
 use controls::store::Held;
@@ -50,10 +50,7 @@ impl Desk {
     /// Runs the round with other settings. `slider` names the slider that has changed them, if one has.
     pub fn adjust(&self, round: Result<Scenario, ScenarioError>, slider: Option<&str>) {
         self.player.catch_up();
-        match edits::adjust(&self.store, self.player.now(), round) {
-            Ok(edit) => self.enter_holding(edit, slider),
-            Err(why) => self.complain(why),
-        }
+        self.edit_holding(edits::adjust(&self.store, self.player.now(), round), slider);
     }
 
     /// Whether a change of a setting applies to the whole run, and not only from the cursor on. At a broken promise, the
@@ -69,8 +66,12 @@ impl Desk {
         self.changes_whole_run() && is_short && self.player.is_known() && !self.store.often
     }
 
-    /// Opens another run. If it begins anew, the picture shows the same event as now.
-    pub(super) fn enter_holding(&self, edit: Edit, slider: Option<&str>) {
+    /// Opens another run, or says why that is not possible. If it begins anew, the picture shows the same event as now.
+    pub(super) fn edit_holding(&self, edited: Edited, slider: Option<&str>) {
+        let edit = match edited {
+            Ok(edit) => edit,
+            Err(why) => return self.complain(why),
+        };
         let anchor = match &self.store.held {
             Some(held) => held.anchor,
             None => self.with(|run, _| Anchor::of(run)),
