@@ -19,11 +19,12 @@ fn root() -> &'static Path {
 }
 
 fn open(file: impl AsRef<Path>, changes: &[(&str, &str)]) -> Box<dyn Run> {
-    let scenario = Scenario::from_bytes(&std::fs::read(root().join(file)).unwrap()).unwrap();
+    let scenario = Scenario::from_bytes(&std::fs::read(root().join(file)).expect("the file"))
+        .expect("a valid scenario");
     let changes = changes
         .iter()
-        .map(|(place, json)| (*place, json.parse().unwrap()));
-    let scenario = Arc::new(scenario.with_all(changes).unwrap());
+        .map(|(place, json)| (*place, json.parse().expect("JSON")));
+    let scenario = Arc::new(scenario.with_all(changes).expect("the changes are allowed"));
     run::open(scenario.clone(), scenario.seed)
 }
 
@@ -34,8 +35,8 @@ fn whole(file: impl AsRef<Path>, changes: &[(&str, &str)]) -> Box<dyn Run> {
 }
 
 fn shipped() -> impl Iterator<Item = Box<dyn Run>> {
-    let files = std::fs::read_dir(root().join("scenarios")).unwrap();
-    let files = files.map(|file| file.unwrap().path());
+    let files = std::fs::read_dir(root().join("scenarios")).expect("the folder");
+    let files = files.map(|file| file.expect("a file").path());
     let files = files.filter(|file| file.extension().is_some_and(|end| end == "json"));
     files.map(|file| whole(file, &[]))
 }
