@@ -30,15 +30,15 @@ addEventListener('message', ({ data }) => {
 
 /**
  * Takes the page's next plan. `news` has new styles and looks as JSON, or is empty. The numbers are four for the clock,
- * and then 13 for each message: its look, its curve, and its times. Without numbers, the canvas is cleared.
+ * and then 15 for each message: its look, its curve, its times and its trail. Without numbers, the canvas is cleared.
  */
 function plan(news, [since_ms, from_us, us_per_ms, stop_us, ...numbers]) {
   if (news) learn(JSON.parse(news));
   clock = { since_ms, from_us, us_per_ms, stop_us };
   chips = [];
-  for (let place = 0; place < numbers.length; place += 13) {
-    const [look, ...way] = numbers.slice(place, place + 13);
-    chips.push({ paints: looks[look], way });
+  for (let place = 0; place < numbers.length; place += 15) {
+    const [look, ...way] = numbers.slice(place, place + 15);
+    chips.push({ ...looks[look], way });
   }
   if (!asked) asked = requestAnimationFrame(draw);
 }
@@ -48,10 +48,12 @@ function draw(frame_ms) {
   const now_us = Math.min(clock.from_us + passed_ms * clock.us_per_ms, clock.stop_us);
   context.setTransform(1, 0, 0, 1, 0, 0);
   context.clearRect(0, 0, canvas.width, canvas.height);
-  for (const { paints, way } of chips) {
-    const place = placeAt(now_us, way);
-    if (!place) continue;
-    context.setTransform(ratio, 0, 0, ratio, ratio * place[0], ratio * place[1]);
+  for (const { paints, colour, way } of chips) {
+    const share = shareAt(now_us, way);
+    if (share === undefined) continue;
+    const [x, y] = between(way, share, share);
+    context.setTransform(ratio, 0, 0, ratio, ratio * x, ratio * y);
+    trail(way, share, [x, y], colour);
     for (const paint of paints) paint();
   }
   const goes = chips.length > 0 && clock.us_per_ms > 0 && now_us < clock.stop_us;
@@ -64,18 +66,40 @@ function draw(frame_ms) {
   asked = goes ? requestAnimationFrame(draw) : undefined;
 }
 
-/** The place of a message on its curve; undefined before it is sent and after it is received. */
-function placeAt(now_us, [x0, y0, x1, y1, x2, y2, share, from_us, until_us, flight_us, sent_us, over_us]) {
+/** How much of its way a message has covered; undefined before it is sent and after it is received. */
+function shareAt(now_us, [, , , , , , share, from_us, until_us, flight_us, sent_us, , , over_us]) {
   if (now_us < sent_us || now_us >= over_us) return undefined;
   const gone_us = Math.min(Math.max(now_us, from_us), until_us) - from_us;
-  const t = Math.min(share + gone_us / flight_us, 1);
-  const [a, b, c] = [(1 - t) ** 2, 2 * (1 - t) * t, t ** 2];
-  return [a * x0 + b * x1 + c * x2, a * y0 + b * y1 + c * y2];
+  return Math.min(share + gone_us / flight_us, 1);
+}
+
+/** The point towards which the part of a curve from `s` to `t` bends. If both are equal, it is on the curve. */
+function between([x0, y0, x1, y1, x2, y2], s, t) {
+  const [a, c] = [(1 - s) * (1 - t), s * t];
+  return [a * x0 + (1 - a - c) * x1 + c * x2, a * y0 + (1 - a - c) * y1 + c * y2];
+}
+
+/** Paints the trail of a message around its origin, as `Flight::trail` and the class `trail` describe it. */
+function trail(way, share, [x, y], colour) {
+  const [length, half] = way.slice(11);
+  const tail = Math.max(share - length, 0);
+  if (tail >= share) return;
+  const [[tx, ty], [bx, by]] = [tail, share].map((t) => between(way, tail, t)).map(([px, py]) => [px - x, py - y]);
+  const part = 0.6 * half / Math.max(Math.hypot(tx, ty), 1);
+  set(0.35, colour);
+  context.beginPath();
+  context.moveTo(tx, ty);
+  context.quadraticCurveTo(bx, by, -ty * part, tx * part);
+  context.lineTo(ty * part, -tx * part);
+  context.quadraticCurveTo(bx, by, tx, ty);
+  context.fill();
 }
 
 function learn(news) {
   styles.push(...news.styles);
-  for (const [style, parts] of news.looks) looks.push(parts.map((part, place) => brush(part, styles[style][place])));
+  for (const [style, parts] of news.looks) {
+    looks.push({ paints: parts.map((part, place) => brush(part, styles[style][place])), colour: styles[style][0][0] });
+  }
 }
 
 /** Returns a function that paints a part of a message around its own origin. */

@@ -11,6 +11,7 @@
 //! Without the feature `parts`, as in a plain `trunk serve`, the program is a single part.
 
 use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 
 use controls::explore::Searcher;
 use controls::judged::{self, sent};
@@ -44,7 +45,7 @@ use crate::components::often::Often;
 use crate::components::promises::Promises;
 use crate::components::results::Results;
 use crate::components::share::Share;
-use crate::components::stage::twin;
+use crate::components::stage::{Buttons, twin};
 use crate::components::title::Title;
 use crate::components::welcome::welcome;
 use crate::components::words::{Prose, TermCard};
@@ -71,6 +72,8 @@ pub enum View {
     Announce,
     /// The visitor's other runs.
     Branches,
+    /// The buttons on a stage.
+    Buttons(Rc<scene::Stage>),
     /// Two runs side by side.
     Compare,
     /// The space-time diagram.
@@ -294,6 +297,7 @@ fn draw(desk: &Desk, view: &View) -> Html {
                 if desk.player().reel().may_be_luck() { <Asked {desk} view={View::Luck}/> }
             </>
         },
+        View::Buttons(stage) => html! { <Buttons {desk} buttons={stage.buttons()}/> },
         View::Flow => html! { <><Flow desk={desk.clone()}/><Title {desk}/></> },
         View::Making => html! { <Making {desk}/> },
         View::Marks => marks(&desk),

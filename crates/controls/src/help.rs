@@ -73,7 +73,7 @@ pub const CELLS: [(CellState, &str, &str); 6] = [
 pub const CROSS: &str =
     "A message was lost here. The link was cut or lost it, or somebody dropped it.";
 
-/// The classes of a replica's card that mark leaders, what they look like, and what they mean.
+/// The classes of a replica that mark leaders, what they look like, and what they mean.
 pub const CROWNS: [(&str, &str, &str); 2] = [
     ("node crowned", "Crown", "It leads."),
     (
@@ -82,11 +82,6 @@ pub const CROWNS: [(&str, &str, &str); 2] = [
         "It was the leader. Another replica leads in a later epoch, and this one may not know it yet.",
     ),
 ];
-/// How a card says how far behind a replica is, and what that means.
-pub const BEHIND: (&str, &str) = (
-    "−2 · 90 ms",
-    "How far behind it is: two writes are not visible here yet, the older one for 90 ms. “Not shown” means that it has them.",
-);
 
 /// A mark of the time line, what it looks like, how far up it has to be moved to be centred, and what it means.
 pub const MARKS: [(Shape, &str, f64, &str); 5] = [

@@ -26,6 +26,7 @@ pub mod limits;
 pub mod marks;
 pub mod offers;
 pub mod often;
+pub mod one_click;
 pub mod outside;
 pub mod plan;
 pub mod presets;

@@ -85,8 +85,9 @@ impl Plan {
         self.legs.push(leg.share);
         let times_us = [leg.from_us, leg.until_us, trip.flight_us, trip.sent_us];
         self.legs.extend(times_us.map(|time_us| time_us as f64));
+        let over_us = over_us.map_or(f64::INFINITY, |over_us| over_us as f64);
         self.legs
-            .push(over_us.map_or(f64::INFINITY, |over_us| over_us as f64));
+            .extend([flight.trail_share(), flight.half_height, over_us]);
     }
 
     /// Returns two things: the new looks and styles since the last turn, or an empty text; and the movements of all
@@ -171,7 +172,7 @@ mod tests {
     const RADIUS: f64 = 12.0;
     /// How many numbers describe the movement of a message, and how many come before the first
     /// message.
-    const LEG: usize = 13;
+    const LEG: usize = 15;
     const HEAD: usize = 4;
 
     /// The messages on the wire at some moment of a story.

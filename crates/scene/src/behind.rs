@@ -6,7 +6,17 @@ use replication::run::{LogView, NodeView};
 
 use crate::leaders::entry_at;
 use crate::moment::Moment;
-use crate::picture::Behind;
+
+/// How far a follower is behind its leader.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Behind {
+    /// Entries that the leader has but reads here do not show yet.
+    pub entries: u32,
+    /// How many of them the replica does not even have.
+    pub lacked: u32,
+    /// The age of the oldest of them.
+    pub us: u64,
+}
 
 impl Moment<'_> {
     /// How far a replica is behind its leader's log, over all partitions.
@@ -35,12 +45,6 @@ impl Moment<'_> {
             });
         }
         total
-    }
-
-    /// Whether the last entry on a replica's disk is one that its leader does not have.
-    pub fn is_alone_with(&self, node: &NodeView, log: &LogView) -> bool {
-        let leader = self.leader(log.partition);
-        leader.is_some_and(|(id, leader)| id != node.id && common(log, leader) < log.persisted)
     }
 
     fn behind_others(&self, node: &NodeView) -> Behind {

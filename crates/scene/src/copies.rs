@@ -6,11 +6,13 @@ use replication::run::{ClientView, NodeView};
 use replication::trace::Outcome;
 
 use crate::leaders::entry_at;
-use crate::metrics::COLUMNS;
 use crate::moment::Moment;
 use crate::trace_index::{Acked, Front};
 
-/// How far back to look for the last writes that a card shows. Older ones are left out.
+/// How many of the last writes count as recent.
+const RECENT: usize = 7;
+
+/// How far back to look for them. Older ones are left out.
 const RECENT_WRITES_MAX: usize = 64;
 
 /// A write without an answer that replicas show instead of the last acknowledged one.
@@ -192,7 +194,7 @@ impl Moment<'_> {
         let mut writes: Vec<WriteId> = recent
             .map(|(_, write)| *write)
             .filter(|write| of(*write))
-            .take(COLUMNS)
+            .take(RECENT)
             .collect();
         writes.reverse();
         writes

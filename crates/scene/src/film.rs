@@ -8,7 +8,6 @@
 //! a style sheet can show the beginning as a still picture: see `web/styles/start.css`.
 
 use std::fmt::Write;
-use std::iter;
 use std::sync::Arc;
 
 use replication::engine::time::SimTime;
@@ -16,12 +15,11 @@ use replication::promise::Violation;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 
-use crate::flights::{Flight, flights};
 use crate::geometry::{Curve, Point, tenths};
 use crate::index::SceneIndex;
-use crate::picture::{Stage, Wire};
+use crate::messages::{Flight, flights};
 use crate::shape::Shape;
-use crate::stage::stage;
+use crate::stage::{Stage, stage};
 use crate::timeline;
 use crate::words::{Caption, caption};
 
@@ -284,18 +282,11 @@ fn moving(flight: &Flight, radius: f64, end_us: u64, seconds: &dyn Fn(u64) -> f6
 
 /// Everything on the stage that does not move, from the bottom up.
 fn groups(stage: &Stage) -> Vec<Group> {
-    let group = |class: String, shapes: Vec<Shape>| {
-        let shapes = shapes.iter().map(Shape::head).collect();
-        (format!(" class=\"{class}\""), shapes)
-    };
-    let wires = stage.wires.iter().map(Wire::line).collect();
-    let cards = stage.nodes.iter().map(|card| (card.class(), card.shapes()));
-    let people = stage.people.iter();
-    let people = people.map(|person| (person.class(), person.shapes()));
-    let all = iter::once(("wires".to_owned(), wires))
-        .chain(cards)
-        .chain(people);
-    all.map(|(class, shapes)| group(class, shapes)).collect()
+    let heads = |shapes: &[Shape]| shapes.iter().map(Shape::head).collect();
+    let groups = stage.groups().into_iter();
+    groups
+        .map(|group| (format!(" class=\"{}\"", group.class), heads(&group.shapes)))
+        .collect()
 }
 
 fn point(at: Point) -> String {

@@ -1,9 +1,9 @@
 //! The replicas, clients and messages that are part of the selected violation.
 
-use replication::ids::{ClientId, NodeId, OpId, Place};
-use replication::promise::Violation;
+use replication::ids::{ClientId, NodeId, OpId, Place, WriteId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
-use replication::trace::{Carries, Kind, Seq};
+use replication::trace::{Action, Carries, Kept, Kind, Seq};
 
 /// The selected violation, with everybody and everything that is part of it.
 #[derive(Clone, Debug, Default)]
@@ -12,6 +12,8 @@ pub(crate) struct Focus {
     pub clients: Vec<ClientId>,
     /// The read that was wrong.
     pub op: Option<OpId>,
+    /// The write that was lost.
+    pub lost: Option<WriteId>,
     pub evidence: Vec<Seq>,
 }
 
@@ -72,6 +74,33 @@ impl Focus {
             }
             _ => {}
         }
+        let kinds = || violation.evidence.iter().filter_map(|seq| kind(*seq));
+        focus.lost = kinds().find_map(|kind| match (violation.promise, *kind) {
+            (
+                Promise::NoSilentOverwrite,
+                Kind::Conflict {
+                    there, came, kept, ..
+                },
+            ) => Some(if kept == Kept::Came { there } else { came }),
+            (Promise::NoAckedWriteLost, Kind::Acknowledged { write, .. }) => Some(write),
+            _ => None,
+        });
+        // Of two writers in a conflict, only the one whose write was dropped is harmed.
+        let writer = kinds().find_map(|kind| match *kind {
+            Kind::Invoked {
+                op,
+                action: Action::Write { write, .. },
+            }
+            | Kind::Acknowledged { op, write, .. }
+                if Some(write) == focus.lost =>
+            {
+                Some(op.client)
+            }
+            _ => None,
+        });
+        if focus.clients.is_empty() {
+            focus.clients.extend(writer);
+        }
         for seq in &violation.evidence {
             // The client that was told something in the evidence is the one that was harmed.
             if focus.clients.is_empty()
@@ -83,17 +112,15 @@ impl Focus {
         focus
     }
 
-    /// Whether the violation is about an exchange between these two places.
-    pub fn joins(&self, from: Place, to: Place) -> bool {
-        let part = |place| match place {
-            Place::Node(node) => self.nodes.contains(&node),
-            Place::Client(client) => self.clients.contains(&client),
-        };
-        self.op.is_some() && part(from) && part(to)
-    }
-
     /// Whether a message is part of the violation.
     pub fn has(&self, seq: Seq, carries: Carries) -> bool {
         self.evidence.contains(&seq) || (self.op.is_some() && carries.op == self.op)
+    }
+
+    /// Whether a message is to blame: it is evidence, or the wrong read goes to or comes from its cause.
+    pub fn blames(&self, seq: Seq, op: Option<OpId>, ends: [Place; 2]) -> bool {
+        let is_cause = |node: &NodeId| ends.contains(&Place::Node(*node));
+        self.evidence.contains(&seq)
+            || (op.is_some() && op == self.op && self.nodes.iter().any(is_cause))
     }
 }

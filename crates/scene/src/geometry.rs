@@ -33,30 +33,6 @@ pub fn length(dx: f64, dy: f64) -> f64 {
     (dx * dx + dy * dy).sqrt()
 }
 
-/// The point of the unit circle after a part of a turn, clockwise from the right.
-pub fn on_circle(turn: f64) -> Point {
-    let quarters = 4.0 * (turn - turn.floor());
-    let angle = quarters.fract() * std::f64::consts::FRAC_PI_2;
-    // The power series of sine and cosine are exact within a quarter turn. The standard functions, which take any
-    // angle, would add 10 kB.
-    let (mut sin, mut cos, mut term) = (0.0, 1.0, 1.0);
-    for power in 1..=20 {
-        term *= angle / f64::from(power);
-        match power % 4 {
-            1 => sin += term,
-            2 => cos -= term,
-            3 => sin -= term,
-            _ => cos += term,
-        }
-    }
-    match quarters as u8 {
-        0 => Point::new(cos, sin),
-        1 => Point::new(-sin, cos),
-        2 => Point::new(-cos, -sin),
-        _ => Point::new(sin, -cos),
-    }
-}
-
 /// The `d` of an SVG path. Each `#` of the template is replaced with the next number, rounded to a tenth of a pixel.
 /// The eye can't see more.
 pub fn path(template: &str, numbers: &[f64]) -> String {
@@ -98,6 +74,11 @@ pub struct Rect {
 }
 
 impl Rect {
+    /// The rectangle with this left edge, top edge, width and height.
+    pub const fn new(x: f64, y: f64, w: f64, h: f64) -> Self {
+        Rect { x, y, w, h }
+    }
+
     /// The rectangle of this size around a centre.
     pub fn around(centre: Point, w: f64, h: f64) -> Self {
         Rect {
@@ -131,6 +112,28 @@ impl Rect {
             w: self.w + 2.0 * by,
             h: self.h + 2.0 * by,
         }
+    }
+
+    /// The same rectangle, `dx` smaller at the left and right, and `dy` smaller at the top and bottom.
+    pub fn inset(self, dx: f64, dy: f64) -> Rect {
+        Rect::around(self.centre(), self.w - 2.0 * dx, self.h - 2.0 * dy)
+    }
+
+    /// One cell of a grid that fills it. The cells are numbered row by row.
+    pub fn cell(self, columns: usize, rows: usize, number: usize) -> Rect {
+        let (w, h) = (self.w / columns as f64, self.h / rows as f64);
+        let (column, row) = (number % columns, number / columns);
+        Rect::new(self.x + column as f64 * w, self.y + row as f64 * h, w, h)
+    }
+
+    /// The smallest rectangle that holds both.
+    pub fn joined(self, other: Rect) -> Rect {
+        let (x, y) = (self.x.min(other.x), self.y.min(other.y));
+        let (right, bottom) = (
+            self.right().max(other.right()),
+            self.bottom().max(other.bottom()),
+        );
+        Rect::new(x, y, right - x, bottom - y)
     }
 
     /// Whether two rectangles share more than an edge.
@@ -190,8 +193,6 @@ impl Curve {
     }
 
     /// The same curve, moved sideways by `by`, to the right of its direction.
-    ///
-    /// The curve moves as a whole, so a lane keeps its distance from the wire in the middle.
     pub fn beside(self, by: f64) -> Curve {
         let length = self.from.distance(self.to).max(1e-9);
         let (nx, ny) = (
@@ -251,18 +252,6 @@ impl Curve {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_circle_is_that_of_sine_and_cosine() {
-        for step in -500..500 {
-            let turn = f64::from(step) / 97.0;
-            let (sin, cos) = (turn * std::f64::consts::TAU).sin_cos();
-            assert!(
-                on_circle(turn).distance(Point::new(cos, sin)) < 1e-9,
-                "{turn}"
-            );
-        }
-    }
 
     #[test]
     fn a_path_has_its_numbers_in_tenths() {

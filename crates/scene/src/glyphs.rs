@@ -65,22 +65,6 @@ pub fn hatch(cell: Rect) -> String {
     strokes
 }
 
-/// A diamond that fills a rectangle.
-pub fn diamond(at: Rect) -> String {
-    let centre = at.centre();
-    let numbers = [
-        centre.x,
-        at.y,
-        at.right(),
-        centre.y,
-        centre.x,
-        at.bottom(),
-        at.x,
-        centre.y,
-    ];
-    path("M# #L# #L# #L# #z", &numbers)
-}
-
 /// A plus whose arms have this length.
 pub fn plus(at: Point, r: f64) -> String {
     let numbers = [at.x - r, at.y, 2.0 * r, at.x, at.y - r, 2.0 * r];

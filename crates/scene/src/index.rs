@@ -5,9 +5,7 @@ use std::rc::Rc;
 
 use replication::run::Run;
 
-use crate::layout::Layout;
-use crate::metrics::Shape;
-use crate::routes::Routes;
+use crate::layout::{Cast, Layout};
 use crate::trace_index::TraceIndex;
 
 /// A line of narration, with the number of records after which it is said. `usize::MAX` is the end.
@@ -26,12 +24,11 @@ pub struct SceneIndex {
     retold: (Vec<Line>, usize),
 }
 
-/// A layout with its routes, and the shape and size of its stage.
+/// A layout, and the size of its stage.
 #[derive(Clone, Debug)]
 struct Placed {
-    shape: Shape,
     size: (f64, f64),
-    routes: Rc<Routes>,
+    layout: Rc<Layout>,
 }
 
 impl SceneIndex {
@@ -65,20 +62,19 @@ impl SceneIndex {
         self.trace.disturbed()
     }
 
-    /// The positions on a stage of this size, and the routes between them.
-    pub(crate) fn routes(&self, shape: Shape, size: (f64, f64)) -> Rc<Routes> {
+    /// The positions on a stage of this size.
+    pub(crate) fn layout(&self, cast: Cast, size: (f64, f64)) -> Rc<Layout> {
         let mut last = self.placed.borrow_mut();
         if let Some(last) = &*last
-            && (last.shape, last.size) == (shape, size)
+            && (last.layout.cast, last.size) == (cast, size)
         {
-            return Rc::clone(&last.routes);
+            return Rc::clone(&last.layout);
         }
-        let routes = Rc::new(Routes::on(Layout::of(shape, size.0, size.1)));
+        let layout = Rc::new(Layout::of(cast, size.0, size.1));
         *last = Some(Placed {
-            shape,
             size,
-            routes: Rc::clone(&routes),
+            layout: Rc::clone(&layout),
         });
-        routes
+        layout
     }
 }

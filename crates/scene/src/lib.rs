@@ -2,14 +2,14 @@
 //!
 //! Pure: a run, its cursor and a size go in, and plain data comes out. The page draws it, a terminal prints it, and
 //! tests compare it. Keep a [`SceneIndex`] for each run, and call [`SceneIndex::update`] after each `seek`. Then ask
-//! for the [`stage`](stage::stage), the [`flights`](flights::flights) or sentences.
+//! for the [`stage`](stage::stage), the [`flights`](messages::flights) or sentences.
 //!
 //! While time runs, the page asks for the stage six to seven times a second, and more often for the
 //! [`position`] of each message.
 //!
-//! To read it from the ground up, begin with the parts of a picture: `text`, `layout`, `picture`. Then read the
+//! To read it from the ground up, begin with the parts of a picture: `text`, `shape`, `layout`. Then read the
 //! questions about a run: `records`, `trace_index`, `moment`, `leaders`, `copies`, `behind`. Everything else is made
-//! from these two: the `stage` from `cards`, `people` and `links`, and the sentences in `events`, `state` and `words`.
+//! from these two: the `stage`, the `messages` on it, and the sentences in `events`, `state` and `words`.
 
 #![forbid(unsafe_code)]
 
@@ -17,40 +17,29 @@ mod backups;
 mod beats;
 mod behind;
 pub mod branches;
-mod cards;
-mod cells;
 pub mod charts;
 pub mod compare;
 mod copies;
 mod discards;
-mod drawn;
 pub mod events;
 pub mod film;
 mod fixes;
-pub mod flights;
 mod focus;
-mod frontiers;
 pub mod geometry;
 pub mod glossary;
 pub mod glyphs;
 pub mod index;
-mod lanes;
 mod layout;
 mod leaders;
-pub mod legend;
-mod links;
-mod metrics;
+pub mod messages;
 mod moment;
 pub mod often;
 mod pace;
-mod people;
-mod picture;
 mod places;
 mod plain;
 pub mod quantity;
 mod records;
 pub mod retold;
-mod routes;
 pub mod screens;
 mod settings;
 mod shape;
@@ -58,7 +47,6 @@ pub mod space_time;
 pub mod stage;
 mod state;
 pub mod svg;
-mod tags;
 mod text;
 pub mod timeline;
 pub mod tone;
@@ -66,6 +54,7 @@ mod trace_index;
 pub mod trip;
 mod truth;
 mod twin;
+mod values;
 mod wire;
 pub mod words;
 
@@ -79,8 +68,8 @@ pub use compare::{Course, Outcome, OutcomeRow, course, outcome_rows};
 pub use discards::{DiscardedWrite, discarded_writes};
 pub use events::{event_words, foremost_event, log_words};
 pub use fixes::{FixRow, Pair, fix_rows, shown_fixes};
-pub use flights::{ChipShape, Flight, Mark, Soon, flights, flights_of, marks, position, soon};
 pub use index::SceneIndex;
+pub use messages::{ChipShape, Flight, Mark, Soon, flights, flights_of, marks, position, soon};
 pub use pace::{FLIGHT_MS, reading_ms, usual_flight_ms};
 pub use plain::plain_words;
 pub use records::is_quiet;
@@ -91,7 +80,7 @@ pub use settings::{
 };
 pub use shape::{Form, Shape, upright};
 pub use space_time::{Diagram, space_time};
-pub use stage::{Stage, stage};
+pub use stage::{Stage, draws_proxy, stage};
 pub use svg::svg;
 pub use text::{Face, lines};
 pub use timeline::{length_us, markers, next_event, previous_event, turns_so_far};

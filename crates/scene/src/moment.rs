@@ -1,4 +1,4 @@
-//! The run at its cursor, with the answers that cards, sentences and messages all need.
+//! The run at its cursor, with the answers that the stage, sentences and messages all need.
 //!
 //! More answers are in `leaders` (who leads), `copies` (who has what) and `behind` (how far a replica is behind).
 
@@ -77,11 +77,6 @@ impl<'a> Moment<'a> {
     /// All replicas, without proxies and managers.
     pub fn replicas(&self) -> impl Iterator<Item = &NodeView> {
         self.nodes().iter().take(usize::from(self.structure.nodes))
-    }
-
-    pub fn proxy(&self) -> Option<&NodeView> {
-        let proxy = self.structure.proxy()?;
-        self.nodes().get(usize::from(proxy.0))
     }
 
     pub fn managers(&self) -> impl Iterator<Item = &NodeView> {
@@ -191,6 +186,7 @@ impl<'a> Moment<'a> {
         let facts = recent.max_by_key(last_of)?;
         let ended = ended(facts);
         Some(LastOp {
+            invoked: facts.invoked,
             action: facts.action,
             ended: ended.map(|(_, outcome)| outcome),
         })
@@ -256,6 +252,7 @@ impl<'a> Moment<'a> {
 /// The last operation of a client, and how it ended.
 #[derive(Clone, Copy)]
 pub(crate) struct LastOp {
+    pub invoked: Seq,
     pub action: Action,
     pub ended: Option<Outcome>,
 }

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::fmt::Write;
 
 use crate::geometry::{Point, Rect, tenths};
-use crate::text::{Anchor, Label};
+use crate::text::{Anchor, Face, Label};
 
 /// A shape with its classes.
 #[derive(Clone, Debug, PartialEq)]
@@ -45,6 +45,24 @@ impl Shape {
     /// The `d` of a path.
     pub fn path(class: impl Into<Cow<'static, str>>, d: impl Into<String>) -> Shape {
         Shape::new(class, Form::Path(d.into()))
+    }
+
+    /// The rectangle that it covers, roughly; `None` for a path.
+    pub fn bounds(&self) -> Option<Rect> {
+        match &self.form {
+            Form::Rect(at, _) => Some(*at),
+            Form::Circle(at, radius) => Some(Rect::around(*at, 2.0 * radius, 2.0 * radius)),
+            Form::Text(at, anchor, size, words) => {
+                let is_bold = self.class.starts_with(Face::Title.class());
+                let face = if is_bold { Face::Title } else { Face::Plain };
+                Some(
+                    Label::new(*at, &**words, face, *size)
+                        .anchored(*anchor)
+                        .bounds(),
+                )
+            }
+            _ => None,
+        }
     }
 
     /// Its SVG element and attributes, and its text.

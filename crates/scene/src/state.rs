@@ -8,7 +8,7 @@ use crate::events::words;
 use crate::moment::Moment;
 use crate::places::{ahead, cut_off, cuts, places};
 use crate::quantity::{count, duration, listed, moment};
-use crate::tags::lease_over;
+use crate::stage::facts::lease_over;
 use crate::trace_index::Acked;
 
 /// How long a recent event still counts as what is going on, in microseconds.

@@ -2,17 +2,19 @@
 
 use std::fmt::Write;
 
-use crate::flights::{Flight, Mark, position};
 use crate::geometry::tenths;
 use crate::glyphs;
-use crate::picture::Stage;
+use crate::messages::{Flight, Mark, position};
 use crate::shape::{Shape, escaped};
 use crate::space_time::{Diagram, Slant, joined};
+use crate::stage::Stage;
 
 /// The stage, the messages on the wire and the lost ones, at a moment in microseconds.
 pub fn svg(stage: &Stage, flights: &[Flight], marks: &[Mark], now_us: u64) -> String {
     let mut out = Drawing::of(stage.width, stage.height);
-    out.stage(stage);
+    for group in stage.groups() {
+        out.group(group.class, group.aria, &group.shapes);
+    }
     for mark in marks {
         let cross = glyphs::cross(mark.at, 0.5 * stage.chip_radius);
         out.shapes(&[Shape::path("lost", cross)]);
@@ -21,7 +23,12 @@ pub fn svg(stage: &Stage, flights: &[Flight], marks: &[Mark], now_us: u64) -> St
         let at = position(flight, now_us as f64);
         let place = format!("translate({} {})", tenths(at.x), tenths(at.y));
         let _ = writeln!(out.text, "<g class=\"chip\" transform=\"{place}\">");
-        out.group(&flight.class(), "", &flight.shapes(stage.chip_radius));
+        let trail = flight.trail(flight.trip.share(now_us as f64));
+        let mut shapes = flight.shapes(stage.chip_radius);
+        if !trail.is_empty() {
+            shapes.insert(0, Shape::path("trail", trail));
+        }
+        out.group(&flight.class(), "", &shapes);
         out.text += "</g>\n";
     }
     out.text + "</svg>\n"
@@ -55,29 +62,6 @@ impl Drawing {
             "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"scene\" viewBox=\"0 0 {width} {height}\">"
         );
         Drawing { text }
-    }
-
-    fn stage(&mut self, stage: &Stage) {
-        let grounds: Vec<Shape> = stage.regions.iter().map(|ground| ground.shape()).collect();
-        self.group("grounds", "", &grounds);
-        let lines = stage.wires.iter().map(|wire| wire.line());
-        let on_them = stage.wires.iter().flat_map(|wire| wire.shapes());
-        let wires: Vec<Shape> = lines.chain(on_them).collect();
-        self.group("wires", "", &wires);
-        let names = stage.regions.iter().map(|ground| ground.label.shape());
-        self.group("names", "", &names.collect::<Vec<Shape>>());
-        if let Some(hub) = &stage.hub {
-            self.group(&hub.class(), &hub.aria, &hub.shapes());
-        }
-        for card in &stage.nodes {
-            self.group(&card.class(), &card.aria, &card.shapes());
-        }
-        for person in &stage.people {
-            self.group(&person.class(), &person.aria, &person.shapes());
-        }
-        let frontiers = stage.frontiers.iter();
-        let frontiers = frontiers.flat_map(|frontier| frontier.shapes());
-        self.group("frontiers", "", &frontiers.collect::<Vec<Shape>>());
     }
 
     fn group(&mut self, class: &str, title: &str, shapes: &[Shape]) {

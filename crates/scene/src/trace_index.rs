@@ -12,7 +12,6 @@ use replication::run::Run;
 use replication::scenario::{Conflicts, NarrationEvent, ProtocolKind, ReadPolicy};
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 
-use crate::lanes::Lanes;
 use crate::records::{is_chatter, is_quiet};
 
 /// Answers about one run's records, without reading them all again. If it is shown another run, it notices and starts
@@ -27,7 +26,6 @@ pub(crate) struct TraceIndex {
     /// Each time somebody dropped or delayed a message: its sending, and the record of that.
     disturbed: Vec<(Seq, Seq)>,
     sent: Vec<Seq>,
-    lanes: Lanes,
     ops: Vec<Ordered<u32, OpFacts>>,
     by_client: Vec<Vec<(Seq, OpId)>>,
     writes: Vec<Option<WriteFacts>>,
@@ -159,11 +157,6 @@ impl TraceIndex {
     /// Messages that are worth a line in a diagram.
     pub(crate) fn sent(&self) -> &[Seq] {
         &self.sent
-    }
-
-    /// The lane of a message. A message that travels alone is in lane 0.
-    pub(crate) fn lane(&self, seq: Seq) -> u8 {
-        self.lanes.of(seq)
     }
 
     pub(crate) fn op(&self, op: OpId) -> Option<&OpFacts> {
@@ -300,12 +293,7 @@ impl TraceIndex {
                 }
             }
             Kind::Sent {
-                from,
-                to,
-                message,
-                carries,
-                flight_us,
-                ..
+                message, carries, ..
             } => {
                 if matches!(message, MessageKind::Store | MessageKind::Replicate)
                     && let Some(write) = carries.write
@@ -314,8 +302,6 @@ impl TraceIndex {
                 }
                 if !is_chatter(message, manner.asks) {
                     self.sent.push(record.seq);
-                    self.lanes
-                        .departs(record.seq, (from, to), record.at.0, flight_us);
                 }
             }
             Kind::Saw {

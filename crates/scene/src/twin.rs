@@ -4,13 +4,13 @@ use replication::ids::KeyId;
 use replication::run::{NodeView, Role, Run};
 use replication::trace::MessageKind;
 
+use crate::behind::Behind;
 use crate::index::SceneIndex;
 use crate::moment::Moment;
-use crate::people;
-use crate::picture::Behind;
 use crate::places::{cuts, places};
 use crate::quantity::{count, duration, listed, moment};
-use crate::tags::facts;
+use crate::stage::facts::facts;
+use crate::stage::people;
 use crate::truth::truth;
 
 /// The stage in plain lines, for screen readers and terminals.
@@ -19,7 +19,6 @@ pub fn text_twin(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
     let mut lines = vec![format!("At {}.", moment(now.now_us))];
     lines.extend(now.clients().iter().map(|client| {
         let doing = people::doing(&now, client);
-        let doing = doing.first().map_or("has done nothing yet", String::as_str);
         let aside = people::aside(&now, client);
         let aside = aside.map_or(String::new(), |(_, said)| format!(", and {said}"));
         format!("{} {doing}{aside}.", now.names.client(client.id))

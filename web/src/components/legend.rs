@@ -1,10 +1,10 @@
 //! What the signs on the stage and on the time line mean.
 
-use controls::help::{BEHIND, CELLS, CROSS, CROWNS, MARKS};
+use controls::help::{CELLS, CROSS, CROWNS, MARKS};
 use controls::marks::Shape;
 use scene::geometry::{Point, Rect};
 use scene::glyphs;
-use scene::legend::{CHIP_RADIUS, LegendRow, legend};
+use scene::messages::legend::{CHIP_RADIUS, LegendRow, legend};
 use scene::stage::CellState;
 use yew::prelude::*;
 
@@ -26,16 +26,15 @@ pub fn Legend() -> Html {
             words,
         )
     };
-    let (behind, words) = BEHIND;
     html! {
         <>
         <h3>{ "What is what on the stage" }</h3>
         <dl class="legend">
+            for (looks, words, picture) in signs() { { drawn(picture, looks, words) } }
             for row in legend().iter() { { message(row) } }
             { drawn(html! { <path class="lost" d={glyphs::cross(Point::default(), 0.5 * CHIP_RADIUS)}/> }, "Cross", CROSS) }
             for (state, looks, words) in CELLS { { cell(state, looks, words) } }
             for each in CROWNS { { crown(each) } }
-            { drawn(html! { <text class="f-mono t-warn" y="4" font-size="12" text-anchor="middle">{ behind }</text> }, behind, words) }
         </dl>
         <h3>{ "On the time line" }</h3>
         <dl class="legend">
@@ -43,6 +42,40 @@ pub fn Legend() -> Html {
         </dl>
         </>
     }
+}
+
+/// The signs of waiting, of quorums and of reads: what each looks like, what it means, and its picture.
+fn signs() -> [(&'static str, &'static str, Html); 4] {
+    let outline = |class: &'static str| html! { <rect {class} x="-22" y="-10" width="44" height="20" rx="7"/> };
+    let slots = html! {
+        <>
+            <circle class="slot filled" cx="-12" r="10"/>
+            <path class="tick" d={glyphs::check(Point::new(-12.0, 0.0), 10.0)}/>
+            <circle class="slot" cx="12" r="10"/>
+        </>
+    };
+    [
+        (
+            "Slots",
+            "A write is “done” when all its slots are filled. Each acknowledgement fills one.",
+            slots,
+        ),
+        (
+            "Solid outline",
+            "The copies that acknowledged the last write (the write quorum, W).",
+            outline("quorum write v7"),
+        ),
+        (
+            "Dashed outline",
+            "The copies that answered the last read (the read quorum, R). A copy in both is lit.",
+            outline("quorum read"),
+        ),
+        (
+            "Dashed line",
+            "The path of a read.",
+            html! { <path class="wire read" d="M-24 0h48"/> },
+        ),
+    ]
 }
 
 fn mark(shape: Shape, looks: &'static str, up: f64, words: &'static str) -> Html {

@@ -16,8 +16,8 @@ use replication::ordered::{Ordered, sort_by_key};
 use replication::promise::Violation;
 use replication::run::Run;
 use replication::trace::Seq;
-use scene::flights::FLIGHTS_MAX;
 use scene::geometry::Point;
+use scene::messages::FLIGHTS_MAX;
 use scene::{Flight, Mark, SceneIndex, Soon, Stage};
 use web_sys::{HtmlCanvasElement, SvggElement};
 
@@ -63,7 +63,8 @@ pub struct Painter {
 /// One message on the stage.
 struct Chip {
     flight: Flight,
-    place: Point,
+    /// How much of its way it has covered.
+    share: f64,
     /// Its SVG, if that is shown.
     drawn: Option<Drawn>,
     /// The canvas's number for its look, once that is known.
@@ -74,7 +75,7 @@ impl Chip {
     fn of(flight: Flight) -> Self {
         Chip {
             flight,
-            place: Point::default(),
+            share: 0.0,
             drawn: None,
             look: None,
         }
@@ -145,7 +146,7 @@ impl Painter {
     /// The message whose chip is at a point of the stage, or near enough for a tap.
     pub fn at(&self, point: Point) -> Option<Seq> {
         let reached = self.chips.iter().filter_map(|(seq, chip)| {
-            let (flight, place) = (&chip.flight, chip.place);
+            let (flight, place) = (&chip.flight, chip.flight.curve.at(chip.share));
             let away = (point.x - place.x, point.y - place.y);
             let within = |away: f64, half: f64| away.abs() <= half + TAP;
             let hit = within(away.0, flight.half_width) && within(away.1, flight.half_height);
@@ -183,9 +184,9 @@ impl Painter {
         let marks = scene::marks(run, index, &self.stage);
         let now_us = run.now().0 as f64;
         for chip in self.chips.values_mut() {
-            chip.place = match self.still {
-                true => chip.flight.curve.at(STILL_AT),
-                false => scene::position(&chip.flight, now_us),
+            chip.share = match self.still {
+                true => STILL_AT,
+                false => chip.flight.trip.share(now_us),
             };
         }
         let moves = self.pace.filter(|_| !self.still && self.canvas.is_ready());
@@ -248,7 +249,8 @@ impl Painter {
                 (true, drawn) => {
                     chip.drawn = drawn.or_else(|| layer.chip(&chip.flight, radius));
                     if let Some(drawn) = &mut chip.drawn {
-                        drawn.put(chip.place);
+                        drawn.put(chip.flight.curve.at(chip.share));
+                        drawn.trail(&chip.flight.trail(chip.share));
                     }
                 }
                 (false, Some(drawn)) => layer.spare(drawn),

@@ -54,7 +54,7 @@ const LOOKS: [(&str, &str); 13] = [
 /// Those that only texts have.
 const OF_TEXT: &str = "font-";
 /// What the page needs and a picture does not.
-const HIDDEN: &str = ".hit, .wire-hit, title";
+const HIDDEN: &str = ".hit, .wire-hit, .buttons, title";
 
 const SVG: &str = "http://www.w3.org/2000/svg";
 /// Around what is written, in pixels.

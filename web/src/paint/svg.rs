@@ -37,6 +37,8 @@ pub struct Drawn {
     /// The element with the text, if there is one.
     text: Option<Element>,
     said: String,
+    /// The element of its trail, below its shapes.
+    trail: Element,
 }
 
 /// The look of a message, as classes.
@@ -145,6 +147,7 @@ impl Layer {
         let group: SvggElement = self.element("g")?.dyn_into().ok()?;
         group.set_attribute("class", look.what).ok()?;
         let inner = self.shape(&group, "g", &[("class", Cow::from(&*look.class))])?;
+        let trail = self.shape(&inner, "path", &[("class", Cow::from("trail"))])?;
         let mut text = None;
         for shape in &shapes {
             let (name, attributes, _) = shape.element();
@@ -166,6 +169,7 @@ impl Layer {
             look: look.clone(),
             text,
             said: String::new(),
+            trail,
         })
     }
 
@@ -197,10 +201,15 @@ impl Drawn {
         }
     }
 
-    /// The elements of its shapes, in order.
+    /// Gives it a trail: the `d` of a path around its origin.
+    pub fn trail(&self, d: &str) {
+        let _ = self.trail.set_attribute("d", d);
+    }
+
+    /// The elements of its shapes, in order and without its trail.
     pub fn elements(&self) -> Vec<Element> {
         let children = self.inner.children();
-        (0..children.length())
+        (1..children.length())
             .filter_map(|place| children.item(place))
             .collect()
     }

@@ -1,17 +1,13 @@
-//! Facts about a replica, most of them problems, as small tags on its card's lower edge and in words.
+//! Facts about a replica, most of them problems, for its tags and in words.
 
 use replication::ids::{ClientId, NodeId, WriteId};
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Stream};
 use replication::trace::Kind;
 
-use crate::geometry::{Point, Rect};
-use crate::metrics::Metrics;
 use crate::moment::Moment;
-use crate::picture::Tag;
 use crate::places::{ahead, skew};
 use crate::quantity::{count, listed};
-use crate::text::{Anchor, Face, Label, fit_any, width};
 use crate::tone::Tone;
 
 /// A fact about a replica, usually a problem.
@@ -24,7 +20,7 @@ pub(crate) struct Fact {
 }
 
 impl Fact {
-    fn new(tone: Tone, short: &[&str], said: impl Into<String>) -> Fact {
+    pub fn new(tone: Tone, short: &[&str], said: impl Into<String>) -> Fact {
         Fact {
             short: short.iter().map(|&text| text.to_owned()).collect(),
             said: said.into(),
@@ -259,44 +255,4 @@ fn in_sync(moment: &Moment<'_>, node: &NodeView) -> Option<Fact> {
 fn is_upgraded(moment: &Moment<'_>, node: NodeId) -> bool {
     let settings = moment.run.settings();
     settings.stream == Stream::WriteAheadLog && settings.upgraded & (1 << node.0) != 0
-}
-
-/// Tags along the lower edge of a card, from the left, as far as there is room.
-pub(crate) fn tags(m: &Metrics, card: Rect, facts: &[Fact]) -> Vec<Tag> {
-    let size = m.least(0.86 * m.note);
-    let h = 1.4 * size;
-    // Half of a tag is below the edge, but it never covers the text above it.
-    let gap = if m.foot > 0.0 { 2.5 } else { 0.3 };
-    let y = card.bottom() - (0.5 * h).min(m.under - gap * m.scale);
-    let pad = 0.5 * size;
-    let (mut x, end) = (card.x + m.pad, card.right() - 0.5 * m.pad);
-    let mut tags = Vec::new();
-    for fact in facts {
-        let room = end - x - 2.0 * pad;
-        let Some(shortest) = fact.short.last() else {
-            continue;
-        };
-        if width(shortest, Face::Mono, size) > room {
-            continue;
-        }
-        let text = fit_any(&fact.short, Face::Mono, size, room);
-        let w = width(&text, Face::Mono, size) + 2.0 * pad;
-        let rect = Rect { x, y, w, h };
-        tags.push(tag(rect, text, size, fact.tone));
-        x += w + 0.4 * size;
-    }
-    tags
-}
-
-/// A tag with its text in its middle.
-pub(crate) fn tag(rect: Rect, text: String, size: f64, tone: Tone) -> Tag {
-    let centre = rect.centre();
-    let at = Point::new(centre.x, centre.y + 0.35 * size);
-    Tag {
-        rect,
-        tone,
-        label: Label::new(at, text, Face::Mono, size)
-            .anchored(Anchor::Middle)
-            .toned(tone),
-    }
 }

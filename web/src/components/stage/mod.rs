@@ -2,13 +2,15 @@
 //!
 //! A page can have several stages, because each gets everything from its desk.
 
+mod buttons;
+
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use replication::ids::{ClientId, NodeId, Place};
+use replication::ids::Place;
+use scene::Stage as Scene;
 use scene::geometry::{Point, Rect};
-use scene::stage::{Hub, NodeCard, Person, Wire};
-use scene::{Shape, Stage as Scene};
+use scene::stage::{Actor, Wire};
 use web_sys::{Element, HtmlCanvasElement, SvggElement};
 use yew::prelude::*;
 
@@ -21,6 +23,7 @@ use crate::platform;
 use crate::player::Again;
 use crate::store::Open;
 use crate::watching::use_size;
+pub use buttons::Buttons;
 
 /// The stage at the desk's cursor.
 #[component]
@@ -112,7 +115,7 @@ pub fn Stage(props: &Turning) -> Html {
         });
     }
     let open = match desk.store().open {
-        Open::Menu(place) => area_of(&scene, place).map(|at| (Whose::Place(place), at)),
+        Open::Menu(place) => Some((Whose::Place(place), area_of(&scene, place))),
         Open::Link(one, other) => {
             middle_of(&scene, one, other).map(|at| (Whose::Link(one, other), at))
         }
@@ -168,20 +171,13 @@ pub fn Stage(props: &Turning) -> Html {
                 viewBox={view_box.clone()}
                 {onclick}
             >
-                <g class="grounds" aria-hidden="true">
-                    for each in scene.regions.iter() { { shape(&each.shape()) } }
-                </g>
+                <g class="grounds" aria-hidden="true">{ shapes(&scene.grounds) }</g>
                 <Stands desk={desk.clone()} what={Standing::Wires(scene.wires.clone())}/>
-                // The names are above the wires, which would cross them out.
-                <g class="names" aria-hidden="true">
-                    for each in scene.regions.iter() { { shape(&each.label.shape()) } }
-                </g>
-                if let Some(each) = &scene.hub { <Stands desk={desk.clone()} what={Standing::Hub(each.clone())}/> }
-                for each in scene.nodes.iter() { <Stands key={Scene::key(Place::Node(each.id))} desk={desk.clone()} what={Standing::Node(each.clone())}/> }
-                for each in scene.people.iter() { <Stands key={Scene::key(Place::Client(each.id))} desk={desk.clone()} what={Standing::Person(each.clone())}/> }
-                <g class="frontiers" aria-hidden="true">
-                    for each in scene.frontiers.iter() { { shapes(&each.shapes()) } }
-                </g>
+                for each in scene.actors() { <Stands key={Scene::key(each.place)} desk={desk.clone()} what={Standing::Actor(each.clone())}/> }
+                <g class="signs" aria-hidden="true">{ shapes(&scene.signs) }</g>
+                if !desk.is_only_watched() {
+                    <g class="buttons"><Late desk={desk.clone()} view={View::Buttons(scene.clone())}/></g>
+                }
             </svg>
             // Moving messages have an SVG of their own, so that the browser does not paint the rest again for each
             // frame.
@@ -234,9 +230,7 @@ pub fn twin(desk: &Desk) -> Html {
 #[derive(Clone, PartialEq)]
 enum Standing {
     Wires(Vec<Wire>),
-    Hub(Hub),
-    Node(NodeCard),
-    Person(Person),
+    Actor(Actor),
 }
 
 #[derive(Properties)]
@@ -256,30 +250,7 @@ impl PartialEq for StandsProps {
 fn Stands(props: &StandsProps) -> Html {
     match &props.what {
         Standing::Wires(all) => wires(all, &props.desk),
-        Standing::Hub(hub) => actor(
-            &props.desk,
-            Place::Node(hub.id),
-            hub.class(),
-            hub.rect(),
-            &hub.aria,
-            &hub.shapes(),
-        ),
-        Standing::Node(card) => actor(
-            &props.desk,
-            Place::Node(card.id),
-            card.class(),
-            card.rect,
-            &card.aria,
-            &card.shapes(),
-        ),
-        Standing::Person(person) => actor(
-            &props.desk,
-            Place::Client(person.id),
-            person.class(),
-            person.rect,
-            &person.aria,
-            &person.shapes(),
-        ),
+        Standing::Actor(it) => actor(it, &props.desk),
     }
 }
 
@@ -287,7 +258,6 @@ fn wires(all: &[Wire], desk: &Desk) -> Html {
     html! {
         <g class="wires" aria-hidden="true">
             for each in all { { wire(each, desk) } }
-            for each in all { { shapes(&each.shapes()) } }
         </g>
     }
 }
@@ -296,11 +266,11 @@ fn wires(all: &[Wire], desk: &Desk) -> Html {
 /// either end.
 fn wire(wire: &Wire, desk: &Desk) -> Html {
     let acts = !desk.is_only_watched();
-    let (desk, from, to) = (desk.clone(), wire.from, wire.to);
+    let (desk, (from, to)) = (desk.clone(), wire.link);
     let onclick = Callback::from(move |_: MouseEvent| desk.show(Open::Link(from, to)));
     html! {
         <g key={wire.key()} data-wire={wire.key()}>
-            { shape(&wire.line()) }
+            { shape(&wire.line) }
             if acts { <path class="wire-hit" d={wire.curve.path()} {onclick}/> }
         </g>
     }
@@ -316,79 +286,68 @@ fn key_of(whose: Whose) -> String {
 
 /// The middle of a wire.
 fn middle_of(scene: &Scene, one: Place, other: Place) -> Option<Rect> {
-    let wire = scene
-        .wires
-        .iter()
-        .find(|wire| (wire.from, wire.to) == (one, other))?;
+    let wire = scene.wires.iter().find(|wire| wire.link == (one, other))?;
     Some(Rect::around(wire.curve.at(0.5), 8.0, 8.0))
 }
 
-/// A thing that the visitor can act on. A click, a tap, Enter or Space opens its menu.
-///
-/// The button is a transparent rectangle over the drawing. Screen readers ignore the drawing: the name of the button
-/// says the same in words.
-fn actor(
-    desk: &Desk,
-    place: Place,
-    class: String,
-    area: Rect,
-    aria: &str,
-    drawn: &[Shape],
-) -> Html {
-    let drawn = shapes(drawn);
-    if desk.is_only_watched() {
-        return html! {
-            <g key={Scene::key(place)} {class} data-place={Scene::key(place)} aria-hidden="true">{ drawn }</g>
-        };
-    }
+/// A node or a person. If the visitor can act, it is a button that opens its menu.
+fn actor(actor: &Actor, desk: &Desk) -> Html {
+    let (place, acts) = (actor.place, !desk.is_only_watched());
     let open = desk.store().open == Open::Menu(place);
     let opened = desk.clone();
-    let onclick = Callback::from(move |event: MouseEvent| {
-        event.stop_propagation();
+    let pressed = Callback::from(move |()| {
         opened.show(if open {
             Open::Nothing
         } else {
             Open::Menu(place)
         });
     });
-    let opened = desk.clone();
-    let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        if matches!(event.key().as_str(), "Enter" | " ") {
-            event.prevent_default();
-            event.stop_propagation();
-            opened.show(Open::Menu(place));
-        }
-    });
-    let Rect { x, y, w, h } = area;
     html! {
-        <g key={Scene::key(place)} class={classes!("actor", class)} data-place={Scene::key(place)}>
-            <g aria-hidden="true">{ drawn }</g>
-            <rect
-                class="hit"
-                x={number(x)}
-                y={number(y)}
-                width={number(w)}
-                height={number(h)}
-                rx="12"
-                role="button"
-                tabindex="0"
-                aria-haspopup="dialog"
-                aria-expanded={if open { "true" } else { "false" }}
-                aria-label={aria.to_owned()}
-                {onclick}
-                {onkeydown}
-            />
+        <g class={classes!(acts.then_some("actor"), actor.class.clone())} data-place={Scene::key(place)}>
+            <g aria-hidden="true">{ shapes(&actor.shapes) }</g>
+            if acts { { hit(actor.rect, &actor.aria, Some(open), pressed) } }
         </g>
     }
 }
 
-/// The area of a place on the stage.
-fn area_of(scene: &Scene, place: Place) -> Option<Rect> {
-    match place {
-        Place::Client(ClientId(client)) => Some(scene.people.get(usize::from(client))?.rect),
-        Place::Node(NodeId(node)) => match scene.nodes.get(usize::from(node)) {
-            Some(card) => Some(card.rect),
-            None => scene.hub.as_ref().map(Hub::rect),
-        },
+/// A transparent button over a drawing, for a click, a tap, Enter or Space. Screen readers ignore the drawing: the name
+/// of the button says the same in words. If it has a menu, `is_open` says whether that is open.
+fn hit(area: Rect, aria: &str, is_open: Option<bool>, pressed: Callback<()>) -> Html {
+    let clicked = pressed.clone();
+    let onclick = Callback::from(move |event: MouseEvent| {
+        event.stop_propagation();
+        clicked.emit(());
+    });
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if matches!(event.key().as_str(), "Enter" | " ") {
+            event.prevent_default();
+            event.stop_propagation();
+            pressed.emit(());
+        }
+    });
+    let Rect { x, y, w, h } = area;
+    html! {
+        <rect
+            class="hit"
+            x={number(x)}
+            y={number(y)}
+            width={number(w)}
+            height={number(h)}
+            rx="10"
+            role="button"
+            tabindex="0"
+            aria-haspopup={is_open.map(|_| "dialog")}
+            aria-expanded={is_open.map(|is_open| if is_open { "true" } else { "false" })}
+            aria-label={aria.to_owned()}
+            {onclick}
+            {onkeydown}
+        />
     }
+}
+
+/// The area of a place on the stage. A proxy that is not drawn has its menu in the middle.
+fn area_of(scene: &Scene, place: Place) -> Rect {
+    let actor = scene.actors().find(|actor| actor.place == place);
+    let middle = Rect::new(0.5 * scene.width, 0.5 * scene.height, 0.0, 0.0);
+    actor.map_or(middle, |actor| actor.rect)
 }

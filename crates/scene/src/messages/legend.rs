@@ -3,7 +3,7 @@
 use replication::ids::{NodeId, Place, WriteId};
 use replication::trace::Seq;
 
-use crate::flights::{ChipShape, Flight, half_size, tone};
+use super::chips::{ChipShape, Flight, half_size, tone};
 use crate::geometry::{Curve, Point};
 use crate::tone::Hue;
 use crate::trip::{End, Trip};
@@ -11,7 +11,7 @@ use crate::trip::{End, Trip};
 /// The radius of a legend's chips, in pixels.
 pub const CHIP_RADIUS: f64 = 10.0;
 /// Their font size, in pixels.
-const TEXT_SIZE: f64 = 11.5;
+const TEXT_SIZE: f64 = 12.0;
 /// The write that they carry, if they carry one.
 const WRITE: WriteId = WriteId(7);
 
@@ -19,14 +19,14 @@ const WRITE: WriteId = WriteId(7);
 const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     (
         ChipShape::Request,
-        "Square with an outline",
-        "7",
-        "A client’s write. It keeps its number and colour everywhere.",
+        "Value with an outline",
+        "$40",
+        "A client’s write. It keeps its colour everywhere.",
     ),
     (
         ChipShape::Replicate,
-        "Square",
-        "7",
+        "Value",
+        "$40",
         "That write, on its way to another copy.",
     ),
     (
@@ -37,13 +37,13 @@ const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     ),
     (
         ChipShape::AckCheck,
-        "Hollow circle with a tick",
+        "Green disc with a tick",
         "",
         "“I have it”: a copy tells the sender.",
     ),
     (
         ChipShape::Done,
-        "Green circle with a tick",
+        "Green ring with a tick",
         "",
         "“Done”: the client hears that its write is safe. How safe it is depends on the settings.",
     ),
@@ -55,9 +55,9 @@ const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     ),
     (
         ChipShape::Answer,
-        "Oval with a value",
-        "$40 · #7",
-        "The answer: a value, and the write that it comes from.",
+        "Value with a blue outline",
+        "$40",
+        "The answer: a value, in the colour of the write that made it.",
     ),
     (
         ChipShape::Refusal,
@@ -86,14 +86,14 @@ const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     ),
     (
         ChipShape::Hint,
-        "Diamond",
-        "7",
+        "Value in a box",
+        "$40",
         "A hint: kept for a replica that can’t be reached.",
     ),
     (
         ChipShape::Handoff,
-        "Diamond with an outline",
-        "7",
+        "Value in a box with an outline",
+        "$40",
         "The hint, handed over once the replica is back.",
     ),
     (

@@ -1,0 +1,277 @@
+//! Divides the stage among people and nodes, at one level of sizes.
+//!
+//! Each node gets a cell of the stage. All cylinders then get the size that fits into the smallest cell.
+
+use super::metrics::is_phone;
+use super::seats::{self, Edge};
+use super::{Cast, Layout, Metrics, Seat, Stand};
+use crate::geometry::{Point, Rect};
+
+/// The most keys for which a cylinder gets taller.
+const ROWS_MAX: usize = 3;
+
+/// The layout at these sizes, and whether everything fits.
+pub(super) fn at(cast: Cast, metrics: Metrics, stage: Rect) -> (Layout, bool) {
+    let m = &metrics;
+    let rows = cast.keys.clamp(1, ROWS_MAX) as f64;
+    let (w, least_w) = if cast.is_wordy {
+        (164.0, 6.0)
+    } else {
+        (112.0, 3.5)
+    };
+    // On a low stage the people have to be small, but the copies need not be.
+    let scale = m.scale.max(0.066 * m.small);
+    let least_h = (1.3 * rows + 1.2) * m.small;
+    let mut plan = Plan {
+        layout: Layout {
+            cast,
+            metrics,
+            stage,
+            nodes: vec![Stand::default(); cast.replicas + cast.extras],
+            people: vec![Seat::default(); cast.clients],
+            ..Layout::default()
+        },
+        size: Point::new(w * scale, ((68.0 + 16.0 * rows) * scale).max(least_h)),
+        least: Point::new(
+            (least_w * m.small).max(0.45 * w * m.scale),
+            least_h.max(46.0 * m.scale),
+        ),
+        fits: true,
+    };
+    match cast.regions > 1 {
+        true => plan.in_regions(),
+        false => plan.in_one_place(),
+    }
+    plan.settle();
+    (plan.layout, plan.fits)
+}
+
+/// A layout that is being made. Until it is settled, the body of each node is the room for that body.
+struct Plan {
+    layout: Layout,
+    /// The size of a cylinder, as far as the cells so far allow.
+    size: Point,
+    /// The smallest cylinder whose value can be read.
+    least: Point,
+    fits: bool,
+}
+
+impl Plan {
+    fn is_wide(&self) -> bool {
+        let stage = self.layout.stage;
+        stage.w >= 1.25 * stage.h && !is_phone(stage.w)
+    }
+
+    /// The people, then the leader or the proxy, then the other copies.
+    fn in_one_place(&mut self) {
+        let (cast, m, stage) = (self.layout.cast, self.layout.metrics, self.layout.stage);
+        let nodes: Vec<usize> = (0..cast.replicas + cast.extras).collect();
+        let people: Vec<usize> = (0..cast.clients).collect();
+        let is_wide = self.is_wide();
+        let mut area = stage.grown(-0.8 * m.gap);
+        if is_wide {
+            area = area.inset((0.06 * (stage.w - 800.0)).max(0.0), 0.0);
+            self.seat(&mut area, Edge::Left, &people);
+        } else {
+            let (upper, lower) = people.split_at(cast.clients.div_ceil(2));
+            self.seat(&mut area, Edge::Top, upper);
+            self.seat(&mut area, Edge::Bottom, lower);
+        }
+        let (copies, extras) = nodes.split_at(cast.replicas);
+        let (first, copies, managers) = match cast.is_leaderless {
+            true => (extras, copies, &[][..]),
+            false => (&copies[..1], &copies[1..], extras),
+        };
+        if first.is_empty() && !is_wide {
+            return self.grid(area.inset(m.gap, 2.0 * m.line), copies, false);
+        }
+        // The copies are at the far end, with room for their notes and for the names of quorums.
+        let notes_w = match (is_wide, cast.is_leaderless) {
+            (true, true) => (0.16 * stage.w).clamp(10.5 * m.small, 17.0 * m.small),
+            (true, false) => (0.1 * stage.w).clamp(6.0 * m.small, 12.0 * m.small),
+            (false, _) => 5.5 * m.small,
+        };
+        let columns = if copies.len() > 7 { 2.0 } else { 1.0 };
+        let far_w = (columns * (self.size.x + notes_w)).min(0.56 * area.w);
+        let far = Rect::new(area.right() - far_w, area.y, far_w, area.h);
+        let air = if cast.is_leaderless { 0.6 * m.gap } else { 0.0 };
+        self.grid(far.inset(0.0, air), copies, true);
+        area.w -= far_w;
+        let first_w = self.size.x.max(10.8 * m.small);
+        let wires = if is_wide && !first.is_empty() {
+            2.0
+        } else {
+            1.0
+        };
+        let spare = area.w - if first.is_empty() { 0.0 } else { first_w };
+        self.fits &= spare >= wires * if is_wide { 110.0 } else { 50.0 } * m.scale;
+        let x = area.x + if is_wide { 0.42 * spare } else { 0.0 };
+        let mut middle = Rect::new(x, area.y, first_w, area.h);
+        if !managers.is_empty() {
+            let h = (managers.len() as f64 * 3.4 * m.line).min(0.45 * area.h);
+            middle.h -= h;
+            self.grid(Rect::new(x, middle.bottom(), first_w, h), managers, false);
+        }
+        self.grid(middle, first, false);
+    }
+
+    /// Regions around the middle of the stage, clockwise. Each has its people on the outside.
+    fn in_regions(&mut self) {
+        let (cast, m, stage) = (self.layout.cast, self.layout.metrics, self.layout.stage);
+        let is_wide = self.is_wide();
+        let (columns, rows) = (2, cast.regions.div_ceil(2));
+        let air = Point::new(
+            if is_wide { 0.02 * stage.w } else { 0.4 * m.gap },
+            0.5 * m.gap,
+        );
+        for region in 0..cast.regions {
+            let (column, row) = match region {
+                0 => (0, 0),
+                _ if region <= rows => (1, region - 1),
+                _ => (0, 2 * rows - region),
+            };
+            let cell = stage.cell(columns, rows, row * columns + column);
+            let ground = cell.inset(air.x, air.y);
+            self.layout.grounds.push(ground);
+            let mut area = ground.grown(-0.5 * m.gap);
+            area.y += m.line;
+            area.h -= m.line;
+            let its = |regions: &[u8]| -> Vec<usize> {
+                let all = 0..regions.len();
+                all.filter(|i| usize::from(regions[*i]) == region).collect()
+            };
+            let people = its(&cast.region_by_client[..cast.clients]);
+            let nodes = its(&cast.region_by_node[..cast.replicas + cast.extras]);
+            let is_beside = is_wide && (area.w > 540.0 || area.w > 1.6 * area.h);
+            let edge = match (is_beside, column, row) {
+                (true, 0, _) => Edge::Left,
+                (true, ..) => Edge::Right,
+                (false, _, 0) => Edge::Top,
+                (false, ..) => Edge::Bottom,
+            };
+            self.seat(&mut area, edge, &people);
+            let has_leader = nodes.first().is_some_and(|node| self.wait_h(*node) > 0.0);
+            if has_leader && nodes.len() > 1 && area.h > 19.0 * m.small {
+                area.h *= 0.5;
+                self.grid(area, &nodes[..1], false);
+                area.y += area.h;
+                self.grid(area, &nodes[1..], false);
+            } else {
+                self.grid(area, &nodes, false);
+            }
+        }
+    }
+
+    fn seat(&mut self, area: &mut Rect, edge: Edge, people: &[usize]) {
+        let Layout { metrics, cast, .. } = &self.layout;
+        let seats = seats::along(metrics, area, edge, people.len(), cast);
+        self.fits &= seats.is_some();
+        for (client, seat) in people.iter().zip(seats.unwrap_or_default()) {
+            self.layout.people[*client] = seat;
+        }
+    }
+
+    /// The height of what a node waits for, if it leads at the start.
+    fn wait_h(&self, node: usize) -> f64 {
+        let Layout { metrics, cast, .. } = &self.layout;
+        let region = cast.region_by_node[node];
+        match cast.has_many_leaders {
+            true if !cast.region_by_node[..node].contains(&region) => metrics.line,
+            false if node == 0 && !cast.is_leaderless => metrics.line + 1.2 * metrics.slot,
+            _ => 0.0,
+        }
+    }
+
+    /// The room for a node's body in its cell.
+    fn room(&self, cell: Rect, node: usize, is_beside: bool) -> Rect {
+        let m = &self.layout.metrics;
+        if is_beside {
+            let w = cell.w - (0.4 * cell.w).min(5.0 * m.small);
+            // The outlines of two quorums pass between neighbours.
+            let air = if self.layout.cast.is_leaderless {
+                1.0
+            } else {
+                0.6
+            };
+            return Rect { w, ..cell }.inset(0.0, air * m.gap);
+        }
+        let (above, below) = match node < self.layout.cast.replicas {
+            true => (self.wait_h(node) + 2.0 * m.gap, m.name_h() + m.line),
+            false => (0.0, m.line),
+        };
+        let cell = cell.inset((0.115 * cell.w).min(1.2 * m.gap), 0.0);
+        Rect::new(cell.x, cell.y + above, cell.w, cell.h - above - below)
+    }
+
+    /// Gives these nodes equal cells of an area. One line of them is best, because no wire has to pass a copy.
+    fn grid(&mut self, area: Rect, nodes: &[usize], is_beside: bool) {
+        let (Some(first), count) = (nodes.first(), nodes.len()) else {
+            return;
+        };
+        let mut best = (f64::MIN, 1);
+        for columns in 1..=count {
+            let rows = count.div_ceil(columns);
+            let room = self.room(area.cell(columns, rows, 0), *first, is_beside);
+            let ease = (room.w / self.least.x).min(room.h / self.least.y);
+            let is_line = columns == 1 || (rows == 1 && !is_beside);
+            let score = ease
+                + if is_line && (ease >= 1.0 || *first >= self.layout.cast.replicas) {
+                    9.0
+                } else {
+                    0.0
+                };
+            if score > best.0 {
+                best = (score, columns);
+            }
+        }
+        self.fits &= best.0 > 9.0 || self.layout.metrics.is_tight;
+        for (i, node) in nodes.iter().enumerate() {
+            let cell = area.cell(best.1, count.div_ceil(best.1), i);
+            let body = self.room(cell, *node, is_beside);
+            if *node < self.layout.cast.replicas {
+                self.size = Point::new(self.size.x.min(body.w), self.size.y.min(body.h));
+            }
+            self.fits &= body.h >= self.layout.metrics.line;
+            self.layout.nodes[*node] = Stand {
+                body,
+                notes: cell,
+                is_beside,
+                wait: Rect::default(),
+            };
+        }
+    }
+
+    /// Puts each body into its room, with its notes next to it.
+    fn settle(&mut self) {
+        let (cast, m) = (self.layout.cast, self.layout.metrics);
+        self.fits &= self.size.x >= self.least.x && self.size.y >= self.least.y;
+        let flattest = if cast.is_wordy { 3.2 } else { 1.7 };
+        let w = self.size.x.min(flattest * self.size.y).max(self.least.x);
+        let h = self.size.y.min(0.85 * w).max(self.least.y);
+        for node in 0..self.layout.nodes.len() {
+            let wait_h = self.wait_h(node);
+            let stand = &mut self.layout.nodes[node];
+            let (room, cell) = (stand.body, stand.notes);
+            let mut body = match node < cast.replicas {
+                true => Rect::around(room.centre(), w, h),
+                false => {
+                    let (w, h) = (room.w.min(7.0 * m.name), room.h.min(2.6 * m.name));
+                    Rect::around(room.centre(), w, h)
+                }
+            };
+            if stand.is_beside {
+                body.x = room.x;
+                let x = body.right() + 1.2 * m.gap;
+                stand.notes = Rect::new(x, cell.y, cell.right() - x, cell.h);
+            } else {
+                // The body is level with its neighbours, as far as the room above and below it allows.
+                let level = cell.centre().y - 0.5 * body.h;
+                body.y = level.min(room.bottom() - body.h).max(room.y);
+                stand.notes =
+                    Rect::new(cell.x, body.bottom(), cell.w, cell.bottom() - body.bottom());
+                stand.wait = Rect::new(cell.x, body.y - 2.0 * m.gap - wait_h, cell.w, wait_h);
+            }
+            stand.body = body;
+        }
+    }
+}

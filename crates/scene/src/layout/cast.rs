@@ -1,0 +1,100 @@
+//! Who is on the stage. Nothing here changes during a run: no role and no value.
+
+use replication::ids::{NodeId, Place};
+use replication::scenario::{
+    Conflicts, Intervention, ProtocolKind, Scenario, Target, Targets, Versions,
+};
+
+/// What decides the positions, besides the size.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Cast {
+    /// How many replicas there are.
+    pub replicas: usize,
+    /// How many nodes without data are drawn: a proxy, or failover managers. Their numbers follow the replicas'.
+    pub extras: usize,
+    /// How many clients there are.
+    pub clients: usize,
+    /// How many characters the longest name of a client has.
+    pub name_chars: usize,
+    /// Whether no replica leads.
+    pub is_leaderless: bool,
+    /// Whether each region has a leader, its first node.
+    pub has_many_leaders: bool,
+    /// How many keys there are.
+    pub keys: usize,
+    /// Whether values need more room than a short number.
+    pub is_wordy: bool,
+    /// How many regions there are.
+    pub regions: usize,
+    /// The region of each node.
+    pub region_by_node: [u8; 15],
+    /// The region of each client.
+    pub region_by_client: [u8; 12],
+}
+
+/// The most characters of a value that is not wordy.
+const SHORT_MAX: usize = 6;
+
+impl Cast {
+    /// The cast of a scenario.
+    pub fn of(scenario: &Scenario) -> Cast {
+        let (structure, names) = (&scenario.structure, &scenario.names);
+        let has_siblings = match structure.kind {
+            ProtocolKind::SingleLeader => false,
+            ProtocolKind::Leaderless => structure.versions == Versions::Dotted,
+            ProtocolKind::MultiLeader => structure.conflicts == Conflicts::Siblings,
+        };
+        let mut cast = Cast {
+            replicas: usize::from(structure.nodes),
+            extras: usize::from(structure.managers) + usize::from(draws_proxy(scenario)),
+            clients: scenario.clients.len(),
+            name_chars: names
+                .clients
+                .iter()
+                .fold(0, |most, name| most.max(name.chars().count())),
+            is_leaderless: structure.kind == ProtocolKind::Leaderless,
+            has_many_leaders: structure.kind == ProtocolKind::MultiLeader,
+            keys: usize::from(structure.keys),
+            is_wordy: has_siblings
+                || structure.keys > 1
+                || !names.items.is_empty()
+                || names.texts.iter().any(|text| text.len() > SHORT_MAX),
+            regions: names.regions.len(),
+            ..Cast::default()
+        };
+        for (to, region) in (cast.region_by_node.iter_mut()).zip(&structure.region_by_node) {
+            *to = region.0;
+        }
+        for (to, region) in (cast.region_by_client.iter_mut()).zip(&structure.region_by_client) {
+            *to = region.0;
+        }
+        cast
+    }
+}
+
+/// Whether the stage draws a proxy.
+///
+/// A proxy that only passes requests on adds nothing, and is left out. Then its messages travel between the people and
+/// the copies, and the hops between a client and the proxy are not shown.
+pub fn draws_proxy(scenario: &Scenario) -> bool {
+    let Some(proxy) = scenario.structure.proxy() else {
+        return false;
+    };
+    let is_it = |node: &Target| matches!(node, Target::Node(NodeId(id)) if *id == proxy.0);
+    let has_client = |of: &Targets| of.places.clients != 0;
+    let is_near = |of: &Targets| has_client(of) || of.places.contains(Place::Node(proxy));
+    let shows_it = |does: &Intervention| match does {
+        Intervention::Crash { node, .. }
+        | Intervention::Pause(node)
+        | Intervention::Skew { node, .. } => is_it(node),
+        Intervention::Cut { from, to, .. } | Intervention::Slow { from, to, .. } => {
+            is_near(from) || to.as_ref().is_some_and(is_near)
+        }
+        // A message between the proxy and a copy can be seen without the proxy.
+        Intervention::Drop(which) | Intervention::Delay { which, .. } => {
+            has_client(&which.from) || has_client(&which.to)
+        }
+        _ => false,
+    };
+    scenario.names.regions.len() > 1 || scenario.script.iter().any(|entry| shows_it(&entry.does))
+}

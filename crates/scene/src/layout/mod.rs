@@ -1,0 +1,106 @@
+//! The positions of everything on the stage. They depend only on the cast and the size.
+//!
+//! So nothing moves during a run: after a failover, only the crown and the wires do. The layout tries each level of
+//! sizes, the largest first, and takes the first one at which everything fits.
+
+mod arrange;
+mod cast;
+mod metrics;
+mod routes;
+mod seats;
+
+use std::cell::RefCell;
+
+use replication::ids::Place;
+
+use crate::geometry::{Curve, Rect};
+pub use cast::{Cast, draws_proxy};
+use metrics::is_phone;
+pub use metrics::{Metrics, TARGET};
+
+/// The smallest size that is laid out. A smaller stage shows only a part of this one.
+const LEAST: (f64, f64) = (240.0, 200.0);
+
+/// The last level that is tried. The largest cast fits on the smallest stage before it.
+const LEVEL_MAX: usize = 30;
+
+/// The positions and sizes of everything on the stage.
+#[derive(Clone, Debug, Default)]
+pub struct Layout {
+    /// Who is there.
+    pub cast: Cast,
+    /// How large things are.
+    pub metrics: Metrics,
+    /// The stage.
+    pub stage: Rect,
+    /// The replicas, followed by the proxy or the failover managers.
+    pub nodes: Vec<Stand>,
+    /// The clients.
+    pub people: Vec<Seat>,
+    /// The background of each region, if there are several.
+    pub grounds: Vec<Rect>,
+    /// The routes that were asked for so far, by the numbers of both ends.
+    routes: RefCell<Vec<Option<Curve>>>,
+}
+
+/// Where a node is.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Stand {
+    /// Its cylinder, or its box.
+    pub body: Rect,
+    /// The room for its name, its tags and its log.
+    pub notes: Rect,
+    /// Whether that room is to the right of the body. If not, it is below.
+    pub is_beside: bool,
+    /// The room above it for what it waits for. Only the first leaders have any.
+    pub wait: Rect,
+}
+
+/// Where a client is.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Seat {
+    /// The square around its circle.
+    pub body: Rect,
+    /// The line of its name.
+    pub name: Rect,
+    /// Its screen.
+    pub screen: Rect,
+    /// Its two buttons.
+    pub buttons: Rect,
+    /// The room for the slots of its write.
+    pub wait: Rect,
+}
+
+impl PartialEq for Layout {
+    fn eq(&self, other: &Layout) -> bool {
+        (self.cast, self.stage) == (other.cast, other.stage)
+    }
+}
+
+impl Layout {
+    /// The layout of a cast on a stage.
+    pub fn of(cast: Cast, width: f64, height: f64) -> Layout {
+        let stage = Rect::new(0.0, 0.0, width.max(LEAST.0), height.max(LEAST.1));
+        // Each region has only a part of the stage, and the largest sizes would leave no room for its wires.
+        let mut level = if cast.regions > 1 && !is_phone(stage.w) {
+            2
+        } else {
+            0
+        };
+        loop {
+            let (layout, fits) = arrange::at(cast, Metrics::at(level, stage.w), stage);
+            if fits || level == LEVEL_MAX {
+                return layout;
+            }
+            level += 1;
+        }
+    }
+
+    /// The rectangle of a cylinder, a box or a circle; `None` for a proxy that is not drawn.
+    pub fn body(&self, place: Place) -> Option<Rect> {
+        match place {
+            Place::Node(node) => Some(self.nodes.get(usize::from(node.0))?.body),
+            Place::Client(client) => Some(self.people.get(usize::from(client.0))?.body),
+        }
+    }
+}

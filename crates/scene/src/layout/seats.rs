@@ -1,0 +1,153 @@
+//! Where the people are: in a column at the side of an area, or in a band along its upper or lower edge.
+
+use super::{Cast, Metrics, Seat};
+use crate::geometry::{Point, Rect};
+
+/// An edge of an area.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Edge {
+    Left,
+    Right,
+    Top,
+    Bottom,
+}
+
+/// Seats people along an edge of `area`, and takes their room away from it. `None` if they don't fit.
+pub(super) fn along(
+    m: &Metrics,
+    area: &mut Rect,
+    edge: Edge,
+    count: usize,
+    cast: &Cast,
+) -> Option<Vec<Seat>> {
+    let mut seats = Vec::new();
+    if count == 0 {
+        return Some(seats);
+    }
+    let figure_w =
+        (2.0 * m.person_r + m.gap).max(0.7 * m.small * cast.name_chars.clamp(6, 12) as f64);
+    let screen_w = (if cast.is_wordy { 210.0 } else { 176.0 } * m.scale).max(12.4 * m.small);
+    let card_w = screen_w + figure_w + 0.5 * m.gap;
+    let card_h = m.screen_h + m.button_h.max(1.6 * m.small) + 0.6 * m.gap;
+    let is_column = matches!(edge, Edge::Left | Edge::Right);
+    // One person in a band has the buttons on the other side of the circle, which leaves longer wires.
+    let is_strip = !is_column && count == 1 && area.w >= 24.0 * m.small + figure_w;
+    let (columns, rows, room) = if is_column {
+        let columns = count.div_ceil(((area.h / (card_h + 0.5 * m.gap)) as usize).max(1));
+        let w = columns as f64 * (card_w + m.gap);
+        let x = if edge == Edge::Left {
+            area.x
+        } else {
+            area.right() - w
+        };
+        let room = Rect { x, w, ..*area };
+        area.w -= w;
+        area.x += if edge == Edge::Left { w } else { 0.0 };
+        (columns, count.div_ceil(columns), room)
+    } else {
+        let narrowest = 10.0 * m.small;
+        let rows = count.div_ceil(((area.w / narrowest) as usize).max(1));
+        let h = rows as f64 * (0.5 * m.gap + if is_strip { m.screen_h } else { card_h });
+        let y = if edge == Edge::Top {
+            area.y
+        } else {
+            area.bottom() - h
+        };
+        let room = Rect { y, h, ..*area };
+        area.h -= h;
+        area.y += if edge == Edge::Top { h } else { 0.0 };
+        (count.div_ceil(rows), rows, room)
+    };
+    for i in 0..count {
+        let cell = room.cell(columns, rows, i);
+        if is_strip {
+            seats.push(strip(m, cell, figure_w, edge));
+            continue;
+        }
+        let at = Rect::around(cell.centre(), card_w.min(cell.w - 0.5 * m.gap), card_h);
+        if at.w < figure_w + 9.5 * m.small {
+            seats.push(stack(m, at, edge));
+            continue;
+        }
+        let mut seat = card(m, at, figure_w, edge);
+        // Beside the inner column there are only wires, so many slots can reach out there.
+        if is_column && columns == 1 {
+            seat.wait.w += 90.0 * m.scale;
+            seat.wait.x -= if edge == Edge::Right {
+                90.0 * m.scale
+            } else {
+                0.0
+            };
+        }
+        seats.push(seat);
+    }
+    let is_one_line = if is_column { columns == 1 } else { rows == 1 };
+    let fits = area.w > 0.0 && area.h > 0.0 && (!is_column || card_h <= area.h);
+    (fits && (is_one_line || m.is_tight)).then_some(seats)
+}
+
+/// The screen above the buttons, and the figure beside both, on the side of the copies.
+fn card(m: &Metrics, at: Rect, figure_w: f64, edge: Edge) -> Seat {
+    let screen_w = at.w - figure_w - 0.5 * m.gap;
+    let (screen_x, figure_x) = match edge {
+        Edge::Right => (at.right() - screen_w, at.x),
+        _ => (at.x, at.right() - figure_w),
+    };
+    let across = 2.0 * m.person_r;
+    let wait_h = at.h - across - m.name_h();
+    // Wires leave downwards from the upper band, so the name is above the circle there.
+    let [name_y, body_y, wait_y] = match edge {
+        Edge::Top => [0.0, m.name_h(), m.name_h() + across],
+        _ => [wait_h + across, wait_h, 0.0],
+    };
+    let body_x = figure_x + 0.5 * figure_w - m.person_r;
+    Seat {
+        body: Rect::new(body_x, at.y + body_y, across, across),
+        name: Rect::new(figure_x, at.y + name_y, figure_w, m.name_h()),
+        screen: Rect::new(screen_x, at.y, screen_w, m.screen_h),
+        buttons: Rect::new(screen_x, at.bottom() - m.button_h, screen_w, m.button_h),
+        wait: Rect::new(figure_x, at.y + wait_y, figure_w, wait_h),
+    }
+}
+
+/// In a crowded band, the figure takes the place of the buttons. Its menu offers the same.
+fn stack(m: &Metrics, at: Rect, edge: Edge) -> Seat {
+    let across = (at.h - m.screen_h - 0.3 * m.gap).max(0.0);
+    let [screen_y, body_y] = match edge {
+        Edge::Top => [at.y, at.bottom() - across],
+        _ => [at.bottom() - m.screen_h, at.y],
+    };
+    let (x, w) = (at.x + across + 0.3 * m.gap, at.w - across - 0.3 * m.gap);
+    let wait_y = if edge == Edge::Top {
+        at.bottom()
+    } else {
+        at.y - m.slot
+    };
+    Seat {
+        body: Rect::new(at.x, body_y, across, across),
+        name: Rect::new(x, body_y, w, across),
+        screen: Rect::new(at.x, screen_y, at.w, m.screen_h),
+        buttons: Rect::default(),
+        wait: Rect::new(x, wait_y, w, m.slot),
+    }
+}
+
+/// The screen, the figure and the buttons in one line.
+fn strip(m: &Metrics, cell: Rect, figure_w: f64, edge: Edge) -> Seat {
+    let Point { x, y } = cell.centre();
+    let (top, across) = (y - 0.5 * m.screen_h, 2.0 * m.person_r);
+    let side_w = (0.5 * (cell.w - figure_w)).min(13.0 * m.small);
+    let right = x + 0.5 * figure_w;
+    let [name_y, body_y] = match edge {
+        Edge::Top => [m.screen_h - across - m.name_h(), m.screen_h - across],
+        _ => [across, 0.0],
+    };
+    let wait_h = m.screen_h - m.button_h;
+    Seat {
+        body: Rect::new(x - m.person_r, top + body_y, across, across),
+        name: Rect::new(right - figure_w, top + name_y, figure_w, m.name_h()),
+        screen: Rect::new(right - figure_w - side_w, top, side_w, m.screen_h),
+        buttons: Rect::new(right, top + wait_h, side_w, m.button_h),
+        wait: Rect::new(right, top, side_w, wait_h),
+    }
+}

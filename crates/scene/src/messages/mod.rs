@@ -1,0 +1,371 @@
+//! The messages on the wire: moving chips, and crosses where messages were lost.
+//!
+//! A flight is computed once from its record. Its position at any moment is one short formula. So it can be drawn
+//! sixty times a second without asking the run anything.
+
+mod chips;
+pub mod legend;
+
+use replication::engine::time::SimTime;
+use replication::ids::{Held, KeyId, Place, WriteId};
+use replication::ordered::sort_by_key;
+use replication::promise::Violation;
+use replication::run::Run;
+use replication::trace::{Kind, MessageKind, Record, Seq};
+
+use crate::focus::Focus;
+use crate::geometry::{Point, length};
+use crate::index::SceneIndex;
+use crate::layout::Layout;
+use crate::moment::Moment;
+use crate::records::{Message, is_chatter};
+use crate::stage::Stage;
+use crate::text::{Face, fit};
+use crate::tone::Hue;
+use crate::trip::Trip;
+use chips::{half_size, tone};
+
+pub use chips::{ChipShape, Flight};
+
+/// The widest text on a chip, as a multiple of its font size.
+const TEXT_MAX: f64 = 8.0;
+
+/// A cross where a message was lost, for a short while of model time.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Mark {
+    /// The record of the loss, which is its key.
+    pub seq: Seq,
+    /// Where the message was lost.
+    pub at: Point,
+    /// When it was lost, in microseconds of true time.
+    pub since_us: u64,
+    /// Until when it is shown.
+    pub until_us: u64,
+    /// The lost write's colour.
+    pub hue: Option<Hue>,
+    /// Whether the link is cut. Then the cross is at the cut.
+    pub cut: bool,
+}
+
+/// How long a cross stays, in microseconds of model time.
+pub const MARK_US: u64 = 150_000;
+
+/// The most messages that are shown at once. If there are more, heartbeats and the oldest ones are left out.
+pub const FLIGHTS_MAX: usize = 400;
+
+/// The messages on the wire at the run's cursor, the oldest first. Those that belong to the violation in focus come
+/// last, so they are on top.
+///
+/// `stage` gives the positions. It may be some frames old, because nothing on it moves.
+pub fn flights(
+    run: &dyn Run,
+    index: &SceneIndex,
+    stage: &Stage,
+    focus: Option<&Violation>,
+) -> Vec<Flight> {
+    let moment = Moment::of(run, index);
+    let mut shown: Vec<Seq> = moment.in_flight().to_vec();
+    if shown.len() > FLIGHTS_MAX {
+        let asks = moment.asks_for_lag();
+        let is_beat = |seq: &Seq| {
+            let message = moment.message(*seq);
+            message.is_none_or(|(_, message)| is_chatter(message.kind, asks))
+        };
+        shown.retain(|seq| !is_beat(seq));
+        shown.drain(..shown.len().saturating_sub(FLIGHTS_MAX));
+    }
+    flights_among(&moment, &shown, stage, focus)
+}
+
+/// The flights of only some messages. A message keeps its path, so the page only has to compute the messages that
+/// were sent since the last frame.
+///
+/// `seqs` are the records of their sendings. Messages that have arrived in the meantime are included.
+pub fn flights_of(
+    run: &dyn Run,
+    index: &SceneIndex,
+    seqs: &[Seq],
+    stage: &Stage,
+    focus: Option<&Violation>,
+) -> Vec<Flight> {
+    flights_among(&Moment::of(run, index), seqs, stage, focus)
+}
+
+/// What will happen on the wire.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Soon {
+    /// The messages that will be sent, in order.
+    pub sent: Vec<Seq>,
+    /// The messages that will be received or lost, and when, in microseconds of true time.
+    pub over: Vec<(Seq, u64)>,
+}
+
+/// What happens on the wire after the run's cursor and no later than `until`, as far as that is known.
+pub fn soon(run: &dyn Run, index: &SceneIndex, until: SimTime) -> Soon {
+    let moment = Moment::of(run, index);
+    let ahead = &run.records()[moment.happened..moment.index.known()];
+    let mut soon = Soon::default();
+    for record in ahead.iter().take_while(|record| record.at <= until) {
+        match (record.kind, record.cause) {
+            (Kind::Sent { .. }, _) if soon.sent.len() < FLIGHTS_MAX => soon.sent.push(record.seq),
+            (
+                Kind::Delivered | Kind::Lost { .. } | Kind::Undelivered | Kind::Dropped,
+                Some(sent),
+            ) => soon.over.push((sent, record.at.0)),
+            _ => {}
+        }
+    }
+    soon
+}
+
+fn flights_among(
+    moment: &Moment<'_>,
+    seqs: &[Seq],
+    stage: &Stage,
+    focus: Option<&Violation>,
+) -> Vec<Flight> {
+    let focus = Focus::on(moment.run, focus);
+    let flight = |seq: &Seq| flight(moment, &stage.layout, &focus, *seq);
+    let mut flights: Vec<Flight> = seqs.iter().filter_map(flight).collect();
+    sort_by_key(&mut flights, |flight| {
+        (flight.bad.into(), flight.seq.0.into())
+    });
+    flights
+}
+
+/// Where a message is at a moment, in microseconds of true time.
+///
+/// Before it is sent, it is at the start of its path. After it has ended, it stays at the end.
+pub fn position(flight: &Flight, t_us: f64) -> Point {
+    flight.curve.at(flight.trip.share(t_us))
+}
+
+/// The crosses of messages that were lost within the last [`MARK_US`].
+pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<Mark> {
+    let moment = Moment::of(run, index);
+    let losses = index.trace.losses();
+    let before = losses.partition_point(|seq| seq.index() < moment.happened);
+    let fresh = losses[..before].iter().rev().map_while(|seq| {
+        let record = moment.record(*seq)?;
+        (moment.now_us < record.at.0 + MARK_US).then_some(record)
+    });
+    let mark = |record: &Record| {
+        let (sent, message) = moment.message(record.cause?)?;
+        if is_chatter(message.kind, moment.asks_for_lag()) {
+            return None;
+        }
+        let (share, cut) = match record.kind {
+            Kind::Lost { cut } => (0.5, cut),
+            Kind::Dropped => (
+                Trip::of(&moment, sent, &message).share(f64::INFINITY),
+                false,
+            ),
+            _ => (1.0, false),
+        };
+        let way = flight(&moment, &stage.layout, &Focus::default(), sent.seq)?.curve;
+        Some(Mark {
+            seq: record.seq,
+            at: way.at(share),
+            since_us: record.at.0,
+            until_us: record.at.0 + MARK_US,
+            hue: moment.write_carried(&message).map(Hue::of),
+            cut,
+        })
+    };
+    fresh.filter_map(mark).collect()
+}
+
+/// The flight of the message that a record sent; `None` if it is not drawn.
+fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Option<Flight> {
+    let (record, message) = moment.message(seq)?;
+    let (from, to) = layout.ends(&message)?;
+    let wire = layout.route(from, to)?;
+    let m = &layout.metrics;
+    let shape = shape(&message, moment.asks_for_lag());
+    let mut write = moment.write_carried(&message);
+    let text = match (shape, write) {
+        (ChipShape::Answer, _) => {
+            let answered = answered(moment, record, &message);
+            write = answered.iter().filter_map(|(_, held)| held.write).max();
+            let values = answered
+                .iter()
+                .map(|(key, held)| moment.shown(*key, held.value));
+            values.collect::<Vec<String>>().join(" · ")
+        }
+        (ChipShape::Request, Some(write)) => moment.requested(write),
+        (ChipShape::Replicate | ChipShape::Hint | ChipShape::Handoff, Some(write)) => {
+            moment.written(write)
+        }
+        (ChipShape::Snapshot, _) => "all".to_owned(),
+        (ChipShape::Refusal, _) if moment.has_many_leaders() => "refused".to_owned(),
+        (ChipShape::Refusal, _) => refusal(message.kind).to_owned(),
+        _ => String::new(),
+    };
+    let aria = aria(moment, shape, write, &text, &message);
+    let text = fit(&text, Face::Title, m.small, TEXT_MAX * m.small);
+    let (half_width, half_height) = half_size(shape, &text, m.chip_r, m.small);
+    // A chip begins and ends beside its places, so that it does not cover their values.
+    let (dx, dy) = (wire.to.x - wire.from.x, wire.to.y - wire.from.y);
+    let reach = (half_width * dx.abs() + half_height * dy.abs()) / length(dx, dy).max(1.0);
+    let bad = focus.blames(seq, message.carries.op, [from, to]);
+    Some(Flight {
+        seq,
+        from,
+        to,
+        curve: wire.trimmed(reach),
+        trip: Trip::of(moment, record, &message),
+        shape,
+        write,
+        hue: write.map(Hue::of),
+        tone: tone(shape, bad),
+        more: message.carries.entries.saturating_sub(1),
+        aria,
+        text,
+        text_size: m.small,
+        half_width,
+        half_height,
+        bad,
+    })
+}
+
+fn shape(message: &Message, asks: bool) -> ChipShape {
+    match message.kind {
+        MessageKind::Write => ChipShape::Request,
+        MessageKind::Read | MessageKind::Fetch => ChipShape::ReadRequest,
+        MessageKind::Done => ChipShape::Done,
+        MessageKind::Answer | MessageKind::Fetched => ChipShape::Answer,
+        MessageKind::Ask if asks => ChipShape::Heartbeat,
+        MessageKind::Told if asks => ChipShape::Pulse,
+        MessageKind::NotLeader | MessageKind::Told => ChipShape::Told,
+        MessageKind::TooStale | MessageKind::PositionLost | MessageKind::Refused => {
+            ChipShape::Refusal
+        }
+        MessageKind::Ask => ChipShape::Ask,
+        // Without entries, it only asks where the logs diverge.
+        MessageKind::Append if message.carries.entries == 0 => ChipShape::Ask,
+        MessageKind::Append if message.carries_no_op() => ChipShape::NoOp,
+        MessageKind::Certify if message.carries.write.is_none() => ChipShape::Ask,
+        MessageKind::Append
+        | MessageKind::Store
+        | MessageKind::Replicate
+        | MessageKind::Certify => ChipShape::Replicate,
+        MessageKind::Snapshot => ChipShape::Snapshot,
+        // Without a position it asks for entries, or refuses an old leader.
+        MessageKind::Ack if message.carries.upto.is_none() => ChipShape::Told,
+        MessageKind::Ack
+        | MessageKind::Stored
+        | MessageKind::Hinted
+        | MessageKind::HandedOff
+        | MessageKind::Repaired
+        | MessageKind::Certified
+        | MessageKind::Replicated => ChipShape::AckCheck,
+        MessageKind::Heartbeat | MessageKind::Ping => ChipShape::Heartbeat,
+        MessageKind::Alive | MessageKind::Pong => ChipShape::Pulse,
+        MessageKind::VoteRequest => ChipShape::VoteRequest,
+        MessageKind::Vote => ChipShape::Vote,
+        MessageKind::Appoint => ChipShape::Appoint,
+        MessageKind::Inspect => ChipShape::Inspect,
+        MessageKind::Inspected => ChipShape::Inspected,
+        MessageKind::Hint => ChipShape::Hint,
+        MessageKind::Handoff => ChipShape::Handoff,
+        MessageKind::Repair | MessageKind::Differ => ChipShape::Repair,
+        MessageKind::Compare => ChipShape::Compare,
+    }
+}
+
+/// Why a client gets no answer, in a word or two.
+fn refusal(kind: MessageKind) -> &'static str {
+    match kind {
+        MessageKind::TooStale => "misses it",
+        MessageKind::PositionLost => "lost",
+        _ => "too few",
+    }
+}
+
+/// The values in an answer: those that its sender looked up for this read just before.
+fn answered(moment: &Moment<'_>, record: &Record, message: &Message) -> Vec<(KeyId, Held)> {
+    let Some(op) = message.carries.op else {
+        return Vec::new();
+    };
+    let before = &moment.run.records()[..record.seq.index()];
+    let looked_up = |record: &&Record| match (record.kind, message.from) {
+        (Kind::Served { node, op: of, .. }, Place::Node(from)) => of == op && node == from,
+        _ => false,
+    };
+    let same_moment = before
+        .iter()
+        .rev()
+        .take(LOOK_BACK_MAX)
+        .take_while(|earlier| earlier.at == record.at);
+    let found = same_moment
+        .filter(looked_up)
+        .filter_map(|record| match record.kind {
+            Kind::Served { key, held, .. } => Some((key, held)),
+            _ => None,
+        });
+    let mut found: Vec<(KeyId, Held)> = found.collect();
+    found.reverse();
+    // A replica answers a read of several keys one by one.
+    if message.kind == MessageKind::Fetched {
+        found.retain(|(_, held)| held.write == message.carries.write);
+        found.truncate(1);
+    }
+    if found.is_empty() {
+        // A coordinator passes on what others looked up.
+        let write = message.carries.write;
+        let facts = write.and_then(|write| moment.index.write(write));
+        let value = facts.and_then(|facts| facts.value).unwrap_or_default();
+        let version = None;
+        found.push((
+            facts.map_or(KeyId(0), |facts| facts.key),
+            Held {
+                version,
+                value,
+                write,
+            },
+        ));
+    }
+    found
+}
+
+fn aria(
+    moment: &Moment<'_>,
+    shape: ChipShape,
+    write: Option<WriteId>,
+    text: &str,
+    message: &Message,
+) -> String {
+    let number = write
+        .map(|write| format!(" {}", write.0))
+        .unwrap_or_default();
+    let what = match shape {
+        ChipShape::Request | ChipShape::Replicate => format!("Write{number}"),
+        ChipShape::NoOp => "A new leader’s first entry, no write".to_owned(),
+        ChipShape::AckCheck if write.is_none() => "Acknowledgement".to_owned(),
+        ChipShape::AckCheck => format!("Acknowledgement of write{number}"),
+        ChipShape::Done => format!("“Done” for write{number}"),
+        ChipShape::ReadRequest => "Read".to_owned(),
+        ChipShape::Answer => format!("Answer {text}"),
+        ChipShape::Refusal => format!("Refusal: {text}"),
+        ChipShape::Hint => format!("Hint with write{number}"),
+        ChipShape::Handoff => format!("Hand-off of write{number}"),
+        ChipShape::Repair => format!("Repair with write{number}"),
+        ChipShape::Compare => "Comparison".to_owned(),
+        ChipShape::Snapshot => "Snapshot".to_owned(),
+        ChipShape::Inspect => "“Which writes do you have?”".to_owned(),
+        ChipShape::Inspected => "How far it is".to_owned(),
+        ChipShape::Pulse => "Sign of life".to_owned(),
+        ChipShape::Heartbeat if message.kind == MessageKind::Ask => "Question".to_owned(),
+        ChipShape::Heartbeat => "Heartbeat".to_owned(),
+        ChipShape::VoteRequest => "Request for a vote".to_owned(),
+        ChipShape::Vote => "Vote".to_owned(),
+        ChipShape::Appoint => "Appointment as leader".to_owned(),
+        ChipShape::Ask => "Question".to_owned(),
+        ChipShape::Told => "Reply".to_owned(),
+    };
+    let (from, to) = (moment.place(message.from), moment.place(message.to));
+    format!("{what}, from {from} to {to}")
+}
+
+/// How many records to look back for an answer's values. One step never makes more.
+const LOOK_BACK_MAX: usize = 80;

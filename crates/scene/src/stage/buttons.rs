@@ -1,0 +1,174 @@
+//! The buttons on the stage: one click lets a person write or read, crashes or restarts a node, cuts or heals a wire.
+//!
+//! They are no part of the picture, so a recording or a saved picture has none.
+
+use replication::ids::{ClientId, NodeId, Place};
+
+use super::pen::{Pen, Style};
+use super::picture::Stage;
+use crate::geometry::{Point, Rect, path};
+use crate::layout::TARGET;
+use crate::shape::Shape;
+use crate::text::{Anchor, Face};
+
+/// What a button does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Press {
+    /// Lets a client write.
+    Write(ClientId),
+    /// Lets a client read.
+    Read(ClientId),
+    /// Crashes a node.
+    Crash(NodeId),
+    /// Restarts a node.
+    Restart(NodeId),
+    /// Cuts a node off from another one, or from everybody.
+    Cut(NodeId, Option<NodeId>),
+    /// Heals that.
+    Heal(NodeId, Option<NodeId>),
+}
+
+/// A button on the stage.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Button {
+    /// What it does.
+    pub press: Press,
+    /// Its classes in style sheets.
+    pub class: &'static str,
+    /// Where it reacts to clicks and taps.
+    pub rect: Rect,
+    /// Its shapes.
+    pub shapes: Vec<Shape>,
+    /// What a screen reader says: "Crash F1".
+    pub aria: String,
+}
+
+/// Where along a wire its button is tried.
+const ALONG: [f64; 7] = [0.5, 0.62, 0.38, 0.74, 0.26, 0.84, 0.16];
+
+/// The same for the wire between a person and a copy. Near the copy, the wires of all people are together.
+const NEAR_COPY: [f64; 4] = [0.86, 0.74, 0.62, 0.5];
+
+impl Stage {
+    /// The buttons, in the order in which the keyboard reaches them. A button that would cover another one is left
+    /// out, because the menus offer the same.
+    pub fn buttons(&self) -> Vec<Button> {
+        let m = &self.layout.metrics;
+        let mut all: Vec<Button> = Vec::new();
+        if m.button_h == 0.0 {
+            return all;
+        }
+        for (i, (person, seat)) in self.people.iter().zip(&self.layout.people).enumerate() {
+            if seat.buttons.h == 0.0 {
+                continue;
+            }
+            let client = ClientId(i as u8);
+            let both = [
+                (Press::Write(client), "Write", "write"),
+                (Press::Read(client), "Read", "read"),
+            ];
+            for (place, (press, word, verb)) in both.into_iter().enumerate() {
+                let rect = seat.buttons.cell(2, 1, place).inset(0.25 * m.gap, 0.0);
+                let mut pen = Pen::new(m);
+                pen.rect("face", rect, 0.8 * m.gap);
+                pen.text(
+                    Style(Face::Title, m.small, "t-ink"),
+                    rect.grown(4.0),
+                    Anchor::Middle,
+                    word,
+                );
+                all.push(Button {
+                    press,
+                    class: "button",
+                    rect,
+                    shapes: pen.shapes,
+                    aria: format!("Let {} {verb}", person.name),
+                });
+            }
+        }
+        for (i, node) in self.nodes.iter().enumerate() {
+            let id = NodeId(i as u8);
+            let (press, verb) = match node.up {
+                true => (Press::Crash(id), "Crash"),
+                false => (Press::Restart(id), "Restart"),
+            };
+            let corner = Point::new(node.rect.right() - 4.0, node.rect.y + 2.0);
+            self.add_icon(&mut all, press, corner, format!("{verb} {}", node.name));
+        }
+        let name = |node: NodeId| &self.nodes[usize::from(node.0)].name;
+        for wire in self.wires.iter().filter(|wire| wire.stands) {
+            let is_direct = wire.link == (wire.from, wire.to);
+            let (node, other, along) = match (wire.from, wire.to) {
+                (Place::Node(one), Place::Node(other)) => (one, Some(other), &ALONG[..]),
+                (Place::Node(copy), Place::Client(ClientId(0))) if !is_direct => {
+                    // Above a row of copies, the name of the write quorum needs that place.
+                    let is_beside = self.layout.nodes[usize::from(copy.0)].is_beside;
+                    (
+                        copy,
+                        None,
+                        if is_beside {
+                            &NEAR_COPY[..]
+                        } else {
+                            &ALONG[..]
+                        },
+                    )
+                }
+                _ => continue,
+            };
+            let (press, aria) = match (wire.is_cut, other) {
+                (false, Some(to)) => (
+                    Press::Cut(node, other),
+                    format!("Cut {} from {}", name(node), name(to)),
+                ),
+                (false, None) => (Press::Cut(node, other), format!("Cut {} off", name(node))),
+                (true, Some(to)) => {
+                    let aria = format!("Heal the link between {} and {}", name(node), name(to));
+                    (Press::Heal(node, other), aria)
+                }
+                (true, None) => (
+                    Press::Heal(node, other),
+                    format!("Heal the links of {}", name(node)),
+                ),
+            };
+            // The cross of a cut stays in sight.
+            let mut along = along.iter().filter(|t| !wire.is_cut || **t != 0.5);
+            _ = along.any(|t| self.add_icon(&mut all, press, wire.curve.at(1.0 - t), aria.clone()));
+        }
+        all
+    }
+
+    /// Adds a round button with an icon, if that place is free.
+    fn add_icon(&self, all: &mut Vec<Button>, press: Press, at: Point, aria: String) -> bool {
+        let stage = self.layout.stage.grown(-0.5 * TARGET);
+        let at = Point::new(at.x.min(stage.right()), at.y.max(stage.y));
+        let rect = Rect::around(at, TARGET, TARGET);
+        let on_a_wire = matches!(press, Press::Cut(..) | Press::Heal(..));
+        if all.iter().any(|other| other.rect.overlaps(rect))
+            || (on_a_wire && self.actors().any(|actor| actor.rect.overlaps(rect)))
+        {
+            return false;
+        }
+        const POWER: &str = "M# #m0-5v4.5m-2.8-2.7a4.3 4.3 0 1 0 5.6 0";
+        const SCISSORS: &str =
+            "M# #m-3.2-5l5 7.2a1.6 1.6 0 1 0 .1-.1M# #m3.2-5l-5 7.2a1.6 1.6 0 1 1-.1-.1";
+        const PLUS: &str = "M# #m-4 0h8m-4-4v8";
+        let (class, icon) = match press {
+            Press::Restart(_) => ("button icon-only mends", POWER),
+            Press::Cut(..) => ("button icon-only", SCISSORS),
+            Press::Heal(..) => ("button icon-only mends", PLUS),
+            _ => ("button icon-only", POWER),
+        };
+        let mut pen = Pen::new(&self.layout.metrics);
+        pen.circle("face", at, 9.5);
+        pen.path("sign", path(icon, &[at.x, at.y, at.x, at.y]));
+        let shapes = pen.shapes;
+        all.push(Button {
+            press,
+            class,
+            rect,
+            shapes,
+            aria,
+        });
+        true
+    }
+}

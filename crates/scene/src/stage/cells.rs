@@ -1,0 +1,185 @@
+//! The numbered cells of a copy: the last entries of its log, or the last writes. They are drawn where order matters.
+
+use replication::ids::{Change, PartitionId, WriteId};
+use replication::run::NodeView;
+use replication::scenario::Conflicts;
+
+use super::pen::Pen;
+use crate::geometry::Rect;
+use crate::glyphs;
+use crate::leaders::entry_at;
+use crate::moment::Moment;
+use crate::text::Anchor;
+use crate::values::hue_class;
+
+/// The most cells in a row.
+pub(super) const COLUMNS: usize = 5;
+
+/// One cell, with its write if it is one.
+pub(super) type Cell = (CellState, Option<WriteId>);
+
+/// How a cell is drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CellState {
+    /// On the disk: filled with its colour.
+    Filled,
+    /// In memory only: outlined in its colour.
+    Memory,
+    /// The leader has it, but this replica does not: dashed.
+    Missing,
+    /// The leader with the highest epoch does not have it, so it will be discarded: hatched.
+    Discarded,
+    /// A new leader's first entry, which changes nothing: a small bar.
+    NoOp,
+    /// Without a log: it was here, but something newer has replaced it. Filled faintly.
+    Replaced,
+}
+
+impl CellState {
+    /// Its class in style sheets.
+    pub fn class(self) -> &'static str {
+        match self {
+            CellState::Filled => "c-filled",
+            CellState::Memory => "c-memory",
+            CellState::Missing => "c-missing",
+            CellState::Discarded => "c-discarded",
+            CellState::NoOp => "c-noop",
+            CellState::Replaced => "c-replaced",
+        }
+    }
+
+    /// The shape that is drawn at a cell's place.
+    pub fn shape(self, place: Rect) -> Rect {
+        match self {
+            CellState::NoOp => Rect {
+                y: place.centre().y - 0.12 * place.h,
+                h: 0.24 * place.h,
+                ..place
+            },
+            _ => place,
+        }
+    }
+}
+
+/// Whether the order of writes explains anything: with several keys, or once a leader has failed.
+pub(super) fn order_matters(moment: &Moment<'_>) -> bool {
+    let has_failed = |node: &NodeView| node.logs.iter().any(|log| log.epoch > 1);
+    let is_led = moment
+        .partitions()
+        .all(|partition| moment.leader(partition).is_some());
+    (moment.structure.keys > 1 && !moment.is_leaderless())
+        || (moment.has_logs() && (!is_led || moment.replicas().any(has_failed)))
+}
+
+/// The rows of cells: one for each partition. A column has the same log index at every copy.
+pub(super) fn rows(moment: &Moment<'_>, node: &NodeView) -> Vec<Vec<Option<Cell>>> {
+    match moment.has_logs() {
+        true => moment
+            .partitions()
+            .map(|partition| log_cells(moment, node, partition))
+            .collect(),
+        false => vec![recent_cells(moment, node)],
+    }
+}
+
+fn log_cells(moment: &Moment<'_>, node: &NodeView, partition: PartitionId) -> Vec<Option<Cell>> {
+    let Some(log) = moment.log(node.id, partition) else {
+        return Vec::new();
+    };
+    let reference = moment.reference(partition);
+    let lengths = moment
+        .replicas()
+        .filter_map(|node| moment.log(node.id, partition));
+    let last = lengths.map(|log| log.length).max().unwrap_or(0);
+    let first = last.saturating_sub(COLUMNS as u32 - 1).max(1);
+    let cell = |index| {
+        let authoritative = reference.and_then(|reference| entry_at(reference.log, index));
+        let Some(entry) = entry_at(log, index) else {
+            return authoritative.map(|other| (CellState::Missing, other.write));
+        };
+        let differs = match authoritative {
+            Some(other) => other.position != entry.position,
+            // This entry is beyond the leader's end. If its epoch is older than the leader's, the leader will truncate
+            // it.
+            None => reference.is_some_and(|reference| {
+                reference.leads && reference.log.epoch > entry.position.epoch
+            }),
+        };
+        let state = match () {
+            () if differs => CellState::Discarded,
+            () if entry.write.is_none() => CellState::NoOp,
+            () if index > log.persisted => CellState::Memory,
+            () => CellState::Filled,
+        };
+        Some((state, entry.write))
+    };
+    (first..last + 1).map(cell).collect()
+}
+
+/// The cells without a log: the last writes, whether or not the replica has them.
+fn recent_cells(moment: &Moment<'_>, node: &NodeView) -> Vec<Option<Cell>> {
+    let merges = moment.structure.conflicts == Conflicts::Merge;
+    let cell = |write: WriteId| {
+        let facts = moment.index.write(write)?;
+        let mut held = Moment::all_held(&node.held, &node.siblings, facts.key);
+        let stands = held.any(|held| held.write == Some(write))
+            // A change that merges stays a part of the value.
+            || (merges && !matches!(facts.change, Change::Set(_)));
+        let state = match moment.index.was_stored(write, node.id, moment.happened) {
+            false => CellState::Missing,
+            true if stands => CellState::Filled,
+            true => CellState::Replaced,
+        };
+        Some((state, Some(write)))
+    };
+    moment
+        .recent_writes(|_| true)
+        .into_iter()
+        .map(cell)
+        .collect()
+}
+
+/// Draws as many of the last cells of a row as fit into a line.
+pub(super) fn draw(
+    pen: &mut Pen<'_>,
+    line: Rect,
+    anchor: Anchor,
+    row: &[Option<Cell>],
+    is_exam: bool,
+) {
+    let small = pen.m.small;
+    let highest = row.iter().flatten().filter_map(|(_, write)| *write).max();
+    let digits = highest.map_or(1, |write| write.0.max(1).ilog10() + 1);
+    let step = (0.95 + 0.65 * f64::from(digits)) * small;
+    let count = row.len().min(COLUMNS).min((line.w / step) as usize);
+    let spare = line.w - count as f64 * step;
+    let left = line.x
+        + if anchor == Anchor::Middle {
+            0.5 * spare
+        } else {
+            0.0
+        };
+    for (column, cell) in row[row.len() - count..].iter().enumerate() {
+        let Some((state, write)) = *cell else {
+            continue;
+        };
+        let state = match state {
+            CellState::Discarded if is_exam => CellState::Filled,
+            _ => state,
+        };
+        let at = Rect::new(left + column as f64 * step, line.y, step, line.h).grown(-0.1 * small);
+        let class = format!("cell {} {}", state.class(), hue_class(write));
+        pen.rect(&class, state.shape(at), 0.2 * small);
+        if state == CellState::Discarded {
+            pen.path("hatch", glyphs::hatch(at));
+        }
+        if let Some(write) = write.filter(|_| state != CellState::Missing) {
+            let ink = if state == CellState::Filled {
+                "number on-hue"
+            } else {
+                "number"
+            };
+            pen.note(ink, at, Anchor::Middle, &write.0.to_string());
+        }
+    }
+}

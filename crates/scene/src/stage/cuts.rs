@@ -1,0 +1,140 @@
+//! What is written on wires: where they are cut, how slow they are, and how far apart their ends are.
+
+use replication::ids::{Place, Places};
+use replication::trace::Kind;
+
+use super::Context;
+use super::pen::Pen;
+use super::picture::{Actor, Wire};
+use crate::geometry::{Point, Rect, path};
+use crate::glyphs;
+use crate::layout::TARGET;
+use crate::moment::Moment;
+use crate::places::cuts;
+use crate::quantity::duration;
+
+/// Where along a wire its tag is tried, the middle first.
+const TAG_AT: [f64; 7] = [0.5, 0.38, 0.62, 0.27, 0.73, 0.16, 0.84];
+
+/// The most distances that are written.
+const DISTANCES_MAX: usize = 3;
+
+/// Draws the cuts and the tags. A tag for which there is no free place is left out.
+pub(super) fn draw(
+    context: &Context<'_>,
+    wires: &[Wire],
+    actors: [&[Actor]; 2],
+    pen: &mut Pen<'_>,
+) {
+    let Context { now, layout, .. } = context;
+    let m = pen.m;
+    let mut taken: Vec<Rect> = layout.people.iter().map(|seat| seat.buttons).collect();
+    taken.extend(pen.shapes.iter().filter_map(|shape| shape.bounds()));
+    for actor in actors.into_iter().flatten() {
+        taken.push(actor.rect);
+        taken.extend(actor.shapes.iter().filter_map(|shape| shape.bounds()));
+    }
+    for wire in wires.iter().filter(|wire| wire.is_cut) {
+        let at = wire.curve.at(0.5);
+        pen.path("cut", glyphs::cross(at, 0.6 * m.chip_r));
+        taken.push(Rect::around(at, 1.6 * m.chip_r, 1.6 * m.chip_r));
+        // The button that heals it is beside the cross.
+        taken.push(Rect::around(wire.curve.at(0.38), TARGET, TARGET));
+    }
+    let mut tag = |pen: &mut Pen<'_>, wire: &Wire, tone: &str, text: &str| {
+        let (w, off) = (pen.tag_w(text), m.line + 0.4 * m.chip_r);
+        for t in TAG_AT {
+            for (dx, dy) in [
+                (0.0, -off),
+                (0.0, off),
+                (0.5 * w + off, 0.0),
+                (-0.5 * w - off, 0.0),
+            ] {
+                let at = Rect::around(wire.curve.at(t).moved(dx, dy), w, m.line);
+                if layout.stage.holds(at) && !taken.iter().any(|other| other.overlaps(at)) {
+                    pen.tag(tone, at.centre(), text);
+                    taken.push(at);
+                    return true;
+                }
+            }
+        }
+        false
+    };
+    let links = now.run.links();
+    for (from, to, both) in cuts(&links) {
+        let parts = |wire: &&Wire| {
+            let (a, b) = wire.link;
+            (from.contains(a) && to.contains(b)) || (from.contains(b) && to.contains(a))
+        };
+        if both && let Some(line) = frontier(context, from, to) {
+            pen.path("frontier", line);
+        }
+        let words = words(now, from, to, both);
+        _ = wires
+            .iter()
+            .filter(parts)
+            .any(|wire| tag(pen, wire, "t-warn", &words));
+    }
+    let (structure, network) = (now.structure, &now.run.settings().network);
+    let mut told: Vec<(Place, Place)> = Vec::new();
+    let mut distances = 0_u64;
+    for wire in wires.iter().filter(|wire| !wire.is_cut) {
+        let slow_us = super::wires::slow_us(&links, wire.link);
+        let (one, other) = (structure.region_of(wire.from), structure.region_of(wire.to));
+        let far_us = network.distance_us(one, other, structure.regions);
+        let pair = 1 << (8 * one.0.min(other.0) + one.0.max(other.0));
+        let is_new = distances & pair == 0 && (distances.count_ones() as usize) < DISTANCES_MAX;
+        let joins_nodes = matches!(wire.link, (Place::Node(_), Place::Node(_)));
+        if slow_us > 0 {
+            if !told.contains(&wire.link)
+                && tag(pen, wire, "t-warn", &format!("+{}", duration(slow_us)))
+            {
+                told.push(wire.link);
+            }
+        } else if one != other && far_us > 0 && wire.stands && joins_nodes && is_new {
+            // This is only the distance. A message may take longer, because its lag is added.
+            if tag(pen, wire, "t-muted", &format!("{} apart", duration(far_us))) {
+                distances |= pair;
+            }
+        }
+    }
+}
+
+/// "cut for 0.9 s".
+fn words(now: &Moment<'_>, these: Places, those: Places, both: bool) -> String {
+    let meet = |one: Places, other: Places| one.iter().any(|place| other.contains(place));
+    let began = now.last_turn(|kind| match kind {
+        Kind::Cut { from, to, .. } => {
+            (meet(*from, these) && meet(*to, those)) || (meet(*from, those) && meet(*to, these))
+        }
+        _ => false,
+    });
+    let ways = if both { "cut" } else { "cut one way" };
+    match began.map_or(0, |record| now.now_us.saturating_sub(record.at.0)) {
+        0..1000 => ways.to_owned(),
+        for_us => format!("{ways} for {}", duration(for_us)),
+    }
+}
+
+/// The line between two neighbouring regions that are cut off from each other.
+fn frontier(context: &Context<'_>, these: Places, those: Places) -> Option<String> {
+    let ground = |places: Places| {
+        let regions = places
+            .iter()
+            .map(|place| context.now.structure.region_of(place));
+        let grounds =
+            regions.filter_map(|region| context.layout.grounds.get(usize::from(region.0)));
+        grounds.copied().reduce(Rect::joined)
+    };
+    let (one, other) = (ground(these)?, ground(those)?);
+    let start = Point::new(one.x.max(other.x), one.y.max(other.y));
+    let end = Point::new(
+        one.right().min(other.right()),
+        one.bottom().min(other.bottom()),
+    );
+    match (start.x > end.x, start.y > end.y) {
+        (true, false) => Some(path("M# #V#", &[0.5 * (start.x + end.x), start.y, end.y])),
+        (false, true) => Some(path("M# #H#", &[start.x, 0.5 * (start.y + end.y), end.x])),
+        _ => None,
+    }
+}

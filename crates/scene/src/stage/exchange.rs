@@ -1,0 +1,125 @@
+//! Whom an operation has asked, and whom it has heard from, up to the cursor.
+
+use replication::ids::{KeyId, NodeId, OpId, Place, Places, WriteId};
+use replication::trace::{Action, Kind, MessageKind, Outcome, Seq};
+
+use crate::moment::Moment;
+
+/// How many records after its beginning an operation is followed.
+const RECORDS_MAX: usize = 20_000;
+
+/// An operation, with the nodes that have taken part in it.
+#[derive(Clone, Copy)]
+pub(super) struct Exchange {
+    pub op: OpId,
+    pub invoked: Seq,
+    pub action: Action,
+    pub ended: Option<Outcome>,
+    /// The nodes to which the client sent it.
+    pub asked: Places,
+    /// Without a leader: the copies whose answers counted.
+    pub heard: Places,
+    /// How many answers it needs, if it waits for any or has had enough.
+    pub need: Option<u8>,
+}
+
+impl Exchange {
+    /// The operation that began with this record. Of a read of several keys, `heard` is about the key `about` if the
+    /// read has it, and otherwise about its first key.
+    pub fn of(now: &Moment<'_>, invoked: Seq, about: Option<KeyId>) -> Option<Exchange> {
+        let Kind::Invoked { op, action } = now.record(invoked)?.kind else {
+            return None;
+        };
+        let ended = now.index.op(op)?.ended;
+        let ended = ended.filter(|(seq, _)| seq.index() < now.happened);
+        let end = ended.map_or(now.happened, |(seq, _)| seq.index());
+        let mut it = Exchange {
+            op,
+            invoked,
+            action,
+            ended: ended.map(|(_, outcome)| outcome),
+            asked: Places::default(),
+            heard: Places::default(),
+            need: None,
+        };
+        let (key, most) = match action {
+            Action::Write { key, .. } => (key, u32::MAX),
+            Action::Read { keys } => {
+                let key = about
+                    .filter(|key| keys.contains(*key))
+                    .or(keys.iter().next())?;
+                // While the coordinator waits for another key, more answers for this one may come.
+                let is_alone = keys.iter().count() == 1;
+                (
+                    key,
+                    if is_alone {
+                        u32::MAX
+                    } else {
+                        now.run.settings().r.into()
+                    },
+                )
+            }
+        };
+        let records = now.run.records().get(invoked.index()..end)?;
+        for record in records.iter().take(RECORDS_MAX) {
+            let own = |node: NodeId| Some(Place::Node(node)).filter(|at| it.asked.contains(*at));
+            let from = match record.kind {
+                Kind::Sent {
+                    from,
+                    to,
+                    message,
+                    carries,
+                    ..
+                } if carries.op == Some(op) => {
+                    if from == Place::Client(op.client) {
+                        it.asked.insert(to);
+                    } else if now.is_leaderless()
+                        && matches!(message, MessageKind::Done | MessageKind::Answer)
+                    {
+                        it.need = Some(it.have());
+                        break;
+                    }
+                    None
+                }
+                Kind::Delivered => record.cause.and_then(|sent| {
+                    let (_, message) = now.message(sent)?;
+                    let counts = matches!(
+                        message.kind,
+                        MessageKind::Stored | MessageKind::Hinted | MessageKind::Fetched
+                    );
+                    let is_its = (message.carries.op, message.carries.key) == (Some(op), Some(key));
+                    (counts && is_its).then_some(message.from)
+                }),
+                // A coordinator that is a copy itself needs no message.
+                Kind::Stored { node, write, .. } if it.write() == Some(write) => own(node),
+                Kind::Served {
+                    node,
+                    op: of,
+                    key: its,
+                    ..
+                } if (of, its) == (op, key) => own(node),
+                _ => None,
+            };
+            if let Some(from) = from.filter(|_| u32::from(it.have()) < most) {
+                it.heard.insert(from);
+            }
+        }
+        let mut waiting = now.nodes().iter().flat_map(|node| &node.waiting);
+        let waiting = waiting.find(|waiting| waiting.op == op);
+        it.need = it.need.or(waiting.map(|waiting| waiting.need));
+        Some(it)
+    }
+
+    /// How many copies it has heard from.
+    pub fn have(&self) -> u8 {
+        self.heard.nodes.count_ones() as u8
+    }
+
+    /// The write, if it is one.
+    pub fn write(&self) -> Option<WriteId> {
+        match self.action {
+            Action::Write { write, .. } => Some(write),
+            Action::Read { .. } => None,
+        }
+    }
+}

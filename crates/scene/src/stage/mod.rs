@@ -1,0 +1,130 @@
+//! The stage at the cursor: who is there, what each one has, and what connects them.
+//!
+//! Everything has its position: a renderer draws the shapes, and needs to measure nothing. The positions depend only on
+//! the cast and the size, so nothing jumps when roles change.
+
+mod buttons;
+mod cells;
+mod cuts;
+mod exchange;
+pub(crate) mod facts;
+mod pen;
+pub(crate) mod people;
+mod picture;
+mod quorums;
+mod replicas;
+mod screen;
+mod spoken;
+mod waits;
+mod wires;
+
+use replication::promise::Violation;
+use replication::run::Run;
+
+use crate::focus::Focus;
+use crate::geometry::Rect;
+use crate::index::SceneIndex;
+use crate::layout::{Cast, Layout};
+use crate::moment::Moment;
+use crate::text::{Anchor, Face};
+use exchange::Exchange;
+use pen::{Pen, Style};
+use quorums::Quorums;
+
+pub use crate::layout::draws_proxy;
+pub use buttons::{Button, Press};
+pub use cells::CellState;
+pub use picture::{Actor, Group, Stage, Wire};
+
+/// The stage at the run's cursor, for a size in pixels. `focus` is the violation to highlight.
+///
+/// This is fast enough for every frame, however long the run is.
+pub fn stage(
+    run: &dyn Run,
+    index: &SceneIndex,
+    width: f64,
+    height: f64,
+    focus: Option<&Violation>,
+) -> Stage {
+    drawn(run, index, (width, height), focus, false)
+}
+
+/// The stage without the answers to an exam's question: nothing marks old values and lost writes. It still shows who took
+/// part in the violation `asked`.
+pub fn for_exam(
+    run: &dyn Run,
+    index: &SceneIndex,
+    size: (f64, f64),
+    asked: Option<&Violation>,
+) -> Stage {
+    drawn(run, index, size, asked, true)
+}
+
+/// What every part of the stage is drawn from.
+struct Context<'a> {
+    now: &'a Moment<'a>,
+    layout: &'a Layout,
+    focus: Focus,
+    /// The violation in focus.
+    violation: Option<&'a Violation>,
+    /// Whether nothing may show that a promise is broken.
+    is_exam: bool,
+    /// The last operation of each client.
+    last: Vec<Option<Exchange>>,
+    quorums: Quorums,
+}
+
+fn drawn(
+    run: &dyn Run,
+    index: &SceneIndex,
+    (width, height): (f64, f64),
+    violation: Option<&Violation>,
+    is_exam: bool,
+) -> Stage {
+    let now = &Moment::of(run, index);
+    let layout = index.layout(Cast::of(run.scenario()), (width, height));
+    let focus = Focus::on(run, violation);
+    let last = now.clients().iter();
+    let last = last.map(|client| Exchange::of(now, now.last_op(client.id)?.invoked, None));
+    let context = &Context {
+        now,
+        layout: &layout,
+        quorums: Quorums::of(now, &focus),
+        focus,
+        violation,
+        is_exam,
+        last: last.collect(),
+    };
+    let m = &layout.metrics;
+    let (mut grounds, mut signs) = (Pen::new(m), Pen::new(m));
+    for (ground, name) in layout.grounds.iter().zip(&now.names.regions) {
+        grounds.rect("region", *ground, 1.8 * m.gap);
+        let line = Rect {
+            h: m.line + m.gap,
+            ..*ground
+        }
+        .inset(1.4 * m.gap, 0.0);
+        let style = Style(Face::Title, m.small, "t-muted region-name");
+        signs.text(style, line, Anchor::Start, name);
+    }
+    let shown = now.nodes().iter().take(layout.nodes.len());
+    let nodes: Vec<Actor> = shown.map(|node| replicas::node(context, node)).collect();
+    let people = now.clients().iter();
+    let people: Vec<Actor> = people
+        .map(|client| people::person(context, client))
+        .collect();
+    quorums::draw(context, &nodes, &mut grounds, &mut signs);
+    let wires = wires::wires(context);
+    cuts::draw(context, &wires, [&nodes, &people], &mut signs);
+    Stage {
+        width,
+        height,
+        chip_radius: m.chip_r,
+        grounds: grounds.shapes,
+        wires,
+        nodes,
+        people,
+        signs: signs.shapes,
+        layout,
+    }
+}

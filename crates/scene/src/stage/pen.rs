@@ -1,0 +1,127 @@
+//! Draws the small parts that everything on the stage is made of.
+
+use crate::geometry::{Point, Rect};
+use crate::layout::Metrics;
+use crate::shape::{Form, Shape};
+use crate::text::{Anchor, Face, fit, lines, width};
+
+/// Shapes that are being drawn, from the bottom up.
+pub(super) struct Pen<'a> {
+    pub m: &'a Metrics,
+    pub shapes: Vec<Shape>,
+}
+
+impl<'a> Pen<'a> {
+    pub fn new(m: &'a Metrics) -> Self {
+        let shapes = Vec::new();
+        Pen { m, shapes }
+    }
+
+    pub fn rect(&mut self, class: &str, at: Rect, radius: f64) {
+        self.add(class, Form::Rect(at, radius));
+    }
+
+    pub fn circle(&mut self, class: &str, at: Point, radius: f64) {
+        self.add(class, Form::Circle(at, radius));
+    }
+
+    pub fn path(&mut self, class: &str, d: String) {
+        self.add(class, Form::Path(d));
+    }
+
+    fn add(&mut self, class: &str, form: Form) {
+        self.shapes.push(Shape::new(class.to_owned(), form));
+    }
+
+    /// One line of text, shortened to the width of `within` and centred in its height. Returns its width.
+    pub fn text(&mut self, style: Style<'_>, within: Rect, anchor: Anchor, text: &str) -> f64 {
+        let Style(face, size, class) = style;
+        let text = fit(text, face, size, within.w);
+        let w = width(&text, face, size);
+        let x = match anchor {
+            Anchor::Start => within.x,
+            Anchor::Middle => within.centre().x,
+            Anchor::End => within.right(),
+        };
+        if !text.is_empty() {
+            let at = Point::new(x, within.centre().y + 0.35 * size);
+            let class = format!("{} {class}", face.class());
+            self.add(&class, Form::Text(at, anchor, size, text));
+        }
+        w
+    }
+
+    /// A note in small type.
+    pub fn note(&mut self, class: &str, within: Rect, anchor: Anchor, text: &str) -> f64 {
+        self.text(
+            Style(Face::Plain, self.m.small, class),
+            within,
+            anchor,
+            text,
+        )
+    }
+
+    /// A name, in small type if it is too long for the usual one.
+    pub fn name(&mut self, within: Rect, anchor: Anchor, name: &str) -> f64 {
+        let size = match width(name, Face::Title, self.m.name) <= within.w {
+            true => self.m.name,
+            false => self.m.small,
+        };
+        self.text(Style(Face::Title, size, "name"), within, anchor, name)
+    }
+
+    /// A value in the largest type that fits. A long one gets two lines, if there is room.
+    pub fn value(&mut self, class: &str, within: Rect, text: &str) {
+        let Metrics {
+            value, name, small, ..
+        } = *self.m;
+        let fits =
+            |size: &f64| width(text, Face::Title, *size) <= within.w && 1.1 * size <= within.h;
+        let size = [value, name, small].into_iter().find(fits);
+        let face = if size.is_some() {
+            Face::Title
+        } else {
+            Face::Plain
+        };
+        let style = Style(face, size.unwrap_or(small), class);
+        let broken = lines(text, face, style.1, within.w);
+        if broken.len() > 1 && within.h >= 2.2 * small {
+            let both = Rect::around(within.centre(), within.w, 2.3 * small);
+            self.text(style, both.cell(1, 2, 0), Anchor::Middle, &broken[0]);
+            self.text(
+                style,
+                both.cell(1, 2, 1),
+                Anchor::Middle,
+                &broken[1..].join(" "),
+            );
+        } else {
+            self.text(style, within, Anchor::Middle, text);
+        }
+    }
+
+    /// The width of a tag with this text.
+    pub fn tag_w(&self, text: &str) -> f64 {
+        width(text, Face::Plain, self.m.small) + 0.8 * self.m.small
+    }
+
+    /// A text in an outline with round ends. `tone` is the class of its colour.
+    pub fn tag(&mut self, tone: &str, centre: Point, text: &str) {
+        let at = Rect::around(centre, self.tag_w(text), 0.92 * self.m.line);
+        self.rect(&format!("tag-body {tone}"), at, 0.5 * at.h);
+        self.note(&format!("tag {tone}"), at, Anchor::Middle, text);
+    }
+}
+
+/// The face, the size and the classes of a text.
+#[derive(Clone, Copy)]
+pub(super) struct Style<'a>(pub Face, pub f64, pub &'a str);
+
+/// A class, followed by each of the others whose condition is true.
+pub(super) fn classes(class: &str, more: &[(bool, &str)]) -> String {
+    let mut class = class.to_owned();
+    for (_, name) in more.iter().filter(|(holds, _)| *holds) {
+        class += " ";
+        class += name;
+    }
+    class
+}

@@ -1,0 +1,134 @@
+//! A client: a circle with a name, its screen, and what it is doing in words.
+
+use replication::ids::{KeySet, Place};
+use replication::run::ClientView;
+use replication::scenario::ReadPolicy;
+use replication::trace::{Action, Outcome};
+
+use super::pen::{Pen, classes};
+use super::picture::Actor;
+use super::waits::Wait;
+use super::{Context, screen};
+use crate::geometry::Point;
+use crate::glyphs;
+use crate::moment::{LastOp, Moment};
+use crate::quantity::listed;
+use crate::text::Anchor;
+
+/// A client on the stage.
+pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
+    let Context { now, layout, .. } = context;
+    let (m, number) = (&layout.metrics, usize::from(client.id.0));
+    let seat = layout.people[number];
+    let name = now.names.client(client.id);
+    let harm = context.last[number].and_then(|last| screen::harm(context, &last));
+    let is_bad = harm.is_some() || (!context.is_exam && context.focus.clients.contains(&client.id));
+    let mut aria = format!("{name}, {}", doing(now, client));
+
+    let mut pen = Pen::new(m);
+    let at = seat.body.centre();
+    let r = 0.5 * seat.body.w;
+    let (head, head_r) = glyphs::head(at, r);
+    pen.circle("body", at, r);
+    pen.circle("person-mark", head, head_r);
+    pen.path("person-mark", glyphs::shoulders(at, r));
+    let is_beside = seat.name.x >= seat.body.right();
+    pen.name(
+        seat.name,
+        if is_beside {
+            Anchor::Start
+        } else {
+            Anchor::Middle
+        },
+        name,
+    );
+    screen::draw(context, &mut pen, client, harm);
+    if let Some(wait) = Wait::of_writer(context, client.id) {
+        wait.draw(&mut pen, seat.wait, at.x);
+    }
+    // Only clients of a leader carry or avoid anything, and those have no slots.
+    if let Some((texts, said)) = aside(now, client) {
+        aria += &format!(", {said}");
+        if let Some(text) = texts.iter().find(|text| pen.tag_w(text) <= seat.wait.w) {
+            let half = 0.5 * pen.tag_w(text);
+            let x = at.x.min(seat.wait.right() - half).max(seat.wait.x + half);
+            pen.tag(
+                "t-client",
+                Point::new(x, seat.wait.bottom() - 0.6 * m.line),
+                text,
+            );
+        }
+    }
+    if let Some(violation) = harm {
+        aria += &format!(", broken promise: {}", violation.promise.title());
+    }
+    Actor {
+        place: Place::Client(client.id),
+        name: name.to_owned(),
+        class: classes("person", &[(is_bad, "bad")]),
+        rect: seat.body,
+        up: true,
+        shapes: pen.shapes,
+        aria,
+    }
+}
+
+/// What a client carries or avoids: texts for its tag, the longest first, and the same as a phrase.
+pub(crate) fn aside(moment: &Moment<'_>, client: &ClientView) -> Option<(Vec<String>, String)> {
+    if client.evicted != 0 {
+        let nodes = moment
+            .replicas()
+            .filter(|node| client.evicted & (1 << node.id.0) != 0);
+        let names: Vec<&str> = nodes.map(|node| moment.names.node(node.id)).collect();
+        let names = listed(&names);
+        return Some((
+            vec![format!("avoids {names}"), "avoids".to_owned()],
+            format!("does not read from {names}"),
+        ));
+    }
+    if !matches!(moment.run.settings().reads, ReadPolicy::SessionToken { .. }) {
+        return None;
+    }
+    let tokens = client.tokens.iter().filter(|token| token.index > 0);
+    let tokens: Vec<String> = tokens
+        .map(|token| format!("({},{})", token.epoch, token.index))
+        .collect();
+    let newest = client.tokens.iter().max().filter(|token| token.index > 0)?;
+    let short = format!("({},{})", newest.epoch, newest.index);
+    let all = tokens.join(" ");
+    Some((
+        vec![format!("token {all}"), format!("token {short}"), short],
+        format!("carries the token {all}"),
+    ))
+}
+
+/// What a client is doing, or did last.
+pub(crate) fn doing(moment: &Moment<'_>, client: &ClientView) -> String {
+    let Some(LastOp { action, ended, .. }) = moment.last_op(client.id) else {
+        return "has done nothing yet".to_owned();
+    };
+    match (action, ended) {
+        (Action::Write { write, .. }, None) => format!("waits for “done” for #{}", write.0),
+        (Action::Write { write, .. }, Some(Outcome::Refused)) => {
+            format!("#{} was refused", write.0)
+        }
+        (Action::Write { write, .. }, Some(Outcome::Unknown)) => format!("#{}: no answer", write.0),
+        (Action::Write { write, .. }, Some(_)) => {
+            format!("has written {}", moment.number_sent(write))
+        }
+        (Action::Read { keys }, None) => format!("reads {}", key_names(moment, keys)),
+        (Action::Read { .. }, Some(Outcome::PositionLost)) => "was told: position lost".to_owned(),
+        (Action::Read { .. }, Some(Outcome::Refused)) => "was refused".to_owned(),
+        (Action::Read { .. }, Some(Outcome::Unknown)) => "got no answer".to_owned(),
+        (Action::Read { keys }, Some(_)) => {
+            let seen = |key| moment.held_words(&client.seen, &client.siblings, key);
+            let seen: Vec<String> = keys.iter().map(seen).collect();
+            format!("saw {}", listed(&seen))
+        }
+    }
+}
+
+fn key_names(moment: &Moment<'_>, keys: KeySet) -> String {
+    let names: Vec<&str> = keys.iter().map(|key| moment.names.key(key)).collect();
+    listed(&names)
+}

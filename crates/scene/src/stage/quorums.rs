@@ -1,0 +1,211 @@
+//! The quorums of a leaderless system: an outline around the copies that acknowledged the last write, a dashed one
+//! around those that the last read heard from, and a light on the copies that are in both.
+
+use replication::ids::{NodeId, Place};
+use replication::trace::{Action, Seq};
+
+use super::Context;
+use super::exchange::Exchange;
+use super::pen::{Pen, Style};
+use super::picture::Actor;
+use crate::focus::Focus;
+use crate::geometry::{Point, Rect, path};
+use crate::moment::Moment;
+use crate::text::{Anchor, Face, width};
+use crate::values::hue_class;
+
+/// How many operations of each client are searched for the last write and the last read.
+const OPS_BACK_MAX: usize = 200;
+
+/// The write and the read whose quorums are drawn.
+#[derive(Default)]
+pub(super) struct Quorums {
+    pub write: Option<Exchange>,
+    pub read: Option<Exchange>,
+}
+
+impl Quorums {
+    /// The last write and the last read. If a read is in focus, that read and the last write that was done before it.
+    pub fn of(now: &Moment<'_>, focus: &Focus) -> Quorums {
+        if !now.is_leaderless() {
+            return Quorums::default();
+        }
+        let wrong = focus.op.and_then(|op| now.index.op(op));
+        let wrong = wrong.filter(|facts| facts.invoked.index() < now.happened);
+        let wrong = wrong.map(|facts| facts.invoked);
+        let (mut write, mut read): (Option<Seq>, Option<Seq>) = (None, None);
+        for client in now.clients() {
+            for facts in now
+                .index
+                .ops_back(client.id, now.happened)
+                .take(OPS_BACK_MAX)
+            {
+                let is_before = |read| facts.ended.is_some_and(|(ended, _)| ended < read);
+                match facts.action {
+                    Action::Read { .. } => read = read.max(Some(facts.invoked)),
+                    Action::Write { .. } if wrong.is_none_or(is_before) => {
+                        write = write.max(Some(facts.invoked));
+                    }
+                    Action::Write { .. } => {}
+                }
+            }
+        }
+        let write = write.and_then(|invoked| Exchange::of(now, invoked, None));
+        let key = write.and_then(|write| Some(now.index.write(write.write()?)?.key));
+        let read = wrong
+            .or(read)
+            .and_then(|invoked| Exchange::of(now, invoked, key));
+        Quorums { write, read }
+    }
+
+    /// Whether the read asks for the key of the write. Only then does an overlap mean anything.
+    fn share_a_key(&self) -> bool {
+        match (
+            self.write.map(|it| it.action),
+            self.read.map(|it| it.action),
+        ) {
+            (Some(Action::Write { key, .. }), Some(Action::Read { keys })) => keys.contains(key),
+            _ => false,
+        }
+    }
+}
+
+/// Draws the outlines on the ground, and their names among the signs.
+pub(super) fn draw(
+    context: &Context<'_>,
+    nodes: &[Actor],
+    ground: &mut Pen<'_>,
+    signs: &mut Pen<'_>,
+) {
+    let Context {
+        quorums,
+        layout,
+        now,
+        ..
+    } = context;
+    if !now.is_leaderless() {
+        return;
+    }
+    let m = &layout.metrics;
+    let nodes = &nodes[..layout.cast.replicas];
+    let first = nodes[0].rect;
+    let is_column = layout.nodes[0].is_beside && nodes.iter().all(|node| node.rect.x == first.x);
+    let is_row = !is_column && nodes.iter().all(|node| node.rect.y == first.y);
+    // An outline holds the notes of its copies too.
+    let extent = |node: &Actor| {
+        let bounds = node.shapes.iter().filter_map(|shape| shape.bounds());
+        bounds.fold(node.rect, Rect::joined)
+    };
+    let all = nodes.iter().map(extent).fold(first, Rect::joined);
+    let boxes = nodes.iter().map(|node| match extent(node) {
+        its if is_column => Rect {
+            x: all.x,
+            w: all.w,
+            ..its
+        },
+        its if is_row => Rect {
+            y: all.y,
+            h: all.h,
+            ..its
+        },
+        its => its,
+    });
+    let boxes: Vec<Rect> = boxes.collect();
+    let air = match boxes.get(1) {
+        Some(next) if is_column => next.y - boxes[0].bottom(),
+        Some(next) if is_row => next.x - boxes[0].right(),
+        _ => m.gap,
+    };
+    let air = air.min(3.0 * m.gap);
+    let padded = |rect: Rect, along: f64, across: f64| match is_column {
+        true => rect.inset(-across * m.gap, -along * air),
+        false if is_row => rect.inset(-along * air, -across * m.gap),
+        false => rect.grown(along * air),
+    };
+    let has = |of: &Option<Exchange>, node: usize| {
+        of.is_some_and(|it| it.heard.contains(Place::Node(NodeId(node as u8))))
+    };
+    let settings = now.run.settings();
+    let mut named: Option<Rect> = None;
+    for (it, is_read) in [(&quorums.write, false), (&quorums.read, true)] {
+        let Some(exchange) = it else { continue };
+        let (letter, usual, class, along, across) = match is_read {
+            true => ('R', settings.r, "read".to_owned(), 0.56, 1.9),
+            false => (
+                'W',
+                settings.w,
+                format!("write {}", hue_class(exchange.write())),
+                0.3,
+                1.2,
+            ),
+        };
+        // Neighbours share one outline.
+        let mut runs: Vec<Rect> = Vec::new();
+        for node in (0..boxes.len()).filter(|node| has(it, *node)) {
+            let rect = padded(boxes[node], along, across);
+            let follows = node > 0 && has(it, node - 1) && {
+                let (one, other) = (nodes[node - 1].rect, nodes[node].rect);
+                let regions = layout.cast.region_by_node;
+                (one.x == other.x || one.y == other.y) && regions[node - 1] == regions[node]
+            };
+            match runs.last_mut().filter(|_| follows) {
+                Some(run) => *run = run.joined(rect),
+                None => runs.push(rect),
+            }
+        }
+        let (Some(start), Some(end)) = (runs.first(), runs.last()) else {
+            continue;
+        };
+        for run in &runs {
+            ground.rect(&format!("quorum {class}"), *run, (0.4 + across) * m.gap);
+        }
+        // A bracket joins the parts of a set whose copies are not neighbours.
+        let is_joined = runs.len() > 1 && (is_column || is_row);
+        let whole = if is_joined {
+            start.joined(*end)
+        } else {
+            *start
+        };
+        let out = match (is_joined, is_column, is_read) {
+            (false, ..) => 0.0,
+            (true, true, _) => 1.4 * m.gap,
+            (true, false, true) => 0.8 * m.gap,
+            (true, false, false) => -1.4 * m.gap,
+        };
+        let edge = if is_read { whole.bottom() } else { whole.y };
+        if is_joined {
+            let (a, mut d) = (start.centre(), String::new());
+            for b in runs[1..].iter().map(|run| run.centre()) {
+                d += &match is_column {
+                    true => path("M# #h#V#h#", &[whole.right(), a.y, out, b.y, -out]),
+                    false => path("M# #v#H#v#", &[a.x, edge, out, b.x, -out]),
+                };
+            }
+            ground.path(&format!("bracket-of {class}"), d);
+        }
+        let name = format!("{letter} = {}", exchange.need.unwrap_or(usual));
+        let (w, h) = (width(&name, Face::Title, m.name) + 1.0, m.name_h());
+        let beside = all.right() + 3.9 * m.gap + 0.5 * w;
+        let centre = match is_column && beside + 0.5 * w <= layout.stage.w {
+            true => Point::new(beside, whole.centre().y),
+            false if is_column => Point::new(all.x - 2.4 * m.gap - 0.5 * w, whole.centre().y - h),
+            false => {
+                let away = if is_read { 0.5 * h } else { -0.5 * h };
+                Point::new(whole.centre().x, edge + out + away)
+            }
+        };
+        let mut at = Rect::around(centre, w, h);
+        at.x = at.x.min(layout.stage.w - w).max(0.0);
+        if let Some(other) = named.filter(|other| other.overlaps(at)) {
+            at.y = other.bottom();
+        }
+        named = Some(at);
+        let style = Style(Face::Title, m.name, &format!("quorum-name {class}"));
+        signs.text(style, at, Anchor::Middle, &name);
+    }
+    for (node, rect) in boxes.iter().enumerate() {
+        if has(&quorums.write, node) && has(&quorums.read, node) && quorums.share_a_key() {
+            ground.rect("overlap", padded(*rect, 0.3, 1.2).grown(-1.2), 1.5 * m.gap);
+        }
+    }
+}

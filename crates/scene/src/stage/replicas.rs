@@ -1,0 +1,272 @@
+//! A copy is a cylinder in the colour of the version that it holds. A proxy or a failover manager is a box.
+
+use replication::ids::{KeyId, Place, Value};
+use replication::run::{NodeView, Role};
+
+use super::Context;
+use super::cells::{self, Cell, CellState};
+use super::facts::{Fact, facts};
+use super::pen::{Pen, classes};
+use super::picture::Actor;
+use super::spoken::{aria, keys_of};
+use super::waits::Wait;
+use crate::geometry::{Point, Rect, path};
+use crate::glyphs;
+use crate::layout::Stand;
+use crate::leaders::entry_at;
+use crate::moment::Moment;
+use crate::text::{Anchor, Face, width};
+use crate::tone::Tone;
+use crate::values::hue_class;
+
+/// A node on the stage.
+pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
+    let Context { now, layout, .. } = context;
+    let m = &layout.metrics;
+    let stand = &layout.nodes[usize::from(node.id.0)];
+    let (body, name) = (stand.body, now.names.node(node.id));
+    let is_copy = node.id.0 < now.structure.nodes;
+    let (leads, is_deposed) = (now.is_leader(node.id), now.is_deposed(node));
+    let is_bad = !context.is_exam && context.focus.nodes.contains(&node.id);
+    let is_paused = node.up && node.paused;
+
+    let mut pen = Pen::new(m);
+    if is_bad {
+        pen.rect("halo", body.grown(0.45 * m.gap), 1.6 * m.gap);
+    }
+    if is_copy {
+        cylinder(context, &mut pen, node, body);
+    } else {
+        pen.rect("body", body, 0.5 * body.h);
+        pen.name(body.inset(0.3 * m.gap, 0.0), Anchor::Middle, name);
+    }
+    if leads || is_deposed {
+        let h = (0.3 * body.h).min(2.2 * m.gap);
+        let at = Point::new(body.centre().x, body.y - 0.12 * h);
+        pen.path("crown", glyphs::crown(Rect::around(at, 1.6 * h, h)));
+    }
+    if !node.up {
+        pen.path(
+            "crashed",
+            glyphs::cross(body.centre(), 0.42 * body.h.min(body.w)),
+        );
+    } else if is_paused {
+        let at = Point::new(body.x + 0.5 * m.gap, body.y + 0.5 * m.gap);
+        pen.circle("badge", at, 0.8 * m.small);
+        pen.path(
+            "bars",
+            glyphs::pause(Rect::around(at, 0.7 * m.small, 0.8 * m.small)),
+        );
+    }
+    let mut wait = Wait::of_leader(now, node).filter(|_| node.up && (leads || is_deposed));
+    let waits_for = wait.as_ref().map_or(String::new(), Wait::words);
+    if let Some(wait) = wait.take_if(|_| stand.wait.h > 0.0) {
+        wait.draw(&mut pen, stand.wait, body.centre().x);
+    }
+    let mut rows = match is_copy && cells::order_matters(now) {
+        true => cells::rows(now, node),
+        false => Vec::new(),
+    };
+    rows.retain(|row| !row.is_empty());
+    let is_doomed = |(state, _): &&Cell| *state == CellState::Discarded;
+    let discarded = rows.iter().flatten().flatten().filter(is_doomed).count();
+    let facts = facts(now, node);
+    let mut aria = aria(now, node, &facts, discarded);
+    if !waits_for.is_empty() {
+        aria += &format!(", a write {waits_for}");
+    }
+    let mut tags = states(context, node);
+    tags.extend(facts);
+    let name_below = Some(name).filter(|_| is_copy);
+    notes(
+        &mut pen,
+        stand,
+        name_below,
+        &tags,
+        wait,
+        &rows,
+        context.is_exam,
+    );
+    let looks = [
+        (!node.up, "down"),
+        (is_bad, "bad"),
+        (leads, "crowned"),
+        (is_deposed, "deposed"),
+        (is_paused, "paused"),
+        (node.role == Role::Manager, "manager"),
+        (node.role == Role::Proxy, "hub"),
+    ];
+    Actor {
+        place: Place::Node(node.id),
+        name: name.to_owned(),
+        class: classes("node", &looks),
+        rect: body,
+        up: node.up,
+        shapes: pen.shapes,
+        aria,
+    }
+}
+
+/// A stack of discs, one for each key. Siblings share a disc side by side.
+fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rect) {
+    let (now, m) = (context.now, pen.m);
+    let keys = keys_of(now, node);
+    let rx = 0.5 * body.w;
+    let ry = (if keys.len() > 1 { 0.09 } else { 0.14 } * body.h).min(0.26 * rx);
+    let side = Rect::new(body.x, body.y + ry, body.w, body.h - 2.0 * ry);
+    let rows = keys.len().min((side.h / (1.15 * m.small)) as usize).max(1);
+    // How far the rim of a disc hangs down at this distance from the left.
+    let sag = |x: f64| ry * (1.0 - ((x - body.x) / rx - 1.0).powi(2)).max(0.0).sqrt();
+    let mut top = None;
+    for row in 0..rows {
+        let disc = side.cell(1, rows, row);
+        let mut parts = Vec::new();
+        match keys.get(row) {
+            None => parts.push(("no copy".to_owned(), None, false)),
+            Some(_) if row + 1 == rows && keys.len() > rows && rows > 1 => {
+                parts.push((format!("+{} more", keys.len() - row), None, false));
+            }
+            Some(key) => {
+                for held in Moment::all_held(&node.held, &node.siblings, *key) {
+                    let is_lost = held.version.is_some_and(|it| now.is_left_behind(*key, it));
+                    let text = words(now, *key, held.value, m.small, body.w - m.gap);
+                    parts.push((text, held.write, is_lost && !context.is_exam));
+                }
+            }
+        }
+        for (i, (text, write, is_lost)) in parts.iter().enumerate() {
+            let at = disc.cell(parts.len(), 1, i);
+            let (left, right, hue) = (at.x, at.right(), hue_class(*write));
+            top = top.or(Some(hue));
+            let (y0, y1) = (at.y + sag(left), at.y + sag(right));
+            let numbers = [left, y0, rx, ry, right, y1, at.h, rx, ry, left, y0 + at.h];
+            let d = path("M# #A# # 0 0 0 # #v#A# # 0 0 1 # #z", &numbers);
+            pen.path(&format!("disc {hue}"), d);
+            let face = Rect {
+                y: at.y + 0.85 * ry,
+                ..at
+            }
+            .inset(0.25 * m.gap, 0.0);
+            if *is_lost {
+                pen.path("hatch over", glyphs::hatch(face.inset(0.0, 0.4 * ry)));
+            }
+            pen.value(&format!("value on-hue {hue}"), face, text);
+        }
+    }
+    let numbers = [body.x, side.y, rx, ry, body.w, rx, ry, -body.w];
+    let lid = path("M# #a# # 0 0 0 # 0a# # 0 0 0 # 0z", &numbers);
+    pen.path(&format!("lid {}", top.unwrap_or_default()), lid);
+}
+
+/// A value on a disc. If there are several keys, it has its key's name as far as there is room.
+fn words(now: &Moment<'_>, key: KeyId, value: Value, size: f64, room: f64) -> String {
+    let shown = now.shown(key, value);
+    let named = match value {
+        _ if now.structure.keys == 1 => return shown,
+        Value::Absent => format!("no {}", now.names.key(key)),
+        _ => format!("{}: {shown}", now.names.key(key)),
+    };
+    if width(&named, Face::Plain, size) <= room {
+        named
+    } else {
+        shown
+    }
+}
+
+/// The tags about a node's part in replication, the most urgent first.
+fn states(context: &Context<'_>, node: &NodeView) -> Vec<Fact> {
+    let now = context.now;
+    let mut all = Vec::new();
+    let mut tag = |tone, texts: &[&str]| all.push(Fact::new(tone, texts, ""));
+    if !node.up {
+        return all;
+    }
+    if node.paused {
+        tag(Tone::Warn, &["paused"]);
+    }
+    if now.is_deposed(node) {
+        tag(Tone::Warn, &["old leader", "old"]);
+    } else if node.role == Role::Candidate {
+        tag(Tone::Warn, &["asks for votes", "asks"]);
+    } else if now.is_leader(node.id) {
+        let mut acked = (0..now.structure.keys).filter_map(|key| now.truth(KeyId(key)));
+        if let Some(lost) = acked.find(|acked| now.is_abandoned(acked) && !context.is_exam) {
+            let value = now.written(lost.write);
+            tag(Tone::Bad, &[&format!("{value} is lost"), "write lost"]);
+        }
+        if node.logs.iter().any(|log| log.fallen_back) {
+            tag(Tone::Warn, &["fell back to async", "async"]);
+        }
+        if now.has_many_leaders() && node.logs.iter().any(|log| log.role == Role::Leader) {
+            tag(Tone::Muted, &["sets the order", "order"]);
+        }
+    } else if let Some(log) = node.logs.iter().find(|log| log.persisted > log.applied)
+        && let Some(write) = entry_at(log, log.persisted).and_then(|entry| entry.write)
+    {
+        // The write has arrived, but the colour does not change until reads show it.
+        let value = now.written(write);
+        tag(
+            Tone::Muted,
+            &[&format!("{value} not shown yet"), &format!("{value} next")],
+        );
+    }
+    all
+}
+
+/// The name, the tags, the slots of a promoted follower and the cells, line by line as far as there is room.
+fn notes(
+    pen: &mut Pen<'_>,
+    stand: &Stand,
+    name: Option<&str>,
+    tags: &[Fact],
+    wait: Option<Wait>,
+    rows: &[Vec<Option<Cell>>],
+    is_exam: bool,
+) {
+    let (m, room) = (pen.m, stand.notes);
+    let mut texts: Vec<(&str, Tone)> = Vec::new();
+    for fact in tags {
+        let text = fact.short.iter().find(|text| pen.tag_w(text) <= room.w);
+        texts.extend(text.map(|text| (text.as_str(), fact.tone)));
+    }
+    let name_h = name.map_or(0.0, |_| m.name_h());
+    let mut left = ((room.h - name_h) / m.line + 0.01).floor().max(0.0);
+    let mut take = |lines: f64| {
+        let taken = lines.min(left);
+        left -= taken;
+        taken
+    };
+    let tag_lines = take(texts.len() as f64);
+    let cell_lines = take(rows.len() as f64);
+    let wait_lines = take(wait.as_ref().map_or(0.0, Wait::lines));
+    let h = name_h + (tag_lines + cell_lines + wait_lines) * m.line;
+    let (anchor, mut y) = match stand.is_beside {
+        true => (Anchor::Start, room.centre().y - 0.5 * h),
+        false => (Anchor::Middle, room.y),
+    };
+    let mut line = |h: f64| {
+        y += h;
+        Rect::new(room.x, y - h, room.w, h)
+    };
+    if let Some(name) = name {
+        pen.name(line(name_h), anchor, name);
+    }
+    for row in &rows[..cell_lines as usize] {
+        cells::draw(pen, line(m.line), anchor, row, is_exam);
+    }
+    for (text, tone) in &texts[..tag_lines as usize] {
+        let mut at = line(m.line).centre();
+        if stand.is_beside {
+            at.x = room.x + 0.5 * pen.tag_w(text);
+        }
+        pen.tag(tone.class(), at, text);
+    }
+    if let Some(wait) = wait.filter(|_| wait_lines > 0.0) {
+        let x = if stand.is_beside {
+            room.x
+        } else {
+            room.centre().x
+        };
+        wait.draw(pen, line(wait_lines * m.line), x);
+    }
+}

@@ -1,0 +1,331 @@
+//! A person's screen: what became of their last operation, and the promise that it broke.
+//!
+//! It depends only on the run at the cursor, so it stays until the next thing happens to that person.
+
+use replication::ids::{Held, KeyId, Value, WriteId};
+use replication::promise::{Promise, Violation};
+use replication::run::ClientView;
+use replication::trace::{Action, Kind, Outcome};
+
+use super::Context;
+use super::exchange::Exchange;
+use super::pen::{Pen, Style};
+use crate::geometry::{Rect, path};
+use crate::glyphs;
+use crate::moment::Moment;
+use crate::text::{Anchor, Face, width};
+use crate::values::hue_class;
+
+/// The promises that have a picture of their own, the most telling first.
+const PICTURED: [Promise; 3] = [
+    Promise::ReadYourWrites,
+    Promise::MonotonicReads,
+    Promise::ConsistentPrefix,
+];
+
+/// The most keys of a read that a screen shows.
+const KEYS_MAX: usize = 6;
+
+/// A value in words, with the write that gives it its colour.
+type Shown = (String, Option<WriteId>);
+
+/// The violation that an operation has suffered: the one in focus, or else the most telling one.
+pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a Violation> {
+    let now = context.now;
+    if context.is_exam {
+        return None;
+    }
+    let is_its = |violation: &&Violation| {
+        let kind = now.record(violation.at).map(|record| record.kind);
+        violation.at.index() < now.happened
+            && match last.write() {
+                Some(write) => context.focus.lost == Some(write),
+                None => matches!(kind, Some(Kind::Saw { op, .. }) if op == last.op),
+            }
+    };
+    let in_focus = context.violation.filter(is_its);
+    if in_focus.is_some() || last.write().is_some() {
+        return in_focus;
+    }
+    let ended = now.index.op(last.op)?.ended;
+    let all = now.run.violations();
+    let since = &all[all.partition_point(|violation| violation.at < last.invoked)..];
+    let during = since
+        .iter()
+        .take_while(|it| ended.is_none_or(|(ended, _)| it.at <= ended));
+    let mut best: Option<&Violation> = None;
+    let rank = |it: &Violation| (!PICTURED.contains(&it.promise), it.promise);
+    for violation in during.filter(is_its) {
+        best = best
+            .filter(|best| rank(best) <= rank(violation))
+            .or(Some(violation));
+    }
+    best
+}
+
+/// Draws a client's screen.
+pub(super) fn draw(
+    context: &Context<'_>,
+    pen: &mut Pen<'_>,
+    client: &ClientView,
+    harm: Option<&Violation>,
+) {
+    let (now, m) = (context.now, pen.m);
+    let at = context.layout.people[usize::from(client.id.0)].screen;
+    let Some(last) = context.last[usize::from(client.id.0)] else {
+        pen.rect("screen idle", at, 1.2 * m.gap);
+        return pen.rect("blank", at.inset(0.3 * at.w, 0.46 * at.h), 0.04 * at.h);
+    };
+    let class = harm.map_or("screen".to_owned(), |it| {
+        format!("screen harmed {}", it.promise.name())
+    });
+    pen.rect(&class, at, 1.2 * m.gap);
+    let inside = at.inset(0.7 * m.gap, 0.5 * m.gap);
+    let head = Rect {
+        h: m.line,
+        ..inside
+    };
+    let body = Rect::new(inside.x, head.bottom(), inside.w, inside.h - head.h);
+    let is_write = last.write().is_some();
+    let (tone, status) = match (last.ended, is_write) {
+        (None, true) => ("t-muted", "saving…"),
+        (None, false) => ("t-muted", "reading…"),
+        (Some(Outcome::Written { .. }), _) => ("t-ok", "saved ✓"),
+        (Some(Outcome::Answered), _) => ("t-muted", "sees"),
+        (Some(Outcome::Refused), _) => ("t-warn", "refused"),
+        (Some(Outcome::PositionLost), _) => ("t-warn", "position lost"),
+        (Some(Outcome::Unknown), _) => ("t-warn", "no answer"),
+    };
+    let (tone, status) = match harm {
+        Some(_) if is_write => ("t-bad", "saved, but lost"),
+        Some(violation) => ("t-bad", violation.promise.title()),
+        None => (tone, status),
+    };
+    let is_roomy = width(status, Face::Title, m.small) <= head.w;
+    let face = if is_roomy { Face::Title } else { Face::Plain };
+    let class = format!("status {tone}");
+    pen.text(
+        Style(face, m.small, &class),
+        head.inset(-0.4 * m.gap, 0.0),
+        Anchor::Middle,
+        status,
+    );
+    let keys = match last.action {
+        Action::Write { write, .. } => {
+            let is_saved = matches!(last.ended, Some(Outcome::Written { .. }));
+            let text = if is_saved {
+                now.written(write)
+            } else {
+                now.requested(write)
+            };
+            let at = body.inset(0.08 * body.w, 0.12 * body.h);
+            pill(pen, at, &(text, Some(write)), is_saved && harm.is_none());
+            if harm.is_some() {
+                pen.path("hatch", glyphs::hatch(at));
+            }
+            return;
+        }
+        Action::Read { keys } => keys,
+    };
+    let seen = |key: KeyId| -> Vec<Shown> {
+        let all = Moment::all_held(&client.seen, &client.siblings, key);
+        all.map(|held| shown(now, key, held)).collect()
+    };
+    let (upper, lower) = (body.cell(1, 2, 0), body.cell(1, 2, 1));
+    match harm.and_then(|violation| Harm::of(now, violation, &last)) {
+        Some(Harm::OwnWrite(key, wrote)) => {
+            row(pen, upper, "wrote", &[wrote]);
+            row(pen, lower, "saw", &seen(key));
+        }
+        Some(Harm::WentBack(key, before)) => went_back(pen, body, before, &seen(key)),
+        Some(Harm::Gap { missing, shown }) => {
+            let gap = upper.inset(0.0, 0.15 * m.gap);
+            pen.rect("gap", gap, 0.8 * m.gap);
+            let words = format!("{} missing", now.names.key(missing));
+            pen.note("t-bad", gap, Anchor::Middle, &words);
+            row(pen, lower, "", &seen(shown));
+        }
+        Some(Harm::Old(key)) => {
+            pen.note(
+                "t-bad",
+                Rect { h: m.line, ..body },
+                Anchor::Middle,
+                "old value",
+            );
+            row(
+                pen,
+                Rect::new(body.x, body.y + m.line, body.w, body.h - m.line),
+                "",
+                &seen(key),
+            );
+        }
+        None if last.ended == Some(Outcome::Answered) => {
+            let keys: Vec<KeyId> = keys.iter().take(KEYS_MAX).collect();
+            let rows = keys.len().min(2);
+            let body = match rows {
+                1 => body.inset(0.08 * body.w, 0.06 * body.h),
+                _ => body,
+            };
+            for (i, key) in keys.iter().enumerate() {
+                let is_named = keys.len() == 2 && seen(*key).iter().all(|(text, _)| text.len() < 5);
+                let name = if is_named { now.names.key(*key) } else { "" };
+                row(
+                    pen,
+                    body.cell(keys.len().div_ceil(2), rows, i),
+                    name,
+                    &seen(*key),
+                );
+            }
+        }
+        None => pen.value(
+            "t-muted",
+            body,
+            if last.ended.is_none() { "?" } else { "–" },
+        ),
+    }
+}
+
+/// What was wrong with a read.
+enum Harm {
+    /// It misses this write of the reader's own.
+    OwnWrite(KeyId, Shown),
+    /// The reader had seen this newer value before.
+    WentBack(KeyId, Shown),
+    /// It shows a write to one key without the write to another key that came before.
+    Gap { missing: KeyId, shown: KeyId },
+    /// It is too old in another way.
+    Old(KeyId),
+}
+
+impl Harm {
+    fn of(now: &Moment<'_>, violation: &Violation, read: &Exchange) -> Option<Harm> {
+        let Kind::Saw {
+            key, held: last, ..
+        } = now.record(violation.at)?.kind
+        else {
+            return None;
+        };
+        let mut evidence = violation.evidence.iter().filter_map(|seq| now.record(*seq));
+        let pictured = evidence.find_map(|record| match (violation.promise, record.kind) {
+            (
+                Promise::ReadYourWrites,
+                Kind::Invoked {
+                    op,
+                    action: Action::Write { write, .. },
+                },
+            ) if op.client == read.op.client => {
+                Some(Harm::OwnWrite(key, (now.written(write), Some(write))))
+            }
+            (Promise::MonotonicReads, Kind::Saw { op, held, .. }) if op != read.op => {
+                Some(Harm::WentBack(key, shown(now, key, held)))
+            }
+            (
+                Promise::ConsistentPrefix,
+                Kind::Saw {
+                    op,
+                    key: other,
+                    held,
+                    ..
+                },
+            ) if op == read.op && other != key => {
+                // The proof has the write that was shown, and every write before it has a lower number.
+                let (missing, shown) = if held.write < last.write {
+                    (other, key)
+                } else {
+                    (key, other)
+                };
+                Some(Harm::Gap { missing, shown })
+            }
+            _ => None,
+        });
+        pictured.or(Some(Harm::Old(key)))
+    }
+}
+
+fn shown(now: &Moment<'_>, key: KeyId, held: Held) -> Shown {
+    let text = match held.value {
+        Value::Absent if now.structure.keys > 1 => format!("no {}", now.names.key(key)),
+        value => now.shown(key, value),
+    };
+    (text, held.write)
+}
+
+/// The newer value, an arrow that turns back, and the older value.
+fn went_back(pen: &mut Pen<'_>, body: Rect, before: Shown, after: &[Shown]) {
+    let m = pen.m;
+    let arrow_w = 0.2 * body.w;
+    let half = 0.5 * (body.w - arrow_w);
+    let is_short = |(text, _): &Shown| width(text, Face::Title, m.small) + m.gap <= half;
+    let (newer, arrow, older) = if is_short(&before) && after.iter().all(is_short) {
+        let line = body.inset(0.0, 0.16 * body.h);
+        let part = |x: f64, w: f64| Rect::new(line.x + x, line.y, w, line.h);
+        (
+            part(0.0, half),
+            part(half, arrow_w),
+            part(half + arrow_w, half),
+        )
+    } else {
+        let values = Rect {
+            w: body.w - arrow_w,
+            ..body
+        };
+        let arrow = Rect::new(values.right(), body.y, arrow_w, body.h);
+        (values.cell(1, 2, 0), arrow, values.cell(1, 2, 1))
+    };
+    row(pen, newer, "", &[before]);
+    row(pen, older, "", after);
+    let (at, r) = (arrow.centre(), 0.2 * arrow_w);
+    let (left, tip) = (at.x - 1.6 * r, 0.8 * r);
+    let numbers = [
+        at.x - r,
+        at.y - r,
+        at.x + 0.5 * r,
+        r,
+        r,
+        2.0 * r,
+        left,
+        tip,
+        -tip,
+        -tip,
+        tip,
+        tip,
+        tip,
+    ];
+    pen.path("back", path("M# #H#a# # 0 0 1 0 #H#m# #l# #l# #", &numbers));
+}
+
+/// Values side by side, after a word.
+fn row(pen: &mut Pen<'_>, mut at: Rect, word: &str, values: &[Shown]) {
+    let m = pen.m;
+    if !word.is_empty() {
+        // Short words get the same room, so that the values of two rows are in line.
+        let w = width(word, Face::Plain, m.small).max(3.0 * m.small) + 0.5 * m.gap;
+        let w = w.min(0.6 * at.w);
+        pen.note("t-ink", Rect { w, ..at }, Anchor::Start, word);
+        at = Rect::new(at.x + w, at.y, at.w - w, at.h);
+    }
+    for (i, value) in values.iter().enumerate() {
+        pill(
+            pen,
+            at.cell(values.len(), 1, i).grown(-0.15 * m.gap),
+            value,
+            true,
+        );
+    }
+}
+
+/// A value on the colour of its write. If it is not certain, it is only outlined in that colour.
+fn pill(pen: &mut Pen<'_>, at: Rect, (text, write): &Shown, is_certain: bool) {
+    let (m, hue) = (pen.m, hue_class(*write));
+    let (body, ink) = if is_certain {
+        ("pill", "on-hue")
+    } else {
+        ("pill hollow", "in-hue")
+    };
+    pen.rect(&format!("{body} {hue}"), at, 0.8 * m.gap);
+    pen.value(
+        &format!("value {ink} {hue}"),
+        at.inset(0.2 * m.gap, 0.0),
+        text,
+    );
+}

@@ -1,0 +1,136 @@
+//! What a write waits for before it is "done": a slot for each acknowledgement, which fills when that arrives.
+
+use replication::ids::{ClientId, PartitionId};
+use replication::run::NodeView;
+use replication::scenario::Ack;
+use replication::trace::Kind;
+
+use super::Context;
+use super::pen::{Pen, Style};
+use crate::geometry::{Point, Rect};
+use crate::glyphs;
+use crate::moment::Moment;
+use crate::text::{Anchor, Face, width};
+
+/// The slots of a write.
+pub(super) struct Wait {
+    /// How many are filled.
+    have: u8,
+    /// How many there are.
+    need: u8,
+    /// Whom the write waits for: "nobody", "a majority".
+    whom: String,
+}
+
+impl Wait {
+    /// The followers that a leader waits for. The slots stay filled by the last write until the next one comes.
+    pub fn of_leader(now: &Moment<'_>, node: &NodeView) -> Option<Wait> {
+        if now.has_many_leaders() {
+            // With one order for all, the leaders wait for the one that sets it.
+            return (!now.has_logs()).then(|| Wait::new(0, 0, ""));
+        }
+        let log = now.log_of(node, PartitionId(0))?;
+        let followers = now.structure.nodes - 1;
+        let (need, whom) = match now.run.settings().ack {
+            Ack::Async => (0, ""),
+            Ack::SemiSync { .. } if log.fallen_back => (0, ""),
+            Ack::SemiSync { k, .. } => (k, ""),
+            Ack::Sync => (followers, "all "),
+            Ack::Quorum => (now.structure.nodes / 2, "a majority"),
+            Ack::Standbys { count, .. } => (count, ""),
+            Ack::InSync { min, .. } => {
+                let set = now.last_turn(|kind| matches!(kind, Kind::InSync { .. }));
+                let members = match set.map(|record| record.kind) {
+                    Some(Kind::InSync { members, .. }) => members.count_ones() as u8,
+                    _ => now.structure.nodes,
+                };
+                (members.max(min).saturating_sub(1), "")
+            }
+        };
+        let waiting = node.waiting.iter().rfind(|waiting| waiting.write.is_some());
+        let last = now.index.last_acked(now.happened);
+        let have = match waiting {
+            // The leader counts itself, once the write is on its own disk.
+            Some(waiting) => {
+                let is_on_disk = node.logs.iter().all(|log| log.persisted == log.length);
+                waiting.have.saturating_sub(is_on_disk.into())
+            }
+            None if last.is_some_and(|acked| acked.by == node.id) => need,
+            None => 0,
+        };
+        Some(Wait::new(have, need, whom))
+    }
+
+    /// Without a leader: the copies that a client's write waits for. The last writer keeps its slots. Before the first
+    /// write, the first client has them.
+    pub fn of_writer(context: &Context<'_>, client: ClientId) -> Option<Wait> {
+        let usual = context.now.run.settings().w;
+        let own = context.last[usize::from(client.0)];
+        let under_way = own.filter(|it| it.write().is_some() && it.ended.is_none());
+        match under_way.or(context.quorums.write) {
+            _ if !context.now.is_leaderless() => None,
+            Some(write) => (write.op.client == client)
+                .then(|| Wait::new(write.have(), write.need.unwrap_or(usual), "")),
+            None => (client.0 == 0).then(|| Wait::new(0, usual, "")),
+        }
+    }
+
+    fn new(have: u8, need: u8, whom: &str) -> Wait {
+        let whom = match (need, whom) {
+            (0, _) => "nobody".to_owned(),
+            (_, "" | "all ") => format!("{whom}{need}"),
+            _ => whom.to_owned(),
+        };
+        Wait { have, need, whom }
+    }
+
+    /// "waits for a majority".
+    pub fn words(&self) -> String {
+        format!("waits for {}", self.whom)
+    }
+
+    /// How many lines of notes it takes.
+    pub fn lines(&self) -> f64 {
+        if self.need == 0 { 1.0 } else { 2.0 }
+    }
+
+    /// Draws the slots at the lower edge of `within`, as near to `x` as they fit, and the words above them.
+    pub fn draw(&self, pen: &mut Pen<'_>, within: Rect, x: f64) {
+        let m = pen.m;
+        let need = f64::from(self.need);
+        let near = |w: f64| (x - 0.5 * w).min(within.right() - w).max(within.x);
+        let step = (1.14 * m.slot).min(within.w / need.max(1.0));
+        let step = step.min((within.h - 1.1 * m.small).max(m.line).min(within.h));
+        for slot in 0..self.need {
+            let x = near(need * step) + (f64::from(slot) + 0.5) * step;
+            let (at, r) = (Point::new(x, within.bottom() - 0.5 * step), 0.43 * step);
+            if slot < self.have {
+                pen.circle("slot filled", at, r);
+                pen.path("tick", glyphs::check(at, r));
+            } else {
+                pen.circle("slot", at, r);
+            }
+        }
+        let above = within.h - if self.need == 0 { 0.0 } else { step };
+        let h = above.min(m.line);
+        let words = self.words();
+        for (face, words) in [
+            (Face::Title, &words),
+            (Face::Plain, &words),
+            (Face::Plain, &self.whom),
+        ] {
+            let w = width(words, face, m.small) + 1.0;
+            // A bare number would only repeat what the slots show.
+            if w <= within.w && h >= m.small && words.len() > 2 {
+                let line = Rect::new(near(w), within.y + above - h, w, h);
+                pen.text(
+                    Style(face, m.small, "t-muted wait"),
+                    line,
+                    Anchor::Middle,
+                    words,
+                );
+                break;
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+//! The buttons on the stage. Each does its deed with one click, and lets time run.
+
+use controls::one_click;
+use scene::stage::Button;
+use yew::prelude::*;
+
+use super::hit;
+use crate::desk::Desk;
+use crate::paint::shapes;
+
+/// The buttons of a stage.
+#[derive(Properties)]
+pub struct Props {
+    /// The desk.
+    pub desk: Desk,
+    /// The buttons, with their places.
+    pub buttons: Vec<Button>,
+}
+
+/// Equal if the buttons look the same, as they do at most moments.
+impl PartialEq for Props {
+    fn eq(&self, other: &Self) -> bool {
+        self.desk.is_of_same_intent(&other.desk) && self.buttons == other.buttons
+    }
+}
+
+/// The buttons of a stage.
+#[component]
+pub fn Buttons(props: &Props) -> Html {
+    let button = |button: &Button| {
+        let (desk, press) = (props.desk.clone(), button.press);
+        let pressed = Callback::from(move |()| {
+            let entry = desk.with(|run, _| one_click::entry(run, press));
+            desk.act_all(&[entry]);
+            desk.close();
+            desk.play();
+        });
+        // Without keys, a button keeps its element, and so the focus, when "Crash" turns into "Restart".
+        html! {
+            <g class={button.class}>
+                <g aria-hidden="true">{ shapes(&button.shapes) }</g>
+                { hit(button.rect, &button.aria, None, pressed) }
+            </g>
+        }
+    };
+    props.buttons.iter().map(button).collect()
+}
