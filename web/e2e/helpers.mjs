@@ -145,7 +145,7 @@ export async function unfoldKnobs(page) {
  * @param {Page} page
  */
 export async function documentOf(page) {
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   const text = await page.getByRole('textbox', { name: 'Scenario, as JSON' }).inputValue();
   await page.keyboard.press('Escape');
   return JSON.parse(text);
@@ -157,7 +157,7 @@ export async function documentOf(page) {
  * @param {object} document
  */
 export async function load(page, document) {
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   await page.getByRole('textbox', { name: 'Scenario, as JSON' }).fill(JSON.stringify(document));
   await page.getByRole('button', { name: 'Run this' }).click();
   await expect(page.getByRole('dialog')).toHaveCount(0);

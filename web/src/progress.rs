@@ -65,5 +65,5 @@ pub fn Unseen() -> Html {
 
 /// Whether a story is at its end, and is not one of two that are compared.
 pub fn is_at_end(desk: &Desk) -> bool {
-    desk.store().beside.is_none() && !desk.store().is_playground() && desk.player().over().is_some()
+    desk.store().beside.is_none() && desk.player().over().is_some()
 }

@@ -238,7 +238,9 @@ pub fn run_with(store: &Store, now: SimTime, fix: &Fix) -> Edited {
         "With one change: “{}”. Everything else is the same.",
         fix.name
     );
-    Ok(replace(new, now, now, Some(notice)))
+    // The playground shows its fix in the toolbar.
+    let notice = (!store.is_playground()).then_some(notice);
+    Ok(replace(new, now, now, notice))
 }
 
 /// This run with one change, as the run to compare with.

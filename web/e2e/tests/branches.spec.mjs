@@ -1,6 +1,6 @@
 // Earlier runs are kept, and the visitor can name them and go back to them. Keys go to broken promises.
 import { test, expect } from '../fixtures.mjs';
-import { documentOf, fingerprints, now_us, open, scrub, stageInWords } from '../helpers.mjs';
+import { choose, documentOf, fingerprints, now_us, open, scrub, stageInWords } from '../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
@@ -88,7 +88,7 @@ test('runs and their names come back after a reload, another story, and another 
   await expect(runs(page)).toHaveCount(0);
   await page.goBack();
   await same();
-  await page.getByRole('link', { name: 'Learn', exact: true }).click();
+  await choose(page, 'Learn');
   await expect(page).toHaveURL(/learn/);
   await page.goBack();
   await same();

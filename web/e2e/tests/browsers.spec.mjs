@@ -1,7 +1,7 @@
 // Differences between browsers: older ones, small windows, Windows' high contrast, slow machines.
 import { readFile } from 'node:fs/promises';
 import { test, expect } from '../fixtures.mjs';
-import { open, unfoldKnobs } from '../helpers.mjs';
+import { choose, open, unfoldKnobs } from '../helpers.mjs';
 
 /** Rewrites every style sheet before the page gets it. */
 async function restyle(page, change) {
@@ -112,7 +112,7 @@ test.describe('on a phone', () => {
       await page.setViewportSize({ width, height: 640 });
       await page.goto('./#leader-crash-async');
       await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', /leader crashes/);
-      await page.getByRole('button', { name: 'Compare', exact: true }).click();
+      await choose(page, 'Compare');
       await page.getByRole('button', { name: /^Semi-sync/ }).click();
       await expect(page.locator('[data-stage-ready]')).toHaveCount(2);
       const outside = await page.locator('.compare .player').evaluate((player) => {
@@ -138,7 +138,7 @@ test.describe('on a phone', () => {
     await expect(page.getByRole('dialog')).toBeVisible();
     expect(await small()).toEqual([]);
     await page.keyboard.press('Escape');
-    await page.getByRole('button', { name: 'Open or edit…' }).click();
+    await choose(page, 'Open or edit…');
     await expect(page.getByRole('dialog')).toBeVisible();
     expect(await small()).toEqual([]);
   });
@@ -198,7 +198,7 @@ test.describe('on a first visit', { tag: '@once' }, () => {
     await page.setViewportSize({ width: 640, height: 400 });
     await page.goto('./');
     await expect(page.locator('[data-stage-ready]')).toBeVisible();
-    await page.getByRole('button', { name: 'Show all settings and panels' }).scrollIntoViewIfNeeded();
+    await page.getByRole('button', { name: 'More settings' }).scrollIntoViewIfNeeded();
     const before = await page.evaluate(() => scrollY);
     expect(before).toBeGreaterThan(400);
     await expect(page.locator('.paused-note')).toBeAttached({ timeout: 20_000 });

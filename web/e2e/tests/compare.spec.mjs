@@ -1,6 +1,6 @@
 // Two runs side by side: one cursor, where they diverge, and how each ended.
 import { test, expect } from '../fixtures.mjs';
-import { documentOf, fingerprints, now_us, playFast, scrub, untilItStops } from '../helpers.mjs';
+import { choose, documentOf, fingerprints, now_us, playFast, scrub, untilItStops } from '../helpers.mjs';
 
 test.beforeEach(async ({ page }) => {
   await page.goto('./#leader-crash-async');
@@ -9,7 +9,7 @@ test.beforeEach(async ({ page }) => {
 });
 
 async function beside(page, name) {
-  await page.getByRole('button', { name: 'Compare', exact: true }).click();
+  await choose(page, 'Compare');
   await page.getByRole('button', { name }).click();
   await expect(page.locator('[data-stage-ready]')).toHaveCount(2);
   await expect(page.locator('.outcome table.different')).toBeVisible({ timeout: 15_000 });
@@ -19,7 +19,7 @@ const sides = (page, selector) => page.locator(`.side ${selector}`);
 
 test('async beside semi-sync, under the same crash, in two clicks', { tag: '@firefox' }, async ({ page, axe }) => {
   const story = await documentOf(page);
-  await page.getByRole('button', { name: 'Compare', exact: true }).click();
+  await choose(page, 'Compare');
   await axe();
   await page.getByRole('button', { name: /^Semi-sync/ }).click();
   await expect(page.locator('[data-stage-ready]')).toHaveCount(2);
@@ -117,7 +117,7 @@ test('a promise that the second run breaks is lit there, and told', { tag: '@onc
 test('the lecture view shows both runs, and in the end what came of them', { tag: '@once' }, async ({ page, axe }) => {
   await beside(page, /^Sync/);
   await page.getByRole('slider', { name: 'Speed' }).fill('10');
-  await page.getByRole('button', { name: 'Lecture' }).click();
+  await choose(page, 'Lecture');
   await expect(page.locator('.lecture-bar')).toBeVisible();
   await expect(page.locator('.outcome')).toHaveCount(0);
   await axe();
@@ -169,7 +169,7 @@ test.describe('where others have their turn before a rendering is done with', { 
       });
       observer.observe(document, { childList: true, subtree: true });
     });
-    await page.getByRole('button', { name: 'Compare', exact: true }).click();
+    await choose(page, 'Compare');
 
     await expect(page.locator('.play')).toBeFocused();
   });

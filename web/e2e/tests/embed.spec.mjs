@@ -1,5 +1,6 @@
 // Figures in other people's pages.
 import { test, expect } from '../fixtures.mjs';
+import { choose } from '../helpers.mjs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -88,7 +89,7 @@ for (const story of ['double-transfer', 'lag-budget', 'exercise-quorums', 'doubl
     await page.setViewportSize({ width: 1200, height: 900 });
     await page.goto(`./#${story}`);
     await expect(page.locator('[data-stage-ready]').first()).toBeVisible();
-    await page.getByRole('button', { name: 'Share', exact: true }).click();
+    await choose(page, 'Share');
     const [frame, element] = await Promise.all(['#share-frame', '#share-element'].map((text) => page.locator(text).inputValue()));
     expect(element.includes(' beside="')).toBe(isPair);
     // What is said where a promise is broken needs most room.

@@ -1,6 +1,6 @@
 // Accessibility: every page in every state, in the light and in the dark theme, on a desktop and on a phone.
 import { test, expect } from '../fixtures.mjs';
-import { open, playFast, unfoldKnobs } from '../helpers.mjs';
+import { choose, open, playFast, unfoldKnobs } from '../helpers.mjs';
 
 for (const [address, heading] of [
   ['#limits', /does not model/],
@@ -31,7 +31,7 @@ test('nothing keeps people out of what can be opened', async ({ page, axe }) => 
   await expect(page.getByRole('dialog')).toBeVisible();
   await axe();
   await page.keyboard.press('Escape');
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   await expect(page.getByRole('dialog')).toBeVisible();
   await axe();
 });

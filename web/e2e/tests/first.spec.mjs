@@ -1,6 +1,6 @@
 // What a first visitor sees: few panels, a story that waits for its reader, and the way to the rest.
 import { test, expect } from '../fixtures.mjs';
-import { open } from '../helpers.mjs';
+import { choose, open } from '../helpers.mjs';
 
 test.use({ explores: false });
 
@@ -100,12 +100,12 @@ test('where a promise is broken, the page says why in simple words, and shows ho
 
 test('all panels open when they are asked for, and are there on the next visit', { tag: '@once' }, async ({ page }) => {
   await open(page);
-  await page.getByRole('button', { name: 'Show all settings and panels' }).click();
+  await page.getByRole('button', { name: 'More settings' }).click();
   await expect(page.locator('.results .promises').first()).toBeVisible();
   await expect(page.getByRole('button', { name: 'Compare' })).toBeVisible();
   await page.reload();
   await expect(page.locator('.results .promises').first()).toBeVisible();
-  await page.getByRole('button', { name: 'Show fewer panels' }).click();
+  await page.getByRole('button', { name: 'More settings' }).click();
   await expect(page.getByRole('heading', { name: 'How this works' })).toBeVisible();
 });
 
@@ -140,7 +140,7 @@ test.describe('with all panels', () => {
 
 test('an engineer finds many runs of people who read and write all the time', { tag: '@once' }, async ({ page }) => {
   await open(page);
-  await page.getByRole('link', { name: 'For engineers: compare designs' }).click();
+  await choose(page, 'Compare designs');
   await expect(page.getByRole('heading', { name: 'How often does it happen?' })).toBeVisible();
   await expect(page.getByRole('slider', { name: 'Everyone writes' })).toBeEnabled();
   for (const after of ['50 to 63 ms', '200 to 250 ms', '1 to 1.25 s']) {
@@ -155,7 +155,7 @@ test('an engineer finds many runs of people who read and write all the time', { 
 test('with all settings, too, a change at a broken promise applies from the start', { tag: '@once' }, async ({ page }) => {
   await page.goto('./');
   await expect(page.locator('.violation-card')).toBeVisible({ timeout: 30_000 });
-  await page.getByRole('button', { name: 'Show all settings and panels' }).click();
+  await page.getByRole('button', { name: 'More settings' }).click();
   await expect(page.getByText('Your changes apply from the start.')).toBeVisible();
   await page.locator('#reads input[value=leader]').check({ force: true });
   await expect(page.locator('[data-now-us]')).toHaveAttribute('data-now-us', '0');

@@ -1,6 +1,6 @@
 // The page that judges a history.
 import { test, expect } from '../fixtures.mjs';
-import { now_us, open, scrub } from '../helpers.mjs';
+import { choose, now_us, open, scrub } from '../helpers.mjs';
 
 const NAMES = ['Linearizable', 'Sequential', 'Causal', 'Read your writes', 'Monotonic reads', 'Monotonic writes', 'Writes follow reads'];
 
@@ -15,7 +15,7 @@ test('is reached from the top; the example is broken, and drawn; the run is wher
   await open(page);
   await scrub(page, 0.4);
   const at_us = await now_us(page);
-  await page.getByRole('link', { name: 'Judge a history' }).click();
+  await choose(page, 'Judge a history');
   await expect(page.getByRole('heading', { level: 2, name: 'Judge a history' })).toBeInViewport();
   await expect(page.locator('main')).toBeFocused();
   await page.getByRole('button', { name: 'An example' }).click();
@@ -36,7 +36,7 @@ test('is reached from the top; the example is broken, and drawn; the run is wher
 
 test('the history of the run is judged as its monitors judge the run', { tag: '@once' }, async ({ page }) => {
   await open(page);
-  await page.getByRole('link', { name: 'Judge a history' }).click();
+  await choose(page, 'Judge a history');
   await page.getByRole('button', { name: 'This run’s history' }).click();
   await expect(page.getByRole('status').first()).toHaveText(/The double transfer, to its end\./);
   const row = (name) => page.locator('.verdicts > li', { hasText: name });
@@ -158,7 +158,7 @@ test('with one primary, the times of the writes show that a read went back', { t
 
 test('the history of a run in which nobody did anything keeps nothing', { tag: '@once' }, async ({ page }) => {
   await open(page);
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   const box = page.getByRole('textbox', { name: 'Scenario, as JSON' });
   await box.fill(JSON.stringify({
     version: 1, title: 'A quiet day', story: 'Nobody does anything.', seed: 1,
@@ -167,7 +167,7 @@ test('the history of a run in which nobody did anything keeps nothing', { tag: '
   }));
   await page.getByRole('button', { name: 'Run this' }).click();
   await expect(page.getByRole('dialog')).toHaveCount(0);
-  await page.getByRole('link', { name: 'Judge a history' }).click();
+  await choose(page, 'Judge a history');
   await page.getByRole('button', { name: 'This run’s history' }).click();
   await expect(page.locator('#history section').getByRole('status')).toHaveText('Nothing was judged. The history has no operations.');
   expect(await verdicts(page)).toEqual(Array(7).fill('unknown'));
@@ -291,7 +291,7 @@ test('a refused file can be corrected, unless its text can’t be read', { tag: 
 
 test('nothing of a refused file can be run', { tag: '@once' }, async ({ page }) => {
   await open(page);
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   const box = page.getByRole('textbox', { name: 'Scenario, as JSON' });
   await expect(box).toHaveValue(/double transfer/);
   const before = await box.inputValue();

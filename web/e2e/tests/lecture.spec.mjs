@@ -1,6 +1,6 @@
 // The lecture view: only the run, in large type, from one key moment to the next.
 import { test, expect } from '../fixtures.mjs';
-import { load, now_us, open, untilItStops } from '../helpers.mjs';
+import { choose, load, now_us, open, untilItStops } from '../helpers.mjs';
 
 test('what is worth saying next may be further away than the page has looked', { tag: '@once' }, async ({ page }) => {
   const at_ms = 500_000;
@@ -28,7 +28,7 @@ test('what is worth saying next may be further away than the page has looked', {
 test('a presenter’s keys go from one thing worth saying to the next, and back', { tag: ['@once', '@firefox'] }, async ({ page }) => {
   await open(page);
   await page.getByRole('slider', { name: 'Speed' }).fill('10');
-  await page.getByRole('button', { name: 'Lecture' }).click();
+  await choose(page, 'Lecture');
   await expect(page.locator('.knobs')).toBeHidden();
   const headline = page.locator('.caption h2');
   const size = await headline.evaluate((element) => element.getBoundingClientRect().height);

@@ -1,12 +1,12 @@
 // The page that says what the simulation leaves out.
 import { test, expect } from '../fixtures.mjs';
-import { now_us, open, scrub } from '../helpers.mjs';
+import { choose, now_us, open, scrub } from '../helpers.mjs';
 
 test('is reached from the top, and by its address; the run is where it was', async ({ page, axe }) => {
   await open(page);
   await scrub(page, 0.4);
   const at_us = await now_us(page);
-  await page.getByRole('link', { name: 'What is left out' }).click();
+  await choose(page, 'What is left out');
   await expect(page.getByRole('heading', { level: 2, name: 'What this does not model' })).toBeInViewport();
   await expect(page.locator('main')).toBeFocused();
   await axe();

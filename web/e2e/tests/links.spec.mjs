@@ -1,6 +1,6 @@
 // Links: the address says which run is open, and opens it again.
 import { test, expect } from '../fixtures.mjs';
-import { now_us, open, scrub } from '../helpers.mjs';
+import { choose, now_us, open, scrub } from '../helpers.mjs';
 
 const policy = (page) => page.locator('input[name=reads]:checked');
 
@@ -64,7 +64,7 @@ test('a link opens at the moment that one sees, and a figure at its start, in th
   await open(page);
   await page.locator('.play').click();
   await expect.poll(() => now_us(page)).toBeGreaterThan(0);
-  await page.getByRole('button', { name: 'Share', exact: true }).click();
+  await choose(page, 'Share');
   const dialog = page.getByRole('dialog');
   await expect(dialog.getByLabel('Link', { exact: true })).toHaveValue(/#double-transfer\?at=/);
   await dialog.getByLabel('Colours').selectOption('Always light');
@@ -76,7 +76,7 @@ test('a link opens at the moment that one sees, and a figure at its start, in th
 test('what one shares leads back to the run', async ({ page, axe }) => {
   await open(page);
   await scrub(page, 0.3);
-  await page.getByRole('button', { name: 'Share', exact: true }).click();
+  await choose(page, 'Share');
   const dialog = page.getByRole('dialog');
   await expect(dialog).toBeVisible();
   await axe('dialog');

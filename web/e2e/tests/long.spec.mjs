@@ -1,6 +1,6 @@
 // The longest runs and the largest files take many seconds. The page goes on meanwhile.
 import { test, expect } from '../fixtures.mjs';
-import { load, now_us, open } from '../helpers.mjs';
+import { choose, load, now_us, open } from '../helpers.mjs';
 import { trace } from '../tasks.mjs';
 
 const keys = Array.from({ length: 32 }, (_, number) => `k${number}`);
@@ -63,7 +63,7 @@ test('the page answers while the largest files are opened, run, saved and judged
     version: 1, title: 'Many steps', protocol: { kind: 'single_leader', nodes: 3 },
     clients: Array.from({ length: 12 }, (_, client) => ({ name: `c${client}`, does: steps(client) })),
   }, null, 1);
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   await goesOn(async () => {
     await dialog.locator('input[type=file]').setInputFiles({ name: 'steps.json', mimeType: 'application/json', buffer: Buffer.from(text) });
     await expect(page.getByRole('textbox', { name: 'Scenario, as JSON' })).toHaveAttribute('placeholder', /too long to edit/);
@@ -74,12 +74,12 @@ test('the page answers while the largest files are opened, run, saved and judged
     await expect(page.locator('.making')).toHaveCount(0);
   });
   await goesOn(async () => {
-    await page.getByRole('button', { name: 'Open or edit…' }).click();
+    await choose(page, 'Open or edit…');
     await expect(dialog).toBeVisible();
     await page.keyboard.press('Escape');
   });
 
-  await page.getByRole('button', { name: 'Share' }).click();
+  await choose(page, 'Share');
   await page.getByRole('combobox', { name: 'File' }).selectOption('All records: JSON Lines');
   await goesOn(async () => {
     await Promise.all([page.waitForEvent('download'), dialog.getByRole('button', { name: 'Save' }).click()]);

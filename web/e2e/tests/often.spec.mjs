@@ -1,7 +1,7 @@
 // "How often?": many runs of the settings, next to others that the visitor has kept.
 import { readFileSync } from 'node:fs';
 import { test, expect } from '../fixtures.mjs';
-import { now_us, open, unfoldAll } from '../helpers.mjs';
+import { choose, now_us, open, unfoldAll } from '../helpers.mjs';
 
 /** @param {import('@playwright/test').Page} page */
 async function ask(page) {
@@ -93,7 +93,7 @@ test('an example shows the promise that was asked for, and leads back to the sam
   await expect(heading).toBeVisible();
   await expect.poll(() => runs(page)).toBeGreaterThanOrEqual(made);
   await page.getByRole('button', { name: 'Show a run: Read your writes' }).click();
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   const text = await page.getByRole('dialog').getByRole('textbox').first().inputValue();
   expect(text.match(/"crash"/g)).toHaveLength(1);
 });
@@ -250,7 +250,7 @@ test('the page counts the same as the command line', { tag: '@once' }, async ({ 
 
 test('the way to compare designs is still there once all panels are shown', { tag: '@once' }, async ({ page }) => {
   await open(page);
-  await page.getByRole('button', { name: 'Compare', exact: true }).click();
-  await page.getByRole('link', { name: 'For engineers: compare designs' }).click();
+  await choose(page, 'Compare');
+  await choose(page, 'Compare designs');
   await expect(page.getByRole('heading', { name: 'How often does it happen?' })).toBeVisible();
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { test, expect } from '../fixtures.mjs';
-import { scrub } from '../helpers.mjs';
+import { choose, scrub } from '../helpers.mjs';
 import { SITE, serve } from '../server.mjs';
 
 const FILE = join(SITE, 'replicascope.html');
@@ -21,7 +21,7 @@ test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ pa
   await page.getByRole('combobox', { name: 'Story' }).selectOption('quorum-no-overlap');
   await expect(page.locator('[data-run-title]')).not.toHaveAttribute('data-run-title', 'The double transfer');
   // The other pages are not there.
-  await page.getByRole('button', { name: 'Share', exact: true }).click();
+  await choose(page, 'Share');
   await expect(page.getByRole('dialog').getByRole('textbox').first()).toBeVisible();
   await expect(page.locator('a[href$=".html"]:visible')).toHaveCount(0);
   await expect(page.locator('#share-element')).toBeHidden();

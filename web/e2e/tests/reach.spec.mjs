@@ -1,6 +1,6 @@
 // The page works by keyboard alone, in words, on any screen and in both themes.
 import { test, expect } from '../fixtures.mjs';
-import { now_us, open, scrub, stageInWords, tabTo, unfoldKnobs } from '../helpers.mjs';
+import { choose, now_us, open, scrub, stageInWords, tabTo, unfoldKnobs } from '../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
@@ -136,7 +136,7 @@ test('the focus stays with whoever uses it', { tag: '@once' }, async ({ page }) 
 test('the theme can be chosen, and is kept', { tag: '@once' }, async ({ page }) => {
   const ground = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   const light = await ground();
-  await page.getByRole('button', { name: 'Dark' }).click();
+  await choose(page, 'Dark');
   const dark = await ground();
   expect(dark).not.toBe(light);
   await page.reload();

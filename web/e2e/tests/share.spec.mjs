@@ -1,7 +1,7 @@
 // What can be taken away from the page: pictures, files for other programs, and paper.
 import { readFile } from 'node:fs/promises';
 import { test, expect } from '../fixtures.mjs';
-import { documentOf, fingerprints, open, scrub } from '../helpers.mjs';
+import { choose, documentOf, fingerprints, open, scrub } from '../helpers.mjs';
 
 /**
  * Chooses a file in the dialog and saves it; a picture with what is said, if it is to have words.
@@ -10,7 +10,7 @@ import { documentOf, fingerprints, open, scrub } from '../helpers.mjs';
  */
 async function save(page, name, hasWords = false) {
   const dialog = page.getByRole('dialog');
-  if (!(await dialog.isVisible())) await page.getByRole('button', { name: 'Share', exact: true }).click();
+  if (!(await dialog.isVisible())) await choose(page, 'Share');
   await dialog.getByLabel('File').selectOption(name);
   await dialog.getByLabel('Add title and explanation').setChecked(hasWords);
   const saving = page.waitForEvent('download');

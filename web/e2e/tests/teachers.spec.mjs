@@ -3,13 +3,13 @@ import { test, expect } from '../fixtures.mjs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { open, tabTo } from '../helpers.mjs';
+import { choose, open, tabTo } from '../helpers.mjs';
 import { serve } from '../server.mjs';
 
 test('an example shows its figure, and its code works in a page of another site', { tag: '@once' }, async ({ page, complaints, axe }) => {
   complaints.expect(/another host/);
   await open(page);
-  await page.getByRole('button', { name: 'Share', exact: true }).click();
+  await choose(page, 'Share');
   const link = page.getByRole('link', { name: 'How to put a figure into a course page' });
   await page.goto(await link.getAttribute('href'));
   await expect(page.frameLocator('.live iframe').first().getByRole('button', { name: 'Play' })).toBeVisible();

@@ -10,13 +10,15 @@ use crate::platform;
 
 /// A headline, and one or two more sentences. The words of stories come with the second part of the program.
 pub fn caption(desk: &Desk) -> Html {
-    match desk.store().is_playground() {
-        true => view(
-            desk,
-            desk.with_lit(|run, _, lit| playground::caption(run, lit)),
-        ),
-        false => html! { <Late desk={desk.clone()} view={View::Narration}/> },
+    if !desk.store().is_playground() {
+        return html! { <Late desk={desk.clone()} view={View::Narration}/> };
     }
+    let mut caption = desk.with_lit(|run, _, lit| playground::caption(run, lit));
+    // The playground has no row for notices.
+    if let Some(notice) = &desk.store().notice {
+        caption.text.clone_from(notice);
+    }
+    view(desk, caption)
 }
 
 /// The caption of a story.

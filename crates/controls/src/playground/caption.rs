@@ -95,7 +95,7 @@ fn broken(run: &dyn Run, violation: &Violation) -> (String, String) {
     let headline = match violation.promise {
         Promise::ReadYourWrites if is_payment => format!("{who}’s payment is missing."),
         Promise::MonotonicReads => format!("For {who}, time runs backwards."),
-        Promise::ConsistentPrefix => format!("{who} sees an answer without its question."),
+        Promise::ConsistentPrefix => format!("{who} sees only the answer."),
         Promise::Linearizable => format!("{who} sees an old value."),
         _ => format!("{}.", violation.title),
     };

@@ -15,8 +15,10 @@ use crate::violations::{first_of, moment_of, most_telling};
 const CHAT: &str = include_str!("chat.json");
 /// How many seeds are tried for each setup.
 const SEEDS: u64 = 60;
-/// How much later Bob and Carol may look, in milliseconds. If "done" waits, the question takes longer to be seen.
-const LATER_MS: [u64; 3] = [0, 200, 400];
+/// How much later Bob and Carol may look, in milliseconds. If "done" waits, each write takes longer to be seen.
+const LATER_MS: [[u64; 2]; 5] = [[0, 0], [200, 200], [200, 450], [400, 400], [400, 750]];
+/// What the page says if a case has other settings than the visitor's. The toolbar shows which.
+const CHANGED: &str = "Your settings gave no case, but these do.";
 
 /// A round that breaks a promise.
 pub struct Case {
@@ -63,8 +65,9 @@ pub fn case(scenario: &Scenario, promise: Promise) -> Option<Case> {
         tried.push(document);
         is_new.then(|| breaking(it, promise))?
     })?;
+    let is_same = Setup::of(&found) == own && found.settings.reads == round.settings.reads;
     Some(Case {
-        notice: is_round(scenario).then(|| notice(round, &found)).flatten(),
+        notice: (is_round(scenario) && !is_same).then(|| CHANGED.to_owned()),
         round: found,
     })
 }
@@ -75,12 +78,12 @@ fn casts(first: &Scenario, promise: Promise) -> Vec<Json> {
         return vec![first.document.clone()];
     }
     let chat: Json = serde_json::from_str(CHAT).expect("the chat is JSON");
-    let cast = |later_ms: u64| {
+    let cast = |later_ms: [u64; 2]| {
         let mut document = first.document.clone();
         for field in ["shown_as", "clients"] {
             document[field] = chat[field].clone();
         }
-        for reader in [1, 2] {
+        for (reader, later_ms) in (1..).zip(later_ms) {
             let wait = &mut document["clients"][reader]["does"][0]["wait_ms"];
             *wait = json!(wait.as_u64().unwrap_or_default() + later_ms);
         }
@@ -100,17 +103,4 @@ fn breaking(scenario: Scenario, promise: Promise) -> Option<Scenario> {
     };
     let seed = (1..=SEEDS).find(breaks)?;
     scenario.with("/seed", json!(seed)).ok()
-}
-
-/// Says why the mode, a slider or another setting is not what the visitor has chosen.
-fn notice(before: &Scenario, case: &Scenario) -> Option<String> {
-    let (own, found) = (Setup::of(before), Setup::of(case));
-    let has_same_reads = before.settings.reads == case.settings.reads;
-    let Setup { n, w, r, .. } = found;
-    (own != found || !has_same_reads).then(|| {
-        let (mode, lag_ms) = (found.mode.name(), found.lag_ms);
-        format!(
-            "It did not break with your settings. Now: {mode}, N = {n}, W = {w}, R = {r}, lag {lag_ms} ms."
-        )
-    })
 }

@@ -259,7 +259,7 @@ impl Setup {
             Mode::MultiLeader => {
                 document["protocol"] = json!({ "kind": "multi_leader" });
                 // The distance comes on top of the lag. It only has to say which copies are near.
-                document["network"]["distance_ms"] = json!(1);
+                document["network"]["distance_ms"] = json!(0.01);
                 document["reads"] = json!({ "policy": "nearest" });
             }
             // In a single log, no key could overtake another.

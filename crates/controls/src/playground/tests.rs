@@ -184,14 +184,21 @@ fn a_crash_stays_with_its_copy_in_another_mode() {
 
 #[test]
 fn each_lamp_has_a_case_from_every_setup_and_a_fix_for_it() {
-    for setup in setups().flat_map(|setup| [setup, setup.turned(Dial::Lag, 0)]) {
+    let weakest = Setup {
+        mode: Mode::Leaderless,
+        ..usual()
+    };
+    let all = setups().flat_map(|setup| [setup, setup.turned(Dial::Lag, 0)]);
+    for setup in all.chain([weakest]) {
         for promise in ALWAYS {
             let case = case(&round(setup), promise).unwrap_or_else(|| panic!("{setup:?}"));
             let run = whole(&case.round);
             assert!(first_of(run.as_ref(), promise).is_some());
             assert_eq!(case.notice.is_some(), Setup::of(&case.round) != setup);
-            if setup == usual() {
-                assert_eq!(case.notice, None, "{promise:?}");
+            if (setup.w, setup.r, setup.n, setup.lag_ms) == (1, 1, 3, 320)
+                && setup.mode != Mode::MultiLeader
+            {
+                assert_eq!(case.notice, None, "{setup:?} {promise:?}");
                 assert!(best_fix(&case.round, run.as_ref(), promise).is_some());
             }
         }

@@ -14,6 +14,7 @@ use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind, Record};
 
+use crate::layout::draws_proxy;
 use crate::records::{Message, is_chatter};
 
 /// The least time that a hop is on the screen, in milliseconds.
@@ -223,13 +224,14 @@ pub fn hop_us(record: &Record, scenario: &Scenario) -> Option<u64> {
     (flight_us > 0).then_some(flight_us)
 }
 
-/// Whether the stage shows a message. It leaves out a proxy, and so the way between a client and the proxy.
+/// Whether the stage shows a message. If it leaves out the proxy, it leaves out the way from a client to it too.
 fn is_drawn(message: &Message, scenario: &Scenario) -> bool {
     let Some(proxy) = scenario.structure.proxy() else {
         return true;
     };
-    !matches!(
+    let is_to_or_from_it = matches!(
         (message.from, message.to),
         (Place::Client(_), Place::Node(node)) | (Place::Node(node), Place::Client(_)) if node == proxy
-    )
+    );
+    !is_to_or_from_it || draws_proxy(scenario)
 }

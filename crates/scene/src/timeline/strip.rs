@@ -4,10 +4,9 @@
 //! depend on the cursor.
 
 use replication::engine::time::SimTime;
-use replication::ids::{ClientId, KeyId, NodeId, OpId, Value, WriteId};
+use replication::ids::{ClientId, NodeId, OpId, Value, WriteId};
 use replication::promise::Violation;
 use replication::run::Run;
-use replication::scenario::ShownAs;
 use replication::trace::{Action, Kind, Outcome, Record};
 
 use super::Pacing;
@@ -224,21 +223,11 @@ fn bar(now: &Moment<'_>, scale: Scale<'_>, op: OpId, is_broken: bool) -> Option<
         kind,
         hue: shown.and_then(|(.., write)| write).map(Hue::of),
         label: shown
-            .and_then(|(key, value, _)| label(now, key, value?))
+            .and_then(|(key, value, _)| {
+                Some(now.shown(key, value.filter(|it| *it != Value::Absent)?))
+            })
             .unwrap_or_default(),
     })
-}
-
-fn label(now: &Moment<'_>, key: KeyId, value: Value) -> Option<String> {
-    let shown_as = now.run.scenario().shown_as.get(usize::from(key.0));
-    match (value, shown_as) {
-        (Value::Absent, _) => None,
-        (Value::Number(number), Some(ShownAs::Money)) => {
-            let sign = if number < 0 { "−" } else { "" };
-            Some(format!("{sign}${}", number.unsigned_abs()))
-        }
-        _ => Some(now.value(value)),
-    }
 }
 
 /// If a lane has too many bars, this leaves out those that begin close to the one before.

@@ -45,7 +45,14 @@ pub fn draw(desk: &Desk, knob: Knob) -> Html {
                 <>{ for all(knobs) }</>
             </details>
         },
-        Knob::Folds(folds) => html! { <div key="folds" class="groups">{ for all(folds) }</div> },
+        Knob::Folds(folds) => {
+            // A panel can have two such lists, and their keys must differ.
+            let first = folds.iter().find_map(|fold| match fold {
+                Knob::Fold { name, .. } => Some(*name),
+                _ => None,
+            });
+            html! { <div key={first.unwrap_or_default()} class="groups">{ for all(folds) }</div> }
+        }
     }
 }
 

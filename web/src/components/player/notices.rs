@@ -12,6 +12,10 @@ use crate::{platform, stories};
 /// The notices that hold at the cursor. Usually there are none.
 pub fn notices(desk: &Desk) -> Html {
     let store = desk.store();
+    // The playground never ends, and a slider is its own way back.
+    if store.is_playground() {
+        return Html::default();
+    }
     let undo = {
         let desk = desk.clone();
         Callback::from(move |event: MouseEvent| {
@@ -26,8 +30,7 @@ pub fn notices(desk: &Desk) -> Html {
             <Making desk={desk.clone()}/>
             { status(desk) }
             if let Some(notice) = &store.notice { <span class="notice-words">{ notice }</span> }
-            // In the playground, a slider is its own way back.
-            if store.branches.parent().is_some() && store.beside.is_none() && !store.is_playground() {
+            if store.branches.parent().is_some() && store.beside.is_none() {
                 <button type="button" class="link" onclick={undo}>{ "Undo your last change" }</button>
                 <button type="button" class="link" onclick={desk.does(Desk::compare_with_parent)}>{ "Compare with the previous run" }</button>
             }
@@ -42,8 +45,8 @@ fn status(desk: &Desk) -> Html {
     if store.stopped == Some(Stopped::Violation) && player.is_pair() {
         return html! { <><strong class="paused-note">{ "Paused: a promise was broken." }</strong>{ ended(desk) }</> };
     }
-    // The narration already says how the story ended, and the playground goes on.
-    let is_said = !store.explores && desk.with(scene::is_told) || store.is_playground();
+    // The narration already says how the story ended.
+    let is_said = !store.explores && desk.with(scene::is_told);
     match player.over().is_some() && !is_said {
         true => ended(desk),
         false => Html::default(),
