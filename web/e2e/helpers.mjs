@@ -27,14 +27,13 @@ export function inMs(written) {
 }
 
 /**
- * Opens the page, and waits for its stage and for the parts that load later.
+ * Opens a story, and waits for its stage and for the parts that load later.
  * @param {Page} page
  */
 export async function open(page) {
-  // If the address names the story, it does not play by itself.
   await page.goto('./#double-transfer');
-  await expect(page.locator('[data-stage-ready]')).toBeVisible();
-  await expect(page.locator('.results')).toBeAttached();
+  await expect(page.locator('[data-run-title="The double transfer"] [data-stage-ready]')).toBeVisible();
+  await expect(page.locator('.strip')).toBeAttached();
 }
 
 /**

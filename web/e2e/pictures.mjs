@@ -88,7 +88,7 @@ async function breaks(page, promise) {
   const title = promise?.replaceAll('_', ' ').replace('acked', 'acknowledged');
   for (let stop = 0; stop < STOPS; stop += 1) {
     await playFast(page);
-    if ((await page.locator('.paused-note').count()) === 0) return undefined;
+    if ((await page.locator('.play').innerText()) !== 'Go on') return undefined;
     if (!title) return 'its first broken promise';
     const card = await page.locator('.violation-card').innerText();
     if (card.toLowerCase().includes(title)) return title;

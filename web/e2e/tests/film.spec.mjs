@@ -1,4 +1,4 @@
-// A recording of the first story plays before the code is loaded, and the page continues from its moment.
+// A recording of the playground plays before the code is loaded, and the page continues from its moment.
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -6,6 +6,8 @@ import { test, expect } from '../fixtures.mjs';
 import { now_us } from '../helpers.mjs';
 
 const FILM = '.film:visible';
+/** Where the visitor joins the playground. */
+const START_US = 5_000_000;
 
 // These tests see the page as a first visitor does.
 test.use({ explores: false });
@@ -77,33 +79,27 @@ test('moves while the code is on its way, and can be stopped', async ({ page, ax
 test('can be seen again when it is over', { tag: '@once' }, async ({ page }) => {
   await openWithoutCode(page);
   await holdAt(page, 6);
-  await expect(page.getByRole('heading', { level: 2 }).first()).toContainText('Her payment is missing');
+  await expect(page.getByRole('heading', { level: 2 }).first()).toContainText('Alice’s payment is missing');
   await page.getByRole('button', { name: 'Play again' }).click();
   await expect(page.getByRole('button', { name: 'Pause' })).toBeVisible();
 });
 
-for (const explores of [false, true]) {
-  test.describe(explores ? 'with all panels' : 'on a first visit', () => {
-    test.use({ explores });
+test('the page goes on in the same place, and stays stopped if it was', async ({ page }) => {
+  const deliver = await openWithoutCode(page);
+  await holdAt(page, 1.2);
+  await page.getByRole('button', { name: 'Play' }).focus();
+  const selectors = ['.node .lid', '.chip .k-replicate .body', '.modes label', '.dial input', '.lamp:last-child', '.caption'];
+  const all = (within) => Promise.all(selectors.map((selector) => places(page, `${within} ${selector}:visible`)));
+  const before = await all('.still');
+  expect(before.map((found) => found.length)).toEqual([3, 2, 6, 4, 1, 1]);
 
-    test('the page goes on in the same place, and stays stopped if it was', async ({ page }) => {
-      const deliver = await openWithoutCode(page);
-      await holdAt(page, 4.2);
-      await page.getByRole('button', { name: 'Play' }).focus();
-      const cards = await places(page, `${FILM} .node .rim`);
-      const chips = await places(page, `${FILM} .chip .k-replicate`);
-      expect(chips).toHaveLength(2);
-
-      deliver();
-      await expect(page.locator('.still')).toHaveCount(0);
-      expect((await now_us(page)) / 1e6).toBeCloseTo(1.05, 5);
-      await expect(page.locator('.play')).toHaveText('Play');
-      await expect(page.locator('.play')).toBeFocused();
-      expectSame(await places(page, '.stage .node .rim'), cards);
-      expectSame(await places(page, '.stage .k-replicate'), chips);
-    });
-  });
-}
+  deliver();
+  await expect(page.locator('.still')).toHaveCount(0);
+  await expect(page.locator('.play')).toHaveText('Play');
+  await expect(page.locator('.play')).toBeFocused();
+  expect(await now_us(page)).toBeGreaterThan(START_US);
+  for (const [place, found] of (await all('.app')).entries()) expectSame(found, before[place]);
+});
 
 test('the page plays on where nobody has stopped it, up to the broken promise', { tag: '@desk' }, async ({ page }) => {
   const deliver = await openWithoutCode(page);
@@ -111,8 +107,8 @@ test('the page plays on where nobody has stopped it, up to the broken promise', 
 
   deliver();
   await expect(page.locator('.still')).toHaveCount(0);
-  expect(await now_us(page)).toBeGreaterThan(250_000);
-  await expect(page.locator('.paused-note')).toHaveText('Paused: a promise was broken.');
+  expect(await now_us(page)).toBeGreaterThan(START_US);
+  await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
 });
 
 /** Lets the first part of the code load. The rest loads when the returned function is called. */
@@ -131,24 +127,28 @@ async function deliverFirst(page, deliver) {
 test('whoever moves the time line before the later parts came stays there', { tag: '@once' }, async ({ page }) => {
   const deliverRest = await deliverFirst(page, await openWithoutCode(page));
   const scrubber = page.getByRole('slider', { name: 'Moment of the run' });
-  const last = await scrubber.getAttribute('max');
-  await scrubber.fill(last);
-  // If time was running, it may stop a frame later. The second move finds it standing.
-  await expect(page.locator('.transport .play')).toHaveText('Play again');
-  await scrubber.fill('0');
-  await expect.poll(() => now_us(page)).toBe(0);
-  await scrubber.fill(last);
-  await expect.poll(() => now_us(page)).toBe(4_000_000);
+  await expect(page.locator('.still')).toHaveCount(0);
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await scrubber.fill('1000');
+  await expect.poll(() => now_us(page)).toBe(18_000_000);
   deliverRest();
-  await expect(page.getByRole('heading', { name: 'Alice’s own write was missing' })).toBeVisible();
-  expect(await now_us(page)).toBe(4_000_000);
+  await expect(page.getByRole('button', { name: /^Read your writes: broken/ })).toBeVisible();
+  expect(await now_us(page)).toBe(18_000_000);
+});
+
+test('a mode that is chosen before the later parts came is not lost', { tag: '@once' }, async ({ page }) => {
+  const deliverRest = await deliverFirst(page, await openWithoutCode(page));
+  await expect(page.locator('.still')).toHaveCount(0);
+  await page.getByRole('radio', { name: 'Leaderless' }).click();
+  deliverRest();
+  await expect(page.getByRole('slider', { name: 'Read R' })).toHaveValue('2');
 });
 
 test('a menu that was opened before the later parts came stays open', { tag: '@once' }, async ({ page }) => {
   const deliver = await openWithoutCode(page);
   const limit_us = Number(await page.locator(FILM).getAttribute('data-end-us')) - 1;
   const deliverRest = await deliverFirst(page, deliver);
-  // The story waits just before the broken promise, which only a later part can explain.
+  // The playground waits just before the broken promise, which only a later part can explain.
   await expect(page.locator('.still')).toHaveCount(0);
   await expect.poll(() => now_us(page)).toBe(limit_us);
 
@@ -156,9 +156,9 @@ test('a menu that was opened before the later parts came stays open', { tag: '@o
   await leader.click();
   await expect(leader).toHaveAttribute('aria-expanded', 'true');
   deliverRest();
-  await expect(page.locator('.results')).toBeAttached();
+  await expect(page.locator('.strip')).toBeAttached();
   await expect(page.locator('.menu')).toBeVisible();
-  await expect(page.locator('.paused-note')).toHaveCount(0);
+  await expect(page.locator('.lamp.lit')).toHaveCount(0);
   expect(await now_us(page)).toBe(limit_us);
 });
 
@@ -169,21 +169,21 @@ test.describe('where motion is reduced', () => {
     const deliver = await openWithoutCode(page);
     await holdAt(page, 0);
     const first = await page.screenshot();
-    for (const seconds of [0.5, 4.2, 5]) {
+    for (const seconds of [0.5, 1.2, 5]) {
       await holdAt(page, seconds);
       await page.waitForTimeout(150);
       expect((await page.screenshot()).equals(first), `the same after ${seconds} s`).toBe(true);
     }
-    await expect(page.getByRole('button')).toHaveCount(0);
+    await expect(page.locator('.still .play')).toBeHidden();
 
     deliver();
     await expect(page.locator('.still')).toHaveCount(0);
-    expect(await now_us(page)).toBe(0);
+    expect(await now_us(page)).toBe(START_US);
     await expect(page.locator('.play')).toHaveText('Play');
   });
 });
 
-test('an address with another story shows nothing of the first', async ({ page, axe }) => {
+test('an address with a story shows nothing of the playground', async ({ page, axe }) => {
   const deliver = await openWithoutCode(page, './#split-brain');
   await expect(page.getByRole('img')).toHaveCount(0);
   await expect(page.locator('.still .words:visible')).toHaveCount(0);

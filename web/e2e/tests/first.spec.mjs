@@ -4,29 +4,13 @@ import { choose, open } from '../helpers.mjs';
 
 test.use({ explores: false });
 
-test('one sentence says what this is, the story says what it is about, and one button plays it', async ({ page, axe }) => {
+test('a story opens with its own settings and no panel, and one button plays it', async ({ page, axe }) => {
   await open(page);
-  await expect(page.getByText('See what goes wrong when a database copies your data.')).toBeInViewport();
-  const summary = page.locator('.summary').first();
-  await expect(summary).toHaveText(/^This story: Alice pays \$60/);
-  await expect(summary).toBeInViewport({ ratio: 0.9 });
+  await expect(page.locator('.caption h2')).toHaveText('Alice puts $100 into her account.');
   await expect(page.locator('.transport .play')).toHaveText('Play');
-  await expect(page.getByRole('button', { name: 'Compare', exact: true })).toHaveCount(0);
-  await expect(page.locator('.results .promises')).toHaveCount(0);
+  await expect(page.locator('.toolbar').getByRole('combobox', { name: 'Reads go to' })).toBeInViewport();
+  await expect(page.locator('.results, .knobs')).toHaveCount(0);
   await axe();
-});
-
-test('says what it is before its code is there, and in the same words', async ({ page }) => {
-  const about = page.locator('.about');
-  let early = '';
-  await page.route('**/*.wasm', async (route) => {
-    early ||= await about.first().innerText();
-    await route.continue();
-  });
-  await page.goto('./');
-  await expect(page.locator('.still')).toHaveCount(0);
-  expect(early).toContain('See what goes wrong when a database copies your data.');
-  await expect(about).toHaveText(early, { useInnerText: true });
 });
 
 test('a story stops at each new sentence until its reader goes on, and its last sentence comes', async ({ page }) => {
@@ -42,7 +26,6 @@ test('a story stops at each new sentence until its reader goes on, and its last 
   await expect(play).toHaveText('Next');
   await play.click();
   await expect(headline).toHaveText('F1 and F2 elect a new leader, but it does not have the payment.', { timeout: 20_000 });
-  await expect(page.getByRole('heading', { name: 'Now change something' })).toBeVisible();
   const scrubber = page.getByRole('slider', { name: 'Moment of the run' });
   await scrubber.fill(String(await scrubber.getAttribute('max')));
   await expect(headline).toHaveText('Alice heard “done”, but her payment is lost.');
@@ -51,17 +34,13 @@ test('a story stops at each new sentence until its reader goes on, and its last 
   await expect(play).toHaveText('Play');
 });
 
-test('whoever changes a setting sees the story again, and hears what is different now', async ({ page, axe }) => {
+test('whoever changes a setting stays at the same read, and hears what is different now', async ({ page, axe }) => {
   await page.goto('./#double-transfer?at=broken');
   await expect(page.locator('[data-stage-ready]')).toBeVisible();
   const [headline, play] = [page.locator('.caption h2'), page.locator('.transport .play')];
   await expect(headline).toHaveText('Her payment is missing.');
-  await page.locator('.welcome').getByRole('combobox', { name: 'Reads go to' }).selectOption('leader');
-  await expect(headline).toHaveText('What is different now: reads go to the leader.');
+  await page.locator('.toolbar').getByRole('combobox', { name: 'Reads go to' }).selectOption('leader');
   await expect(headline).toBeInViewport();
-  await expect(page.locator('[data-now-us]')).toHaveAttribute('data-now-us', '0');
-  await play.click();
-  await expect(play).toHaveText('Next', { timeout: 20_000 });
   await expect(page.locator('.caption')).toHaveText('Now Alice sees 40.Before your change, it was 100.');
   await axe();
   await play.click();
@@ -71,9 +50,9 @@ test('whoever changes a setting sees the story again, and hears what is differen
 
 test('a change that helps only by luck is called luck', { tag: '@once' }, async ({ page }) => {
   await page.goto('./#double-transfer?at=broken');
-  const lag = page.locator('.welcome').getByRole('slider', { name: 'Replication lag' });
+  const lag = page.locator('.toolbar').getByRole('slider', { name: 'Replication lag' });
   await lag.fill(String(Number(await lag.inputValue()) - 6));
-  await expect(page.locator('.caption h2')).toContainText('What is different now');
+  await expect(page.locator('.caption h2')).toHaveText('Now Alice sees 40.');
   await page.getByRole('slider', { name: 'Moment of the run' }).press('End');
   await expect(page.locator('.caption')).toContainText(/that was luck.*“Read your writes” was broken in \d+ of them/, { timeout: 20_000 });
 });
@@ -83,15 +62,13 @@ test('where a promise is broken, the page says why in simple words, and shows ho
   // The address follows after a while.
   await expect.poll(() => page.url()).toContain('made=');
   const address = page.url();
+  await page.getByRole('button', { name: 'Other fixes' }).click();
   const card = page.locator('.violation-card');
   await expect(card).toContainText('Alice had already seen “Great photo!” in “comment”. Then F2 answered with the old value: nothing.');
   const exactly = card.getByText(/was on its way to F2/);
   await expect(exactly).toBeHidden();
   await card.getByText('Exactly what happened').click();
   await expect(exactly).toBeVisible();
-  // On a phone the card is far below the stage.
-  const why = page.getByRole('link', { name: 'Why?' });
-  if (await why.isVisible()) await why.click();
   await expect(card).toBeInViewport();
   expect(page.url()).toBe(address);
   await page.locator('.transport .play').click();
@@ -102,11 +79,10 @@ test('all panels open when they are asked for, and are there on the next visit',
   await open(page);
   await page.getByRole('button', { name: 'More settings' }).click();
   await expect(page.locator('.results .promises').first()).toBeVisible();
-  await expect(page.getByRole('button', { name: 'Compare' })).toBeVisible();
   await page.reload();
   await expect(page.locator('.results .promises').first()).toBeVisible();
   await page.getByRole('button', { name: 'More settings' }).click();
-  await expect(page.getByRole('heading', { name: 'How this works' })).toBeVisible();
+  await expect(page.locator('.results, .knobs')).toHaveCount(0);
 });
 
 test.describe('with all panels', () => {
@@ -153,11 +129,11 @@ test('an engineer finds many runs of people who read and write all the time', { 
 });
 
 test('with all settings, too, a change at a broken promise applies from the start', { tag: '@once' }, async ({ page }) => {
-  await page.goto('./');
-  await expect(page.locator('.violation-card')).toBeVisible({ timeout: 30_000 });
+  await page.goto('./#double-transfer?at=broken');
+  await expect(page.locator('.lamp.lit')).toBeVisible();
   await page.getByRole('button', { name: 'More settings' }).click();
   await expect(page.getByText('Your changes apply from the start.')).toBeVisible();
   await page.locator('#reads input[value=leader]').check({ force: true });
-  await expect(page.locator('[data-now-us]')).toHaveAttribute('data-now-us', '0');
-  await expect(page).toHaveURL(/#double-transfer\?set=\/reads\/policy:leader$/);
+  await expect(page.locator('.caption h2')).toHaveText('Now Alice sees 40.');
+  await expect(page).toHaveURL(/#double-transfer\?set=\/reads\/policy:leader&at=/);
 });

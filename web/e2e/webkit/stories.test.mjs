@@ -21,21 +21,32 @@ after(async () => {
   await site.close();
 });
 
-test('the opening story starts by itself, and the list names it', async () => {
+test('the playground starts by itself, and shows Alice’s missing payment on her screen', async () => {
   await page.open(site.url);
-  await page.until(() => document.querySelector('[data-stage-ready]'));
-  const [chosen, runs] = await page.ask(() => [
-    document.querySelector('.story option:checked')?.textContent,
-    document.querySelector('[data-run-title]')?.getAttribute('data-run-title'),
-  ]);
-  assert.equal(chosen, 'The double transfer');
-  assert.equal(runs, chosen);
+  await page.until(() => document.querySelector('.lamp.lit'));
+  await page.click('.play');
+  assert.match(await page.ask(() => document.querySelector('.stage [data-place=c0]')?.textContent ?? ''), /wrote.*\$40.*saw.*\$100/s);
 });
 
-test('it stops where its promise is broken, and a worker finds what keeps the promise', async () => {
-  await page.until(() => document.querySelector('.play')?.textContent === 'Go on');
-  assert.match(await page.ask(() => document.querySelector('.violation-card')?.textContent ?? ''), /Alice.*“done”/s);
-  await page.click('button', 'What would fix it?');
+test('a mode and a slider change the picture at the same read', async () => {
+  await page.click('.modes label', 'Leaderless');
+  await page.until(() => document.querySelector('.stage .overlap'));
+  await page.click('.modes label', 'Async');
+  await page.until(() => document.querySelector('.lamp.lit'));
+  // A click goes to the middle of the slider.
+  await page.click('.dial:nth-child(2) input');
+  await page.until(() => document.querySelectorAll('.stage .slot').length === 1);
+});
+
+test('a story opens where its promise is broken, and the list names it', async () => {
+  await page.open(`${site.url}#double-transfer?at=broken`);
+  await page.until(() => document.querySelector('.story option:checked')?.textContent === 'The double transfer');
+  await page.until(() => document.querySelector('.offer .best'));
+});
+
+test('a worker finds what keeps the promise', async () => {
+  await page.click('.offer button', 'Other fixes');
+  await page.until(() => /Alice.*“done”/s.test(document.querySelector('.violation-card')?.textContent ?? ''));
   await page.until(() => [...document.querySelectorAll('.fix')].some((row) => /kept (in this run|in [\d,]+ of)/.test(row.textContent ?? '')));
   await page.click('button', 'Cancel');
 });
