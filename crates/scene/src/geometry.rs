@@ -192,28 +192,6 @@ impl Curve {
         }
     }
 
-    /// The same curve, moved sideways by `by`, to the right of its direction.
-    pub fn beside(self, by: f64) -> Curve {
-        let length = self.from.distance(self.to).max(1e-9);
-        let (nx, ny) = (
-            -(self.to.y - self.from.y) / length * by,
-            (self.to.x - self.from.x) / length * by,
-        );
-        Curve {
-            from: self.from.moved(nx, ny),
-            bend: self.bend.moved(nx, ny),
-            to: self.to.moved(nx, ny),
-        }
-    }
-
-    /// The same curve without about `by` at each end, but never without its middle half.
-    pub fn trimmed(self, by: f64) -> Curve {
-        let length = self.from.distance(self.bend) + self.bend.distance(self.to);
-        let chord = self.from.distance(self.to);
-        let part = (2.0 * by / (length + chord).max(1e-9)).min(0.25);
-        self.between(part, 1.0 - part)
-    }
-
     /// The two parts that are left if about `by` is removed on either side of the curve's middle.
     pub fn parted(self, by: f64) -> (Curve, Curve) {
         let length = self.from.distance(self.bend) + self.bend.distance(self.to);

@@ -5,8 +5,8 @@ mod common;
 use common::{QUORUM, STALE_READ, Watched, busy, shipped};
 use replication::ids::Place;
 use replication::trace::{Kind, Seq};
-use scene::flights::{FLIGHTS_MAX, MARK_US};
 use scene::geometry::{Point, Rect};
+use scene::messages::{FLIGHTS_MAX, MARK_US};
 use scene::space_time::{self, What};
 use scene::{
     ChipShape, Flight, Stage, flights, flights_of, marks, position, soon, stage, state_caption,
@@ -29,7 +29,7 @@ fn a_chip_is_where_its_record_says() {
         for ms in (0..3000).step_by(37) {
             watched.seek_ms(ms);
             let now = watched.run().now().0;
-            let (_, flights) = look(&watched);
+            let (stage, flights) = look(&watched);
             assert!(flights.len() <= FLIGHTS_MAX);
             for flight in &flights {
                 let record = watched.run().records()[flight.seq.index()];
@@ -43,7 +43,11 @@ fn a_chip_is_where_its_record_says() {
                 else {
                     panic!("{name}: {record:?} is no sending");
                 };
-                assert_eq!((flight.from, flight.to), (from, to));
+                // A proxy that is not drawn is replaced by a person.
+                for (drawn, real) in [(flight.from, from), (flight.to, to)] {
+                    let is_there = stage.actors().any(|actor| actor.place == real);
+                    assert!(drawn == real || (!is_there && matches!(drawn, Place::Client(_))));
+                }
                 let arrives = arrives.unwrap_or(record.at.after_us(flight_us));
                 // A message that has reached a paused replica waits at its edge.
                 let part = (now - record.at.0) as f64 / (arrives.0 - record.at.0) as f64;
@@ -79,7 +83,8 @@ fn what_is_sent_soon_is_known_before() {
             // received.
             let is_over = |seq: &Seq| soon.over.iter().any(|(over, _)| over == seq);
             let was = now.iter().map(|flight| flight.seq);
-            let mut left: Vec<Seq> = was.chain(soon.sent.iter().copied()).collect();
+            let sent = flights_of(watched.run(), &watched.index, &soon.sent, &stage, None);
+            let mut left: Vec<Seq> = was.chain(sent.iter().map(|flight| flight.seq)).collect();
             left.retain(|seq| !is_over(seq));
             left.sort_by_key(|seq| seq.0);
             let mut here: Vec<Seq> = then.iter().map(|flight| flight.seq).collect();
@@ -138,7 +143,7 @@ fn a_chip_leaves_at_one_place_and_ends_at_the_other() {
 }
 
 #[test]
-fn no_chip_covers_a_card_at_its_ends_where_there_is_room() {
+fn no_chip_covers_a_copy_at_its_ends_where_there_is_room() {
     let mut seen = 0;
     for (name, scenario) in shipped() {
         let mut watched = Watched::of(scenario);
@@ -274,7 +279,7 @@ fn what_is_held_up_stands_still_with_what_follows_it_in_its_stream() {
 }
 
 #[test]
-fn a_chip_stays_in_its_lane_from_beginning_to_end() {
+fn a_chip_keeps_its_path_from_beginning_to_end() {
     let mut watched = Watched::new(&busy(true, 5, 4));
     let mut known = std::collections::BTreeMap::new();
     for ms in (0..3000).step_by(20) {
@@ -285,6 +290,27 @@ fn a_chip_stays_in_its_lane_from_beginning_to_end() {
             assert_eq!(curve, flight.curve);
         }
     }
+}
+
+#[test]
+fn a_chip_rides_on_its_wire_and_its_trail_ends_at_it() {
+    let mut trails = 0;
+    for (name, scenario) in shipped() {
+        let mut watched = Watched::of(scenario);
+        for ms in (0..3000).step_by(230) {
+            watched.seek_ms(ms);
+            let (stage, flights) = look(&watched);
+            for flight in flights.iter().filter(|flight| flight.trail_share() > 0.0) {
+                let ends = (flight.from.min(flight.to), flight.from.max(flight.to));
+                let wire = stage.wires.iter().find(|wire| (wire.from, wire.to) == ends);
+                let wire = wire.unwrap_or_else(|| panic!("{name}: {} has no wire", flight.aria));
+                assert!(close(wire.curve.at(0.5), flight.curve.at(0.5)), "{name}");
+                assert!(flight.trail(0.0).is_empty() && !flight.trail(0.5).is_empty());
+                trails += 1;
+            }
+        }
+    }
+    assert!(trails > 100, "{trails}");
 }
 
 #[test]
@@ -305,7 +331,10 @@ fn an_answer_says_what_was_looked_up() {
     texts.dedup();
     assert!(!texts.is_empty());
     for text in &texts {
-        assert!(["100 · #1", "40 · #2"].contains(&text.as_str()), "{text}");
+        assert!(
+            ["100", "40", "$100", "$40"].contains(&text.as_str()),
+            "{text}"
+        );
     }
 }
 

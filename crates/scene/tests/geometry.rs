@@ -4,7 +4,7 @@ mod common;
 
 use common::Watched;
 use common::matrix::systems;
-use common::reading::{behind_cards, faults};
+use common::reading::{behind_nodes, faults};
 use scene::stage;
 
 /// The stages of a desk, a laptop and two phones.
@@ -19,8 +19,12 @@ const SIZES: [(f64, f64); 4] = [
 /// new leaders.
 const MOMENTS_MS: [u64; 2] = [1600, 2900];
 
-/// One wire in this many may run behind a card that it does not belong to.
+/// One wire in this many may run behind a node that it does not belong to.
 const HIDDEN_ONE_IN: usize = 10;
+
+/// The same from this many nodes on. On a small stage they stand in two lines, and wires have to pass the first one.
+const CROWD: usize = 10;
+const HIDDEN_IN_A_CROWD_ONE_IN: usize = 5;
 
 fn nothing_lies_on_anything_else(nodes: usize) {
     let mut found: Vec<String> = Vec::new();
@@ -42,7 +46,7 @@ fn nothing_lies_on_anything_else(nodes: usize) {
                     found.extend(faults.map(|what| format!("{at}: {what}")));
                     // After a failover, everything has the same position, but there are other wires.
                     if ms == MOMENTS_MS[0] {
-                        let (its_hidden, all) = behind_cards(&stage);
+                        let (its_hidden, all) = behind_nodes(&stage);
                         (hidden, wires) = (hidden + its_hidden, wires + all);
                     }
                 }
@@ -51,9 +55,14 @@ fn nothing_lies_on_anything_else(nodes: usize) {
     }
     found.truncate(20);
     assert!(found.is_empty(), "{}", found.join("\n"));
+    let one_in = if nodes < CROWD {
+        HIDDEN_ONE_IN
+    } else {
+        HIDDEN_IN_A_CROWD_ONE_IN
+    };
     assert!(
-        HIDDEN_ONE_IN * hidden <= wires,
-        "{hidden} of {wires} wires run behind a card"
+        one_in * hidden <= wires,
+        "{hidden} of {wires} wires run behind a node"
     );
 }
 

@@ -66,7 +66,7 @@ test('a replica is crashed and restarted from its menu', async ({ page, axe }) =
   await scrub(page, 0.4);
   const at_us = await now_us(page);
   const up = await stageInWords(page);
-  await page.locator('[data-place=n2]').click();
+  await page.locator('[data-place=n2] .hit').click();
   const menu = page.getByRole('dialog');
   await expect(menu).toBeVisible();
   await axe();
@@ -74,7 +74,7 @@ test('a replica is crashed and restarted from its menu', async ({ page, axe }) =
 
   await expect(page.locator('[data-place=n2]')).toHaveClass(/down/);
   await expect(page.getByRole('dialog')).toHaveCount(0);
-  await page.locator('[data-place=n2]').click();
+  await page.locator('[data-place=n2] .hit').click();
   await page.getByRole('button', { name: 'Restart it' }).click();
   await expect(page.locator('[data-place=n2]')).not.toHaveClass(/down/);
   expect(await now_us(page)).toBe(at_us + 2);
@@ -86,14 +86,14 @@ test('a replica is crashed and restarted from its menu', async ({ page, axe }) =
 
 test('opening a menu pauses', async ({ page }) => {
   await page.locator('.play').click();
-  await page.locator('[data-place=n0]').click();
+  await page.locator('[data-place=n0] .hit').click();
   await expect(page.getByRole('dialog')).toBeVisible();
   await expect(page.locator('.play')).not.toHaveText('Pause');
 });
 
 test('a client writes what one types', async ({ page, axe }) => {
   await scrub(page, 0.6);
-  await page.locator('[data-place=c0]').click();
+  await page.locator('[data-place=c0] .hit').click();
   const menu = page.getByRole('dialog');
   await menu.getByLabel('New value').fill('777');
   await axe();
@@ -270,7 +270,7 @@ test('names from right to left leave the sentence around them as it is', { tag: 
   await expect(copied).toHaveAttribute('data-copied', /تعليق/);
   await expect(copied).not.toHaveAttribute('data-copied', /[\u2068\u2069]/);
   // What a visitor does has the names as they were written.
-  await page.locator('[data-place=n1]').click();
+  await page.locator('[data-place=n1] .hit').click();
   await expect(page.getByRole('dialog')).toBeVisible();
 });
 

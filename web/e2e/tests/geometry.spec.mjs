@@ -64,13 +64,12 @@ function faultsOfStage() {
   };
   const places = [...document.querySelectorAll('.scene [data-place]')].map((element) => ({
     name: element.getAttribute('data-place'),
-    element,
-    body: box(element.querySelector('.rim') ?? element.querySelector('.body')),
+    screen: box(element.querySelector('.screen') ?? element.querySelector('.hit')),
     whole: box(element.querySelector('.hit')),
   }));
   const texts = [...document.querySelectorAll('.stage > .scene text')]
     .filter((text) => !text.closest('.chips') && text.textContent.trim() !== '')
-    .map((text) => ({ said: text.textContent, at: letters(text), place: text.closest('[data-place]')?.getAttribute('data-place'), wire: !!text.closest('.wires') }));
+    .map((text) => ({ said: text.textContent, at: letters(text), place: text.closest('[data-place]')?.getAttribute('data-place'), isValue: text.matches('.value, .status') }));
   const faults = [];
   for (const [i, text] of texts.entries()) {
     if (!inside(text.at, stage)) faults.push(`“${text.said}” leaves the stage`);
@@ -78,11 +77,11 @@ function faultsOfStage() {
       if (overlap(text.at, other.at)) faults.push(`“${text.said}” lies on “${other.said}”`);
     }
     const own = places.find(({ name }) => name === text.place);
-    if (own && !own.element.classList.contains('hub') && (text.at.left < own.whole.left - EDGE || text.at.right > own.whole.right + EDGE)) {
+    if (text.isValue && !inside(text.at, own.screen)) {
       faults.push(`“${text.said}” leaves ${own.name}`);
     }
     for (const place of places) {
-      if (place.name !== text.place && overlap(text.at, place.whole)) faults.push(`“${text.said}” lies on ${place.name}`);
+      if (place.name !== text.place && [place.whole, place.screen].some((its) => overlap(text.at, its))) faults.push(`“${text.said}” lies on ${place.name}`);
     }
   }
   for (const [i, place] of places.entries()) {
@@ -93,7 +92,7 @@ function faultsOfStage() {
   }
   const chips = [...document.querySelectorAll('.chips > .chip')];
   for (const chip of chips) {
-    const at = box(chip);
+    const at = box(chip.querySelector('.body'));
     // At least half of each chip is on the stage, wherever it is on its way.
     const middle = { left: (at.left + at.right) / 2, right: (at.left + at.right) / 2, top: (at.top + at.bottom) / 2, bottom: (at.top + at.bottom) / 2 };
     if (!inside(middle, stage)) faults.push(`a chip “${chip.textContent}” leaves the stage`);

@@ -169,7 +169,7 @@ test('a message on the wire: dropped where it is clicked, held up from the menu 
   const write = page.locator('.chip', { has: page.locator('.k-replicate') }).first();
   // The start of `data-way`: the way of the message and when it was sent. The end is left out, because it may change.
   const way = (await write.getAttribute('data-way')).replace(/\d+$/, '');
-  const { x, y, width, height } = await write.boundingBox();
+  const { x, y, width, height } = await write.locator('.body').boundingBox();
   await page.mouse.click(x + width / 2, y + height / 2);
   await expect(menu(page)).toContainText(/The message with #\d+ from L to F[12] is due in \d+ ms\./);
   await axe();
@@ -273,4 +273,28 @@ test('a client: adds, items, functions, a read path', ONCE, async ({ page }) => 
   await menu(page).getByLabel('Read path').selectOption('others');
   await menu(page).getByRole('button', { name: 'Read' }).click();
   expect(await lastDeed(page)).toMatchObject({ client: 'Ann', path: 'others' });
+});
+
+test('one click lets a person write or read, crashes or restarts a copy, and cuts or heals a wire', async ({ page }) => {
+  const button = (name) => page.locator('.stage').getByRole('button', { name, exact: true });
+  const deeds = [
+    ['Let Ann write', { client: 'Ann', write: { a: expect.any(Number) } }],
+    ['Let Ann read', { client: 'Ann', read: ['a'] }],
+    ['Crash F1', { crash: 'F1' }],
+    ['Restart F1', { restart: 'F1' }],
+    ['Cut L from F2', { cut: 'L', from: 'F2' }],
+    ['Heal the link between L and F2', { heal: 'L', from: 'F2' }],
+  ];
+  await load(page, { ...SCENARIO, reads: { policy: 'leader' }, limits: { time_ms: 30_000 } });
+  for (const [name, deed] of deeds) {
+    const before_us = await now_us(page);
+    await button(name).click();
+    await expect.poll(() => now_us(page), 'time runs').toBeGreaterThan(before_us + 1);
+    expect((await documentOf(page)).script.at(-1)).toMatchObject(deed);
+  }
+});
+
+test('a button on the stage keeps the focus when it turns into its opposite', ONCE, async ({ page }) => {
+  await page.locator('.stage').getByRole('button', { name: 'Crash F1' }).press('Enter');
+  await expect(page.locator('.stage').getByRole('button', { name: 'Restart F1' })).toBeFocused();
 });

@@ -105,6 +105,7 @@ impl Plan {
         };
         let spare = area.w - if first.is_empty() { 0.0 } else { first_w };
         self.fits &= spare >= wires * if is_wide { 110.0 } else { 50.0 } * m.scale;
+        self.fits &= m.is_tight || !is_wide || spare >= 0.3 * stage.w;
         let x = area.x + if is_wide { 0.42 * spare } else { 0.0 };
         let mut middle = Rect::new(x, area.y, first_w, area.h);
         if !managers.is_empty() {
@@ -142,7 +143,7 @@ impl Plan {
             };
             let people = its(&cast.region_by_client[..cast.clients]);
             let nodes = its(&cast.region_by_node[..cast.replicas + cast.extras]);
-            let is_beside = is_wide && (area.w > 540.0 || area.w > 1.6 * area.h);
+            let is_beside = is_wide && (area.w > 540.0 || area.w > 1.9 * area.h);
             let edge = match (is_beside, column, row) {
                 (true, 0, _) => Edge::Left,
                 (true, ..) => Edge::Right,
@@ -150,6 +151,9 @@ impl Plan {
                 (false, ..) => Edge::Bottom,
             };
             self.seat(&mut area, edge, &people);
+            if is_beside {
+                area = area.inset(0.1 * area.w, 0.0);
+            }
             let has_leader = nodes.first().is_some_and(|node| self.wait_h(*node) > 0.0);
             if has_leader && nodes.len() > 1 && area.h > 19.0 * m.small {
                 area.h *= 0.5;

@@ -25,7 +25,7 @@ pub(super) fn along(
         return Some(seats);
     }
     let figure_w =
-        (2.0 * m.person_r + m.gap).max(0.7 * m.small * cast.name_chars.clamp(6, 12) as f64);
+        (2.0 * m.person_r + m.gap).max(0.76 * m.small * cast.name_chars.clamp(6, 12) as f64);
     let screen_w = (if cast.is_wordy { 210.0 } else { 176.0 } * m.scale).max(12.4 * m.small);
     let card_w = screen_w + figure_w + 0.5 * m.gap;
     let card_h = m.screen_h + m.button_h.max(1.6 * m.small) + 0.6 * m.gap;
@@ -66,7 +66,7 @@ pub(super) fn along(
         }
         let at = Rect::around(cell.centre(), card_w.min(cell.w - 0.5 * m.gap), card_h);
         if at.w < figure_w + 9.5 * m.small {
-            seats.push(stack(m, at, edge));
+            seats.push(stack(m, at, edge, cast.is_leaderless));
             continue;
         }
         let mut seat = card(m, at, figure_w, edge);
@@ -111,24 +111,20 @@ fn card(m: &Metrics, at: Rect, figure_w: f64, edge: Edge) -> Seat {
 }
 
 /// In a crowded band, the figure takes the place of the buttons. Its menu offers the same.
-fn stack(m: &Metrics, at: Rect, edge: Edge) -> Seat {
+fn stack(m: &Metrics, at: Rect, edge: Edge, has_slots: bool) -> Seat {
     let across = (at.h - m.screen_h - 0.3 * m.gap).max(0.0);
     let [screen_y, body_y] = match edge {
         Edge::Top => [at.y, at.bottom() - across],
         _ => [at.bottom() - m.screen_h, at.y],
     };
     let (x, w) = (at.x + across + 0.3 * m.gap, at.w - across - 0.3 * m.gap);
-    let wait_y = if edge == Edge::Top {
-        at.bottom()
-    } else {
-        at.y - m.slot
-    };
+    let wait_w = if has_slots { 0.45 * w } else { 0.0 };
     Seat {
         body: Rect::new(at.x, body_y, across, across),
-        name: Rect::new(x, body_y, w, across),
+        name: Rect::new(x, body_y, w - wait_w, across),
         screen: Rect::new(at.x, screen_y, at.w, m.screen_h),
         buttons: Rect::default(),
-        wait: Rect::new(x, wait_y, w, m.slot),
+        wait: Rect::new(at.right() - wait_w, body_y, wait_w, across),
     }
 }
 

@@ -14,7 +14,7 @@ use replication::run::Run;
 use replication::trace::{Kind, MessageKind, Record, Seq};
 
 use crate::focus::Focus;
-use crate::geometry::{Point, length};
+use crate::geometry::{Point, Rect};
 use crate::index::SceneIndex;
 use crate::layout::Layout;
 use crate::moment::Moment;
@@ -26,6 +26,9 @@ use crate::trip::Trip;
 use chips::{half_size, tone};
 
 pub use chips::{ChipShape, Flight};
+
+/// The largest part of a wire that a chip leaves out at each end.
+const TRIMMED_MAX: f64 = 0.4;
 
 /// The widest text on a chip, as a multiple of its font size.
 const TEXT_MAX: f64 = 8.0;
@@ -205,14 +208,18 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
     let text = fit(&text, Face::Title, m.small, TEXT_MAX * m.small);
     let (half_width, half_height) = half_size(shape, &text, m.chip_r, m.small);
     // A chip begins and ends beside its places, so that it does not cover their values.
-    let (dx, dy) = (wire.to.x - wire.from.x, wire.to.y - wire.from.y);
-    let reach = (half_width * dx.abs() + half_height * dy.abs()) / length(dx, dy).max(1.0);
+    let (start, end) = (layout.body(from)?, layout.body(to)?);
+    let covers = |t: f64, body: Rect| body.inset(-half_width, -half_height).contains(wire.at(t));
+    let mut part = 0.0;
+    while part < TRIMMED_MAX && (covers(part, start) || covers(1.0 - part, end)) {
+        part += 0.01;
+    }
     let bad = focus.blames(seq, message.carries.op, [from, to]);
     Some(Flight {
         seq,
         from,
         to,
-        curve: wire.trimmed(reach),
+        curve: wire.between(part, 1.0 - part),
         trip: Trip::of(moment, record, &message),
         shape,
         write,

@@ -55,7 +55,8 @@ impl Stage {
     pub fn buttons(&self) -> Vec<Button> {
         let m = &self.layout.metrics;
         let mut all: Vec<Button> = Vec::new();
-        if m.button_h == 0.0 {
+        // On a very crowded stage they would cover the copies.
+        if m.line < 0.5 * TARGET {
             return all;
         }
         for (i, (person, seat)) in self.people.iter().zip(&self.layout.people).enumerate() {
@@ -140,7 +141,10 @@ impl Stage {
     /// Adds a round button with an icon, if that place is free.
     fn add_icon(&self, all: &mut Vec<Button>, press: Press, at: Point, aria: String) -> bool {
         let stage = self.layout.stage.grown(-0.5 * TARGET);
-        let at = Point::new(at.x.min(stage.right()), at.y.max(stage.y));
+        let at = Point::new(
+            at.x.min(stage.right()).max(stage.x),
+            at.y.min(stage.bottom()).max(stage.y),
+        );
         let rect = Rect::around(at, TARGET, TARGET);
         let on_a_wire = matches!(press, Press::Cut(..) | Press::Heal(..));
         if all.iter().any(|other| other.rect.overlaps(rect))

@@ -4,8 +4,8 @@ use replication::ids::{Place, Places};
 use replication::trace::Kind;
 
 use super::Context;
-use super::pen::Pen;
-use super::picture::{Actor, Wire};
+use super::picture::Wire;
+use super::signs::Signs;
 use crate::geometry::{Point, Rect, path};
 use crate::glyphs;
 use crate::layout::TARGET;
@@ -20,46 +20,15 @@ const TAG_AT: [f64; 7] = [0.5, 0.38, 0.62, 0.27, 0.73, 0.16, 0.84];
 const DISTANCES_MAX: usize = 3;
 
 /// Draws the cuts and the tags. A tag for which there is no free place is left out.
-pub(super) fn draw(
-    context: &Context<'_>,
-    wires: &[Wire],
-    actors: [&[Actor]; 2],
-    pen: &mut Pen<'_>,
-) {
-    let Context { now, layout, .. } = context;
-    let m = pen.m;
-    let mut taken: Vec<Rect> = layout.people.iter().map(|seat| seat.buttons).collect();
-    taken.extend(pen.shapes.iter().filter_map(|shape| shape.bounds()));
-    for actor in actors.into_iter().flatten() {
-        taken.push(actor.rect);
-        taken.extend(actor.shapes.iter().filter_map(|shape| shape.bounds()));
-    }
+pub(super) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+    let (now, m) = (context.now, signs.pen.m);
     for wire in wires.iter().filter(|wire| wire.is_cut) {
         let at = wire.curve.at(0.5);
-        pen.path("cut", glyphs::cross(at, 0.6 * m.chip_r));
-        taken.push(Rect::around(at, 1.6 * m.chip_r, 1.6 * m.chip_r));
+        signs.pen.path("cut", glyphs::cross(at, 0.6 * m.chip_r));
+        signs.reserve(Rect::around(at, 1.6 * m.chip_r, 1.6 * m.chip_r));
         // The button that heals it is beside the cross.
-        taken.push(Rect::around(wire.curve.at(0.38), TARGET, TARGET));
+        signs.reserve(Rect::around(wire.curve.at(0.38), TARGET, TARGET));
     }
-    let mut tag = |pen: &mut Pen<'_>, wire: &Wire, tone: &str, text: &str| {
-        let (w, off) = (pen.tag_w(text), m.line + 0.4 * m.chip_r);
-        for t in TAG_AT {
-            for (dx, dy) in [
-                (0.0, -off),
-                (0.0, off),
-                (0.5 * w + off, 0.0),
-                (-0.5 * w - off, 0.0),
-            ] {
-                let at = Rect::around(wire.curve.at(t).moved(dx, dy), w, m.line);
-                if layout.stage.holds(at) && !taken.iter().any(|other| other.overlaps(at)) {
-                    pen.tag(tone, at.centre(), text);
-                    taken.push(at);
-                    return true;
-                }
-            }
-        }
-        false
-    };
     let links = now.run.links();
     for (from, to, both) in cuts(&links) {
         let parts = |wire: &&Wire| {
@@ -67,13 +36,13 @@ pub(super) fn draw(
             (from.contains(a) && to.contains(b)) || (from.contains(b) && to.contains(a))
         };
         if both && let Some(line) = frontier(context, from, to) {
-            pen.path("frontier", line);
+            signs.pen.path("frontier", line);
         }
         let words = words(now, from, to, both);
         _ = wires
             .iter()
             .filter(parts)
-            .any(|wire| tag(pen, wire, "t-warn", &words));
+            .any(|wire| tag(signs, wire, "t-warn", &words));
     }
     let (structure, network) = (now.structure, &now.run.settings().network);
     let mut told: Vec<(Place, Place)> = Vec::new();
@@ -87,17 +56,43 @@ pub(super) fn draw(
         let joins_nodes = matches!(wire.link, (Place::Node(_), Place::Node(_)));
         if slow_us > 0 {
             if !told.contains(&wire.link)
-                && tag(pen, wire, "t-warn", &format!("+{}", duration(slow_us)))
+                && tag(signs, wire, "t-warn", &format!("+{}", duration(slow_us)))
             {
                 told.push(wire.link);
             }
         } else if one != other && far_us > 0 && wire.stands && joins_nodes && is_new {
             // This is only the distance. A message may take longer, because its lag is added.
-            if tag(pen, wire, "t-muted", &format!("{} apart", duration(far_us))) {
+            if tag(
+                signs,
+                wire,
+                "t-muted",
+                &format!("{} apart", duration(far_us)),
+            ) {
                 distances |= pair;
             }
         }
     }
+}
+
+/// Writes a tag beside a wire. Returns whether there was room.
+fn tag(signs: &mut Signs<'_>, wire: &Wire, tone: &str, text: &str) -> bool {
+    let m = signs.pen.m;
+    let (w, off) = (signs.pen.tag_w(text), m.line + 0.4 * m.chip_r);
+    for t in TAG_AT {
+        for (dx, dy) in [
+            (0.0, -off),
+            (0.0, off),
+            (0.5 * w + off, 0.0),
+            (-0.5 * w - off, 0.0),
+        ] {
+            let at = wire.curve.at(t).moved(dx, dy);
+            if signs.take(Rect::around(at, w, m.line)) {
+                signs.pen.tag(tone, at, text);
+                return true;
+            }
+        }
+    }
+    false
 }
 
 /// "cut for 0.9 s".

@@ -14,6 +14,7 @@ mod picture;
 mod quorums;
 mod replicas;
 mod screen;
+mod signs;
 mod spoken;
 mod waits;
 mod wires;
@@ -30,6 +31,7 @@ use crate::text::{Anchor, Face};
 use exchange::Exchange;
 use pen::{Pen, Style};
 use quorums::Quorums;
+use signs::Signs;
 
 pub use crate::layout::draws_proxy;
 pub use buttons::{Button, Press};
@@ -96,7 +98,14 @@ fn drawn(
         last: last.collect(),
     };
     let m = &layout.metrics;
-    let (mut grounds, mut signs) = (Pen::new(m), Pen::new(m));
+    let shown = now.nodes().iter().take(layout.nodes.len());
+    let nodes: Vec<Actor> = shown.map(|node| replicas::node(context, node)).collect();
+    let people = now.clients().iter();
+    let people: Vec<Actor> = people
+        .map(|client| people::person(context, client))
+        .collect();
+    let mut grounds = Pen::new(m);
+    let mut signs = Signs::among(&layout, [&nodes, &people]);
     for (ground, name) in layout.grounds.iter().zip(&now.names.regions) {
         grounds.rect("region", *ground, 1.8 * m.gap);
         let line = Rect {
@@ -105,17 +114,12 @@ fn drawn(
         }
         .inset(1.4 * m.gap, 0.0);
         let style = Style(Face::Title, m.small, "t-muted region-name");
-        signs.text(style, line, Anchor::Start, name);
+        let w = signs.pen.text(style, line, Anchor::Start, name);
+        signs.reserve(Rect { w, ..line });
     }
-    let shown = now.nodes().iter().take(layout.nodes.len());
-    let nodes: Vec<Actor> = shown.map(|node| replicas::node(context, node)).collect();
-    let people = now.clients().iter();
-    let people: Vec<Actor> = people
-        .map(|client| people::person(context, client))
-        .collect();
     quorums::draw(context, &nodes, &mut grounds, &mut signs);
     let wires = wires::wires(context);
-    cuts::draw(context, &wires, [&nodes, &people], &mut signs);
+    cuts::draw(context, &wires, &mut signs);
     Stage {
         width,
         height,
@@ -124,7 +128,7 @@ fn drawn(
         wires,
         nodes,
         people,
-        signs: signs.shapes,
+        signs: signs.pen.shapes,
         layout,
     }
 }

@@ -8,6 +8,7 @@ use super::Context;
 use super::exchange::Exchange;
 use super::pen::{Pen, Style};
 use super::picture::Actor;
+use super::signs::Signs;
 use crate::focus::Focus;
 use crate::geometry::{Point, Rect, path};
 use crate::moment::Moment;
@@ -75,7 +76,7 @@ pub(super) fn draw(
     context: &Context<'_>,
     nodes: &[Actor],
     ground: &mut Pen<'_>,
-    signs: &mut Pen<'_>,
+    signs: &mut Signs<'_>,
 ) {
     let Context {
         quorums,
@@ -126,7 +127,6 @@ pub(super) fn draw(
         of.is_some_and(|it| it.heard.contains(Place::Node(NodeId(node as u8))))
     };
     let settings = now.run.settings();
-    let mut named: Option<Rect> = None;
     for (it, is_read) in [(&quorums.write, false), (&quorums.read, true)] {
         let Some(exchange) = it else { continue };
         let (letter, usual, class, along, across) = match is_read {
@@ -194,14 +194,10 @@ pub(super) fn draw(
                 Point::new(whole.centre().x, edge + out + away)
             }
         };
-        let mut at = Rect::around(centre, w, h);
-        at.x = at.x.min(layout.stage.w - w).max(0.0);
-        if let Some(other) = named.filter(|other| other.overlaps(at)) {
-            at.y = other.bottom();
-        }
-        named = Some(at);
         let style = Style(Face::Title, m.name, &format!("quorum-name {class}"));
-        signs.text(style, at, Anchor::Middle, &name);
+        if let Some(at) = signs.take_near(Rect::around(centre, w, h)) {
+            signs.pen.text(style, at, Anchor::Middle, &name);
+        }
     }
     for (node, rect) in boxes.iter().enumerate() {
         if has(&quorums.write, node) && has(&quorums.read, node) && quorums.share_a_key() {

@@ -141,6 +141,7 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
             let (y0, y1) = (at.y + sag(left), at.y + sag(right));
             let numbers = [left, y0, rx, ry, right, y1, at.h, rx, ry, left, y0 + at.h];
             let d = path("M# #A# # 0 0 0 # #v#A# # 0 0 1 # #z", &numbers);
+            let hue = classes(hue, &[(*is_lost, "doomed")]);
             pen.path(&format!("disc {hue}"), d);
             let face = Rect {
                 y: at.y + 0.85 * ry,
@@ -148,7 +149,7 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
             }
             .inset(0.25 * m.gap, 0.0);
             if *is_lost {
-                pen.path("hatch over", glyphs::hatch(face.inset(0.0, 0.4 * ry)));
+                pen.path("hatch", glyphs::hatch(face.inset(0.0, 0.4 * ry)));
             }
             pen.value(&format!("value on-hue {hue}"), face, text);
         }
@@ -192,7 +193,7 @@ fn states(context: &Context<'_>, node: &NodeView) -> Vec<Fact> {
         let mut acked = (0..now.structure.keys).filter_map(|key| now.truth(KeyId(key)));
         if let Some(lost) = acked.find(|acked| now.is_abandoned(acked) && !context.is_exam) {
             let value = now.written(lost.write);
-            tag(Tone::Bad, &[&format!("{value} is lost"), "write lost"]);
+            tag(Tone::Bad, &[&format!("lost: {value}"), "write lost"]);
         }
         if node.logs.iter().any(|log| log.fallen_back) {
             tag(Tone::Warn, &["fell back to async", "async"]);

@@ -114,10 +114,16 @@ impl Wait {
         let above = within.h - if self.need == 0 { 0.0 } else { step };
         let h = above.min(m.line);
         let words = self.words();
+        let short = if self.need == 0 {
+            "no wait"
+        } else {
+            self.whom.trim_start_matches("a ")
+        };
+        let short = short.to_owned();
         for (face, words) in [
             (Face::Title, &words),
             (Face::Plain, &words),
-            (Face::Plain, &self.whom),
+            (Face::Plain, &short),
         ] {
             let w = width(words, face, m.small) + 1.0;
             // A bare number would only repeat what the slots show.

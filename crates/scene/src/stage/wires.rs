@@ -84,7 +84,12 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
     let hidden = proxy.filter(|proxy| layout.body(*proxy).is_none());
     if let Some(op) = focus.op {
         let client = Place::Client(op.client);
-        let hub = proxy.filter(|_| hidden.is_none()).unwrap_or(client);
+        // Without a leader, the wrong answer came through a coordinator.
+        let coordinator = context
+            .quorums
+            .read
+            .and_then(|read| read.asked.iter().next());
+        let hub = coordinator.filter(|_| hidden.is_none()).unwrap_or(client);
         let why = if context.is_exam {
             Use::Read
         } else {
