@@ -190,8 +190,7 @@ fn the_page_says_what_happened_and_shows_whom_it_is_about() {
         let means = scene::plain_words(run, &reel.index, violation);
         assert!(is_like(&means, case.means), "{}: {means}", case.promise);
         let stage = scene::stage(run, &reel.index, 820.0, 500.0, Some(violation));
-        let is_shown =
-            stage.nodes.iter().any(|node| node.bad) || stage.people.iter().any(|person| person.bad);
+        let is_shown = stage.actors().any(|actor| actor.class.contains(" bad"));
         assert!(is_shown, "{}", case.promise);
     }
 }
