@@ -3,7 +3,7 @@
 use replication::ids::{ClientId, NodeId, OpId, Place, WriteId};
 use replication::promise::{Promise, Violation};
 use replication::run::Run;
-use replication::trace::{Action, Carries, Kept, Kind, Seq};
+use replication::trace::{Action, Carries, Kind, Seq};
 
 /// The selected violation, with everybody and everything that is part of it.
 #[derive(Clone, Debug, Default)]
@@ -75,13 +75,21 @@ impl Focus {
             _ => {}
         }
         let kinds = || violation.evidence.iter().filter_map(|seq| kind(*seq));
+        let is_named = |op: OpId| {
+            let rest = violation
+                .title
+                .strip_prefix(run.scenario().names.client(op.client));
+            rest.is_some_and(|rest| rest.starts_with('’'))
+        };
         focus.lost = kinds().find_map(|kind| match (violation.promise, *kind) {
+            // The evidence has both writes of a conflict. Only the title says whose was dropped.
             (
                 Promise::NoSilentOverwrite,
-                Kind::Conflict {
-                    there, came, kept, ..
+                Kind::Invoked {
+                    op,
+                    action: Action::Write { write, .. },
                 },
-            ) => Some(if kept == Kept::Came { there } else { came }),
+            ) if is_named(op) => Some(write),
             (Promise::NoAckedWriteLost, Kind::Acknowledged { write, .. }) => Some(write),
             _ => None,
         });

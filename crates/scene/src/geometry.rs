@@ -136,6 +136,16 @@ impl Rect {
         Rect::new(x, y, right - x, bottom - y)
     }
 
+    /// The part of it that is inside another one.
+    pub fn within(self, other: Rect) -> Rect {
+        let (x, y) = (self.x.max(other.x), self.y.max(other.y));
+        let (right, bottom) = (
+            self.right().min(other.right()),
+            self.bottom().min(other.bottom()),
+        );
+        Rect::new(x, y, right - x, bottom - y)
+    }
+
     /// Whether two rectangles share more than an edge.
     pub fn overlaps(self, other: Rect) -> bool {
         self.x < other.right()

@@ -221,6 +221,22 @@ fn each_of_the_three_violations_has_its_own_picture_without_being_in_focus() {
 }
 
 #[test]
+fn of_two_writers_only_the_one_whose_write_was_dropped_is_red() {
+    for story in ["the-clock-decides", "highest-version"] {
+        let watched = after(story, Promise::NoSilentOverwrite);
+        let mut all = watched.run().violations().iter();
+        let dropped = all.find(|it| it.promise == Promise::NoSilentOverwrite);
+        let stage = stage(watched.run(), &watched.index, DESK.0, DESK.1, dropped);
+        let red = stage
+            .people
+            .iter()
+            .filter(|person| has(&person.class, "bad"));
+        let red: Vec<&str> = red.map(|person| person.name.as_str()).collect();
+        assert_eq!(red, ["Taro"], "{story}");
+    }
+}
+
+#[test]
 fn harm_stays_until_the_next_thing_happens_to_the_person() {
     let watched = after("double-transfer", Promise::ReadYourWrites);
     let ms = watched.run().now().0 / 1000;

@@ -142,7 +142,7 @@ pub(super) fn draw(
         // Neighbours share one outline.
         let mut runs: Vec<Rect> = Vec::new();
         for node in (0..boxes.len()).filter(|node| has(it, *node)) {
-            let rect = padded(boxes[node], along, across);
+            let rect = padded(boxes[node], along, across).within(layout.stage.grown(-2.0));
             let follows = node > 0 && has(it, node - 1) && {
                 let (one, other) = (nodes[node - 1].rect, nodes[node].rect);
                 let regions = layout.cast.region_by_node;
@@ -201,7 +201,13 @@ pub(super) fn draw(
     }
     for (node, rect) in boxes.iter().enumerate() {
         if has(&quorums.write, node) && has(&quorums.read, node) && quorums.share_a_key() {
-            ground.rect("overlap", padded(*rect, 0.3, 1.2).grown(-1.2), 1.5 * m.gap);
+            ground.rect(
+                "overlap",
+                padded(*rect, 0.3, 1.2)
+                    .within(layout.stage.grown(-2.0))
+                    .grown(-1.2),
+                1.5 * m.gap,
+            );
         }
     }
 }
