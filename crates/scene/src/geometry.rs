@@ -136,6 +136,16 @@ impl Rect {
         Rect::new(x, y, right - x, bottom - y)
     }
 
+    /// The part of it that is inside another one.
+    pub fn within(self, other: Rect) -> Rect {
+        let (x, y) = (self.x.max(other.x), self.y.max(other.y));
+        let (right, bottom) = (
+            self.right().min(other.right()),
+            self.bottom().min(other.bottom()),
+        );
+        Rect::new(x, y, right - x, bottom - y)
+    }
+
     /// Whether two rectangles share more than an edge.
     pub fn overlaps(self, other: Rect) -> bool {
         self.x < other.right()
@@ -190,28 +200,6 @@ impl Curve {
             bend: self.bend,
             to: self.from,
         }
-    }
-
-    /// The same curve, moved sideways by `by`, to the right of its direction.
-    pub fn beside(self, by: f64) -> Curve {
-        let length = self.from.distance(self.to).max(1e-9);
-        let (nx, ny) = (
-            -(self.to.y - self.from.y) / length * by,
-            (self.to.x - self.from.x) / length * by,
-        );
-        Curve {
-            from: self.from.moved(nx, ny),
-            bend: self.bend.moved(nx, ny),
-            to: self.to.moved(nx, ny),
-        }
-    }
-
-    /// The same curve without about `by` at each end, but never without its middle half.
-    pub fn trimmed(self, by: f64) -> Curve {
-        let length = self.from.distance(self.bend) + self.bend.distance(self.to);
-        let chord = self.from.distance(self.to);
-        let part = (2.0 * by / (length + chord).max(1e-9)).min(0.25);
-        self.between(part, 1.0 - part)
     }
 
     /// The two parts that are left if about `by` is removed on either side of the curve's middle.

@@ -30,14 +30,14 @@ pub fn lamps(desk: &Desk) -> Html {
                 key={promise.name()}
                 type="button"
                 class={classes!("lamp", class, (lit == Some(promise)).then_some("lit"))}
-                aria-label={format!("{}: {state}. {does}", promise.title())}
                 title={format!("{}\n{does}", meaning(promise))}
                 onclick={desk.does(move |desk| desk.show_promise(promise))}
             >
-                <i>{ sign }</i>
+                <i aria-hidden="true">{ sign }</i>
                 <span>{ promise.title() }</span>
+                <small class="unseen">{ format!("{state}. {does}") }</small>
                 // With a new key, the number is drawn afresh, and flashes.
-                if count > 0 { <b key={count}>{ count }</b> }
+                if count > 0 { <b key={count} aria-hidden="true">{ count }</b> }
             </button>
         }
     };

@@ -35,7 +35,7 @@ pub fn Toolbar(props: &Props) -> Html {
                 { dials(desk, Setup::of(&store.scenario)) }
                 <Late desk={desk.clone()} view={View::Extras}/>
             } else if !explores {
-                <div class="told"><Late desk={desk.clone()} view={View::ToldKnobs}/></div>
+                <div class="story-knobs"><Late desk={desk.clone()} view={View::ToldKnobs}/></div>
             }
             if props.has_more {
                 <button type="button" class="explore" aria-expanded={if explores { "true" } else { "false" }} {onclick}>{ "More settings" }</button>
