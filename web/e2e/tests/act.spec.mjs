@@ -1,6 +1,6 @@
 // Changes to the run: knobs, crashes, the visitor's own writes, another seed, another text.
 import { test, expect } from '../fixtures.mjs';
-import { load, now_us, open, scrub, stageInWords, unfoldKnobs } from '../helpers.mjs';
+import { choose, load, now_us, open, scrub, stageInWords, unfoldKnobs } from '../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
@@ -14,7 +14,7 @@ test('a slider acts from the cursor on, once, and can be undone', { tag: '@desk'
 
   await expect(page.locator('output[for="lag"]')).toHaveText('0 ms');
   expect(await now_us(page)).toBe(at_us + 1);
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   const document = JSON.parse(await page.getByRole('textbox', { name: 'Scenario, as JSON' }).inputValue());
   expect(document.script.filter((entry) => entry.by_hand)).toEqual([
     { at_us: at_us + 1, by_hand: true, set: { '/network/replication_lag_ms': 0 } },
@@ -126,7 +126,7 @@ test('a seed that is none says what is allowed, and changes nothing', { tag: '@d
 test('a bad text is refused with its field, and the last good one runs on', { tag: '@desk' }, async ({ page, axe }) => {
   await scrub(page, 0.4);
   const at_us = await now_us(page);
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   const text = page.getByRole('textbox', { name: 'Scenario, as JSON' });
   const good = await text.inputValue();
   const refused = page.getByRole('dialog').getByRole('alert');
@@ -147,7 +147,7 @@ test('a bad text is refused with its field, and the last good one runs on', { ta
   await expect(page.getByRole('dialog')).toHaveCount(0);
 
   // The typed text is still there.
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   await expect(text).toHaveValue(/^\[+$/);
   await page.getByRole('button', { name: 'Show the text of this run' }).click();
   await expect(text).toHaveValue(good);
@@ -158,7 +158,7 @@ test('a bad text is refused with its field, and the last good one runs on', { ta
 });
 
 test('a name in two spellings is doubted once, and then the text runs', { tag: '@once' }, async ({ page }) => {
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   const text = page.getByRole('textbox', { name: 'Scenario, as JSON' });
   const clients = [{ name: 'Alice', does: [{ write: { comment: 1 } }] }, { name: 'Bob', does: [{ read: ['coment'] }] }];
   await text.fill(JSON.stringify({ version: 1, title: 'Mine', protocol: { kind: 'single_leader' }, clients }));
@@ -170,13 +170,12 @@ test('a name in two spellings is doubted once, and then the text runs', { tag: '
 });
 
 test('a typed scenario outlives a reload, and keeps its comments after the run', { tag: '@once' }, async ({ page }) => {
-  const edit = page.getByRole('button', { name: 'Open or edit…' });
   const text = page.getByRole('textbox', { name: 'Scenario, as JSON' });
-  await edit.click();
+  await choose(page, 'Open or edit…');
   const mine = (await text.inputValue()).replace('{', '{ // my comment').replace('The double transfer', 'My own story');
   await text.fill(mine);
   await page.reload();
-  await edit.click();
+  await choose(page, 'Open or edit…');
   await expect(text).toHaveValue(mine);
   const before = page.url();
   await page.getByRole('button', { name: 'Run this' }).click();
@@ -185,23 +184,22 @@ test('a typed scenario outlives a reload, and keeps its comments after the run',
   for (const again of [() => {}, () => page.reload()]) {
     await again();
     await expect(page.getByRole('combobox', { name: 'Story' }).locator('option:checked')).toHaveText('My own story');
-    await edit.click();
+    await choose(page, 'Open or edit…');
     await expect(text).toHaveValue(mine);
     await page.keyboard.press('Escape');
   }
 });
 
 test('a half-written scenario comes back after the text of the run, and after a file', { tag: '@once' }, async ({ page }) => {
-  const edit = page.getByRole('button', { name: 'Open or edit…' });
   const text = page.getByRole('textbox', { name: 'Scenario, as JSON' });
   const again = page.getByRole('button', { name: 'Show my text again' });
   const ofRun = page.getByRole('button', { name: 'Show the text of this run' });
-  await edit.click();
+  await choose(page, 'Open or edit…');
   await expect(text).toHaveValue(/The double transfer/);
   const good = await text.inputValue();
   await text.fill('{ half');
   await page.keyboard.press('Escape');
-  await edit.click();
+  await choose(page, 'Open or edit…');
   await ofRun.click();
   await expect(text).toHaveValue(good);
   await again.click();
@@ -212,12 +210,12 @@ test('a half-written scenario comes back after the text of the run, and after a 
   await page.getByRole('dialog').locator('input[type=file]').setInputFiles({ name: 'good.json', mimeType: 'application/json', buffer });
   await expect(text).toHaveValue(/From a file/);
   await page.keyboard.press('Escape');
-  await edit.click();
+  await choose(page, 'Open or edit…');
   await expect(text).toHaveValue(/From a file/);
   await expect(page.getByRole('dialog')).toContainText('You have not run this text yet.');
   await page.getByRole('button', { name: 'Run this' }).click();
   await expect(page.getByRole('dialog')).toHaveCount(0);
-  await edit.click();
+  await choose(page, 'Open or edit…');
   await expect(text).toHaveValue(/From a file/);
   await expect(ofRun).toHaveCount(0);
   await again.click();
@@ -227,7 +225,7 @@ test('a half-written scenario comes back after the text of the run, and after a 
 test('a file with a mistake can be corrected in the editor', { tag: '@once' }, async ({ page }) => {
   const text = page.getByRole('textbox', { name: 'Scenario, as JSON' });
   const alert = page.getByRole('dialog').getByRole('alert');
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   await expect(text).toHaveValue(/The double transfer/);
   const wrong = (await text.inputValue()).replace('"title"', '"titel"');
   await page.getByRole('dialog').locator('input[type=file]').setInputFiles({ name: 'mine.json', mimeType: 'application/json', buffer: Buffer.from(wrong) });
@@ -240,7 +238,7 @@ test('a file with a mistake can be corrected in the editor', { tag: '@once' }, a
 
 test('what is typed is still there on the next visit', { tag: '@once' }, async ({ page, context }) => {
   const text = (of) => of.getByRole('textbox', { name: 'Scenario, as JSON' });
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   await text(page).fill('{ half');
   await page.goto('./#history');
   await page.getByRole('textbox', { name: 'The history' }).fill('half a line');
@@ -249,7 +247,7 @@ test('what is typed is still there on the next visit', { tag: '@once' }, async (
   await next.goto('./#history');
   await expect(next.getByRole('textbox', { name: 'The history' })).toHaveValue('half a line');
   await next.goto('./#double-transfer');
-  await next.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(next, 'Open or edit…');
   await expect(text(next)).toHaveValue('{ half');
 });
 
@@ -275,11 +273,10 @@ test('names from right to left leave the sentence around them as it is', { tag: 
 });
 
 test('own stories stay in the list of stories', { tag: '@once' }, async ({ page }) => {
-  const edit = page.getByRole('button', { name: 'Open or edit…' });
   const text = page.getByRole('textbox', { name: 'Scenario, as JSON' });
   const list = page.getByRole('combobox', { name: 'Story' });
   const chosen = list.locator('option:checked');
-  await edit.click();
+  await choose(page, 'Open or edit…');
   const shipped = await text.inputValue();
   const mine = shipped.replace('{', '{ // my comment').replace('The double transfer', 'My own story');
   // The second one has the title of a story of the site.
@@ -287,7 +284,7 @@ test('own stories stay in the list of stories', { tag: '@once' }, async ({ page 
     await text.fill(own);
     await page.getByRole('button', { name: 'Run this' }).click();
     await expect(page.getByRole('dialog')).toHaveCount(0);
-    await edit.click();
+    await choose(page, 'Open or edit…');
   }
   await page.keyboard.press('Escape');
   await list.selectOption('split-brain');
@@ -299,7 +296,7 @@ test('own stories stay in the list of stories', { tag: '@once' }, async ({ page 
   await list.selectOption('My own story');
   await expect(page).toHaveURL(/#\?story=/);
   await expect(chosen).toHaveText('My own story');
-  await edit.click();
+  await choose(page, 'Open or edit…');
   await expect(text).toHaveValue(mine);
 });
 
@@ -307,7 +304,7 @@ test('Back leads from an own story to the one before', { tag: '@once' }, async (
   await page.goto('./#split-brain');
   const title = 'Split brain';
   await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', title);
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   const text = page.getByRole('textbox', { name: 'Scenario, as JSON' });
   const shipped = await text.inputValue();
   await text.fill(shipped.replace(title, 'My own story'));
@@ -320,7 +317,7 @@ test('Back leads from an own story to the one before', { tag: '@once' }, async (
 
 test('long names stay where they belong', async ({ page }) => {
   const [key, name] = ['customer_billing_address_postal_code', 'W'.repeat(40)];
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   await page.getByRole('textbox', { name: 'Scenario, as JSON' }).fill(JSON.stringify({
     version: 1, title: 'W'.repeat(60), story: 'W'.repeat(200), protocol: { kind: 'single_leader', nodes: 3 },
     network: { replication_lag_ms: 500 }, reads: { policy: 'any' },
@@ -335,7 +332,7 @@ test('long names stay where they belong', async ({ page }) => {
 });
 
 test('a scenario is opened from a file, and a file that is none is refused', { tag: '@once' }, async ({ page }) => {
-  await page.getByRole('button', { name: 'Open or edit…' }).click();
+  await choose(page, 'Open or edit…');
   const file = page.locator('input[type=file]');
   await file.setInputFiles({ name: 'not.json', mimeType: 'application/json', buffer: Buffer.from([0xff, 0xfe, 0x00]) });
   await expect(page.getByRole('dialog').getByRole('alert')).not.toBeEmpty();

@@ -14,14 +14,14 @@ async function restyle(page, change) {
 const colour = (page, selector, property) => page.locator(selector).first().evaluate((element, property) => getComputedStyle(element)[property], property);
 
 test.describe('lists name what runs', { tag: '@once' }, () => {
-  const list = '.story select';
+  const list = 'select.story';
   const chosen = (page) => page.locator(`${list} option:checked`);
   const runs = (page, title) => expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', title, { timeout: 15_000 });
 
   test('the story, after each step back', async ({ page }) => {
     await page.goto('./');
-    await runs(page, 'The double transfer');
-    await expect(chosen(page)).toHaveText('The double transfer');
+    await runs(page, 'Playground');
+    await expect(chosen(page)).toHaveText('Stories');
     await page.locator(list).selectOption('leader-crash-async');
     await runs(page, 'The leader crashes: async');
     await page.locator(list).selectOption('split-brain');
@@ -31,8 +31,8 @@ test.describe('lists name what runs', { tag: '@once' }, () => {
     await runs(page, 'The leader crashes: async');
     await expect(chosen(page)).toHaveText('The leader crashes: async');
     await page.goBack();
-    await runs(page, 'The double transfer');
-    await expect(chosen(page)).toHaveText('The double transfer');
+    await runs(page, 'Playground');
+    await expect(chosen(page)).toHaveText('Stories');
   });
 });
 
@@ -172,7 +172,8 @@ test('whoever listens hears the story, and then what happens in it', { tag: '@on
   await page.locator('.play').click();
   await expect(page.locator('.play')).toHaveText('Go on', { timeout: 20_000 });
   const told = await page.evaluate(() => globalThis.told);
-  expect(told[0]).toMatch(/^Alice puts \$100 into her account\. She pays \$60 from it, and then checks\./);
+  expect(told[0]).toBe('The double transfer: the story as it was.');
+  expect(told[1]).toMatch(/^Alice puts \$100 into her account\. She pays \$60 from it, and then checks\./);
   expect(told.filter((each) => each.includes('She pays $60')), 'the story is said once').toHaveLength(1);
   expect(told.at(-1)).toMatch(/^Her payment is missing\..* Paused\. Alice’s own write was missing/);
 });
@@ -200,8 +201,8 @@ test.describe('on a first visit', { tag: '@once' }, () => {
     await expect(page.locator('[data-stage-ready]')).toBeVisible();
     await page.getByRole('button', { name: 'More settings' }).scrollIntoViewIfNeeded();
     const before = await page.evaluate(() => scrollY);
-    expect(before).toBeGreaterThan(400);
-    await expect(page.locator('.paused-note')).toBeAttached({ timeout: 20_000 });
+    expect(before).toBeGreaterThan(250);
+    await expect(page.locator('.lamp.lit')).toBeAttached({ timeout: 20_000 });
     // Longer than a scroll takes.
     await page.waitForTimeout(500);
     // What stands above may have grown.
@@ -216,9 +217,9 @@ test('the title of the page says which story or page is open', { tag: '@once' },
   await expect(page).toHaveTitle(/^What the words mean · Replicascope/);
 });
 
-test('“Go on” in the card of a broken promise leaves the focus on the player', { tag: '@once' }, async ({ page }) => {
+test('the fix that a broken promise offers leaves the focus on the player', { tag: '@once' }, async ({ page }) => {
   await page.goto('./');
-  await page.locator('.violation-card').getByRole('button', { name: 'Go on' }).press('Enter', { timeout: 30_000 });
+  await page.getByRole('button', { name: /^Try: / }).press('Enter', { timeout: 30_000 });
   await expect(page.locator('.transport .play')).toBeFocused();
 });
 
@@ -237,6 +238,8 @@ test('at 400 % zoom, a menu does not hide the button that has the focus', { tag:
 test('with the system’s own colours, pictures follow the system and not the chosen theme', { tag: '@once' }, async ({ page }) => {
   await page.emulateMedia({ forcedColors: 'active', colorScheme: 'light' });
   await page.goto('./#double-transfer?at=broken&theme=dark');
-  await expect(page.locator('.stage .node text').first()).toHaveCSS('fill', 'rgb(29, 36, 48)');
+  await expect(page.locator('.stage .node text', { hasText: 'F1' })).toHaveCSS('fill', 'rgb(29, 36, 48)');
+  await page.getByRole('button', { name: 'Menu' }).click();
+  await expect(page.getByRole('button', { name: 'Help' })).toBeVisible();
   await expect(page.getByRole('button', { name: 'Dark' })).toBeHidden();
 });

@@ -79,17 +79,17 @@ test('both stages are seen at once, above the player', async ({ page }) => {
   expect(Math.max(...boxes.map(({ y, height }) => y + height))).toBeLessThan(player.y);
 });
 
-test('the player shows its whole clock and its whole slider', async ({ page }) => {
+test('the player shows its whole clock and its whole slider', { tag: '@desk' }, async ({ page }) => {
   await beside(page, /^Semi-sync/);
   await scrub(page, 1);
   const player = page.locator('.compare .player');
   const room = await player.boundingBox();
-  const text = await player.locator('.time > span').evaluate((time) => {
+  const text = await player.locator('.time').evaluate((time) => {
     const range = document.createRange();
     range.selectNodeContents(time);
     return range.getBoundingClientRect().toJSON();
   });
-  await expect(player.locator('.time')).toHaveText(/^t = [\d.]+ s$/);
+  await expect(player.locator('.time')).toHaveText(/^[\d.]+ s$/);
   const slider = await player.getByRole('slider', { name: 'Moment of the run' }).boundingBox();
   const right = Math.min(room.x + room.width, page.viewportSize().width);
   expect(text.right).toBeLessThanOrEqual(right);

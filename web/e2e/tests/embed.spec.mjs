@@ -75,7 +75,7 @@ test('a figure takes neither the focus nor the scroll position, whatever it show
   await page.goto(host.url);
   const [pair, broken, words] = shown.map((_, place) => page.frameLocator('iframe').nth(place));
   await expect(pair.locator('.compare [data-stage-ready]')).toHaveCount(2);
-  await expect(broken.locator('.paused-note')).toBeVisible();
+  await expect(broken.locator('.screen.harmed')).toBeVisible();
   await expect(words.locator('#glossary')).toBeVisible();
   await page.waitForTimeout(500);
   expect(await page.evaluate(() => [document.activeElement.tagName, scrollY])).toEqual(['BODY', 0]);

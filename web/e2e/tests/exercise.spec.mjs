@@ -12,7 +12,7 @@ test('a wrong try shows a run that went wrong, a costly one says so, and the sol
   await expect(said).toHaveText(/^Not yet: in 50 runs, \d+ reads missed a write that was already “done”\.$/, { timeout: 30_000 });
   await axe('.exercise');
   await exercise.getByRole('button', { name: 'Show me such a run' }).click();
-  await expect(page.locator('.paused-note')).toHaveText('Here a promise is broken.');
+  await expect(page.locator('.stage .screen.harmed').first()).toBeVisible();
 
   await unfoldKnobs(page);
   for (const name of ['Copies for a write (W)', 'Copies for a read (R)']) await page.getByRole('slider', { name }).fill('3');

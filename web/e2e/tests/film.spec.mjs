@@ -132,7 +132,7 @@ test('whoever moves the time line before the later parts came stays there', { ta
   await scrubber.fill('1000');
   await expect.poll(() => now_us(page)).toBe(18_000_000);
   deliverRest();
-  await expect(page.getByRole('button', { name: /^Read your writes: broken/ })).toBeVisible();
+  await expect(page.getByRole('button', { name: /^Read your writes +broken/ })).toBeVisible();
   expect(await now_us(page)).toBe(18_000_000);
 });
 

@@ -47,7 +47,9 @@ test.describe('where the promise of the opening story is broken', () => {
     const row = page.locator('.fix', { hasText: 'Read from the leader' }).first();
     await row.getByRole('button', { name: /Run it like this/ }).click();
 
-    expect(await now_us(page)).toBe(at_us);
+    // It is the same read, but the leader answers it a little sooner.
+    expect(await now_us(page)).toBe(1_187_520);
+    await expect(page.locator('.stage [data-place=c0]')).toContainText(/sees.*\$40/);
     await expect(page.locator('.notice-words', { hasText: /With one change: “Read from the leader”/ })).toBeVisible();
     await expect(page.getByRole('combobox', { name: 'Story' }).locator('option:checked')).toHaveText('The double transfer · Read from the leader');
     await expect(page.locator('.play')).toBeFocused();

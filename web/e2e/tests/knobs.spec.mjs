@@ -94,7 +94,7 @@ test.describe('real systems', { tag: '@once' }, () => {
     expect(claims.size).toBe(3);
   });
 
-  test('one of the same kind acts within the run, one of another starts a new one', async ({ page }) => {
+  test('one of the same kind acts within the run, one of another applies to the whole run', async ({ page }) => {
     await open(page);
     await load(page, one);
     const presets = page.getByLabel('Like a real system');
@@ -105,7 +105,8 @@ test.describe('real systems', { tag: '@once' }, () => {
     expect(await now_us(page)).toBe(at_us + 1);
     expect((await documentOf(page)).script.at(-1).set['/protocol/ack'].mode).toBe('quorum');
     await presets.selectOption('riak');
-    expect(await now_us(page)).toBe(0);
+    await expect(page.getByText('Your changes apply from the start.')).toBeVisible();
+    expect(await now_us(page)).toBeGreaterThan(0);
     const document = await documentOf(page);
     expect(document.protocol).toMatchObject({ kind: 'leaderless', versions: 'dotted', quorum: 'sloppy' });
   });

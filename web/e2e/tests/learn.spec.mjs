@@ -1,6 +1,6 @@
 // The learning path, which is made from `docs/learn/`.
 import { test, expect } from '../fixtures.mjs';
-import { choose, tabTo } from '../helpers.mjs';
+import { tabTo } from '../helpers.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
 
@@ -71,7 +71,7 @@ test('a chapter is done when its question is answered and its challenge solved, 
   await page.getByRole('link', { name: 'Next chapter: Never back in time' }).click();
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('Never back in time');
   await figures(page);
-  await choose(page, 'Learn');
+  await page.getByRole('link', { name: 'Learn', exact: true }).click();
   await expect(page.getByRole('listitem').filter({ hasText: 'A copy is late' })).toContainText('✓ Done');
   await expect(page.getByText('You have done 1 of 8 chapters.')).toBeVisible();
   await page.getByRole('button', { name: 'Forget my progress' }).click();

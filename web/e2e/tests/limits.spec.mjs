@@ -35,7 +35,8 @@ test('says of each what is left out, why it may matter, and what there is instea
   await page.keyboard.press('Space');
   await page.keyboard.press('ArrowRight');
   await page.getByRole('link', { name: 'Back to the run' }).click();
-  expect(await now_us(page)).toBe(0);
+  // The playground still stands at its start.
+  expect(await now_us(page)).toBe(5_000_000);
 });
 
 test('back from a page one is at the story that one left, with what was made of it', { tag: '@once' }, async ({ page }) => {
@@ -45,7 +46,7 @@ test('back from a page one is at the story that one left, with what was made of 
   await scrub(page, 0.5);
   const at_us = await now_us(page);
   for (const [link, name] of [['Judge a history', 'history'], ['Words', 'glossary'], ['What is left out', 'limits']]) {
-    await page.getByRole('link', { name: link }).click();
+    await choose(page, link);
     await expect(page).toHaveURL(new RegExp(`#${name}$`));
     await page.getByRole('link', { name: 'Back to the run' }).click();
     await expect(page).toHaveURL(/#split-brain$/);

@@ -29,7 +29,7 @@ test('a changed setting is in the link, and the story without it is told again w
   expect(await now_us(page)).toBe(0);
   await page.goto('./#double-transfer?at=broken');
   await expect(policy(page)).toHaveValue('any');
-  await expect(page.locator('.paused-note')).toHaveText('Here a promise is broken.');
+  await expect(page.locator('.lamp.lit')).toBeVisible();
 });
 
 test('two runs that are compared are compared again', { tag: '@once' }, async ({ page }) => {

@@ -17,9 +17,8 @@ test('while a long run is made, the page answers, and the visitor can stop it', 
   const running = page.locator('.making');
   await expect(running).toHaveText(/^Running… \d+ %/);
   // The page answers a click.
-  const dark = page.getByRole('button', { name: 'Dark' });
-  await dark.click();
-  await expect(dark).toHaveAttribute('aria-pressed', 'true');
+  await choose(page, 'Dark');
+  await expect(page.locator('html')).toHaveAttribute('data-theme', 'dark');
   await expect(running).toBeVisible();
   await running.getByRole('button', { name: 'Stop' }).click();
   await expect(running).toHaveCount(0);

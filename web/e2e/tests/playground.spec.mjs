@@ -13,7 +13,7 @@ const PROMISES = { 'Read your writes': 'read_your_writes', 'Monotonic reads': 'm
 
 const mode = (/** @type {Page} */ page, name) => page.getByRole('radio', { name, exact: true });
 const slider = (/** @type {Page} */ page, name) => page.getByRole('slider', { name, exact: true });
-const lamp = (/** @type {Page} */ page, name) => page.getByRole('button', { name: new RegExp(`^${name}: `) });
+const lamp = (/** @type {Page} */ page, name) => page.getByRole('button', { name: new RegExp(`^${name} +(not tested|kept|broken)`) });
 const alice = (/** @type {Page} */ page) => page.locator('.stage [data-place=c0]');
 
 /** Opens the home page, and waits until it has played up to Alice's missing payment. */

@@ -1,6 +1,6 @@
 // The page works by keyboard alone, in words, on any screen and in both themes.
 import { test, expect } from '../fixtures.mjs';
-import { choose, now_us, open, scrub, stageInWords, tabTo, unfoldKnobs } from '../helpers.mjs';
+import { atTheTop, choose, now_us, open, scrub, stageInWords, tabTo, unfoldKnobs } from '../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
@@ -84,7 +84,7 @@ test('what happens is said in words', { tag: '@desk' }, async ({ page }) => {
 
 test('of many things what people hear is told, then a broken promise, the end, and which run it is', { tag: '@once' }, async ({ page }) => {
   const told = page.locator('[role=status][aria-live=polite]').last();
-  await expect(told).toBeEmpty();
+  await expect(told).toHaveText('The double transfer: the story as it was.');
   await scrub(page, 0.2);
   await page.keyboard.press('Home');
   await expect(told).toHaveText('Alice sets balance to 100 (#1).');
@@ -126,7 +126,7 @@ test('the focus stays with whoever uses it', { tag: '@once' }, async ({ page }) 
   await page.keyboard.press('Escape');
   await expect(play).toBeFocused();
 
-  await page.getByRole('link', { name: 'Words' }).focus();
+  await (await atTheTop(page, 'Words')).focus();
   await page.keyboard.press('Enter');
   await page.getByRole('link', { name: 'Back to the run' }).focus();
   await page.keyboard.press('Enter');
@@ -159,7 +159,9 @@ test('what one touches on a phone is large enough', async ({ page, isMobile }) =
   const small = await page.locator('button:visible, select:visible, input:visible, .stage .hit').evaluateAll((controls) =>
     controls
       .map((control) => ({ control, box: (control.closest('.segments label, .waits') ?? control).getBoundingClientRect() }))
-      .filter(({ control, box }) => box.height < 40 && !control.matches('.link, .term, [type=file]'))
+      // What a small button on the stage does is also in the menu of its copy or person.
+      .filter(({ control, box }) => box.height < (control.matches('.stage [role=button]:not([aria-haspopup])') ? 24 : 40))
+      .filter(({ control }) => !control.matches('.link, .term, [type=file]'))
       .map(({ control, box }) => `${control.outerHTML.slice(0, 80)}: ${Math.round(box.height)} px`),
   );
   expect(small).toEqual([]);

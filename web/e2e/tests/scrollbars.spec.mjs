@@ -11,8 +11,8 @@ for (const [width, height] of [[1440, 640], [1366, 640], [1280, 720]]) {
     await open(page);
     const bar_px = await page.locator('.results').evaluate((/** @type {HTMLElement} */ element) => element.offsetWidth - element.clientWidth);
     expect(bar_px, 'the width of a scrollbar').toBeGreaterThan(5);
-    const [play, speed] = [await page.locator('.play').boundingBox(), await page.getByRole('slider', { name: 'Speed' }).boundingBox()];
-    expect(speed.y + speed.height / 2).toBeCloseTo(play.y + play.height / 2, -1);
+    const [step, speed] = [await page.getByRole('button', { name: 'step ▸' }).boundingBox(), await page.getByRole('slider', { name: 'Speed' }).boundingBox()];
+    expect(speed.y + speed.height / 2).toBeCloseTo(step.y + step.height / 2, -1);
     expect(speed.width).toBeGreaterThanOrEqual(40);
   });
 }

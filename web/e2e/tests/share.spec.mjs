@@ -113,7 +113,7 @@ test('a picture for an exam does not show what went wrong', { tag: '@once' }, as
   for (const { address, picture, answer } of [
     { address: 'double-transfer?at=broken', picture: 'Picture of the stage (SVG)', answer: red },
     { address: 'double-transfer?at=3000', picture: 'Space-time diagram (SVG)', answer: red },
-    { address: 'leader-crash-async?at=broken', picture: 'Picture of the stage (SVG)', answer: /never got/ },
+    { address: 'leader-crash-async?at=broken', picture: 'Picture of the stage (SVG)', answer: red },
   ]) {
     await page.goto(`./#${address}`);
     await expect(page.locator('.lanes .bracket').first()).toBeAttached();

@@ -61,8 +61,8 @@ test('time stops where each promise of the story is first broken, and a button l
 test('that a promise was broken comes into sight on a small screen too', async ({ page }) => {
   await page.setViewportSize({ width: page.viewportSize().width, height: 620 });
   await playFast(page);
-  // The whole card is visible. The ratio is not quite 1, because the browser divides two areas in single precision.
-  await expect(page.locator('[data-place=n2] .body')).toBeInViewport({ ratio: 0.999999 });
+  // The whole copy is visible. The ratio is not quite 1, because the browser divides two areas in single precision.
+  await expect(page.locator('[data-place=n2] .hit')).toBeInViewport({ ratio: 0.999999 });
 });
 
 test('a broken promise leads to its moment', async ({ page }) => {
