@@ -205,7 +205,7 @@ pub enum Action {
         /// Its seed.
         seed: u64,
         /// What the rounds before it have broken.
-        tally: Tally,
+        tally: Rc<Tally>,
         /// What had to change for it.
         notice: Option<String>,
     },
@@ -411,7 +411,7 @@ impl Store {
             } => {
                 store.branches = Branches::of(round, seed);
                 store.begin();
-                (store.tally, store.notice) = (Rc::new(tally), notice);
+                (store.tally, store.notice) = (tally, notice);
             }
             Action::Load(scenario, written) => {
                 store.written = written;

@@ -98,7 +98,7 @@ const ORDERS: &[Order] = &[
                 "violations",
                 "words",
             ],
-            &["editing", "lamps", "playground", "watched"],
+            &["editing", "lamps", "one_click", "playground", "watched"],
             &["presets", "store", "stretch"],
             &["knobs", "marks", "telling"],
             &["edits", "exercise", "explore", "help", "offers", "plan"],

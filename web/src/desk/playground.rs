@@ -143,7 +143,7 @@ impl Desk {
         let action = Action::Round {
             round,
             seed,
-            tally,
+            tally: tally.into(),
             notice,
         };
         self.enter(Edit { action, at: START });
