@@ -171,9 +171,9 @@ test('whoever listens hears the story, and then what happens in it', { tag: '@on
   await open(page);
   await page.locator('.play').click();
   await expect(page.locator('.play')).toHaveText('Go on', { timeout: 20_000 });
-  const told = await page.evaluate(() => globalThis.told);
-  expect(told[0]).toBe('The double transfer: the story as it was.');
-  expect(told[1]).toMatch(/^Alice puts \$100 into her account\. She pays \$60 from it, and then checks\./);
+  // If the story loads after the program, its arrival is announced too.
+  const told = (await page.evaluate(() => globalThis.told)).filter((each) => !each.endsWith('the story as it was.'));
+  expect(told[0]).toMatch(/^Alice puts \$100 into her account\. She pays \$60 from it, and then checks\./);
   expect(told.filter((each) => each.includes('She pays $60')), 'the story is said once').toHaveLength(1);
   expect(told.at(-1)).toMatch(/^Her payment is missing\..* Paused\. Alice’s own write was missing/);
 });
@@ -238,7 +238,7 @@ test('at 400 % zoom, a menu does not hide the button that has the focus', { tag:
 test('with the system’s own colours, pictures follow the system and not the chosen theme', { tag: '@once' }, async ({ page }) => {
   await page.emulateMedia({ forcedColors: 'active', colorScheme: 'light' });
   await page.goto('./#double-transfer?at=broken&theme=dark');
-  await expect(page.locator('.stage .node text', { hasText: 'F1' })).toHaveCSS('fill', 'rgb(29, 36, 48)');
+  await expect(page.locator('.stage .node text', { hasText: /^F1$/ }).first()).toHaveCSS('fill', 'rgb(29, 36, 48)');
   await page.getByRole('button', { name: 'Menu' }).click();
   await expect(page.getByRole('button', { name: 'Help' })).toBeVisible();
   await expect(page.getByRole('button', { name: 'Dark' })).toBeHidden();

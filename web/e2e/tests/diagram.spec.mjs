@@ -53,6 +53,7 @@ test('buttons, keys and the wheel zoom and move what is seen, and the cursor sta
 
 test('dragging moves what is seen, and is no click', { tag: '@once' }, async ({ page }) => {
   await button(page, 'Zoom in').click();
+  await page.locator('.lanes').evaluate((lanes) => lanes.scrollIntoView({ block: 'end' }));
   const at_us = await now_us(page);
   const before = await page.locator('.lanes .cursor-line').boundingBox();
   const { x, y, width, height } = await page.locator('.lanes').boundingBox();

@@ -50,12 +50,12 @@ async function places(page, selector) {
     .map(({ x, y, width, height }) => [x + width / 2, y + height / 2].map(Math.round)));
 }
 
-/** Expects an element at each place, at most two pixels away, and no others. The order does not matter. */
-function expectSame(found, expected) {
+/** Expects an element at each place, at most `away` pixels from it, and no others. The order does not matter. */
+function expectSame(found, expected, away) {
   expect(found).toHaveLength(expected.length);
   const left = [...found];
   for (const [x, y] of expected) {
-    const near = left.findIndex(([otherX, otherY]) => Math.abs(otherX - x) <= 2 && Math.abs(otherY - y) <= 2);
+    const near = left.findIndex(([otherX, otherY]) => Math.abs(otherX - x) <= away && Math.abs(otherY - y) <= away);
     expect(near, `${found} for ${expected}`).toBeGreaterThanOrEqual(0);
     left.splice(near, 1);
   }
@@ -98,7 +98,8 @@ test('the page goes on in the same place, and stays stopped if it was', async ({
   await expect(page.locator('.play')).toHaveText('Play');
   await expect(page.locator('.play')).toBeFocused();
   expect(await now_us(page)).toBeGreaterThan(START_US);
-  for (const [place, found] of (await all('.app')).entries()) expectSame(found, before[place]);
+  // The recording knows hundredths of a second. In that time, a message moves up to four pixels.
+  for (const [place, found] of (await all('.app')).entries()) expectSame(found, before[place], selectors[place].includes('chip') ? 4 : 2);
 });
 
 test('the page plays on where nobody has stopped it, up to the broken promise', { tag: '@desk' }, async ({ page }) => {

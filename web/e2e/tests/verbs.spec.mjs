@@ -277,6 +277,7 @@ test('a client: adds, items, functions, a read path', ONCE, async ({ page }) => 
 
 test('one click lets a person write or read, crashes or restarts a copy, and cuts or heals a wire', async ({ page }) => {
   const button = (name) => page.locator('.stage').getByRole('button', { name, exact: true });
+  /** @type {[string, Record<string, unknown>][]} */
   const deeds = [
     ['Let Ann write', { client: 'Ann', write: { a: expect.any(Number) } }],
     ['Let Ann read', { client: 'Ann', read: ['a'] }],
