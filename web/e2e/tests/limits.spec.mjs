@@ -49,7 +49,7 @@ test('back from a page one is at the story that one left, with what was made of 
     await choose(page, link);
     await expect(page).toHaveURL(new RegExp(`#${name}$`));
     await page.getByRole('link', { name: 'Back to the run' }).click();
-    await expect(page).toHaveURL(/#split-brain$/);
+    await expect(page).toHaveURL(/#split-brain($|\?at=)/);
     await expect(stage).toBeVisible();
     expect(await now_us(page)).toBe(at_us);
   }

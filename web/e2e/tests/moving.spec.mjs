@@ -228,15 +228,16 @@ test('a worker goes on as it was told, and no further', { tag: '@once' }, () => 
   const look = [0, [['rect', [0, 0, 1, 1, 0]]]];
   const straight = [1, 0, 0, 50, 0, 100, 0];
   const bent = [0, 0, 0, 100, 0, 100, 100];
+  const noTrail = [0, 0];
   const plan = (now_us, stop_us) => new Float64Array([
     // At 1,000,500 ms since 1970, the moment is `now_us`. Ten microseconds pass in a millisecond.
     1_000_500, now_us, 10, stop_us,
     // The first moves from 1000 to 2000. The second waits half-way until 1600. The third is sent at 1200. The last has
     // arrived, and waits until 1600.
-    ...straight, 0, 1000, 2000, 1000, 1000, Infinity,
-    ...bent, 0.5, 1600, 2000, 1000, 400, Infinity,
-    ...straight, 0, 1200, 2200, 1000, 1200, Infinity,
-    ...straight, 0, 100, 1000, 900, 100, 1600,
+    ...straight, 0, 1000, 2000, 1000, 1000, ...noTrail, Infinity,
+    ...bent, 0.5, 1600, 2000, 1000, 400, ...noTrail, Infinity,
+    ...straight, 0, 1200, 2200, 1000, 1200, ...noTrail, Infinity,
+    ...straight, 0, 100, 1000, 900, 100, ...noTrail, 1600,
   ]);
   tell([JSON.stringify({ styles: [[style]], looks: [look] }), new Float64Array([])]);
   tell([JSON.stringify({ styles: [], looks: [look] }), plan(1000, 1700)]);

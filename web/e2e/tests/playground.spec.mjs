@@ -188,6 +188,7 @@ test('its address opens the same settings at the same moment', { tag: '@once' },
 
 test('an address with parts but without a name still opens the double transfer', { tag: '@once' }, async ({ page }) => {
   await page.goto('./#?at=broken');
+  await expect(page.locator('.still')).toHaveCount(0);
   await expect(page.locator('.caption h2')).toHaveText('Her payment is missing.');
   expect(await now_us(page)).toBe(1_189_956);
   await choose(page, 'Playground');

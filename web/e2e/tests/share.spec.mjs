@@ -110,10 +110,12 @@ test('two runs, and the diagram below a run, are pictures too', { tag: '@desk' }
 
 test('a picture for an exam does not show what went wrong', { tag: '@once' }, async ({ page }) => {
   const red = /"rgb\(178, 53, 18\)"/;
+  // A message to a dead replica ends in a red cross, which is a fact and stays. Only harm has a red ground.
+  const harm = /"rgb\(253, 233, 226\)"/;
   for (const { address, picture, answer } of [
     { address: 'double-transfer?at=broken', picture: 'Picture of the stage (SVG)', answer: red },
     { address: 'double-transfer?at=3000', picture: 'Space-time diagram (SVG)', answer: red },
-    { address: 'leader-crash-async?at=broken', picture: 'Picture of the stage (SVG)', answer: red },
+    { address: 'leader-crash-async?at=broken', picture: 'Picture of the stage (SVG)', answer: harm },
   ]) {
     await page.goto(`./#${address}`);
     await expect(page.locator('.lanes .bracket').first()).toBeAttached();

@@ -11,7 +11,8 @@ test.beforeEach(async ({ page }) => {
 
 test('the player is one low strip, with nothing greyed out', async ({ page, isMobile, axe }) => {
   const player = page.getByRole('group', { name: 'Player' });
-  expect((await player.boundingBox()).height).toBeLessThanOrEqual(isMobile ? 56 : 116);
+  // On a desk, a story also has a row of 20 pixels for its notices.
+  expect((await player.boundingBox()).height).toBeLessThanOrEqual(isMobile ? 56 : 136);
   await expect(player.locator('[aria-disabled="true"], :disabled')).toHaveCount(0);
   await axe();
 });

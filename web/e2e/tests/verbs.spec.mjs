@@ -212,7 +212,7 @@ test('a region is cut off and healed, and everyone brought back up', ONCE, async
   await expect(page.locator('.wire.is-cut')).not.toHaveCount(0);
   await page.getByRole('button', { name: 'Heal the region eu-west' }).click();
   await expect(page.locator('.wire.is-cut')).toHaveCount(0);
-  await page.getByRole('button', { name: 'Crash us-east 1' }).click();
+  await page.locator('.knobs').getByRole('button', { name: 'Crash us-east 1' }).click();
   await act(page, 'n2', 'Pause it');
   await page.getByRole('button', { name: 'Bring everyone back up' }).click();
   await expect(page.locator('.node.down, .node.paused')).toHaveCount(0);
