@@ -73,7 +73,8 @@ async function looksAlike(page) {
   await expect(page.locator('.chip').first()).toBeAttached();
   const stage = await page.locator('.stage').boundingBox();
   const boxes = [];
-  for (const chip of await page.locator('.chip').all()) {
+  // The box of a whole chip has its trail in it, and is mostly empty.
+  for (const chip of await page.locator('.chip .body:not(.more)').all()) {
     const { x, y, width, height } = await chip.boundingBox();
     boxes.push({ x: x - stage.x, y: y - stage.y, width, height });
   }
@@ -93,7 +94,9 @@ async function looksAlike(page) {
   return boxes.length;
 }
 
-test('what moves looks as it does at rest', async ({ page }) => {
+test('what moves looks as it does at rest', async ({ page, isMobile }) => {
+  // A phone is here for its small pixels. On its own narrow stage, too few of these messages lie alone.
+  if (isMobile) await page.setViewportSize({ width: 1000, height: 1000 });
   await keepCanvas(page);
   await busy(page);
   await page.locator('.play').click();

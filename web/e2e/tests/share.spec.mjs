@@ -129,7 +129,7 @@ test('a picture for an exam does not show what went wrong', { tag: '@once' }, as
     expect([marked, exam].map((svg) => answer.test(svg)), address).toEqual([true, false]);
     await page.getByRole('button', { name: 'Close' }).click();
   }
-  await expect(page.locator('.stage .hatch')).toBeAttached();
+  await expect(page.locator('.stage .hatch').first()).toBeAttached();
 });
 
 test('a story is saved as a file that the page opens again', { tag: '@once' }, async ({ page }) => {

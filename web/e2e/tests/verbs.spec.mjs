@@ -58,7 +58,7 @@ test('on a phone a menu leaves in sight whose it is', async ({ page }) => {
   for (const place of ['c0', 'n0', 'n1', 'n2']) {
     await page.locator(`[data-place=${place}] .hit`).click();
     const sheet = await menu(page).boundingBox();
-    const thing = await page.locator(`[data-place=${place}] .body`).boundingBox();
+    const thing = await page.locator(`[data-place=${place}] .hit`).boundingBox();
     expect(thing.y, place).toBeGreaterThanOrEqual(0);
     expect(thing.y + thing.height, place).toBeLessThanOrEqual(sheet.y);
     await page.keyboard.press('Escape');

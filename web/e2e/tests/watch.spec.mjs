@@ -29,7 +29,7 @@ test('pauses by itself where the promise is broken, and says who was told what',
 
   // This speed is slow enough that the run is not over before the next check.
   await page.getByRole('slider', { name: 'Speed' }).fill('3');
-  await card.getByRole('button', { name: 'Go on' }).click();
+  await page.getByRole('button', { name: 'Go on' }).click();
   await expect(page.locator('.play')).toHaveText('Pause');
 });
 

@@ -255,7 +255,11 @@ fn the_examples_for_teachers_open() {
         let Story::Named(name) = &address.story else {
             continue;
         };
-        let opened = open(&address, &read(&format!("scenarios/{name}.json")));
+        let text = match name.as_str() {
+            "playground" => crate::playground::OPENING.to_owned(),
+            name => read(&format!("scenarios/{name}.json")),
+        };
+        let opened = open(&address, &text);
         assert!(opened.is_ok(), "{example}: {:?}", opened.err());
     }
 }
