@@ -2,7 +2,7 @@
 //!
 //! Pure: a run, its cursor and a size go in, and plain data comes out. The page draws it, a terminal prints it, and
 //! tests compare it. Keep a [`SceneIndex`] for each run, and call [`SceneIndex::update`] after each `seek`. Then ask
-//! for the [`stage`](stage::stage), the [`flights`](messages::flights) or sentences.
+//! for the [`stage`](stage::stage), the [`flights`] or sentences.
 //!
 //! While time runs, the page asks for the stage six to seven times a second, and more often for the
 //! [`position`] of each message.

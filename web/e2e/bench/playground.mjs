@@ -78,6 +78,13 @@ async function hour() {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   await watchMemory(page);
   await page.clock.install();
+  // This clock numbers its frames from 10^12, but the page keeps such a number in 32 bits, as browsers allow.
+  await page.addInitScript(() => {
+    const { requestAnimationFrame: request, cancelAnimationFrame: cancel } = globalThis;
+    const first = request(() => {});
+    globalThis.requestAnimationFrame = (draw) => request(draw) - first;
+    globalThis.cancelAnimationFrame = (number) => cancel(number + first);
+  });
   await page.goto(site.url);
   await page.locator('.lamp.lit').waitFor();
   const cdp = await page.context().newCDPSession(page);
