@@ -38,14 +38,16 @@ test('a knob that is turned while time runs does not stop it', { tag: '@once' },
   await expect.poll(() => now_us(page)).toBeGreaterThan(at_us);
 });
 
-test('another number of copies starts a new run, and says so', { tag: '@desk' }, async ({ page }) => {
+test('another number of copies applies to the whole run, and the picture keeps its event', { tag: '@desk' }, async ({ page }) => {
   await scrub(page, 0.4);
   await unfoldKnobs(page);
+  await expect(page.locator('.stage [data-place=c0]')).toContainText(/saw.*\$100/);
   await page.getByRole('slider', { name: 'Copies N' }).fill('5');
 
   await expect(page.locator('.node')).toHaveCount(5);
-  expect(await now_us(page)).toBe(0);
-  await expect(page.locator('.notice-words', { hasText: 'This started a new run from 0.' })).toBeVisible();
+  // Her read is still the last thing that Alice did. Another copy may answer it now.
+  await expect(page.locator('.stage [data-place=c0]')).toContainText(/saw|sees/);
+  await expect(page.getByText('Your changes apply from the start.')).toBeVisible();
 });
 
 test('where nobody leads, W and R mean something and the leader’s knobs do not', async ({ page, axe }) => {
