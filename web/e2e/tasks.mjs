@@ -29,6 +29,8 @@ export async function trace(session, meanwhile) {
 /** The thread on which this page's scripts run: of those with that name, the one with the most to do. */
 function mainThread(events) {
   const threads = events.filter((event) => event.name === 'thread_name' && event.args.name === 'CrRendererMain');
-  const load = ({ pid, tid }) => events.filter((event) => event.pid === pid && event.tid === tid).length;
+  // By time, not by the number of events: one long task is a single event, and a spare renderer has many short ones.
+  const tasks = events.filter(({ name, ph }) => name === 'RunTask' && ph === 'X');
+  const load = ({ pid, tid }) => tasks.filter((task) => task.pid === pid && task.tid === tid).reduce((sum, { dur }) => sum + dur, 0);
   return threads.sort((one, other) => load(other) - load(one))[0];
 }
