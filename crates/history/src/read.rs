@@ -138,12 +138,15 @@ fn is_scenario(bytes: &[u8]) -> bool {
 }
 
 fn read_text(bytes: &mut Cow<'_, [u8]>) -> Result<History, Trouble> {
-    let wrong = std::str::from_utf8(bytes).err();
-    let wrong = wrong.map(|error| not_utf_8(bytes, error.valid_up_to()));
-    if wrong.is_some() {
-        mend(bytes.to_mut());
-    }
-    let text = std::str::from_utf8(bytes).expect("what was not UTF-8 is replaced");
+    let (text, wrong) = match std::str::from_utf8(bytes) {
+        Ok(text) => (text, None),
+        Err(error) => {
+            let wrong = not_utf_8(bytes, error.valid_up_to());
+            mend(bytes.to_mut());
+            let text = std::str::from_utf8(bytes).expect("what was not UTF-8 is replaced");
+            (text, Some(wrong))
+        }
+    };
     let form = jepsen::form(text);
     // Of Jepsen's files, most parts don't count, so they may have any bytes. But lines in UTF-16 may be operations.
     if let (Some(wrong), None) = (wrong, form) {

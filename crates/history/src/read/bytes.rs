@@ -84,8 +84,8 @@ fn wrong_byte(bytes: &[u8], at: usize, allowed: &str) -> Trouble {
 /// The same text in UTF-8, without a byte order mark and with line feeds between its lines. Some programs save texts
 /// as UTF-16 or UTF-32, and some end lines with only a carriage return.
 pub(super) fn decoded(bytes: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
-    let mut bytes = match (in_utf_8(&bytes), bytes) {
-        (Some(text), _) => Cow::Owned(text.into_bytes()),
+    let mut bytes = match (Wide::of(&bytes), bytes) {
+        (Some(wide), bytes) => Cow::Owned(wide.to_utf_8(bytes.into_owned())),
         (None, Cow::Borrowed(bytes)) => Cow::Borrowed(bytes.strip_prefix(MARK).unwrap_or(bytes)),
         (None, Cow::Owned(mut bytes)) => {
             bytes.drain(..MARK.len() * usize::from(bytes.starts_with(MARK)));
@@ -121,38 +121,116 @@ pub(super) fn mend(mut bytes: &mut [u8]) {
     }
 }
 
-/// The text of a file in UTF-16 or UTF-32; `None` if it is in neither.
-fn in_utf_8(bytes: &[u8]) -> Option<String> {
-    let (number, text): (fn([u8; 4]) -> u32, _) = match bytes {
-        [0xff, 0xfe, 0, 0, text @ ..] => (u32::from_le_bytes, text),
-        [0, 0, 0xfe, 0xff, text @ ..] => (u32::from_be_bytes, text),
-        // Without a mark: a history begins with a plain letter, and the rest of its number is zero.
-        [1..=255, 0, 0, 0, ..] => (u32::from_le_bytes, bytes),
-        [0, 0, 0, 1..=255, ..] => (u32::from_be_bytes, bytes),
-        _ => return from_utf_16(bytes),
-    };
-    let text = text.as_chunks().0.iter().map(|unit| number(*unit));
-    let text = text.map(|number| char::from_u32(number).unwrap_or(char::REPLACEMENT_CHARACTER));
-    Some(text.collect())
+/// UTF-16 or UTF-32.
+#[derive(Clone, Copy)]
+struct Wide {
+    /// The bytes of one code unit: 2 or 4.
+    unit: usize,
+    is_little: bool,
+    has_mark: bool,
 }
 
-fn from_utf_16(bytes: &[u8]) -> Option<String> {
-    let (is_little, bytes) = match bytes {
-        [0xff, 0xfe, text @ ..] => (true, text),
-        [0xfe, 0xff, text @ ..] => (false, text),
-        // Likewise, but here each plain letter has a single zero beside it.
-        [1..=255, 0, 1..=255, 0, ..] => (true, bytes),
-        [0, 1..=255, 0, 1..=255, ..] => (false, bytes),
-        _ => return None,
-    };
-    let units = bytes.as_chunks().0.iter().map(|pair| match is_little {
-        true => u16::from_le_bytes(*pair),
-        false => u16::from_be_bytes(*pair),
-    });
-    let characters = char::decode_utf16(units);
-    Some(
-        characters
-            .map(|it| it.unwrap_or(char::REPLACEMENT_CHARACTER))
-            .collect(),
-    )
+impl Wide {
+    /// The encoding of a file; `None` if it is neither.
+    fn of(bytes: &[u8]) -> Option<Wide> {
+        let (unit, is_little, has_mark) = match bytes {
+            [0xff, 0xfe, 0, 0, ..] => (4, true, true),
+            [0, 0, 0xfe, 0xff, ..] => (4, false, true),
+            // Without a mark: a history begins with a plain letter, and the rest of its number is zero.
+            [1..=255, 0, 0, 0, ..] => (4, true, false),
+            [0, 0, 0, 1..=255, ..] => (4, false, false),
+            [0xff, 0xfe, ..] => (2, true, true),
+            [0xfe, 0xff, ..] => (2, false, true),
+            // Likewise, but here each plain letter has a single zero beside it.
+            [1..=255, 0, 1..=255, 0, ..] => (2, true, false),
+            [0, 1..=255, 0, 1..=255, ..] => (2, false, false),
+            _ => return None,
+        };
+        Some(Wide {
+            unit,
+            is_little,
+            has_mark,
+        })
+    }
+
+    /// The text in UTF-8. It is written over the file, so that a large one is not in memory twice.
+    fn to_utf_8(self, mut bytes: Vec<u8>) -> Vec<u8> {
+        if !self.is_little {
+            bytes.chunks_exact_mut(self.unit).for_each(<[u8]>::reverse);
+        }
+        // From U+0800 on, two bytes of UTF-16 become three. The file moves back by that much, so writing never overtakes reading.
+        let room = match self.unit {
+            2 => bytes
+                .as_chunks::<2>()
+                .0
+                .iter()
+                .filter(|unit| unit[1] >= 8)
+                .count(),
+            _ => 0,
+        };
+        let length = bytes.len();
+        bytes.reserve_exact(room);
+        bytes.resize(length + room, 0);
+        bytes.copy_within(..length, room);
+
+        let (mut read, mut written) = (room + self.unit * usize::from(self.has_mark), 0);
+        while let Some((character, length)) = self.first_character(&bytes[read..]) {
+            read += length;
+            written += character.encode_utf8(&mut bytes[written..]).len();
+        }
+        bytes.truncate(written);
+        bytes.shrink_to_fit();
+        bytes
+    }
+
+    /// The character at the start of a little-endian text, and its length in bytes.
+    fn first_character(self, text: &[u8]) -> Option<(char, usize)> {
+        let short = |at: usize| Some(u16::from_le_bytes(*text.get(at..)?.first_chunk()?));
+        let number = match self.unit {
+            2 => short(0)?.into(),
+            _ => u32::from_le_bytes(*text.first_chunk()?),
+        };
+        let pair = || {
+            let pair = char::decode_utf16([short(0)?, short(2)?]).next()?.ok();
+            pair.filter(|_| self.unit == 2)
+        };
+        Some(match char::from_u32(number) {
+            Some(character) => (character, self.unit),
+            None => pair().map_or((char::REPLACEMENT_CHARACTER, self.unit), |it| (it, 4)),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wide_text_comes_out_whole_whether_it_grows_or_shrinks() {
+        let long = "東京".repeat(50);
+        for text in [
+            format!("ab{long}"),
+            format!("ab{long}é😀{}", "x".repeat(300)),
+            format!("abc😀{long}\u{7ff}\u{800}"),
+        ] {
+            for marked in [text.clone(), format!("\u{feff}{text}")] {
+                let (short, wide) = (|| marked.encode_utf16(), || marked.chars().map(u32::from));
+                let files: [Vec<u8>; 4] = [
+                    short().flat_map(u16::to_le_bytes).collect(),
+                    short().flat_map(u16::to_be_bytes).collect(),
+                    wide().flat_map(u32::to_le_bytes).collect(),
+                    wide().flat_map(u32::to_be_bytes).collect(),
+                ];
+                for file in files {
+                    assert_eq!(decoded(file.into()), text.as_bytes());
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn half_a_character_is_replaced_and_half_a_unit_is_left_out() {
+        let file = b"\xff\xfe\x00\xd8\x00\xd8a\x00b";
+        assert_eq!(decoded(file.into()), "\u{fffd}\u{fffd}a".as_bytes());
+    }
 }
