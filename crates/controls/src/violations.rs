@@ -1,11 +1,9 @@
 //! Finds violations: by number, by moment, or by how much they tell.
 
 use replication::engine::time::SimTime;
-use replication::ids::NodeId;
 use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::scenario::Scenario;
-use replication::trace::{Kind, Seq};
 
 /// The moment of a violation.
 pub fn moment_of(run: &dyn Run, number: usize) -> SimTime {
@@ -73,18 +71,6 @@ pub fn own_promises(story: &Scenario) -> impl Iterator<Item = Promise> {
 /// The violation that a story is told for: the first one of its most important promise that breaks.
 pub fn own_violation(run: &dyn Run) -> Option<usize> {
     own_promises(run.scenario()).find_map(|promise| first_of(run, promise))
-}
-
-/// The record in which a copy gave a wrong read its old value, and that copy.
-pub fn stale_answer(run: &dyn Run, violation: &Violation) -> Option<(Seq, NodeId)> {
-    let kind = |seq: Seq| run.records()[seq.index()].kind;
-    let Kind::Saw { op: read, .. } = kind(violation.at) else {
-        return None;
-    };
-    violation.evidence.iter().find_map(|seq| match kind(*seq) {
-        Kind::Served { node, op, .. } if op == read => Some((*seq, node)),
-        _ => None,
-    })
 }
 
 /// The last moment before `now` at which a promise was broken.

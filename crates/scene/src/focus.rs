@@ -31,13 +31,9 @@ impl Focus {
         };
         match kind(violation.at) {
             Some(Kind::Saw { op, from, .. }) => {
-                // The replica that answered with a missing write. If several replicas answered, those that had enough
-                // are not included.
-                let served = |seq: &Seq| match kind(*seq) {
-                    Some(Kind::Served { node, op: read, .. }) if read == op => Some(*node),
-                    _ => None,
-                };
-                focus.nodes = violation.evidence.iter().filter_map(served).collect();
+                focus.nodes = stale_answers(run, violation)
+                    .map(|(_, node)| node)
+                    .collect();
                 if focus.nodes.is_empty() {
                     focus.nodes.push(*from);
                 }
@@ -122,6 +118,22 @@ impl Focus {
         self.evidence.contains(&seq)
             || (op.is_some() && op == self.op && self.nodes.iter().any(is_cause))
     }
+}
+
+/// The replicas that gave a wrong read its old value, each with the record of its answer. If several answered, those that
+/// had enough are not included.
+pub fn stale_answers(run: &dyn Run, violation: &Violation) -> impl Iterator<Item = (Seq, NodeId)> {
+    let kind = |seq: Seq| run.records().get(seq.index()).map(|record| &record.kind);
+    let wrong = kind(violation.at);
+    violation
+        .evidence
+        .iter()
+        .filter_map(move |seq| match (kind(*seq)?, wrong?) {
+            (Kind::Served { node, op, .. }, Kind::Saw { op: read, .. }) if op == read => {
+                Some((*seq, *node))
+            }
+            _ => None,
+        })
 }
 
 /// The copies that lack what the others have, when everything is at rest.

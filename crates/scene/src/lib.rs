@@ -68,6 +68,7 @@ pub use compare::{Course, Outcome, OutcomeRow, course, outcome_rows};
 pub use discards::{DiscardedWrite, discarded_writes};
 pub use events::{event_words, foremost_event, log_words};
 pub use fixes::{FixRow, Pair, fix_rows, shown_fixes};
+pub use focus::stale_answers;
 pub use index::SceneIndex;
 pub use messages::{ChipShape, Flight, Mark, Soon, flights, flights_of, marks, position, soon};
 pub use pace::reading_ms;

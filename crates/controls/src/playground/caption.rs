@@ -7,7 +7,6 @@ use replication::trace::{Action, Kind};
 use scene::Caption;
 
 use super::{Mode, START, Setup};
-use crate::violations::stale_answer;
 
 /// For how long after the start of a round its first payment is the subject.
 const PAYMENT_US: u64 = 1_300_000;
@@ -101,7 +100,9 @@ fn broken(run: &dyn Run, violation: &Violation) -> (String, String) {
         _ => format!("{}.", violation.title),
     };
     // A read of two keys may go to two copies.
-    let behind = stale_answer(run, violation).map_or(from, |(_, node)| node);
+    let behind = scene::stale_answers(run, violation)
+        .next()
+        .map_or(from, |(_, node)| node);
     let text = match Setup::of(run.scenario()).mode {
         Mode::Leaderless => "No copy that answered had the write.".to_owned(),
         _ => format!("{} did not have the write yet.", names.node(behind)),

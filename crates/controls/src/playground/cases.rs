@@ -10,7 +10,7 @@ use replication::trace::Kind;
 use serde_json::{Value as Json, json};
 
 use super::{Mode, Setup, is_round, opening};
-use crate::violations::{first_of, moment_of, most_telling, stale_answer};
+use crate::violations::{first_of, moment_of, most_telling};
 
 /// The people of a case for consistent prefix, which needs two keys: a question and its answer.
 const CHAT: &str = include_str!("chat.json");
@@ -126,7 +126,7 @@ fn breaking(scenario: Scenario, promise: Promise) -> Option<Scenario> {
 
 /// Whether the copy that gave an old value has not changed by the time at which its answer arrives.
 fn is_still_behind(run: &dyn Run, violation: &Violation) -> bool {
-    stale_answer(run, violation).is_some_and(|(served, copy)| {
+    scene::stale_answers(run, violation).next().is_some_and(|(served, copy)| {
         let mut since = run.records()[served.index()..violation.at.index()].iter();
         !since.any(|record| matches!(record.kind, Kind::Applied { node, .. } | Kind::Stored { node, .. } if node == copy))
     })
