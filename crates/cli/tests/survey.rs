@@ -103,18 +103,23 @@ fn what_the_first_version_printed_can_be_merged() {
     let then: Json = serde_json::from_slice(&fs::read(path).expect("the file is there")).unwrap();
     let figures = |document: &Json| document["surveys"][0]["figures"].as_array().cloned();
     let now = figures(&merged).expect("a list");
-    // Its intervals of percentiles were too narrow.
-    let kept = |mut figure: Json| {
-        if figure["figure"]
-            .as_str()
-            .is_some_and(|name| name.contains("_latency_"))
-        {
-            (figure["low"], figure["high"]) = (Json::Null, Json::Null);
+    // The intervals of its percentiles were wrong. With so few runs, only a median has an upper end.
+    let corrected = [
+        ("write_latency_p50_us", 17_984.0, Some(23_232.0)),
+        ("write_latency_p99_us", 28_864.0, None),
+        ("write_latency_p999_us", 32_576.0, None),
+        ("read_latency_p50_us", 15_712.0, Some(22_720.0)),
+        ("read_latency_p99_us", 26_432.0, None),
+        ("read_latency_p999_us", 28_480.0, None),
+    ];
+    for mut figure in figures(&then).expect("a list") {
+        if let Some((_, low, high)) = corrected.iter().find(|it| figure["figure"] == it.0) {
+            figure["low"] = (*low).into();
+            match high {
+                Some(high) => figure["high"] = (*high).into(),
+                None => _ = figure.as_object_mut().unwrap().remove("high"),
+            }
         }
-        figure
-    };
-    let now: Vec<Json> = now.into_iter().map(kept).collect();
-    for figure in figures(&then).expect("a list").into_iter().map(kept) {
         assert!(now.contains(&figure), "{figure}");
     }
 }
