@@ -89,10 +89,11 @@ test('what one shares leads back to the run', async ({ page, axe }) => {
   await expect(dialog.getByRole('button', { name: 'Copied: Link' })).toBeVisible();
 });
 
-test('at=broken goes to the story’s own promise, even if another one breaks earlier', { tag: '@once' }, async ({ page }) => {
+test('at=broken goes to the story’s own promise, even if another one breaks earlier', async ({ page }) => {
   for (const [story, promise] of [['two-titles', 'Conflicting writes survive'], ['quorum-no-overlap', 'Read your writes'], ['the-clock-decides', 'Conflicting writes survive']]) {
     await page.goto('about:blank');
     await page.goto(`./#${story}?at=broken`);
     await expect(page.locator('.lamp.lit')).toContainText(promise);
+    await expect(page.locator('.lamp.lit')).toBeInViewport({ ratio: 0.95 });
   }
 });
