@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::thread;
 
 use replication::fixes::{
-    self, Comparison, Finding, Fix, Given, Sample, Search, Seeds, Task, Trial, price_changes,
+    self, Comparison, Finding, Fix, FixSearch, Given, Sample, Seeds, Task, Trial, price_changes,
 };
 use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
@@ -79,9 +79,9 @@ impl Fixes {
                 && asked.is_none_or(|asked| asked == *promise)
         });
         let (mut before_seeds, mut tried) = (Vec::new(), Vec::new());
-        let mut search: Option<Search> = None;
+        let mut search: Option<FixSearch> = None;
         for promise in broken {
-            let search = search.get_or_insert_with(|| Search::new(scenario, seed, promise));
+            let search = search.get_or_insert_with(|| FixSearch::new(scenario, seed, promise));
             search.turn_to(promise);
             while let Some(task) = search.next_task() {
                 search.take(run(&task));
@@ -117,7 +117,7 @@ fn run(task: &Task) -> Given {
     Given::Sample(halves)
 }
 
-fn found(search: &Search, scenario: &Scenario, before: &Trial) -> Vec<Tried> {
+fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<Tried> {
     let tried = search.tried().into_iter().map(|tried| {
         let comparison = fixes::compare(before, tried.after, search.promise());
         let verdict = match tried.finding {

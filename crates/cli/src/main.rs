@@ -23,8 +23,8 @@ use std::sync::Arc;
 
 use ::history::{NoText, alike, no_text};
 use exports::Format;
-use replication::engine::time::SimTime;
-use replication::fixes::{Attempt, Outcome as Attempted};
+use replication::fixes::{Attempt, AttemptOutcome as Attempted};
+use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::limits::FILE_BYTES;
 use replication::scenario::{Scenario, text_of, thousands};

@@ -5,11 +5,11 @@ use std::error::Error;
 use std::sync::Arc;
 use std::{env, fs};
 
+use controls::playback::violations::most_telling;
+use controls::playback::watched::Watched;
 use controls::store::Stopped;
-use controls::violations::most_telling;
-use controls::watched::Watched;
-use controls::words::meaning;
-use replication::engine::time::SimTime;
+use controls::texts::words::meaning;
+use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::Scenario;
 

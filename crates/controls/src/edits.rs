@@ -5,16 +5,16 @@
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
 use replication::fixes::Fix;
+use replication::primitives::time::SimTime;
 use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
 use serde_json::{Map, Value as Json, json};
 
-use crate::isolated::as_written;
-use crate::knobs::Change;
+use crate::editing::reshape::{delays_words, with_delays_of, with_replicas_of, with_script_of};
+use crate::knobs::KnobChange;
 use crate::playground::{is_round, start_of};
-use crate::reshape::{delays_words, with_delays_of, with_replicas_of, with_script_of};
-use crate::store::{Action, Beside, Held, NewRun, Rival, Store};
+use crate::store::{Beside, HeldEvent, Intent, NewRun, PageState, Rival};
+use crate::texts::bidi::as_written;
 
 /// The notice for a visitor if an edit only started a new run.
 pub const NEW_RUN: &str = "This started a new run from 0.";
@@ -24,7 +24,7 @@ const FORKED: &str = "From here on, the run is different.";
 /// A new run, and where its cursor starts.
 pub struct Edit {
     /// The action for the store.
-    pub action: Action,
+    pub action: Intent,
     /// The cursor.
     pub at: SimTime,
 }
@@ -33,7 +33,7 @@ pub struct Edit {
 pub type Edited = Result<Edit, String>;
 
 /// Whether the run is over at a moment. Then the visitor can't do anything there.
-pub fn is_over(store: &Store, now: SimTime) -> bool {
+pub fn is_over(store: &PageState, now: SimTime) -> bool {
     now >= store.scenario.limits.time
 }
 
@@ -42,20 +42,20 @@ pub fn is_over(store: &Store, now: SimTime) -> bool {
 ///
 /// # Errors
 /// If the scenario refuses the change.
-pub fn change(store: &Store, now: SimTime, change: &Change) -> Edited {
+pub fn change(store: &PageState, now: SimTime, change: &KnobChange) -> Edited {
     match change {
-        Change::Set(changes) if now > SimTime::ZERO && !is_over(store, now) => {
+        KnobChange::Set(changes) if now > SimTime::ZERO && !is_over(store, now) => {
             let set: Map<String, Json> = changes.iter().cloned().collect();
             act(store, now, &[json!({ "set": set })])
         }
-        Change::Set(changes) => {
+        KnobChange::Set(changes) => {
             let scenario =
                 untold(&store.scenario).and_then(|scenario| with_all(&scenario, changes));
             let notice = is_over(store, now).then_some(NEW_RUN);
             from_start(store, now, scenario, store.seed, notice)
         }
-        Change::Renew(changes) => remake(store, now, &|scenario| with_all(scenario, changes)),
-        Change::Reshape(shape) => remake(store, now, &|scenario| {
+        KnobChange::Renew(changes) => remake(store, now, &|scenario| with_all(scenario, changes)),
+        KnobChange::Reshape(shape) => remake(store, now, &|scenario| {
             Scenario::from_document(shape.of(scenario))
         }),
     }
@@ -73,7 +73,7 @@ fn with_all(scenario: &Scenario, changes: &[(String, Json)]) -> Result<Scenario,
 /// # Errors
 /// If the scenario is refused even without its script.
 pub fn remake(
-    store: &Store,
+    store: &PageState,
     now: SimTime,
     make: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>,
 ) -> Edited {
@@ -116,7 +116,7 @@ pub fn remake(
 
 /// The last scenario of this kind of replication that the visitor has been in, or else the last one with leaders. What a
 /// link has brought along came before that.
-fn earlier(store: &Store, kind: ProtocolKind) -> Option<&Scenario> {
+fn earlier(store: &PageState, kind: ProtocolKind) -> Option<&Scenario> {
     let rows = store.branches.rows().into_iter();
     let rows = rows.filter_map(|row| store.branches.get(row.id));
     let been_in = rows.map(|branch| (&branch.scenario, Some(branch.id)));
@@ -133,8 +133,8 @@ fn earlier(store: &Store, kind: ProtocolKind) -> Option<&Scenario> {
 
 /// Turns an edit that starts a new run from 0 into one that keeps an event in the picture. The page finds that event, so
 /// the cursor of the edit no longer counts. Other edits stay as they are.
-pub fn holding(store: &Store, edit: Edit, held: Held) -> Edit {
-    let Action::Replace {
+pub fn holding(store: &PageState, edit: Edit, held: HeldEvent) -> Edit {
+    let Intent::Replace {
         mut new,
         left,
         notice,
@@ -150,7 +150,7 @@ pub fn holding(store: &Store, edit: Edit, held: Held) -> Edit {
     }
     let notice = notice.map(|words| words.replace(NEW_RUN, "").trim().to_owned());
     Edit {
-        action: Action::Adjust {
+        action: Intent::Adjust {
             new,
             left,
             notice: notice.filter(|words| !words.is_empty()),
@@ -164,7 +164,7 @@ pub fn holding(store: &Store, edit: Edit, held: Held) -> Edit {
 ///
 /// # Errors
 /// If the round is invalid.
-pub fn adjust(store: &Store, now: SimTime, round: Result<Scenario, ScenarioError>) -> Edited {
+pub fn adjust(store: &PageState, now: SimTime, round: Result<Scenario, ScenarioError>) -> Edited {
     from_start(store, now, round, store.seed, None)
 }
 
@@ -172,7 +172,7 @@ pub fn adjust(store: &Store, now: SimTime, round: Result<Scenario, ScenarioError
 ///
 /// # Errors
 /// If the run is over at the cursor, or the scenario refuses one of the interventions.
-pub fn act(store: &Store, now: SimTime, interventions: &[Json]) -> Edited {
+pub fn act(store: &PageState, now: SimTime, interventions: &[Json]) -> Edited {
     if is_over(store, now) {
         return Err(OVER.to_owned());
     }
@@ -183,7 +183,7 @@ pub fn act(store: &Store, now: SimTime, interventions: &[Json]) -> Edited {
     });
     let scenario = changed.map_err(text)?;
     Ok(Edit {
-        action: Action::Replace {
+        action: Intent::Replace {
             new: NewRun {
                 name: scene::change_words(&store.scenario, &scenario, (store.seed, store.seed)),
                 scenario: Arc::new(scenario),
@@ -202,7 +202,11 @@ pub fn act(store: &Store, now: SimTime, interventions: &[Json]) -> Edited {
 ///
 /// # Errors
 /// If the scenario is invalid.
-pub fn rewrite(store: &Store, now: SimTime, scenario: Result<Scenario, ScenarioError>) -> Edited {
+pub fn rewrite(
+    store: &PageState,
+    now: SimTime,
+    scenario: Result<Scenario, ScenarioError>,
+) -> Edited {
     let seed = scenario.as_ref().map_or(0, |scenario| scenario.seed);
     from_start(store, now, scenario, seed, Some(NEW_RUN))
 }
@@ -211,7 +215,7 @@ pub fn rewrite(store: &Store, now: SimTime, scenario: Result<Scenario, ScenarioE
 ///
 /// # Errors
 /// If the text is not a valid seed.
-pub fn reseed(store: &Store, now: SimTime, typed: &str) -> Edited {
+pub fn reseed(store: &PageState, now: SimTime, typed: &str) -> Edited {
     let seed = typed.trim().parse::<u64>().ok();
     let Some(seed) = seed.filter(|seed| *seed <= limits::INTEGER_MAX) else {
         let shown: String = typed.chars().take(40).collect();
@@ -228,7 +232,7 @@ pub fn reseed(store: &Store, now: SimTime, typed: &str) -> Edited {
 ///
 /// # Errors
 /// If the change does not fit the scenario.
-pub fn run_with(store: &Store, now: SimTime, fix: &Fix) -> Edited {
+pub fn run_with(store: &PageState, now: SimTime, fix: &Fix) -> Edited {
     let new = NewRun {
         name: format!("With: {}", fix.name),
         scenario: Arc::new(changed_by(store, fix).map_err(text)?),
@@ -247,7 +251,7 @@ pub fn run_with(store: &Store, now: SimTime, fix: &Fix) -> Edited {
 ///
 /// # Errors
 /// If the change does not fit the scenario.
-pub fn rival(store: &Store, fix: &Fix) -> Result<Rival, String> {
+pub fn rival(store: &PageState, fix: &Fix) -> Result<Rival, String> {
     Ok(Rival {
         name: fix.name.clone(),
         scenario: Arc::new(changed_by(store, fix).map_err(text)?),
@@ -257,7 +261,7 @@ pub fn rival(store: &Store, fix: &Fix) -> Result<Rival, String> {
 }
 
 /// Continues in the run that this one is compared with, from the same moment; `None` if there is no such run.
-pub fn go_on_with_rival(store: &Store, now: SimTime) -> Option<Edit> {
+pub fn go_on_with_rival(store: &PageState, now: SimTime) -> Option<Edit> {
     let Some(Beside::Run(rival)) = &store.beside else {
         return None;
     };
@@ -283,21 +287,21 @@ pub fn load(written: &str) -> Edited {
     let scenario = Scenario::from_bytes(written.as_bytes()).map_err(text)?;
     Ok(Edit {
         at: start_of(&scenario),
-        action: Action::Load(Arc::new(scenario), written.into()),
+        action: Intent::Load(Arc::new(scenario), written.into()),
     })
 }
 
 /// Goes to a branch, with the cursor where it was; `None` if there is no such branch.
-pub fn go_to(store: &Store, now: SimTime, id: u32) -> Option<Edit> {
+pub fn go_to(store: &PageState, now: SimTime, id: u32) -> Option<Edit> {
     Some(Edit {
         at: store.branches.get(id)?.cursor,
-        action: Action::GoTo(id, now),
+        action: Intent::GoTo(id, now),
     })
 }
 
 /// A new run from the start, in place of this one.
 fn from_start(
-    store: &Store,
+    store: &PageState,
     now: SimTime,
     scenario: Result<Scenario, ScenarioError>,
     seed: u64,
@@ -316,7 +320,7 @@ fn from_start(
 /// A new run in place of this one. The two share no beginning.
 fn replace(new: NewRun, left: SimTime, at: SimTime, notice: Option<String>) -> Edit {
     Edit {
-        action: Action::Replace {
+        action: Intent::Replace {
             new,
             left,
             forked_at: SimTime::ZERO,
@@ -340,7 +344,7 @@ pub fn untold(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
     ])
 }
 
-fn changed_by(store: &Store, fix: &Fix) -> Result<Scenario, ScenarioError> {
+fn changed_by(store: &PageState, fix: &Fix) -> Result<Scenario, ScenarioError> {
     let changed = fix.applied_to(&untold(&store.scenario)?)?;
     if is_round(&changed) {
         // The next change may take the fix away again, and the title would outlast it.
@@ -361,33 +365,34 @@ mod tests {
     use replication::scenario::presets::presets;
 
     use super::*;
-    use crate::presets::on_its_kind;
-    use crate::reshape::Shape;
-    use crate::shipped;
+    use crate::editing::presets::on_its_kind;
+    use crate::editing::reshape::Reshape;
+    use crate::tests::shipped;
 
     const MIDDLE: SimTime = SimTime(300_000);
 
-    fn open(name: &str) -> Store {
+    fn open(name: &str) -> PageState {
         let scenario = shipped::one(name);
         let seed = scenario.seed;
-        Store::open(scenario, seed, "".into())
+        PageState::open(scenario, seed, "".into())
     }
 
     /// The store after an edit, and where its cursor is.
     #[track_caller]
-    fn after(store: &Store, edited: Edited) -> (Store, SimTime) {
+    fn after(store: &PageState, edited: Edited) -> (PageState, SimTime) {
         let Edit { action, at } = edited.unwrap_or_else(|why| panic!("{why}"));
         (store.after(action), at)
     }
 
-    fn slower() -> Change {
-        Change::set("/network/replication_lag_ms", 77)
+    fn slower() -> KnobChange {
+        KnobChange::set("/network/replication_lag_ms", 77)
     }
 
     #[test]
     fn a_knob_changes_the_scenario_at_the_start_and_the_script_later() {
         let before = open("double-transfer");
-        let lag = |store: &Store| store.scenario.document["network"]["replication_lag_ms"].clone();
+        let lag =
+            |store: &PageState| store.scenario.document["network"]["replication_lag_ms"].clone();
         let (store, at) = after(&before, change(&before, SimTime::ZERO, &slower()));
         assert_eq!((lag(&store), at), (json!(77), SimTime::ZERO));
         assert_eq!(store.notice, None);
@@ -424,8 +429,8 @@ mod tests {
         ]);
         let scenario = untold(&before.scenario).unwrap();
         let scenario = Arc::new(scenario.with("/script", script).unwrap());
-        before = before.after(Action::Load(scenario, "".into()));
-        let none = Change::Reshape(Shape::Kind(ProtocolKind::Leaderless));
+        before = before.after(Intent::Load(scenario, "".into()));
+        let none = KnobChange::Reshape(Reshape::Kind(ProtocolKind::Leaderless));
         let (store, _) = after(&before, change(&before, MIDDLE, &none));
         assert_eq!(
             store.scenario.document["script"],
@@ -440,7 +445,7 @@ mod tests {
 
     /// The store after a visitor has chosen the settings of a real system.
     #[track_caller]
-    fn like(store: &Store, id: &str) -> Store {
+    fn like(store: &PageState, id: &str) -> PageState {
         let presets = presets();
         let preset = presets.iter().find(|preset| preset.id == id).expect(id);
         let made = remake(store, MIDDLE, &|scenario| on_its_kind(preset, scenario));
@@ -449,28 +454,28 @@ mod tests {
 
     #[test]
     fn whoever_comes_back_to_a_kind_finds_its_replicas_again() {
-        let copies = |store: &Store| store.scenario.structure.nodes;
+        let copies = |store: &PageState| store.scenario.structure.nodes;
         let mut scenario = Scenario::clone(&open("cut-ocean").scenario);
         for shape in [
-            Shape::Kind(ProtocolKind::SingleLeader),
-            Shape::Regions(2, 3),
+            Reshape::Kind(ProtocolKind::SingleLeader),
+            Reshape::Regions(2, 3),
         ] {
             scenario = Scenario::from_document(shape.of(&scenario)).unwrap();
         }
-        let first = Store::open(Arc::new(scenario), 1, "".into());
+        let first = PageState::open(Arc::new(scenario), 1, "".into());
         let postgres = like(&first, "postgresql-any-1");
         assert_eq!(copies(&postgres), 3);
         let cassandra = like(&postgres, "cassandra-local-quorum");
-        let six = Change::Reshape(Shape::Copies(6));
+        let six = KnobChange::Reshape(Reshape::Copies(6));
         let (cassandra, _) = after(&cassandra, change(&cassandra, MIDDLE, &six));
         assert_eq!(copies(&cassandra), 6);
-        let regions = |store: &Store| store.scenario.document["regions"].clone();
+        let regions = |store: &PageState| store.scenario.document["regions"].clone();
         let back = like(&cassandra, "postgresql");
         assert_eq!((copies(&back), regions(&back)), (3, regions(&postgres)));
         // Without a system, all settings of the replicas come back.
-        let leader = Change::Reshape(Shape::Kind(ProtocolKind::SingleLeader));
+        let leader = KnobChange::Reshape(Reshape::Kind(ProtocolKind::SingleLeader));
         let (back, _) = after(&cassandra, change(&cassandra, MIDDLE, &leader));
-        let protocol = |store: &Store| store.scenario.document["protocol"].clone();
+        let protocol = |store: &PageState| store.scenario.document["protocol"].clone();
         assert_eq!(protocol(&back), protocol(&postgres));
     }
 
@@ -487,19 +492,19 @@ mod tests {
             ),
         ];
         let scenario = open("double-transfer").scenario.with_all(changes).unwrap();
-        let first = Store::open(Arc::new(scenario), 1, "".into());
+        let first = PageState::open(Arc::new(scenario), 1, "".into());
 
         let cassandra = like(&first, "cassandra-local-quorum");
         let own = json!({ "replication_lag_ms": 5, "jitter": 10.0, "client_ms": 2 });
         assert_eq!(cassandra.scenario.document["network"], own);
         assert_eq!(cassandra.scenario.document["script"], json!([]));
         // Cassandra flushes its log only now and then. Nobody asked for that under another kind.
-        let flush = |store: &Store| {
+        let flush = |store: &PageState| {
             store.scenario.document["protocol"]
                 .get("flush_ms")
                 .is_some()
         };
-        let many = Change::Reshape(Shape::Kind(ProtocolKind::MultiLeader));
+        let many = KnobChange::Reshape(Reshape::Kind(ProtocolKind::MultiLeader));
         let (many, _) = after(&cassandra, change(&cassandra, MIDDLE, &many));
         assert_eq!([flush(&cassandra), flush(&many)], [true, false]);
         let notice = cassandra.notice.as_deref().unwrap_or_default();
@@ -534,7 +539,10 @@ mod tests {
     #[test]
     fn several_things_are_done_at_once_or_not_at_all() {
         let before = open("double-transfer");
-        let leader = before.scenario.names.node(replication::ids::NodeId(0));
+        let leader = before
+            .scenario
+            .names
+            .node(replication::primitives::ids::NodeId(0));
         let both = [json!({ "pause": leader }), json!({ "heal": "all" })];
         let (store, _) = after(&before, act(&before, MIDDLE, &both));
         assert_eq!(
@@ -569,7 +577,7 @@ mod tests {
         assert_eq!(store.name, format!("With: {}", fix.name));
         let rival = rival(&before, fix).unwrap();
         assert_eq!(rival.scenario.document, store.scenario.document);
-        let comparing = before.after(Action::Compare(Some(Beside::Run(rival))));
+        let comparing = before.after(Intent::Compare(Some(Beside::Run(rival))));
         let edit = go_on_with_rival(&comparing, MIDDLE).unwrap();
         let (other, at) = after(&comparing, Ok(edit));
         assert_eq!((at, other.name.as_str()), (MIDDLE, store.name.as_str()));

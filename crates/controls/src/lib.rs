@@ -5,47 +5,18 @@
 
 #![forbid(unsafe_code)]
 
-pub mod address;
-pub mod commands;
-pub mod doubts;
-pub mod drafts;
-#[cfg(test)]
-mod each_promise;
 pub mod editing;
 pub mod edits;
-pub mod exercise;
-pub mod explore;
-pub mod files;
-pub mod fixes;
-pub mod help;
-pub mod host;
-pub mod isolated;
 pub mod judged;
 pub mod knobs;
-pub mod lamps;
-pub mod limits;
-pub mod marks;
-pub mod offers;
-pub mod often;
-pub mod one_click;
-pub mod outside;
-pub mod plan;
+pub mod links;
 pub mod playback;
 pub mod playground;
-pub mod presets;
-#[cfg(test)]
-mod read_in_time;
-pub mod reel;
-pub mod requests;
-pub mod reshape;
-pub mod runs;
-#[cfg(test)]
-mod shipped;
+pub mod searches;
+pub mod storage;
 pub mod store;
+pub mod survey;
 #[cfg(test)]
-mod stories;
-pub mod stretch;
-pub mod telling;
-pub mod violations;
-pub mod watched;
-pub mod words;
+mod tests;
+pub mod texts;
+pub mod worker_api;

@@ -7,21 +7,21 @@ use std::ops::Deref;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
-use replication::ids::Place;
+use replication::primitives::ids::Place;
+use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use replication::trace::Seq;
 use scene::{Branch, Branches};
 
 use crate::editing::anchor::Anchor;
-use crate::lamps::Tally;
+use crate::playback::lamps::EarlierBreaks;
 use crate::playback::speed::Speed;
 pub use crate::playback::stops::Stopped;
 use crate::playground::is_round;
 
 /// What the visitor wants.
 #[derive(Clone)]
-pub struct Store {
+pub struct PageState {
     /// Counts the visitor's actions. Two states of one store with the same number are the same.
     pub revision: u32,
     /// The text of the story that was opened last, as it was written.
@@ -41,9 +41,9 @@ pub struct Store {
     /// Whether the playground goes on by itself whenever time has stopped: the visitor has not paused it.
     pub resumes: bool,
     /// What the earlier rounds of the playground have broken.
-    pub tally: Rc<Tally>,
+    pub tally: Rc<EarlierBreaks>,
     /// The event that the picture holds while settings change. Anything else that the visitor does lets it go.
-    pub held: Option<Held>,
+    pub held: Option<HeldEvent>,
     /// Whether all panels are open, or only those that a first visitor needs.
     pub explores: bool,
     /// The violation that is lit on the stage, by its place among the run's.
@@ -70,7 +70,7 @@ pub struct Store {
 
 /// An event that stays in the picture while settings change.
 #[derive(Clone)]
-pub struct Held {
+pub struct HeldEvent {
     /// The event.
     pub anchor: Anchor,
     /// The slider that has made the last change, if a slider has.
@@ -146,7 +146,7 @@ pub struct NewRun {
 }
 
 /// What the visitor does.
-pub enum Action {
+pub enum Intent {
     /// Lets time run: up to a moment, or on and on.
     Play(Option<SimTime>),
     /// Shows the run to a room, or no more.
@@ -194,7 +194,7 @@ pub enum Action {
         /// What the visitor should know besides.
         notice: Option<String>,
         /// The event.
-        held: Held,
+        held: HeldEvent,
     },
     /// Lights the violation of the event that is held.
     Light(usize),
@@ -205,7 +205,7 @@ pub enum Action {
         /// Its seed.
         seed: u64,
         /// What the rounds before it have broken.
-        tally: Rc<Tally>,
+        tally: Rc<EarlierBreaks>,
         /// What had to change for it.
         notice: Option<String>,
     },
@@ -227,10 +227,10 @@ pub enum Action {
     Accept,
 }
 
-impl Store {
+impl PageState {
     /// What a visitor of this scenario starts with, under this seed.
     pub fn open(scenario: Arc<Scenario>, seed: u64, written: Rc<str>) -> Self {
-        Store {
+        PageState {
             revision: 0,
             written,
             speed: Speed::USUAL,
@@ -303,13 +303,13 @@ impl Store {
 
     /// The store after the visitor has done something.
     #[must_use]
-    pub fn after(&self, action: Action) -> Self {
+    pub fn after(&self, action: Intent) -> Self {
         let mut store = self.clone();
         store.revision = store.revision.wrapping_add(1);
         store.is_exam = false;
         store.held = None;
         match action {
-            Action::Play(until) => {
+            Intent::Play(until) => {
                 store.playing = true;
                 store.resumes = store.is_playground();
                 store.played = store.revision;
@@ -319,44 +319,44 @@ impl Store {
                 store.open = Open::Nothing;
                 store.notice = None;
             }
-            Action::Pause => {
+            Intent::Pause => {
                 store.halt();
                 // Otherwise, a story that continues by itself would soon play again.
                 store.stopped = store.stopped.filter(|why| *why != Stopped::Told);
             }
-            Action::Lecture(lecture) => {
+            Intent::Lecture(lecture) => {
                 store.halt();
                 store.open = Open::Nothing;
                 store.lecture = lecture;
                 store.often = false;
             }
-            Action::Often(often) => {
+            Intent::Often(often) => {
                 store.halt();
                 store.open = Open::Nothing;
                 store.beside = None;
                 store.often = often;
             }
-            Action::Compared(compared) => store.compared = compared,
-            Action::Stop(why) => {
+            Intent::Compared(compared) => store.compared = compared,
+            Intent::Stop(why) => {
                 store.playing = false;
                 store.stopped = Some(why);
             }
-            Action::Pace(speed) => store.speed = speed,
-            Action::Flow(flows) => store.flows = flows,
-            Action::Explore(explores) => store.explores = explores,
-            Action::Focus(focus) => {
+            Intent::Pace(speed) => store.speed = speed,
+            Intent::Flow(flows) => store.flows = flows,
+            Intent::Explore(explores) => store.explores = explores,
+            Intent::Focus(focus) => {
                 store.focus = focus;
                 store.stopped = None;
             }
-            Action::Show(open) => {
+            Intent::Show(open) => {
                 // What is open is about this moment, so the moment waits.
                 if open != Open::Nothing {
                     store.halt();
                 }
                 store.open = open;
             }
-            Action::Exam(is_exam) => store.is_exam = is_exam,
-            Action::Replace {
+            Intent::Exam(is_exam) => store.is_exam = is_exam,
+            Intent::Replace {
                 new,
                 left,
                 forked_at,
@@ -378,7 +378,7 @@ impl Store {
                     (store.playing, store.resumes) = (self.playing, self.resumes);
                 }
             }
-            Action::Adjust {
+            Intent::Adjust {
                 new,
                 left,
                 notice,
@@ -399,11 +399,11 @@ impl Store {
                 store.playing = self.playing && held.slider.is_none();
                 store.held = (!store.playing).then_some(held);
             }
-            Action::Light(number) => {
+            Intent::Light(number) => {
                 store.focus = Some(number);
                 store.held.clone_from(&self.held);
             }
-            Action::Round {
+            Intent::Round {
                 round,
                 seed,
                 tally,
@@ -413,7 +413,7 @@ impl Store {
                 store.begin();
                 (store.tally, store.notice) = (tally, notice);
             }
-            Action::Load(scenario, written) => {
+            Intent::Load(scenario, written) => {
                 store.written = written;
                 store.compared.clear();
                 store.tally = Rc::default();
@@ -425,27 +425,27 @@ impl Store {
                 store.branches = Branches::of(scenario, seed);
                 store.begin();
             }
-            Action::Recall(branches, written) => {
+            Intent::Recall(branches, written) => {
                 store.branches = branches;
                 store.written = written;
             }
-            Action::GoTo(id, left) => {
+            Intent::GoTo(id, left) => {
                 store.branches.go_to(id, left);
                 store.notice = Some(format!("Back in “{}”.", store.name));
                 store.begin();
             }
-            Action::Rename(id, name) => store.branches.rename(id, &name),
-            Action::Remove(id) => {
+            Intent::Rename(id, name) => store.branches.rename(id, &name),
+            Intent::Remove(id) => {
                 store.branches.remove(id);
             }
-            Action::Compare(beside) => {
+            Intent::Compare(beside) => {
                 store.halt();
                 store.open = Open::Nothing;
                 store.beside = beside;
                 store.often = false;
             }
-            Action::Refuse(why) => store.refused = Some(why),
-            Action::Accept => store.refused = None,
+            Intent::Refuse(why) => store.refused = Some(why),
+            Intent::Accept => store.refused = None,
         }
         store
     }
@@ -469,7 +469,7 @@ impl Store {
 }
 
 /// `store.scenario` and `store.seed` are those of the current run's branch, so there is no second copy.
-impl Deref for Store {
+impl Deref for PageState {
     type Target = Branch;
 
     fn deref(&self) -> &Branch {
@@ -490,16 +490,16 @@ mod tests {
 
     use super::*;
     use crate::edits::untold;
-    use crate::shipped;
+    use crate::tests::shipped;
 
-    fn open() -> Store {
+    fn open() -> PageState {
         let scenario = shipped::one("double-transfer");
         let seed = scenario.seed;
-        Store::open(scenario, seed, "".into())
+        PageState::open(scenario, seed, "".into())
     }
 
-    fn replace(seed: u64, goes_on: bool) -> Action {
-        Action::Replace {
+    fn replace(seed: u64, goes_on: bool) -> Intent {
+        Intent::Replace {
             new: NewRun {
                 scenario: shipped::one("double-transfer"),
                 seed,
@@ -515,8 +515,8 @@ mod tests {
     #[test]
     fn whatever_the_visitor_does_gives_the_store_another_revision() {
         let store = open();
-        assert_eq!(store.after(Action::Accept).revision, store.revision + 1);
-        let played = store.after(Action::Play(None));
+        assert_eq!(store.after(Intent::Accept).revision, store.revision + 1);
+        let played = store.after(Intent::Play(None));
         assert_eq!(played.played, played.revision);
     }
 
@@ -528,7 +528,7 @@ mod tests {
         assert_eq!(store.notice.as_deref(), Some("New."));
         let parent = store.branches.parent().unwrap();
         assert_eq!((parent.seed, parent.cursor), (before.seed, SimTime(5)));
-        let back = store.after(Action::GoTo(parent.id, SimTime(9)));
+        let back = store.after(Intent::GoTo(parent.id, SimTime(9)));
         assert_eq!(back.seed, before.seed);
         assert!(Arc::ptr_eq(&back.scenario, &before.scenario));
         assert_eq!(
@@ -539,7 +539,7 @@ mod tests {
 
     #[test]
     fn time_goes_on_running_only_in_a_run_that_goes_on_from_the_same_moment() {
-        let playing = open().after(Action::Play(None));
+        let playing = open().after(Intent::Play(None));
         assert!(playing.after(replace(8, true)).playing);
         assert!(!playing.after(replace(8, false)).playing);
         assert!(!open().after(replace(8, true)).playing);
@@ -547,48 +547,48 @@ mod tests {
 
     #[test]
     fn whoever_pauses_at_a_sentence_stays_there() {
-        let told = open().after(Action::Stop(Stopped::Told));
-        assert_eq!(told.after(Action::Pause).stopped, None);
-        let broken = open().after(Action::Stop(Stopped::Violation));
-        assert_eq!(broken.after(Action::Pause).stopped, broken.stopped);
+        let told = open().after(Intent::Stop(Stopped::Told));
+        assert_eq!(told.after(Intent::Pause).stopped, None);
+        let broken = open().after(Intent::Stop(Stopped::Violation));
+        assert_eq!(broken.after(Intent::Pause).stopped, broken.stopped);
     }
 
     #[test]
     fn a_refusal_and_a_lit_violation_end_with_the_run_that_they_are_about() {
-        let store = open().after(Action::Refuse("No.".to_owned()));
-        let store = store.after(Action::Focus(Some(1))).after(replace(8, true));
+        let store = open().after(Intent::Refuse("No.".to_owned()));
+        let store = store.after(Intent::Focus(Some(1))).after(replace(8, true));
         assert_eq!((store.refused.clone(), store.focus), (None, None));
     }
 
     #[test]
     fn time_waits_while_something_is_open_and_playing_closes_it() {
-        let store = open().after(Action::Play(None));
-        assert!(store.after(Action::Show(Open::Nothing)).playing);
-        let store = store.after(Action::Show(Open::Keys));
+        let store = open().after(Intent::Play(None));
+        assert!(store.after(Intent::Show(Open::Nothing)).playing);
+        let store = store.after(Intent::Show(Open::Keys));
         assert!(!store.playing);
-        assert_eq!(store.after(Action::Play(None)).open, Open::Nothing);
+        assert_eq!(store.after(Intent::Play(None)).open, Open::Nothing);
     }
 
     #[test]
     fn once_the_visitor_has_stopped_time_it_is_not_the_limit_that_holds_it() {
         let limit = SimTime(5);
-        let playing = open().after(Action::Play(Some(limit)));
-        let there = playing.after(Action::Stop(Stopped::There));
-        let nothing = there.after(Action::Show(Open::Nothing));
+        let playing = open().after(Intent::Play(Some(limit)));
+        let there = playing.after(Intent::Stop(Stopped::There));
+        let nothing = there.after(Intent::Show(Open::Nothing));
         for store in [&playing, &there, &nothing] {
             assert!(store.is_limited_by(limit) && !store.is_limited_by(SimTime(6)));
         }
         for store in [playing, there] {
             for stops in [
-                Action::Show(Open::Keys),
-                Action::Pause,
-                Action::Lecture(true),
-                Action::Often(true),
-                Action::Compare(Some(Beside::Nothing)),
+                Intent::Show(Open::Keys),
+                Intent::Pause,
+                Intent::Lecture(true),
+                Intent::Often(true),
+                Intent::Compare(Some(Beside::Nothing)),
             ] {
                 let stopped = store.after(stops);
                 assert!(!stopped.is_limited_by(limit));
-                let closed = stopped.after(Action::Show(Open::Nothing));
+                let closed = stopped.after(Intent::Show(Open::Nothing));
                 assert!(!closed.is_limited_by(limit));
             }
         }
@@ -607,9 +607,9 @@ mod tests {
     fn another_story_has_no_branches_to_go_back_to() {
         let store = open()
             .after(replace(8, false))
-            .after(Action::Compare(Some(Beside::Nothing)));
+            .after(Intent::Compare(Some(Beside::Nothing)));
         let other = shipped::one("split-brain");
-        let store = store.after(Action::Load(other.clone(), "".into()));
+        let store = store.after(Intent::Load(other.clone(), "".into()));
         assert_eq!((store.seed, store.branches.count()), (other.seed, 1));
         assert!(store.beside.is_none());
     }
@@ -619,13 +619,13 @@ mod tests {
         let scenario = shipped::one("double-transfer");
         // With a line more than a program would write.
         let written = scenario.to_text() + "\n\n";
-        let store = Store::open(scenario.clone(), 1, written.as_str().into());
+        let store = PageState::open(scenario.clone(), 1, written.as_str().into());
         assert_eq!(store.text(), written);
         // An address has it on one line.
         let address = scenario.document.to_string();
-        let linked = Store::open(scenario.clone(), 1, address.as_str().into());
+        let linked = PageState::open(scenario.clone(), 1, address.as_str().into());
         assert_eq!(linked.text(), scenario.to_text());
-        let open = |scenario| Store::open(Arc::new(scenario), 1, written.as_str().into());
+        let open = |scenario| PageState::open(Arc::new(scenario), 1, written.as_str().into());
         let own = open(scenario.with("/title", json!("Another")).unwrap());
         assert_eq!(own.text(), own.scenario.to_text());
         // Whoever turns a knob and copies the text has the whole story.

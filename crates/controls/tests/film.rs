@@ -8,12 +8,12 @@ use std::fmt::Write;
 use std::path::Path;
 use std::sync::Arc;
 
-use controls::lamps::ALWAYS;
-use controls::playground::{self, Dial, Mode, START, Setup};
-use controls::violations::most_telling;
+use controls::playback::lamps::ALWAYS;
+use controls::playback::violations::most_telling;
+use controls::playground::{self, Mode, Parameter, START, Setup};
 use replication::run;
 use replication::scenario::Scenario;
-use scene::film::{Film, film};
+use scene::export::film::{Film, film};
 
 /// The size of the stage on a desk with a window of 1440 by 900, and on a phone with one of 390 by 844.
 const SIZES: [(&str, (f64, f64)); 2] = [("on-desk", (1440.0, 591.0)), ("on-phone", (390.0, 420.0))];
@@ -83,7 +83,7 @@ fn toolbar(setup: Setup) -> String {
         );
     }
     out += "</div>\n<div class=\"dials\">\n";
-    for dial in Dial::ALL {
+    for dial in Parameter::ALL {
         let ([first, now, last], written) = (setup.places(dial), setup.written(dial));
         let name = dial.name();
         let _ = writeln!(

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use replication::history::{History, Values};
-use replication::ids::{KeyId, KeySet, OpId, WriteId};
+use replication::primitives::ids::{KeyId, KeySet, OpId, WriteId};
 use replication::scenario::Scenario;
 use replication::trace::{Action, Kind, Outcome, Record};
 use serde_json::Value as Json;

@@ -20,7 +20,7 @@ mod trace;
 
 pub use log::{LINES, Log, log};
 use replication::history::{History, history};
-use replication::ids::KeyId;
+use replication::primitives::ids::KeyId;
 use replication::run::Run;
 use replication::scenario::Names;
 

@@ -1,6 +1,6 @@
 //! The columns of a row: those of a table, and the fields of a line of JSON.
 
-use replication::ids::Place;
+use replication::primitives::ids::Place;
 use serde_json::Value as Json;
 
 /// Makes [`Row`] and its list of columns from one list of names.

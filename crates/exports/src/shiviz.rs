@@ -3,7 +3,7 @@
 //! ShiViz reads the first line as the regular expression for an event, and the second as the one that separates runs.
 //! The second is empty here, because there is only one run.
 
-use replication::ids::Place;
+use replication::primitives::ids::Place;
 use replication::run::Run;
 use replication::scenario::Names;
 use serde_json::json;

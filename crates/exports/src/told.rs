@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use replication::ids::{
+use replication::primitives::ids::{
     Change, Held, ItemSet, NodeId, OpId, PartitionId, Place, Places, Position, Value, Version,
     WriteId,
 };
-use replication::promise::words::call;
+use replication::promise::explain::words::call;
 use replication::run::Run;
 use replication::scenario::Names;
 use replication::trace::{Action, Carries, Kept, Kind, Outcome, Record, Seq};

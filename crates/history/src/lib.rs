@@ -84,43 +84,27 @@
 
 #![forbid(unsafe_code)]
 
-mod alike;
-mod causal;
-mod chosen;
-mod direction;
-mod evidence;
-mod graph;
+mod bidi;
+mod check;
+mod compat;
 mod json;
-#[cfg(test)]
-mod large;
-mod linearizable;
-mod lists;
-mod merged;
-mod parts;
-mod picture;
-mod possible;
-#[cfg(test)]
-mod proofs;
+mod proof;
 mod read;
 mod report;
-mod rounded;
-mod sequential;
-mod sessions;
-mod shorter;
 #[cfg(test)]
-mod testing;
-mod touching;
-mod transactions;
+mod tests;
+mod warnings;
 
-pub use alike::alike;
-pub use direction::turns;
+pub use bidi::has_rtl;
+pub use compat::*;
 pub use json::{Decimal, Scalar};
-pub use picture::{Bar, Picture, cut, picture, short_picture};
+pub use proof::picture::{Bar, Picture, cut, picture, short_picture};
 pub use read::{
-    FILE_BYTES_MAX, KEYS_MAX, LINES_MAX, NoText, SESSIONS_MAX, Trouble, Unused, lines, no_text,
+    FILE_BYTES_MAX, KEYS_MAX, LINES_MAX, NoText, ParseError, SESSIONS_MAX, Unused, lines, no_text,
     read, read_owned,
 };
 pub use report::{Budget, PROMISES, Report, Verdict, judge, judge_one_primary};
+pub use warnings::confusables::alike;
 
 /// A session, by its place in [`History::sessions`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,8 +3,8 @@
 //! A message is lost if its link is cut when it is sent. A message that is already on the wire still arrives,
 //! unless somebody drops it.
 
-use crate::ground::ids::{ClientId, NodeId, Place, Places};
-use crate::ground::ordered::Ordered;
+use crate::primitives::ids::{ClientId, NodeId, Place, Places};
+use crate::primitives::ordered::Ordered;
 use crate::trace::Kind;
 use crate::view::LinkView;
 

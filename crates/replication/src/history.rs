@@ -17,8 +17,8 @@
 
 use serde_json::{Map, Value as Json, json};
 
-use crate::ground::ids::{Change, Held, KeyId, KeySet, OpId, Value, Version, WriteId, covers};
-use crate::ground::ordered::{Ordered, sort_by_key};
+use crate::primitives::ids::{Change, Held, KeyId, KeySet, OpId, Value, Version, WriteId, covers};
+use crate::primitives::ordered::{Ordered, sort_by_key};
 use crate::scenario::{Names, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record};
 
@@ -317,7 +317,7 @@ impl Write {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ground::time::SimTime;
+    use crate::primitives::time::SimTime;
     use crate::run;
     use std::sync::Arc;
 

@@ -20,13 +20,14 @@
 
 #![forbid(unsafe_code)]
 
+mod compat;
 pub mod engine;
 pub mod explore;
 pub mod faults;
 pub mod fixes;
-pub mod ground;
 pub mod history;
 pub mod measure;
+pub mod primitives;
 pub mod promise;
 pub mod protocol;
 pub mod run;
@@ -35,5 +36,4 @@ pub mod survey;
 pub mod trace;
 pub mod view;
 
-// Released versions have these paths, so they must stay.
-pub use ground::{ids, ordered};
+pub use compat::root::*;

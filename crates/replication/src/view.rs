@@ -2,10 +2,10 @@
 
 use serde::Serialize;
 
-use crate::ground::ids::{
+use crate::primitives::ids::{
     ClientId, Held, KeyId, NodeId, OpId, PartitionId, Place, Position, Value, WriteId,
 };
-use crate::ground::time::SimTime;
+use crate::primitives::time::SimTime;
 
 /// Why a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
-use replication::ids::Value;
 use replication::measure::{Metrics, measure};
+use replication::primitives::ids::Value;
+use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State, Verdict};
 use replication::run;
 use replication::scenario::Scenario;

@@ -4,8 +4,8 @@
 use std::fmt::Write;
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
 use replication::measure::{Metrics, measure_run};
+use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
-use replication::ids::{ClientId, NodeId, Place};
+use replication::primitives::ids::{ClientId, NodeId, Place};
+use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::thread;
 
-use replication::fixes::{Finding, SEEDS, Search, Tried, sample, trial};
+use replication::fixes::{Finding, FixSearch, SEEDS, Tried, sample, trial};
 use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
@@ -13,7 +13,7 @@ use serde_json::{Value as Json, json};
 /// These are far from the seeds that a search tries.
 const OTHER_SEEDS: u64 = 1_000_000;
 
-fn to_its_end(search: &mut Search) {
+fn to_its_end(search: &mut FixSearch) {
     while let Some(task) = search.next_task() {
         search.take(task.run());
     }
@@ -29,7 +29,7 @@ fn holds(tried: &Tried) -> bool {
 fn hold_to_it(name: &str, scenario: &Arc<Scenario>, seeds: u64) -> (usize, Vec<String>) {
     let before = trial(scenario, scenario.seed);
     let is_broken = |promise: &Promise| before.of(*promise).state == State::Broken;
-    let mut search = Search::new(scenario, scenario.seed, Promise::ReadYourWrites);
+    let mut search = FixSearch::new(scenario, scenario.seed, Promise::ReadYourWrites);
     let (mut held, mut failures) = (0, Vec::new());
     let mut retold: Vec<(Vec<(String, Json)>, Vec<_>)> = Vec::new();
     for promise in Promise::ALL.into_iter().filter(is_broken) {
@@ -210,11 +210,11 @@ fn token_over_a_failover(script: &Json) -> Arc<Scenario> {
 }
 
 /// The search for the first seed that breaks "read your writes".
-fn search_from_the_first_broken(scenario: &Arc<Scenario>) -> Search {
+fn search_from_the_first_broken(scenario: &Arc<Scenario>) -> FixSearch {
     let promise = Promise::ReadYourWrites;
     let is_broken = |seed: &u64| sample(scenario, *seed..seed + 1).broken(promise) > 0;
     let seed = (0..SEEDS as u64).find(is_broken);
-    let mut search = Search::new(scenario, seed.expect("some seed breaks it"), promise);
+    let mut search = FixSearch::new(scenario, seed.expect("some seed breaks it"), promise);
     to_its_end(&mut search);
     search
 }
@@ -288,7 +288,7 @@ fn a_large_run_is_tried_on_few_seeds_and_gets_no_tick() {
     ];
     let scenario = Arc::new(scenario.with_all(changes).expect("valid"));
     let promise = Promise::ReadYourWrites;
-    let mut search = Search::new(&scenario, 1, promise);
+    let mut search = FixSearch::new(&scenario, 1, promise);
     let mut runs = 0;
     while let Some(task) = search.next_task() {
         runs += task.seeds.max(1);
@@ -306,21 +306,21 @@ fn a_large_run_is_tried_on_few_seeds_and_gets_no_tick() {
 }
 
 /// A story from an incident, and the whole search for one of its promises.
-fn incident(text: &str, changes: &[(&str, Json)], promise: Promise) -> (Arc<Scenario>, Search) {
+fn incident(text: &str, changes: &[(&str, Json)], promise: Promise) -> (Arc<Scenario>, FixSearch) {
     let scenario = Scenario::from_bytes(text.as_bytes()).expect("valid");
     let scenario = Arc::new(scenario.with_all(changes.to_vec()).expect("valid"));
-    let mut search = Search::new(&scenario, scenario.seed, promise);
+    let mut search = FixSearch::new(&scenario, scenario.seed, promise);
     to_its_end(&mut search);
     (scenario, search)
 }
 
-fn the<'a>(search: &'a Search, id: &str) -> Tried<'a> {
+fn the<'a>(search: &'a FixSearch, id: &str) -> Tried<'a> {
     let mut all = search.tried().into_iter();
     all.find(|tried| tried.fix.id == id).expect(id)
 }
 
 /// Checks that a fix is called luck, and that the timing that the search names does break the promise.
-fn lucky(scenario: &Scenario, search: &Search, id: &str) -> String {
+fn lucky(scenario: &Scenario, search: &FixSearch, id: &str) -> String {
     let tried = the(search, id);
     assert_eq!(tried.finding, Finding::Luck, "{id}");
     let (timing, seed) = search.other_timing(tried.number).expect(id);
@@ -436,6 +436,6 @@ fn what_the_real_system_does_not_have_is_marked_and_comes_later() {
         assert_eq!(not_in.as_deref(), Some("SQL Server"), "{id}");
     }
     let own = shipped(&folder().join("double-transfer.json"));
-    let search = Search::new(&own, own.seed, Promise::ReadYourWrites);
+    let search = FixSearch::new(&own, own.seed, Promise::ReadYourWrites);
     assert!((0..search.of()).all(|number| search.not_in(number).is_none()));
 }

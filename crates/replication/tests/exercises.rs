@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replication::fixes::{Attempt, Outcome, Refutation, sample, trial};
+use replication::fixes::{Attempt, AttemptOutcome, Refutation, sample, trial};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
@@ -41,7 +41,7 @@ fn quorums_that_only_touch_are_refused_with_a_run_that_shows_it() {
     let seed = touching.example().expect("a run");
     assert!(sample(&scenario, seed..seed + 1).stale_reads().0 > 0);
     let right = attempt(&changed(LOWEST_R, &[("/protocol/r", json!(4))]));
-    assert_eq!(right.outcome(), Some(Outcome::Reached));
+    assert_eq!(right.outcome(), Some(AttemptOutcome::Reached));
 }
 
 /// Without jitter no run can show that a quorum is too small.
@@ -70,9 +70,9 @@ fn only_the_lowest_r_that_overlaps_solves_it() {
             ];
             let outcome = attempt(&changed(LOWEST_R, &changes)).outcome();
             let is_right = match outcome {
-                Some(Outcome::Stale { .. } | Outcome::Broken { .. }) => w + r <= n,
-                Some(Outcome::Reached) => w + r == n + 1,
-                Some(Outcome::CouldBeLower(_)) => w + r > n + 1,
+                Some(AttemptOutcome::Stale { .. } | AttemptOutcome::Broken { .. }) => w + r <= n,
+                Some(AttemptOutcome::Reached) => w + r == n + 1,
+                Some(AttemptOutcome::CouldBeLower(_)) => w + r > n + 1,
                 _ => false,
             };
             assert!(is_right, "N = {n}, W = {w}, R = {r}: {outcome:?}");
@@ -118,7 +118,7 @@ fn more_jitter_finds_a_rare_failure_but_counts_only_if_the_answer_survives_it() 
     );
     assert_eq!(lucky.example(), None);
     let waiting = reading_after(1_200, json!({ "/clients/0/does/2/wait_ms": 1_200 }));
-    assert_eq!(attempt(&waiting).outcome(), Some(Outcome::Reached));
+    assert_eq!(attempt(&waiting).outcome(), Some(AttemptOutcome::Reached));
 }
 
 #[test]
@@ -128,7 +128,10 @@ fn reads_that_get_no_answer_are_not_fresh() {
         ("/script", json!([{ "at_ms": 0, "crash": "A" }])),
     ];
     let outcome = attempt(&changed(LOWEST_R, &changes)).outcome();
-    assert!(matches!(outcome, Some(Outcome::Untested(_))), "{outcome:?}");
+    assert!(
+        matches!(outcome, Some(AttemptOutcome::Untested(_))),
+        "{outcome:?}"
+    );
 }
 
 #[test]
@@ -141,10 +144,13 @@ fn if_some_stale_reads_are_allowed_their_average_counts() {
     let (stale, _) = sample(&with(0), 0..2_000).stale_reads();
     let in_ten = stale.div_ceil(200);
     assert!(in_ten > 1, "{stale}");
-    assert_eq!(attempt(&with(in_ten)).outcome(), Some(Outcome::Reached));
+    assert_eq!(
+        attempt(&with(in_ten)).outcome(),
+        Some(AttemptOutcome::Reached)
+    );
     let outcome = attempt(&with(in_ten - 1)).outcome();
     assert!(
-        matches!(outcome, Some(Outcome::Stale { .. })),
+        matches!(outcome, Some(AttemptOutcome::Stale { .. })),
         "{outcome:?}"
     );
 }

@@ -3,11 +3,12 @@
 
 use std::sync::{Arc, OnceLock};
 
-use replication::engine::time::SimTime;
 use replication::fixes::{
-    Comparison, Effect, Fix, Trial, candidates, candidates_in, compare, trial, variant_to, variants,
+    Comparison, Fix, FixEffect, Trial, candidates, candidates_in, compare, trial, variant_to,
+    variants,
 };
 use replication::measure::measure;
+use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State};
 use replication::run;
 use replication::scenario::Scenario;
@@ -211,7 +212,7 @@ fn reads_from_the_leader_keep_the_double_transfer_from_happening() {
     assert_eq!(before.of(Promise::ReadYourWrites).state, State::Broken);
     assert_eq!(before.truth[0].values, ["-20"]);
     let (comparison, after) = tried(&scenario, Promise::ReadYourWrites, "leader_reads");
-    assert_eq!(comparison.effect, Effect::Kept);
+    assert_eq!(comparison.effect, FixEffect::Kept);
     assert_eq!(comparison.verdict, "kept (checked once)");
     assert_eq!(after.truth[0].values, ["40"]);
     assert_eq!(
@@ -228,7 +229,7 @@ fn reads_from_the_leader_keep_the_double_transfer_from_happening() {
 fn a_majority_does_not_help_who_reads_next_door() {
     let scenario = shipped("nearest-replica");
     let (comparison, _) = tried(&scenario, Promise::ReadYourWrites, "quorum");
-    assert_eq!(comparison.effect, Effect::Broken, "{comparison:?}");
+    assert_eq!(comparison.effect, FixEffect::Broken, "{comparison:?}");
     assert_eq!(comparison.verdict, "still broken (1 of 3 times)");
     let slower = |phrase: &String| phrase.starts_with("half of the writes took up to 162 ms");
     assert!(comparison.price.iter().any(slower), "{comparison:?}");
@@ -241,7 +242,7 @@ fn a_key_makes_no_read_fresher_and_the_money_right() {
     let scenario = shipped("double-transfer");
     for promise in [Promise::ReadYourWrites, Promise::Linearizable] {
         let (comparison, after) = tried(&scenario, promise, "idempotency_key");
-        assert_eq!(comparison.effect, Effect::Broken);
+        assert_eq!(comparison.effect, FixEffect::Broken);
         assert_eq!(
             comparison.truth,
             ["In the end, balance is 40. Without the change, it is -20."]
@@ -312,7 +313,7 @@ fn what_nothing_tests_any_more_is_not_kept() {
     let dead = dead.with("/reads/policy", json!("leader")).expect("valid");
     let after = trial(&Arc::new(dead), scenario.seed);
     let comparison = compare(&before, &after, Promise::ReadYourWrites);
-    assert_eq!(comparison.effect, Effect::Untested, "{comparison:?}");
+    assert_eq!(comparison.effect, FixEffect::Untested, "{comparison:?}");
     assert!(
         comparison.verdict.starts_with("no longer tested: "),
         "{comparison:?}"
@@ -341,7 +342,7 @@ fn the_words_say_what_the_trials_gave() {
             12,
             3,
             State::Kept,
-            Effect::Broken,
+            FixEffect::Broken,
             "still broken (3 of 12 times)",
         ),
         (
@@ -349,7 +350,7 @@ fn the_words_say_what_the_trials_gave() {
             2,
             2,
             State::Broken,
-            Effect::Broken,
+            FixEffect::Broken,
             "still broken (2 of 2 times), and now “Acknowledged writes survive” is broken",
         ),
         (
@@ -357,7 +358,7 @@ fn the_words_say_what_the_trials_gave() {
             14,
             0,
             State::Kept,
-            Effect::Kept,
+            FixEffect::Kept,
             "kept (checked 14 times)",
         ),
         (
@@ -365,7 +366,7 @@ fn the_words_say_what_the_trials_gave() {
             1,
             0,
             State::Broken,
-            Effect::KeptBut,
+            FixEffect::KeptBut,
             "kept (checked once), but now “Acknowledged writes survive” is broken",
         ),
         (
@@ -373,7 +374,7 @@ fn the_words_say_what_the_trials_gave() {
             2,
             0,
             State::AtRisk,
-            Effect::Kept,
+            FixEffect::Kept,
             "kept (checked 2 times; one more crash could break it)",
         ),
         (
@@ -381,7 +382,7 @@ fn the_words_say_what_the_trials_gave() {
             0,
             0,
             State::Kept,
-            Effect::Untested,
+            FixEffect::Untested,
             "no longer tested: nothing that happens in the run tests it",
         ),
     ] {

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
 use replication::fixes::Trial;
 use replication::history::history;
+use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State};
 use replication::run;
 use replication::scenario::Scenario;

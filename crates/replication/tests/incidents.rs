@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State};
 use replication::run;
 use replication::scenario::Scenario;

@@ -12,8 +12,8 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
-use replication::ids::{Held, NodeId, Place, Places, Position, Version, WriteId};
+use replication::primitives::ids::{Held, NodeId, Place, Places, Position, Version, WriteId};
+use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::{self, LogView, Run};
 use replication::scenario::{Names, Scenario};

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
 use replication::measure::{Metrics, measure};
+use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::{Kind, Record};

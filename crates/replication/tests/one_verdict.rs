@@ -6,7 +6,7 @@ mod judges;
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::Scenario;
 

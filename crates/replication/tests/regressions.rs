@@ -5,10 +5,10 @@
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
-use replication::ids::KeyId;
+use replication::primitives::ids::KeyId;
+use replication::primitives::time::SimTime;
 use replication::promise::State;
-use replication::promise::linearizable::{Judgement, linearizable};
+use replication::promise::monitors::linearizable::{Judgement, linearizable};
 use replication::run::{self, End};
 use replication::scenario::Scenario;
 

@@ -14,7 +14,7 @@ mod replication_8ed88b4;
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::run::{self, ENGINE};
 use replication::scenario::Scenario;
 use replication::survey::{Asked, Survey};

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};
-use replication::engine::session::Session;
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::protocol::Replica;
 use replication::protocol::leaderless::Leaderless;
 use replication::protocol::multi_leader::MultiLeader;
 use replication::protocol::single_leader::SingleLeader;
+use replication::run::session::Session;
 use replication::run::{self, Run};
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::trace::first_divergence;

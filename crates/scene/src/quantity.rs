@@ -1,8 +1,8 @@
 //! Times, numbers and lists in words, in the same form as in the sentences about broken promises.
 
-use replication::promise::words::span;
+use replication::promise::explain::words::span;
 
-pub use replication::promise::words::listed;
+pub use replication::promise::explain::words::listed;
 
 /// A moment, as the time since the start of the run: "330 ms", "1.842 s".
 pub fn moment(us: u64) -> String {

@@ -1,6 +1,6 @@
 //! Questions about a single record: which message was sent, and whether people need to know about it.
 
-use replication::ids::Place;
+use replication::primitives::ids::Place;
 use replication::trace::{Carries, Kind, MessageKind, Outcome, Record};
 
 /// A message that has been sent.

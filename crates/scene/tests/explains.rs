@@ -4,9 +4,9 @@ mod common;
 
 use common::reading::{can_be_read, has, having, texts};
 use common::{Watched, shipped};
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::promise::Promise;
-use scene::geometry::Rect;
+use scene::picture::geometry::Rect;
 use scene::stage::{Actor, Stage, for_exam};
 use scene::{Form, draws_proxy, stage};
 

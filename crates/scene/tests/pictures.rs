@@ -8,7 +8,7 @@ use common::{
     CERTIFIED, FAILOVER, MANAGED, QUORUM, SENTINELS, SLOPPY, STALE_READ, TWO_LEADERS, Watched,
 };
 use expect_test::{ExpectFile, expect_file};
-use scene::space_time::{Axis, Window};
+use scene::diagram::{Axis, Window};
 use scene::{flights, marks, space_time, stage, svg};
 
 fn picture(json: &str, ms: u64, (width, height): (f64, f64), expect: ExpectFile) {
@@ -145,5 +145,5 @@ fn a_diagram() {
     let focus = run.violations().last();
     let axis = Axis::even(Window::new(800_000, 1_800_000));
     let diagram = space_time(run, &watched.index, (840.0, 250.0), &axis, focus);
-    expect_file!["snapshots/diagram.svg"].assert_eq(&svg::diagram(&diagram));
+    expect_file!["snapshots/diagram.svg"].assert_eq(&scene::export::svg::diagram(&diagram));
 }

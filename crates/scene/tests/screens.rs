@@ -4,7 +4,7 @@ mod common;
 
 use common::{Watched, shipped};
 use expect_test::expect;
-use scene::screens::Thing;
+use scene::stage::screens::Thing;
 use scene::what_they_see;
 
 #[test]

@@ -4,11 +4,11 @@ mod common;
 
 use common::{FAILOVER, MANAGED, STALE_READ, Watched, busy, shipped};
 use replication::trace::{Kind, MessageKind, Record};
-use scene::geometry::Point;
-use scene::space_time::{
-    Axis, LINES_MAX, Plight, THINGS_MAX, What, Window, around_cursor, busy as busy_moments, light,
-    run_us, told,
+use scene::diagram::{
+    Axis, FaultInterval, LINES_MAX, THINGS_MAX, What, Window, around_cursor, busy as busy_moments,
+    light, run_us, told,
 };
+use scene::picture::geometry::Point;
 use scene::{Diagram, space_time};
 
 fn diagram(watched: &Watched, axis: &Axis) -> Diagram {
@@ -43,7 +43,7 @@ fn everything_keeps_within_the_plot_and_its_limit() {
             }
             for band in &diagram.bands {
                 // A problem of the whole network is shown above the lanes.
-                let above = band.plight == Plight::Lossy;
+                let above = band.plight == FaultInterval::Lossy;
                 assert_eq!(band.rect.bottom() <= diagram.plot.y, above, "{band:?}");
                 assert!(plot.x <= band.rect.x && band.rect.right() <= plot.right());
             }
@@ -60,9 +60,9 @@ fn a_cut_a_pause_and_a_crash_are_bands_that_say_what_they_are() {
     let axis = Axis::even(Window::new(800_000, 3_000_000));
     let diagram = diagram(&watched, &axis);
     for (plight, label) in [
-        (Plight::CutOff, "cut off"),
-        (Plight::Paused, "paused"),
-        (Plight::Down, "down"),
+        (FaultInterval::CutOff, "cut off"),
+        (FaultInterval::Paused, "paused"),
+        (FaultInterval::Down, "down"),
     ] {
         let band = diagram.bands.iter().find(|band| band.plight == plight);
         let band = band.unwrap_or_else(|| panic!("no band for {label}"));
@@ -83,7 +83,7 @@ fn loss_is_a_strip_over_all_lanes_while_it_lasts() {
     let [band] = &diagram.bands[..] else {
         panic!("{:?}", diagram.bands);
     };
-    assert_eq!((band.plight, band.at_us), (Plight::Lossy, 500_000));
+    assert_eq!((band.plight, band.at_us), (FaultInterval::Lossy, 500_000));
     assert_eq!(band.label.1, "5 % of all messages are lost");
     assert!((band.rect.right() - (diagram.plot.x + 0.9 * diagram.plot.w)).abs() < 0.1);
     assert!(band.rect.bottom() <= diagram.plot.y);
@@ -172,7 +172,7 @@ fn what_led_to_a_message_and_what_came_of_it_is_lit() {
     let axis = Axis::even(Window::new(0, 1_800_000));
     let diagram = diagram(&watched, &axis);
     // The client's request, the leader's message about it and the follower's acknowledgement are one chain.
-    let kind = |line: &scene::space_time::Slant| match run.records()[line.seq.index()].kind {
+    let kind = |line: &scene::diagram::Slant| match run.records()[line.seq.index()].kind {
         Kind::Sent { message, .. } => message,
         _ => unreachable!("lines are sendings"),
     };
@@ -291,12 +291,13 @@ fn no_label_runs_into_a_fold() {
         let axis = folded(&watched, Window::new(0, run_us(watched.run())));
         let diagram = diagram(&watched, &axis);
         let bands = diagram.bands.iter().filter(|band| !band.label.1.is_empty());
-        let bands = bands.filter(|band| band.plight != Plight::Lossy);
+        let bands = bands.filter(|band| band.plight != FaultInterval::Lossy);
         for band in bands {
             labels += 1;
             // No letter of this size is narrower than this.
             let end = band.label.0.x + 2.5 * band.label.1.chars().count() as f64;
-            let covers = |at: scene::geometry::Rect| band.label.0.x < at.right() && at.x < end;
+            let covers =
+                |at: scene::picture::geometry::Rect| band.label.0.x < at.right() && at.x < end;
             assert!(
                 !diagram.breaks.iter().any(|each| covers(each.rect)),
                 "{name}: {band:?}"

@@ -5,7 +5,7 @@ mod common;
 use common::reading::{can_be_read, has, having, texts};
 use common::{FAILOVER, QUORUM, STALE_READ, Watched, busy, interactions, shipped};
 use common::{MANAGED, SLOPPY, TWO_LEADERS};
-use scene::geometry::Rect;
+use scene::picture::geometry::Rect;
 use scene::stage::{Stage, for_exam};
 use scene::{SceneIndex, stage};
 

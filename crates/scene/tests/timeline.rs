@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind};

@@ -7,7 +7,7 @@ use common::{
     shipped,
 };
 use expect_test::{Expect, expect};
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::{Ack, ProtocolKind, ReadPolicy, Scenario};
 use replication::trace::Seq;

@@ -17,15 +17,13 @@ struct Order {
     /// Its modules from the ground up. A module may use itself and the rows before its own, but not its neighbours in
     /// the same row. `outer::inner` gives an inner module its own place.
     rows: &'static [&'static [&'static str]],
-    /// Re-exports in the other direction, as module and what it re-exports. Each needs a reason.
-    exceptions: &'static [(&'static str, &'static str)],
 }
 
 const ORDERS: &[Order] = &[
     Order {
         name: "replication",
         rows: &[
-            &["ground"],
+            &["primitives"],
             &["trace", "view", "scenario::types"],
             &["scenario", "faults"],
             // A monitor can't look into a replica, and no replica knows about the promises.
@@ -35,39 +33,18 @@ const ORDERS: &[Order] = &[
             &["measure", "history"],
             &["fixes", "survey", "explore"],
         ],
-        exceptions: &[
-            // `Session` was released as `engine::session::Session`.
-            ("engine", "run::session"),
-        ],
     },
     Order {
         name: "scene",
         rows: &[
-            &[
-                "quantity", "tone", "geometry", "records", "focus", "pace", "glossary",
-            ],
-            &["text", "layout", "glyphs", "trace_index", "fixes"],
-            &["shape", "index"],
-            &["moment"],
-            &["leaders", "values"],
-            &["copies"],
-            &["behind"],
-            &[
-                "places", "settings", "truth", "trip", "beats", "discards", "backups", "plain",
-            ],
-            &["stage", "events", "screens"],
-            &[
-                "messages",
-                "state",
-                "branches",
-                "timeline",
-                "wire",
-                "space_time",
-            ],
-            &["words", "twin", "svg", "charts", "often", "retold"],
-            &["compare", "film"],
+            &["picture", "quantity", "glossary", "records"],
+            &["layout"],
+            &["query"],
+            &["phrases"],
+            &["stage", "timeline", "diagram"],
+            &["messages", "charts", "survey"],
+            &["narration", "export"],
         ],
-        exceptions: &[],
     },
     Order {
         name: "exports",
@@ -76,36 +53,18 @@ const ORDERS: &[Order] = &[
             &["told"],
             &["trace", "csv", "shiviz", "edn", "log"],
         ],
-        exceptions: &[],
     },
     Order {
         name: "controls",
         rows: &[
-            &[
-                "commands",
-                "doubts",
-                "files",
-                "fixes",
-                "host",
-                "isolated",
-                "judged",
-                "limits",
-                "outside",
-                "playback",
-                "reel",
-                "requests",
-                "reshape",
-                "violations",
-                "words",
-            ],
-            &["editing", "lamps", "one_click", "playground", "watched"],
-            &["presets", "store", "stretch"],
-            &["knobs", "marks", "telling"],
-            &["edits", "exercise", "explore", "help", "offers", "plan"],
-            &["address"],
-            &["often", "runs"],
+            &["playback", "editing", "judged", "worker_api"],
+            &["playground", "knobs"],
+            &["store"],
+            &["texts", "searches"],
+            &["edits"],
+            &["links"],
+            &["survey", "storage"],
         ],
-        exceptions: &[],
     },
 ];
 
@@ -141,9 +100,11 @@ fn breaches_of(order: &Order, sources: &Sources) -> Vec<String> {
             ));
         }
     }
-    let mut needed = BTreeSet::new();
-    // The crate's root only declares modules and re-exports them.
-    for used in sources.uses.iter().filter(|used| !used.by.is_empty()) {
+    // The crate's root and `compat` only re-export.
+    let counts = |used: &&Use| {
+        !used.by.is_empty() && !is_within(&used.by, "compat") && !is_within(&used.path, "compat")
+    };
+    for used in sources.uses.iter().filter(counts) {
         let Use { file, line, .. } = used;
         let Some((user_row, user)) = place(order, &used.by) else {
             breaches.push(format!("{file}:{line}: {} is not in the order", used.by));
@@ -156,25 +117,10 @@ fn breaches_of(order: &Order, sources: &Sources) -> Vec<String> {
             ));
             continue;
         };
-        let exception = order.exceptions.iter().find(|(module, path)| {
-            used.is_reexport && *module == used.by && is_within(&used.path, path)
-        });
-        if name == user || row < user_row {
-            continue;
-        }
-        match exception {
-            Some(exception) => drop(needed.insert(exception)),
-            None => breaches.push(format!(
+        if name != user && row >= user_row {
+            breaches.push(format!(
                 "{file}:{line}: {user} may not use {name} (crate::{})",
                 used.path
-            )),
-        }
-    }
-    for exception in order.exceptions {
-        if !needed.contains(exception) {
-            let (module, path) = exception;
-            breaches.push(format!(
-                "lib.rs: {module} no longer re-exports {path}: remove the exception"
             ));
         }
     }
@@ -210,7 +156,6 @@ struct Use {
     by: String,
     /// Where it leads, from the crate's root.
     path: String,
-    is_reexport: bool,
 }
 
 /// The file and the module that are being read.
@@ -285,7 +230,6 @@ impl<'a> Sources<'a> {
                     let mut found = Vec::new();
                     let start = &tokens[tokens.len() - after.len() - 1..];
                     rest = read_path(start, &[], &mut found);
-                    let is_reexport = words == ["pub", "use"];
                     for (path, line) in found {
                         let path = from_root(&path, children, at.module);
                         self.uses.extend(path.map(|path| Use {
@@ -293,7 +237,6 @@ impl<'a> Sources<'a> {
                             line,
                             by: at.module.join("::"),
                             path,
-                            is_reexport,
                         }));
                     }
                 }
@@ -421,7 +364,6 @@ mod tests {
     const ORDER: Order = Order {
         name: "example",
         rows: &[&["ground"], &["stage::types"], &["stage", "words"]],
-        exceptions: &[("ground", "words::Word")],
     };
 
     // The files of a crate, each after a line `-- file`.
@@ -436,11 +378,14 @@ mod tests {
 
     const GOOD: &str = "\
 -- lib.rs
+mod compat;
 mod ground;
 mod stage;
 pub mod words;
 pub use ground::Number;
 -- ground.rs
+pub use crate::compat::Word;
+-- compat.rs
 pub use crate::words::Word;
 -- stage/mod.rs
 mod types;
@@ -526,18 +471,6 @@ use std::fmt;
             "ground.rs",
             "#[cfg(test)] use crate::words::{say, shout}; use crate::words::whisper;",
             "ground.rs:1: ground may not use words (crate::words::whisper)",
-        );
-    }
-
-    #[test]
-    fn an_exception_is_for_a_re_export_and_only_while_there_is_one() {
-        let private = GOOD.replace("pub use crate::words::Word;", "use crate::words::Word;");
-        assert_eq!(
-            breaches(&private),
-            [
-                "ground.rs:1: ground may not use words (crate::words::Word)",
-                "lib.rs: ground no longer re-exports words::Word: remove the exception",
-            ]
         );
     }
 

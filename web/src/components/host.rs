@@ -1,11 +1,11 @@
-//! The page around a figure: it hears what happens here, and can ask for things. [`controls::host`] knows the words.
+//! The page around a figure: it hears what happens here, and can ask for things. [`controls::links::host`] knows the words.
 
 use std::sync::Arc;
 
-use controls::address::Address;
-use controls::fixes::Job;
-use controls::host::{MAX, Told, Wish, error, read, resize};
-use controls::knobs::Change;
+use controls::knobs::KnobChange;
+use controls::links::address::Address;
+use controls::links::host::{HostRequest, HostState, MAX, error, read, resize};
+use controls::searches::fixes::Job;
 use gloo_timers::callback::Timeout;
 use js_sys::{JSON, Object};
 use replication::fixes::Attempt;
@@ -14,15 +14,15 @@ use wasm_bindgen::JsCast;
 use web_sys::MessageEvent;
 use yew::prelude::*;
 
-use crate::components::exercise::use_attempt;
-use crate::desk::{Desk, Turning, use_turns};
-use crate::fixes::Runner;
-use crate::links;
-use crate::listening::use_listener;
+use crate::app::context::{AppContext, Turning, use_turns};
+use crate::app::links;
+use crate::app::stories;
+use crate::components::panels::exercise::use_attempt;
 use crate::paint::picture;
 use crate::platform;
-use crate::stories;
-use crate::watching::use_height;
+use crate::platform::listeners::use_listener;
+use crate::platform::observers::use_height;
+use crate::workers::fixes::Runner;
 
 /// Nothing that one sees.
 #[component]
@@ -48,7 +48,7 @@ pub fn Host(props: &Turning) -> Html {
         };
         start.to_string()
     });
-    let told = use_mut_ref(Told::default);
+    let told = use_mut_ref(HostState::default);
     // Else what the address names is on its way.
     let is_ready = desk.store().revision > 0 || stories::is_opening();
     {
@@ -71,14 +71,14 @@ pub fn Host(props: &Turning) -> Html {
 }
 
 /// Does what a message asks for, or says why not.
-fn hear(desk: &Desk, attempt: &Runner<Attempt>, event: &Event) {
+fn hear(desk: &AppContext, attempt: &Runner<Attempt>, event: &Event) {
     if let Some(Err(why)) = heard(event).map(|wish| grant(desk, attempt, wish)) {
         say(&error(&why));
     }
 }
 
 /// What the page around this one asks for. Nobody else is listened to.
-fn heard(event: &Event) -> Option<Result<Wish, String>> {
+fn heard(event: &Event) -> Option<Result<HostRequest, String>> {
     let event = event.unchecked_ref::<MessageEvent>();
     let around = platform::around_the_page()?;
     if !Object::is(&event.source()?.into(), &around) {
@@ -88,24 +88,28 @@ fn heard(event: &Event) -> Option<Result<Wish, String>> {
     (text.len() <= MAX).then(|| read(&text))?
 }
 
-fn grant(desk: &Desk, attempt: &Runner<Attempt>, wish: Result<Wish, String>) -> Result<(), String> {
+fn grant(
+    desk: &AppContext,
+    attempt: &Runner<Attempt>,
+    wish: Result<HostRequest, String>,
+) -> Result<(), String> {
     match wish? {
-        Wish::Play => desk.play(),
-        Wish::Pause => desk.pause(),
-        Wish::Picture => {
+        HostRequest::Play => desk.play(),
+        HostRequest::Pause => desk.pause(),
+        HostRequest::Picture => {
             let desk = desk.clone();
             // By then the page shows what was asked for before.
             let drawn = move || match picture::draw(&desk, picture::RUN, true) {
-                Ok(svg) => say(&controls::host::picture(&svg)),
+                Ok(svg) => say(&controls::links::host::picture(&svg)),
                 Err(_) => say(&error("there is no picture of this page")),
             };
             Timeout::new(0, drawn).forget();
         }
-        Wish::Seek(at) => desk.wait_at(at),
-        Wish::SeekBroken => desk.next_violation(),
-        Wish::Set(changes) => return desk.try_change(&Change::Set(changes)),
-        Wish::Reset => stories::open_again(desk),
-        Wish::Run(seeds) => {
+        HostRequest::Seek(at) => desk.wait_at(at),
+        HostRequest::SeekBroken => desk.next_violation(),
+        HostRequest::Set(changes) => return desk.try_change(&KnobChange::Set(changes)),
+        HostRequest::Reset => stories::open_again(desk),
+        HostRequest::Run(seeds) => {
             let scenario = &desk.store().scenario;
             let work = Attempt::new(scenario, seeds);
             attempt.start(Job::new(scenario, 0, work));

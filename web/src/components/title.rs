@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::desk::OfDesk;
+use crate::app::context::OfDesk;
 use crate::pages::Page;
 use crate::platform;
 

@@ -3,7 +3,7 @@
 use scene::glossary::{TERMS, Term};
 use yew::prelude::*;
 
-use crate::components::words::Prose;
+use crate::components::dialogs::terms::Prose;
 use crate::pages::{Back, Page};
 
 /// The page.

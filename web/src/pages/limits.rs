@@ -1,6 +1,6 @@
 //! The page that says what the simulation leaves out.
 
-use controls::limits::{LIMITS, Limit};
+use controls::texts::limits::{LIMITS, Omission};
 use yew::prelude::*;
 
 use crate::pages::{Back, Page};
@@ -8,7 +8,7 @@ use crate::pages::{Back, Page};
 /// The page.
 #[component]
 pub fn Limits(props: &Back) -> Html {
-    let limit = |limit: &Limit| {
+    let limit = |limit: &Omission| {
         html! {
             <section class="limit">
                 <h4>{ limit.what }</h4>

@@ -8,18 +8,18 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
+use crate::app::context::{AppContext, OfDesk, use_desk};
+use crate::app::late::{self, Asked, Late, LateView, Later, Missing};
+use crate::app::recording::use_recording;
+use crate::app::store::{Open, PageState};
+use crate::app::stories;
 use crate::components::figure::Figure;
-use crate::components::fold::Fold;
 use crate::components::panels::toolbar::Toolbar;
-use crate::components::topbar::Topbar;
-use crate::desk::{Desk, OfDesk, use_desk};
-use crate::late::{self, Asked, Late, Later, Missing, View};
-use crate::listening::use_listener;
+use crate::components::panels::topbar::Topbar;
+use crate::components::widgets::fold::Fold;
 use crate::pages::Page;
 use crate::platform;
-use crate::recording::use_recording;
-use crate::store::{Open, Store};
-use crate::stories;
+use crate::platform::listeners::use_listener;
 
 /// How long the visitor has to stay somewhere before the address says it: Safari refuses more than a few changes a second.
 const FOLLOW_MS: u32 = 500;
@@ -30,10 +30,10 @@ pub fn Watch() -> Html {
     let desk = use_desk(|| {
         let scenario = Arc::new(playground::opening());
         let seed = scenario.seed;
-        Store {
+        PageState {
             flows: platform::is_chosen(platform::FLOW),
             explores: stories::is_small() || platform::is_chosen(platform::EXPLORE),
-            ..Store::open(scenario, seed, playground::OPENING.into())
+            ..PageState::open(scenario, seed, playground::OPENING.into())
         }
     });
     use_recording(&desk);
@@ -60,37 +60,37 @@ pub fn Watch() -> Html {
             <div>
                 if is_small { { head(&desk) } } else if !store.lecture { <Topbar desk={desk.clone()}/> }
                 if !is_small && !store.lecture && is_return && stories::is_return() {
-                    <nav class="return" aria-label="Next story"><Late desk={desk.clone()} view={View::Unseen}/></nav>
+                    <nav class="return" aria-label="Next story"><Late desk={desk.clone()} view={LateView::Unseen}/></nav>
                 }
                 <Missing/>
                 if let Some(why) = &store.refused {
                     <div class="error" role="alert">
                         <p>{ why }</p>
-                        <button type="button" onclick={desk.does(Desk::accept)}>{ "Close" }</button>
+                        <button type="button" onclick={desk.does(AppContext::accept)}>{ "Close" }</button>
                     </div>
                 }
             </div>
             if let Some(page) = beside {
-                <Asked key={page.name()} desk={desk.clone()} view={View::Page(page, back)}/>
+                <Asked key={page.name()} desk={desk.clone()} view={LateView::Page(page, back)}/>
             } else if store.beside.is_some() {
-                <Asked desk={desk.clone()} view={View::Compare}/>
+                <Asked desk={desk.clone()} view={LateView::Compare}/>
             } else if is_small {
                 <Small desk={desk.clone()}/>
             } else {
                 { whole(&desk, shows_fixes) }
             }
-            if store.open == Open::Document { <Asked desk={desk.clone()} view={View::Document}/> }
-            if store.open == Open::Keys { <Asked desk={desk.clone()} view={View::Keys}/> }
-            if store.open == Open::Share { <Asked desk={desk.clone()} view={View::Share}/> }
-            <Late desk={desk.clone()} view={View::TermCard}/>
-            <Late desk={desk.clone()} view={View::Flow}/>
-            if platform::is_framed() { <Asked desk={desk.clone()} view={View::Host}/> }
+            if store.open == Open::Document { <Asked desk={desk.clone()} view={LateView::Document}/> }
+            if store.open == Open::Keys { <Asked desk={desk.clone()} view={LateView::Keys}/> }
+            if store.open == Open::Share { <Asked desk={desk.clone()} view={LateView::Share}/> }
+            <Late desk={desk.clone()} view={LateView::TermCard}/>
+            <Late desk={desk.clone()} view={LateView::Flow}/>
+            if platform::is_framed() { <Asked desk={desk.clone()} view={LateView::Host}/> }
         </div>
     }
 }
 
 /// The run with the toolbar, and beside it what the visitor has asked for: all settings and results, or only the fixes.
-fn whole(desk: &Desk, shows_fixes: bool) -> Html {
+fn whole(desk: &AppContext, shows_fixes: bool) -> Html {
     let store = desk.store();
     let explores = (store.explores || store.often) && !store.lecture;
     let class = classes!(
@@ -103,17 +103,17 @@ fn whole(desk: &Desk, shows_fixes: bool) -> Html {
     let has_toolbar = !store.often && (!store.lecture || store.is_playground());
     html! {
         <main {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()}>
-            if store.lecture { <Asked desk={desk.clone()} view={View::Lecture}/> }
+            if store.lecture { <Asked desk={desk.clone()} view={LateView::Lecture}/> }
             if has_toolbar { <Toolbar desk={desk.clone()} has_more={!store.lecture}/> }
             if store.often {
-                <Asked desk={desk.clone()} view={View::Often}/>
+                <Asked desk={desk.clone()} view={LateView::Often}/>
             } else {
                 <Figure desk={desk.clone()}/>
-                if explores || shows_fixes { <Late desk={desk.clone()} view={View::Results}/> }
+                if explores || shows_fixes { <Late desk={desk.clone()} view={LateView::Results}/> }
             }
             if explores {
                 <div class="knobs" tabindex="-1">
-                    <Fold id="knobs" name="Settings" open={store.revision > 0}><Late desk={if store.often { desk.to_renew() } else { desk.clone() }} view={View::Knobs}/></Fold>
+                    <Fold id="knobs" name="Settings" open={store.revision > 0}><Late desk={if store.often { desk.to_renew() } else { desk.clone() }} view={LateView::Knobs}/></Fold>
                 </div>
             }
         </main>
@@ -121,7 +121,7 @@ fn whole(desk: &Desk, shows_fixes: bool) -> Html {
 }
 
 /// The head of a figure: its title, and what leads to the whole page.
-fn head(desk: &Desk) -> Html {
+fn head(desk: &AppContext) -> Html {
     let onclick = {
         let desk = desk.clone();
         // The address may not have followed yet.
@@ -153,16 +153,16 @@ fn Small(props: &OfDesk) -> Html {
             if desk.store().is_playground() {
                 <Toolbar desk={desk.clone()} has_more=false/>
             } else {
-                <div class="knobs"><Late desk={desk.clone()} view={View::ToldKnobs}/></div>
+                <div class="knobs"><Late desk={desk.clone()} view={LateView::ToldKnobs}/></div>
             }
-            if desk.store().scenario.goal.is_some() { <Asked desk={desk.clone()} view={View::Exercise}/> }
+            if desk.store().scenario.goal.is_some() { <Asked desk={desk.clone()} view={LateView::Exercise}/> }
         </main>
     }
 }
 
 /// Follows the address: it names a story, or asks for another page, which is returned with what leads back.
 #[hook]
-fn use_address(desk: &Desk) -> (Option<Page>, String) {
+fn use_address(desk: &AppContext) -> (Option<Page>, String) {
     let asked = use_state_eq(Page::asked);
     {
         let desk = desk.clone();
@@ -196,7 +196,7 @@ fn use_address(desk: &Desk) -> (Option<Page>, String) {
 
 /// Has the address follow what the visitor does, once they stay a while.
 #[hook]
-fn use_following(desk: &Desk) {
+fn use_following(desk: &AppContext) {
     let waits = use_mut_ref(|| None::<Timeout>);
     let stands = (desk.stands_at(), desk.store().playing);
     let desk = desk.clone();
@@ -229,7 +229,7 @@ fn use_focus(is_there: bool, there: Option<&'static str>) {
 
 /// The keys of the page; a control that has the focus keeps its own.
 #[hook]
-fn use_keys(desk: &Desk) {
+fn use_keys(desk: &AppContext) {
     let desk = desk.clone();
     let body = || platform::document()?.body();
     use_listener(body, "keydown", move |event| {
@@ -241,7 +241,7 @@ fn use_keys(desk: &Desk) {
 }
 
 /// Whether a key of the player did something.
-fn act(desk: &Desk, event: &KeyboardEvent) -> bool {
+fn act(desk: &AppContext, event: &KeyboardEvent) -> bool {
     if !is_for_the_page(event) {
         return false;
     }
@@ -257,7 +257,7 @@ fn act(desk: &Desk, event: &KeyboardEvent) -> bool {
 }
 
 /// Whether any other key did something.
-pub fn act_more(desk: &Desk, event: &KeyboardEvent) -> bool {
+pub fn act_more(desk: &AppContext, event: &KeyboardEvent) -> bool {
     if !is_for_the_page(event) {
         return false;
     }

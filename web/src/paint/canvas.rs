@@ -7,8 +7,8 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-pub use controls::plan::Look;
-use controls::plan::Plan;
+pub use controls::playback::paint_plan::Look;
+use controls::playback::paint_plan::Plan;
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Float64Array, Object, Reflect};
 use scene::Flight;
@@ -19,8 +19,8 @@ use wasm_bindgen::prelude::*;
 use web_sys::{CssStyleDeclaration, Element, HtmlCanvasElement, MessageEvent, Worker};
 
 use super::svg::Layer;
+use crate::app::player::Pace;
 use crate::platform;
-use crate::player::Pace;
 
 /// The worker's script, which is next to the page.
 const SCRIPT: &str = "chips.js";

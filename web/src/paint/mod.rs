@@ -12,19 +12,19 @@ mod svg;
 
 use std::rc::Rc;
 
-use replication::ordered::{Ordered, sort_by_key};
+use replication::primitives::ordered::{Ordered, sort_by_key};
 use replication::promise::Violation;
 use replication::run::Run;
 use replication::trace::Seq;
-use scene::geometry::Point;
 use scene::messages::FLIGHTS_MAX;
-use scene::{Flight, Mark, SceneIndex, Soon, Stage};
+use scene::picture::geometry::Point;
+use scene::{Flight, LossMark, SceneIndex, Soon, Stage};
 use web_sys::{HtmlCanvasElement, SvggElement};
 
-use crate::player::{Again, Pace};
+use crate::app::player::{Again, Pace};
 use canvas::Canvas;
 pub use canvas::Surroundings;
-pub use controls::plan::number;
+pub use controls::playback::paint_plan::number;
 pub use shape::{shape, shapes};
 use svg::{Drawn, Layer};
 
@@ -259,7 +259,7 @@ impl Painter {
         }
     }
 
-    fn put_crosses(&mut self, marks: Vec<Mark>) {
+    fn put_crosses(&mut self, marks: Vec<LossMark>) {
         let is_here = |seq: Seq| marks.iter().any(|mark| mark.seq == seq);
         let crosses = self.crosses.iter().map(|(seq, _)| seq);
         let gone: Vec<Seq> = crosses.filter(|seq| !is_here(*seq)).collect();

@@ -3,13 +3,13 @@
 //! Programs for slides and print know neither style sheets nor variables. So each shape gets the look that the browser
 //! gives it, as attributes. `web/png.js` reads these, too.
 
-use controls::address::Theme;
+use controls::links::address::Theme;
 use scene::{Face, lines};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CssStyleDeclaration, Element, SvgGraphicsElement, XmlSerializer};
 
-use crate::desk::Desk;
-use crate::links;
+use crate::app::context::AppContext;
+use crate::app::links;
 use crate::platform;
 
 /// What of the page is in a picture, as a selector: the stage, or those of two runs.
@@ -69,7 +69,7 @@ const LETTERS: f64 = 13.0;
 ///
 /// # Errors
 /// If there is no such part, or the browser can't.
-pub fn draw(desk: &Desk, parts: &str, has_words: bool) -> Result<String, JsValue> {
+pub fn draw(desk: &AppContext, parts: &str, has_words: bool) -> Result<String, JsValue> {
     let title = &desk.store().scenario.title;
     let is_dark = links::address(desk, true).theme == Some(Theme::Dark);
     let drawn = || platform::on_paper(is_dark, || draw_as_seen(title, parts, has_words));
@@ -137,7 +137,7 @@ fn draw_as_seen(title: &str, parts: &str, has_words: bool) -> Result<String, JsV
     picture.set_attribute("role", "img")?;
     picture.set_attribute("aria-label", title)?;
     let xml = XmlSerializer::new()?.serialize_to_string(&picture)?;
-    Ok(scene::svg::well_formed(&xml))
+    Ok(scene::export::svg::well_formed(&xml))
 }
 
 /// Writes in lines below a place, and says how far down they go.

@@ -1,6 +1,6 @@
 //! Draws the scene's shapes with Yew.
 
-use scene::geometry::{Rect, tenths};
+use scene::picture::geometry::{Rect, tenths};
 use scene::{Form, Shape};
 use yew::prelude::*;
 

@@ -3,9 +3,10 @@
 
 use std::borrow::Cow;
 
-use controls::plan::number;
-use scene::geometry::Point;
-use scene::{Flight, Form, Mark, Shape, glyphs};
+use controls::playback::paint_plan::number;
+use scene::picture::geometry::Point;
+use scene::picture::glyphs;
+use scene::{Flight, Form, LossMark, Shape};
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, SvgTransform, SvggElement};
 
@@ -83,7 +84,7 @@ impl Layer {
     }
 
     /// A cross where a message was lost.
-    pub fn cross(&mut self, mark: &Mark, radius: f64) -> Option<Drawn> {
+    pub fn cross(&mut self, mark: &LossMark, radius: f64) -> Option<Drawn> {
         let look = Look {
             what: "cross",
             class: String::new(),

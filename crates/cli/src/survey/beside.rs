@@ -2,8 +2,8 @@
 
 use replication::promise::Promise;
 use replication::survey::{
-    AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, Outcomes, PerRun, Period, Point, Share, Staleness,
-    Survey, Timed,
+    AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, Outcomes, PerRun, Period, Proportion, Staleness,
+    StalenessPoint, Survey, Timed,
 };
 
 use super::OfFile;
@@ -161,7 +161,7 @@ impl Table<'_> {
         });
     }
 
-    fn add_share(&mut self, name: &str, of: impl Fn(&Survey) -> Option<&Share>) {
+    fn add_share(&mut self, name: &str, of: impl Fn(&Survey) -> Option<&Proportion>) {
         let alone = self.surveys.len() == 1;
         self.add(name, |survey| {
             let of = of(survey)?;
@@ -256,7 +256,7 @@ impl Table<'_> {
 }
 
 /// The share of reads that missed a write, and whether most of them began during an outage.
-fn point_shown(point: &Point, alone: bool) -> String {
+fn point_shown(point: &StalenessPoint, alone: bool) -> String {
     let outages = match point.is_of_outages() {
         true => ", mostly during outages",
         false => "",

@@ -1,7 +1,8 @@
 //! The results of a survey as a list of figures, for JSON and for tables.
 
 use replication::survey::{
-    BUDGETS_US, Estimate, Latencies, Outcomes, PerRun, Period, Point, Seen, Share, Survey, Timed,
+    BUDGETS_US, Estimate, Latencies, Outcomes, PerRun, Period, Proportion, StaleReads,
+    StalenessPoint, Survey, Timed,
 };
 use serde::Serialize;
 
@@ -105,7 +106,7 @@ pub fn figures(survey: &Survey) -> Vec<Figure> {
 }
 
 /// How stale the reads of a period were.
-fn reads(seen: Seen<'_>) -> Vec<Figure> {
+fn reads(seen: StaleReads<'_>) -> Vec<Figure> {
     let mut all = Vec::new();
     for (name, curve) in [
         ("missed_newest_write", seen.any_reads),
@@ -135,14 +136,14 @@ fn without_success(name: &str, outcomes: &Outcomes) -> impl Iterator<Item = Figu
     })
 }
 
-fn missed(name: &str, point: &Point) -> Figure {
+fn missed(name: &str, point: &StalenessPoint) -> Figure {
     Figure {
         after_us: Some([point.from_us, point.to_us]),
         ..Figure::estimated(name, point.share, point.reads, &point.seeds)
     }
 }
 
-fn share(name: &str, share: &Share) -> Option<Figure> {
+fn share(name: &str, share: &Proportion) -> Option<Figure> {
     let estimate = share.estimate()?;
     let seeds = share.seeds.seeds();
     Some(Figure::estimated(name, estimate, share.tests, seeds))

@@ -1,6 +1,8 @@
 //! Surveys for people: a few sentences for each scenario, then a table with all of them side by side.
 
-use replication::survey::{Outcomes, PerRun, Period, Point, Seen, Staleness, Survey};
+use replication::survey::{
+    Outcomes, PerRun, Period, StaleReads, Staleness, StalenessPoint, Survey,
+};
 
 use super::OfFile;
 use super::beside::table;
@@ -81,7 +83,7 @@ fn sentences(survey: &Survey, all: &[OfFile]) -> Vec<String> {
 fn reads(survey: &Survey, all: &[OfFile]) -> Vec<String> {
     let period = survey.main_period();
     // The sentences of all surveys are about the same moment, so that they can be compared.
-    let told = |of: for<'a> fn(Seen<'a>) -> &'a Staleness| {
+    let told = |of: for<'a> fn(StaleReads<'a>) -> &'a Staleness| {
         let beside = all.iter().map(|file| of(file.survey.seen(period)));
         of(survey.seen(period)).told(&beside.collect::<Vec<_>>())
     };
@@ -103,7 +105,7 @@ fn reads(survey: &Survey, all: &[OfFile]) -> Vec<String> {
 }
 
 /// A sentence about later reads, if they clearly miss the write more often than the reads of the sentence before.
-fn later(curve: &Staleness, told: &Point) -> Option<String> {
+fn later(curve: &Staleness, told: &StalenessPoint) -> Option<String> {
     let worst = curve.worst_from(told.to_us + 1)?;
     (worst.share.low > told.share.high).then(|| {
         format!(
@@ -117,7 +119,7 @@ fn later(curve: &Staleness, told: &Point) -> Option<String> {
 }
 
 /// A sentence if most reads that missed the write began during an outage.
-fn during(point: &Point) -> &'static str {
+fn during(point: &StalenessPoint) -> &'static str {
     match point.is_of_outages() {
         true => " Most of those that miss it began during an outage.",
         false => "",
@@ -152,7 +154,7 @@ fn failed(survey: &Survey) -> Option<String> {
     (!ends.is_empty()).then(|| format!("{all}{faults}"))
 }
 
-fn missed(write: &str, point: &Point) -> String {
+fn missed(write: &str, point: &StalenessPoint) -> String {
     let after = after(point.from_us, point.to_us);
     if point.missed == 0 {
         let most = percent(point.share.high);

@@ -3,8 +3,8 @@
 //! With another lag or mode, the same read happens at another time. So a moment is held by what people do: "12 ms after
 //! Alice's third operation ended".
 
-use replication::engine::time::SimTime;
-use replication::ids::OpId;
+use replication::primitives::ids::OpId;
+use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::trace::{Kind, Record};
 
@@ -72,8 +72,8 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::shipped;
-    use crate::violations::moment_of;
+    use crate::playback::violations::moment_of;
+    use crate::tests::shipped;
 
     fn whole(pointer: &str, value: serde_json::Value) -> Box<dyn Run> {
         let story = shipped::one("double-transfer");

@@ -1,13 +1,13 @@
 //! The one change that a broken promise offers at once.
 //!
-//! The whole search takes seconds, and is one click further ([`crate::fixes`]). This takes the first change that theory
+//! The whole search takes seconds, and is one click further ([`crate::searches::fixes`]). This takes the first change that theory
 //! suggests, that keeps the promise in this run, in a few others and with other timings, and that breaks no other promise
 //! here. It leaves out what the scenario's real system does not have.
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
 use replication::fixes::{self, Fix, RealSystem, Retimed, Sample};
+use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
@@ -64,10 +64,10 @@ pub fn best_fix(scenario: &Scenario, broken: &dyn Run, promise: Promise) -> Opti
 
 #[cfg(test)]
 mod tests {
-    use replication::fixes::{Finding, Search};
+    use replication::fixes::{Finding, FixSearch};
 
     use super::*;
-    use crate::shipped;
+    use crate::tests::shipped;
 
     fn offered(story: &str, promise: Promise) -> Option<Fix> {
         let scenario = shipped::one(story);
@@ -88,7 +88,7 @@ mod tests {
         for (story, promise) in stories {
             let fix = offered(story, promise).expect(story);
             let scenario = shipped::one(story);
-            let mut search = Search::new(&scenario, scenario.seed, promise);
+            let mut search = FixSearch::new(&scenario, scenario.seed, promise);
             while let Some(task) = search.next_task() {
                 search.take(task.run());
             }
@@ -107,7 +107,7 @@ mod tests {
     fn no_story_offers_a_fix_that_the_whole_search_calls_luck() {
         let mut lucky = Vec::new();
         for (story, scenario) in shipped::all() {
-            let mut search = Search::new(&scenario, scenario.seed, Promise::ReadYourWrites);
+            let mut search = FixSearch::new(&scenario, scenario.seed, Promise::ReadYourWrites);
             for promise in scenario.expect.broken.iter().copied() {
                 let Some(fix) = offered(&story, promise) else {
                     println!("{story}, {}: no offer", promise.name());

@@ -2,3 +2,9 @@
 
 pub mod anchor;
 pub mod best_fix;
+pub mod commands;
+pub mod lints;
+pub mod one_click;
+pub mod presets;
+pub mod requests;
+pub mod reshape;

@@ -34,12 +34,12 @@ pub struct Judged {
     /// How much was judged, in a sentence or two. Each further line is a warning.
     pub said: String,
     /// The verdict on each promise.
-    pub rows: Vec<Row>,
+    pub rows: Vec<VerdictRow>,
 }
 
 /// The verdict on a promise.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Row {
+pub struct VerdictRow {
     /// `yes`, `no` or `unknown`.
     pub verdict: String,
     /// The sign for the verdict.
@@ -79,12 +79,12 @@ pub struct Drawing {
     /// For each session, its name and the upper edge of its lane.
     pub lanes: Vec<(String, usize)>,
     /// The operations.
-    pub bars: Vec<Bar>,
+    pub bars: Vec<JudgedOperation>,
 }
 
 /// An operation.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Bar {
+pub struct JudgedOperation {
     /// The number of its line.
     pub line: usize,
     /// Its left edge.
@@ -196,7 +196,7 @@ fn judged(history: &History, text: &str, has_one_primary: bool) -> Judged {
             Verdict::Unknown if report.is_untested(name) => ("–", "not tested"),
             Verdict::Unknown => ("–", "can’t be told"),
         };
-        Row {
+        VerdictRow {
             verdict: verdict.word().to_owned(),
             mark: mark.to_owned(),
             title: title.to_owned(),
@@ -293,7 +293,7 @@ fn drawing(history: &History, proof: &[u32], title: &str) -> Drawing {
     let bars = short.bars.into_iter().map(|bar| {
         let x = MARGIN + bar.from * column;
         let end = bar.to.map_or(width - 12, |to| MARGIN + to * column);
-        Bar {
+        JudgedOperation {
             line: bar.line as usize,
             x,
             y: bar.lane * LANE,

@@ -6,7 +6,7 @@ use std::vec;
 
 use serde_json::Value as Json;
 
-use super::{Bar, Drawing, Judged, Proof, Row};
+use super::{Drawing, Judged, JudgedOperation, Proof, VerdictRow};
 
 /// Writes the worker's message: the judged history, or why the text is not a history.
 pub fn write(judged: &Result<Judged, String>) -> String {
@@ -33,7 +33,7 @@ fn list<T>(all: &[T], write: fn(&T) -> Json) -> Json {
     Json::Array(all.iter().map(write).collect())
 }
 
-fn row(row: &Row) -> Json {
+fn row(row: &VerdictRow) -> Json {
     Json::from([
         text(&row.verdict),
         text(&row.mark),
@@ -67,7 +67,7 @@ fn drawing(drawing: &Drawing) -> Json {
     ])
 }
 
-fn bar(bar: &Bar) -> Json {
+fn bar(bar: &JudgedOperation) -> Json {
     Json::from([
         bar.line.into(),
         bar.x.into(),
@@ -112,8 +112,8 @@ impl Fields {
         })
     }
 
-    fn row(mut self) -> Option<Row> {
-        Some(Row {
+    fn row(mut self) -> Option<VerdictRow> {
+        Some(VerdictRow {
             verdict: self.text()?,
             mark: self.text()?,
             title: self.text()?,
@@ -146,8 +146,8 @@ impl Fields {
         })
     }
 
-    fn bar(mut self) -> Option<Bar> {
-        Some(Bar {
+    fn bar(mut self) -> Option<JudgedOperation> {
+        Some(JudgedOperation {
             line: self.number()?,
             x: self.number()?,
             y: self.number()?,

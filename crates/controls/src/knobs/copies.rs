@@ -3,8 +3,8 @@
 use replication::scenario::ProtocolKind;
 use serde_json::{Value as Json, json};
 
-use super::parts::{Board, Change, Knob, Role, Slider, Switch, Words, counted};
-use crate::reshape::Shape;
+use super::parts::{Board, Knob, KnobChange, NoteKind, Slider, Switch, Words, counted};
+use crate::editing::reshape::Reshape;
 
 /// The most copies that the slider offers. A scenario's own text may ask for more.
 const COPIES_MAX: u32 = 12;
@@ -32,7 +32,7 @@ fn of_one(board: &Board) -> Knob {
         quorum(board, "read-quorum", "Copies for a read (R)", "/protocol/r", n),
         Knob::Words(Words {
             id: Some(QUORUMS_WHY),
-            role: Role::Why,
+            role: NoteKind::Why,
             text: "With one leader, W and R have no meaning. The rule for “done” decides how many copies a write waits for, and a read asks one replica.".to_owned(),
         }),
     ];
@@ -47,7 +47,7 @@ fn of_none(board: &Board) -> Knob {
     let n = structure.copies;
     let spare = u32::from(structure.nodes - n);
     let last = u32::from(12 - n).min(6).max(spare);
-    let of_spare = |spare: u32| Change::Reshape(Shape::Spare(spare.into()));
+    let of_spare = |spare: u32| KnobChange::Reshape(Reshape::Spare(spare.into()));
     let overlap = settings.overlap(structure) && settings.sloppy.is_none();
     Knob::Group(
         "Copies and quorums",
@@ -62,7 +62,7 @@ fn of_none(board: &Board) -> Knob {
             quorum(board, "read-quorum", "Copies for a read (R)", "/protocol/r", n),
             Knob::Words(Words {
                 id: None,
-                role: if overlap { Role::Overlap } else { Role::Miss },
+                role: if overlap { NoteKind::Overlap } else { NoteKind::Miss },
                 text: scene::quorum_words(settings, structure),
             }),
         ],
@@ -71,7 +71,7 @@ fn of_none(board: &Board) -> Knob {
 
 /// The number of copies: at least `first`, at least one in each region, and currently `n`.
 fn copies(board: &Board, first: u32, n: u8) -> Slider {
-    let change = |n: u32| Change::Reshape(Shape::Copies(n.into()));
+    let change = |n: u32| KnobChange::Reshape(Reshape::Copies(n.into()));
     let last = COPIES_MAX.max(n.into());
     let first = first.max(board.structure().regions.into()).min(n.into());
     Slider {
@@ -87,7 +87,7 @@ fn quorum(board: &Board, id: &str, name: &str, pointer: &str, n: u8) -> Knob {
         "/protocol/w" => board.settings.w,
         _ => board.settings.r,
     };
-    let change = |count: u32| Change::set(pointer, count);
+    let change = |count: u32| KnobChange::set(pointer, count);
     let slider = counted(id, name, (1, n.into()), value.into(), change);
     if board.is(ProtocolKind::Leaderless) {
         return Knob::Slider(Slider {
@@ -113,11 +113,11 @@ fn of_many(board: &Board) -> Knob {
     let each = u64::from(structure.nodes).div_ceil(regions);
     let of_regions = |regions: u32| {
         let regions = u64::from(regions);
-        Change::Reshape(Shape::Regions(regions, (regions * each).min(12)))
+        KnobChange::Reshape(Reshape::Regions(regions, (regions * each).min(12)))
     };
     let of_each = |each: u32| {
         let nodes = regions * u64::from(each);
-        Change::Reshape(Shape::Regions(regions, nodes))
+        KnobChange::Reshape(Reshape::Regions(regions, nodes))
     };
     let last = (12 / regions).max(each) as u32;
     Knob::Group(
@@ -149,7 +149,7 @@ fn partitions(board: &Board) -> Vec<Knob> {
     let structure = board.structure();
     let last = u32::from(structure.partitions.max(structure.keys)).min(8);
     let value = u32::from(structure.partitions);
-    let change = |partitions: u32| Change::renew("/protocol/partitions", partitions);
+    let change = |partitions: u32| KnobChange::renew("/protocol/partitions", partitions);
     let slider = Knob::Slider(Slider {
         starts_new_run: true,
         is_told: board.told(&["/protocol/partitions"]),
@@ -174,7 +174,7 @@ fn partitions(board: &Board) -> Vec<Knob> {
         is_on,
         note: "Then one log has them in order. Starts a new run.",
         is_told: board.told(&[pointer]),
-        change: Change::renew(pointer, groups),
+        change: KnobChange::renew(pointer, groups),
     });
     vec![slider, together]
 }

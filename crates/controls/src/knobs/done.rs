@@ -1,15 +1,17 @@
 //! One leader: when the client hears “done”.
 
-use replication::ids::Place;
+use replication::primitives::ids::Place;
 use replication::scenario::{Ack, ProtocolKind};
 use serde_json::{Map, Value as Json};
 
-use super::parts::{Board, Change, Choice, Knob, Options, Slider, counted, ms, scaled, why};
+use super::parts::{
+    Board, Choice, ChoiceOptions, Knob, KnobChange, Slider, counted, ms, scaled, why,
+};
 
 /// When semi-sync falls back to async, in milliseconds, if the scenario does not say it. It is short enough to be seen.
 const TIMEOUT_MS: u64 = 1_000;
 
-const MODES: Options = &[
+const MODES: ChoiceOptions = &[
     ("async", "Async", ""),
     ("semi_sync", "Semi-sync", ""),
     ("sync", "Sync", ""),
@@ -18,13 +20,13 @@ const MODES: Options = &[
     ("in_sync", "In-sync set", ""),
 ];
 
-const WHEN: Options = &[
+const WHEN: ChoiceOptions = &[
     ("received", "Received", ""),
     ("persisted", "On disk", ""),
     ("applied", "Visible", ""),
 ];
 
-const UNCLEAN: Options = &[
+const UNCLEAN: ChoiceOptions = &[
     (
         "members",
         "Only a member",
@@ -37,7 +39,7 @@ const UNCLEAN: Options = &[
     ),
 ];
 
-const WHICH: Options = &[
+const WHICH: ChoiceOptions = &[
     (
         "first",
         "The first",
@@ -95,7 +97,7 @@ pub fn knobs(board: &Board) -> Knob {
 }
 
 /// The rule in another mode.
-fn in_mode(written: &Map<String, Json>, mode: &str) -> Change {
+fn in_mode(written: &Map<String, Json>, mode: &str) -> KnobChange {
     let mut ack = written.clone();
     ack.insert("mode".to_owned(), mode.into());
     if (mode == "semi_sync" || mode == "in_sync") && !ack.contains_key("timeout_ms") {
@@ -240,10 +242,10 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
     knobs
 }
 
-fn turn(mut ack: Map<String, Json>) -> Change {
+fn turn(mut ack: Map<String, Json>) -> KnobChange {
     // A scenario may leave out the rule.
     ack.entry("mode").or_insert_with(|| "async".into());
-    Change::set("/protocol/ack", ack)
+    KnobChange::set("/protocol/ack", ack)
 }
 
 fn name(ack: Ack) -> &'static str {

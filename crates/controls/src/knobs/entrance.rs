@@ -2,11 +2,11 @@
 
 use replication::scenario::ProtocolKind;
 
-use super::parts::{Board, Change, Choice, Knob, Options};
-use crate::presets::kind_named;
-use crate::reshape::Shape;
+use super::parts::{Board, Choice, ChoiceOptions, Knob, KnobChange};
+use crate::editing::presets::kind_named;
+use crate::editing::reshape::Reshape;
 
-const ENTRANCES: Options = &[
+const ENTRANCES: ChoiceOptions = &[
     (
         "single_leader",
         "One leader",
@@ -30,7 +30,7 @@ pub fn knobs(board: &Board) -> Knob {
         ProtocolKind::MultiLeader => "multi_leader",
         ProtocolKind::Leaderless => "leaderless",
     };
-    let change = |(kind, ..): &(&str, _, _)| Change::Reshape(Shape::Kind(kind_named(kind)));
+    let change = |(kind, ..): &(&str, _, _)| KnobChange::Reshape(Reshape::Kind(kind_named(kind)));
     Knob::Choice(Choice {
         id: "entrance",
         legend: "Where do writes enter?",

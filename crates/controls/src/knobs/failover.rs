@@ -3,7 +3,7 @@
 use replication::scenario::Fencing;
 use serde_json::{Value as Json, json};
 
-use super::parts::{Board, Change, Dial, Knob, Pick, Slider, Switch, counted, ms};
+use super::parts::{Board, Dial, Knob, KnobChange, Pick, Slider, Switch, counted, ms};
 use super::regions::region_list;
 
 const PROMOTION: Pick = Pick {
@@ -153,7 +153,7 @@ fn fencing(board: &Board) -> Knob {
         is_on,
         note: "If this is off, a replaced leader that does not know it yet goes on saying “done”. If it is on, it may do so only while it holds a lease.",
         is_told: board.told(&["/protocol/fencing"]),
-        change: Change::Set(changes),
+        change: KnobChange::Set(changes),
     })
 }
 
@@ -161,7 +161,7 @@ fn fencing(board: &Board) -> Knob {
 fn managers(board: &Board) -> Knob {
     let pointer = "/protocol/managers";
     let count = board.structure().managers.into();
-    let change = |count: u32| Change::renew(pointer, count);
+    let change = |count: u32| KnobChange::renew(pointer, count);
     Knob::Slider(Slider {
         starts_new_run: true,
         is_told: board.told(&[pointer]),

@@ -1,8 +1,8 @@
 //! Leaderless: who coordinates, which copies a read asks, what it repairs, and who stands in for whom.
 
-use super::parts::{Board, Change, Choice, Dial, Knob, Options, Pick, ms};
+use super::parts::{Board, Choice, ChoiceOptions, Dial, Knob, KnobChange, Pick, ms};
 use super::stream::{DISK, FLUSH};
-use crate::reshape::Shape;
+use crate::editing::reshape::Reshape;
 use replication::scenario::{ReadsSentTo, Versions};
 
 const MAIN: &[Pick] = &[
@@ -125,7 +125,7 @@ const VERSIONS: Pick = Pick {
     means: Some(|board| scene::versions_words(board.structure().versions)),
 };
 
-const QUORUM: Options = &[
+const QUORUM: ChoiceOptions = &[
     (
         "strict",
         "Strict",
@@ -245,8 +245,8 @@ fn quorum(board: &Board) -> Knob {
     let has_spare = structure.nodes > structure.copies;
     let change = |(quorum, ..): &(&'static str, _, _)| match *quorum == "sloppy" && !has_spare {
         // A sloppy quorum needs spare nodes that can stand in.
-        true => Change::Reshape(Shape::StandIns),
-        false => Change::set("/protocol/quorum", *quorum),
+        true => KnobChange::Reshape(Reshape::StandIns),
+        false => KnobChange::set("/protocol/quorum", *quorum),
     };
     let chosen = match board.settings.sloppy {
         Some(_) => "sloppy",

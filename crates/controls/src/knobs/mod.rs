@@ -20,7 +20,8 @@ mod stream;
 use replication::scenario::ProtocolKind;
 
 pub use parts::{
-    Board, Change, Choice, Entry, Knob, List, Options, Place, Role, Slider, Switch, Words,
+    Board, Choice, ChoiceOptions, Knob, KnobChange, List, ListEntry, NoteKind, Slider, SliderStop,
+    Switch, Words,
 };
 
 /// Where writes enter: the first knob, since all the others depend on it.
@@ -68,11 +69,12 @@ fn collect(knob: Knob, told: &mut Vec<Knob>) {
     let inside = match knob {
         Knob::Choice(choice) if choice.is_told => {
             let options = choice.options.iter().zip(choice.changes);
-            let entry = |((value, words, _), change): (&(&str, &str, &str), Change)| Entry {
-                value: (*value).to_owned(),
-                words: (*words).to_owned(),
-                change: Some(change),
-            };
+            let entry =
+                |((value, words, _), change): (&(&str, &str, &str), KnobChange)| ListEntry {
+                    value: (*value).to_owned(),
+                    words: (*words).to_owned(),
+                    change: Some(change),
+                };
             told.push(Knob::List(List {
                 id: choice.id.to_owned(),
                 name: choice.legend.to_owned(),

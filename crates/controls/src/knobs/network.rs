@@ -1,12 +1,13 @@
 //! Knobs for a network that delays, loses, repeats and reorders messages.
 
-use replication::engine::delay::Delay;
-use replication::ids::RegionId;
+use replication::primitives::delay::Delay;
+use replication::primitives::ids::RegionId;
 use replication::scenario::ProtocolKind;
 use serde_json::{Map, Value as Json, json};
 
 use super::parts::{
-    Board, Change, Dial, Entry, Knob, List, Slider, Toggle, fraction, ms, percent, scaled, why,
+    Board, Dial, Knob, KnobChange, List, ListEntry, Slider, Toggle, fraction, ms, percent, scaled,
+    why,
 };
 
 const LAGS_MS: &[u64] = &[
@@ -228,7 +229,7 @@ pub fn knobs(board: &Board) -> Knob {
         true => "Delay of a write to a copy",
         false => "Replication lag",
     };
-    let change = |ms: u64| Change::set(pointer, ms);
+    let change = |ms: u64| KnobChange::set(pointer, ms);
     knobs.push(Knob::Slider(Slider {
         note: note(format!(
             "How much later the other replicas show a write. Half of the writes take longer.{}",
@@ -249,7 +250,7 @@ pub fn knobs(board: &Board) -> Knob {
     let pointer = "/network/jitter";
     let jitter = scene::quantity::decimal(jitter_tenths, 10);
     let written = |tenths| format!("×{}", scene::quantity::decimal(tenths, 10));
-    let change = |tenths: u64| Change::set(pointer, fraction(tenths, 10));
+    let change = |tenths: u64| KnobChange::set(pointer, fraction(tenths, 10));
     knobs.push(Knob::Slider(Slider {
         note: note(format!(
             "One delay in 100 is more than {jitter} times the usual one."
@@ -292,8 +293,8 @@ fn far_away(board: &Board, lag_ms: u64) -> String {
 }
 
 /// The entry that is chosen if the scenario's text has a value that the list does not offer.
-fn own_entry() -> Entry {
-    Entry {
+fn own_entry() -> ListEntry {
+    ListEntry {
         value: OWN.to_owned(),
         words: "as in this scenario’s text".to_owned(),
         change: None,
@@ -315,14 +316,14 @@ fn places(board: &Board) -> Vec<Knob> {
         is_even && shares.len() == places.len() && places.iter().all(has)
     };
     let chosen = PLACES.iter().find(|(places, ..)| is_it(places));
-    let entry = |(places, name, _): &(&[&str], &str, &str)| Entry {
+    let entry = |(places, name, _): &(&[&str], &str, &str)| ListEntry {
         value: places.join(" "),
         words: (*name).to_owned(),
         change: Some(match places.is_empty() {
-            true => Change::set(pointer, Json::Null),
+            true => KnobChange::set(pointer, Json::Null),
             false => {
                 let even = places.iter().map(|place| ((*place).to_owned(), 1.into()));
-                Change::set(pointer, even.collect::<Map<String, Json>>())
+                KnobChange::set(pointer, even.collect::<Map<String, Json>>())
             }
         }),
     };
@@ -341,10 +342,10 @@ fn places(board: &Board) -> Vec<Knob> {
 /// Leaderless: delays that were measured in real systems.
 fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
     let pointer = "/protocol/legs";
-    let entry = |value: &str, words: &str, legs: Json| Entry {
+    let entry = |value: &str, words: &str, legs: Json| ListEntry {
         value: value.to_owned(),
         words: words.to_owned(),
-        change: Some(Change::set(pointer, legs)),
+        change: Some(KnobChange::set(pointer, legs)),
     };
     let mut entries = vec![entry("", "as set below", json!({}))];
     entries.extend(LEGS.map(|(name, words)| entry(name, words, name.into())));

@@ -1,39 +1,39 @@
 //! The parts that knobs are made of.
 //!
-//! A knob is plain data: what it shows, and a [`Change`] for each thing that a visitor can do with it. Most knobs set
+//! A knob is plain data: what it shows, and a [`KnobChange`] for each thing that a visitor can do with it. Most knobs set
 //! one place in the scenario. These are made from constants: [`Pick`], [`Dial`] and [`Toggle`].
 
 use replication::run::Run;
 use replication::scenario::{ProtocolKind, Scenario, Settings, Structure};
 use serde_json::{Value as Json, json};
 
-use crate::reshape::Shape;
+use crate::editing::reshape::Reshape;
 
 /// The change that a knob makes.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Change {
+pub enum KnobChange {
     /// Sets places of the scenario to these values: from the cursor on, or from the start if the cursor is there.
     Set(Vec<(String, Json)>),
     /// The same for places that can't change within a run. It starts a new run.
     Renew(Vec<(String, Json)>),
     /// Gives the whole scenario another shape, in a new run.
-    Reshape(Shape),
+    Reshape(Reshape),
 }
 
-impl Change {
+impl KnobChange {
     /// Sets one place to a value.
     pub fn set(pointer: &str, value: impl Into<Json>) -> Self {
-        Change::Set(vec![(pointer.to_owned(), value.into())])
+        KnobChange::Set(vec![(pointer.to_owned(), value.into())])
     }
 
     /// Sets one place to a value, in a new run.
     pub fn renew(pointer: &str, value: impl Into<Json>) -> Self {
-        Change::Renew(vec![(pointer.to_owned(), value.into())])
+        KnobChange::Renew(vec![(pointer.to_owned(), value.into())])
     }
 }
 
 /// The options of a choice: the value, its text, and what it means in a sentence.
-pub type Options = &'static [(&'static str, &'static str, &'static str)];
+pub type ChoiceOptions = &'static [(&'static str, &'static str, &'static str)];
 
 /// One element of the panel of knobs.
 #[derive(Clone, Debug, PartialEq)]
@@ -82,9 +82,9 @@ pub struct Choice {
     /// Whether a choice starts a new run.
     pub starts_new_run: bool,
     /// The options.
-    pub options: Options,
+    pub options: ChoiceOptions,
     /// The change for each of the options.
-    pub changes: Vec<Change>,
+    pub changes: Vec<KnobChange>,
     /// The value that is chosen now; empty if none is.
     pub chosen: String,
     /// What the current choice means, if the options themselves do not say it.
@@ -109,7 +109,7 @@ pub struct Slider {
     /// The number of the first place.
     pub first: u32,
     /// The places in their order, at least one.
-    pub places: Vec<Place>,
+    pub places: Vec<SliderStop>,
     /// The number of the current place.
     pub value: u32,
     /// A remark about it.
@@ -131,11 +131,11 @@ impl Slider {
 
 /// A place of a slider.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Place {
+pub struct SliderStop {
     /// How it is written.
     pub words: String,
     /// The change if the slider is moved there.
-    pub change: Change,
+    pub change: KnobChange,
 }
 
 /// On or off.
@@ -152,7 +152,7 @@ pub struct Switch {
     /// Whether the story is about it.
     pub is_told: bool,
     /// The change if it is flipped.
-    pub change: Change,
+    pub change: KnobChange,
 }
 
 /// A choice from a list.
@@ -163,7 +163,7 @@ pub struct List {
     /// What the list chooses.
     pub name: String,
     /// The entries.
-    pub entries: Vec<Entry>,
+    pub entries: Vec<ListEntry>,
     /// The value of the entry that is chosen now.
     pub chosen: String,
     /// Whether the story is about it.
@@ -172,13 +172,13 @@ pub struct List {
 
 /// An entry of a list.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Entry {
+pub struct ListEntry {
     /// Its value, which no other entry of the list has.
     pub value: String,
     /// Its text.
     pub words: String,
     /// The change if it is chosen; `None` if the entry only shows the value in the scenario's own text.
-    pub change: Option<Change>,
+    pub change: Option<KnobChange>,
 }
 
 /// A sentence about the knobs beside it.
@@ -187,14 +187,14 @@ pub struct Words {
     /// Its id in the page, if a slider refers to it.
     pub id: Option<&'static str>,
     /// Whether it explains, approves or warns.
-    pub role: Role,
+    pub role: NoteKind,
     /// The sentence.
     pub text: String,
 }
 
 /// The kind of a sentence beside knobs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Role {
+pub enum NoteKind {
     /// It explains.
     Why,
     /// It says that every read quorum meets every write quorum.
@@ -207,7 +207,7 @@ pub enum Role {
 pub fn why(text: impl Into<String>) -> Knob {
     Knob::Words(Words {
         id: None,
-        role: Role::Why,
+        role: NoteKind::Why,
         text: text.into(),
     })
 }
@@ -218,7 +218,7 @@ pub struct Pick {
     pub legend: &'static str,
     pub pointer: &'static str,
     pub starts_new_run: bool,
-    pub options: Options,
+    pub options: ChoiceOptions,
     /// What the current choice means, if the options themselves do not say it.
     pub means: Option<fn(&Board) -> &'static str>,
 }
@@ -299,8 +299,8 @@ impl<'a> Board<'a> {
 
     pub(super) fn pick(&self, pick: &Pick) -> Knob {
         let change = |(value, ..): &(&'static str, _, _)| match pick.starts_new_run {
-            true => Change::renew(pick.pointer, *value),
-            false => Change::set(pick.pointer, *value),
+            true => KnobChange::renew(pick.pointer, *value),
+            false => KnobChange::set(pick.pointer, *value),
         };
         let chosen = self.text(pick.pointer).unwrap_or(pick.options[0].0);
         Knob::Choice(Choice {
@@ -328,8 +328,8 @@ impl<'a> Board<'a> {
     /// A dial whose value does not come from the document.
     pub(super) fn dial_at(&self, dial: &Dial, value: u64) -> Knob {
         let change = |value: u64| match dial.null {
-            Some((null, pointer)) if null == value => Change::set(pointer, Json::Null),
-            _ => Change::set(dial.pointer, fraction(value, dial.parts)),
+            Some((null, pointer)) if null == value => KnobChange::set(pointer, Json::Null),
+            _ => KnobChange::set(dial.pointer, fraction(value, dial.parts)),
         };
         let slider = scaled(dial.id, dial.name, dial.places, value, dial.written, change);
         Knob::Slider(Slider {
@@ -348,7 +348,7 @@ impl<'a> Board<'a> {
             is_on,
             note: toggle.note,
             is_told: self.told(&[toggle.pointer]),
-            change: Change::set(toggle.pointer, !is_on),
+            change: KnobChange::set(toggle.pointer, !is_on),
         })
     }
 
@@ -369,14 +369,14 @@ pub(super) fn scaled(
     scale: &[u64],
     value: u64,
     written: fn(u64) -> String,
-    change: impl Fn(u64) -> Change,
+    change: impl Fn(u64) -> KnobChange,
 ) -> Slider {
     let mut scale = scale.to_vec();
     let place = scale.binary_search(&value).unwrap_or_else(|between| {
         scale.insert(between, value);
         between
     });
-    let place_of = |value: u64| Place {
+    let place_of = |value: u64| SliderStop {
         words: written(value),
         change: change(value),
     };
@@ -395,9 +395,9 @@ pub(super) fn counted(
     name: impl Into<String>,
     (first, last): (u32, u32),
     value: u32,
-    change: impl Fn(u32) -> Change,
+    change: impl Fn(u32) -> KnobChange,
 ) -> Slider {
-    let place_of = |value: u32| Place {
+    let place_of = |value: u32| SliderStop {
         words: value.to_string(),
         change: change(value),
     };

@@ -4,7 +4,7 @@ use std::iter;
 
 use replication::scenario::Does;
 
-use super::parts::{Board, Change, Knob, Slider, fraction, ms, scaled, why};
+use super::parts::{Board, Knob, KnobChange, Slider, fraction, ms, scaled, why};
 
 const RATES_TENTHS: &[u64] = &[
     0, 1, 2, 5, 10, 20, 30, 50, 80, 100, 150, 200, 300, 500, 1000,
@@ -62,7 +62,7 @@ fn keys(board: &Board, clients: &[usize]) -> Option<Knob> {
         let names: Vec<String> = iter::once(first.clone()).chain(added).collect();
         let pointers = clients.iter();
         let pointers = pointers.map(|client| format!("/clients/{client}/random/keys"));
-        Change::Renew(pointers.map(|at| (at, names.clone().into())).collect())
+        KnobChange::Renew(pointers.map(|at| (at, names.clone().into())).collect())
     };
     let count = listed.len() as u64;
     let is_shared = lists.iter().all(|list| *list == listed);
@@ -78,7 +78,7 @@ fn keys(board: &Board, clients: &[usize]) -> Option<Knob> {
 /// How long a run is, in simulated time.
 fn length(board: &Board) -> Knob {
     let time_ms = board.scenario.limits.time.0 / 1000;
-    let change = |ms: u64| Change::renew("/limits/time_ms", ms);
+    let change = |ms: u64| KnobChange::renew("/limits/time_ms", ms);
     let name = "A run ends after";
     Knob::Slider(Slider {
         starts_new_run: true,
@@ -101,7 +101,7 @@ fn rates<S: Into<String>>(board: &Board, names: [S; 2], clients: &[usize]) -> [K
         let change = |tenths: u64| {
             let pointers = clients.iter();
             let pointers = pointers.map(|client| format!("/clients/{client}/random/{field}"));
-            Change::Set(pointers.map(|at| (at, fraction(tenths, 10))).collect())
+            KnobChange::Set(pointers.map(|at| (at, fraction(tenths, 10))).collect())
         };
         let value = (per_s * 10.0).round() as u64;
         Knob::Slider(Slider {

@@ -4,9 +4,11 @@ use replication::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy};
 use serde_json::{Value as Json, json};
 
 use super::failover::usual_leases;
-use super::parts::{Board, Change, Choice, Dial, Knob, Options, Pick, Slider, ms, scaled, why};
+use super::parts::{
+    Board, Choice, ChoiceOptions, Dial, Knob, KnobChange, Pick, Slider, ms, scaled, why,
+};
 
-const POLICIES: Options = &[
+const POLICIES: ChoiceOptions = &[
     ("leader", "Leader", ""),
     ("any", "Any", ""),
     ("sticky", "Sticky", ""),
@@ -18,14 +20,14 @@ const POLICIES: Options = &[
 /// Of those, the ones that need no leader’s log.
 const PLAIN: usize = 4;
 
-const LEADER_READS: Options = &[
+const LEADER_READS: ChoiceOptions = &[
     ("local", "At once", ""),
     ("lease", "By lease", ""),
     ("confirmed", "Confirmed", ""),
 ];
 
 /// If all writes have one order, any node can answer, and can wait for what came before.
-const CERTIFIED_READS: Options = &[("local", "At once", ""), ("confirmed", "Up to date", "")];
+const CERTIFIED_READS: ChoiceOptions = &[("local", "At once", ""), ("confirmed", "Up to date", "")];
 
 const WINDOW: Dial = Dial {
     id: "window",
@@ -129,7 +131,7 @@ pub fn knobs(board: &Board) -> Knob {
         more.push(leader_reads(board));
     }
     let changes = options.iter();
-    let changes = changes.map(|(policy, ..)| Change::set("/reads/policy", *policy));
+    let changes = changes.map(|(policy, ..)| KnobChange::set("/reads/policy", *policy));
     Knob::Choice(Choice {
         id: "reads",
         legend,
@@ -192,7 +194,7 @@ fn leader_reads(board: &Board) -> Knob {
         if *how == "lease" && !fenced {
             changes.push(("/protocol/fencing".to_owned(), usual_leases(board)));
         }
-        Change::Set(changes)
+        KnobChange::Set(changes)
     };
     let chosen = board.text("/reads/leader").unwrap_or("local");
     Knob::Choice(Choice {
@@ -211,7 +213,7 @@ fn leader_reads(board: &Board) -> Knob {
 /// which is never higher.
 fn bounds(board: &Board, evict_ms: u64, return_ms: u64) -> [Knob; 2] {
     let set = |evict_ms: u64, return_ms: u64| {
-        Change::Set(vec![
+        KnobChange::Set(vec![
             ("/reads/evict_ms".to_owned(), evict_ms.into()),
             ("/reads/return_ms".to_owned(), return_ms.into()),
         ])
@@ -262,7 +264,7 @@ fn read_path(board: &Board, number: usize) -> Vec<Knob> {
     let with = |field: &str, value: Json| {
         let mut paths = written.clone();
         paths[number][field] = value;
-        Change::set("/reads/paths", paths)
+        KnobChange::set("/reads/paths", paths)
     };
     let is_told = board.told(&["/reads/paths"]);
     let mut knobs = Vec::new();

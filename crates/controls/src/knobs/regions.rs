@@ -1,11 +1,11 @@
 //! Where replicas and clients are, and how far apart regions are.
 
-use replication::ids::RegionId;
+use replication::primitives::ids::RegionId;
 use replication::scenario::ProtocolKind;
 use serde_json::{Value as Json, json};
 
-use super::parts::{Board, Change, Entry, Knob, List, Slider, counted, fraction, scaled};
-use crate::reshape::Shape;
+use super::parts::{Board, Knob, KnobChange, List, ListEntry, Slider, counted, fraction, scaled};
+use crate::editing::reshape::Reshape;
 
 /// The distances that a slider offers, in tenths of a millisecond.
 const DISTANCES: &[u64] = &[
@@ -33,7 +33,7 @@ fn count(board: &Board) -> Knob {
     let nodes = u64::from(structure.nodes);
     let change = |regions: u32| {
         let regions = u64::from(regions);
-        Change::Reshape(Shape::Regions(regions, nodes.max(regions)))
+        KnobChange::Reshape(Reshape::Regions(regions, nodes.max(regions)))
     };
     let value = u32::from(structure.regions);
     let mut slider = counted("regions", "Regions", (1, 6), value, change);
@@ -67,10 +67,10 @@ pub fn region_list(
     pointer: &str,
     chosen: &str,
 ) -> List {
-    let entry = |region: &String| Entry {
+    let entry = |region: &String| ListEntry {
         value: region.clone(),
         words: region.clone(),
-        change: Some(Change::renew(pointer, region.as_str())),
+        change: Some(KnobChange::renew(pointer, region.as_str())),
     };
     List {
         id: id.into(),
@@ -87,7 +87,7 @@ fn distances(board: &Board) -> Vec<Knob> {
     let count = regions.len() as u8;
     let network = &board.settings.network;
     let between = |from: u8, to: u8| network.distance_us(RegionId(from), RegionId(to), count) / 100;
-    let slider = |id: String, name: String, value: u64, change: &dyn Fn(u64) -> Change| {
+    let slider = |id: String, name: String, value: u64, change: &dyn Fn(u64) -> KnobChange| {
         let written = |tenths| format!("{} ms", scene::quantity::decimal(tenths, 10));
         Knob::Slider(Slider {
             is_told: board.told(&["/network/distance"]),
@@ -101,7 +101,7 @@ fn distances(board: &Board) -> Vec<Knob> {
             name,
             between(0, 1),
             &|tenths| {
-                Change::Set(vec![
+                KnobChange::Set(vec![
                     ("/network/distance_ms".to_owned(), fraction(tenths, 10)),
                     ("/network/distances".to_owned(), json!([])),
                 ])
@@ -120,7 +120,7 @@ fn distances(board: &Board) -> Vec<Knob> {
         slider(id, words, between(from, to), &|tenths| {
             let mut distances = written.clone();
             distances[number]["ms"] = fraction(tenths, 10);
-            Change::set("/network/distances", distances)
+            KnobChange::set("/network/distances", distances)
         })
     };
     pairs.enumerate().map(pair).collect()

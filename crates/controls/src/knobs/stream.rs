@@ -1,12 +1,12 @@
 //! One leader: what the stream carries, when a write becomes visible, and how far back a log reaches.
 
-use replication::ids::NodeId;
+use replication::primitives::ids::NodeId;
 use replication::scenario::{Stream, Visible};
 use serde_json::Value as Json;
 
-use super::parts::{Board, Change, Choice, Dial, Knob, Options, Pick, Switch, ms};
+use super::parts::{Board, Choice, ChoiceOptions, Dial, Knob, KnobChange, Pick, Switch, ms};
 
-const VISIBLE: Options = &[
+const VISIBLE: ChoiceOptions = &[
     (
         "on_append",
         "At once",
@@ -139,7 +139,8 @@ fn visible(board: &Board) -> Knob {
         Visible::OnAck => "on_ack",
         Visible::OnCommit => "on_commit",
     };
-    let change = |(visible, ..): &(&'static str, _, _)| Change::set("/protocol/visible", *visible);
+    let change =
+        |(visible, ..): &(&'static str, _, _)| KnobChange::set("/protocol/visible", *visible);
     Knob::Choice(Choice {
         id: "visible",
         legend: "When do readers see a new write?",
@@ -165,6 +166,6 @@ fn upgraded(board: &Board, node: NodeId) -> Knob {
         is_on: before & (1 << node.0) != 0,
         note: "",
         is_told: board.told(&["/protocol/upgraded"]),
-        change: Change::set("/protocol/upgraded", list),
+        change: KnobChange::set("/protocol/upgraded", list),
     })
 }

@@ -2,12 +2,12 @@
 //!
 //! The clock never asks what time it is: the page tells it, in milliseconds since the page was opened.
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use scene::timeline::Pacing;
 
+use super::render_scheduler::TURN_MS;
 use super::speed::Speed;
 use super::stops::Stopped;
-use super::turns::TURN_MS;
 
 /// The longest time between two moves that is played. If more time has passed, the rest is skipped.
 pub const BREAK_MS: f64 = 250.0;
@@ -215,7 +215,7 @@ mod tests {
     use replication::run;
 
     use super::*;
-    use crate::shipped;
+    use crate::tests::shipped;
 
     /// At this speed and with an even pacing, model time passes as fast as real time.
     const REAL: u8 = 7;

@@ -2,7 +2,14 @@
 //!
 //! How much time each moment gets on the screen is decided by [`scene::timeline::Pacing`].
 
+pub mod cached_run;
 pub mod clock;
+pub mod diagram_range;
+pub mod lamps;
+pub mod marks;
+pub mod paint_plan;
+pub mod render_scheduler;
 pub mod speed;
 pub mod stops;
-pub mod turns;
+pub mod violations;
+pub mod watched;

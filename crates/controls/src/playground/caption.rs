@@ -1,6 +1,6 @@
 //! The sentence above the playground. It gives the rule of the mode, until a promise breaks.
 
-use replication::ids::{Change, Value};
+use replication::primitives::ids::{Change, Value};
 use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::trace::{Action, Kind};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::promise::{Promise, Violation};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
@@ -10,7 +10,7 @@ use replication::trace::Kind;
 use serde_json::{Value as Json, json};
 
 use super::{Mode, Setup, is_round, opening};
-use crate::violations::{first_of, moment_of, most_telling};
+use crate::playback::violations::{first_of, moment_of, most_telling};
 
 /// The people of a case for consistent prefix, which needs two keys: a question and its answer.
 const CHAT: &str = include_str!("chat.json");
@@ -20,7 +20,7 @@ const SEEDS: u64 = 60;
 const LATER_MS: [[u64; 2]; 5] = [[0, 0], [200, 200], [200, 450], [400, 400], [400, 750]];
 
 /// A round that breaks a promise.
-pub struct Case {
+pub struct BrokenRound {
     /// The round.
     pub round: Scenario,
     /// What had to change for it, if anything.
@@ -31,7 +31,7 @@ pub struct Case {
 ///
 /// It has the settings of `scenario`, if that is a round and they allow it. Otherwise it has the mode and the sliders
 /// alone, then the usual lag too, and in the end it waits for fewer copies.
-pub fn case(scenario: &Scenario, promise: Promise) -> Option<Case> {
+pub fn case(scenario: &Scenario, promise: Promise) -> Option<BrokenRound> {
     let first = opening();
     let round = if is_round(scenario) { scenario } else { &first };
     let (own, usual) = (Setup::of(round), Setup::of(&first));
@@ -64,7 +64,7 @@ pub fn case(scenario: &Scenario, promise: Promise) -> Option<Case> {
         tried.push(document);
         is_new.then(|| breaking(it, promise))?
     })?;
-    Some(Case {
+    Some(BrokenRound {
         notice: difference(scenario, &found),
         round: found,
     })

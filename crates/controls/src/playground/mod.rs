@@ -11,13 +11,13 @@ mod setup;
 #[cfg(test)]
 mod tests;
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 
 pub use caption::caption;
-pub use cases::{Case, case};
+pub use cases::{BrokenRound, case};
 pub use rounds::{has_room, next_round};
-pub use setup::{Dial, Mode, Setup, without_extras};
+pub use setup::{Mode, Parameter, Setup, without_extras};
 
 /// The first round, as a scenario's text.
 ///

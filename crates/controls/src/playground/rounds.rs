@@ -1,7 +1,7 @@
 //! From one round to the next.
 
-use replication::engine::time::SimTime;
-use replication::ids::Place;
+use replication::primitives::ids::Place;
+use replication::primitives::time::SimTime;
 use replication::run::{LinkView, NodeView, Role, Run};
 use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
 use serde_json::{Value as Json, json};

@@ -4,7 +4,7 @@ use replication::scenario::{Ack, ProtocolKind, Scenario, ScenarioError};
 use serde_json::{Value as Json, json};
 
 use super::opening;
-use crate::reshape::with_script_of;
+use crate::editing::reshape::with_script_of;
 
 /// The places of the slider for the lag, in milliseconds.
 const LAGS_MS: [u32; 15] = [
@@ -36,7 +36,7 @@ pub enum Mode {
 
 /// One of the sliders.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Dial {
+pub enum Parameter {
     /// N: how many copies there are.
     Copies,
     /// W: how many copies have a write when it is "done".
@@ -95,27 +95,32 @@ impl Mode {
     }
 }
 
-impl Dial {
+impl Parameter {
     /// All of them, in the order of the screen.
-    pub const ALL: [Dial; 4] = [Dial::Copies, Dial::Write, Dial::Read, Dial::Lag];
+    pub const ALL: [Parameter; 4] = [
+        Parameter::Copies,
+        Parameter::Write,
+        Parameter::Read,
+        Parameter::Lag,
+    ];
 
     /// Its name on the screen.
     pub fn name(self) -> &'static str {
         match self {
-            Dial::Copies => "Copies N",
-            Dial::Write => "Write W",
-            Dial::Read => "Read R",
-            Dial::Lag => "Lag",
+            Parameter::Copies => "Copies N",
+            Parameter::Write => "Write W",
+            Parameter::Read => "Read R",
+            Parameter::Lag => "Lag",
         }
     }
 
     /// What it means, for whoever asks.
     pub fn meaning(self) -> &'static str {
         match self {
-            Dial::Copies => "How many copies of the data there are",
-            Dial::Write => "How many copies must have a write before it is “done”",
-            Dial::Read => "How many copies a read hears from",
-            Dial::Lag => "How long a write usually takes to reach another copy",
+            Parameter::Copies => "How many copies of the data there are",
+            Parameter::Write => "How many copies must have a write before it is “done”",
+            Parameter::Read => "How many copies a read hears from",
+            Parameter::Lag => "How long a write usually takes to reach another copy",
         }
     }
 }
@@ -147,12 +152,12 @@ impl Setup {
     }
 
     /// The first place of a slider, its current one and its last one.
-    pub fn places(self, dial: Dial) -> [u32; 3] {
+    pub fn places(self, dial: Parameter) -> [u32; 3] {
         match dial {
-            Dial::Copies => [COPIES.0, self.n, COPIES.1.max(self.n)],
-            Dial::Write => [1, self.w, self.n],
-            Dial::Read => [1, self.r, self.n],
-            Dial::Lag => {
+            Parameter::Copies => [COPIES.0, self.n, COPIES.1.max(self.n)],
+            Parameter::Write => [1, self.w, self.n],
+            Parameter::Read => [1, self.r, self.n],
+            Parameter::Lag => {
                 let last = LAGS_MS.len() as u32 - 1;
                 let below = LAGS_MS.iter().filter(|ms| **ms < self.lag_ms).count();
                 [0, last.min(below as u32), last]
@@ -161,9 +166,9 @@ impl Setup {
     }
 
     /// The value of a slider, in words.
-    pub fn written(self, dial: Dial) -> String {
+    pub fn written(self, dial: Parameter) -> String {
         match dial {
-            Dial::Lag => format!("{} ms", self.lag_ms),
+            Parameter::Lag => format!("{} ms", self.lag_ms),
             _ => self.places(dial)[1].to_string(),
         }
     }
@@ -184,14 +189,14 @@ impl Setup {
 
     /// The setup with a slider at another place. If the mode has no such value, the mode follows the slider.
     #[must_use]
-    pub fn turned(self, dial: Dial, place: u32) -> Setup {
+    pub fn turned(self, dial: Parameter, place: u32) -> Setup {
         let [first, now, last] = self.places(dial);
         let place = place.clamp(first, last);
         let mut next = self;
         match dial {
-            Dial::Lag => next.lag_ms = LAGS_MS[place as usize],
+            Parameter::Lag => next.lag_ms = LAGS_MS[place as usize],
             _ if place == now => {}
-            Dial::Copies => {
+            Parameter::Copies => {
                 next.n = place;
                 next.r = self.r.min(place);
                 next.w = match self.mode {
@@ -200,7 +205,7 @@ impl Setup {
                     _ => self.w.min(place),
                 };
             }
-            Dial::Write => {
+            Parameter::Write => {
                 next.w = place;
                 next.mode = match place {
                     _ if self.mode == Mode::Leaderless => Mode::Leaderless,
@@ -210,7 +215,7 @@ impl Setup {
                     _ => Mode::SemiSync,
                 };
             }
-            Dial::Read => (next.mode, next.r) = (Mode::Leaderless, place),
+            Parameter::Read => (next.mode, next.r) = (Mode::Leaderless, place),
         }
         next
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replication::ids::{NodeId, Value};
+use replication::primitives::ids::{NodeId, Value};
 use replication::promise::Promise;
 use replication::run::{self, Role, Run};
 use replication::trace::{Kind, MessageKind};
@@ -11,8 +11,8 @@ use serde_json::json;
 use super::*;
 use crate::editing::anchor::Anchor;
 use crate::editing::best_fix::best_fix;
-use crate::lamps::{ALWAYS, Tally};
-use crate::violations::{first_of, moment_of};
+use crate::playback::lamps::{ALWAYS, EarlierBreaks};
+use crate::playback::violations::{first_of, moment_of};
 
 fn whole(round: &Scenario) -> Box<dyn Run> {
     let mut run = run::open(Arc::new(round.clone()), round.seed);
@@ -30,7 +30,8 @@ fn round(setup: Setup) -> Scenario {
 
 /// Each mode with each number of copies.
 fn setups() -> impl Iterator<Item = Setup> {
-    let with_copies = |mode| (2..=7).map(move |n| usual().turned(Dial::Copies, n).in_mode(mode));
+    let with_copies =
+        |mode| (2..=7).map(move |n| usual().turned(Parameter::Copies, n).in_mode(mode));
     Mode::ALL.into_iter().flat_map(with_copies)
 }
 
@@ -56,21 +57,29 @@ fn the_first_round_opens_with_the_missing_payment() {
 #[test]
 fn with_less_lag_the_same_read_finds_the_payment() {
     assert_eq!(alice_sees(usual()), Value::Number(100));
-    assert_eq!(alice_sees(usual().turned(Dial::Lag, 0)), Value::Number(40));
+    assert_eq!(
+        alice_sees(usual().turned(Parameter::Lag, 0)),
+        Value::Number(40)
+    );
 }
 
 #[test]
 fn the_same_read_finds_the_payment_once_the_quorums_overlap() {
-    let five = usual().in_mode(Mode::Leaderless).turned(Dial::Copies, 5);
+    let five = usual()
+        .in_mode(Mode::Leaderless)
+        .turned(Parameter::Copies, 5);
     assert_eq!((five.w, five.r), (2, 2));
     assert_eq!(alice_sees(five), Value::Number(100));
-    assert_eq!(alice_sees(five.turned(Dial::Read, 4)), Value::Number(40));
+    assert_eq!(
+        alice_sees(five.turned(Parameter::Read, 4)),
+        Value::Number(40)
+    );
 }
 
 #[test]
 fn each_mode_is_one_step_from_each_other_and_keeps_people_copies_and_lag() {
     for setup in setups() {
-        let before = round(setup.turned(Dial::Lag, 4));
+        let before = round(setup.turned(Parameter::Lag, 4));
         for mode in Mode::ALL {
             let wanted = Setup::of(&before).in_mode(mode);
             let after = wanted.applied_to(&before).expect("every setup is valid");
@@ -84,7 +93,7 @@ fn each_mode_is_one_step_from_each_other_and_keeps_people_copies_and_lag() {
 
 #[test]
 fn no_place_of_any_slider_is_dead() {
-    for (setup, dial) in setups().flat_map(|setup| Dial::ALL.map(|dial| (setup, dial))) {
+    for (setup, dial) in setups().flat_map(|setup| Parameter::ALL.map(|dial| (setup, dial))) {
         let before = round(setup);
         let [first, now, last] = setup.places(dial);
         assert!(first < last, "{setup:?} {dial:?}");
@@ -99,13 +108,15 @@ fn no_place_of_any_slider_is_dead() {
 
 #[test]
 fn with_a_leader_the_mode_follows_w_and_r_leads_away_from_it() {
-    let five = usual().turned(Dial::Copies, 5).in_mode(Mode::MultiLeader);
-    let modes = [2, 3, 4, 5].map(|w| five.turned(Dial::Write, w).mode);
+    let five = usual()
+        .turned(Parameter::Copies, 5)
+        .in_mode(Mode::MultiLeader);
+    let modes = [2, 3, 4, 5].map(|w| five.turned(Parameter::Write, w).mode);
     let (some, most) = (Mode::SemiSync, Mode::Majority);
     assert_eq!(modes, [some, most, some, Mode::Sync]);
     let sync = five.in_mode(Mode::Sync);
-    assert_eq!(sync.turned(Dial::Write, 1).mode, Mode::Async);
-    let left = sync.turned(Dial::Read, 2);
+    assert_eq!(sync.turned(Parameter::Write, 1).mode, Mode::Async);
+    let left = sync.turned(Parameter::Read, 2);
     assert_eq!((left.mode, left.w, left.r), (Mode::Leaderless, 5, 2));
 }
 
@@ -135,7 +146,7 @@ fn the_lag_is_the_median_way_of_a_write_to_another_copy_in_every_mode() {
 
 #[test]
 fn a_round_ends_with_the_value_and_the_colour_with_which_the_next_begins() {
-    for setup in setups().map(|setup| setup.turned(Dial::Lag, 11)) {
+    for setup in setups().map(|setup| setup.turned(Parameter::Lag, 11)) {
         let this = round(setup);
         let ended = whole(&this);
         let mut next = whole(&next_round(&this, ended.as_ref()).expect("a next round"));
@@ -188,7 +199,7 @@ fn each_lamp_has_a_case_from_every_setup_and_a_fix_for_it() {
         mode: Mode::Leaderless,
         ..usual()
     };
-    let all = setups().flat_map(|setup| [setup, setup.turned(Dial::Lag, 0)]);
+    let all = setups().flat_map(|setup| [setup, setup.turned(Parameter::Lag, 0)]);
     for setup in all.chain([weakest]) {
         for promise in ALWAYS {
             let case = case(&round(setup), promise).unwrap_or_else(|| panic!("{setup:?}"));
@@ -226,7 +237,7 @@ fn the_copy_that_the_caption_blames_still_lacks_the_question() {
 
 #[test]
 fn after_the_chat_alice_and_bob_come_back_with_the_same_sliders() {
-    let five = round(usual().turned(Dial::Copies, 5));
+    let five = round(usual().turned(Parameter::Copies, 5));
     let chat = case(&five, Promise::ConsistentPrefix)
         .expect("a case")
         .round;
@@ -240,7 +251,7 @@ fn after_the_chat_alice_and_bob_come_back_with_the_same_sliders() {
 #[test]
 fn a_fix_stays_through_slider_moves_until_it_is_taken_back() {
     let fixed = opening().with("/reads/policy", json!("leader"));
-    let moved = usual().turned(Dial::Write, 2);
+    let moved = usual().turned(Parameter::Write, 2);
     let moved = moved.applied_to(&fixed.expect("a valid policy"));
     let moved = moved.expect("every setup is valid");
     assert_eq!(moved.document["reads"]["policy"], "leader");
@@ -253,7 +264,7 @@ fn lamps_count_across_rounds_and_lead_back_to_the_last_one_that_broke() {
     let first = Arc::new(opening());
     let ended = whole(&first);
     let broken = ended.verdict(Promise::ReadYourWrites).violations;
-    let tally = Tally::default().with(&first, ended.as_ref());
+    let tally = EarlierBreaks::default().with(&first, ended.as_ref());
     let mut next = whole(&next_round(&first, ended.as_ref()).expect("a next round"));
     next.seek(START);
     assert!(broken > 0 && tally.lamps(next.as_ref()).0[0].count == broken);
@@ -267,7 +278,7 @@ fn lamps_count_across_rounds_and_lead_back_to_the_last_one_that_broke() {
 fn one_old_answer_lights_one_lamp() {
     let mut run = whole(&opening());
     run.seek(moment_of(run.as_ref(), 0));
-    let (lamps, more) = Tally::default().lamps(run.as_ref());
+    let (lamps, more) = EarlierBreaks::default().lamps(run.as_ref());
     let counts: Vec<u32> = lamps.iter().map(|lamp| lamp.count).collect();
     assert_eq!((counts, more), (vec![1, 0, 0], 2));
 }

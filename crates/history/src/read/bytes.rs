@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::{Trouble, trouble};
+use super::{ParseError, trouble};
 
 /// The byte order mark of UTF-8.
 const MARK: &[u8] = b"\xef\xbb\xbf";
@@ -62,17 +62,17 @@ pub fn no_text(bytes: &[u8]) -> Option<NoText> {
 }
 
 /// The error for a text that is not UTF-8. `at` is the first wrong byte.
-pub(super) fn not_utf_8(bytes: &[u8], at: usize) -> Trouble {
+pub(super) fn not_utf_8(bytes: &[u8], at: usize) -> ParseError {
     wrong_byte(bytes, at, "only UTF-8. Save the file as UTF-8")
 }
 
 /// The error for a text with a zero byte, which is at `at`.
-pub(super) fn two_encodings(bytes: &[u8], at: usize) -> Trouble {
+pub(super) fn two_encodings(bytes: &[u8], at: usize) -> ParseError {
     let allowed = "only UTF-8, without zero bytes. This part looks like UTF-16, as `>>` of PowerShell adds it. Write all lines in one encoding";
     wrong_byte(bytes, at, allowed)
 }
 
-fn wrong_byte(bytes: &[u8], at: usize, allowed: &str) -> Trouble {
+fn wrong_byte(bytes: &[u8], at: usize, allowed: &str) -> ParseError {
     let before = &bytes[..at];
     let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
     let begin = before.iter().rposition(|byte| *byte == b'\n');

@@ -3,7 +3,7 @@
 //! Reading takes several times the memory of the file. So each format is counted first, and a file that exceeds a limit is
 //! refused at once. Where the count is in doubt it is too low, and the reader has the last word.
 
-use super::{KEYS_MAX, LINES_MAX, SESSIONS_MAX, Trouble, limit};
+use super::{KEYS_MAX, LINES_MAX, ParseError, SESSIONS_MAX, limit};
 
 /// The counts so far.
 #[derive(Default)]
@@ -15,25 +15,25 @@ pub struct Census {
 
 impl Census {
     /// Counts an operation.
-    pub fn operation(&mut self, line: usize) -> Result<(), Trouble> {
+    pub fn operation(&mut self, line: usize) -> Result<(), ParseError> {
         self.operations += 1;
         self.with_open(line, 0)
     }
 
     /// Checks the limit with so many operations that have only begun.
-    pub fn with_open(&self, line: usize, open: usize) -> Result<(), Trouble> {
+    pub fn with_open(&self, line: usize, open: usize) -> Result<(), ParseError> {
         let count = (self.operations + open).min(LINES_MAX + 1);
         limit(Some(line), "the file", count, LINES_MAX, "operations")
     }
 
     /// Counts a session, unless it is known.
-    pub fn session(&mut self, line: usize, name: &str) -> Result<(), Trouble> {
+    pub fn session(&mut self, line: usize, name: &str) -> Result<(), ParseError> {
         let count = self.sessions.add(&[name]);
         limit(Some(line), "session", count, SESSIONS_MAX, "sessions")
     }
 
     /// Counts a key, unless it is known. Its name may have several parts.
-    pub fn key(&mut self, line: usize, name: &[&str]) -> Result<(), Trouble> {
+    pub fn key(&mut self, line: usize, name: &[&str]) -> Result<(), ParseError> {
         limit(Some(line), "key", self.keys.add(name), KEYS_MAX, "keys")
     }
 }

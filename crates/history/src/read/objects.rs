@@ -3,8 +3,8 @@
 
 use super::census::Census;
 use super::scan::{Notation, Scanner, newlines};
-use super::{Trouble, csv, is_of_header};
-use crate::alike::is_blank;
+use super::{ParseError, csv, is_of_header};
+use crate::warnings::confusables::is_blank;
 
 /// Whether a text is of this kind: an array, or an object that continues after its first line.
 pub fn is_spread(text: &str) -> bool {
@@ -14,7 +14,7 @@ pub fn is_spread(text: &str) -> bool {
 }
 
 /// Refuses a text of objects that exceeds a limit. The count ends at the first thing that is no object.
-pub fn count(text: &str) -> Result<(), Trouble> {
+pub fn count(text: &str) -> Result<(), ParseError> {
     let mut census = Census::default();
     let mut scanner = Scanner::new(text, Notation::Json);
     let (mut line, mut counted, mut is_first) = (1, 0, true);

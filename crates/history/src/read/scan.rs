@@ -3,9 +3,9 @@
 //! It only needs the brackets and quotes of a value to be whole. So a field that does not count may have anything that Clojure
 //! prints, and passing it takes no memory.
 
-use super::{Trouble, count, trouble};
-use crate::alike::is_blank;
+use super::{ParseError, count, trouble};
 use crate::json::quoted;
+use crate::warnings::confusables::is_blank;
 
 /// How many tags or other marks may stand before a value.
 const MARKS_MAX: u32 = 32;
@@ -68,7 +68,7 @@ impl<'a> Scanner<'a> {
     }
 
     /// The error for this place.
-    pub fn trouble(&self, allowed: Expected) -> Trouble {
+    pub fn trouble(&self, allowed: Expected) -> ParseError {
         let before = &self.text[..self.at];
         let begin = before.rfind('\n').map_or(0, |at| at + 1);
         let character = count(&self.text[begin..], self.at - begin) + 1;

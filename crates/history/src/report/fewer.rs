@@ -1,10 +1,11 @@
 //! Proofs with fewer lines, for the promises that know no real time.
 
-use crate::chosen::Chosen;
-use crate::linearizable::PROOF_MAX;
-use crate::possible::Possible;
-use crate::shorter::{self, Shorter};
-use crate::{History, KeyId, Operation, Steps, ValueId, Verdict, evidence};
+use crate::check::chosen::Chosen;
+use crate::check::linearizable::PROOF_MAX;
+use crate::check::possible::Possible;
+use crate::proof::evidence;
+use crate::proof::minimize::{self, Shorter};
+use crate::{History, KeyId, Operation, Steps, ValueId, Verdict};
 
 /// Whether certainly no order explains some operations.
 type IsNo = fn(&[Operation], &[ValueId], &mut Steps) -> bool;
@@ -27,7 +28,7 @@ pub(super) fn fewer_lines(
     };
     let (operations, initial) = (&history.operations, &history.initial);
     let mut steps = Steps::new(evidence::STEPS / 2);
-    let mut is_least = long.len() <= shorter::LINES_MAX;
+    let mut is_least = long.len() <= minimize::LINES_MAX;
     let mut is_no = |some: &[Operation], first: &[(KeyId, ValueId)]| {
         let mut initial = initial.clone();
         for (key, value) in first {
@@ -40,7 +41,8 @@ pub(super) fn fewer_lines(
         steps.take(given - own.left()) && is_no
     };
     let others = others.iter().copied().filter_map(Verdict::lines);
-    let found = others.filter_map(|lines| shorter::shorter(operations, initial, lines, &mut is_no));
+    let found =
+        others.filter_map(|lines| minimize::shorter(operations, initial, lines, &mut is_no));
     let mut best = found.min_by_key(|found| found.lines.len());
     let is_short = |best: &Option<Shorter>| {
         let lines = best.as_ref().map(|best| best.lines.len());
@@ -50,10 +52,10 @@ pub(super) fn fewer_lines(
         best = shortest(best, by_choice(history, long, &mut is_no, reason));
     }
     if !is_short(&best) {
-        let found = shorter::shorter(operations, initial, long, &mut is_no);
+        let found = minimize::shorter(operations, initial, long, &mut is_no);
         best = shortest(best, found);
     }
-    if !is_short(&best) && operations.len() <= shorter::LINES_MAX {
+    if !is_short(&best) && operations.len() <= minimize::LINES_MAX {
         // Other lines may break the promise, too, and a proof of that may be shorter.
         let all = evidence::lines(operations);
         best = shortest(best, by_choice(history, &all, &mut is_no, reason));
@@ -71,7 +73,7 @@ fn shortest(one: Option<Shorter>, other: Option<Shorter>) -> Option<Shorter> {
 fn by_choice(
     history: &History,
     long: &[u32],
-    is_no: &mut shorter::Proves<'_>,
+    is_no: &mut minimize::Proves<'_>,
     reason: Reason,
 ) -> Option<Shorter> {
     let in_proof = history.operations.iter();
@@ -93,7 +95,7 @@ fn by_choice(
         let first = first.map(|(key, value)| (*key, chosen.value(*value)));
         let first: Vec<_> = first.collect();
         let some = chosen.back(some);
-        let is_large = in_proof.len() > shorter::LINES_MAX;
+        let is_large = in_proof.len() > minimize::LINES_MAX;
         is_no(&some, &first) && (is_large || is_no(&possible.with_seen(&some), &[]))
     };
     // With few different values, other choices may explain these lines, though not the whole proof. Then operations
@@ -101,7 +103,7 @@ fn by_choice(
     let mut near = 0;
     let found = loop {
         let lines = around(&in_proof, &lines, near);
-        let found = shorter::shorter(&chosen.operations, &history.initial, &lines, &mut is_no);
+        let found = minimize::shorter(&chosen.operations, &history.initial, &lines, &mut is_no);
         if found.is_some() || lines.len() == long.len() {
             break found?;
         }

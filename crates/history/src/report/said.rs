@@ -1,10 +1,11 @@
 //! Sentences about a proof, such as what was true before its lines.
 
-use crate::alike::{looks, spelt};
+use crate::check::linearizable::{Before, PROOF_MAX, Proof};
+use crate::check::sequential;
 use crate::json::{quoted, text};
-use crate::linearizable::{Before, PROOF_MAX, Proof};
-use crate::shorter::Shorter;
-use crate::{Action, History, KeyId, Operation, Scalar, ValueId, Verdict, sequential};
+use crate::proof::minimize::Shorter;
+use crate::warnings::confusables::{looks, spelt};
+use crate::{Action, History, KeyId, Operation, Scalar, ValueId, Verdict};
 
 /// How many values a sentence may name.
 const VALUES_MAX: usize = 4;

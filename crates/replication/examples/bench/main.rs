@@ -7,14 +7,14 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use replication::engine::session::Session;
-use replication::engine::time::SimTime;
 use replication::engine::world::World;
+use replication::primitives::time::SimTime;
 use replication::promise::Watch;
 use replication::protocol::Replica;
 use replication::protocol::leaderless::Leaderless;
 use replication::protocol::single_leader::SingleLeader;
 use replication::run::Run;
+use replication::run::session::Session;
 use replication::scenario::Scenario;
 use replication::trace::{Kind, Record};
 use serde_json::{Value as Json, json};

@@ -2,14 +2,15 @@
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
-use replication::ids::{Change, Held, KeyId, NodeId, Value, Version, WriteId};
-use replication::promise::linearizable::{Judgement, linearizable};
+use replication::primitives::ids::{Change, Held, KeyId, NodeId, Value, Version, WriteId};
+use replication::primitives::time::SimTime;
+use replication::promise::monitors::linearizable::{Judgement, linearizable};
 use replication::promise::{Promise, State, Violation};
 use replication::run::{self, Run};
 use replication::scenario::{
-    Ack, AckWhen, Among, Conflicts, Deed, Does, Intervention, LeaderReads, Promotion, ProtocolKind,
-    ReadPolicy, Repair, ReplacedLeader, Scenario, Settings, Step, Stream, Token, Versions, Visible,
+    Ack, AckWhen, ClientOperation, Conflicts, Does, Intervention, LeaderReads, Promotion,
+    ProtocolKind, QuorumScope, ReadPolicy, Repair, ReplacedLeader, Scenario, Settings, Step,
+    Stream, Token, Versions, Visible,
 };
 use replication::trace::{Action, Kind, Outcome, fingerprint, first_divergence};
 
@@ -142,7 +143,8 @@ impl<'a> Facts<'a> {
     /// Whether W and R always overlap.
     fn overlap(&self) -> bool {
         let structure = &self.scenario.structure;
-        if self.always(|s| (s.write_quorum, s.read_quorum) != (Among::All, Among::All)) {
+        if self.always(|s| (s.write_quorum, s.read_quorum) != (QuorumScope::All, QuorumScope::All))
+        {
             // A request that sets its own number may use copies in any region.
             let asks = |step: &Step| step.act.quorum.is_none();
             let mut plans = self.scenario.clients.iter();
@@ -160,8 +162,8 @@ impl<'a> Facts<'a> {
             if let Does::Steps(steps) = &plan.does {
                 for step in steps {
                     match (step.act.deed, step.act.quorum) {
-                        (Deed::Write(..), Some(w)) => w_min = w_min.min(w),
-                        (Deed::Read(..), Some(r)) => r_min = r_min.min(r),
+                        (ClientOperation::Write(..), Some(w)) => w_min = w_min.min(w),
+                        (ClientOperation::Read(..), Some(r)) => r_min = r_min.min(r),
                         _ => {}
                     }
                 }
@@ -189,7 +191,7 @@ impl<'a> Facts<'a> {
         let calls = self.scenario.clients.iter().any(|plan| match &plan.does {
             Does::Steps(steps) => steps
                 .iter()
-                .any(|step| matches!(step.act.deed, Deed::Write(_, Change::Call(_)))),
+                .any(|step| matches!(step.act.deed, ClientOperation::Write(_, Change::Call(_)))),
             Does::Random { .. } => false,
         });
         !calls || self.always(|s| s.stream != Stream::Statement)
@@ -289,10 +291,9 @@ fn guarantees(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
                 not_linearizable(run).is_none(),
             );
         }
-        let r_overlaps = facts
-            .settings
-            .iter()
-            .all(|s| s.read_quorum == Among::All && 2 * s.r > facts.scenario.structure.copies);
+        let r_overlaps = facts.settings.iter().all(|s| {
+            s.read_quorum == QuorumScope::All && 2 * s.r > facts.scenario.structure.copies
+        });
         if r_overlaps && facts.always(|s| s.repair == Repair::Contacted) {
             must(
                 "W + R > N and 2R > N with contacted repair is linearizable",
@@ -514,7 +515,7 @@ fn denials(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
 /// Whether a write has the lower timestamp, although it began after another had been acknowledged.
 fn later_write_dropped(run: &dyn Run) -> bool {
     let mut done: Vec<(KeyId, Version)> = Vec::new();
-    let mut begun: Vec<(replication::ids::OpId, KeyId, usize)> = Vec::new();
+    let mut begun: Vec<(replication::primitives::ids::OpId, KeyId, usize)> = Vec::new();
     for record in run.records() {
         match record.kind {
             Kind::Invoked {

@@ -5,7 +5,7 @@
 //! The swarm checks this for every seed, and `tests/one_verdict.rs` for every shipped scenario.
 
 use history::{Action as Did, Budget, Operation, Report, Verdict};
-use replication::ids::{ClientId, KeyId, OpId, Version, WriteId};
+use replication::primitives::ids::{ClientId, KeyId, OpId, Version, WriteId};
 use replication::promise::{Promise, State, Violation};
 use replication::run::Run;
 use replication::trace::{Action, Kind, Outcome, Record};

@@ -5,15 +5,16 @@
 
 use std::sync::Arc;
 
-use crate::ground::ids::NodeId;
-use crate::ground::time::{LocalTime, SimTime};
+pub use crate::compat::engine_backups::*;
+use crate::primitives::ids::NodeId;
+use crate::primitives::time::{LocalTime, SimTime};
 use crate::protocol::Disk;
 use crate::scenario::Backups as Settings;
 use crate::view::BackupView;
 
 /// The copies that are kept.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Backups<D> {
+pub struct BackupStore<D> {
     kept: Vec<Backup<D>>,
     taken: u16,
 }
@@ -26,16 +27,16 @@ struct Backup<D> {
     disks: Option<Arc<[D]>>,
 }
 
-impl<D> Default for Backups<D> {
+impl<D> Default for BackupStore<D> {
     fn default() -> Self {
-        Backups {
+        BackupStore {
             kept: Vec::new(),
             taken: 0,
         }
     }
 }
 
-impl<D: Disk> Backups<D> {
+impl<D: Disk> BackupStore<D> {
     /// The job runs. Returns its number and whether it worked.
     pub fn take(
         &mut self,

@@ -3,10 +3,7 @@
 pub mod backups;
 pub mod client;
 pub mod queue;
-pub mod rest;
+pub mod quiescence;
 pub mod world;
 
-// These paths are part of the released API.
-pub use crate::faults;
-pub use crate::ground::{chance, delay, time};
-pub use crate::run::session;
+pub use crate::compat::engine::*;

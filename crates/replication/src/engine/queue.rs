@@ -4,8 +4,8 @@ use std::cmp::{Ordering, Reverse};
 use std::collections::BinaryHeap;
 use std::marker::PhantomData;
 
-use crate::ground::ordered::sort_by_key;
-use crate::ground::time::SimTime;
+use crate::primitives::ordered::sort_by_key;
+use crate::primitives::time::SimTime;
 
 /// A priority queue over simulated time.
 ///

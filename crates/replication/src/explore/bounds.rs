@@ -3,7 +3,7 @@
 use std::error::Error;
 use std::fmt::{self, Display};
 
-use super::ledger::{self, Clerk};
+use super::ledger::{self, LedgerChecker};
 use crate::promise::Promise;
 use crate::scenario::{Does, Promotion, ProtocolKind, ReadPolicy, Scenario};
 
@@ -27,7 +27,7 @@ impl From<Promise> for Sought {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bounds {
     /// The faults that may happen.
-    pub faults: Faults,
+    pub faults: FaultBounds,
     /// The time at which timers stop, in microseconds. With 0, no timer fires, and clients wait for ever.
     pub time_us: u64,
     /// The seed of all draws: where reads go, and how long replicas wait before an election.
@@ -42,7 +42,7 @@ pub struct Bounds {
 
 /// Which faults may happen, and how often.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Faults {
+pub struct FaultBounds {
     /// Crashes. The replica can restart at any later time.
     pub crashes: u8,
     /// Lost messages in ordered streams, where later messages wait for them. Other messages need no limit,
@@ -57,7 +57,7 @@ impl Default for Bounds {
     /// No faults and no timers, and a gigabyte.
     fn default() -> Self {
         Bounds {
-            faults: Faults::default(),
+            faults: FaultBounds::default(),
             time_us: 0,
             seed: 1,
             states: 100_000_000,
@@ -93,7 +93,7 @@ impl Error for Refused {}
 /// Refuses questions that the search can't answer.
 pub(super) fn check(scenario: &Scenario, sought: Sought, bounds: &Bounds) -> Result<(), Refused> {
     let refuse = |why: String| Err(Refused(why));
-    let allowed = Clerk::allowed(&scenario.structure);
+    let allowed = LedgerChecker::allowed(&scenario.structure);
     let has_one_log =
         scenario.structure.kind == ProtocolKind::SingleLeader && scenario.structure.partitions == 1;
     if sought == Sought::TwoLeaders && !has_one_log {

@@ -4,14 +4,14 @@
 //! chosen, some seed draws the same ones.
 
 use super::Bounds;
-use crate::ground::chance::{Address, Chance, Choice};
-use crate::ground::ids::{ClientId, OpId, PartitionId};
-use crate::scenario::{Deed, Does, ProtocolKind, ReadPolicy, ReadsSentTo, Scenario};
+use crate::primitives::ids::{ClientId, OpId, PartitionId};
+use crate::primitives::rng::{ClientChoice, DrawAddress, Rng};
+use crate::scenario::{ClientOperation, Does, ProtocolKind, ReadPolicy, ReadsSentTo, Scenario};
 
 /// A draw, and the result that it should have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Wish {
-    address: Address,
+pub struct ForcedDraw {
+    address: DrawAddress,
     pick: u8,
 }
 
@@ -40,7 +40,7 @@ pub fn choices(scenario: &Scenario, bounds: &Bounds, client: ClientId, step: u32
     };
     let writes = steps
         .get(step as usize)
-        .is_none_or(|step| matches!(step.act.deed, Deed::Write(..)));
+        .is_none_or(|step| matches!(step.act.deed, ClientOperation::Write(..)));
     let to_leader =
         structure.kind != ProtocolKind::Leaderless && (writes || reads == ReadPolicy::Leader);
     let is_drawn_before = reads == ReadPolicy::Sticky && step > 0;
@@ -55,7 +55,7 @@ pub fn choices(scenario: &Scenario, bounds: &Bounds, client: ClientId, step: u32
 }
 
 /// The draw that makes a step go to one of its choices.
-pub fn wish(scenario: &Scenario, client: ClientId, step: u32, pick: u8) -> Wish {
+pub fn wish(scenario: &Scenario, client: ClientId, step: u32, pick: u8) -> ForcedDraw {
     let address = match scenario.settings.reads {
         ReadPolicy::Sticky => sticky(client),
         _ => {
@@ -63,28 +63,28 @@ pub fn wish(scenario: &Scenario, client: ClientId, step: u32, pick: u8) -> Wish 
                 client,
                 number: step,
             };
-            Address::choice(Choice::Target, op, PartitionId(0))
+            DrawAddress::choice(ClientChoice::Target, op, PartitionId(0))
         }
     };
-    Wish { address, pick }
+    ForcedDraw { address, pick }
 }
 
 /// The draw of this seed for the replica that a client sticks to.
-pub fn same_sticky(scenario: &Scenario, client: ClientId, seed: u64) -> Wish {
+pub fn same_sticky(scenario: &Scenario, client: ClientId, seed: u64) -> ForcedDraw {
     let (address, nodes) = (sticky(client), usize::from(scenario.structure.nodes));
-    let pick = Chance::new(seed).draw(address).pick(nodes) as u8;
-    Wish { address, pick }
+    let pick = Rng::new(seed).draw(address).pick(nodes) as u8;
+    ForcedDraw { address, pick }
 }
 
-fn sticky(client: ClientId) -> Address {
-    Address::choice(Choice::Target, OpId { client, number: 0 }, STICKY)
+fn sticky(client: ClientId) -> DrawAddress {
+    DrawAddress::choice(ClientChoice::Target, OpId { client, number: 0 }, STICKY)
 }
 
 /// The first seed whose draws fulfil all wishes.
-pub fn seed_for(scenario: &Scenario, wishes: &[Wish]) -> u64 {
+pub fn seed_for(scenario: &Scenario, wishes: &[ForcedDraw]) -> u64 {
     let nodes = usize::from(scenario.structure.nodes);
     let grants = |seed: &u64| {
-        let mut chance = Chance::new(*seed);
+        let mut chance = Rng::new(*seed);
         let mut wishes = wishes.iter();
         wishes.all(|wish| chance.draw(wish.address).pick(nodes) == usize::from(wish.pick))
     };

@@ -8,11 +8,11 @@
 use smallvec::SmallVec;
 
 use super::Sought;
-use crate::ground::ids::{
+use crate::primitives::ids::{
     ClientId, Held, KeyId, NodeId, OpId, PartitionId, Position, Version, WriteId,
 };
-use crate::ground::ordered::Ordered;
-use crate::ground::time::SimTime;
+use crate::primitives::ordered::Ordered;
+use crate::primitives::time::SimTime;
 use crate::promise::counted::{Count, Promises};
 use crate::promise::counters::Counters;
 use crate::promise::{Promise, belongs};
@@ -50,7 +50,7 @@ struct Done {
 
 /// Keeps and judges the ledgers for one question.
 #[derive(Debug)]
-pub struct Clerk {
+pub struct LedgerChecker {
     pub sought: Sought,
     keeps: Keeps,
     pub scenario: Scenario,
@@ -73,7 +73,7 @@ enum Keeps {
     Logs,
 }
 
-impl Clerk {
+impl LedgerChecker {
     /// The promises that a search can answer questions about.
     pub fn allowed(structure: &Structure) -> &'static [Promise] {
         match structure.kind {
@@ -104,7 +104,7 @@ impl Clerk {
             }
             before
         });
-        Clerk {
+        LedgerChecker {
             sought,
             keeps: match sought {
                 Sought::Broken(Promise::ReadYourWrites | Promise::MonotonicReads) => {
@@ -330,7 +330,7 @@ impl Clerk {
 
 impl Ledger {
     /// The operations that have ended, as bits.
-    fn over(&self, clerk: &Clerk) -> u32 {
+    fn over(&self, clerk: &LedgerChecker) -> u32 {
         let over = self.done.iter().filter(|(_, done)| done.outcome.is_some());
         over.fold(0, |bits, (op, _)| bits | 1 << clerk.place(op))
     }

@@ -35,27 +35,28 @@
 //! To read the code, follow this order: `numbers`, `wires`, `draws`, `parts`, `ledger`, `twins`, `system`,
 //! `replay`, `breadth`, `together`, `search`.
 
+mod bfs;
 mod bounds;
-mod breadth;
 mod draws;
+mod interner;
 mod ledger;
-mod numbers;
+#[cfg(not(target_family = "wasm"))]
+mod parallel;
 mod parts;
 mod replay;
 mod search;
 mod space;
+mod symmetry;
 mod system;
 #[cfg(test)]
 mod tests;
-#[cfg(not(target_family = "wasm"))]
-mod together;
-mod twins;
 mod wires;
 mod words;
 
-pub use bounds::{Bounds, Faults, Limit, Refused, Sought};
+pub use crate::compat::explore::*;
+pub use bounds::{Bounds, FaultBounds, Limit, Refused, Sought};
+#[cfg(not(target_family = "wasm"))]
+pub use parallel::Threads;
 pub use replay::Found;
 pub use search::{Answer, Progress, Search};
 pub use space::Space;
-#[cfg(not(target_family = "wasm"))]
-pub use together::Threads;

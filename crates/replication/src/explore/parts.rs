@@ -11,11 +11,11 @@ use std::sync::Arc;
 use super::{Bounds, draws};
 use crate::engine::client::{Client, ClientCtx, ClientEffect};
 use crate::faults::Faults;
-use crate::ground::chance::Chance;
-use crate::ground::delay::Delay;
-use crate::ground::ids::{ClientId, Held, NodeId, OpId, Place};
-use crate::ground::ordered::Ordered;
-use crate::ground::time::{LocalTime, SimTime};
+use crate::primitives::delay::Delay;
+use crate::primitives::ids::{ClientId, Held, NodeId, OpId, Place};
+use crate::primitives::ordered::Ordered;
+use crate::primitives::rng::Rng;
+use crate::primitives::time::{LocalTime, SimTime};
 use crate::protocol::streams::{Streams, Waits};
 use crate::protocol::{Ctx, Disk, Effect, Horizon, Replica, Reply, Request};
 use crate::scenario::{Does, Options, ReadPolicy, Scenario};
@@ -26,7 +26,7 @@ use crate::trace::Kind;
 pub struct Around {
     pub scenario: Arc<Scenario>,
     options: Options,
-    chance: Chance,
+    chance: Rng,
     streams: Streams,
     bounds: Bounds,
     /// By client: how many steps the clients before it have. So the number of a write does not depend on the
@@ -63,7 +63,7 @@ impl Around {
         Around {
             options: scenario.first_options(),
             scenario: Arc::new(scenario),
-            chance: Chance::new(bounds.seed),
+            chance: Rng::new(bounds.seed),
             streams: Streams::default(),
             bounds,
             steps_before,
@@ -78,7 +78,7 @@ impl Around {
     }
 
     /// A source of draws that makes a client's step go to the chosen replica. `None` if there is no choice.
-    fn chance_for(&self, client: ClientId, step: u32, pick: u8) -> Option<Chance> {
+    fn chance_for(&self, client: ClientId, step: u32, pick: u8) -> Option<Rng> {
         if self.choices(client, step) == 1 {
             return None;
         }
@@ -87,7 +87,7 @@ impl Around {
             // The client makes this draw too, but never uses its result.
             wishes.push(draws::same_sticky(&self.scenario, client, self.bounds.seed));
         }
-        Some(Chance::new(draws::seed_for(&self.scenario, &wishes)))
+        Some(Rng::new(draws::seed_for(&self.scenario, &wishes)))
     }
 
     /// The limit up to which timers matter.
@@ -100,14 +100,14 @@ impl Around {
 }
 
 /// When a timer fires, unless that is too late to matter.
-fn due_at(now: Moment, after_us: u64, time_us: u64) -> Option<u32> {
+fn due_at(now: EventTime, after_us: u64, time_us: u64) -> Option<u32> {
     let due = u64::from(now.at_us).saturating_add(after_us);
     u32::try_from(due).ok().filter(|_| due <= time_us)
 }
 
 /// The time of an event.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Moment {
+pub struct EventTime {
     /// The time for timers, in microseconds.
     pub at_us: u32,
     /// How many writes have reached a replica at that time. Each adds a microsecond, so that their timestamps
@@ -115,7 +115,7 @@ pub struct Moment {
     pub ticks: u32,
 }
 
-impl Moment {
+impl EventTime {
     fn local(self) -> LocalTime {
         LocalTime(i64::from(self.at_us) + i64::from(self.ticks))
     }
@@ -140,7 +140,7 @@ pub enum Packet<M> {
 
 /// What a part did when it handled an event.
 #[derive(Debug)]
-pub struct Did<M> {
+pub struct Handled<M> {
     pub sent: Vec<Letter<M>>,
     pub news: Vec<Kind>,
     /// When the timers that it set will fire, in microseconds.
@@ -191,10 +191,10 @@ impl<R: Replica> Machine<R> {
         &mut self,
         id: NodeId,
         input: Input<R::Message>,
-        now: Moment,
+        now: EventTime,
         around: &mut Around,
-    ) -> Did<R::Message> {
-        let mut did = Did {
+    ) -> Handled<R::Message> {
+        let mut did = Handled {
             sent: Vec::new(),
             news: Vec::new(),
             timers: Vec::new(),
@@ -313,7 +313,7 @@ impl<R: Replica> Machine<R> {
 
 /// A client.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Session {
+pub enum ClientState {
     /// It may still do something.
     Busy(Box<Active>),
     /// It does nothing more, whatever it hears.
@@ -345,10 +345,10 @@ pub enum Cue {
     Reply(NodeId, Reply, Box<[Held]>),
 }
 
-impl Session {
+impl ClientState {
     /// A client that has done nothing yet.
     pub fn new(id: ClientId, around: &Around) -> Self {
-        Session::Busy(Box::new(Active {
+        ClientState::Busy(Box::new(Active {
             client: Client::new(id, &around.scenario.structure),
             taken: 0,
             begun: 0,
@@ -361,14 +361,14 @@ impl Session {
     /// The number of its next step, if it can begin one now.
     pub fn next_step(&self) -> Option<u32> {
         match self {
-            Session::Busy(active) if !active.waits => Some(active.taken),
+            ClientState::Busy(active) if !active.waits => Some(active.taken),
             _ => None,
         }
     }
 
     /// When its next timer fires.
     pub fn due(&self) -> Option<u32> {
-        let Session::Busy(active) = self else {
+        let ClientState::Busy(active) = self else {
             return None;
         };
         let timeout = active.timeout.map(|(_, due)| due);
@@ -380,16 +380,16 @@ impl Session {
         &mut self,
         id: ClientId,
         cue: Cue,
-        now: Moment,
+        now: EventTime,
         around: &mut Around,
-    ) -> Did<M> {
-        let mut did = Did {
+    ) -> Handled<M> {
+        let mut did = Handled {
             sent: Vec::new(),
             news: Vec::new(),
             timers: Vec::new(),
         };
         let due = self.due();
-        let Session::Busy(active) = self else {
+        let ClientState::Busy(active) = self else {
             return did;
         };
         let mut writes = around.steps_before[usize::from(id.0)] + active.begun;
@@ -438,7 +438,7 @@ impl Session {
                     timeout = Some(due_at(now, after_us, time_us).map(|due| (op, due)));
                 }
                 ClientEffect::WakeAt(at) => {
-                    wakes.extend(due_at(Moment::default(), at.0, time_us));
+                    wakes.extend(due_at(EventTime::default(), at.0, time_us));
                 }
                 ClientEffect::Note(kind) => {
                     active.begun += u32::from(matches!(kind, Kind::Invoked { .. }));
@@ -462,7 +462,7 @@ impl Session {
             active.timeout = None;
         }
         if active.client.is_done() {
-            *self = Session::Over;
+            *self = ClientState::Over;
         }
         did
     }

@@ -8,14 +8,14 @@ use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
-use super::draws::{self, Wish};
+use super::draws::{self, ForcedDraw};
 use super::parts::Letter;
-use super::system::{Entry, Event, System};
+use super::system::{Event, PastEvent, System};
 use super::{Bounds, Sought};
-use crate::ground::ids::{ClientId, Place};
-use crate::ground::names::MessageKind;
-use crate::ground::ordered::Ordered;
-use crate::ground::time::SimTime;
+use crate::primitives::ids::{ClientId, Place};
+use crate::primitives::names::MessageKind;
+use crate::primitives::ordered::Ordered;
+use crate::primitives::time::SimTime;
 use crate::promise::{State, Violation};
 use crate::protocol::Replica;
 use crate::run;
@@ -42,16 +42,16 @@ pub struct Found {
 }
 
 /// A path through the search.
-pub struct Way {
+pub struct EventPath {
     pub steps: u32,
-    pub entries: Vec<Entry>,
+    pub entries: Vec<PastEvent>,
 }
 
 /// Writes a path as a scenario, and runs it.
 pub fn replay<R: Replica>(
     original: &Scenario,
     system: &System<R>,
-    way: &Way,
+    way: &EventPath,
     sought: Sought,
     bounds: &Bounds,
 ) -> Found {
@@ -96,7 +96,7 @@ struct Plan<'a> {
     original: &'a Scenario,
     names: &'a Names,
     /// The replicas that requests must go to.
-    wishes: Vec<Wish>,
+    wishes: Vec<ForcedDraw>,
     has_timers: bool,
     gap_us: u64,
     now_us: u64,
@@ -136,7 +136,7 @@ impl<'a> Plan<'a> {
         }
     }
 
-    fn add<R: Replica>(&mut self, entry: &Entry, system: &System<R>) {
+    fn add<R: Replica>(&mut self, entry: &PastEvent, system: &System<R>) {
         let place = system.place_of(entry.event);
         let at_us = self.now_us + self.gap_us;
         let now_us = match entry.event {

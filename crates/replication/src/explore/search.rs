@@ -2,12 +2,12 @@
 
 use std::fmt::Debug;
 
+use super::bfs::{Breadth, SearchEnd};
 use super::bounds::check;
-use super::breadth::{Breadth, End};
-use super::ledger::Clerk;
-use super::system::System;
+use super::ledger::LedgerChecker;
 #[cfg(not(target_family = "wasm"))]
-use super::together::Threads;
+use super::parallel::Threads;
+use super::system::System;
 use super::words;
 use super::{Bounds, Found, Limit, Refused, Sought};
 use crate::promise::Promise;
@@ -62,7 +62,7 @@ pub enum Answer {
 impl Search {
     /// The promises that a search in this scenario can answer questions about.
     pub fn promises(scenario: &Scenario) -> &'static [Promise] {
-        Clerk::allowed(&scenario.structure)
+        LedgerChecker::allowed(&scenario.structure)
     }
 
     /// A search that has seen only the start.
@@ -124,10 +124,10 @@ impl Search {
     /// The result so far.
     pub fn answer(&self) -> Answer {
         match (self.seeker.end(), &self.found) {
-            (Some(End::Broken(_)), Some(found)) => Answer::Broken(found.clone()),
-            (Some(End::All), _) if self.seeker.is_tested() => Answer::Never,
-            (Some(End::All), _) => Answer::Untested,
-            (Some(End::Stopped(limit)), _) => Answer::Stopped(limit),
+            (Some(SearchEnd::Broken(_)), Some(found)) => Answer::Broken(found.clone()),
+            (Some(SearchEnd::All), _) if self.seeker.is_tested() => Answer::Never,
+            (Some(SearchEnd::All), _) => Answer::Untested,
+            (Some(SearchEnd::Stopped(limit)), _) => Answer::Stopped(limit),
             _ => Answer::Open,
         }
     }
@@ -151,7 +151,7 @@ trait Seeker: Debug {
     #[cfg(not(target_family = "wasm"))]
     fn stop_at(&mut self, limit: Limit);
     fn progress(&self) -> Progress;
-    fn end(&self) -> Option<End>;
+    fn end(&self) -> Option<SearchEnd>;
     /// Whether some run tests the promise.
     fn is_tested(&self) -> bool;
     fn found(&mut self, scenario: &Scenario, sought: Sought) -> Option<Found>;
@@ -197,7 +197,7 @@ where
         }
     }
 
-    fn end(&self) -> Option<End> {
+    fn end(&self) -> Option<SearchEnd> {
         Breadth::end(self)
     }
 
@@ -207,7 +207,7 @@ where
 
     fn found(&mut self, scenario: &Scenario, sought: Sought) -> Option<Found> {
         match Breadth::end(self) {
-            Some(End::Broken(row)) => Breadth::found(self, row, scenario, sought),
+            Some(SearchEnd::Broken(row)) => Breadth::found(self, row, scenario, sought),
             _ => None,
         }
     }

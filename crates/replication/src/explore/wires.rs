@@ -3,10 +3,10 @@
 //! Messages can arrive in any order, so they are sorted: their order of sending does not matter. Only
 //! messages of an ordered stream stay in the order of sending.
 
-use super::numbers::{Memo, hash_of};
+use super::interner::{Memo, hash_of};
 
 /// An ordered stream: from, to and partition.
-pub type Stream = (u8, u8, u8);
+pub type Channel = (u8, u8, u8);
 
 /// All sets of messages that have occurred on the wire. The empty one is number 0.
 #[derive(Debug)]
@@ -19,7 +19,7 @@ pub struct Wires {
     last_of: Vec<u32>,
     before: Vec<u32>,
     /// By message: its stream.
-    streams: Vec<Option<Stream>>,
+    streams: Vec<Option<Channel>>,
 }
 
 /// Marks the end of such a chain.
@@ -41,7 +41,7 @@ impl Wires {
     }
 
     /// Sets the stream of a new message.
-    pub fn learn(&mut self, message: u32, stream: Option<Stream>) {
+    pub fn learn(&mut self, message: u32, stream: Option<Channel>) {
         if message as usize == self.streams.len() {
             self.streams.push(stream);
         }

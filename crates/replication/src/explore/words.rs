@@ -1,8 +1,8 @@
 //! Puts the answer into words.
 
 use super::draws::has_one_seed;
-use super::{Answer, Bounds, Faults, Found, Limit, Progress};
-use crate::scenario::{Deed, Does, Scenario};
+use super::{Answer, Bounds, FaultBounds, Found, Limit, Progress};
+use crate::scenario::{ClientOperation, Does, Scenario};
 
 /// The answer in one or two sentences.
 pub fn sentence(
@@ -68,12 +68,12 @@ fn within(scenario: &Scenario, bounds: &Bounds) -> String {
         };
         for step in steps {
             match step.act.deed {
-                Deed::Write(..) => writes += 1,
-                Deed::Read(_) => reads += 1,
+                ClientOperation::Write(..) => writes += 1,
+                ClientOperation::Read(_) => reads += 1,
             }
         }
     }
-    let Faults {
+    let FaultBounds {
         crashes,
         lost,
         elections,

@@ -1,6 +1,6 @@
 //! An attempt at an exercise: tries whether a scenario reaches its goal.
 //!
-//! Like a [`Search`](super::Search), an [`Attempt`] does not run anything itself. It gives the next [`Task`],
+//! Like a [`Search`](super::FixSearch), an [`Attempt`] does not run anything itself. It gives the next [`Task`],
 //! and takes the results. A lower setting is judged exactly as the visitor's own, so the two verdicts always fit together.
 
 use std::sync::Arc;
@@ -24,7 +24,7 @@ pub struct Attempt {
 
 /// How an attempt ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum AttemptOutcome {
     /// The goal is reached.
     Reached,
     /// A promise was broken.
@@ -72,7 +72,7 @@ impl Attempt {
     }
 
     /// Makes all runs now, and returns how the attempt ended.
-    pub fn finish(mut self) -> Option<Outcome> {
+    pub fn finish(mut self) -> Option<AttemptOutcome> {
         self.run_all();
         self.outcome()
     }
@@ -127,7 +127,7 @@ impl Attempt {
 
     /// How it ended; `None` before the end, or if there is no goal. If there is a [`refutation`](Attempt::refutation), the
     /// numbers are about the runs that it names.
-    pub fn outcome(&self) -> Option<Outcome> {
+    pub fn outcome(&self) -> Option<AttemptOutcome> {
         self.scenario.goal.as_ref()?;
         if self.own.next_task().is_some() {
             return None;
@@ -140,10 +140,10 @@ impl Attempt {
                 return None;
             }
             if lower.missed().is_none() {
-                return Some(Outcome::CouldBeLower(pointer.clone()));
+                return Some(AttemptOutcome::CouldBeLower(pointer.clone()));
             }
         }
-        Some(Outcome::Reached)
+        Some(AttemptOutcome::Reached)
     }
 
     /// What shows that the goal is missed, if it is not the runs of the [`sample`](Attempt::sample).
@@ -157,10 +157,10 @@ impl Attempt {
         match (self.outcome()?, self.refutation()) {
             (_, Some(Refutation::MoreJitter { .. })) => None,
             (
-                Outcome::Broken {
+                AttemptOutcome::Broken {
                     runs: 1.., seed, ..
                 }
-                | Outcome::Stale { reads: 1.., seed },
+                | AttemptOutcome::Stale { reads: 1.., seed },
                 _,
             ) => Some(seed),
             _ => None,
@@ -200,7 +200,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::ground::time::SimTime;
+    use crate::primitives::time::SimTime;
 
     /// Three copies without a leader, and a goal for W and R.
     fn exercise(w: u32, r: u32) -> Arc<Scenario> {
@@ -222,16 +222,19 @@ mod tests {
         )
     }
 
-    fn outcome(scenario: &Arc<Scenario>) -> Outcome {
+    fn outcome(scenario: &Arc<Scenario>) -> AttemptOutcome {
         let outcome = Attempt::new(scenario, None).finish();
         outcome.expect("an exercise ends somehow")
     }
 
     #[test]
     fn quorums_that_overlap_reach_it_and_larger_ones_could_be_lower() {
-        assert!(matches!(outcome(&exercise(1, 1)), Outcome::Stale { .. }));
-        assert_eq!(outcome(&exercise(2, 2)), Outcome::Reached);
-        let lower = Outcome::CouldBeLower("/protocol/w".to_owned());
+        assert!(matches!(
+            outcome(&exercise(1, 1)),
+            AttemptOutcome::Stale { .. }
+        ));
+        assert_eq!(outcome(&exercise(2, 2)), AttemptOutcome::Reached);
+        let lower = AttemptOutcome::CouldBeLower("/protocol/w".to_owned());
         assert_eq!(outcome(&exercise(3, 2)), lower);
     }
 
@@ -240,7 +243,7 @@ mod tests {
         let late = json!({ "set": { "/protocol/w": 2, "/protocol/r": 2 } });
         let changed = exercise(1, 1).with_intervention(SimTime(9_000_000), late);
         let changed = changed.expect("settings can change at any time");
-        assert_eq!(outcome(&Arc::new(changed)), Outcome::Reached);
+        assert_eq!(outcome(&Arc::new(changed)), AttemptOutcome::Reached);
     }
 
     #[test]
@@ -250,14 +253,14 @@ mod tests {
             Arc::new(changed.expect("a goal fits any scenario"))
         };
         let scenario = with(json!({ "keep": ["monotonic_reads"], "seeds": 12, "answer": {} }));
-        let Outcome::Broken { runs, seed, .. } = outcome(&scenario) else {
+        let AttemptOutcome::Broken { runs, seed, .. } = outcome(&scenario) else {
             panic!("one copy of three may lag");
         };
         assert!(runs > 0);
         let trial = super::super::trial(&scenario, seed);
         assert!(trial.of(Promise::MonotonicReads).violations > 0);
         let scenario = with(json!({ "keep": ["no_acked_write_lost"], "seeds": 2, "answer": {} }));
-        let is_kept = outcome(&scenario) == Outcome::Reached;
+        let is_kept = outcome(&scenario) == AttemptOutcome::Reached;
         let trial = super::super::trial(&scenario, 0);
         assert_eq!(is_kept, trial.of(Promise::NoAckedWriteLost).checked > 0);
     }

@@ -13,7 +13,7 @@ use crate::promise::{Promise, State};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Comparison {
     /// The effect on the promise.
-    pub effect: Effect,
+    pub effect: FixEffect,
     /// In a few words: "still broken (3 of 12 times)", "kept (checked 14 times)", "no longer tested: every
     /// read was refused".
     pub verdict: String,
@@ -31,7 +31,7 @@ pub struct Comparison {
 /// What a change did to a promise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Effect {
+pub enum FixEffect {
     /// The promise is tested and kept, and no other promise is newly broken.
     Kept,
     /// The promise is tested and kept, but another promise is newly broken.
@@ -55,19 +55,19 @@ pub fn compare(before: &Trial, after: &Trial, promise: Promise) -> Comparison {
         .collect();
     let standing = after.of(promise);
     let effect = match standing.state {
-        State::Broken => Effect::Broken,
-        State::Unknown => Effect::Untested,
-        State::Kept | State::AtRisk if standing.checked == 0 => Effect::Untested,
-        State::Kept | State::AtRisk if now_broken.is_empty() => Effect::Kept,
-        State::Kept | State::AtRisk => Effect::KeptBut,
+        State::Broken => FixEffect::Broken,
+        State::Unknown => FixEffect::Untested,
+        State::Kept | State::AtRisk if standing.checked == 0 => FixEffect::Untested,
+        State::Kept | State::AtRisk if now_broken.is_empty() => FixEffect::Kept,
+        State::Kept | State::AtRisk => FixEffect::KeptBut,
     };
     let mut verdict = match effect {
-        Effect::Broken => broken(standing),
-        Effect::Untested => format!("no longer tested: {}", why_untested(&after.price)),
-        Effect::Kept | Effect::KeptBut => kept(standing),
+        FixEffect::Broken => broken(standing),
+        FixEffect::Untested => format!("no longer tested: {}", why_untested(&after.price)),
+        FixEffect::Kept | FixEffect::KeptBut => kept(standing),
     };
     if !now_broken.is_empty() {
-        let and = if effect == Effect::KeptBut {
+        let and = if effect == FixEffect::KeptBut {
             "but"
         } else {
             "and"

@@ -2,10 +2,11 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::ground::ids::KeySet;
+use crate::primitives::ids::KeySet;
 use crate::scenario::limits;
 use crate::scenario::{
-    Ack, AckWhen, Among, Deed, Does, Intervention, ReadPolicy, Scenario, Settings, When,
+    Ack, AckWhen, ClientOperation, Does, Intervention, QuorumScope, ReadPolicy, Scenario, Settings,
+    When,
 };
 
 type Changes = Vec<(String, Json)>;
@@ -150,7 +151,7 @@ pub(super) fn quorums(scenario: &Scenario, w: Option<u8>, r: Option<u8>) -> Chan
             "w" => ("/protocol/write_quorum", scenario.settings.write_quorum),
             _ => ("/protocol/read_quorum", scenario.settings.read_quorum),
         };
-        if among != Among::All {
+        if among != QuorumScope::All {
             changes.push((place.to_owned(), json!(name)));
         }
         let mut own = |place: String| {
@@ -236,7 +237,8 @@ fn idempotency_key(scenario: &Scenario) -> Option<(u64, Changes)> {
         };
         let mut first_of: Vec<(usize, String)> = Vec::new();
         for (place, step) in steps.iter().enumerate() {
-            let repeats = matches!(step.act.deed, Deed::Write(..)) && step.when != When::default();
+            let repeats =
+                matches!(step.act.deed, ClientOperation::Write(..)) && step.when != When::default();
             let first = steps[..place]
                 .iter()
                 .position(|other| other.act.deed == step.act.deed);
@@ -271,8 +273,8 @@ fn views(scenario: &Scenario) -> Vec<KeySet> {
         match &plan.does {
             Does::Steps(steps) => {
                 views.extend(steps.iter().filter_map(|step| match step.act.deed {
-                    Deed::Read(keys) => Some(keys),
-                    Deed::Write(..) => None,
+                    ClientOperation::Read(keys) => Some(keys),
+                    ClientOperation::Write(..) => None,
                 }))
             }
             Does::Random { keys, .. } => views.push(keys.iter().copied().collect()),

@@ -4,7 +4,7 @@
 //! The suggestions are data, in `fixes.json`. They guarantee nothing: some do not help on some runs, and it
 //! is useful to see that. [`trial`] runs a scenario to its end, and [`compare`] says what a change did.
 //!
-//! One run proves little, because a change may keep the promise there by luck. A [`Search`] tries each change
+//! One run proves little, because a change may keep the promise there by luck. A [`FixSearch`] tries each change
 //! on many runs, with other seeds and with other timings.
 //!
 //! ```
@@ -27,15 +27,15 @@ use std::sync::Arc;
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use crate::ground::time::SimTime;
+use crate::primitives::time::SimTime;
 use crate::promise::Promise;
 use crate::run::{self, Run};
 use crate::scenario::{ProtocolKind, Scenario, ScenarioError};
 
 mod attempt;
-mod bill;
 mod compare;
 mod computed;
+mod cost;
 mod one_read;
 mod overlap;
 mod pairs;
@@ -48,11 +48,12 @@ mod trial;
 mod variants;
 mod verdict;
 
-pub use attempt::{Attempt, Outcome, from_the_start};
-pub use compare::{Comparison, Effect, compare, price_changes};
+pub use crate::compat::fixes::*;
+pub use attempt::{Attempt, AttemptOutcome, from_the_start};
+pub use compare::{Comparison, FixEffect, compare, price_changes};
 pub use retimed::Retimed;
 pub use sample::{Sample, sample};
-pub use search::{Finding, Given, SEEDS, Search, Seeds, Task, Tried};
+pub use search::{Finding, FixSearch, Given, SEEDS, Seeds, Task, Tried};
 pub use systems::RealSystem;
 pub use timing::Timing;
 pub use trial::{Load, Price, Standing, Trial, Truth, trial};

@@ -4,10 +4,10 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::ground::ids::{ClientId, KeySet, OpId};
+use crate::primitives::ids::{ClientId, KeySet, OpId};
 use crate::promise::Promise;
 use crate::run::Run;
-use crate::scenario::{Deed, Does, Intervention, ReadPolicy, Scenario, limits};
+use crate::scenario::{ClientOperation, Does, Intervention, ReadPolicy, Scenario, limits};
 use crate::trace::Kind;
 
 /// How many reads the name of the fix lists.
@@ -103,8 +103,8 @@ fn reads(scenario: &Scenario) -> Vec<Read> {
     let mut reads = Vec::new();
     for (index, plan) in scenario.clients.iter().enumerate() {
         let client = ClientId(index as u8);
-        let mut add = |number: u32, deed: Deed, place: String| {
-            if let Deed::Read(keys) = deed {
+        let mut add = |number: u32, deed: ClientOperation, place: String| {
+            if let ClientOperation::Read(keys) = deed {
                 let op = OpId { client, number };
                 reads.push(Read { op, keys, place });
             }

@@ -2,10 +2,11 @@
 //!
 //! With W + R = N, a read misses a write so seldom that thousands of runs may not show it.
 
-use crate::ground::ids::KeyId;
+use crate::primitives::ids::KeyId;
 use crate::promise::Promise;
 use crate::scenario::{
-    Among, Coordinator, Deed, Does, Goal, Intervention, ProtocolKind, ReadPolicy, Scenario,
+    ClientOperation, Coordinator, Does, Goal, Intervention, ProtocolKind, QuorumScope, ReadPolicy,
+    Scenario,
 };
 
 /// A write and a read whose quorums need not share a copy.
@@ -108,18 +109,20 @@ fn counts_copies(scenario: &Scenario) -> bool {
     scenario.structure.kind == ProtocolKind::Leaderless
         && [first].into_iter().chain(later).all(|of| {
             (of.write_quorum, of.read_quorum, of.w, of.r)
-                == (Among::All, Among::All, first.w, first.r)
+                == (QuorumScope::All, QuorumScope::All, first.w, first.r)
         })
 }
 
 fn uses(scenario: &Scenario, client: usize, key: KeyId) -> Uses {
     let (settings, mut uses) = (&scenario.settings, Uses::default());
-    let mut does = |deed: Deed, own: Option<u8>| {
+    let mut does = |deed: ClientOperation, own: Option<u8>| {
         let lowest =
             |so_far: Option<u8>, usual| Some(own.unwrap_or(usual).min(so_far.unwrap_or(u8::MAX)));
         match deed {
-            Deed::Write(written, _) if written == key => uses.w = lowest(uses.w, settings.w),
-            Deed::Read(keys) if keys.contains(key) => {
+            ClientOperation::Write(written, _) if written == key => {
+                uses.w = lowest(uses.w, settings.w)
+            }
+            ClientOperation::Read(keys) if keys.contains(key) => {
                 uses.reads_after_writing |= uses.w.is_some();
                 uses.reads_twice |= uses.r.is_some();
                 uses.r = lowest(uses.r, settings.r);

@@ -4,7 +4,7 @@ use serde_json::Value as Json;
 
 use super::search::Finding;
 use super::{Fix, data};
-use crate::ground::ordered::sort_by_key;
+use crate::primitives::ordered::sort_by_key;
 
 /// How many pairs are offered for a promise.
 pub(super) const PAIRS_OFFERED: usize = 2;

@@ -13,7 +13,7 @@ const FIRST_SEEDS: u64 = 8;
 /// How many events those runs of one timing may have together, roughly.
 const FIRST_EVENTS: u64 = 500_000;
 
-/// The runs of a changed story with other timings. Like a [`Search`](super::Search), it does not make them itself.
+/// The runs of a changed story with other timings. Like a [`Search`](super::FixSearch), it does not make them itself.
 pub struct Retimed {
     scenario: Arc<Scenario>,
     cases: Vec<Case>,

@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::bill::Bill;
+use super::cost::Bill;
 use super::trial::Price;
-use crate::ground::time::SimTime;
 use crate::measure::{Meter, Metered};
+use crate::primitives::time::SimTime;
 use crate::promise::{Promise, State};
 use crate::run::{self, Run};
 use crate::scenario::Scenario;

@@ -4,7 +4,7 @@
 //! at. If it helps there, it is tried under many other seeds, and then with other [timings](Timing). It holds
 //! if it keeps the promise in all these runs. If no single change holds, pairs of changes are tried.
 //!
-//! A [`Search`] does not run anything itself. It gives the next [`Task`], and takes the results. So the
+//! A [`FixSearch`] does not run anything itself. It gives the next [`Task`], and takes the results. So the
 //! command line can use threads, and the page can use a worker or short pieces of time.
 
 use std::ops::Range;
@@ -20,7 +20,7 @@ use super::systems::RealSystem;
 use super::timing::Timing;
 use super::trial::{Price, Standing, Trial, trial};
 use super::{Fix, candidates_under, differs};
-use crate::ground::ordered::sort_by_key;
+use crate::primitives::ordered::sort_by_key;
 use crate::promise::{Promise, State};
 use crate::scenario::Scenario;
 
@@ -34,7 +34,7 @@ const EVENTS: u64 = 4_000_000;
 const FEW_SEEDS: usize = 40;
 
 /// A search for what keeps a promise.
-pub struct Search {
+pub struct FixSearch {
     seed: u64,
     promise: Promise,
     system: RealSystem,
@@ -208,7 +208,7 @@ fn thousands(number: u32) -> String {
     }
 }
 
-impl Search {
+impl FixSearch {
     /// A search for what keeps a promise in a run.
     pub fn new(scenario: &Arc<Scenario>, seed: u64, promise: Promise) -> Self {
         let as_it_is = Case {
@@ -218,7 +218,7 @@ impl Search {
             sample: Sample::default(),
             retimed: None,
         };
-        let mut search = Search {
+        let mut search = FixSearch {
             seed,
             promise,
             system: RealSystem::of(scenario),
@@ -276,7 +276,7 @@ impl Search {
         is_new
     }
 
-    /// What to run next; `None` at the end. Pass its results to [`take`](Search::take) before you ask for the next
+    /// What to run next; `None` at the end. Pass its results to [`take`](FixSearch::take) before you ask for the next
     /// task.
     pub fn next_task(&mut self) -> Option<Task> {
         loop {

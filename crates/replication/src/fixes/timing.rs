@@ -7,7 +7,7 @@ use std::fmt;
 
 use serde_json::{Value as Json, json};
 
-use crate::scenario::{Ack, Deed, Does, ReadPolicy, Scenario, limits};
+use crate::scenario::{Ack, ClientOperation, Does, ReadPolicy, Scenario, limits};
 
 /// How many times as long a patient client waits for an answer.
 const PATIENCE: u64 = 10;
@@ -135,7 +135,7 @@ impl Pace {
             };
             let (mut added_us, mut follows_write) = (0, false);
             for (place, step) in steps.iter().enumerate() {
-                let is_read = matches!(step.act.deed, Deed::Read(_));
+                let is_read = matches!(step.act.deed, ClientOperation::Read(_));
                 let wait_us = match self {
                     Pace::Clients(halves) | Pace::Story(halves) => step.wait_us * halves / 2,
                     Pace::AfterWindow { window_us } if is_read && follows_write => window_us,

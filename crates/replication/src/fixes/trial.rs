@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::ground::ids::{Held, KeyId, PartitionId};
-use crate::ground::time::SimTime;
 use crate::measure::{Latency, Operations, measure};
+use crate::primitives::ids::{Held, KeyId, PartitionId};
+use crate::primitives::time::SimTime;
 use crate::promise::{Promise, State};
 use crate::run::{self, Run};
 use crate::scenario::Scenario;
 use crate::view::{NodeView, Role};
 
-use super::bill::Bill;
+use super::cost::Bill;
 
 /// The results of one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use serde_json::json;
 
-use super::attempt::Outcome;
+use super::attempt::AttemptOutcome;
 use super::overlap::{self, Gap};
 use super::sample::Sample;
 use super::search::Task;
-use crate::ground::delay::Delay;
+use crate::primitives::delay::Delay;
 use crate::promise::Promise;
 use crate::scenario::{Goal, Scenario, limits};
 
@@ -172,7 +172,7 @@ impl Verdict {
     }
 
     /// How the goal is missed, and what shows it; `None` if it is reached. Ask only once it is decided.
-    pub fn missed(&self) -> Option<(Outcome, Option<Refutation>)> {
+    pub fn missed(&self) -> Option<(AttemptOutcome, Option<Refutation>)> {
         if let Some(failure) = self
             .failure(&self.own)
             .filter(|_| self.stale_allowed() == 0)
@@ -187,12 +187,12 @@ impl Verdict {
             let n = self.own.scenario.structure.copies;
             let (runs, reads, seed) = (0, 0, 0);
             let unseen = match promise {
-                Some(promise) => Outcome::Broken {
+                Some(promise) => AttemptOutcome::Broken {
                     promise,
                     runs,
                     seed,
                 },
-                None => Outcome::Stale { reads, seed },
+                None => AttemptOutcome::Stale { reads, seed },
             };
             return Some((
                 failure.unwrap_or(unseen),
@@ -203,7 +203,7 @@ impl Verdict {
             return Some((failure, more_runs));
         }
         if let Some(promise) = self.untested() {
-            return Some((Outcome::Untested(promise), None));
+            return Some((AttemptOutcome::Untested(promise), None));
         }
         let (jitter, [rough, answered]) = self.rough.as_ref()?;
         let failure = self
@@ -220,12 +220,12 @@ impl Verdict {
     }
 
     /// How these runs miss the goal for certain, so that further ones can't change it.
-    fn failure(&self, runs: &Runs) -> Option<Outcome> {
+    fn failure(&self, runs: &Runs) -> Option<AttemptOutcome> {
         let (goal, sample) = (self.goal.as_ref()?, &runs.sample);
         for promise in goal.keep.iter().copied() {
             if let Some(seed) = sample.standings(promise).position(|(_, broken)| broken) {
                 let (runs, seed) = (sample.broken(promise) as u32, seed as u64);
-                return Some(Outcome::Broken {
+                return Some(AttemptOutcome::Broken {
                     promise,
                     runs,
                     seed,
@@ -240,7 +240,7 @@ impl Verdict {
             false => MORE.0,
         };
         let is_over = u64::from(reads) * u64::from(goal.seeds) > most * of_runs;
-        Some(Outcome::Stale {
+        Some(AttemptOutcome::Stale {
             reads,
             seed: seed.filter(|_| is_over)?,
         })

@@ -4,7 +4,7 @@
 //! write has replaced them: otherwise the two kinds of system could not be compared. "Acknowledged writes survive" asks for
 //! less. It is about the newest value of each key, and a disk that is down still has that.
 
-use crate::ground::ids::{KeyId, NodeId, Place, WriteId};
+use crate::primitives::ids::{KeyId, NodeId, Place, WriteId};
 use crate::promise::LostWrite;
 use crate::scenario::{ProtocolKind, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};

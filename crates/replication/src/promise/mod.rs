@@ -3,56 +3,31 @@
 //! A monitor reads only records. A violation names the few records that prove it.
 //!
 //! All promises are per key, as in most checkers. (Terry's session guarantees are about the whole database.)
-//! "Equals or supersedes" means [`Version::covers`](crate::ground::ids::Version::covers). That is the order
+//! "Equals or supersedes" means [`Version::covers`](crate::primitives::ids::Version::covers). That is the order
 //! of the log, of last-write-wins stamps, of revisions or of version vectors. It is never the order of real
 //! time. If a read returns siblings, one of them must equal or supersede.
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::ground::names::Promise;
+pub use crate::compat::promise::*;
+pub use crate::primitives::names::Promise;
 use crate::trace::{Record, Seq};
 
-mod answer;
-mod arrivals;
-mod bounded_staleness;
-mod causal;
-mod cause;
-mod consistent_prefix;
-mod convergence;
 pub(crate) mod counted;
 pub(crate) mod counters;
-mod evidence;
-pub mod linearizable;
-mod monotonic_reads;
-mod monotonic_writes;
-mod no_acked_write_lost;
-mod no_silent_overwrite;
-mod one_leader_at_a_time;
-mod past;
-mod read_your_writes;
+pub mod explain;
+mod happens_before;
+pub mod monitors;
+pub(crate) mod read_value;
 mod sessions;
-pub(crate) mod shown;
+#[cfg(test)]
+mod tests;
 mod watch;
-pub mod words;
-mod writes_follow_reads;
-
-#[cfg(test)]
-mod brute_force;
-#[cfg(test)]
-mod brute_force_disks;
-#[cfg(test)]
-mod defects;
-#[cfg(test)]
-mod real_runs;
-#[cfg(test)]
-mod soundness;
-#[cfg(test)]
-mod testing;
 
 pub use counted::LostWrite;
-pub use evidence::{Case, Index};
-pub use linearizable::{Judgement, linearizable};
-pub use watch::{DETAILS_MAX, Heard, Watch};
+pub use explain::evidence::{Case, Index};
+pub use monitors::linearizable::{Judgement, linearizable};
+pub use watch::{DETAILS_MAX, RecordFilter, Watch};
 pub(crate) use watch::{belongs, together};
 
 /// How a promise stands.
@@ -106,7 +81,7 @@ pub trait Monitor {
     type Finding;
 
     /// The records that this monitor needs. It gets no others.
-    const HEARS: Heard;
+    const HEARS: RecordFilter;
 
     /// Looks at what happened next, and adds the violations to `found`.
     ///

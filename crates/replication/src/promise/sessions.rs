@@ -5,17 +5,17 @@
 
 use std::fmt::{Display, from_fn};
 
-use crate::ground::ids::{OpId, WriteId};
-use crate::promise::words;
+use crate::primitives::ids::{OpId, WriteId};
+use crate::promise::explain::words;
 use crate::trace::{Action, Seq};
 
 /// The open operation of each session.
 #[derive(Clone, Debug)]
-pub(super) struct Sessions(Vec<Option<Open>>);
+pub(crate) struct Sessions(Vec<Option<Open>>);
 
 /// An open operation.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Open {
+pub(crate) struct Open {
     /// The operation.
     pub op: OpId,
     /// What it does.
@@ -28,7 +28,7 @@ pub(super) struct Open {
 
 /// A write that a leader found in its log already.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Again {
+pub(crate) struct Again {
     /// The write in the log.
     pub earlier: WriteId,
     /// The record that says so.

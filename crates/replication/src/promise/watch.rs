@@ -4,20 +4,20 @@
 //! danger. To know how it stood at a cursor, count the records before the cursor. All violations are counted,
 //! but after the first [`DETAILS_MAX`] of a promise, only one in each second is explained and kept.
 
-use crate::promise::bounded_staleness::BoundedStaleness;
-use crate::promise::causal::Causal;
-use crate::promise::consistent_prefix::ConsistentPrefix;
-use crate::promise::convergence::Convergence;
 use crate::promise::counted::{Count, Counted, LostWrite, Promises};
-use crate::promise::evidence::{Case, Index};
-use crate::promise::linearizable::Linearizable;
-use crate::promise::monotonic_reads::MonotonicReads;
-use crate::promise::monotonic_writes::MonotonicWrites;
-use crate::promise::no_acked_write_lost::NoAckedWriteLost;
-use crate::promise::no_silent_overwrite::NoSilentOverwrite;
-use crate::promise::one_leader_at_a_time::OneLeaderAtATime;
-use crate::promise::read_your_writes::ReadYourWrites;
-use crate::promise::writes_follow_reads::WritesFollowReads;
+use crate::promise::explain::evidence::{Case, Index};
+use crate::promise::monitors::bounded_staleness::BoundedStaleness;
+use crate::promise::monitors::causal::Causal;
+use crate::promise::monitors::consistent_prefix::ConsistentPrefix;
+use crate::promise::monitors::convergence::Convergence;
+use crate::promise::monitors::linearizable::Linearizable;
+use crate::promise::monitors::monotonic_reads::MonotonicReads;
+use crate::promise::monitors::monotonic_writes::MonotonicWrites;
+use crate::promise::monitors::no_acked_write_lost::NoAckedWriteLost;
+use crate::promise::monitors::no_silent_overwrite::NoSilentOverwrite;
+use crate::promise::monitors::one_leader_at_a_time::OneLeaderAtATime;
+use crate::promise::monitors::read_your_writes::ReadYourWrites;
+use crate::promise::monitors::writes_follow_reads::WritesFollowReads;
 use crate::promise::{Monitor, Promise, State, Verdict, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record, Seq};
@@ -28,42 +28,42 @@ pub const DETAILS_MAX: u32 = 1_000;
 
 /// Groups of records, as a set of bits. Each monitor names the groups that it needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Heard(u8);
+pub struct RecordFilter(u8);
 
-impl Heard {
+impl RecordFilter {
     /// Records that no monitor needs. Most are messages: if a message has an effect, other records tell of
     /// it.
-    pub const NOTHING: Heard = Heard(0);
+    pub const NOTHING: RecordFilter = RecordFilter(0);
     /// What clients do and see.
-    pub const CLIENTS: Heard = Heard(1);
+    pub const CLIENTS: RecordFilter = RecordFilter(1);
     /// What disks hold, and what happens to disks and their replicas.
-    pub const DISKS: Heard = Heard(2);
+    pub const DISKS: RecordFilter = RecordFilter(2);
     /// Acknowledgements of writes.
-    pub const DONE: Heard = Heard(4);
+    pub const DONE: RecordFilter = RecordFilter(4);
     /// What replicas show to reads.
-    pub const SERVED: Heard = Heard(8);
+    pub const SERVED: RecordFilter = RecordFilter(8);
     /// Two writes meet whose writers did not know of each other.
-    pub const CONFLICTS: Heard = Heard(16);
+    pub const CONFLICTS: RecordFilter = RecordFilter(16);
     /// The cluster comes to rest. Also everything that can keep replicas from becoming equal while it lasts.
-    pub const REST: Heard = Heard(32);
+    pub const REST: RecordFilter = RecordFilter(32);
 
     /// The groups of both sets.
-    pub const fn and(self, other: Heard) -> Heard {
-        Heard(self.0 | other.0)
+    pub const fn and(self, other: RecordFilter) -> RecordFilter {
+        RecordFilter(self.0 | other.0)
     }
 
     /// Whether the sets have a group in common.
-    const fn meets(self, other: Heard) -> bool {
+    const fn meets(self, other: RecordFilter) -> bool {
         self.0 & other.0 != 0
     }
 
     /// The group of a record.
-    fn of(kind: &Kind) -> Heard {
+    fn of(kind: &Kind) -> RecordFilter {
         match kind {
             Kind::Invoked { .. }
             | Kind::Saw { .. }
             | Kind::Ended { .. }
-            | Kind::Recognised { .. } => Heard::CLIENTS,
+            | Kind::Recognised { .. } => RecordFilter::CLIENTS,
             Kind::Appended { .. }
             | Kind::Persisted { .. }
             | Kind::Discarded { .. }
@@ -74,10 +74,10 @@ impl Heard {
             | Kind::Promoted { .. }
             | Kind::Crashed { .. }
             | Kind::Restored { .. }
-            | Kind::Restarted { .. } => Heard::DISKS,
-            Kind::Acknowledged { .. } => Heard::DONE,
-            Kind::Served { .. } => Heard::SERVED,
-            Kind::Conflict { .. } => Heard::CONFLICTS,
+            | Kind::Restarted { .. } => RecordFilter::DISKS,
+            Kind::Acknowledged { .. } => RecordFilter::DONE,
+            Kind::Served { .. } => RecordFilter::SERVED,
+            Kind::Conflict { .. } => RecordFilter::CONFLICTS,
             Kind::Rested { .. }
             | Kind::Cut { .. }
             | Kind::Healed { .. }
@@ -85,8 +85,8 @@ impl Heard {
             | Kind::Resumed { .. }
             | Kind::Stopped { .. }
             | Kind::Evaluated { .. }
-            | Kind::Changed { .. } => Heard::REST,
-            _ => Heard::NOTHING,
+            | Kind::Changed { .. } => RecordFilter::REST,
+            _ => RecordFilter::NOTHING,
         }
     }
 }
@@ -116,7 +116,7 @@ macro_rules! monitors {
             }
 
             pub fn observe(&mut self, what: &[Record], lost: &mut Vec<LostWrite>) {
-                let heard = Heard::of(&what[0].kind);
+                let heard = RecordFilter::of(&what[0].kind);
                 $(if $Monitor::HEARS.meets(heard)
                     && let Some(counted) = &mut self.$name
                 {
@@ -146,7 +146,7 @@ macro_rules! monitors {
             }
 
             fn observe(&mut self, what: &[Record], case: &Case<'_>, kept: &mut Kept<'_>) {
-                let heard = Heard::of(&what[0].kind);
+                let heard = RecordFilter::of(&what[0].kind);
                 $(if $Monitor::HEARS.meets(heard) {
                     self.$name.observe(what, case, kept);
                 })*
@@ -402,13 +402,13 @@ fn is_odd(count: usize) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use crate::ground::ids::Held;
-    use crate::promise::testing::*;
+    use crate::primitives::ids::Held;
+    use crate::promise::tests::histories::*;
     use crate::promise::{Promise, State, Watch};
 
     /// Alice writes, and reads five times: the second and the fourth read miss her write.
-    fn history() -> History {
-        let mut history = History::of(one_leader(3));
+    fn history() -> HistoryBuilder {
+        let mut history = HistoryBuilder::of(one_leader(3));
         let write = history.at(10).wrote(ALICE, BALANCE);
         for number in 1..=5 {
             let held = if number % 2 == 0 {
@@ -449,7 +449,7 @@ mod tests {
 
     #[test]
     fn after_very_many_violations_one_in_each_second_is_explained() {
-        let mut history = History::of(one_leader(3));
+        let mut history = HistoryBuilder::of(one_leader(3));
         history.at(10).wrote(ALICE, BALANCE);
         for number in 0..1500 {
             history

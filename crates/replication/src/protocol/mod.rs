@@ -7,11 +7,11 @@ use std::fmt::Debug;
 
 use smallvec::SmallVec;
 
-use crate::ground::chance::{Address, Chance, Draw, Topic};
-use crate::ground::ids::{
+use crate::primitives::ids::{
     ClientId, Held, IdempotencyKey, KeyId, NodeId, OpId, PartitionId, Position, Vector, Version,
 };
-use crate::ground::time::LocalTime;
+use crate::primitives::rng::{Draw, DrawAddress, Rng, Topic};
+use crate::primitives::time::LocalTime;
 use crate::protocol::streams::{StreamId, Waits};
 use crate::scenario::{Options, Settings, Structure};
 use crate::trace::{Action, Carries, DetailKind, Kind, MessageKind};
@@ -346,7 +346,7 @@ pub struct Ctx<'a, R: Replica> {
     /// What is in force now.
     pub settings: &'a Settings,
     /// Chance, by address.
-    pub chance: &'a mut Chance,
+    pub chance: &'a mut Rng,
     /// How long things wait in its streams.
     pub waits: Waits<'a>,
     /// What it wants done, in order.
@@ -420,7 +420,7 @@ impl<R: Replica> Ctx<'_, R> {
     }
 
     /// Draws at an address.
-    pub fn draw(&mut self, address: Address) -> Draw {
+    pub fn draw(&mut self, address: DrawAddress) -> Draw {
         self.chance.draw(address)
     }
 }

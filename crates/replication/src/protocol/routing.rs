@@ -1,11 +1,11 @@
 //! Decides which replica gets a client's operation.
 
-use crate::ground::chance::{Address, Chance, Choice, Draw};
-use crate::ground::ids::{ClientId, KeyId, NodeId, OpId, PartitionId, Place, RegionId};
+use crate::primitives::ids::{ClientId, KeyId, NodeId, OpId, PartitionId, Place, RegionId};
+use crate::primitives::rng::{ClientChoice, Draw, DrawAddress, Rng};
 use crate::protocol::Lag;
 use crate::protocol::defect::{self, Defect};
 use crate::scenario::{
-    Act, Coordinator, Deed, ProtocolKind, ReadPolicy, Settings, Structure, WritePolicy,
+    Act, ClientOperation, Coordinator, ProtocolKind, ReadPolicy, Settings, Structure, WritePolicy,
 };
 
 /// What a client knows that matters for routing.
@@ -36,14 +36,14 @@ pub fn target(
     knows: Knows<'_>,
     structure: &Structure,
     settings: &Settings,
-    chance: &mut Chance,
+    chance: &mut Rng,
 ) -> (NodeId, bool) {
     if let Some(proxy) = structure.proxy() {
         return (proxy, false);
     }
     let silent = avoided(knows.silent, structure);
     let knows = Knows { silent, ..knows };
-    let writes = matches!(act.deed, Deed::Write(..));
+    let writes = matches!(act.deed, ClientOperation::Write(..));
     match structure.kind {
         ProtocolKind::SingleLeader if writes => return (knows.leader, true),
         ProtocolKind::MultiLeader if writes || settings.reads == ReadPolicy::Leader => {
@@ -59,7 +59,7 @@ pub fn target(
         structure.kind != ProtocolKind::Leaderless || structure.coordinator == Coordinator::Node
     );
     // The draw does not depend on which replicas are silent. So one crash does not reroute all other reads.
-    let address = Address::choice(Choice::Target, op, partition);
+    let address = DrawAddress::choice(ClientChoice::Target, op, partition);
     let mut any = || drawn(chance.draw(address), structure);
     let one_leader = structure.kind == ProtocolKind::SingleLeader;
     let to_leader = (knows.leader, true);

@@ -10,12 +10,12 @@
 //! no backlog grow at the sender, because clients wait. Then what would be unsent lies in applying.
 
 use crate::faults::Faults;
-use crate::ground::chance::{Address, Chance};
-use crate::ground::delay::Delay;
-use crate::ground::ids::{NodeId, PartitionId, Place};
-use crate::ground::ordered::Ordered;
-use crate::ground::time::SimTime;
-use crate::ground::weather::LINK_CHANGES_US;
+use crate::primitives::delay::Delay;
+use crate::primitives::ids::{NodeId, PartitionId, Place};
+use crate::primitives::jitter::LINK_CHANGES_US;
+use crate::primitives::ordered::Ordered;
+use crate::primitives::rng::{DrawAddress, Rng};
+use crate::primitives::time::SimTime;
 use crate::scenario::{Ack, LagPlaces, LagSpikes, Options, Settings, Structure};
 
 /// Identifies a stream: its sender, its receiver, and the partition of its log.
@@ -107,7 +107,7 @@ impl<'a> Waits<'a> {
         id: StreamId,
         structure: &Structure,
         settings: &Settings,
-        chance: &mut Chance,
+        chance: &mut Rng,
     ) -> u64 {
         let wait_us = unsent_us(id, self.now, structure, settings, chance);
         wait_us.max(self.streams.known(id).free.since_us(self.now))
@@ -119,11 +119,11 @@ impl<'a> Waits<'a> {
         id: StreamId,
         structure: &Structure,
         settings: &Settings,
-        chance: &mut Chance,
+        chance: &mut Rng,
     ) -> u64 {
         let (from, to) = (Place::Node(id.0), Place::Node(id.1));
         let network = &settings.network;
-        let link = Address::link(from, to, PartitionId(0));
+        let link = DrawAddress::link(from, to, PartitionId(0));
         let way_us = chance.delay_us(&network.lag.on_the_wire, link, self.now, LINK_CHANGES_US);
         let (here, there) = (structure.region_of(from), structure.region_of(to));
         let far_us = network.distance_us(here, there, structure.regions);
@@ -139,7 +139,7 @@ impl<'a> Waits<'a> {
         id: StreamId,
         structure: &Structure,
         settings: &Settings,
-        chance: &mut Chance,
+        chance: &mut Rng,
     ) -> u64 {
         held_us(End::Receiver, id, self.now, structure, settings, chance)
     }
@@ -151,18 +151,13 @@ pub fn unsent_us(
     now: SimTime,
     structure: &Structure,
     settings: &Settings,
-    chance: &mut Chance,
+    chance: &mut Rng,
 ) -> u64 {
     held_us(End::Sender, id, now, structure, settings, chance)
 }
 
 /// How much longer than usual a message that leaves now is on the wire, in microseconds.
-pub fn late_on_the_wire_us(
-    id: StreamId,
-    now: SimTime,
-    lag: &LagPlaces,
-    chance: &mut Chance,
-) -> u64 {
+pub fn late_on_the_wire_us(id: StreamId, now: SimTime, lag: &LagPlaces, chance: &mut Rng) -> u64 {
     in_spike_us(id, now, lag, chance, |spikes| spikes.on_the_wire_us)
 }
 
@@ -173,11 +168,11 @@ fn held_us(
     now: SimTime,
     structure: &Structure,
     settings: &Settings,
-    chance: &mut Chance,
+    chance: &mut Rng,
 ) -> u64 {
     let lag = &settings.network.lag;
     let [usual, spike] = rest_of(id, structure, settings).map(|rest| rest.parts_at(end));
-    let link = Address::link(Place::Node(id.0), Place::Node(id.1), id.2);
+    let link = DrawAddress::link(Place::Node(id.0), Place::Node(id.1), id.2);
     let mut usual_us = |waits: bool, place: &Delay| match waits {
         true => chance.delay_us(place, link, now, LINK_CHANGES_US),
         false => 0,
@@ -196,13 +191,13 @@ fn in_spike_us(
     (from, to, partition): StreamId,
     now: SimTime,
     lag: &LagPlaces,
-    chance: &mut Chance,
+    chance: &mut Rng,
     most_us: impl FnOnce(LagSpikes) -> u64,
 ) -> u64 {
     let Some(spikes) = lag.spikes else { return 0 };
     let place = match spikes.together {
-        true => Address::spikes(from, from, PartitionId(0)),
-        false => Address::spikes(from, to, partition),
+        true => DrawAddress::spikes(from, from, PartitionId(0)),
+        false => DrawAddress::spikes(from, to, partition),
     };
     let left_us = chance.left_us(place, now, spikes.spells);
     most_us(spikes).min(left_us)

@@ -13,7 +13,8 @@ use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
 use crate::run::Run;
 use crate::run::session::Session;
-use crate::scenario::{Scenario, systems};
+use crate::scenario::Scenario;
+use crate::scenario::read::systems;
 use crate::trace::Record;
 
 /// Opens a run of one protocol.

@@ -4,7 +4,7 @@ use std::mem;
 use std::sync::Arc;
 
 use crate::engine::world::World;
-use crate::ground::time::SimTime;
+use crate::primitives::time::SimTime;
 use crate::promise::{Promise, State, Verdict, Violation};
 use crate::protocol::Replica;
 use crate::run::Run;

@@ -5,7 +5,7 @@
 
 use std::ops::RangeInclusive;
 
-use crate::ground::ids::ItemSet;
+use crate::primitives::ids::ItemSet;
 
 /// Bytes of a scenario's file.
 pub const FILE_BYTES: usize = 1 << 20;

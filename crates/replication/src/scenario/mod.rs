@@ -6,43 +6,25 @@
 
 use serde_json::Value as Json;
 
-use crate::ground::ids::{KeyId, PartitionId};
-use crate::ground::names::Promise;
-use crate::ground::time::SimTime;
+use crate::primitives::ids::{KeyId, PartitionId};
+use crate::primitives::names::Promise;
+use crate::primitives::time::SimTime;
 
-mod clients;
-mod delays;
-mod deliveries;
-mod kinds;
 pub mod limits;
-mod network;
-mod numbered;
-mod options;
-mod places;
+mod lints;
 mod pointer;
 pub mod presets;
-mod read;
-mod reader;
-mod reads;
-mod script;
-mod settings;
-mod shown_as;
-mod slips;
-pub(crate) mod systems;
+pub(crate) mod read;
 #[cfg(test)]
 mod tests;
-mod thousands;
-mod too_late;
-mod typed;
 mod types;
-mod unwritten;
-mod visible;
 
-pub use network::PEER_MS;
-pub use reader::ScenarioError;
-pub use shown_as::ShownAs;
-pub use thousands::thousands;
-pub use typed::text_of;
+pub use crate::compat::scenario::*;
+pub use lints::thousands::thousands;
+pub use read::lenient_json::text_of;
+pub use read::network::PEER_MS;
+pub use read::reader::ScenarioError;
+pub use read::shown_as::ShownAs;
 pub use types::*;
 
 /// A valid scenario.
@@ -104,7 +86,7 @@ impl Scenario {
     pub fn from_typed(bytes: &[u8]) -> Result<Self, ScenarioError> {
         match text_of(bytes) {
             Some(text) if bytes.len() <= limits::FILE_BYTES && !text.trim().is_empty() => {
-                Self::from_bytes(typed::as_json(&text)?.as_bytes())
+                Self::from_bytes(read::lenient_json::as_json(&text)?.as_bytes())
             }
             _ => Self::from_bytes(bytes),
         }
@@ -168,7 +150,7 @@ impl Scenario {
 
     /// A sentence if clients read a key that nobody writes: often somebody has spelled one name in two ways.
     pub fn unwritten(&self) -> Option<String> {
-        unwritten::unwritten(self)
+        lints::unwritten::unwritten(self)
     }
 
     /// The document as text, as it would be in a file.

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use serde_json::{Map, Value as Json};
 
 use super::limits;
-use super::reader::{Read, ScenarioError};
+use super::read::reader::{Read, ScenarioError};
 
 /// A field's name as it stands in a pointer.
 pub(super) fn escaped(name: &str) -> Cow<'_, str> {

@@ -8,7 +8,8 @@
 
 use serde_json::Value as Json;
 
-use super::{Scenario, ScenarioError, read, reader, systems};
+use super::read::{self, reader, systems};
+use super::{Scenario, ScenarioError};
 
 /// The settings of a real system.
 #[derive(Clone, Debug, PartialEq)]
@@ -110,8 +111,8 @@ mod tests {
 
     use super::*;
     use crate::scenario::{
-        Ack, AckWhen, Among, Conflicts, Coordinator, LeaderReads, NodeList, Promotion, ReadPolicy,
-        ReadsSentTo, Repair, Settings, Stream, Structure, Versions, Visible,
+        Ack, AckWhen, Conflicts, Coordinator, LeaderReads, NodeList, Promotion, QuorumScope,
+        ReadPolicy, ReadsSentTo, Repair, Settings, Stream, Structure, Versions, Visible,
     };
 
     fn base(kind: &str) -> Scenario {
@@ -218,7 +219,7 @@ mod tests {
         use Promotion::{Majority, Reachable};
         use Visible::{OnAck, OnAppend, OnCommit};
         let list: NodeList = [0, 1, 2]
-            .map(crate::ground::ids::NodeId)
+            .map(crate::primitives::ids::NodeId)
             .into_iter()
             .collect();
         let standbys = |first| Ack::Standbys {
@@ -379,7 +380,7 @@ mod tests {
         };
         let local = applied("cassandra-local-quorum");
         let among = [local.settings.write_quorum, local.settings.read_quorum];
-        assert_eq!(among, [Among::OwnRegion; 2]);
+        assert_eq!(among, [QuorumScope::OwnRegion; 2]);
         assert_eq!((local.structure.nodes, local.structure.copies), (3, 3));
         for (id, quorums) in [
             ("cassandra", (1, 1)),

@@ -2,7 +2,7 @@
 //!
 //! A correction changes the runs of few scenarios. Saved surveys of all others can still be merged with new ones.
 
-use crate::ground::delay::Delay;
+use crate::primitives::delay::Delay;
 use crate::run::ENGINE;
 use crate::scenario::{
     Conflicts, Intervention, ProtocolKind, ReadPolicy, Scenario, Settings, Versions,

@@ -5,18 +5,18 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::absent::{Absents, Ask, Fate, Waited};
+use super::coordinated_omission::{Absents, Ask, Fate, Waited};
 use super::periods::{Value, Values};
 use super::regions::{Took, with_clients};
 use super::waits::Waits;
 use super::{Asked, Outcomes, Period, Premises, Rate, Timed};
-use crate::ground::ids::{KeyId, OpId, Version, WriteId};
-use crate::ground::time::SimTime;
 use crate::measure::outage::Outages;
 use crate::measure::stranded::Stranded;
+use crate::primitives::ids::{KeyId, OpId, Version, WriteId};
+use crate::primitives::time::SimTime;
 use crate::promise::counted::Count;
 use crate::promise::counters::Counters;
-use crate::promise::{Promise, belongs, shown};
+use crate::promise::{Promise, belongs, read_value};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq, Sink};
 
@@ -43,7 +43,7 @@ pub(super) struct Gauge {
     known: Vec<Vec<Newest>>,
     /// When a client first heard "done".
     first_done: Option<SimTime>,
-    /// Reads do not count for so long after that, in microseconds: see [`Settling`](super::Settling).
+    /// Reads do not count for so long after that, in microseconds: see [`Settling`](super::WarmUp).
     settling_us: u64,
     /// By key.
     newest: Vec<Newest>,
@@ -415,7 +415,7 @@ impl Gauge {
         }
         if let Some(newest) = self.known[client].iter().find(|newest| newest.key == key) {
             let mut versions = newest.versions.iter();
-            let missed = !versions.all(|version| shown::covers(what, *version));
+            let missed = !versions.all(|version| read_value::covers(what, *version));
             value.any = Some((open.since.since_us(newest.since), missed));
             let acked = &self.acked[usize::from(key.0)][..newest.writes];
             if missed {
@@ -426,7 +426,7 @@ impl Gauge {
         value.own = own.map(|own| {
             (
                 open.since.since_us(own.since),
-                !shown::covers(what, own.version),
+                !read_value::covers(what, own.version),
             )
         });
         self.values[Period::Whole as usize].add(value);
@@ -563,7 +563,7 @@ fn is_in_order(version: &Version) -> bool {
 
 /// When the first write that a read misses was acknowledged. The read must miss one of these.
 fn oldest_missed(acked: &[Acked], read: &[Record]) -> SimTime {
-    let has = |acked: &Acked| shown::covers(read, acked.version);
+    let has = |acked: &Acked| read_value::covers(read, acked.version);
     let first = match acked.last() {
         Some(last) if is_in_order(&last.version) => acked.partition_point(has),
         _ => acked.iter().take_while(|acked| has(acked)).count(),

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::share::{Estimate, Examples, Share, Z};
+use super::proportion::{Estimate, Examples, Proportion, Z};
 
 /// How many bits of a value its bucket keeps, after the highest one.
 const BITS: u32 = 7;
@@ -166,7 +166,7 @@ pub struct PerRun {
     /// All values, including 0.
     values: Histogram,
     /// The runs with a value above 0, with seeds that show it.
-    pub some: Share,
+    pub some: Proportion,
     /// The largest value, and the smallest seed that has it. `None` if there was none above 0.
     pub worst: Option<Worst>,
     /// The smallest value that might have grown, because its run ended too soon. `None` if there was none.
@@ -321,7 +321,7 @@ impl Latencies {
             true => us - us.div_ceil(100),
             false => us,
         };
-        let mut no_longer = Share::default();
+        let mut no_longer = Proportion::default();
         for (number, group) in self.groups.iter().enumerate() {
             no_longer.add_run(number as u64, group.len(), group.up_to(us));
         }

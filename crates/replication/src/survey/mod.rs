@@ -44,37 +44,38 @@ use crate::promise::counted::Promises;
 use crate::scenario::Scenario;
 use crate::view::End;
 
-mod absent;
+mod coordinated_omission;
 mod engine_version;
 mod gauge;
 mod histogram;
 mod periods;
 mod premises;
+mod proportion;
 mod rate;
 mod regions;
 mod remarks;
 mod seeds;
-mod settling;
-mod share;
 mod staleness;
 mod surveyor;
 #[cfg(test)]
 mod tests;
 mod waits;
+mod warm_up;
 
+pub use crate::compat::survey::*;
 use gauge::Gauge;
 use histogram::bucket;
 pub use histogram::{Histogram, Latencies, PerRun, Worst};
 use periods::Sums;
-pub use periods::{Period, Seen};
+pub use periods::{Period, StaleReads};
 pub use premises::{Premises, Reach};
+pub use proportion::{Estimate, Examples, Proportion};
 pub use rate::Rate;
 pub use regions::{RegionLatency, Timed};
 pub use seeds::SeedSet;
-pub use settling::Settling;
-pub use share::{Estimate, Examples, Share};
-pub use staleness::{AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, Point, Staleness};
+pub use staleness::{AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, Staleness, StalenessPoint};
 pub use surveyor::Surveyor;
+pub use warm_up::WarmUp;
 
 /// What a survey measures. Anything else costs no time, and its figures stay empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -164,21 +165,21 @@ pub struct Survey {
     pub regions: Vec<RegionLatency>,
     /// The writes that were refused or got no answer, among all writes. It has the same numbers as `writes`, but by run.
     #[serde(default)]
-    pub failed_writes: Share,
+    pub failed_writes: Proportion,
     /// The reads that were refused or got no answer, among all reads.
     #[serde(default)]
-    pub failed_reads: Share,
+    pub failed_reads: Proportion,
     /// The stale values among all values that were read. A value is stale if a newer one had been
     /// acknowledged before the read began. This is the same as
     /// [`Metrics::stale_reads`](crate::measure::Metrics::stale_reads).
-    pub stale: Share,
+    pub stale: Proportion,
     /// The values that missed the reader's own latest write, among those that it read after such a write.
     #[serde(default)]
-    pub missed_own: Share,
+    pub missed_own: Proportion,
     /// For each of [`BUDGETS_US`], the values that were older than that, among those read so long after the first write.
     /// When the read began, a write that they miss had been acknowledged for longer than that.
     #[serde(default)]
-    pub old: [Share; BUDGETS_US.len()],
+    pub old: [Proportion; BUDGETS_US.len()],
     /// The reads that missed the newest acknowledged write to the key by any client, by the time since that
     /// write.
     pub any_reads: Staleness,
@@ -194,16 +195,16 @@ pub struct Survey {
     /// Among the acknowledged writes: those that were dropped for a conflicting one without a word. They are not among the lost
     /// writes.
     #[serde(default)]
-    pub dropped: Share,
+    pub dropped: Proportion,
     /// The same until the first fault of each run. After a crash, fewer leaders may be left to conflict.
     #[serde(default)]
-    pub usually_dropped: Share,
+    pub usually_dropped: Proportion,
     /// By run: how many acknowledged writes were lost. With many leaders, this includes those that only regions have whose
     /// leader was down when the run ended.
     pub lost_writes: PerRun,
     /// Among the runs that lost a write: those in which such a write can come back with a region's leader.
     #[serde(default)]
-    pub may_return: Share,
+    pub may_return: Proportion,
     /// By run: how far back the losses go, in microseconds, as in [`Metrics::rpo_ms`](crate::measure::Metrics::rpo_ms).
     pub lost_us: PerRun,
     /// By run: the total time in which a region could not write, in microseconds: all
@@ -214,13 +215,13 @@ pub struct Survey {
     /// Among the runs with an outage, those in which one lasted until the run ended. Such an outage may be
     /// longer than measured.
     #[serde(default)]
-    pub unended_outages: Share,
+    pub unended_outages: Proportion,
     /// By run in which something failed: the longest time after that in which a client waited for one answer, or in which all
     /// its writes or all its reads failed, in microseconds.
     #[serde(default)]
     pub longest_wait_us: PerRun,
     /// The promises that were asked for.
-    pub promises: Vec<Fared>,
+    pub promises: Vec<PromiseStats>,
 }
 
 /// How operations ended.
@@ -254,11 +255,11 @@ fn is_zero(count: &u64) -> bool {
 /// The results for a promise.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Fared {
+pub struct PromiseStats {
     /// The promise.
     pub promise: Promise,
     /// Among the runs that tested it, those that broke it, with seeds that show it.
-    pub runs: Share,
+    pub runs: Proportion,
     /// How often it was tested in all runs.
     pub tested: u64,
     /// How often it was broken in all runs. One test can find several violations.
@@ -337,25 +338,30 @@ impl Survey {
             write_latency_after_fault: Latencies::default(),
             read_latency_after_fault: Latencies::default(),
             regions: RegionLatency::of(scenario),
-            failed_writes: Share::default(),
-            failed_reads: Share::default(),
-            stale: Share::default(),
-            missed_own: Share::default(),
+            failed_writes: Proportion::default(),
+            failed_reads: Proportion::default(),
+            stale: Proportion::default(),
+            missed_own: Proportion::default(),
             old: Default::default(),
             before_fault: Sums::default(),
             after_fault: Sums::default(),
             any_reads: Staleness::default(),
             own_reads: Staleness::default(),
             lost_writes: PerRun::default(),
-            dropped: Share::default(),
-            usually_dropped: Share::default(),
+            dropped: Proportion::default(),
+            usually_dropped: Proportion::default(),
             longest_wait_us: PerRun::default(),
-            may_return: Share::default(),
+            may_return: Proportion::default(),
             lost_us: PerRun::default(),
             outage_us: PerRun::default(),
             longest_outage_us: PerRun::default(),
-            unended_outages: Share::default(),
-            promises: asked.promises.iter().copied().map(Fared::new).collect(),
+            unended_outages: Proportion::default(),
+            promises: asked
+                .promises
+                .iter()
+                .copied()
+                .map(PromiseStats::new)
+                .collect(),
             asked,
         }
     }
@@ -505,12 +511,12 @@ impl Survey {
     }
 }
 
-impl Fared {
+impl PromiseStats {
     /// A promise that was not tested yet.
     fn new(promise: Promise) -> Self {
-        Fared {
+        PromiseStats {
             promise,
-            runs: Share::default(),
+            runs: Proportion::default(),
             tested: 0,
             violations: 0,
         }

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::staleness::RunReads;
-use super::{BUDGETS_US, Share, Staleness, Survey};
+use super::{BUDGETS_US, Proportion, Staleness, Survey};
 
 /// A part of each run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,34 +21,34 @@ pub enum Period {
 
 /// How stale the reads of a period were. The fields are like those of [`Survey`].
 #[derive(Clone, Copy, Debug)]
-pub struct Seen<'a> {
+pub struct StaleReads<'a> {
     /// The stale values.
-    pub stale: &'a Share,
+    pub stale: &'a Proportion,
     /// The values that missed the reader's own write.
-    pub missed_own: &'a Share,
+    pub missed_own: &'a Proportion,
     /// The values that were older than each of [`BUDGETS_US`].
-    pub old: &'a [Share; BUDGETS_US.len()],
+    pub old: &'a [Proportion; BUDGETS_US.len()],
     /// The reads that missed the newest write, by the time since.
     pub any_reads: &'a Staleness,
     /// The reads that missed the reader's own write, by the time since.
     pub own_reads: &'a Staleness,
 }
 
-/// The sums behind a [`Seen`].
+/// The sums behind a [`StaleReads`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Sums {
-    stale: Share,
-    missed_own: Share,
-    old: [Share; BUDGETS_US.len()],
+    stale: Proportion,
+    missed_own: Proportion,
+    old: [Proportion; BUDGETS_US.len()],
     any_reads: Staleness,
     own_reads: Staleness,
 }
 
 /// Sums that grow. Those of whole runs are fields of the survey itself, as in its first JSON.
 struct Growing<'a> {
-    shares: [&'a mut Share; 2],
-    old: &'a mut [Share; BUDGETS_US.len()],
+    shares: [&'a mut Proportion; 2],
+    old: &'a mut [Proportion; BUDGETS_US.len()],
     curves: [&'a mut Staleness; 2],
 }
 
@@ -78,11 +78,11 @@ pub(super) struct Values {
 
 impl Survey {
     /// How stale the reads of a period were.
-    pub fn seen(&self, period: Period) -> Seen<'_> {
+    pub fn seen(&self, period: Period) -> StaleReads<'_> {
         match period {
             Period::AfterFault => self.after_fault.seen(),
             Period::Usual if self.reads_after_faults() => self.before_fault.seen(),
-            _ => Seen {
+            _ => StaleReads {
                 stale: &self.stale,
                 missed_own: &self.missed_own,
                 old: &self.old,
@@ -161,8 +161,8 @@ impl Sums {
         self.stale.tests == 0
     }
 
-    fn seen(&self) -> Seen<'_> {
-        Seen {
+    fn seen(&self) -> StaleReads<'_> {
+        StaleReads {
             stale: &self.stale,
             missed_own: &self.missed_own,
             old: &self.old,

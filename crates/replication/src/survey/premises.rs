@@ -4,13 +4,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Settling;
+use super::WarmUp;
 use super::regions::with_clients;
-use crate::ground::delay::Delay;
-use crate::ground::ids::{KeyId, KeySet, NodeId, Place, RegionId};
+use crate::primitives::delay::Delay;
+use crate::primitives::ids::{KeyId, KeySet, NodeId, Place, RegionId};
 use crate::scenario::{
-    Ack, AckWhen, Act, Among, Deed, Does, Intervention, Promotion, ProtocolKind, ReadPolicy,
-    Scenario, Token, Visible,
+    Ack, AckWhen, Act, ClientOperation, Does, Intervention, Promotion, ProtocolKind, QuorumScope,
+    ReadPolicy, Scenario, Token, Visible,
 };
 
 /// Facts about a scenario that are the same under every seed.
@@ -58,7 +58,7 @@ pub struct Premises {
     pub spikes_us: Option<[u64; 2]>,
     /// Lag budget: how long clients need at the beginning of a run to notice such a rise.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub settling: Option<Settling>,
+    pub settling: Option<WarmUp>,
     /// Whether it rises for all followers at once.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub spikes_together: bool,
@@ -157,7 +157,7 @@ impl Premises {
                 && (settings.visible, settings.token) == (Visible::OnAck, Token::Position)
                 && matches!(settings.reads, ReadPolicy::SessionToken { .. }),
             spikes_us: spikes_us(scenario),
-            settling: spikes_us(scenario).and_then(|[to_us, _]| Settling::of(scenario, to_us)),
+            settling: spikes_us(scenario).and_then(|[to_us, _]| WarmUp::of(scenario, to_us)),
             spikes_together: network.lag.spikes.is_some_and(|spikes| spikes.together),
             far_lag_us: far_lag_us(scenario).filter(|_| has_leaders),
             written_keys: written_keys.iter().count(),
@@ -207,7 +207,7 @@ fn local_copies(scenario: &Scenario) -> Option<usize> {
     let structure = &scenario.structure;
     let is_local = structure.kind == ProtocolKind::Leaderless
         && structure.regions > 1
-        && scenario.settings.write_quorum == Among::OwnRegion;
+        && scenario.settings.write_quorum == QuorumScope::OwnRegion;
     let keys = (0..structure.keys).map(KeyId);
     let copies = keys.flat_map(|key| {
         let regions = structure.region_by_client.iter();
@@ -319,8 +319,8 @@ fn keys(scenario: &Scenario) -> Vec<(KeySet, KeySet)> {
     let mut take = |client: usize, act: &Act| {
         let (read, written) = &mut keys[client];
         match act.deed {
-            Deed::Write(key, _) => written.insert(key),
-            Deed::Read(keys) => keys.iter().for_each(|key| read.insert(key)),
+            ClientOperation::Write(key, _) => written.insert(key),
+            ClientOperation::Read(keys) => keys.iter().for_each(|key| read.insert(key)),
         }
     };
     for (client, plan) in scenario.clients.iter().enumerate() {

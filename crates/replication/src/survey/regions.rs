@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use serde::{Deserialize, Serialize};
 
 use super::{Latencies, Survey};
-use crate::ground::ids::RegionId;
+use crate::primitives::ids::RegionId;
 use crate::scenario::Scenario;
 
 /// Operations whose latencies are counted together.

@@ -1,7 +1,7 @@
 //! What has to be said beside the results of a survey, because its scenario explains them or because they say less than
 //! they seem to.
 
-use super::{Fared, Point, Reach, Survey};
+use super::{PromiseStats, Reach, StalenessPoint, Survey};
 use crate::promise::Promise;
 
 impl Survey {
@@ -47,7 +47,7 @@ impl Survey {
                 "Clients write only {keys}. In a system with many keys, conflicts are rarer."
             ));
         }
-        let bounded = |fared: &&Fared| fared.promise == Promise::BoundedStaleness;
+        let bounded = |fared: &&PromiseStats| fared.promise == Promise::BoundedStaleness;
         let exceeds = self.promises.iter().find(bounded);
         if let Some([asks_us, hears_us]) = premises.reports_us
             && exceeds.is_some_and(|fared| fared.runs.hits > 0)
@@ -147,7 +147,7 @@ impl Survey {
         if premises.shares_keys && self.stale.tests > 0 {
             remarks.push("Several clients write the same keys. If a newer write of another client has replaced their own, it does not count as missed.".to_owned());
         }
-        let is_vague = |point: Point| point.share.high - point.share.low > 0.05;
+        let is_vague = |point: StalenessPoint| point.share.high - point.share.low > 0.05;
         let after_a_second = self.own_reads.at(1_000_000);
         if premises.writes_often && self.stale.tests > 0 && after_a_second.is_none_or(is_vague) {
             remarks.push("Clients write so often that few reads come 1 s after the reader’s own last write. For a better number there, let them write less often.".to_owned());
@@ -191,7 +191,7 @@ impl Survey {
         let loses = self.lost_writes.some.hits > 0;
         let has_outages = self.outage_us.some.hits > 0;
         let goes_back =
-            |fared: &Fared| fared.promise == Promise::MonotonicReads && fared.runs.hits > 0;
+            |fared: &PromiseStats| fared.promise == Promise::MonotonicReads && fared.runs.hits > 0;
         let all = [
             (
                 premises.may_promote_others && has_outages && self.asked.losses && !loses,

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::share::{Estimate, Share};
+use super::proportion::{Estimate, Proportion};
 
 /// The beginnings of the buckets of the first decade, in microseconds. Each decade has ten, about equally
 /// wide on a logarithmic scale (the series R10). All shorter times share one bucket.
@@ -50,7 +50,7 @@ pub struct Staleness {
 #[serde(deny_unknown_fields)]
 struct Bucket {
     /// How many reads there were, and how many missed the write.
-    reads: Share,
+    reads: Proportion,
     /// How many of the reads that missed it began while no write was accepted.
     #[serde(default)]
     in_outage: u64,
@@ -62,7 +62,7 @@ struct Bucket {
 impl Default for Bucket {
     fn default() -> Self {
         Bucket {
-            reads: Share::default(),
+            reads: Proportion::default(),
             in_outage: 0,
             least_us: u64::MAX,
             most_us: 0,
@@ -72,7 +72,7 @@ impl Default for Bucket {
 
 /// A point of the curve.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Point {
+pub struct StalenessPoint {
     /// The shortest time since the write among these reads, in microseconds.
     pub from_us: u64,
     /// The longest time since the write among these reads, in microseconds.
@@ -89,7 +89,7 @@ pub struct Point {
     pub seeds: Vec<u64>,
 }
 
-impl Point {
+impl StalenessPoint {
     /// Whether most reads that missed the write began while no write was accepted. Then the point shows
     /// outages, not normal lag.
     pub fn is_of_outages(&self) -> bool {
@@ -175,9 +175,9 @@ impl Staleness {
     }
 
     /// The curve: a point for each bucket with reads, in order of time.
-    pub fn curve(&self) -> Vec<Point> {
+    pub fn curve(&self) -> Vec<StalenessPoint> {
         let points = self.buckets.iter().filter_map(|bucket| {
-            Some(Point {
+            Some(StalenessPoint {
                 from_us: bucket.least_us,
                 to_us: bucket.most_us,
                 reads: bucket.reads.tests,
@@ -191,7 +191,7 @@ impl Staleness {
     }
 
     /// The point for reads that came about `after_us` after the write, if there are any.
-    pub fn at(&self, after_us: u64) -> Option<Point> {
+    pub fn at(&self, after_us: u64) -> Option<StalenessPoint> {
         let bucket = AFTER_US.partition_point(|begin| *begin <= after_us) - 1;
         let one = Staleness {
             buckets: vec![self.buckets.get(bucket)?.clone()],
@@ -207,7 +207,7 @@ impl Staleness {
 
     /// The point to show next to these other curves: at the moment that all of them have. If there is none,
     /// the point with the most reads.
-    pub fn told(&self, beside: &[&Staleness]) -> Option<Point> {
+    pub fn told(&self, beside: &[&Staleness]) -> Option<StalenessPoint> {
         let moment = Staleness::moment_of_all(beside);
         moment.and_then(|us| self.at(us)).or_else(|| {
             // If several have the same number, the first one counts.
@@ -218,7 +218,7 @@ impl Staleness {
 
     /// Among the reads that came at least `after_us` after the write, the point where it is most certain that
     /// many missed the write. `None` if none did. Points with few reads don't count: by chance alone, one of them is bad.
-    pub fn worst_from(&self, after_us: u64) -> Option<Point> {
+    pub fn worst_from(&self, after_us: u64) -> Option<StalenessPoint> {
         let points = self.curve().into_iter().rev();
         let points = points.filter(|point| {
             point.from_us >= after_us && point.missed > 0 && point.reads >= ENOUGH_READS

@@ -3,7 +3,7 @@
 //! An outage is a time in which the system can't take writes. But even without one, a client that asks a dead replica
 //! waits until it gives up.
 
-use super::absent::{Ask, Fate};
+use super::coordinated_omission::{Ask, Fate};
 
 /// The waits of one run, after its first fault.
 #[derive(Debug, Default)]

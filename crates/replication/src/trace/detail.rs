@@ -6,8 +6,8 @@
 use serde::Serialize;
 
 use super::Seq;
-use crate::ground::ids::{Held, NodeId, OpId};
-use crate::ground::time::SimTime;
+use crate::primitives::ids::{Held, NodeId, OpId};
+use crate::primitives::time::SimTime;
 
 /// One more thing that happened.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -3,7 +3,7 @@ use std::sync::Arc;
 use serde_json::{Value as Json, json};
 
 use super::*;
-use crate::ground::ids::{Dot, Function, ItemId, ItemSet, Vector};
+use crate::primitives::ids::{Dot, Function, ItemId, ItemSet, Vector};
 use crate::run;
 use crate::scenario::Scenario;
 
@@ -67,7 +67,7 @@ fn by_hand() -> Vec<Record> {
     let values = [
         Value::Absent,
         Value::Number(-4),
-        Value::Text(crate::ground::ids::TextId(1)),
+        Value::Text(crate::primitives::ids::TextId(1)),
         Value::Set(ItemSet(5)),
     ];
     let changes = [

@@ -2,8 +2,8 @@
 
 use super::lag::{Behind, Step};
 use super::tally::Copies;
-use crate::geometry::tenths;
-use crate::tone::Tone;
+use crate::picture::geometry::tenths;
+use crate::picture::tone::Tone;
 
 /// The width of a row's picture.
 pub const PLOT_W: u32 = 200;
@@ -15,7 +15,7 @@ const COLUMNS: usize = 100;
 
 /// A shape in a row's picture.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Shape {
+pub enum ChartShape {
     /// The area below a line, as the `d` of a path.
     Area {
         /// The path.
@@ -88,7 +88,7 @@ impl Plot {
     }
 
     /// How far a replica is behind, in time. Each column shows its worst moment.
-    pub fn ages(&self, steps: &[Step<Behind>], known_us: u64, highest_us: u64) -> Vec<Shape> {
+    pub fn ages(&self, steps: &[Step<Behind>], known_us: u64, highest_us: u64) -> Vec<ChartShape> {
         let mut worst = [0_u64; COLUMNS];
         for (i, step) in steps.iter().enumerate() {
             let end_us = steps.get(i + 1).map_or(known_us, |next| next.at_us);
@@ -110,7 +110,7 @@ impl Plot {
     }
 
     /// The share of disks that have the write. Each column shows its lowest share.
-    pub fn shares(&self, steps: &[Step<Copies>], known_us: u64) -> Vec<Shape> {
+    pub fn shares(&self, steps: &[Step<Copies>], known_us: u64) -> Vec<ChartShape> {
         let mut least = [f64::INFINITY; COLUMNS];
         for (i, step) in steps.iter().enumerate() {
             let end_us = steps.get(i + 1).map_or(known_us, |next| next.at_us);
@@ -131,7 +131,7 @@ impl Plot {
     }
 
     /// An area with one step for each column.
-    fn area(&self, heights: &[f64], tone: Tone) -> Vec<Shape> {
+    fn area(&self, heights: &[f64], tone: Tone) -> Vec<ChartShape> {
         let bottom = f64::from(PLOT_H);
         let mut path = format!("M0 {PLOT_H}");
         let mut before = 0.0;
@@ -143,7 +143,7 @@ impl Plot {
             }
         }
         path += &format!("H{PLOT_W}V{PLOT_H}z");
-        vec![Shape::Area { path, tone }]
+        vec![ChartShape::Area { path, tone }]
     }
 
     /// A mark for each of these times, higher if several share a column, and vertical lines at `lines_us`.
@@ -152,7 +152,7 @@ impl Plot {
         us: impl Iterator<Item = u64>,
         tone: Tone,
         lines_us: &[u64],
-    ) -> Vec<Shape> {
+    ) -> Vec<ChartShape> {
         let mut numbers = [0_u32; COLUMNS];
         for us in us {
             numbers[self.column(us)] += 1;
@@ -170,9 +170,9 @@ impl Plot {
         }
         let mut shapes = Vec::new();
         if !path.is_empty() {
-            shapes.push(Shape::Marks { path, tone });
+            shapes.push(ChartShape::Marks { path, tone });
         }
-        let line = |us: &u64| Shape::Line {
+        let line = |us: &u64| ChartShape::Line {
             x: self.x(self.column(*us)) + 1.0,
         };
         shapes.extend(lines_us.iter().map(line));
@@ -181,9 +181,10 @@ impl Plot {
 }
 
 /// A bar, with another one in front for a part of it.
-pub(super) fn bars(all: usize, part: usize, most: usize) -> Vec<Shape> {
+pub(super) fn bars(all: usize, part: usize, most: usize) -> Vec<ChartShape> {
     let w = |number: usize| number as f64 / most.max(1) as f64 * f64::from(PLOT_W);
-    let bar = |number: usize, tone: Tone| (number > 0).then(|| Shape::Bar { w: w(number), tone });
+    let bar =
+        |number: usize, tone: Tone| (number > 0).then(|| ChartShape::Bar { w: w(number), tone });
     let bars = [bar(all, Tone::Follower), bar(part, Tone::Client)];
     bars.into_iter().flatten().collect()
 }

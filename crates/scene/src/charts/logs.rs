@@ -3,8 +3,8 @@
 //! A replica is behind by the entries of the leader's log that it does not show yet. Its lag in time is the age of
 //! the oldest of them. The leader is the replica that was promoted last. Its log still counts after it is gone.
 
-use replication::ids::{NodeId, PartitionId, Position};
-use replication::ordered::Ordered;
+use replication::primitives::ids::{NodeId, PartitionId, Position};
+use replication::primitives::ordered::Ordered;
 use replication::scenario::{Structure, Visible};
 use replication::trace::{Kind, Record};
 

@@ -15,21 +15,21 @@ mod tally;
 mod tests;
 mod trilemma;
 
-use replication::ids::KeyId;
 use replication::measure::{Latency, latency};
+use replication::primitives::ids::KeyId;
 use replication::run::Run;
 use replication::scenario::ProtocolKind;
 use replication::trace::Outcome;
 
-pub use draw::{PLOT_H, PLOT_W, Shape};
+pub use draw::{ChartShape, PLOT_H, PLOT_W};
 pub use ending::{Ending, stopped_early};
 pub use recovery::recovery;
-pub use tally::Tally;
+pub use tally::ChartData;
 pub use trilemma::{Measure, trilemma};
 
+use crate::picture::tone::Tone;
 use crate::quantity::{count, duration, listed};
 use crate::timeline::length_us;
-use crate::tone::Tone;
 use draw::{Axis, Plot};
 use lag::Behind;
 use tally::Ended;
@@ -44,7 +44,7 @@ pub struct Chart {
     /// What it says at the cursor.
     pub sentence: String,
     /// Its rows, at least one.
-    pub rows: Vec<Row>,
+    pub rows: Vec<ChartRow>,
     /// Where the cursor is, as a share of the width; `None` if the axis does not show time.
     pub cursor: Option<f64>,
     /// The labels at the left and the right end of its axis.
@@ -53,7 +53,7 @@ pub struct Chart {
 
 /// A row of a chart.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Row {
+pub struct ChartRow {
     /// What is measured.
     pub name: String,
     /// The value at the cursor.
@@ -61,11 +61,11 @@ pub struct Row {
     /// Whether that is good or bad.
     pub tone: Tone,
     /// Its picture, which is [`PLOT_W`] wide and [`PLOT_H`] high.
-    pub shapes: Vec<Shape>,
+    pub shapes: Vec<ChartShape>,
 }
 
 /// All charts that a run has, at its cursor. The tally must have been updated.
-pub fn charts(run: &dyn Run, tally: &Tally) -> Vec<Chart> {
+pub fn charts(run: &dyn Run, tally: &ChartData) -> Vec<Chart> {
     let happened = run.happened().min(tally.known());
     let length_us = length_us(run).max(1);
     let now_us = run.now().0;
@@ -94,7 +94,7 @@ type IsOne = fn(&Ended) -> bool;
 /// A run at its cursor, as the charts see it.
 struct Look<'a> {
     run: &'a dyn Run,
-    tally: &'a Tally,
+    tally: &'a ChartData,
     happened: usize,
     now_us: u64,
     known_us: u64,
@@ -113,7 +113,7 @@ impl Look<'_> {
         id: &'static str,
         title: &'static str,
         sentence: String,
-        rows: Vec<Row>,
+        rows: Vec<ChartRow>,
     ) -> Chart {
         Chart {
             id,
@@ -150,7 +150,7 @@ impl Look<'_> {
         let highest_us = highest.max().unwrap_or(0);
         let row = |(node, steps): (usize, &lag::Steps<Behind>)| {
             let behind = steps.at(self.happened).unwrap_or_default();
-            Row {
+            ChartRow {
                 name: self.node(node),
                 value: match behind.entries {
                     0 if !has_copies(node) => "no copy".to_owned(),
@@ -165,7 +165,7 @@ impl Look<'_> {
                 shapes: Plot::new(self.axis).ages(&steps.0, self.known_us, highest_us),
             }
         };
-        let rows: Vec<Row> = lags.iter().enumerate().map(row).collect();
+        let rows: Vec<ChartRow> = lags.iter().enumerate().map(row).collect();
         let so_far = lags.iter().enumerate().filter_map(|(node, steps)| {
             most(steps, self.happened, self.now_us).map(|us| (us, node))
         });
@@ -203,7 +203,7 @@ impl Look<'_> {
         };
         let steps = &self.tally.copies.0;
         let shapes = Plot::new(self.axis).shares(steps, self.known_us);
-        let row = Row {
+        let row = ChartRow {
             name: "on disk".to_owned(),
             value,
             tone,
@@ -231,11 +231,11 @@ impl Look<'_> {
             let shapes = Plot::new(Axis::Wait { longest_us });
             let of = latency(took.clone());
             let Some(Latency { p50, p99 }) = of else {
-                rows.push(Row::empty(name));
+                rows.push(ChartRow::empty(name));
                 continue;
             };
             said.push(count(number as u64, &name[..name.len() - 1], name));
-            rows.push(Row {
+            rows.push(ChartRow {
                 name: name.to_owned(),
                 value: both(p50, p99),
                 tone: Tone::Ink,
@@ -275,7 +275,7 @@ impl Look<'_> {
             let number = before.iter().filter(|op| is(op)).count();
             numbers.push(number);
             let at = self.tally.ended.iter().filter(|op| is(op));
-            Row {
+            ChartRow {
                 name: name.to_owned(),
                 value: number.to_string(),
                 tone: if number > 0 { tone } else { Tone::Muted },
@@ -300,7 +300,7 @@ impl Look<'_> {
             [("fresh", Tone::Ok, false), ("stale", Tone::Bad, true)].map(|(name, tone, stale)| {
                 let number = before.iter().filter(|read| read.stale == stale).count();
                 let at = self.tally.reads.iter().filter(|read| read.stale == stale);
-                Row {
+                ChartRow {
                     name: name.to_owned(),
                     value: number.to_string(),
                     tone: if number > 0 { tone } else { Tone::Muted },
@@ -326,12 +326,15 @@ impl Look<'_> {
         });
         let loads: Vec<(usize, usize)> = reached.collect();
         let most = loads.iter().map(|(all, _)| *all).max().unwrap_or(0);
-        let rows = loads.iter().enumerate().map(|(node, (all, clients))| Row {
-            name: self.node(node),
-            value: format!("{all} · {clients}"),
-            tone: Tone::Ink,
-            shapes: draw::bars(*all, *clients, most),
-        });
+        let rows = loads
+            .iter()
+            .enumerate()
+            .map(|(node, (all, clients))| ChartRow {
+                name: self.node(node),
+                value: format!("{all} · {clients}"),
+                tone: Tone::Ink,
+                shapes: draw::bars(*all, *clients, most),
+            });
         let busiest: Vec<String> = loads
             .iter()
             .enumerate()
@@ -371,9 +374,9 @@ fn listed_of(numbers: &[String]) -> String {
     format!("p50 and p99 are of {}", listed(numbers))
 }
 
-impl Row {
-    fn empty(name: &str) -> Row {
-        Row {
+impl ChartRow {
+    fn empty(name: &str) -> ChartRow {
+        ChartRow {
             name: name.to_owned(),
             value: "–".to_owned(),
             tone: Tone::Muted,

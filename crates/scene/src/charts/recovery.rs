@@ -5,17 +5,17 @@ use replication::measure::outage::Outage;
 use replication::promise::Promise;
 use replication::run::Run;
 
-use super::tally::Tally;
+use super::tally::ChartData;
 use super::trilemma::Measure;
+use crate::picture::tone::Tone;
 use crate::quantity::{count, duration, moment};
-use crate::tone::Tone;
 
 /// Both measures at the cursor. The tally must be up to date.
-pub fn recovery(run: &dyn Run, tally: &Tally) -> [Measure; 2] {
+pub fn recovery(run: &dyn Run, tally: &ChartData) -> [Measure; 2] {
     [without_service(run, tally), lost(run, tally)]
 }
 
-fn without_service(run: &dyn Run, tally: &Tally) -> Measure {
+fn without_service(run: &dyn Run, tally: &ChartData) -> Measure {
     let now = run.now();
     let (title, so_far) = ("Without service", duration(now.0));
     let Some(longest) = tally.outages.longest(now) else {
@@ -75,7 +75,7 @@ fn without_service(run: &dyn Run, tally: &Tally) -> Measure {
     }
 }
 
-fn lost(run: &dyn Run, tally: &Tally) -> Measure {
+fn lost(run: &dyn Run, tally: &ChartData) -> Measure {
     let (records, now) = (run.records(), run.now());
     let happened = run.happened().min(tally.known());
     let lost = run.violations().iter();

@@ -1,6 +1,6 @@
 //! How far each replica is behind if there is no single log: what other replicas have on their disks and it lacks.
 
-use replication::ids::{KeyId, NodeId, Version, WriteId};
+use replication::primitives::ids::{KeyId, NodeId, Version, WriteId};
 use replication::scenario::Structure;
 use replication::trace::{Action, Kind, Record};
 

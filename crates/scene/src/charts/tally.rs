@@ -1,9 +1,9 @@
 //! The numbers for the charts. They are updated as the trace grows, so each record is read only once.
 
-use replication::engine::faults::Faults;
-use replication::ids::{KeyId, NodeId, Place, Version, WriteId};
+use replication::faults::Faults;
 use replication::measure::outage::Outages;
 use replication::measure::{Meter, Metered};
+use replication::primitives::ids::{KeyId, NodeId, Place, Version, WriteId};
 use replication::run::Run;
 use replication::scenario::ProtocolKind;
 use replication::trace::{Action, Kind, Outcome, Record, Seq};
@@ -15,10 +15,10 @@ use crate::records::Message;
 
 /// The numbers of one run, for any cursor in the known part of it.
 ///
-/// The page keeps a tally for each run and calls [`update`](Tally::update) before it draws. If a tally is shown
+/// The page keeps a tally for each run and calls [`update`](ChartData::update) before it draws. If a tally is shown
 /// another run, it notices and starts again.
 #[derive(Clone, Debug, Default)]
-pub struct Tally {
+pub struct ChartData {
     known: usize,
     last: Option<Record>,
     meter: Meter,
@@ -111,7 +111,7 @@ enum Disks {
     Registers(Registers),
 }
 
-impl Tally {
+impl ChartData {
     /// Takes in the records that are new since the last call.
     pub fn update(&mut self, run: &dyn Run) {
         let records = run.records();
@@ -119,7 +119,7 @@ impl Tally {
             .last
             .is_none_or(|last| records.get(self.known - 1) == Some(&last));
         if !same {
-            *self = Tally::default();
+            *self = ChartData::default();
         }
         let structure = &run.scenario().structure;
         if self.disks.is_none() {

@@ -3,27 +3,27 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
-use replication::ids::{KeyId, NodeId, OpId, Place, Version};
 use replication::measure::{measure, measure_run};
+use replication::primitives::ids::{KeyId, NodeId, OpId, Place, Version};
+use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::{Action, Kind, Outcome, Record};
 
 use super::*;
-use crate::index::SceneIndex;
-use crate::moment::Moment;
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
 use crate::records::Message;
 
 /// Runs each scenario to its end and then back, and calls `look` at several moments.
-fn at_moments(names: &[&str], mut look: impl FnMut(&str, &dyn Run, &SceneIndex, &Tally)) {
+fn at_moments(names: &[&str], mut look: impl FnMut(&str, &dyn Run, &SceneIndex, &ChartData)) {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios");
     for name in names {
         let bytes = std::fs::read(folder.join(format!("{name}.json"))).expect("shipped");
         let scenario = Arc::new(Scenario::from_bytes(&bytes).expect("valid"));
         let (seed, end_us) = (scenario.seed, scenario.limits.time.0);
         let mut run = run::open(scenario, seed);
-        let (mut index, mut tally) = (SceneIndex::new(), Tally::default());
+        let (mut index, mut tally) = (SceneIndex::new(), ChartData::default());
         // Step by step, as the page plays a run.
         for step in 0..=40 {
             run.seek(SimTime(end_us / 40 * step));
@@ -333,7 +333,7 @@ fn during_faults_counts_what_was_under_way_while_something_was_broken() {
 
 #[test]
 fn a_tally_notices_another_run() {
-    let mut tally = Tally::default();
+    let mut tally = ChartData::default();
     at_moments(&["double-transfer"], |_, run, _, _| tally.update(run));
     at_moments(&["two-titles"], |_, run, _, fresh| {
         tally.update(run);
@@ -346,7 +346,7 @@ fn no_picture_has_more_than_a_few_points() {
     at_moments(&["measured-delays"], |_, run, _, tally| {
         for row in charts(run, tally).iter().flat_map(|chart| &chart.rows) {
             for shape in &row.shapes {
-                if let Shape::Area { path, .. } | Shape::Marks { path, .. } = shape {
+                if let ChartShape::Area { path, .. } | ChartShape::Marks { path, .. } = shape {
                     assert!(path.matches('V').count() <= 120, "{}", row.name);
                 }
             }

@@ -1,17 +1,17 @@
 //! What a run's configuration means for its writers: how durable, fast and available writes are, as measured.
 
-use replication::ids::{KeyId, Version};
 use replication::measure::latency;
+use replication::primitives::ids::{KeyId, Version};
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::Outcome;
 
-use super::tally::Tally;
-use crate::index::SceneIndex;
-use crate::moment::Moment;
+use super::tally::ChartData;
+use crate::picture::tone::Tone;
 use crate::quantity::{count, duration};
-use crate::tone::Tone;
-use crate::trace_index::Acked;
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
+use crate::query::trace_index::Acked;
 
 /// One of the three measurements.
 #[derive(Clone, Debug, PartialEq)]
@@ -29,7 +29,7 @@ pub struct Measure {
 }
 
 /// The three measurements at the cursor. The tally must be up to date.
-pub fn trilemma(run: &dyn Run, index: &SceneIndex, tally: &Tally) -> [Measure; 3] {
+pub fn trilemma(run: &dyn Run, index: &SceneIndex, tally: &ChartData) -> [Measure; 3] {
     let now = Moment::of(run, index);
     let happened = now.happened.min(tally.known());
     [
@@ -39,7 +39,7 @@ pub fn trilemma(run: &dyn Run, index: &SceneIndex, tally: &Tally) -> [Measure; 3
     ]
 }
 
-fn durable(now: &Moment<'_>, tally: &Tally, happened: usize) -> Measure {
+fn durable(now: &Moment<'_>, tally: &ChartData, happened: usize) -> Measure {
     let lost = now.run.violations().iter();
     let lost = lost
         .filter(|violation| violation.promise == Promise::NoAckedWriteLost)
@@ -77,7 +77,7 @@ fn durable(now: &Moment<'_>, tally: &Tally, happened: usize) -> Measure {
 ///
 /// In a single log, an entry is on no more disks than those before it. So this goes back from the newest entry until
 /// it finds a safe one. Without a log, it counts the writes that no other acknowledged write has replaced.
-pub(super) fn at_risk(now: &Moment<'_>, tally: &Tally, happened: usize) -> usize {
+pub(super) fn at_risk(now: &Moment<'_>, tally: &ChartData, happened: usize) -> usize {
     if now.structure.nodes < 2 {
         return 0;
     }
@@ -124,7 +124,7 @@ pub(super) fn at_risk(now: &Moment<'_>, tally: &Tally, happened: usize) -> usize
     risky
 }
 
-fn fast(run: &dyn Run, tally: &Tally, happened: usize) -> Measure {
+fn fast(run: &dyn Run, tally: &ChartData, happened: usize) -> Measure {
     let ended = tally.ended_before(happened);
     let writes = || ended.iter().filter(|op| op.write);
     let took: Vec<u64> = writes()
@@ -148,7 +148,7 @@ fn fast(run: &dyn Run, tally: &Tally, happened: usize) -> Measure {
     }
 }
 
-fn available(tally: &Tally, happened: usize) -> Measure {
+fn available(tally: &ChartData, happened: usize) -> Measure {
     let during = tally.ended_before(happened).iter();
     let during: Vec<_> = during.filter(|op| op.during_fault).collect();
     let answered = during.iter().filter(|op| op.is_answered()).count();

@@ -2,16 +2,16 @@
 //!
 //! Each node gets a cell of the stage. All cylinders then get the size that fits into the smallest cell.
 
-use super::metrics::is_phone;
 use super::seats::{self, Edge};
-use super::{Cast, Layout, Metrics, Seat, Stand};
-use crate::geometry::{Point, Rect};
+use super::sizes::is_phone;
+use super::{Cast, Layout, Seat, Sizes, Stand};
+use crate::picture::geometry::{Point, Rect};
 
 /// The most keys for which a cylinder gets taller.
 const ROWS_MAX: usize = 3;
 
 /// The layout at these sizes, and whether everything fits.
-pub(super) fn at(cast: Cast, metrics: Metrics, stage: Rect) -> (Layout, bool) {
+pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect) -> (Layout, bool) {
     let m = &metrics;
     let rows = cast.keys.clamp(1, ROWS_MAX) as f64;
     let (w, least_w) = if cast.is_wordy {

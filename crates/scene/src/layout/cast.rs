@@ -1,6 +1,6 @@
 //! Who is on the stage. Nothing here changes during a run: no role and no value.
 
-use replication::ids::{NodeId, Place};
+use replication::primitives::ids::{NodeId, Place};
 use replication::scenario::{
     Conflicts, Intervention, ProtocolKind, Scenario, Target, Targets, Versions,
 };

@@ -5,18 +5,18 @@
 
 mod arrange;
 mod cast;
-mod metrics;
 mod routes;
 mod seats;
+mod sizes;
 
 use std::cell::RefCell;
 
-use replication::ids::Place;
+use replication::primitives::ids::Place;
 
-use crate::geometry::{Curve, Rect};
+use crate::picture::geometry::{Curve, Rect};
 pub use cast::{Cast, draws_proxy};
-use metrics::is_phone;
-pub use metrics::{Metrics, TARGET};
+use sizes::is_phone;
+pub use sizes::{Sizes, TARGET};
 
 /// The smallest size that is laid out. A smaller stage shows only a part of this one.
 const LEAST: (f64, f64) = (240.0, 200.0);
@@ -30,7 +30,7 @@ pub struct Layout {
     /// Who is there.
     pub cast: Cast,
     /// How large things are.
-    pub metrics: Metrics,
+    pub metrics: Sizes,
     /// The stage.
     pub stage: Rect,
     /// The replicas, followed by the proxy or the failover managers.
@@ -88,7 +88,7 @@ impl Layout {
             0
         };
         loop {
-            let (layout, fits) = arrange::at(cast, Metrics::at(level, stage.w), stage);
+            let (layout, fits) = arrange::at(cast, Sizes::at(level, stage.w), stage);
             if fits || level == LEVEL_MAX {
                 return layout;
             }

@@ -1,9 +1,9 @@
 //! The curve between two places, which their wire and their messages follow.
 
-use replication::ids::Place;
+use replication::primitives::ids::Place;
 
 use super::Layout;
-use crate::geometry::{Curve, Point, Rect, length};
+use crate::picture::geometry::{Curve, Point, Rect, length};
 use crate::records::Message;
 
 /// At how many points a curve is checked for things in its way.

@@ -1,7 +1,7 @@
 //! Where the people are: in a column at the side of an area, or in a band along its upper or lower edge.
 
-use super::{Cast, Metrics, Seat};
-use crate::geometry::{Point, Rect};
+use super::{Cast, Seat, Sizes};
+use crate::picture::geometry::{Point, Rect};
 
 /// An edge of an area.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -14,7 +14,7 @@ pub(super) enum Edge {
 
 /// Seats people along an edge of `area`, and takes their room away from it. `None` if they don't fit.
 pub(super) fn along(
-    m: &Metrics,
+    m: &Sizes,
     area: &mut Rect,
     edge: Edge,
     count: usize,
@@ -87,7 +87,7 @@ pub(super) fn along(
 }
 
 /// The screen above the buttons, and the figure beside both, on the side of the copies.
-fn card(m: &Metrics, at: Rect, figure_w: f64, edge: Edge) -> Seat {
+fn card(m: &Sizes, at: Rect, figure_w: f64, edge: Edge) -> Seat {
     let screen_w = at.w - figure_w - 0.5 * m.gap;
     let (screen_x, figure_x) = match edge {
         Edge::Right => (at.right() - screen_w, at.x),
@@ -111,7 +111,7 @@ fn card(m: &Metrics, at: Rect, figure_w: f64, edge: Edge) -> Seat {
 }
 
 /// In a crowded band, the figure takes the place of the buttons. Its menu offers the same.
-fn stack(m: &Metrics, at: Rect, edge: Edge, has_slots: bool) -> Seat {
+fn stack(m: &Sizes, at: Rect, edge: Edge, has_slots: bool) -> Seat {
     let across = (at.h - m.screen_h - 0.3 * m.gap).max(0.0);
     let [screen_y, body_y] = match edge {
         Edge::Top => [at.y, at.bottom() - across],
@@ -129,7 +129,7 @@ fn stack(m: &Metrics, at: Rect, edge: Edge, has_slots: bool) -> Seat {
 }
 
 /// The screen, the figure and the buttons in one line.
-fn strip(m: &Metrics, cell: Rect, figure_w: f64, edge: Edge) -> Seat {
+fn strip(m: &Sizes, cell: Rect, figure_w: f64, edge: Edge) -> Seat {
     let Point { x, y } = cell.centre();
     let (top, across) = (y - 0.5 * m.screen_h, 2.0 * m.person_r);
     let side_w = (0.5 * (cell.w - figure_w)).min(13.0 * m.small);

@@ -1,14 +1,14 @@
 //! What a message looks like on its wire.
 
-use replication::ids::{Place, WriteId};
+use replication::primitives::ids::{Place, WriteId};
 use replication::trace::Seq;
 
-use crate::geometry::{Curve, Point, Rect, path};
-use crate::glyphs;
-use crate::shape::{Form, Shape};
-use crate::text::{Anchor, Face, width};
-use crate::tone::{Hue, Tone};
-use crate::trip::Trip;
+use crate::picture::geometry::{Curve, Point, Rect, path};
+use crate::picture::glyphs;
+use crate::picture::label::{Face, TextAnchor, width};
+use crate::picture::shape::{Form, Shape};
+use crate::picture::tone::{Hue, Tone};
+use crate::query::trip::Trip;
 
 /// How far a trail reaches beyond its chip, as a multiple of half the chip's height.
 const TRAIL: f64 = 5.0;
@@ -190,7 +190,7 @@ impl Flight {
             let at = middle.moved(0.0, 0.36 * self.text_size);
             Shape::new(
                 "f-title",
-                Form::Text(at, Anchor::Middle, self.text_size, text.to_owned()),
+                Form::Text(at, TextAnchor::Middle, self.text_size, text.to_owned()),
             )
         };
         match self.shape {

@@ -1,12 +1,12 @@
 //! What the shapes on the wire mean. Each is drawn as on the stage, with an explanation.
 
-use replication::ids::{NodeId, Place, WriteId};
+use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::trace::Seq;
 
 use super::chips::{ChipShape, Flight, half_size, tone};
-use crate::geometry::{Curve, Point};
-use crate::tone::Hue;
-use crate::trip::{End, Trip};
+use crate::picture::geometry::{Curve, Point};
+use crate::picture::tone::Hue;
+use crate::query::trip::{Trip, TripEnd};
 
 /// The radius of a legend's chips, in pixels.
 pub const CHIP_RADIUS: f64 = 10.0;
@@ -149,7 +149,7 @@ fn flight(shape: ChipShape, text: &str) -> Flight {
             sent_us: 0,
             flight_us: 1,
             ends_us: 1,
-            end: End::Arrives,
+            end: TripEnd::Arrives,
             holds: Vec::new(),
         },
         shape,

@@ -5,24 +5,25 @@
 
 mod chips;
 pub mod legend;
+pub(crate) mod underway;
 
-use replication::engine::time::SimTime;
-use replication::ids::{Held, KeyId, Place, WriteId};
-use replication::ordered::sort_by_key;
+use replication::primitives::ids::{Held, KeyId, Place, WriteId};
+use replication::primitives::ordered::sort_by_key;
+use replication::primitives::time::SimTime;
 use replication::promise::Violation;
 use replication::run::Run;
 use replication::trace::{Kind, MessageKind, Record, Seq};
 
-use crate::focus::Focus;
-use crate::geometry::{Point, Rect};
-use crate::index::SceneIndex;
 use crate::layout::Layout;
-use crate::moment::Moment;
+use crate::picture::geometry::{Point, Rect};
+use crate::picture::label::{Face, fit};
+use crate::picture::tone::Hue;
+use crate::query::focus::Focus;
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
+use crate::query::trip::Trip;
 use crate::records::{Message, is_chatter};
 use crate::stage::Stage;
-use crate::text::{Face, fit};
-use crate::tone::Hue;
-use crate::trip::Trip;
 use chips::{half_size, tone};
 
 pub use chips::{ChipShape, Flight};
@@ -35,7 +36,7 @@ const TEXT_MAX: f64 = 8.0;
 
 /// A cross where a message was lost, for a short while of model time.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Mark {
+pub struct LossMark {
     /// The record of the loss, which is its key.
     pub seq: Seq,
     /// Where the message was lost.
@@ -144,7 +145,7 @@ pub fn position(flight: &Flight, t_us: f64) -> Point {
 }
 
 /// The crosses of messages that were lost within the last [`MARK_US`].
-pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<Mark> {
+pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<LossMark> {
     let moment = Moment::of(run, index);
     let losses = index.trace.losses();
     let before = losses.partition_point(|seq| seq.index() < moment.happened);
@@ -166,7 +167,7 @@ pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<Mark> {
             _ => (1.0, false),
         };
         let way = flight(&moment, &stage.layout, &Focus::default(), sent.seq)?.curve;
-        Some(Mark {
+        Some(LossMark {
             seq: record.seq,
             at: way.at(share),
             since_us: record.at.0,

@@ -2,14 +2,14 @@
 //!
 //! They are no part of the picture, so a recording or a saved picture has none.
 
-use replication::ids::{ClientId, NodeId, Place};
+use replication::primitives::ids::{ClientId, NodeId, Place};
 
 use super::pen::{Pen, Style};
 use super::picture::Stage;
-use crate::geometry::{Point, Rect, path};
 use crate::layout::TARGET;
-use crate::shape::Shape;
-use crate::text::{Anchor, Face};
+use crate::picture::geometry::{Point, Rect, path};
+use crate::picture::label::{Face, TextAnchor};
+use crate::picture::shape::Shape;
 
 /// What a button does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,7 +75,7 @@ impl Stage {
                 pen.text(
                     Style(Face::Title, m.small, "t-ink"),
                     rect.grown(4.0),
-                    Anchor::Middle,
+                    TextAnchor::Middle,
                     word,
                 );
                 all.push(Button {

@@ -1,16 +1,16 @@
 //! The numbered cells of a copy: the last entries of its log, or the last writes. They are drawn where order matters.
 
-use replication::ids::{Change, PartitionId, WriteId};
+use replication::primitives::ids::{Change, PartitionId, WriteId};
 use replication::run::NodeView;
 use replication::scenario::Conflicts;
 
 use super::pen::Pen;
-use crate::geometry::Rect;
-use crate::glyphs;
-use crate::leaders::entry_at;
-use crate::moment::Moment;
-use crate::text::Anchor;
-use crate::values::hue_class;
+use crate::picture::geometry::Rect;
+use crate::picture::glyphs;
+use crate::picture::label::TextAnchor;
+use crate::query::leaders::entry_at;
+use crate::query::moment::Moment;
+use crate::query::values::hue_class;
 
 /// The most cells in a row.
 pub(super) const COLUMNS: usize = 5;
@@ -143,7 +143,7 @@ fn recent_cells(moment: &Moment<'_>, node: &NodeView) -> Vec<Option<Cell>> {
 pub(super) fn draw(
     pen: &mut Pen<'_>,
     line: Rect,
-    anchor: Anchor,
+    anchor: TextAnchor,
     row: &[Option<Cell>],
     is_exam: bool,
 ) {
@@ -154,7 +154,7 @@ pub(super) fn draw(
     let count = row.len().min(COLUMNS).min((line.w / step) as usize);
     let spare = line.w - count as f64 * step;
     let left = line.x
-        + if anchor == Anchor::Middle {
+        + if anchor == TextAnchor::Middle {
             0.5 * spare
         } else {
             0.0
@@ -179,7 +179,7 @@ pub(super) fn draw(
             } else {
                 "number"
             };
-            pen.note(ink, at, Anchor::Middle, &write.0.to_string());
+            pen.note(ink, at, TextAnchor::Middle, &write.0.to_string());
         }
     }
 }

@@ -1,17 +1,17 @@
 //! What is written on wires: where they are cut, how slow they are, and how far apart their ends are.
 
-use replication::ids::{Place, Places};
+use replication::primitives::ids::{Place, Places};
 use replication::trace::Kind;
 
 use super::Context;
 use super::picture::Wire;
 use super::signs::Signs;
-use crate::geometry::{Point, Rect, path};
-use crate::glyphs;
 use crate::layout::TARGET;
-use crate::moment::Moment;
-use crate::places::cuts;
+use crate::phrases::places::cuts;
+use crate::picture::geometry::{Point, Rect, path};
+use crate::picture::glyphs;
 use crate::quantity::duration;
+use crate::query::moment::Moment;
 
 /// A smaller distance between two regions is not worth a label, in microseconds.
 const FAR_US: u64 = 100;

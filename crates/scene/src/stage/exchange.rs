@@ -1,9 +1,9 @@
 //! Whom an operation has asked, and whom it has heard from, up to the cursor.
 
-use replication::ids::{KeyId, NodeId, OpId, Place, Places, WriteId};
+use replication::primitives::ids::{KeyId, NodeId, OpId, Place, Places, WriteId};
 use replication::trace::{Action, Kind, MessageKind, Outcome, Seq};
 
-use crate::moment::Moment;
+use crate::query::moment::Moment;
 
 /// How many records after its beginning an operation is followed.
 const RECORDS_MAX: usize = 20_000;

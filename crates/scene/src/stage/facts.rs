@@ -1,14 +1,14 @@
 //! Facts about a replica, most of them problems, for its tags and in words.
 
-use replication::ids::{ClientId, NodeId, WriteId};
+use replication::primitives::ids::{ClientId, NodeId, WriteId};
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Stream};
 use replication::trace::Kind;
 
-use crate::moment::Moment;
-use crate::places::{ahead, skew};
+use crate::phrases::places::{ahead, skew};
+use crate::picture::tone::Tone;
 use crate::quantity::{count, listed};
-use crate::tone::Tone;
+use crate::query::moment::Moment;
 
 /// A fact about a replica, usually a problem.
 pub(crate) struct Fact {

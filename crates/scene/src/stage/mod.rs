@@ -3,6 +3,7 @@
 //! Everything has its position: a renderer draws the shapes, and needs to measure nothing. The positions depend only on
 //! the cast and the size, so nothing jumps when roles change.
 
+pub(crate) mod backups;
 mod buttons;
 mod cells;
 mod cuts;
@@ -14,6 +15,7 @@ mod picture;
 mod quorums;
 mod replicas;
 mod screen;
+pub mod screens;
 mod signs;
 mod spoken;
 mod waits;
@@ -22,12 +24,12 @@ mod wires;
 use replication::promise::Violation;
 use replication::run::Run;
 
-use crate::focus::Focus;
-use crate::geometry::Rect;
-use crate::index::SceneIndex;
 use crate::layout::{Cast, Layout};
-use crate::moment::Moment;
-use crate::text::{Anchor, Face};
+use crate::picture::geometry::Rect;
+use crate::picture::label::{Face, TextAnchor};
+use crate::query::focus::Focus;
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
 use exchange::Exchange;
 use pen::{Pen, Style};
 use quorums::Quorums;
@@ -114,7 +116,7 @@ fn drawn(
         }
         .inset(1.4 * m.gap, 0.0);
         let style = Style(Face::Title, m.small, "t-muted region-name");
-        let w = signs.pen.text(style, line, Anchor::Start, name);
+        let w = signs.pen.text(style, line, TextAnchor::Start, name);
         signs.reserve(Rect { w, ..line });
     }
     quorums::draw(context, &nodes, &mut grounds, &mut signs);

@@ -1,18 +1,18 @@
 //! Draws the small parts that everything on the stage is made of.
 
-use crate::geometry::{Point, Rect};
-use crate::layout::Metrics;
-use crate::shape::{Form, Shape};
-use crate::text::{Anchor, Face, fit, lines, width};
+use crate::layout::Sizes;
+use crate::picture::geometry::{Point, Rect};
+use crate::picture::label::{Face, TextAnchor, fit, lines, width};
+use crate::picture::shape::{Form, Shape};
 
 /// Shapes that are being drawn, from the bottom up.
 pub(super) struct Pen<'a> {
-    pub m: &'a Metrics,
+    pub m: &'a Sizes,
     pub shapes: Vec<Shape>,
 }
 
 impl<'a> Pen<'a> {
-    pub fn new(m: &'a Metrics) -> Self {
+    pub fn new(m: &'a Sizes) -> Self {
         let shapes = Vec::new();
         Pen { m, shapes }
     }
@@ -34,14 +34,14 @@ impl<'a> Pen<'a> {
     }
 
     /// One line of text, shortened to the width of `within` and centred in its height. Returns its width.
-    pub fn text(&mut self, style: Style<'_>, within: Rect, anchor: Anchor, text: &str) -> f64 {
+    pub fn text(&mut self, style: Style<'_>, within: Rect, anchor: TextAnchor, text: &str) -> f64 {
         let Style(face, size, class) = style;
         let text = fit(text, face, size, within.w);
         let w = width(&text, face, size);
         let x = match anchor {
-            Anchor::Start => within.x,
-            Anchor::Middle => within.centre().x,
-            Anchor::End => within.right(),
+            TextAnchor::Start => within.x,
+            TextAnchor::Middle => within.centre().x,
+            TextAnchor::End => within.right(),
         };
         if !text.is_empty() {
             let at = Point::new(x, within.centre().y + 0.35 * size);
@@ -52,7 +52,7 @@ impl<'a> Pen<'a> {
     }
 
     /// A note in small type.
-    pub fn note(&mut self, class: &str, within: Rect, anchor: Anchor, text: &str) -> f64 {
+    pub fn note(&mut self, class: &str, within: Rect, anchor: TextAnchor, text: &str) -> f64 {
         self.text(
             Style(Face::Plain, self.m.small, class),
             within,
@@ -62,7 +62,7 @@ impl<'a> Pen<'a> {
     }
 
     /// A name, in small type if it is too long for the usual one.
-    pub fn name(&mut self, within: Rect, anchor: Anchor, name: &str) -> f64 {
+    pub fn name(&mut self, within: Rect, anchor: TextAnchor, name: &str) -> f64 {
         let size = match width(name, Face::Title, self.m.name) <= within.w {
             true => self.m.name,
             false => self.m.small,
@@ -72,7 +72,7 @@ impl<'a> Pen<'a> {
 
     /// A value in the largest type that fits. A long one gets two lines, if there is room.
     pub fn value(&mut self, class: &str, within: Rect, text: &str) {
-        let Metrics {
+        let Sizes {
             value, name, small, ..
         } = *self.m;
         let fits =
@@ -87,15 +87,15 @@ impl<'a> Pen<'a> {
         let broken = lines(text, face, style.1, within.w);
         if broken.len() > 1 && within.h >= 2.2 * small {
             let both = Rect::around(within.centre(), within.w, 2.3 * small);
-            self.text(style, both.cell(1, 2, 0), Anchor::Middle, &broken[0]);
+            self.text(style, both.cell(1, 2, 0), TextAnchor::Middle, &broken[0]);
             self.text(
                 style,
                 both.cell(1, 2, 1),
-                Anchor::Middle,
+                TextAnchor::Middle,
                 &broken[1..].join(" "),
             );
         } else {
-            self.text(style, within, Anchor::Middle, text);
+            self.text(style, within, TextAnchor::Middle, text);
         }
     }
 
@@ -108,7 +108,7 @@ impl<'a> Pen<'a> {
     pub fn tag(&mut self, tone: &str, centre: Point, text: &str) {
         let at = Rect::around(centre, self.tag_w(text), 0.92 * self.m.line);
         self.rect(&format!("tag-body {tone}"), at, 0.5 * at.h);
-        self.note(&format!("tag {tone}"), at, Anchor::Middle, text);
+        self.note(&format!("tag {tone}"), at, TextAnchor::Middle, text);
     }
 }
 

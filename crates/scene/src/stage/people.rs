@@ -1,6 +1,6 @@
 //! A client: a circle with a name, its screen, and what it is doing in words.
 
-use replication::ids::{KeySet, Place};
+use replication::primitives::ids::{KeySet, Place};
 use replication::run::ClientView;
 use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Outcome};
@@ -9,11 +9,11 @@ use super::pen::{Pen, classes};
 use super::picture::Actor;
 use super::waits::Wait;
 use super::{Context, screen};
-use crate::geometry::Point;
-use crate::glyphs;
-use crate::moment::{LastOp, Moment};
+use crate::picture::geometry::Point;
+use crate::picture::glyphs;
+use crate::picture::label::TextAnchor;
 use crate::quantity::listed;
-use crate::text::Anchor;
+use crate::query::moment::{LastOp, Moment};
 
 /// A client on the stage.
 pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
@@ -36,9 +36,9 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
     pen.name(
         seat.name,
         if is_beside {
-            Anchor::Start
+            TextAnchor::Start
         } else {
-            Anchor::Middle
+            TextAnchor::Middle
         },
         name,
     );

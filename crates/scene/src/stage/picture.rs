@@ -4,11 +4,11 @@
 
 use std::rc::Rc;
 
-use replication::ids::{ClientId, NodeId, Place};
+use replication::primitives::ids::{ClientId, NodeId, Place};
 
-use crate::geometry::{Curve, Rect};
 use crate::layout::Layout;
-use crate::shape::Shape;
+use crate::picture::geometry::{Curve, Rect};
+use crate::picture::shape::Shape;
 
 /// The stage at a moment.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -1,7 +1,7 @@
 //! The quorums of a leaderless system: an outline around the copies that acknowledged the last write, a dashed one
 //! around those that the last read heard from, and a light on the copies that are in both.
 
-use replication::ids::{NodeId, Place};
+use replication::primitives::ids::{NodeId, Place};
 use replication::trace::{Action, Seq};
 
 use super::Context;
@@ -9,11 +9,11 @@ use super::exchange::Exchange;
 use super::pen::{Pen, Style};
 use super::picture::Actor;
 use super::signs::Signs;
-use crate::focus::Focus;
-use crate::geometry::{Point, Rect, path};
-use crate::moment::Moment;
-use crate::text::{Anchor, Face, width};
-use crate::values::hue_class;
+use crate::picture::geometry::{Point, Rect, path};
+use crate::picture::label::{Face, TextAnchor, width};
+use crate::query::focus::Focus;
+use crate::query::moment::Moment;
+use crate::query::values::hue_class;
 
 /// How many operations of each client are searched for the last write and the last read.
 const OPS_BACK_MAX: usize = 200;
@@ -198,7 +198,7 @@ pub(super) fn draw(
         };
         let style = Style(Face::Title, m.name, &format!("quorum-name {class}"));
         if let Some(at) = signs.take_near(Rect::around(centre, w, h)) {
-            signs.pen.text(style, at, Anchor::Middle, &name);
+            signs.pen.text(style, at, TextAnchor::Middle, &name);
         }
     }
     for (node, rect) in boxes.iter().enumerate() {

@@ -1,6 +1,6 @@
 //! A copy is a cylinder in the colour of the version that it holds. A proxy or a failover manager is a box.
 
-use replication::ids::{KeyId, Place, Value};
+use replication::primitives::ids::{KeyId, Place, Value};
 use replication::run::{NodeView, Role};
 
 use super::Context;
@@ -10,14 +10,14 @@ use super::pen::{Pen, classes};
 use super::picture::Actor;
 use super::spoken::{aria, keys_of};
 use super::waits::Wait;
-use crate::geometry::{Point, Rect, path};
-use crate::glyphs;
 use crate::layout::Stand;
-use crate::leaders::entry_at;
-use crate::moment::Moment;
-use crate::text::{Anchor, Face, width};
-use crate::tone::Tone;
-use crate::values::hue_class;
+use crate::picture::geometry::{Point, Rect, path};
+use crate::picture::glyphs;
+use crate::picture::label::{Face, TextAnchor, width};
+use crate::picture::tone::Tone;
+use crate::query::leaders::entry_at;
+use crate::query::moment::Moment;
+use crate::query::values::hue_class;
 
 /// A node on the stage.
 pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
@@ -38,7 +38,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         cylinder(context, &mut pen, node, body);
     } else {
         pen.rect("body", body, 0.5 * body.h);
-        pen.name(body.inset(0.3 * m.gap, 0.0), Anchor::Middle, name);
+        pen.name(body.inset(0.3 * m.gap, 0.0), TextAnchor::Middle, name);
     }
     if leads || is_deposed {
         let h = (0.3 * body.h).min(2.2 * m.gap);
@@ -242,8 +242,8 @@ fn notes(
     let wait_lines = take(wait.as_ref().map_or(0.0, Wait::lines));
     let h = name_h + (tag_lines + cell_lines + wait_lines) * m.line;
     let (anchor, mut y) = match stand.is_beside {
-        true => (Anchor::Start, room.centre().y - 0.5 * h),
-        false => (Anchor::Middle, room.y),
+        true => (TextAnchor::Start, room.centre().y - 0.5 * h),
+        false => (TextAnchor::Middle, room.y),
     };
     let mut line = |h: f64| {
         y += h;

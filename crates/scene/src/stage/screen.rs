@@ -2,7 +2,7 @@
 //!
 //! It depends only on the run at the cursor, so it stays until the next thing happens to that person.
 
-use replication::ids::{Held, KeyId, Value, WriteId};
+use replication::primitives::ids::{Held, KeyId, Value, WriteId};
 use replication::promise::{Promise, Violation};
 use replication::run::ClientView;
 use replication::trace::{Action, Kind, Outcome};
@@ -10,11 +10,11 @@ use replication::trace::{Action, Kind, Outcome};
 use super::Context;
 use super::exchange::Exchange;
 use super::pen::{Pen, Style};
-use crate::geometry::{Rect, path};
-use crate::glyphs;
-use crate::moment::Moment;
-use crate::text::{Anchor, Face, width};
-use crate::values::hue_class;
+use crate::picture::geometry::{Rect, path};
+use crate::picture::glyphs;
+use crate::picture::label::{Face, TextAnchor, width};
+use crate::query::moment::Moment;
+use crate::query::values::hue_class;
 
 /// The promises that have a picture of their own, the most telling first.
 const PICTURED: [Promise; 3] = [
@@ -107,7 +107,7 @@ pub(super) fn draw(
     pen.text(
         Style(face, m.small, &class),
         head.inset(-0.4 * m.gap, 0.0),
-        Anchor::Middle,
+        TextAnchor::Middle,
         status,
     );
     let keys = match last.action {
@@ -142,14 +142,14 @@ pub(super) fn draw(
             let gap = upper.inset(0.0, 0.15 * m.gap);
             pen.rect("gap", gap, 0.8 * m.gap);
             let words = format!("{} missing", now.names.key(missing));
-            pen.note("t-bad", gap, Anchor::Middle, &words);
+            pen.note("t-bad", gap, TextAnchor::Middle, &words);
             row(pen, lower, "", &seen(shown));
         }
         Some(Harm::Old(key)) => {
             pen.note(
                 "t-bad",
                 Rect { h: m.line, ..body },
-                Anchor::Middle,
+                TextAnchor::Middle,
                 "old value",
             );
             row(
@@ -301,7 +301,7 @@ fn row(pen: &mut Pen<'_>, mut at: Rect, word: &str, values: &[Shown]) {
         // Short words get the same room, so that the values of two rows are in line.
         let w = width(word, Face::Plain, m.small).max(3.0 * m.small) + 0.5 * m.gap;
         let w = w.min(0.6 * at.w);
-        pen.note("t-ink", Rect { w, ..at }, Anchor::Start, word);
+        pen.note("t-ink", Rect { w, ..at }, TextAnchor::Start, word);
         at = Rect::new(at.x + w, at.y, at.w - w, at.h);
     }
     for (i, value) in values.iter().enumerate() {

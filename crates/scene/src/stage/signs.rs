@@ -2,9 +2,9 @@
 
 use super::pen::Pen;
 use super::picture::Actor;
-use crate::geometry::{Point, Rect};
 use crate::layout::Layout;
-use crate::shape::Shape;
+use crate::picture::geometry::{Point, Rect};
+use crate::picture::shape::Shape;
 
 /// The signs so far, and the room that is left.
 pub(super) struct Signs<'a> {

@@ -1,12 +1,12 @@
 //! A node in words, for screen readers.
 
-use replication::ids::{KeyId, Place, Value};
+use replication::primitives::ids::{KeyId, Place, Value};
 use replication::run::{NodeView, Role};
 
 use super::facts::Fact;
-use crate::behind::Behind;
-use crate::moment::Moment;
 use crate::quantity::{count, duration, listed};
+use crate::query::behind::Behind;
+use crate::query::moment::Moment;
 
 /// The keys of which a node has a copy.
 pub(super) fn keys_of(moment: &Moment<'_>, node: &NodeView) -> Vec<KeyId> {

@@ -1,16 +1,16 @@
 //! What a write waits for before it is "done": a slot for each acknowledgement, which fills when that arrives.
 
-use replication::ids::{ClientId, PartitionId};
+use replication::primitives::ids::{ClientId, PartitionId};
 use replication::run::NodeView;
 use replication::scenario::Ack;
 use replication::trace::Kind;
 
 use super::Context;
 use super::pen::{Pen, Style};
-use crate::geometry::{Point, Rect};
-use crate::glyphs;
-use crate::moment::Moment;
-use crate::text::{Anchor, Face, width};
+use crate::picture::geometry::{Point, Rect};
+use crate::picture::glyphs;
+use crate::picture::label::{Face, TextAnchor, width};
+use crate::query::moment::Moment;
 
 /// The slots of a write.
 pub(super) struct Wait {
@@ -132,7 +132,7 @@ impl Wait {
                 pen.text(
                     Style(face, m.small, "t-muted wait"),
                     line,
-                    Anchor::Middle,
+                    TextAnchor::Middle,
                     words,
                 );
                 break;

@@ -1,6 +1,6 @@
 //! Wires: which ones are shown, and which of them carry a write or a read, or are cut or slow.
 
-use replication::ids::{NodeId, Place, RegionId};
+use replication::primitives::ids::{NodeId, Place, RegionId};
 use replication::run::LinkView;
 use replication::scenario::{ProtocolKind, Topology};
 use replication::trace::MessageKind;
@@ -8,9 +8,9 @@ use replication::trace::MessageKind;
 use super::pen::classes;
 use super::picture::Wire;
 use super::{Context, screen};
+use crate::picture::shape::Shape;
+use crate::query::values::hue_class;
 use crate::records::is_chatter;
-use crate::shape::Shape;
-use crate::values::hue_class;
 
 /// The most wires that are shown only because they are cut or slow.
 const ODD_WIRES_MAX: usize = 8;

@@ -5,19 +5,19 @@ mod strip;
 
 use std::mem::discriminant;
 
-use replication::engine::time::SimTime;
-use replication::ordered::sort_by_key;
+use replication::primitives::ordered::sort_by_key;
+use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::{Kept, Kind, Outcome, Seq};
 
-use crate::events::words;
-use crate::index::SceneIndex;
-use crate::moment::Moment;
+use crate::phrases::events::words;
+use crate::picture::tone::Tone;
 use crate::quantity::moment;
-use crate::tone::Tone;
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
 pub use pacing::{Pacing, hop_us};
-pub use strip::{BARS_MAX, Bar, BarKind, Lane, Scale, Strip, Stripe};
+pub use strip::{BARS_MAX, BarKind, Scale, Strip, StripBar, StripLane, Stripe};
 
 /// A marker on the scrubber.
 #[derive(Clone, Debug, PartialEq)]

@@ -8,8 +8,8 @@
 
 use std::collections::VecDeque;
 
-use replication::engine::time::SimTime;
-use replication::ids::Place;
+use replication::primitives::ids::Place;
+use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind, Record};

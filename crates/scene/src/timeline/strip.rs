@@ -3,16 +3,16 @@
 //! Its axis is screen time, so a short operation is a bar that can be seen. Places on it go from 0 to 1. It does not
 //! depend on the cursor.
 
-use replication::engine::time::SimTime;
-use replication::ids::{ClientId, NodeId, OpId, Value, WriteId};
+use replication::primitives::ids::{ClientId, NodeId, OpId, Value, WriteId};
+use replication::primitives::time::SimTime;
 use replication::promise::Violation;
 use replication::run::Run;
 use replication::trace::{Action, Kind, Outcome, Record};
 
 use super::Pacing;
-use crate::index::SceneIndex;
-use crate::moment::Moment;
-use crate::tone::Hue;
+use crate::picture::tone::Hue;
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
 
 /// A run with more records has no bars and no stripes. Each would be much thinner than a pixel.
 const RECORDS_MAX: usize = 100_000;
@@ -37,23 +37,23 @@ pub struct Scale<'a> {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Strip {
     /// A lane for each person. If there are too many people, they share the last lane.
-    pub lanes: Vec<Lane>,
+    pub lanes: Vec<StripLane>,
     /// For each copy, the versions that it holds one after the other. There is a gap while it is down or empty.
     pub stripes: Vec<Vec<Stripe>>,
 }
 
 /// The operations of a person, or of several.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Lane {
+pub struct StripLane {
     /// "Alice", or "3 more".
     pub name: String,
     /// The operations, in the order in which they began.
-    pub bars: Vec<Bar>,
+    pub bars: Vec<StripBar>,
 }
 
 /// An operation.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Bar {
+pub struct StripBar {
     /// Where it begins.
     pub from: f64,
     /// Where it ends.
@@ -137,14 +137,14 @@ impl Strip {
             known
         };
         let people = run.scenario().clients.len();
-        let lane = |number: usize| Lane {
+        let lane = |number: usize| StripLane {
             name: match number + 1 == lanes_max && people > lanes_max {
                 true => format!("{} more", people - number),
                 false => now.names.client(ClientId(number as u8)).to_owned(),
             },
             bars: Vec::new(),
         };
-        let mut lanes: Vec<Lane> = (0..people.min(lanes_max)).map(lane).collect();
+        let mut lanes: Vec<StripLane> = (0..people.min(lanes_max)).map(lane).collect();
         let mut broken = vec![false; records.len()];
         for violation in run.violations().iter().filter(|one| is_shown(one)) {
             if let Some(Kind::Saw { op, .. } | Kind::Ended { op, .. }) =
@@ -189,7 +189,7 @@ impl Strip {
     }
 }
 
-fn bar(now: &Moment<'_>, scale: Scale<'_>, op: OpId, is_broken: bool) -> Option<Bar> {
+fn bar(now: &Moment<'_>, scale: Scale<'_>, op: OpId, is_broken: bool) -> Option<StripBar> {
     let facts = now.index.op(op)?;
     let records = now.run.records();
     let outcome = facts.ended.map(|(_, outcome)| outcome);
@@ -217,7 +217,7 @@ fn bar(now: &Moment<'_>, scale: Scale<'_>, op: OpId, is_broken: bool) -> Option<
         }),
     };
     let end = facts.ended.map(|(end, _)| &records[end.index()]);
-    Some(Bar {
+    Some(StripBar {
         from: scale.place(records[facts.invoked.index()].at),
         until: scale.place(end.or(records.last())?.at),
         kind,
@@ -231,7 +231,7 @@ fn bar(now: &Moment<'_>, scale: Scale<'_>, op: OpId, is_broken: bool) -> Option<
 }
 
 /// If a lane has too many bars, this leaves out those that begin close to the one before.
-fn thin_out(bars: &mut Vec<Bar>) {
+fn thin_out(bars: &mut Vec<StripBar>) {
     if bars.len() <= BARS_MAX {
         return;
     }

@@ -1,6 +1,6 @@
 //! Finds things on a stage, and checks that they can be read.
 
-use scene::geometry::Rect;
+use scene::picture::geometry::Rect;
 use scene::stage::{Actor, Stage};
 use scene::{Form, Shape};
 

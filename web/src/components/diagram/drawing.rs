@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use scene::space_time::{Bracket, Light, What, evidence, joined};
+use scene::diagram::{Bracket, Light, What, evidence, joined};
 use scene::{Diagram as Picture, Shape};
 use yew::prelude::*;
 

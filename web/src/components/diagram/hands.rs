@@ -3,15 +3,15 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::stretch::Step;
-use scene::geometry::Point;
-use scene::space_time::What;
+use controls::playback::diagram_range::RangeChange;
+use scene::diagram::What;
+use scene::picture::geometry::Point;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::{Lines, Pointed, Sight};
-use crate::listening::use_listener;
+use crate::platform::listeners::use_listener;
 
 /// A pointer that moves less than this is a click, in pixels.
 const STILL: f64 = 5.0;
@@ -93,7 +93,7 @@ pub fn pointing(
                         .map(|area| area.set_pointer_capture(drag.pointer));
                 }
                 if drag.moved {
-                    sight.go(Step::Hold(drag.moment_us, sight.seen.share(at.x)));
+                    sight.go(RangeChange::Hold(drag.moment_us, sight.seen.share(at.x)));
                 }
                 return;
             }
@@ -147,11 +147,11 @@ pub fn use_wheel(sight: &Sight, area: &NodeRef) {
     );
 }
 
-fn wheeled(event: &WheelEvent, share: f64, sight: &Sight) -> Option<Step> {
+fn wheeled(event: &WheelEvent, share: f64, sight: &Sight) -> Option<RangeChange> {
     let (x, y) = (event.delta_x(), event.delta_y());
     if event.ctrl_key() || event.meta_key() {
         let by = 1.0 + ZOOM_PER_PIXEL * y.clamp(-200.0, 200.0);
-        return Some(Step::Zoom(by, Some(share.clamp(0.0, 1.0))));
+        return Some(RangeChange::Zoom(by, Some(share.clamp(0.0, 1.0))));
     }
     let sideways = match event.shift_key() && x == 0.0 {
         true => y,
@@ -159,7 +159,7 @@ fn wheeled(event: &WheelEvent, share: f64, sight: &Sight) -> Option<Step> {
     };
     let is_sideways = sideways != 0.0 && (event.shift_key() || x.abs() > y.abs());
     let by = sideways / sight.seen.picture.plot.w.max(1.0);
-    is_sideways.then(|| Step::Pan(by.clamp(-0.5, 0.5)))
+    is_sideways.then(|| RangeChange::Pan(by.clamp(-0.5, 0.5)))
 }
 
 /// Up and Down go from one thing to the next, and Enter goes to its moment. + - 0 zoom. With Shift, Left and Right move
@@ -198,11 +198,11 @@ pub fn keys(
                 None => return,
             },
             "Escape" if active.is_some() => active.set(None),
-            "+" | "=" => sight.go(Step::CLOSER),
-            "-" => sight.go(Step::FURTHER),
-            "0" => sight.go(Step::Whole),
-            "ArrowRight" if event.shift_key() => sight.go(Step::LATER),
-            "ArrowLeft" if event.shift_key() => sight.go(Step::EARLIER),
+            "+" | "=" => sight.go(RangeChange::CLOSER),
+            "-" => sight.go(RangeChange::FURTHER),
+            "0" => sight.go(RangeChange::Whole),
+            "ArrowRight" if event.shift_key() => sight.go(RangeChange::LATER),
+            "ArrowLeft" if event.shift_key() => sight.go(RangeChange::EARLIER),
             _ => return,
         }
         event.prevent_default();

@@ -11,18 +11,18 @@ mod tools;
 use std::cell::Cell;
 use std::rc::Rc;
 
-use controls::stretch::{Shown, Step, Stretch};
-use replication::engine::time::SimTime;
-use scene::geometry::Point;
-use scene::space_time::{Axis, Thing, What, Window, all_told, light, told};
+use controls::playback::diagram_range::{RangeChange, Shown, Stretch};
+use replication::primitives::time::SimTime;
+use scene::diagram::{Axis, PointerTarget, What, Window, all_told, light, told};
+use scene::picture::geometry::Point;
 use scene::{Diagram as Picture, space_time};
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Turning, use_turns};
+use crate::app::context::{AppContext, Turning, use_turns};
 use crate::paint::number;
 use crate::platform;
-use crate::watching::use_size;
+use crate::platform::observers::use_size;
 use hands::{Drag, point_of};
 use tip::Tip;
 use tools::tools;
@@ -54,21 +54,21 @@ struct Seen {
 /// The visible part, and everything needed to show another one.
 #[derive(Clone)]
 struct Sight {
-    desk: Desk,
+    desk: AppContext,
     stretch: UseStateHandle<Stretch>,
     seen: Rc<Seen>,
 }
 
 impl Sight {
     /// Shows another stretch.
-    fn go(&self, step: Step) {
+    fn go(&self, step: RangeChange) {
         let axis = &self.seen.axis;
         let next = with_shown(&self.desk, |shown| self.stretch.after(step, shown, axis));
         self.stretch.set(next);
     }
 }
 
-fn with_shown<T>(desk: &Desk, look: impl FnOnce(&Shown<'_>) -> T) -> T {
+fn with_shown<T>(desk: &AppContext, look: impl FnOnce(&Shown<'_>) -> T) -> T {
     let playing = desk.store().playing;
     desk.with(|run, index| {
         look(&Shown {
@@ -258,7 +258,7 @@ impl Seen {
 /// An entry of the list.
 fn option(
     id: String,
-    thing: &Thing,
+    thing: &PointerTarget,
     words: &AttrValue,
     active: bool,
     later: bool,
@@ -282,4 +282,4 @@ fn next_number() -> u32 {
 }
 
 /// The entries of the list: each thing with its words.
-type Lines = Rc<Vec<(Thing, AttrValue)>>;
+type Lines = Rc<Vec<(PointerTarget, AttrValue)>>;

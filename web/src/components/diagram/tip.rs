@@ -1,6 +1,6 @@
 //! The words about the thing that the visitor points at, next to it.
 
-use scene::geometry::Point;
+use scene::picture::geometry::Point;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 

@@ -1,14 +1,14 @@
 //! The buttons of the diagram.
 
-use controls::stretch::Step;
-use scene::space_time::{Window, run_us};
+use controls::playback::diagram_range::RangeChange;
+use scene::diagram::{Window, run_us};
 use yew::prelude::*;
 
 use super::Sight;
 
 /// One row of buttons.
 pub fn tools(sight: &Sight, as_text: &UseStateHandle<bool>) -> Html {
-    let goes = |step: Step| {
+    let goes = |step: RangeChange| {
         let sight = sight.clone();
         Callback::from(move |_: MouseEvent| sight.go(step))
     };
@@ -22,13 +22,13 @@ pub fn tools(sight: &Sight, as_text: &UseStateHandle<bool>) -> Html {
     html! {
         <div class="diagram-tools" role="group" aria-label="Diagram">
             if !**as_text {
-                <button type="button" class="icon" aria-label="Zoom in" title="Zoom in (+)" disabled={length_us <= Window::LENGTH_US_MIN} onclick={goes(Step::CLOSER)}>{ "+" }</button>
-                <button type="button" class="icon" aria-label="Zoom out" title="Zoom out (−)" disabled={whole} onclick={goes(Step::FURTHER)}>{ "−" }</button>
+                <button type="button" class="icon" aria-label="Zoom in" title="Zoom in (+)" disabled={length_us <= Window::LENGTH_US_MIN} onclick={goes(RangeChange::CLOSER)}>{ "+" }</button>
+                <button type="button" class="icon" aria-label="Zoom out" title="Zoom out (−)" disabled={whole} onclick={goes(RangeChange::FURTHER)}>{ "−" }</button>
             }
-            <button type="button" title="All of the run (0)" disabled={whole} onclick={goes(Step::Whole)}>{ "Fit" }</button>
-            <button type="button" title="Show where the cursor is" aria-pressed={pressed(sight.stretch.follows())} onclick={goes(Step::Follow)}>{ "Follow" }</button>
+            <button type="button" title="All of the run (0)" disabled={whole} onclick={goes(RangeChange::Whole)}>{ "Fit" }</button>
+            <button type="button" title="Show where the cursor is" aria-pressed={pressed(sight.stretch.follows())} onclick={goes(RangeChange::Follow)}>{ "Follow" }</button>
             if !**as_text {
-                <button type="button" title="Leave out stretches in which nothing happens" aria-pressed={pressed(sight.stretch.is_folded)} onclick={goes(Step::Fold)}>{ "Fold quiet" }</button>
+                <button type="button" title="Leave out stretches in which nothing happens" aria-pressed={pressed(sight.stretch.is_folded)} onclick={goes(RangeChange::Fold)}>{ "Fold quiet" }</button>
             }
             <button type="button" aria-pressed={pressed(**as_text)} onclick={onto_text}>{ "As text" }</button>
         </div>

@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use controls::knobs::{Choice, Knob, List, Role, Slider, Switch, Words};
+use controls::knobs::{Choice, Knob, List, NoteKind, Slider, Switch, Words};
 use yew::prelude::*;
 
-use crate::components::choice::Choice as ChoiceOf;
-use crate::components::slider::Slider as SliderOf;
-use crate::components::words::Prose;
-use crate::desk::Desk;
+use crate::app::context::AppContext;
+use crate::components::dialogs::terms::Prose;
+use crate::components::widgets::choice::Choice as ChoiceOf;
+use crate::components::widgets::slider::Slider as SliderOf;
 use crate::platform;
 
 const NEW_RUN: AttrValue = AttrValue::Static("starts a new run");
@@ -17,7 +17,7 @@ const NEW_RUN: AttrValue = AttrValue::Static("starts a new run");
 ///
 /// Lists of knobs are in fragments of their own, where each has a key. Beside elements without keys, a knob that comes or
 /// goes would make the browser draw the others again, and the one that is in use would lose the focus.
-pub fn draw(desk: &Desk, knob: Knob) -> Html {
+pub fn draw(desk: &AppContext, knob: Knob) -> Html {
     let all = |knobs: Vec<Knob>| knobs.into_iter().map(|knob| draw(desk, knob));
     match knob {
         Knob::Choice(choice) => draw_choice(desk, choice),
@@ -60,7 +60,7 @@ fn try_this(is_told: bool) -> Html {
     html! { if is_told { <span class="tag try">{ "try this" }</span> } }
 }
 
-fn draw_choice(desk: &Desk, choice: Choice) -> Html {
+fn draw_choice(desk: &AppContext, choice: Choice) -> Html {
     let on_choose = {
         let (desk, options, changes) = (desk.clone(), choice.options, choice.changes);
         Callback::from(move |chosen: &'static str| {
@@ -89,7 +89,7 @@ fn draw_choice(desk: &Desk, choice: Choice) -> Html {
     }
 }
 
-fn draw_slider(desk: &Desk, slider: Slider) -> Html {
+fn draw_slider(desk: &AppContext, slider: Slider) -> Html {
     let (first, last) = (slider.first, slider.last());
     let id = AttrValue::from(slider.id);
     let places = Rc::new(slider.places);
@@ -123,7 +123,7 @@ fn draw_slider(desk: &Desk, slider: Slider) -> Html {
 }
 
 /// A box to tick, and what it means.
-fn draw_switch(desk: &Desk, switch: Switch) -> Html {
+fn draw_switch(desk: &AppContext, switch: Switch) -> Html {
     let note_id = (!switch.note.is_empty()).then(|| format!("{}-note", switch.id));
     let change = switch.change;
     let onchange: Callback<Event> = desk.does(move |desk| desk.change(&change));
@@ -139,7 +139,7 @@ fn draw_switch(desk: &Desk, switch: Switch) -> Html {
     }
 }
 
-fn draw_list(desk: &Desk, list: List) -> Html {
+fn draw_list(desk: &AppContext, list: List) -> Html {
     let entries = Rc::new(list.entries);
     let onchange = {
         let (desk, entries) = (desk.clone(), entries.clone());
@@ -168,9 +168,9 @@ fn draw_list(desk: &Desk, list: List) -> Html {
 
 fn draw_words(words: Words) -> Html {
     let class = match words.role {
-        Role::Why => "why",
-        Role::Overlap => "quorum overlap",
-        Role::Miss => "quorum miss",
+        NoteKind::Why => "why",
+        NoteKind::Overlap => "quorum overlap",
+        NoteKind::Miss => "quorum miss",
     };
     html! { <p key={class} {class} id={words.id}>{ words.text }</p> }
 }

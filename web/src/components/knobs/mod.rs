@@ -4,13 +4,13 @@ mod draw;
 mod presets;
 
 use controls::knobs::{Board, IN_A_FIGURE, entrance, others, told};
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use yew::prelude::*;
 
-use crate::components::seed::Seed;
-use crate::components::verbs::verbs;
-use crate::desk::Desk;
-use crate::stories;
+use crate::app::context::AppContext;
+use crate::app::stories;
+use crate::components::dialogs::actions::verbs;
+use crate::components::panels::seed::Seed;
 use draw::draw;
 use presets::Presets;
 
@@ -27,7 +27,7 @@ struct Standing {
 }
 
 /// All knobs, and what one can break.
-pub fn knobs(desk: &Desk) -> Html {
+pub fn knobs(desk: &AppContext) -> Html {
     let from_start = desk.player().now() == SimTime::ZERO || desk.changes_whole_run();
     let standing = Standing {
         revision: desk.store().revision,
@@ -39,7 +39,7 @@ pub fn knobs(desk: &Desk) -> Html {
 }
 
 /// The knobs that the story is about. In a figure, if they are many, most of them are folded away.
-pub fn told_knobs(desk: &Desk) -> Html {
+pub fn told_knobs(desk: &AppContext) -> Html {
     let desk = &desk.to_renew();
     let mut knobs = desk.with(|run, _| told(&Board::of(&desk.store().scenario, run)));
     let shown = match stories::is_small() {
@@ -62,7 +62,7 @@ pub fn told_knobs(desk: &Desk) -> Html {
 
 #[derive(Properties)]
 struct Props {
-    desk: Desk,
+    desk: AppContext,
     standing: Standing,
 }
 

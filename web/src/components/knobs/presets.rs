@@ -1,11 +1,11 @@
 //! The settings of real systems, by name.
 
-use controls::knobs::Change;
-use controls::presets::{fits_in_run, holds, kind_named, on_its_kind};
+use controls::editing::presets::{fits_in_run, holds, kind_named, on_its_kind};
+use controls::knobs::KnobChange;
 use replication::scenario::presets::{Preset, presets};
 use yew::prelude::*;
 
-use crate::desk::{Desk, OfDesk};
+use crate::app::context::{AppContext, OfDesk};
 use crate::platform;
 
 /// A list of presets by system, and what the chosen one claims.
@@ -68,10 +68,10 @@ pub fn Presets(props: &OfDesk) -> Html {
 }
 
 /// Applies a preset: within the run if possible, or else in a new run.
-fn apply(desk: &Desk, preset: &Preset) {
+fn apply(desk: &AppContext, preset: &Preset) {
     if fits_in_run(preset, &desk.store().scenario) {
         let changes = preset.changes_in(&desk.store().scenario.document);
-        desk.change(&Change::Set(changes.cloned().collect()));
+        desk.change(&KnobChange::Set(changes.cloned().collect()));
     } else {
         desk.remake(&|scenario| on_its_kind(preset, scenario));
     }

@@ -1,13 +1,13 @@
 //! A lamp for each of three promises, and for others once they break.
 
-use controls::lamps::{ALWAYS, Lamp};
-use controls::words::meaning;
+use controls::playback::lamps::{ALWAYS, Lamp};
+use controls::texts::words::meaning;
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::app::context::AppContext;
 
 /// The lamps at the cursor. A click on one shows how its promise breaks.
-pub fn lamps(desk: &Desk) -> Html {
+pub fn lamps(desk: &AppContext) -> Html {
     if desk.is_exam {
         return unlit();
     }
@@ -45,7 +45,7 @@ pub fn lamps(desk: &Desk) -> Html {
         <div class="lamps" role="group" aria-label="Promises">
             <>{ for lamps.into_iter().map(view) }</>
             if more > 0 && !desk.store().explores {
-                <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={desk.does(|desk: &Desk| desk.explore(true))}>{ format!("+{more}") }</button>
+                <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={desk.does(|desk: &AppContext| desk.explore(true))}>{ format!("+{more}") }</button>
             }
         </div>
     }

@@ -1,5 +1,11 @@
 //! What stands around the stage: the toolbar, the lamps and the offer of a fix.
 
+pub mod document;
+pub mod exercise;
+pub mod explore;
 pub mod lamps;
 pub mod offer;
+pub mod seed;
+pub mod survey;
 pub mod toolbar;
+pub mod topbar;

@@ -7,9 +7,9 @@ use gloo_timers::callback::Timeout;
 use replication::fixes::Fix;
 use yew::prelude::*;
 
-use crate::desk::{Desk, OfDesk};
+use crate::app::context::{AppContext, OfDesk};
+use crate::app::stories;
 use crate::platform;
-use crate::stories;
 
 /// How long a violation has to stay before fixes are tried, in milliseconds. So a slider that passes by never waits.
 const REST_MS: u32 = 250;
@@ -53,7 +53,7 @@ pub fn Offer(props: &OfDesk) -> Html {
     }
 }
 
-fn try_it(desk: &Desk, fix: &Fix) -> Html {
+fn try_it(desk: &AppContext, fix: &Fix) -> Html {
     let words = format!("Try: {}", fix.name);
     let (desk, why, fix) = (desk.clone(), fix.why.clone(), fix.clone());
     let onclick = Callback::from(move |event: MouseEvent| {

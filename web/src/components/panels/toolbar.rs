@@ -1,17 +1,17 @@
 //! The controls that are always in sight: the playground's modes and sliders, or the settings that a story is about.
 
-use controls::playground::{self, Dial, Mode, Setup};
+use controls::playground::{self, Mode, Parameter, Setup};
 use yew::prelude::*;
 
-use crate::desk::{Desk, OfDesk, Wish};
-use crate::late::{self, Late, Later, View};
+use crate::app::context::{AppContext, OfDesk, ToolbarRequest};
+use crate::app::late::{self, Late, LateView, Later};
 use crate::platform;
 
 /// The properties of the toolbar.
 #[derive(Properties)]
 pub struct Props {
     /// The desk.
-    pub desk: Desk,
+    pub desk: AppContext,
     /// Whether it leads to all other settings. In a figure it does not.
     pub has_more: bool,
 }
@@ -27,15 +27,15 @@ impl PartialEq for Props {
 pub fn Toolbar(props: &Props) -> Html {
     let (desk, store) = (&props.desk, props.desk.store());
     let (is_playground, explores) = (store.is_playground(), store.explores);
-    let onclick = desk.does(move |desk: &Desk| desk.explore(!explores));
+    let onclick = desk.does(move |desk: &AppContext| desk.explore(!explores));
     html! {
         <section class={classes!("toolbar", is_playground.then_some("of-playground"))} aria-label="Main settings">
             if is_playground {
                 { modes(desk, Setup::of(&store.scenario).mode) }
                 { dials(desk, Setup::of(&store.scenario)) }
-                <Late desk={desk.clone()} view={View::Extras}/>
+                <Late desk={desk.clone()} view={LateView::Extras}/>
             } else if !explores {
-                <div class="story-knobs"><Late desk={desk.clone()} view={View::ToldKnobs}/></div>
+                <div class="story-knobs"><Late desk={desk.clone()} view={LateView::ToldKnobs}/></div>
             }
             if props.has_more {
                 <button type="button" class="explore" aria-expanded={if explores { "true" } else { "false" }} {onclick}>{ "More settings" }</button>
@@ -44,12 +44,12 @@ pub fn Toolbar(props: &Props) -> Html {
     }
 }
 
-fn modes(desk: &Desk, chosen: Mode) -> Html {
+fn modes(desk: &AppContext, chosen: Mode) -> Html {
     html! {
         <div class="modes" role="radiogroup" aria-label="Mode">
             for mode in Mode::ALL {
                 <label>
-                    <input type="radio" name="mode" checked={mode == chosen} onchange={desk.does(move |desk| wish(desk, Wish::Mode(mode)))}/>
+                    <input type="radio" name="mode" checked={mode == chosen} onchange={desk.does(move |desk| wish(desk, ToolbarRequest::Mode(mode)))}/>
                     <span>{ mode.name() }</span>
                 </label>
             }
@@ -57,13 +57,13 @@ fn modes(desk: &Desk, chosen: Mode) -> Html {
     }
 }
 
-fn dials(desk: &Desk, setup: Setup) -> Html {
-    let slider = |dial: Dial| {
+fn dials(desk: &AppContext, setup: Setup) -> Html {
+    let slider = |dial: Parameter| {
         let [first, now, last] = setup.places(dial).map(|place| place.to_string());
         let desk = desk.clone();
         let oninput = Callback::from(move |event: InputEvent| {
             if let Some(place) = platform::changed(&event) {
-                wish(&desk, Wish::Turn(dial, place));
+                wish(&desk, ToolbarRequest::Turn(dial, place));
             }
         });
         html! {
@@ -74,11 +74,11 @@ fn dials(desk: &Desk, setup: Setup) -> Html {
             </label>
         }
     };
-    html! { <div class="dials">{ for Dial::ALL.map(slider) }</div> }
+    html! { <div class="dials">{ for Parameter::ALL.map(slider) }</div> }
 }
 
 /// Other protocols and the monitors are in the second part of the program, so a wish waits for it.
-fn wish(desk: &Desk, wish: Wish) {
+fn wish(desk: &AppContext, wish: ToolbarRequest) {
     let desk = desk.clone();
     late::with(Later::Rest, move |rest| (rest.grant)(&desk, wish));
 }

@@ -1,26 +1,26 @@
-//! Draws the marks on the time line, which [`controls::marks`] names.
+//! Draws the marks on the time line, which [`controls::playback::marks`] names.
 //!
 //! A click goes to the moment of a mark. With the keyboard, visitors go from event to event, or from one broken promise
 //! to the next.
 
-use controls::marks::{self, Mark, Shape};
-use replication::engine::time::SimTime;
+use controls::playback::marks::{self, Mark, MarkShape};
+use replication::primitives::time::SimTime;
 use scene::timeline::Scale;
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::app::context::AppContext;
+use crate::app::stories;
 use crate::paint::number;
-use crate::stories;
 
 /// The marks of a desk's run, and of the one beside it.
-pub fn marks(desk: &Desk, scale: Scale<'_>) -> Html {
+pub fn marks(desk: &AppContext, scale: Scale<'_>) -> Html {
     let mut marks = marks::marks(desk.player(), &desk.store().branches, shows_all(desk));
-    marks.retain(|mark| !desk.is_exam || mark.shape != Shape::Broken);
+    marks.retain(|mark| !desk.is_exam || mark.shape != MarkShape::Broken);
     html! { <svg class="marks">{ for marks.iter().map(|each| mark(each, scale, desk)) }</svg> }
 }
 
 /// Whether broken promises that the story is not about are shown too.
-pub fn shows_all(desk: &Desk) -> bool {
+pub fn shows_all(desk: &AppContext) -> bool {
     desk.store().explores && !stories::is_small()
 }
 
@@ -29,7 +29,7 @@ pub fn percent(place: f64) -> String {
     format!("{}%", number(place * 100.0))
 }
 
-fn mark(mark: &Mark, scale: Scale<'_>, desk: &Desk) -> Html {
+fn mark(mark: &Mark, scale: Scale<'_>, desk: &AppContext) -> Html {
     let (class, d) = mark.shape.drawn();
     let at = SimTime(mark.at_us);
     html! {

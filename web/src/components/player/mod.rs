@@ -2,20 +2,25 @@
 //!
 //! This file has what the first seconds need. The other files are in a later part of the program.
 
+pub mod branches;
+pub mod ended;
+pub mod lecture;
+pub mod luck;
+pub mod making;
 mod marks;
 mod notices;
 pub mod timeline;
 pub mod tools;
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use scene::quantity::{clock, moment};
 use yew::prelude::*;
 
-use crate::desk::Desk;
-use crate::late::{Late, View};
+use crate::app::context::AppContext;
+use crate::app::late::{Late, LateView};
+use crate::app::store::Stopped;
+use crate::app::stories;
 use crate::platform;
-use crate::store::Stopped;
-use crate::stories;
 
 /// The number of places on the scrubber.
 const PLACES: u64 = 2000;
@@ -25,7 +30,7 @@ const PAUSE: &str = "M2 1h3.6v12H2zM8.4 1H12v12H8.4z";
 const AGAIN: &str = "M7 1a6 6 0 1 0 6 6h-2.2A3.8 3.8 0 1 1 7 3.2V6l4.4-3.6L7-1z";
 
 /// The player of a desk.
-pub fn transport(desk: &Desk) -> Html {
+pub fn transport(desk: &AppContext) -> Html {
     let store = desk.store();
     let player = desk.player();
     let (now, length_us) = (player.now(), player.length_us());
@@ -52,12 +57,12 @@ pub fn transport(desk: &Desk) -> Html {
     };
     html! {
         <div {class} role="group" aria-label="Player">
-            <button type="button" class="primary play" onclick={desk.does(Desk::toggle)}>
+            <button type="button" class="primary play" onclick={desk.does(AppContext::toggle)}>
                 <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
                 <span>{ play }</span>
             </button>
             <div class="scrub">
-                <Late desk={desk.clone()} view={View::Timeline}/>
+                <Late desk={desk.clone()} view={LateView::Timeline}/>
                 <input
                     type="range"
                     aria-label="Moment of the run"
@@ -70,13 +75,13 @@ pub fn transport(desk: &Desk) -> Html {
                 />
             </div>
             <span class="time" data-now-us={now.0.to_string()}>{ clock(now.0) }</span>
-            <Late desk={desk.clone()} view={View::PlayerTools}/>
+            <Late desk={desk.clone()} view={LateView::PlayerTools}/>
         </div>
     }
 }
 
 /// Whether the tools are always in sight. First visitors need few buttons, but visitors who compare two runs need all.
-fn shows_tools(desk: &Desk) -> bool {
+fn shows_tools(desk: &AppContext) -> bool {
     let store = desk.store();
     (store.explores || store.beside.is_some()) && !stories::is_small()
 }

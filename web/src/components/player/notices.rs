@@ -2,15 +2,16 @@
 
 use yew::prelude::*;
 
-use crate::components::ended::ended;
-use crate::components::making::Making;
-use crate::desk::Desk;
-use crate::progress::{self, Onward};
-use crate::store::Stopped;
-use crate::{platform, stories};
+use crate::app::context::AppContext;
+use crate::app::progress::{self, Onward};
+use crate::app::store::Stopped;
+use crate::app::stories;
+use crate::components::player::ended::ended;
+use crate::components::player::making::Making;
+use crate::platform;
 
 /// The notices that hold at the cursor. Usually there are none.
-pub fn notices(desk: &Desk) -> Html {
+pub fn notices(desk: &AppContext) -> Html {
     let store = desk.store();
     // The playground never ends, and a slider is its own way back.
     if store.is_playground() {
@@ -32,7 +33,7 @@ pub fn notices(desk: &Desk) -> Html {
             if let Some(notice) = &store.notice { <span class="notice-words">{ notice }</span> }
             if store.branches.parent().is_some() && store.beside.is_none() {
                 <button type="button" class="link" onclick={undo}>{ "Undo your last change" }</button>
-                <button type="button" class="link" onclick={desk.does(Desk::compare_with_parent)}>{ "Compare with the previous run" }</button>
+                <button type="button" class="link" onclick={desk.does(AppContext::compare_with_parent)}>{ "Compare with the previous run" }</button>
             }
             if progress::is_at_end(desk) && !stories::is_small() { <Onward desk={desk.clone()}/> }
         </div>
@@ -40,7 +41,7 @@ pub fn notices(desk: &Desk) -> Html {
 }
 
 /// Why the run has stopped, if the caption does not say it.
-fn status(desk: &Desk) -> Html {
+fn status(desk: &AppContext) -> Html {
     let (store, player) = (desk.store(), desk.player());
     if store.stopped == Some(Stopped::Violation) && player.is_pair() {
         return html! { <><strong class="paused-note">{ "Paused: a promise was broken." }</strong>{ ended(desk) }</> };

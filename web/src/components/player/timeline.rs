@@ -5,19 +5,19 @@
 use std::fmt::Write;
 use std::rc::Rc;
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::promise::Violation;
 use replication::run::Run;
-use scene::timeline::{Bar, Lane, Marker, Scale, Strip, Stripe};
+use scene::timeline::{Marker, Scale, Strip, StripBar, StripLane, Stripe};
 use scene::{Hue, SceneIndex};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::marks::{marks, percent, shows_all};
-use crate::desk::{Desk, OfDesk};
+use crate::app::context::{AppContext, OfDesk};
 use crate::paint::number;
 use crate::platform;
-use crate::watching::use_size;
+use crate::platform::observers::use_size;
 
 /// The most lanes for people. Their names need the height.
 const LANES_MAX: usize = 4;
@@ -54,14 +54,14 @@ pub fn Timeline(props: &OfDesk) -> Html {
     }
 }
 
-fn with_scale<T>(desk: &Desk, look: impl FnOnce(Scale<'_>) -> T) -> T {
+fn with_scale<T>(desk: &AppContext, look: impl FnOnce(Scale<'_>) -> T) -> T {
     let end = SimTime(desk.player().length_us());
     desk.player()
         .with_pacing(|pacing| look(Scale::new(pacing, end)))
 }
 
 /// Moves the cursor to the pointer, from a press until it is released.
-fn follow(desk: &Desk, area: &HtmlElement, event: &PointerEvent, is_press: bool) {
+fn follow(desk: &AppContext, area: &HtmlElement, event: &PointerEvent, is_press: bool) {
     let pointer = event.pointer_id();
     if is_press {
         // A mark leads to its exact moment by itself.
@@ -79,7 +79,7 @@ fn follow(desk: &Desk, area: &HtmlElement, event: &PointerEvent, is_press: bool)
 
 #[derive(Properties)]
 struct TracksProps {
-    desk: Desk,
+    desk: AppContext,
     width: f64,
     /// They are new objects whenever a run is replaced, or more of it is known.
     markers: Vec<Rc<[Marker]>>,
@@ -115,7 +115,7 @@ fn Tracks(props: &TracksProps) -> Html {
 }
 
 /// The strip of a single run. Two runs get one lane each, and no stripes.
-fn strip(desk: &Desk, scale: Scale<'_>) -> Strip {
+fn strip(desk: &AppContext, scale: Scale<'_>) -> Strip {
     let player = desk.player();
     let lanes_max = if player.is_pair() { 1 } else { LANES_MAX };
     let of_run = |run: &dyn Run, index: &SceneIndex| {
@@ -130,7 +130,7 @@ fn strip(desk: &Desk, scale: Scale<'_>) -> Strip {
     let sides = player.each(of_run).zip(["First", "Second"]);
     let lanes = sides.filter_map(|(mut strip, name)| {
         let (name, bars) = (name.to_owned(), strip.lanes.pop()?.bars);
-        Some(Lane { name, bars })
+        Some(StripLane { name, bars })
     });
     Strip {
         lanes: lanes.collect(),
@@ -138,7 +138,7 @@ fn strip(desk: &Desk, scale: Scale<'_>) -> Strip {
     }
 }
 
-fn lane(lane: &Lane) -> Html {
+fn lane(lane: &StripLane) -> Html {
     html! {
         <div class="track">
             <span>{ &lane.name }</span>
@@ -147,7 +147,7 @@ fn lane(lane: &Lane) -> Html {
     }
 }
 
-fn bar(bar: &Bar) -> Html {
+fn bar(bar: &StripBar) -> Html {
     html! {
         <g class={classes!(bar.kind.class(), bar.hue.map(Hue::class))}>
             <rect x={percent(bar.from)} width={percent((bar.until - bar.from).max(0.001))} y="12%" height="76%" rx="4"/>

@@ -1,16 +1,17 @@
 //! The player's other controls: speed, steps, branches and the diagram. A first visitor opens them with one button.
 
 use controls::playback::speed::Speed;
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::notices::notices;
 use super::{idle, shows_tools};
-use crate::desk::{Desk, OfDesk};
-use crate::flow::waits;
-use crate::late::{Late, View};
-use crate::{platform, stories};
+use crate::app::context::{AppContext, OfDesk};
+use crate::app::flow::waits;
+use crate::app::late::{Late, LateView};
+use crate::app::stories;
+use crate::platform;
 
 /// These screens have room for the diagram below the stage.
 const ROOMY: &str = "(min-width: 1120px) and (min-height: 820px)";
@@ -72,34 +73,34 @@ pub fn PlayerTools(props: &OfDesk) -> Html {
                     { to_diagram.clone() }
                     { speed_slider(desk) }
                     if is_single && desk.with(scene::is_told) { { waits(desk) } }
-                    if is_single { <Late desk={desk.clone()} view={View::Branches}/> }
+                    if is_single { <Late desk={desk.clone()} view={LateView::Branches}/> }
                 </div>
             }
             { to_diagram }
             { notices(desk) }
-            if has_diagram { <Late desk={desk.clone()} view={View::Diagram}/> }
+            if has_diagram { <Late desk={desk.clone()} view={LateView::Diagram}/> }
         </>
     }
 }
 
-fn steps(desk: &Desk) -> Html {
+fn steps(desk: &AppContext) -> Html {
     let player = desk.player();
     let at_start = player.now() == SimTime::ZERO;
     let mut broken = player.each(|run, _| !run.violations().is_empty());
     html! {
         <>
-            <button type="button" class="icon to-start" aria-label="To the start" title="To the start" aria-disabled={idle(player.now() == desk.start())} onclick={desk.does(Desk::restart)}>{ "|◂" }</button>
-            <button type="button" aria-disabled={idle(at_start)} onclick={desk.does(Desk::step_back)}>{ "◂ step" }</button>
-            <button type="button" aria-disabled={idle(player.over().is_some())} onclick={desk.does(Desk::step)}>{ "step ▸" }</button>
+            <button type="button" class="icon to-start" aria-label="To the start" title="To the start" aria-disabled={idle(player.now() == desk.start())} onclick={desk.does(AppContext::restart)}>{ "|◂" }</button>
+            <button type="button" aria-disabled={idle(at_start)} onclick={desk.does(AppContext::step_back)}>{ "◂ step" }</button>
+            <button type="button" aria-disabled={idle(player.over().is_some())} onclick={desk.does(AppContext::step)}>{ "step ▸" }</button>
             if broken.any(|is_broken| is_broken) {
-                <button type="button" class="icon" aria-label="Previous broken promise" title="Previous broken promise (Shift+N)" aria-disabled={idle(player.violation_behind().is_none())} onclick={desk.does(Desk::previous_violation)}>{ "◂ ✗" }</button>
-                <button type="button" class="icon" aria-label="Next broken promise" title="Next broken promise (N)" aria-disabled={idle(player.is_known() && player.violation_ahead().is_none())} onclick={desk.does(Desk::next_violation)}>{ "✗ ▸" }</button>
+                <button type="button" class="icon" aria-label="Previous broken promise" title="Previous broken promise (Shift+N)" aria-disabled={idle(player.violation_behind().is_none())} onclick={desk.does(AppContext::previous_violation)}>{ "◂ ✗" }</button>
+                <button type="button" class="icon" aria-label="Next broken promise" title="Next broken promise (N)" aria-disabled={idle(player.is_known() && player.violation_ahead().is_none())} onclick={desk.does(AppContext::next_violation)}>{ "✗ ▸" }</button>
             }
         </>
     }
 }
 
-fn speed_slider(desk: &Desk) -> Html {
+fn speed_slider(desk: &AppContext) -> Html {
     let speed = desk.store().speed;
     let desk = desk.clone();
     let oninput = Callback::from(move |event: InputEvent| {

@@ -1,18 +1,18 @@
 //! The buttons on the stage. Each does its deed with one click, and lets time run.
 
-use controls::one_click;
+use controls::editing::one_click;
 use scene::stage::Button;
 use yew::prelude::*;
 
 use super::hit;
-use crate::desk::Desk;
+use crate::app::context::AppContext;
 use crate::paint::shapes;
 
 /// The buttons of a stage.
 #[derive(Properties)]
 pub struct Props {
     /// The desk.
-    pub desk: Desk,
+    pub desk: AppContext,
     /// The buttons, with their places.
     pub buttons: Vec<Button>,
 }

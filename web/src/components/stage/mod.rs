@@ -2,27 +2,32 @@
 //!
 //! A page can have several stages, because each gets everything from its desk.
 
+pub mod announce;
+pub mod backups;
 mod buttons;
+pub mod caption;
+pub mod legend;
+pub mod screens;
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use replication::ids::Place;
+use replication::primitives::ids::Place;
 use scene::Stage as Scene;
-use scene::geometry::{Point, Rect};
+use scene::picture::geometry::{Point, Rect};
 use scene::stage::{Actor, Wire};
 use web_sys::{Element, HtmlCanvasElement, SvggElement};
 use yew::prelude::*;
 
-use crate::components::menu::Whose;
-use crate::desk::{Desk, Turning, use_turns};
-use crate::late::{Asked, Late, View};
-use crate::listening::use_listener;
+use crate::app::context::{AppContext, Turning, use_turns};
+use crate::app::late::{Asked, Late, LateView};
+use crate::app::player::Again;
+use crate::app::store::Open;
+use crate::components::dialogs::menu::Whose;
 use crate::paint::{Painter, Surroundings, number, shape, shapes};
 use crate::platform;
-use crate::player::Again;
-use crate::store::Open;
-use crate::watching::use_size;
+use crate::platform::listeners::use_listener;
+use crate::platform::observers::use_size;
 pub use buttons::Buttons;
 
 /// The stage at the desk's cursor.
@@ -179,7 +184,7 @@ pub fn Stage(props: &Turning) -> Html {
                 for each in scene.actors() { <Stands key={Scene::key(each.place)} desk={desk.clone()} what={Standing::Actor(each.clone(), desk.store().open == Open::Menu(each.place))}/> }
                 <g class="signs" aria-hidden="true">{ shapes(&scene.signs) }</g>
                 if !desk.is_only_watched() {
-                    <g class="buttons"><Late desk={desk.clone()} view={View::Buttons(scene.clone())}/></g>
+                    <g class="buttons"><Late desk={desk.clone()} view={LateView::Buttons(scene.clone())}/></g>
                 }
             </svg>
             // Moving messages have an SVG of their own, so that the browser does not paint the rest again for each
@@ -189,16 +194,16 @@ pub fn Stage(props: &Turning) -> Html {
             </svg>
             <canvas class="moving" ref={canvas} aria-hidden="true"></canvas>
             if let Some((whose, at)) = open {
-                <Asked key={key_of(whose)} desk={desk.clone()} view={View::Menu(whose, at, size)}/>
+                <Asked key={key_of(whose)} desk={desk.clone()} view={LateView::Menu(whose, at, size)}/>
             }
-            <Late desk={props.desk.clone()} view={View::Twin}/>
+            <Late desk={props.desk.clone()} view={LateView::Twin}/>
         </div>
     }
 }
 
 /// Everything that the messages depend on.
 struct Below {
-    desk: Desk,
+    desk: AppContext,
     stage: Rc<Scene>,
     around: Surroundings,
     /// The violation that is highlighted.
@@ -217,7 +222,7 @@ impl PartialEq for Below {
 }
 
 /// The stage in words.
-pub fn twin(desk: &Desk) -> Html {
+pub fn twin(desk: &AppContext) -> Html {
     let lines = desk.with(scene::text_twin);
     html! {
         <div class="unseen" data-at-us={desk.player().now().0.to_string()}>
@@ -239,7 +244,7 @@ enum Standing {
 
 #[derive(Properties)]
 struct StandsProps {
-    desk: Desk,
+    desk: AppContext,
     what: Standing,
 }
 
@@ -258,7 +263,7 @@ fn Stands(props: &StandsProps) -> Html {
     }
 }
 
-fn wires(all: &[Wire], desk: &Desk) -> Html {
+fn wires(all: &[Wire], desk: &AppContext) -> Html {
     html! {
         <g class="wires" aria-hidden="true">
             for each in all { { wire(each, desk) } }
@@ -268,7 +273,7 @@ fn wires(all: &[Wire], desk: &Desk) -> Html {
 
 /// A wire, and an invisible wider one that reacts to clicks and taps. The keyboard reaches a link through the menu at
 /// either end.
-fn wire(wire: &Wire, desk: &Desk) -> Html {
+fn wire(wire: &Wire, desk: &AppContext) -> Html {
     let acts = !desk.is_only_watched();
     let (desk, (from, to)) = (desk.clone(), wire.link);
     let onclick = Callback::from(move |_: MouseEvent| desk.show(Open::Link(from, to)));
@@ -295,7 +300,7 @@ fn middle_of(scene: &Scene, one: Place, other: Place) -> Option<Rect> {
 }
 
 /// A node or a person. If the visitor can act, it is a button that opens its menu.
-fn actor(actor: &Actor, open: bool, desk: &Desk) -> Html {
+fn actor(actor: &Actor, open: bool, desk: &AppContext) -> Html {
     let (place, acts) = (actor.place, !desk.is_only_watched());
     let opened = desk.clone();
     let pressed = Callback::from(move |()| {

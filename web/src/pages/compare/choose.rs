@@ -2,16 +2,16 @@
 
 use std::rc::Rc;
 
-use controls::offers::Offer;
+use controls::searches::offers::Offer;
 use yew::prelude::*;
 
 use super::take;
-use crate::desk::Desk;
+use crate::app::context::AppContext;
 
 #[derive(PartialEq, Properties)]
 pub struct Props {
     /// The desk with the run that is compared.
-    pub desk: Desk,
+    pub desk: AppContext,
     /// The runs to compare with.
     pub offers: Rc<Vec<Offer>>,
 }

@@ -9,22 +9,23 @@ mod results;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::offers::{Offer, Offered, offers};
+use controls::searches::offers::{CompareOffer, Offer, offers};
 use replication::fixes;
 use scene::Branches;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::components::announce::Announce;
-use crate::components::caption::pauses_for_words;
-use crate::components::in_turn::in_turn;
-use crate::components::lecture::lecture as lecture_bar;
+use crate::app::context::{AppContext, OfDesk, Part, use_desk};
+use crate::app::store::{Beside, PageState, Rival};
+use crate::app::stories;
+use crate::components::dialogs::terms::Prose;
+use crate::components::player::lecture::lecture as lecture_bar;
 use crate::components::player::transport;
 use crate::components::stage::Stage;
-use crate::components::words::Prose;
-use crate::desk::{Desk, OfDesk, Part, use_desk};
-use crate::store::{Beside, Rival, Store};
-use crate::{platform, stories};
+use crate::components::stage::announce::Announce;
+use crate::components::stage::caption::pauses_for_words;
+use crate::components::widgets::in_turn::in_turn;
+use crate::platform;
 use choose::Choose;
 use results::{Results, use_outcomes};
 
@@ -52,7 +53,7 @@ pub fn Compare(props: &OfDesk) -> Html {
             <h2>{ TITLE }</h2>
             // In a figure that begins with two runs, nothing would lead here again.
             if !stories::is_small() || desk.store().branches.parent().is_some() {
-                <button type="button" onclick={desk.does(Desk::compare_no_more)}>{ "Back to the run" }</button>
+                <button type="button" onclick={desk.does(AppContext::compare_no_more)}>{ "Back to the run" }</button>
             }
         </div>
     };
@@ -77,7 +78,7 @@ pub fn Compare(props: &OfDesk) -> Html {
 
 #[derive(PartialEq, Properties)]
 struct PairProps {
-    desk: Desk,
+    desk: AppContext,
     rival: Rival,
     offers: Rc<Vec<Offer>>,
 }
@@ -88,7 +89,8 @@ fn Pair(props: &PairProps) -> Html {
     let (desk, rival) = (props.desk.to_watch(), &props.rival);
     let other = {
         let rival = rival.clone();
-        use_desk(move || Store::open(rival.scenario, rival.seed, "".into())).taken_along_by(&desk)
+        use_desk(move || PageState::open(rival.scenario, rival.seed, "".into()))
+            .taken_along_by(&desk)
     };
     {
         let (player, other) = (desk.player().clone(), other.player().clone());
@@ -149,7 +151,7 @@ fn Pair(props: &PairProps) -> Html {
             }
             if !lecture {
                 <div class="compare-foot">
-                    <button type="button" onclick={desk.does(Desk::go_on_with_rival)}>{ format!("Go on with “{}”", rival.name) }</button>
+                    <button type="button" onclick={desk.does(AppContext::go_on_with_rival)}>{ format!("Go on with “{}”", rival.name) }</button>
                 </div>
             }
         </>
@@ -157,7 +159,7 @@ fn Pair(props: &PairProps) -> Html {
 }
 
 /// The caption of one run.
-fn says(desk: &Desk) -> Html {
+fn says(desk: &AppContext) -> Html {
     let caption = desk.with_lit(scene::state_caption);
     let headline = AttrValue::from(caption.headline);
     html! {
@@ -168,7 +170,7 @@ fn says(desk: &Desk) -> Html {
 }
 
 /// `setting` is the value in the left run of the setting that differs.
-fn pick_left(desk: &Desk, setting: Option<&str>) -> Html {
+fn pick_left(desk: &AppContext, setting: Option<&str>) -> Html {
     let rows = desk.store().branches.rows();
     let is_alone = rows.len() == 1;
     let onchange = {
@@ -197,7 +199,7 @@ fn pick_left(desk: &Desk, setting: Option<&str>) -> Html {
     }
 }
 
-fn pick_right(desk: &Desk, rival: &Rival, groups: &Rc<Vec<Offer>>) -> Html {
+fn pick_right(desk: &AppContext, rival: &Rival, groups: &Rc<Vec<Offer>>) -> Html {
     let onchange = {
         let (desk, groups) = (desk.clone(), groups.clone());
         Callback::from(move |event: Event| {
@@ -234,9 +236,9 @@ fn pick_right(desk: &Desk, rival: &Rival, groups: &Rc<Vec<Offer>>) -> Html {
 }
 
 /// Puts another run beside the one on the desk.
-fn take(desk: &Desk, offered: &Offered) {
+fn take(desk: &AppContext, offered: &CompareOffer) {
     match offered {
-        Offered::Branch(id, _) => desk.compare_with(*id),
-        Offered::Change(fix) => desk.compare_changed(fix),
+        CompareOffer::Branch(id, _) => desk.compare_with(*id),
+        CompareOffer::Change(fix) => desk.compare_changed(fix),
     }
 }

@@ -5,20 +5,20 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use gloo_timers::callback::Timeout;
-use scene::compare::unequal_lengths;
-use scene::{Outcome, OutcomeRow, outcome_rows};
+use scene::narration::compare::unequal_lengths;
+use scene::{OutcomeRow, RunSummary, outcome_rows};
 use yew::prelude::*;
 
-use crate::desk::{Desk, Part, use_turns};
+use crate::app::context::{AppContext, Part, use_turns};
+use crate::app::player::Player;
 use crate::platform;
-use crate::player::Player;
 
 /// The results of both runs; empty until both are known to their ends.
 #[derive(Clone, Default)]
-pub struct Outcomes(Option<(Rc<Outcome>, Rc<Outcome>)>);
+pub struct Summaries(Option<(Rc<RunSummary>, Rc<RunSummary>)>);
 
 /// Equal if they are the same objects.
-impl PartialEq for Outcomes {
+impl PartialEq for Summaries {
     fn eq(&self, other: &Self) -> bool {
         match (&self.0, &other.0) {
             (None, None) => true,
@@ -32,9 +32,9 @@ impl PartialEq for Outcomes {
 
 /// Runs both to their ends, in pieces that leave the page time to draw.
 #[hook]
-pub fn use_outcomes(desk: &Desk, other: &Desk) -> Outcomes {
-    let found = use_state(Outcomes::default);
-    let key = |desk: &Desk| {
+pub fn use_outcomes(desk: &AppContext, other: &AppContext) -> Summaries {
+    let found = use_state(Summaries::default);
+    let key = |desk: &AppContext| {
         let store = desk.store();
         (Arc::as_ptr(&store.scenario) as usize, store.seed)
     };
@@ -42,7 +42,7 @@ pub fn use_outcomes(desk: &Desk, other: &Desk) -> Outcomes {
         let found = found.setter();
         let players = (desk.player().clone(), other.player().clone());
         use_effect_with((key(desk), key(other)), move |_| {
-            found.set(Outcomes::default());
+            found.set(Summaries::default());
             let next = Rc::new(RefCell::new(None));
             look_on(&next, players, found);
             move || *next.borrow_mut() = None
@@ -54,13 +54,13 @@ pub fn use_outcomes(desk: &Desk, other: &Desk) -> Outcomes {
 fn look_on(
     next: &Rc<RefCell<Option<Timeout>>>,
     players: (Player, Player),
-    found: UseStateSetter<Outcomes>,
+    found: UseStateSetter<Summaries>,
 ) {
     let again = Rc::downgrade(next);
     let timeout = Timeout::new(0, move || {
         let (one, other) = (&players.0, &players.1);
         if let (Some(left), Some(right)) = (one.reel_mut().outcome(), other.reel_mut().outcome()) {
-            return found.set(Outcomes(Some((left, right))));
+            return found.set(Summaries(Some((left, right))));
         }
         // This looks ahead in both runs, because the other one is watched beside this one.
         one.look_ahead(&platform::now_ms);
@@ -74,9 +74,9 @@ fn look_on(
 #[derive(Clone, Properties)]
 pub struct Props {
     /// The desk with the left run.
-    pub desk: Desk,
+    pub desk: AppContext,
     /// The results of both runs.
-    pub outcomes: Outcomes,
+    pub outcomes: Summaries,
     /// The name of the left run.
     pub left: AttrValue,
     /// The name of the right run.

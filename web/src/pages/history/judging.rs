@@ -4,18 +4,18 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use ::exports::Format;
-use controls::drafts;
 use controls::judged::{self, Judged, SAVE_AS_CSV, sent, text_in};
+use controls::storage::drafts;
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Blob;
 use yew::prelude::*;
 
-use crate::away::{self, Away};
-use crate::components::text_file::Refused;
-use crate::desk::Desk;
-use crate::drafts::HISTORY;
+use crate::app::context::AppContext;
+use crate::app::drafts::HISTORY;
+use crate::components::widgets::text_file::FileError;
 use crate::platform;
+use crate::workers::worker::{self, Away};
 
 const FAILED: &str =
     "The judge stopped before it reached a verdict. Check your connection, then judge it again.";
@@ -28,11 +28,11 @@ type Given = (String, Uint8Array);
 /// it may be long.
 #[derive(Clone)]
 pub struct Judging {
-    desk: Desk,
+    desk: AppContext,
     /// The box with the text.
     pub area: NodeRef,
     /// The last result, with what is said of the history. It stays until there is a new one, so that the page does not jump.
-    pub outcome: UseStateHandle<Option<Result<(Judged, String), Refused>>>,
+    pub outcome: UseStateHandle<Option<Result<(Judged, String), FileError>>>,
     /// Whether the worker is at it.
     pub is_judging: UseStateHandle<bool>,
     /// Whether the store has one primary.
@@ -49,7 +49,7 @@ pub struct Judging {
 
 /// A judge with the visitor's own text in the box.
 #[hook]
-pub fn use_judging(desk: &Desk) -> Judging {
+pub fn use_judging(desk: &AppContext) -> Judging {
     let judging = Judging {
         desk: desk.clone(),
         area: use_node_ref(),
@@ -157,9 +157,9 @@ impl Judging {
         }
         self.outcome.set(Some(match judged {
             Ok(judged) => Ok((judged, name)),
-            Err(why) if name.is_empty() => Err(Refused::Text(why)),
-            Err(why) if is_in_box => Err(Refused::Text(format!("{name}: {why}"))),
-            Err(why) => Err(Refused::File { name, why }),
+            Err(why) if name.is_empty() => Err(FileError::Text(why)),
+            Err(why) if is_in_box => Err(FileError::Text(format!("{name}: {why}"))),
+            Err(why) => Err(FileError::File { name, why }),
         }));
     }
 
@@ -211,7 +211,7 @@ fn start(
 
 /// Has a worker write the history of the whole run. `done` gets a remark about it and the history, or `None` if something
 /// went wrong.
-fn of_the_run(desk: &Desk, done: Callback<Option<(String, Uint8Array)>>) -> Option<Away> {
+fn of_the_run(desk: &AppContext, done: Callback<Option<(String, Uint8Array)>>) -> Option<Away> {
     let title = desk.store().scenario.title.clone();
     let heard = Callback::from(move |written: JsValue| {
         let written = written.dyn_into::<Array>().unwrap_or_default();
@@ -223,5 +223,5 @@ fn of_the_run(desk: &Desk, done: Callback<Option<(String, Uint8Array)>>) -> Opti
         let done = done.clone();
         platform::read_bytes(&file, move |bytes| done.emit(Some((said, bytes))));
     });
-    away::write_run(desk.store(), Format::History.name(), heard)
+    worker::write_run(desk.store(), Format::History.name(), heard)
 }

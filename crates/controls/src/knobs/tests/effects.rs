@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::{ProtocolKind, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::knobs_of;
 use crate::edits;
-use crate::knobs::{Change, Knob};
-use crate::outside::{Question, answer};
-use crate::store::Store;
+use crate::knobs::{Knob, KnobChange};
+use crate::store::PageState;
+use crate::worker_api::{Question, answer};
 
 const SEED: u64 = 5;
 
@@ -80,7 +80,7 @@ impl Turn {
     }
 
     /// The change that a knob offers for this; `None` if it is another knob, or can't be used.
-    fn change(&self, knob: &Knob) -> Option<Change> {
+    fn change(&self, knob: &Knob) -> Option<KnobChange> {
         match (knob, &self.to) {
             (Knob::Choice(choice), To::Value(value)) if choice.id == self.id && !choice.is_off => {
                 let mut options = choice.options.iter();
@@ -103,7 +103,7 @@ impl Turn {
     }
 
     /// Does it at the start of the run, as the page does.
-    fn after(&self, store: &Store) -> Store {
+    fn after(&self, store: &PageState) -> PageState {
         let knobs = knobs_of(&store.scenario);
         let change = knobs.iter().find_map(|knob| self.change(knob));
         let change = change.unwrap_or_else(|| panic!("{} can't be put there", self.id));
@@ -116,13 +116,13 @@ impl Turn {
 }
 
 /// The page with a scenario of somebody's own.
-fn open(document: &Json) -> Store {
+fn open(document: &Json) -> PageState {
     let scenario = Scenario::from_document(document.clone()).expect("valid");
-    Store::open(Arc::new(scenario), SEED, document.to_string().into())
+    PageState::open(Arc::new(scenario), SEED, document.to_string().into())
 }
 
 /// The scenario's text, and the fingerprint of its run.
-fn text_and_run(store: &Store) -> (String, String) {
+fn text_and_run(store: &PageState) -> (String, String) {
     let text = store.text();
     let fingerprint = answer(Question::Fingerprint, &text, SEED as f64, &|| 0.0);
     (text, fingerprint.expect("its text is a scenario"))

@@ -2,24 +2,24 @@
 
 use std::collections::BTreeSet;
 
-use replication::engine::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::scenario::presets::presets;
 
+use crate::editing::presets::{fits_in_run, holds, on_its_kind};
 use crate::edits;
-use crate::knobs::Change;
-use crate::presets::{fits_in_run, holds, on_its_kind};
-use crate::shipped;
-use crate::store::Store;
+use crate::knobs::KnobChange;
+use crate::store::PageState;
+use crate::tests::shipped;
 
 #[test]
 fn from_each_system_to_the_next_the_run_has_its_settings() {
     let scenario = shipped::one("double-transfer");
-    let mut store = Store::open(scenario.clone(), scenario.seed, "".into());
+    let mut store = PageState::open(scenario.clone(), scenario.seed, "".into());
     for preset in presets() {
         let edited = match fits_in_run(&preset, &store.scenario) {
             true => {
                 let changes = preset.changes_in(&store.scenario.document);
-                let change = Change::Set(changes.cloned().collect());
+                let change = KnobChange::Set(changes.cloned().collect());
                 edits::change(&store, SimTime::ZERO, &change)
             }
             false => edits::remake(&store, SimTime::ZERO, &|scenario| {

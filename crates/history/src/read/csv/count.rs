@@ -1,13 +1,13 @@
 //! The [census](crate::read::census) of a table.
 
 use super::{ABOVE_MAX, COLUMNS_MAX, cleaned, columns};
-use crate::alike::is_blank;
 use crate::read::census::Census;
 use crate::read::scan::newlines;
-use crate::read::{Trouble, is_comment, limit};
+use crate::read::{ParseError, is_comment, limit};
+use crate::warnings::confusables::is_blank;
 
 /// Refuses a table that exceeds a limit, or whose first rows are wrong.
-pub(super) fn count(text: &str, separator: char) -> Result<(), Trouble> {
+pub(super) fn count(text: &str, separator: char) -> Result<(), ParseError> {
     let mut rows = Rows {
         text,
         separator: separator as u8,
@@ -77,7 +77,7 @@ struct Rows<'a> {
 
 impl Rows<'_> {
     /// Reads the next row into `cells`, and returns its line.
-    fn next(&mut self) -> Result<Option<usize>, Trouble> {
+    fn next(&mut self) -> Result<Option<usize>, ParseError> {
         let (bytes, line) = (self.text.as_bytes(), self.line);
         if self.at == bytes.len() {
             return Ok(None);

@@ -3,10 +3,10 @@
 //! Jepsen writes two events for each operation: one when it is invoked, and one when it ends. `history.edn` has a map for each,
 //! and other tools save the same maps as JSON. `history.txt` has a line for each, and so has `jepsen.log`, among other lines.
 
-use crate::alike::is_blank;
 use crate::json::{self, Json, Scalar, quoted};
 use crate::read::scan::{Notation, Scanner, newlines};
-use crate::read::{Trouble, csv, start, trouble};
+use crate::read::{ParseError, csv, start, trouble};
+use crate::warnings::confusables::is_blank;
 
 /// The ways in which an operation begins and ends.
 pub(super) const TYPES: [&str; 4] = ["invoke", "ok", "fail", "info"];
@@ -16,7 +16,7 @@ const PREAMBLE_MAX: usize = 1 << 20;
 
 /// A form of a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Form {
+pub enum JepsenFormat {
     /// Maps, in a list or not.
     Maps(Notation),
     /// Lines of a log.
@@ -26,7 +26,7 @@ pub enum Form {
 }
 
 /// The form of a text; `None` if it is not from Jepsen.
-pub fn form(text: &str) -> Option<Form> {
+pub fn form(text: &str) -> Option<JepsenFormat> {
     let head = start(text, PREAMBLE_MAX);
     let first = head.trim_start_matches(|next: char| is_blank(next) || "[({,".contains(next));
     if [":", "#jepsen", "#:", ";"]
@@ -35,9 +35,9 @@ pub fn form(text: &str) -> Option<Form> {
     {
         let is_log = head.lines().next().and_then(logged).is_some();
         return Some(if is_log {
-            Form::Lines
+            JepsenFormat::Lines
         } else {
-            Form::Maps(Notation::Edn)
+            JepsenFormat::Maps(Notation::Edn)
         });
     }
     let opening = &head[..head.len() - first.len()];
@@ -53,11 +53,11 @@ pub fn form(text: &str) -> Option<Form> {
             .iter()
             .any(|it| head.contains(it))
     };
-    (!is_other && (is_log() || has_event())).then_some(Form::Lines)
+    (!is_other && (is_log() || has_event())).then_some(JepsenFormat::Lines)
 }
 
 /// The form of a text that begins with a JSON object.
-fn json_form(text: &str) -> Option<Form> {
+fn json_form(text: &str) -> Option<JepsenFormat> {
     let (mut has_type, mut has_process, mut has_time) = (false, false, false);
     let (mut has_message, mut has_logger) = (false, false);
     let mut scanner = Scanner::new(start(text, PREAMBLE_MAX), Notation::Json);
@@ -70,8 +70,8 @@ fn json_form(text: &str) -> Option<Form> {
         name => has_time |= csv::column(name) == Some("invoke"),
     });
     match has_time {
-        false if has_type && has_process => Some(Form::Maps(Notation::Json)),
-        false if has_message && has_logger => Some(Form::Messages),
+        false if has_type && has_process => Some(JepsenFormat::Maps(Notation::Json)),
+        false if has_message && has_logger => Some(JepsenFormat::Messages),
         _ => None,
     }
 }
@@ -116,10 +116,10 @@ pub(super) struct Event<'a> {
 }
 
 /// Gets an event and all its text.
-pub(super) type Take<'a, 'b> = dyn FnMut(&Event<'a>, &'a str) -> Result<(), Trouble> + 'b;
+pub(super) type Take<'a, 'b> = dyn FnMut(&Event<'a>, &'a str) -> Result<(), ParseError> + 'b;
 
 /// Gives `take` each event of a log.
-pub(super) fn of_lines<'a>(text: &'a str, take: &mut Take<'a, '_>) -> Result<(), Trouble> {
+pub(super) fn of_lines<'a>(text: &'a str, take: &mut Take<'a, '_>) -> Result<(), ParseError> {
     for (whole, line) in text.split('\n').zip(1..) {
         let Some([process, kind, f, rest]) = logged(whole) else {
             continue;
@@ -192,7 +192,7 @@ pub(super) fn of_maps<'a>(
     text: &'a str,
     notation: Notation,
     take: &mut Take<'a, '_>,
-) -> Result<(), Trouble> {
+) -> Result<(), ParseError> {
     let mut scanner = Scanner::new(text, notation);
     let (mut is_in_list, mut line, mut counted, mut entry) = (false, 1, 0, 0);
     loop {

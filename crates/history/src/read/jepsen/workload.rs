@@ -3,7 +3,7 @@
 use super::events::{Event, word};
 use super::values::{exactly, is_nil, items};
 use crate::read::scan::{Notation, Scanner};
-use crate::read::{NOTHING, Trouble, WORKLOAD, start, trouble};
+use crate::read::{NOTHING, ParseError, WORKLOAD, start, trouble};
 
 /// What the operations of a register or a lock do.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -39,7 +39,7 @@ pub(super) struct Part<'a> {
 }
 
 /// Gets a part of an operation.
-type Take<'a, 'b> = dyn FnMut(Part<'a>) -> Result<(), Trouble> + 'b;
+type Take<'a, 'b> = dyn FnMut(Part<'a>) -> Result<(), ParseError> + 'b;
 
 /// Whether this event shows that each value is a pair of a key and a value, as Jepsen's `independent` writes them.
 pub(super) fn is_keyed(event: &Event, notation: Notation) -> bool {
@@ -60,7 +60,7 @@ pub(super) fn parts<'a>(
     notation: Notation,
     is_keyed: bool,
     take: &mut Take<'a, '_>,
-) -> Result<(), Trouble> {
+) -> Result<(), ParseError> {
     if let Some((key, steps)) = transaction(event, notation) {
         return parts_of_transaction(event, key, steps, notation, take);
     }
@@ -143,7 +143,7 @@ fn parts_of_transaction<'a>(
     steps: Scanner<'a>,
     notation: Notation,
     take: &mut Take<'a, '_>,
-) -> Result<(), Trouble> {
+) -> Result<(), ParseError> {
     let mut before = None;
     for step in steps {
         let Some([f, inner, value]) = exactly(step, notation) else {
@@ -173,19 +173,19 @@ fn parts_of_transaction<'a>(
     Ok(())
 }
 
-fn other_function(event: &Event, f: &str) -> Trouble {
+fn other_function(event: &Event, f: &str) -> ParseError {
     unsupported(event, &format!("has the operation :{}", shown(word(f))))
 }
 
 /// The error for an operation whose value is a list, a set or a map.
-pub(super) fn collection(event: &Event) -> Trouble {
+pub(super) fn collection(event: &Event) -> ParseError {
     unsupported(
         event,
         &format!("reads or writes the collection {}", shown(event.value)),
     )
 }
 
-fn unsupported(event: &Event, what: &str) -> Trouble {
+fn unsupported(event: &Event, what: &str) -> ParseError {
     let allowed = "registers and locks: :read, :write, :cas, :acquire, :release, and a :txn with one write or only reads";
     trouble(event.line as usize, WORKLOAD, format!("it {what}"), allowed)
 }

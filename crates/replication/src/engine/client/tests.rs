@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
-use crate::ground::ids::{OpId, Place};
-use crate::ground::time::SimTime;
+use crate::primitives::ids::{OpId, Place};
+use crate::primitives::time::SimTime;
 use crate::run::{self, Run};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, MessageKind, Outcome, Record};

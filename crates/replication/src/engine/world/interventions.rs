@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::{Event, Node, Step, What, World, index};
 use crate::engine::client::Client;
-use crate::engine::rest;
+use crate::engine::quiescence;
 use crate::faults;
-use crate::ground::chance::Address;
-use crate::ground::ids::{ClientId, NodeId, Place, Places};
-use crate::ground::time::SimTime;
+use crate::primitives::ids::{ClientId, NodeId, Place, Places};
+use crate::primitives::rng::DrawAddress;
+use crate::primitives::time::SimTime;
 use crate::protocol::{Disk, Replica};
 use crate::scenario::{Intervention, Target, Targets};
 use crate::trace::{Kind, Sink};
@@ -27,7 +27,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 lose_disk,
                 within_us,
             } => {
-                let draw = self.world.chance.draw(Address::scripted(entry));
+                let draw = self.world.chance.draw(DrawAddress::scripted(entry));
                 let after_us = (u128::from(draw.size) * u128::from(*within_us)) >> 64;
                 let at = self.world.now.after_us(after_us as u64);
                 let (node, lose_disk) = (*node, *lose_disk);
@@ -277,7 +277,7 @@ impl<R: Replica> World<R> {
     /// Updates the settling time, which depends on the settings and on slow links.
     fn mind_rest(&mut self) {
         let slow_us = self.faults.slowest_us();
-        let settle_us = rest::settle_us(&self.settings, &self.scenario.structure, slow_us);
+        let settle_us = quiescence::settle_us(&self.settings, &self.scenario.structure, slow_us);
         self.rest.takes(settle_us);
     }
 

@@ -1,10 +1,10 @@
 //! The machines that replicas run on: their timers, their disks, and the events that wait during a pause.
 
 use super::{Armed, Event, Node, Step, Way, What, index};
-use crate::ground::chance::Address;
-use crate::ground::ids::{NodeId, Place};
-use crate::ground::time::SimTime;
-use crate::ground::weather::DISK_CHANGES_US;
+use crate::primitives::ids::{NodeId, Place};
+use crate::primitives::jitter::DISK_CHANGES_US;
+use crate::primitives::rng::DrawAddress;
+use crate::primitives::time::SimTime;
 use crate::protocol::{Disk, Replica};
 use crate::trace::{Kind, Seq, Sink};
 
@@ -57,7 +57,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Writes to the disk, after all earlier writes.
     pub(super) fn persist(&mut self, node: NodeId, change: <R::Disk as Disk>::Change) {
         let now = self.world.now;
-        let disk = Address::disk(node);
+        let disk = DrawAddress::disk(node);
         let (delay, chance) = (&self.world.settings.disk, &mut self.world.chance);
         let disk_us = chance.delay_us(delay, disk, now, DISK_CHANGES_US);
         let machine = &mut self.world.nodes[index(node)];

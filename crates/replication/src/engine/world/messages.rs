@@ -1,8 +1,8 @@
 //! The properties of each kind of message: whether it is ordered, its delay, and what it carries.
 
-use crate::ground::chance::Topic;
-use crate::ground::delay::Delay;
-use crate::ground::ids::{OpId, PartitionId, WriteId};
+use crate::primitives::delay::Delay;
+use crate::primitives::ids::{OpId, PartitionId, WriteId};
+use crate::primitives::rng::Topic;
 use crate::protocol::{Reply, Request};
 use crate::scenario::NetworkSettings;
 use crate::trace::{Action, Carries, MessageKind};

@@ -2,10 +2,10 @@
 
 use super::messages::{delay, is_leg, is_ordered};
 use super::{Event, Packet, Step, Way, What, World, index};
-use crate::ground::chance::{Address, Choice, Draw, Topic};
-use crate::ground::ids::{NodeId, OpId, PartitionId, Place};
-use crate::ground::time::SimTime;
-use crate::ground::weather::LINK_CHANGES_US;
+use crate::primitives::ids::{NodeId, OpId, PartitionId, Place};
+use crate::primitives::jitter::LINK_CHANGES_US;
+use crate::primitives::rng::{ClientChoice, Draw, DrawAddress, Topic};
+use crate::primitives::time::SimTime;
 use crate::protocol::{Message, Replica, streams};
 use crate::scenario::Delivery;
 use crate::trace::{Carries, Kind, MessageKind, Sink};
@@ -154,7 +154,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             // Nothing depends on this draw, and draws don't depend on each other.
             return Draw::default();
         }
-        let address = Address::message(message, from, to, topic);
+        let address = DrawAddress::message(message, from, to, topic);
         self.world.chance.draw(address)
     }
 
@@ -166,7 +166,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             // As in the usual models of leaderless quorums, each message draws its own delay.
             return delay.at(draw.size);
         }
-        let link = Address::link(from, to, PartitionId(0));
+        let link = DrawAddress::link(from, to, PartitionId(0));
         let (now, chance) = (self.world.now, &mut self.world.chance);
         chance.delay_us(delay, link, now, LINK_CHANGES_US).max(1)
     }
@@ -184,9 +184,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             && let Some(op) = op
             && let Some(copy) = copy_of_leg(from, to, message)
         {
-            let near = world
-                .chance
-                .draw(Address::choice(Choice::Near, op, PartitionId(0)));
+            let near =
+                world
+                    .chance
+                    .draw(DrawAddress::choice(ClientChoice::Near, op, PartitionId(0)));
             if near.pick(usize::from(structure.nodes)) != index(copy) {
                 far_us += network.wan_us;
             }

@@ -1,8 +1,8 @@
 //! Backups: the job that makes them, and the restore from one.
 
 use super::{Event, Step, What, index};
-use crate::ground::ids::NodeId;
-use crate::ground::time::SimTime;
+use crate::primitives::ids::NodeId;
+use crate::primitives::time::SimTime;
 use crate::protocol::{Disk, Replica};
 use crate::scenario::Target;
 use crate::trace::{Kind, Sink};

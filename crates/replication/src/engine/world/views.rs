@@ -2,8 +2,8 @@
 
 use super::{Event, Node, What, World, index};
 use crate::engine::client::Client;
-use crate::ground::ids::NodeId;
-use crate::ground::ordered::{Ordered, sort_by_key};
+use crate::primitives::ids::NodeId;
+use crate::primitives::ordered::{Ordered, sort_by_key};
 use crate::protocol::{Message, Replica};
 use crate::scenario::Settings;
 use crate::trace::Seq;

@@ -1,9 +1,9 @@
 //! Drops or delays one message on the wire, as a script or a person orders.
 
 use super::{Event, Step, Way, What};
-use crate::ground::ids::Place;
-use crate::ground::ordered::sort_by_key;
-use crate::ground::time::SimTime;
+use crate::primitives::ids::Place;
+use crate::primitives::ordered::sort_by_key;
+use crate::primitives::time::SimTime;
 use crate::protocol::Replica;
 use crate::protocol::streams::StreamId;
 use crate::scenario::OnTheWire;

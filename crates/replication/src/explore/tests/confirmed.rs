@@ -2,9 +2,9 @@
 
 use serde_json::{Value as Json, json};
 
-use super::super::ledger::Clerk;
-use super::super::{Answer, Bounds, Faults, Search, Sought};
-use crate::ground::chance::{Address, Chance};
+use super::super::ledger::LedgerChecker;
+use super::super::{Answer, Bounds, FaultBounds, Search, Sought};
+use crate::primitives::rng::{DrawAddress, Rng};
 use crate::promise::Promise;
 use crate::scenario::{ProtocolKind, Scenario};
 
@@ -13,14 +13,14 @@ const HURRIED: [u64; 5] = [690, 1405, 1445, 2611, 2926];
 
 /// Draws the parts of a small question.
 struct Dice {
-    chance: Chance,
+    chance: Rng,
     drawn: u16,
 }
 
 impl Dice {
     fn one_of<T: Clone>(&mut self, choices: &[T]) -> T {
         self.drawn += 1;
-        let draw = self.chance.draw(Address::scripted(self.drawn));
+        let draw = self.chance.draw(DrawAddress::scripted(self.drawn));
         choices[draw.pick(choices.len())].clone()
     }
 }
@@ -52,7 +52,7 @@ fn protocol(dice: &mut Dice) -> Json {
 /// A scenario with one to three regions, and a search in it with timers.
 fn question(number: u64) -> (Scenario, Sought, Bounds) {
     let mut dice = Dice {
-        chance: Chance::new(number),
+        chance: Rng::new(number),
         drawn: 0,
     };
     let protocol = protocol(&mut dice);
@@ -79,7 +79,7 @@ fn question(number: u64) -> (Scenario, Sought, Bounds) {
         "clients": [{ "name": "Alice", "region": "West", "does": steps }],
     });
     let scenario = Scenario::from_document(document).unwrap();
-    let promises = Clerk::allowed(&scenario.structure);
+    let promises = LedgerChecker::allowed(&scenario.structure);
     let sought = match scenario.structure.kind {
         ProtocolKind::SingleLeader => dice.one_of(&[
             Promise::NoAckedWriteLost.into(),
@@ -89,9 +89,9 @@ fn question(number: u64) -> (Scenario, Sought, Bounds) {
         ]),
         _ => dice.one_of(promises).into(),
     };
-    let faults = Faults {
+    let faults = FaultBounds {
         crashes: dice.one_of(&[0, 1, 1]),
-        ..Faults::default()
+        ..FaultBounds::default()
     };
     let bounds = Bounds {
         faults,
@@ -139,9 +139,9 @@ fn two_timers_of_one_replica_can_fire_together() {
         "clients": [{ "name": "Alice", "does": [{ "write": { "x": 1 } }, { "read": ["x"] }] }],
     }));
     let bounds = Bounds {
-        faults: Faults {
+        faults: FaultBounds {
             crashes: 1,
-            ..Faults::default()
+            ..FaultBounds::default()
         },
         time_us: 195_000,
         states: 5_000,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::json;
 
 use super::{leaderless, one_leader, search, shortest};
-use crate::explore::{Bounds, Faults};
+use crate::explore::{Bounds, FaultBounds};
 use crate::promise::Promise;
 use crate::scenario::Scenario;
 use crate::survey::{Asked, Surveyor};
@@ -49,9 +49,9 @@ fn quorums_that_write_back_are_linearizable_in_every_run_too() {
 #[test]
 fn a_majority_loses_nothing_in_any_run_either() {
     let clients = json!([{ "name": "Alice", "does": [{ "write": { "x": 1 } }] }]);
-    let faults = Faults {
+    let faults = FaultBounds {
         elections: 1,
-        ..Faults::default()
+        ..FaultBounds::default()
     };
     let crash = [
         (

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use serde_json::{Value as Json, json};
 
 use super::*;
-use crate::ground::ids::{Places, Position};
 use crate::measure::{Metrics, measure_run};
+use crate::primitives::ids::{Places, Position};
 use crate::run::{self, Run};
 use crate::trace::{Action, Outcome, Seq};
 
@@ -218,7 +218,7 @@ fn with_many_leaders_one_is_enough() {
     let protocol = json!({ "kind": "multi_leader" });
     let leaders: Vec<NodeId> = {
         let structure = scenario(protocol.clone(), json!([])).structure;
-        let regions = (0..structure.regions).map(crate::ground::ids::RegionId);
+        let regions = (0..structure.regions).map(crate::primitives::ids::RegionId);
         regions.map(|region| structure.leader_of(region)).collect()
     };
     let history = [

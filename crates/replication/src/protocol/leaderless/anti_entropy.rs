@@ -2,7 +2,7 @@
 
 use smallvec::SmallVec;
 
-use crate::ground::ids::{KeyId, NodeId};
+use crate::primitives::ids::{KeyId, NodeId};
 use crate::protocol::Ctx;
 use crate::protocol::leaderless::store::{Siblings, Waiter, has, has_all};
 use crate::protocol::leaderless::wire::Leg;

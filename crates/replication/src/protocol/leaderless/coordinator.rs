@@ -2,8 +2,8 @@
 
 use smallvec::SmallVec;
 
-use crate::ground::ids::{Change, Held, KeyId, NodeId, OpId, Value, Vector, Version, WriteId};
-use crate::ground::time::LocalTime;
+use crate::primitives::ids::{Change, Held, KeyId, NodeId, OpId, Value, Vector, Version, WriteId};
+use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::leaderless::stamp::Stamps;
 use crate::protocol::leaderless::store::{MadeOne, Siblings, Waiter, take_in};

@@ -2,13 +2,13 @@
 
 use smallvec::SmallVec;
 
-use crate::ground::ids::{NodeId, OpId};
-use crate::ground::time::LocalTime;
+use crate::primitives::ids::{NodeId, OpId};
+use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::leaderless::store::{DroppedOne, Hint, KeptOne};
 use crate::protocol::leaderless::tombstones::left_us;
 use crate::protocol::leaderless::wire::{About, Leg, Sent};
-use crate::protocol::leaderless::{Envelope, Leaderless, StoreChange, Timer, doubt};
+use crate::protocol::leaderless::{Envelope, Leaderless, StoreChange, Timer, failure_detector};
 use crate::protocol::{Ctx, Disk};
 use crate::scenario::Settings;
 use crate::trace::Kind;
@@ -64,7 +64,10 @@ impl Leaderless {
         }
         self.disk.apply(&StoreChange::Keep(kept));
         if is_first && !self.doubt.is_doubted(home) {
-            ctx.set_timer(Timer::Ping(home), doubt::ping_after_us(ctx.settings));
+            ctx.set_timer(
+                Timer::Ping(home),
+                failure_detector::ping_after_us(ctx.settings),
+            );
         }
         match coordinator {
             Some(coordinator) if coordinator == self.id => self.count_ack(home, op, ctx),
@@ -87,7 +90,10 @@ impl Leaderless {
             .replicas()
             .filter(|home| self.has_hints_for(*home))
         {
-            ctx.set_timer(Timer::Ping(home), doubt::ping_after_us(ctx.settings));
+            ctx.set_timer(
+                Timer::Ping(home),
+                failure_detector::ping_after_us(ctx.settings),
+            );
         }
     }
 
@@ -106,7 +112,7 @@ impl Leaderless {
             let patience_us = ctx
                 .settings
                 .client_timeout_us
-                .max(doubt::ping_after_us(ctx.settings));
+                .max(failure_detector::ping_after_us(ctx.settings));
             ctx.set_timer(Timer::Ping(home), patience_us);
             let about = About {
                 op,

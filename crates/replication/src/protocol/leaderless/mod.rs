@@ -18,8 +18,8 @@
 
 use smallvec::SmallVec;
 
-use crate::ground::ids::{Dot, Held, KeyId, NodeId, OpId, PartitionId, Vector, Version};
-use crate::ground::ordered::Ordered;
+use crate::primitives::ids::{Dot, Held, KeyId, NodeId, OpId, PartitionId, Vector, Version};
+use crate::primitives::ordered::Ordered;
 use crate::protocol::{Ctx, Disk, Horizon, Replica, Reply, Request};
 use crate::scenario::{Settings, Structure, Versions};
 use crate::trace::{Action, DetailKind, Kept, Kind};
@@ -27,22 +27,22 @@ use crate::view::{HintView, NodeView, Role, Waiting};
 
 mod anti_entropy;
 mod coordinator;
-mod doubt;
+mod failure_detector;
 mod hints;
 mod reads;
 mod stamp;
+mod state_reduction;
 mod store;
 #[cfg(test)]
 mod tests;
-mod tidy;
 mod tombstones;
 mod wire;
 
 use coordinator::WriteUnderWay;
-use doubt::Doubt;
+use failure_detector::Doubt;
 use reads::ReadUnderWay;
 use stamp::Stamps;
-use store::{Made, Siblings, Taken, Waiter, take_in};
+use store::{IncomingVersions, Made, Siblings, Waiter, take_in};
 pub use store::{Store, StoreChange};
 pub use wire::Envelope;
 use wire::{About, Leg, Sent};
@@ -361,12 +361,16 @@ impl Leaderless {
             Waiter::Reader(..) | Waiter::Nobody if store::has_all(here, &came) => {
                 self.tell(whose, key, ctx);
             }
-            _ => ctx.persist(StoreChange::Take(Taken { key, came, whose })),
+            _ => ctx.persist(StoreChange::Take(IncomingVersions { key, came, whose })),
         }
     }
 
     /// Versions are on its disk.
-    fn taken(&mut self, Taken { key, came, whose }: Taken, ctx: &mut Ctx<'_, Self>) {
+    fn taken(
+        &mut self,
+        IncomingVersions { key, came, whose }: IncomingVersions,
+        ctx: &mut Ctx<'_, Self>,
+    ) {
         let (node, held) = (self.id, &mut self.disk.held[usize::from(key.0)]);
         for one in came {
             let (Some(version), Some(write)) = (one.version, one.write) else {

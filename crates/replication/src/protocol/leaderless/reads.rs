@@ -2,8 +2,8 @@
 
 use smallvec::SmallVec;
 
-use crate::ground::chance::{Address, Choice};
-use crate::ground::ids::{Held, KeyId, KeySet, NodeId, OpId, PartitionId, Position};
+use crate::primitives::ids::{Held, KeyId, KeySet, NodeId, OpId, PartitionId, Position};
+use crate::primitives::rng::{ClientChoice, DrawAddress};
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::leaderless::coordinator::copies_of;
 use crate::protocol::leaderless::store::{Siblings, Waiter, has_all, rank, take_in};
@@ -119,8 +119,9 @@ impl KeyUnderWay {
     /// Merges a response into the versions to return. If two nodes have the same version, the first one counts.
     fn merge(&mut self, from: NodeId, versions: &[Held]) {
         for held in versions {
-            let covers =
-                |one: &Held, other: &Held| crate::ground::ids::covers(one.version, other.version);
+            let covers = |one: &Held, other: &Held| {
+                crate::primitives::ids::covers(one.version, other.version)
+            };
             if self.newest.iter().any(|(_, one)| covers(one, held)) {
                 continue;
             }
@@ -249,7 +250,11 @@ impl Leaderless {
             });
             // A shuffle, dealt from one draw.
             let mut deal = ctx
-                .draw(Address::choice(Choice::Copies, op, PartitionId(key.0)))
+                .draw(DrawAddress::choice(
+                    ClientChoice::Copies,
+                    op,
+                    PartitionId(key.0),
+                ))
                 .size;
             for at in kept..copies.len() {
                 let rest = (copies.len() - at) as u64;
@@ -306,7 +311,7 @@ impl Leaderless {
             of.merge(from, &versions);
             let version = |held: &Option<(NodeId, Held)>| held.and_then(|(_, held)| held.version);
             let forgotten = forgotten.map(|held| (from, held));
-            if !crate::ground::ids::covers(version(&of.forgotten), version(&forgotten)) {
+            if !crate::primitives::ids::covers(version(&of.forgotten), version(&forgotten)) {
                 of.forgotten = forgotten;
             }
         } else if phase == Phase::Repairs && has_all(&versions, &of.found()) {

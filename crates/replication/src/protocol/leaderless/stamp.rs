@@ -1,7 +1,7 @@
 //! Timestamps: a coordinator's clock, and a counter for writes at the same time.
 
-use crate::ground::ids::{NodeId, Version};
-use crate::ground::time::LocalTime;
+use crate::primitives::ids::{NodeId, Version};
+use crate::primitives::time::LocalTime;
 
 /// The timestamps that a coordinator has given.
 #[derive(Clone, Copy, Debug, PartialEq)]

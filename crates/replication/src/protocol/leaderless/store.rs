@@ -3,9 +3,9 @@
 
 use smallvec::SmallVec;
 
-use crate::ground::ids::{Held, KeyId, NodeId, OpId, Version, WriteId};
-use crate::ground::ordered::Ordered;
-use crate::ground::time::LocalTime;
+use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Version, WriteId};
+use crate::primitives::ordered::Ordered;
+use crate::primitives::time::LocalTime;
 use crate::protocol::Disk;
 use crate::scenario::Structure;
 use crate::trace::Kind;
@@ -84,7 +84,7 @@ pub(super) struct Hint {
 pub enum StoreChange {
     /// Versions are taken in.
     #[doc(hidden)]
-    Take(Taken),
+    Take(IncomingVersions),
     /// A new version uses a dot. That is on disk before the version is sent.
     #[doc(hidden)]
     Make(MadeOne),
@@ -107,7 +107,7 @@ pub enum StoreChange {
 
 /// Versions that are taken in, and who waits for that.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Taken {
+pub struct IncomingVersions {
     pub(super) key: KeyId,
     pub(super) came: Siblings,
     pub(super) whose: Waiter,
@@ -191,7 +191,7 @@ impl Disk for Store {
 
     fn apply(&mut self, change: &StoreChange) {
         match change {
-            StoreChange::Take(Taken { key, came, .. }) => {
+            StoreChange::Take(IncomingVersions { key, came, .. }) => {
                 let held = &mut self.held[usize::from(key.0)];
                 for one in came {
                     take_in(held, *one);
@@ -306,7 +306,7 @@ pub(super) fn take_in(held: &mut Siblings, came: Held) -> bool {
     if has(held, &came) {
         return false;
     }
-    held.retain(|other| !crate::ground::ids::covers(came.version, other.version));
+    held.retain(|other| !crate::primitives::ids::covers(came.version, other.version));
     let place = held
         .iter()
         .take_while(|other| rank(other) < rank(&came))
@@ -318,7 +318,7 @@ pub(super) fn take_in(held: &mut Siblings, came: Held) -> bool {
 /// Whether one of these equals or covers a version.
 pub(super) fn has(held: &[Held], wanted: &Held) -> bool {
     held.iter()
-        .any(|one| crate::ground::ids::covers(one.version, wanted.version))
+        .any(|one| crate::primitives::ids::covers(one.version, wanted.version))
 }
 
 /// Whether each wanted version equals a held one, or is covered by one.
@@ -337,7 +337,7 @@ pub(super) fn rank(held: &Held) -> (u8, u16) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ground::ids::{Dot, Value, Vector};
+    use crate::primitives::ids::{Dot, Value, Vector};
 
     fn dotted(node: u8, counter: u16, seen: &[(u8, u16)]) -> Held {
         let mut vector = Vector::default();

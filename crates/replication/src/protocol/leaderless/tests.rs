@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
-use crate::ground::ids::{Held, KeyId, OpId, Version, WriteId};
-use crate::ground::names::Promise;
-use crate::ground::ordered::Ordered;
-use crate::ground::time::SimTime;
+use crate::primitives::ids::{Held, KeyId, OpId, Version, WriteId};
+use crate::primitives::names::Promise;
+use crate::primitives::ordered::Ordered;
+use crate::primitives::time::SimTime;
 use crate::promise::State;
 use crate::run::{self, Run};
 use crate::scenario::Scenario;
@@ -104,7 +104,7 @@ fn gone_back(records: &[Record]) -> usize {
     for later in &done {
         for earlier in &done {
             let one_after_the_other = earlier.key == later.key && earlier.ended < later.began;
-            let in_order = crate::ground::ids::covers(later.version, earlier.version)
+            let in_order = crate::primitives::ids::covers(later.version, earlier.version)
                 && !(later.writes && later.version == earlier.version);
             wrong += usize::from(one_after_the_other && !in_order);
         }
@@ -254,7 +254,7 @@ fn no_acknowledged_write_is_dropped_that_nobody_saw() {
 fn assert_converged(run: &dyn Run) {
     let (nodes, structure) = (run.nodes(), &run.scenario().structure);
     for key in (0..structure.keys).map(KeyId) {
-        let held = |node: crate::ground::ids::NodeId| {
+        let held = |node: crate::primitives::ids::NodeId| {
             let view = &nodes[usize::from(node.0)];
             let beside = view
                 .siblings

@@ -3,8 +3,8 @@
 //! A replica drops a tombstone some time after the deletion's timestamp, by its own clock. By then every copy should
 //! have it. A copy that was down all this time still has the old value, and the others take it.
 
-use crate::ground::ids::{Held, KeyId, Value, Version};
-use crate::ground::time::LocalTime;
+use crate::primitives::ids::{Held, KeyId, Value, Version};
+use crate::primitives::time::LocalTime;
 use crate::protocol::Ctx;
 use crate::protocol::leaderless::store::tombstone_gone;
 use crate::protocol::leaderless::{Leaderless, StoreChange, Timer};

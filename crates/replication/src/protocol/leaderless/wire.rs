@@ -1,7 +1,7 @@
 //! The messages between coordinators, copies, and the nodes that stand in for copies.
 
-use crate::ground::chance::Topic;
-use crate::ground::ids::{Held, KeyId, NodeId, OpId, PartitionId, WriteId};
+use crate::primitives::ids::{Held, KeyId, NodeId, OpId, PartitionId, WriteId};
+use crate::primitives::rng::Topic;
 use crate::protocol::Message;
 use crate::protocol::leaderless::store::Siblings;
 use crate::trace::{Carries, MessageKind};

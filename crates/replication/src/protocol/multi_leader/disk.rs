@@ -4,12 +4,13 @@
 
 use std::sync::Arc;
 
-use crate::ground::chance::Topic;
-use crate::ground::ids::{NodeId, OpId};
-use crate::ground::time::LocalTime;
+pub use crate::compat::protocol_multi_leader_disk::*;
+use crate::primitives::ids::{NodeId, OpId};
+use crate::primitives::rng::Topic;
+use crate::primitives::time::LocalTime;
 use crate::protocol::Disk;
-use crate::protocol::multi_leader::state::{KeyState, Taken};
-use crate::protocol::multi_leader::wire::{Batch, Counts, Stream, Update};
+use crate::protocol::multi_leader::state::{KeyState, UpdateEffect};
+use crate::protocol::multi_leader::wire::{Batch, Counts, Incarnation, Update};
 use crate::protocol::single_leader::{LogChange, Logs};
 use crate::scenario::{Conflicts, Structure};
 use crate::trace::Kind;
@@ -32,7 +33,7 @@ pub struct Store {
 
 /// A change to a disk.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Change {
+pub enum DiskChange {
     /// To the log of all writes.
     Log(LogChange),
     /// A new life begins.
@@ -42,13 +43,13 @@ pub enum Change {
         /// The next ones of their streams.
         updates: Batch,
         /// The answer to send once they are on disk.
-        then: Then,
+        then: PendingAnswer,
     },
 }
 
 /// The answer to send once updates are on disk.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Then {
+pub enum PendingAnswer {
     /// "Done", to a client.
     Acknowledge(OpId),
     /// "I have these", to the replica that sent them.
@@ -64,7 +65,7 @@ pub enum Then {
 
 impl Store {
     /// Takes the next update of a stream.
-    pub(super) fn take(&mut self, update: &Arc<Update>) -> Taken {
+    pub(super) fn take(&mut self, update: &Arc<Update>) -> UpdateEffect {
         self.counts.raise(update.stream, update.number);
         self.log.push(Arc::clone(update));
         self.keys[usize::from(update.key.0)].take(update, self.conflicts)
@@ -72,18 +73,18 @@ impl Store {
 
     /// What a read would show of each key. Siblings follow each other.
     #[cfg(test)]
-    pub(super) fn shown(&self) -> Vec<Vec<crate::ground::ids::Held>> {
+    pub(super) fn shown(&self) -> Vec<Vec<crate::primitives::ids::Held>> {
         self.keys.iter().map(|key| key.held().to_vec()).collect()
     }
 }
 
 impl Disk for Store {
-    type Change = Change;
+    type Change = DiskChange;
 
     fn empty(structure: &Structure) -> Self {
         Store {
             conflicts: structure.conflicts,
-            life: Stream::FIRST,
+            life: Incarnation::FIRST,
             log: Vec::new(),
             counts: Counts::default(),
             keys: vec![KeyState::default(); usize::from(structure.keys)],
@@ -91,15 +92,15 @@ impl Disk for Store {
         }
     }
 
-    fn apply(&mut self, change: &Change) {
+    fn apply(&mut self, change: &DiskChange) {
         match change {
-            Change::Log(change) => {
+            DiskChange::Log(change) => {
                 if let Some(order) = &mut self.order {
                     order.apply(change);
                 }
             }
-            Change::Life(life) => self.life = *life,
-            Change::Updates { updates, .. } => updates.iter().for_each(|update| {
+            DiskChange::Life(life) => self.life = *life,
+            DiskChange::Updates { updates, .. } => updates.iter().for_each(|update| {
                 self.take(update);
             }),
         }

@@ -27,19 +27,21 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use crate::ground::chance::Topic;
-use crate::ground::ids::{
+use crate::primitives::ids::{
     Change as Edit, Dot, Held, KeyId, KeySet, NodeId, OpId, PartitionId, Place, Position, Version,
     WriteId, covers,
 };
-use crate::ground::time::LocalTime;
+use crate::primitives::rng::Topic;
+use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::multi_leader::certified::Certified;
-use crate::protocol::multi_leader::disk::{Change, Store, Then};
+use crate::protocol::multi_leader::disk::{DiskChange, PendingAnswer, Store};
 use crate::protocol::multi_leader::peers::{Peer, peers_of};
 use crate::protocol::multi_leader::state::KeyState;
-use crate::protocol::multi_leader::wire::{Batch, Body, Counts, Envelope, Payload, Stream, Update};
-use crate::protocol::single_leader::one_order::OneOrder;
+use crate::protocol::multi_leader::wire::{
+    Batch, Body, Counts, Envelope, Incarnation, Payload, Update,
+};
+use crate::protocol::single_leader::total_order::OneOrder;
 use crate::protocol::single_leader::{self, SingleLeader};
 use crate::protocol::{Ctx, Disk, Items, KnownLeader, Replica, Reply, Request, Terms};
 use crate::scenario::{Conflicts, Settings, Structure};
@@ -125,7 +127,7 @@ impl Replica for MultiLeader {
         MultiLeader {
             id,
             leader,
-            life: Stream::FIRST,
+            life: Incarnation::FIRST,
             taken: Counts::default(),
             persisting: VecDeque::new(),
             shown: if id == leader {
@@ -136,7 +138,7 @@ impl Replica for MultiLeader {
             shown_upto: 0,
             store,
             peers: peers_of(id, structure),
-            asked: Stream::FIRST,
+            asked: Incarnation::FIRST,
             rejoining: false,
             last_stamp: (LocalTime(i64::MIN), 0),
             details: Vec::new(),
@@ -178,7 +180,7 @@ impl Replica for MultiLeader {
         }
         self.life = ctx.now.0.max(self.store.life.saturating_add(1));
         self.asked = self.life;
-        ctx.persist(Change::Life(self.life));
+        ctx.persist(DiskChange::Life(self.life));
         ctx.set_timer(Timer::Rejoin, 2 * ctx.settings.resend_us);
         for peer in 0..self.peers.len() {
             self.ask(peer, ctx);
@@ -278,25 +280,25 @@ impl Replica for MultiLeader {
         }
     }
 
-    fn on_persisted(&mut self, change: Change, ctx: &mut Ctx<'_, Self>) {
+    fn on_persisted(&mut self, change: DiskChange, ctx: &mut Ctx<'_, Self>) {
         let (updates, then) = match change {
-            Change::Log(change) => {
+            DiskChange::Log(change) => {
                 if let Some(certified) = &mut self.certified {
                     certified.on_persisted(change, ctx);
                 }
                 return;
             }
-            Change::Life(life) => return self.store.life = life,
-            Change::Updates { updates, then } => (updates, then),
+            DiskChange::Life(life) => return self.store.life = life,
+            DiskChange::Updates { updates, then } => (updates, then),
         };
         for update in &updates {
             self.persisting.pop_front();
             self.keep(update, ctx);
         }
         match (then, updates.last()) {
-            (Then::Acknowledge(op), Some(update)) => self.acknowledge(op, update, ctx),
+            (PendingAnswer::Acknowledge(op), Some(update)) => self.acknowledge(op, update, ctx),
             (
-                Then::Answer {
+                PendingAnswer::Answer {
                     to,
                     topic,
                     question,
@@ -305,7 +307,7 @@ impl Replica for MultiLeader {
             ) => {
                 self.answer(to, topic, question, last.map(|update| update.write), ctx);
             }
-            (Then::Acknowledge(_), None) => {}
+            (PendingAnswer::Acknowledge(_), None) => {}
         }
         for peer in 0..self.peers.len() {
             self.send_on(peer, ctx);
@@ -450,7 +452,7 @@ impl MultiLeader {
             },
             (Conflicts::Merge | Conflicts::Siblings, _) => Version::Dotted { dot, seen },
         };
-        let stream = Stream {
+        let stream = Incarnation {
             origin: self.id,
             life: self.life,
         };
@@ -466,7 +468,11 @@ impl MultiLeader {
             write,
         });
         self.taken.take(&update);
-        self.persist(Batch::from_iter([update]), Then::Acknowledge(op), ctx);
+        self.persist(
+            Batch::from_iter([update]),
+            PendingAnswer::Acknowledge(op),
+            ctx,
+        );
     }
 
     fn stamp(&mut self, now: LocalTime) -> Version {
@@ -539,7 +545,7 @@ impl MultiLeader {
         if next.is_empty() {
             self.answer(from, topic, question, None, ctx);
         } else {
-            let then = Then::Answer {
+            let then = PendingAnswer::Answer {
                 to: from,
                 topic,
                 question,
@@ -548,9 +554,9 @@ impl MultiLeader {
         }
     }
 
-    fn persist(&mut self, updates: Batch, then: Then, ctx: &mut Ctx<'_, Self>) {
+    fn persist(&mut self, updates: Batch, then: PendingAnswer, ctx: &mut Ctx<'_, Self>) {
         self.persisting.extend(updates.iter().cloned());
-        ctx.persist(Change::Updates { updates, then });
+        ctx.persist(DiskChange::Updates { updates, then });
     }
 
     /// An update is on its disk.

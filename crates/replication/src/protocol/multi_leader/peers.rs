@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::ground::ids::{NodeId, Place, RegionId};
-use crate::protocol::multi_leader::wire::{Batch, Counts, Stream, Update};
+use crate::primitives::ids::{NodeId, Place, RegionId};
+use crate::protocol::multi_leader::wire::{Batch, Counts, Incarnation, Update};
 use crate::scenario::{Structure, Topology};
 
 /// How many updates are sent at once.
@@ -54,7 +54,7 @@ pub fn peers_of(id: NodeId, structure: &Structure) -> Vec<Peer> {
         Some(Peer {
             id: other,
             link: link(id, other, structure)?,
-            life: Some(Stream::FIRST),
+            life: Some(Incarnation::FIRST),
             question: None,
             has: Counts::default(),
             base: 0,
@@ -136,13 +136,13 @@ impl Peer {
     }
 
     /// How many of a leader's own updates it has, by stream.
-    pub fn has_of(&self, origin: NodeId) -> impl Iterator<Item = (Stream, u32)> {
+    pub fn has_of(&self, origin: NodeId) -> impl Iterator<Item = (Incarnation, u32)> {
         self.has.of(origin)
     }
 
     /// Whether the peer should get an update, and lacks it.
     fn lacks(&self, update: &Update, me: NodeId) -> bool {
-        let Stream { origin, life } = update.stream;
+        let Incarnation { origin, life } = update.stream;
         // Updates that the peer took in this life are on its disk.
         let took_it = origin == self.id && self.life == Some(life);
         let gets_it = match self.link {

@@ -17,7 +17,8 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use crate::ground::ids::{Held, ItemId, ItemSet, Value, Vector, Version, WriteId};
+pub use crate::compat::protocol_multi_leader_state::*;
+use crate::primitives::ids::{Held, ItemId, ItemSet, Value, Vector, Version, WriteId};
 use crate::protocol::multi_leader::wire::{Payload, Update};
 use crate::scenario::Conflicts;
 use crate::trace::Kept;
@@ -58,7 +59,7 @@ struct Item {
 
 /// What an update did to a key.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Taken {
+pub struct UpdateEffect {
     /// Whether it is part of what the key now holds.
     pub newest: bool,
     /// The writes in conflict with it, and which of the two is kept.
@@ -67,7 +68,7 @@ pub struct Taken {
 
 impl KeyState {
     /// Takes an update. Each update must be taken only once.
-    pub fn take(&mut self, update: &Arc<Update>, conflicts: Conflicts) -> Taken {
+    pub fn take(&mut self, update: &Arc<Update>, conflicts: Conflicts) -> UpdateEffect {
         self.taken.cover(update.dot);
         self.seen.join(&update.seen);
         let merges = match (conflicts, update.payload) {
@@ -82,15 +83,15 @@ impl KeyState {
             self.merge(update);
         }
         let stands = self.stand(update, if merges { Kept::Merged } else { Kept::Both });
-        Taken {
+        UpdateEffect {
             newest: stands.newest || merges,
             ..stands
         }
     }
 
     /// Keeps the update or the one that is there, whichever ranks higher.
-    fn contend(&mut self, update: &Arc<Update>) -> Taken {
-        let mut taken = Taken {
+    fn contend(&mut self, update: &Arc<Update>) -> UpdateEffect {
+        let mut taken = UpdateEffect {
             newest: true,
             conflicts: SmallVec::new(),
         };
@@ -113,9 +114,9 @@ impl KeyState {
     }
 
     /// Keeps all writes that no other writer had seen, side by side.
-    fn stand(&mut self, update: &Arc<Update>, kept: Kept) -> Taken {
+    fn stand(&mut self, update: &Arc<Update>, kept: Kept) -> UpdateEffect {
         self.heads.retain(|head| !update.seen.covers(head.dot));
-        let mut taken = Taken {
+        let mut taken = UpdateEffect {
             newest: !self.seen.covers(update.dot),
             conflicts: SmallVec::new(),
         };

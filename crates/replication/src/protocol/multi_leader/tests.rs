@@ -6,9 +6,9 @@ use serde_json::json;
 
 use super::*;
 use crate::faults::Faults;
-use crate::ground::chance::Chance;
-use crate::ground::ids::{ClientId, ItemId, KeyId, Value, Vector};
-use crate::ground::time::SimTime;
+use crate::primitives::ids::{ClientId, ItemId, KeyId, Value, Vector};
+use crate::primitives::rng::Rng;
+use crate::primitives::time::SimTime;
 use crate::protocol::Effect;
 use crate::protocol::streams::{Streams, Waits};
 use crate::scenario::{Scenario, Topology};
@@ -30,14 +30,14 @@ const REGISTER: KeyId = KeyId(2);
 /// Replicas, the messages between them, and a random choice of what happens next.
 struct Yard {
     scenario: Scenario,
-    chance: Chance,
+    chance: Rng,
     numbers: u64,
     now: i64,
     skews: Vec<i64>,
     nodes: Vec<Option<MultiLeader>>,
     disks: Vec<Store>,
     backups: Vec<Store>,
-    persisting: Vec<VecDeque<Change>>,
+    persisting: Vec<VecDeque<DiskChange>>,
     timers: BTreeSet<(NodeId, Timer)>,
     /// Messages that arrive in order on each link.
     ordered: Vec<(NodeId, NodeId, Envelope)>,
@@ -73,7 +73,7 @@ impl Yard {
             backups: vec![Store::empty(structure); count],
             persisting: vec![VecDeque::new(); count],
             skews: vec![0; count],
-            chance: Chance::new(seed),
+            chance: Rng::new(seed),
             numbers: seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1,
             now: 1_000_000,
             timers: BTreeSet::new(),
@@ -357,7 +357,7 @@ impl Yard {
     }
 
     /// The updates that a replica has, sorted.
-    fn writes_of(&self, i: usize) -> Vec<(Stream, u32, WriteId)> {
+    fn writes_of(&self, i: usize) -> Vec<(Incarnation, u32, WriteId)> {
         let log = self.node(i).store.log.iter();
         let mut writes: Vec<_> = log
             .map(|update| (update.stream, update.number, update.write))

@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use crate::ground::chance::Topic;
-use crate::ground::ids::{Dot, ItemId, KeyId, NodeId, OpId, Value, Vector, Version, WriteId};
-use crate::ground::ordered::Ordered;
-use crate::protocol::single_leader::one_order::{Placed, Wish};
+pub use crate::compat::protocol_multi_leader_wire::*;
+use crate::primitives::ids::{Dot, ItemId, KeyId, NodeId, OpId, Value, Vector, Version, WriteId};
+use crate::primitives::ordered::Ordered;
+use crate::primitives::rng::Topic;
+use crate::protocol::single_leader::total_order::{Placed, Wish};
 use crate::protocol::{Message, single_leader};
 use crate::trace::{Carries, MessageKind};
 
@@ -16,14 +17,14 @@ use crate::trace::{Carries, MessageKind};
 /// A leader that starts again can't know whether its disk is still the same one. If it gave a number twice, two
 /// updates would have the same name, and some replicas would never get both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Stream {
+pub struct Incarnation {
     /// The leader.
     pub origin: NodeId,
-    /// The leader's clock when it started; [`Stream::FIRST`] at the start of the run.
+    /// The leader's clock when it started; [`Incarnation::FIRST`] at the start of the run.
     pub life: i64,
 }
 
-impl Stream {
+impl Incarnation {
     /// A leader's first life.
     pub const FIRST: i64 = i64::MIN;
 }
@@ -32,7 +33,7 @@ impl Stream {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Update {
     /// Which leader took it, and in which of its lives.
-    pub stream: Stream,
+    pub stream: Incarnation,
     /// Its number there, from 1, over all keys.
     pub number: u32,
     /// The key.
@@ -69,11 +70,11 @@ pub type Batch = SmallVec<[Arc<Update>; 1]>;
 
 /// How many updates of each stream a replica has. These are always the first ones of the stream.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Counts(Ordered<Stream, u32>);
+pub struct Counts(Ordered<Incarnation, u32>);
 
 impl Counts {
     /// How many of a stream.
-    pub fn get(&self, stream: Stream) -> u32 {
+    pub fn get(&self, stream: Incarnation) -> u32 {
         self.0.get(stream).copied().unwrap_or(0)
     }
 
@@ -98,7 +99,7 @@ impl Counts {
     }
 
     /// Raises the count of a stream to at least this number.
-    pub fn raise(&mut self, stream: Stream, to: u32) {
+    pub fn raise(&mut self, stream: Incarnation, to: u32) {
         let count = self.0.or_insert(stream, 0);
         *count = (*count).max(to);
     }
@@ -112,14 +113,14 @@ impl Counts {
     }
 
     /// The streams of one leader.
-    pub fn of(&self, origin: NodeId) -> impl Iterator<Item = (Stream, u32)> {
+    pub fn of(&self, origin: NodeId) -> impl Iterator<Item = (Incarnation, u32)> {
         let all = self.0.iter().map(|(stream, count)| (stream, *count));
         all.filter(move |(stream, _)| stream.origin == origin)
     }
 
     /// Bytes, by estimate.
     pub fn bytes(&self) -> usize {
-        self.0.len() * size_of::<(Stream, u32)>()
+        self.0.len() * size_of::<(Incarnation, u32)>()
     }
 }
 
@@ -166,7 +167,7 @@ impl Envelope {
     /// Wraps a message of the log that gives all writes one order.
     pub(super) fn of_log(envelope: single_leader::Envelope) -> Self {
         Envelope {
-            life: Stream::FIRST,
+            life: Incarnation::FIRST,
             topic: envelope.topic(),
             body: Body::Log(Box::new(envelope)),
         }
@@ -179,7 +180,7 @@ impl Envelope {
             ..Topic::of(op)
         };
         Envelope {
-            life: Stream::FIRST,
+            life: Incarnation::FIRST,
             topic,
             body,
         }

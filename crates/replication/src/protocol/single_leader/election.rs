@@ -3,8 +3,8 @@
 use super::in_sync::{Agreed, InSync};
 use super::lease::Lease;
 use super::{Body, Candidacy, Group, GroupCtx, Leading, Progress, Timer, WhatChanged};
-use crate::ground::chance::Address;
-use crate::ground::ids::{NodeId, Position};
+use crate::primitives::ids::{NodeId, Position};
+use crate::primitives::rng::DrawAddress;
 use crate::scenario::Promotion;
 use crate::trace::Kind;
 use crate::view::Role;
@@ -16,7 +16,7 @@ impl Group {
             return;
         }
         let base = ctx.settings.failure_timeout_us;
-        let draw = ctx.draw(Address::election(
+        let draw = ctx.draw(DrawAddress::election(
             self.id,
             self.partition,
             self.candidate.round,

@@ -6,7 +6,7 @@
 //! on as before.
 
 use super::{Body, Group, GroupCtx};
-use crate::ground::ids::NodeId;
+use crate::primitives::ids::NodeId;
 use crate::view::Role;
 
 impl Group {
@@ -46,8 +46,8 @@ mod tests {
 
     use serde_json::{Value as Json, json};
 
-    use crate::ground::names::Promise;
-    use crate::ground::time::SimTime;
+    use crate::primitives::names::Promise;
+    use crate::primitives::time::SimTime;
     use crate::promise::State;
     use crate::run::{self, Run};
     use crate::scenario::Scenario;

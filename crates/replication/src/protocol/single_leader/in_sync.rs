@@ -9,8 +9,8 @@
 use std::cmp::Reverse;
 
 use super::{Group, GroupCtx, Progress, WhatChanged};
-use crate::ground::ids::{NodeId, Position};
-use crate::ground::time::LocalTime;
+use crate::primitives::ids::{NodeId, Position};
+use crate::primitives::time::LocalTime;
 use crate::scenario::{Ack, Settings, Structure};
 use crate::trace::Kind;
 
@@ -231,8 +231,8 @@ mod tests {
 
     use serde_json::{Value as Json, json};
 
-    use crate::ground::names::Promise;
-    use crate::ground::time::SimTime;
+    use crate::primitives::names::Promise;
+    use crate::primitives::time::SimTime;
     use crate::promise::State;
     use crate::run::{self, Run};
     use crate::scenario::Scenario;

@@ -5,7 +5,7 @@ use smallvec::SmallVec;
 use super::log::{Entry, Row};
 use super::wire::{Pulse, Reached};
 use super::{Body, Group, GroupCtx, Pending, Progress, Timer, WhatChanged};
-use crate::ground::ids::{NodeId, OpId, Position, Version, WriteId};
+use crate::primitives::ids::{NodeId, OpId, Position, Version, WriteId};
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::{KnownLeader, Reply};
 use crate::scenario::{Ack, AckWhen, Conflicts, LeaderReads, NodeList, Settings};

@@ -11,8 +11,8 @@
 
 use super::wire::Pulse;
 use super::{Group, GroupCtx, Progress, Timer};
-use crate::ground::ids::NodeId;
-use crate::ground::time::LocalTime;
+use crate::primitives::ids::NodeId;
+use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
 use crate::scenario::Promotion;
 use crate::trace::Kind;

@@ -3,11 +3,11 @@
 use smallvec::SmallVec;
 
 use super::{Group, GroupCtx, Timer, WhatChanged};
-use crate::ground::chance::Address;
-use crate::ground::ids::{
+use crate::primitives::ids::{
     Change, Function, Held, IdempotencyKey, KeyId, OpId, Position, Value, Version, WriteId,
 };
-use crate::ground::time::LocalTime;
+use crate::primitives::rng::DrawAddress;
+use crate::primitives::time::LocalTime;
 use crate::scenario::{AckWhen, Settings, Stream, Visible};
 use crate::trace::Kind;
 use crate::view::Role;
@@ -258,11 +258,11 @@ impl Group {
         Value::Number(match function {
             Function::Now => ctx.now.0.div_euclid(1000),
             Function::Rand => {
-                let draw = ctx.draw(Address::evaluation(self.id, op));
+                let draw = ctx.draw(DrawAddress::evaluation(self.id, op));
                 draw.pick(1_000_000) as i64
             }
             Function::Uuid => {
-                let draw = ctx.draw(Address::evaluation(self.id, op));
+                let draw = ctx.draw(DrawAddress::evaluation(self.id, op));
                 i64::from(draw.which)
             }
             Function::NextId => {

@@ -14,10 +14,10 @@
 
 use super::disk::DiskLog;
 use super::in_sync::InSync;
-use super::mandate::Mandate;
+use super::manager_quorum::Mandate;
 use super::{Body, Envelope, GroupCtx, LogChange, Timer, WhatChanged};
-use crate::ground::ids::{NodeId, PartitionId, Place, Position};
-use crate::ground::ordered::Ordered;
+use crate::primitives::ids::{NodeId, PartitionId, Place, Position};
+use crate::primitives::ordered::Ordered;
 use crate::protocol::KnownLeader;
 use crate::scenario::{Settings, Structure};
 use crate::trace::Kind;
@@ -284,8 +284,8 @@ mod tests {
 
     use serde_json::{Value as Json, json};
 
-    use crate::ground::time::SimTime;
     use crate::measure::{Metrics, measure_run};
+    use crate::primitives::time::SimTime;
     use crate::run;
     use crate::scenario::Scenario;
 

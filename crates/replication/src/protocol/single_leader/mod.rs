@@ -26,10 +26,10 @@ use std::collections::VecDeque;
 
 use smallvec::SmallVec;
 
-use crate::ground::ids::{Held, NodeId, OpId, PartitionId, Position, Value, WriteId};
-use crate::ground::ordered::Ordered;
-use crate::ground::shared::Shared;
-use crate::ground::time::LocalTime;
+use crate::primitives::ids::{Held, NodeId, OpId, PartitionId, Position, Value, WriteId};
+use crate::primitives::ordered::Ordered;
+use crate::primitives::shared::Shared;
+use crate::primitives::time::LocalTime;
 use crate::protocol::{Ctx, Horizon, KnownLeader, Lag, Replica, Reply, Request};
 use crate::scenario::{Ack, Promotion, ReplacedLeader, Settings, Structure};
 use crate::trace::{Action, Kind};
@@ -44,15 +44,16 @@ mod leader;
 mod lease;
 mod log;
 mod manager;
-mod mandate;
-pub mod one_order;
+mod manager_quorum;
 mod reads;
+mod state_reduction;
 mod stream;
 #[cfg(test)]
 mod tests;
-mod tidy;
+pub mod total_order;
 mod wire;
 
+pub use crate::compat::protocol_single_leader::*;
 use disk::{DiskLog, WhatChanged};
 pub use disk::{LogChange, Logs};
 use in_sync::{Agreed, InSync};
@@ -427,7 +428,7 @@ impl Replica for SingleLeader {
     }
 
     fn minds_clock(horizon: &Horizon<'_>) -> bool {
-        tidy::minds_clock(horizon)
+        state_reduction::minds_clock(horizon)
     }
 
     fn stage(&self) -> u64 {

@@ -1,7 +1,7 @@
 //! Reads: who may answer one, what a leader does first, and session tokens.
 
 use super::{Group, GroupCtx, Progress, Timer};
-use crate::ground::ids::{Held, KeyId, KeySet, NodeId, OpId, Position, Version};
+use crate::primitives::ids::{Held, KeyId, KeySet, NodeId, OpId, Position, Version};
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::{Items, Reply};
 use crate::scenario::{LeaderReads, ReadPolicy, Settings, Token, Visible};

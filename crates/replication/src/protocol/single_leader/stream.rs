@@ -6,7 +6,7 @@ use smallvec::SmallVec;
 
 use super::log::Entry;
 use super::{Body, Group, GroupCtx, Timer};
-use crate::ground::ids::NodeId;
+use crate::primitives::ids::NodeId;
 use crate::trace::Kind;
 use crate::view::Role;
 

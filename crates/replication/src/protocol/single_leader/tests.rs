@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
-use crate::ground::time::SimTime;
+use crate::primitives::time::SimTime;
 use crate::promise::{Promise, State};
 use crate::run::{self, LogView, Role, Run};
 use crate::scenario::Scenario;

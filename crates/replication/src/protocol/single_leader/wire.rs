@@ -6,9 +6,9 @@ use smallvec::SmallVec;
 
 use super::in_sync::InSync;
 use super::log::Entry;
-use crate::ground::chance::Topic;
-use crate::ground::ids::{NodeId, PartitionId, Position};
-use crate::ground::time::LocalTime;
+use crate::primitives::ids::{NodeId, PartitionId, Position};
+use crate::primitives::rng::Topic;
+use crate::primitives::time::LocalTime;
 use crate::protocol::Message;
 use crate::trace::{Carries, MessageKind};
 

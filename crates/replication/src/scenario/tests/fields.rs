@@ -556,8 +556,8 @@ fn a_write_can_erase_call_a_function_and_change_a_set() {
     let changes: Vec<Change> = steps(&scenario)
         .iter()
         .map(|step| match step.act.deed {
-            Deed::Write(_, change) => change,
-            Deed::Read(_) => panic!("only writes"),
+            ClientOperation::Write(_, change) => change,
+            ClientOperation::Read(_) => panic!("only writes"),
         })
         .collect();
     let (milk, eggs) = (ItemId(0), ItemId(1));
@@ -697,12 +697,15 @@ fn quorums_can_be_of_regions() {
         let settings = settings(with(&leaderless(), changes));
         (settings.write_quorum, settings.read_quorum)
     };
-    assert_eq!(quorums(json!({})), (Among::All, Among::All));
+    assert_eq!(quorums(json!({})), (QuorumScope::All, QuorumScope::All));
     let changes =
         json!({ "/protocol/write_quorum": "each_region", "/protocol/read_quorum": "own_region" });
-    assert_eq!(quorums(changes), (Among::EachRegion, Among::OwnRegion));
+    assert_eq!(
+        quorums(changes),
+        (QuorumScope::EachRegion, QuorumScope::OwnRegion)
+    );
     let changes = json!({ "/protocol/write_quorum": "w", "/protocol/read_quorum": "r" });
-    assert_eq!(quorums(changes), (Among::All, Among::All));
+    assert_eq!(quorums(changes), (QuorumScope::All, QuorumScope::All));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! What clients do.
 
-use crate::ground::ids::{Change, IdempotencyKey, KeyId, KeySet, Value};
+use crate::primitives::ids::{Change, IdempotencyKey, KeyId, KeySet, Value};
 
 /// What one client does.
 #[derive(Clone, Debug, PartialEq)]
@@ -63,7 +63,7 @@ pub struct When {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Act {
     /// The operation.
-    pub deed: Deed,
+    pub deed: ClientOperation,
     /// Leaderless: the W or R of this request, if it has its own.
     pub quorum: Option<u8>,
     /// Lag budget: the read path, by its place in [`Settings::paths`](super::Settings::paths).
@@ -74,7 +74,7 @@ pub struct Act {
 
 /// What a client does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Deed {
+pub enum ClientOperation {
     /// Changes a key.
     Write(KeyId, Change),
     /// Views keys.

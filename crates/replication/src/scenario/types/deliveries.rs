@@ -1,8 +1,8 @@
 //! Messages whose arrival the scenario decides.
 
-use crate::ground::ids::Place;
-use crate::ground::names::MessageKind;
-use crate::ground::time::SimTime;
+use crate::primitives::ids::Place;
+use crate::primitives::names::MessageKind;
+use crate::primitives::time::SimTime;
 
 /// A message, and when it arrives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use smallvec::SmallVec;
 
 use super::{Settings, Structure};
-use crate::ground::ids::{KeyId, NodeId, Place, RegionId};
+use crate::primitives::ids::{KeyId, NodeId, Place, RegionId};
 
 /// Leaderless: who coordinates a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub enum ReadsSentTo {
 
 /// Leaderless: whose answers a request waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Among {
+pub enum QuorumScope {
     /// As many copies as W or R says, wherever they are.
     All,
     /// More than half of the copies in the coordinator's region (Cassandra's `LOCAL_QUORUM`).
@@ -58,12 +58,18 @@ impl Quorum {
     }
 
     /// The answers that a request for a key waits for. `need` only counts if they may come from any copies.
-    pub fn new(among: Among, need: u8, key: KeyId, at: NodeId, structure: &Structure) -> Self {
+    pub fn new(
+        among: QuorumScope,
+        need: u8,
+        key: KeyId,
+        at: NodeId,
+        structure: &Structure,
+    ) -> Self {
         let own = structure.region_of(Place::Node(at)).0;
         let regions = match among {
-            Among::All => return Quorum::any(need),
-            Among::OwnRegion => own..own + 1,
-            Among::EachRegion => 0..structure.regions,
+            QuorumScope::All => return Quorum::any(need),
+            QuorumScope::OwnRegion => own..own + 1,
+            QuorumScope::EachRegion => 0..structure.regions,
         };
         let majority = |region| {
             let is_there =
@@ -74,7 +80,7 @@ impl Quorum {
         };
         // A region without a copy has nobody to ask. If it is the only one, nothing is ever enough.
         let groups = regions.map(majority);
-        let groups = groups.filter(|(copies, _)| *copies != 0 || among == Among::OwnRegion);
+        let groups = groups.filter(|(copies, _)| *copies != 0 || among == QuorumScope::OwnRegion);
         Quorum {
             groups: groups.collect(),
         }
@@ -109,8 +115,8 @@ impl Settings {
             needs.min().unwrap_or(need)
         };
         let (written, read) = (self.write_quorum, self.read_quorum);
-        let each = written == Among::EachRegion && read != Among::All
-            || read == Among::EachRegion && written != Among::All;
+        let each = written == QuorumScope::EachRegion && read != QuorumScope::All
+            || read == QuorumScope::EachRegion && written != QuorumScope::All;
         each || least(written, self.w) + least(read, self.r) > structure.copies
     }
 }

@@ -13,9 +13,9 @@ mod single_leader;
 mod story;
 mod structure;
 
-pub use clients::{Act, ClientPlan, Deed, Does, RandomChanges, Step, When};
+pub use clients::{Act, ClientOperation, ClientPlan, Does, RandomChanges, Step, When};
 pub use deliveries::Delivery;
-pub use leaderless::{Among, Coordinator, Quorum, ReadsSentTo, Repair, Sloppy, Versions};
+pub use leaderless::{Coordinator, Quorum, QuorumScope, ReadsSentTo, Repair, Sloppy, Versions};
 pub use multi_leader::{Conflicts, Topology, WritePolicy};
 pub use network::{LagPlaces, LagSpikes, NetworkSettings};
 pub use options::Options;

@@ -1,6 +1,6 @@
 //! Settings of systems with many leaders.
 
-use crate::ground::ids::RegionId;
+use crate::primitives::ids::RegionId;
 
 /// Many leaders: who sends to whom.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

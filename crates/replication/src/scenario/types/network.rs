@@ -1,9 +1,9 @@
 //! What delays and loses messages.
 
 use super::Structure;
-use crate::ground::delay::Delay;
-use crate::ground::ids::{Place, RegionId};
-use crate::ground::weather::Spells;
+use crate::primitives::delay::Delay;
+use crate::primitives::ids::{Place, RegionId};
+use crate::primitives::jitter::Spells;
 
 /// What delays and loses messages.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,9 +1,9 @@
 //! What is done to a run, and when.
 
 use super::{Act, Settings};
-use crate::ground::ids::{ClientId, NodeId, Places};
-use crate::ground::names::MessageKind;
-use crate::ground::time::SimTime;
+use crate::primitives::ids::{ClientId, NodeId, Places};
+use crate::primitives::names::MessageKind;
+use crate::primitives::time::SimTime;
 
 /// One timed intervention.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,10 +1,10 @@
 //! The settings that a run starts with.
 
 use super::{
-    Ack, AckWhen, Among, Fencing, LeaderReads, NetworkSettings, ReadPath, ReadPolicy, ReadsSentTo,
-    Repair, ReplacedLeader, Sloppy, Stream, Token, Visible, WritePolicy,
+    Ack, AckWhen, Fencing, LeaderReads, NetworkSettings, QuorumScope, ReadPath, ReadPolicy,
+    ReadsSentTo, Repair, ReplacedLeader, Sloppy, Stream, Token, Visible, WritePolicy,
 };
-use crate::ground::delay::Delay;
+use crate::primitives::delay::Delay;
 
 /// The settings that a run starts with. Its script can change them.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,9 +46,9 @@ pub struct Settings {
     /// Leaderless: responses that a read waits for.
     pub r: u8,
     /// Leaderless: whose acknowledgements a write waits for.
-    pub write_quorum: Among,
+    pub write_quorum: QuorumScope,
     /// Leaderless: whose responses a read waits for.
-    pub read_quorum: Among,
+    pub read_quorum: QuorumScope,
     /// Leaderless: which copies a read asks.
     pub reads_sent_to: ReadsSentTo,
     /// Leaderless: after how long a read that asked only some copies asks one more; `None` for never.

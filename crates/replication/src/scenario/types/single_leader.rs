@@ -1,6 +1,6 @@
 //! Settings of systems with one leader.
 
-use crate::ground::ids::NodeId;
+use crate::primitives::ids::NodeId;
 
 /// One leader: who promotes a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,8 +3,8 @@
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use crate::ground::ids::{ClientId, KeyId, NodeId, TextId, Value};
-use crate::ground::names::Promise;
+use crate::primitives::ids::{ClientId, KeyId, NodeId, TextId, Value};
+use crate::primitives::names::Promise;
 
 /// What to say on a model event.
 #[derive(Clone, Debug, PartialEq)]

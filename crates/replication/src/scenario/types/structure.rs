@@ -1,7 +1,7 @@
 //! The part of a scenario that can't change within a run.
 
 use super::{Conflicts, Coordinator, Promotion, Topology, Versions};
-use crate::ground::ids::{KeyId, NodeId, PartitionId, Place, RegionId};
+use crate::primitives::ids::{KeyId, NodeId, PartitionId, Place, RegionId};
 
 /// What can't change during a run. A change to any of this starts a new run from 0.
 #[derive(Clone, Debug, PartialEq)]

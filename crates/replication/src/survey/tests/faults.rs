@@ -40,7 +40,7 @@ fn a_later_crash_does_not_change_what_reads_usually_miss() {
 fn as_many_writes_fail_in_an_outage_wherever_reads_go() {
     for (policy, reads) in [("any", 0.0..0.03), ("leader", 0.66..0.76)] {
         let survey = postgresql("postgresql", policy, true);
-        let share = |failed: &Share| failed.estimate().unwrap().value;
+        let share = |failed: &Proportion| failed.estimate().unwrap().value;
         let failed = [&survey.failed_writes, &survey.failed_reads].map(share);
         // Some of those from the last 2 s of the outage still get an answer.
         assert!((0.66..0.76).contains(&failed[0]), "{policy}: {failed:?}");

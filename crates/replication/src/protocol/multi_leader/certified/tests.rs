@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
-use crate::ground::ids::{KeyId, Value};
-use crate::ground::names::Promise;
-use crate::ground::time::SimTime;
+use crate::primitives::ids::{KeyId, Value};
+use crate::primitives::names::Promise;
+use crate::primitives::time::SimTime;
 use crate::promise::State;
-use crate::promise::linearizable::{Judgement, linearizable};
+use crate::promise::monitors::linearizable::{Judgement, linearizable};
 use crate::run::{self, Run};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kept, Kind, Outcome};

@@ -1,0 +1,117 @@
+//! The settings of a real system, applied to a scenario of any kind.
+
+use replication::scenario::presets::Preset;
+use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
+use serde_json::Value as Json;
+
+use crate::editing::reshape::{of_kind, of_regions};
+
+/// Whether the current settings are those of a preset. `document` has the parts of the scenario that decide the
+/// settings.
+pub fn holds(preset: &Preset, document: &Json) -> bool {
+    let mut changes = preset.changes_in(document);
+    document["protocol"]["kind"] == *preset.kind
+        && changes.all(|(pointer, value)| document.pointer(pointer) == Some(value))
+}
+
+/// Whether a preset can be applied within a run. If not, it needs a new run.
+pub fn fits_in_run(preset: &Preset, scenario: &Scenario) -> bool {
+    let changed = preset.applied_to(scenario);
+    changed.is_ok_and(|changed| changed.structure == scenario.structure)
+}
+
+/// How many replicas each region gets if writes wait for a majority there. With fewer, a single crash would stop the
+/// region's writes, and nobody runs such a system like that.
+const NODES_IN_REGION: u64 = 3;
+
+/// Applies the preset to a scenario. If the scenario is of another kind, it is changed to the
+/// preset's kind first.
+///
+/// # Errors
+/// If the scenario has something that does not fit the new kind.
+pub fn on_its_kind(preset: &Preset, scenario: &Scenario) -> Result<Scenario, ScenarioError> {
+    let mut scenario = scenario.clone();
+    let kind = kind_named(&preset.kind);
+    if scenario.structure.kind != kind {
+        scenario = Scenario::from_document(of_kind(&scenario, kind))?;
+    }
+    // The regions stay. They get more replicas if the system needs them.
+    let (regions, nodes) = (scenario.structure.regions, scenario.structure.nodes);
+    let mut changes = preset.changes_in(&scenario.document);
+    let is_local =
+        changes.any(|(pointer, to)| pointer == "/protocol/write_quorum" && *to == "own_region");
+    let least = match is_local {
+        true => Some((NODES_IN_REGION * u64::from(regions)).min(*limits::NODES.end())),
+        false => preset.nodes(),
+    };
+    drop(changes);
+    if let Some(least) = least.filter(|least| *least > nodes.into())
+        && regions > 1
+    {
+        let document = of_regions(&scenario, regions.into(), least);
+        scenario = Scenario::from_document(document)?;
+    }
+    preset.applied_to(&scenario)
+}
+
+/// The kind of replication of this name in files.
+pub fn kind_named(kind: &str) -> ProtocolKind {
+    match kind {
+        "multi_leader" => ProtocolKind::MultiLeader,
+        "leaderless" => ProtocolKind::Leaderless,
+        _ => ProtocolKind::SingleLeader,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use replication::primitives::time::SimTime;
+    use replication::scenario::presets::presets;
+
+    use super::*;
+    use crate::tests::shipped;
+
+    #[test]
+    fn every_preset_can_be_put_on_every_shipped_scenario_and_then_holds() {
+        let presets = presets();
+        for (file, scenario) in shipped::all_bare() {
+            for preset in &presets {
+                let made = match on_its_kind(preset, &scenario) {
+                    Ok(made) => made,
+                    Err(refused) => {
+                        shipped::check_refusal(&file, &refused);
+                        continue;
+                    }
+                };
+                assert_eq!(made.structure.kind, kind_named(&preset.kind));
+                let document = made.in_force(SimTime::ZERO);
+                assert!(holds(preset, &document), "{file}: {}", preset.id);
+            }
+        }
+    }
+
+    #[test]
+    fn a_quorum_of_the_own_region_has_three_copies_there() {
+        let own = shipped::one("everyone-reads-and-writes");
+        let own = Scenario::from_document(of_regions(&own, 2, 3)).unwrap();
+        let presets = presets();
+        let copies = |id: &str| {
+            let preset = presets.iter().find(|preset| preset.id == id).unwrap();
+            on_its_kind(preset, &own).unwrap().structure.copies
+        };
+        assert_eq!(copies("cassandra-local-quorum"), 6);
+        assert_eq!(copies("cassandra-quorum"), 3);
+    }
+
+    #[test]
+    fn a_preset_of_another_kind_needs_a_new_run() {
+        let scenario = shipped::one("double-transfer");
+        for preset in presets() {
+            if kind_named(&preset.kind) != scenario.structure.kind {
+                assert!(!fits_in_run(&preset, &scenario), "{}", preset.id);
+            }
+        }
+        let mut all = presets().into_iter();
+        assert!(all.any(|preset| fits_in_run(&preset, &scenario)));
+    }
+}

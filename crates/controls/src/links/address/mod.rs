@@ -1,0 +1,348 @@
+//! The address of a run: all that stands after the `#`, so that any static host serves it and nothing is sent anywhere.
+//!
+//! `double-transfer?set=/reads/policy:leader&seed=7&at=broken&view=figure` is the story of that name with one setting
+//! changed, under another seed, where the first promise is broken, as a figure. `docs/embedding.md` lists all parts.
+
+mod changes;
+mod notation;
+mod packed;
+mod run;
+mod share;
+
+use std::fmt::{self, Write};
+
+use replication::primitives::time::SimTime;
+use replication::scenario::limits::INTEGER_MAX;
+
+pub use changes::Patch;
+pub(crate) use packed::{pack, unpack};
+pub(crate) use run::seeded;
+pub use run::{Opened, of_run, of_whole_run, open};
+pub use share::{Below, ShareTexts, shared};
+
+/// The longest address that is read, in bytes: longer than any that the page writes.
+pub const MAX: usize = 1 << 20;
+/// The largest number of changes in an address.
+const CHANGES_MAX: usize = 200;
+
+/// What an address says.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Address {
+    /// Where the story comes from.
+    pub story: StorySource,
+    /// What is changed in it, in this order.
+    pub changes: Vec<Patch>,
+    /// The seed, if it is not the story's own.
+    pub seed: Option<u64>,
+    /// What is changed in the run beside this one, if two are compared.
+    pub beside: Option<Vec<Patch>>,
+    /// Where the run stands at first; at its start if nothing is said.
+    pub at: Option<Position>,
+    /// How much of the page there is.
+    pub view: ViewMode,
+    /// The knobs of a figure, as JSON pointers, if they are not the story's own.
+    pub knobs: Option<Vec<String>>,
+    /// When a figure begins to play.
+    pub play: Play,
+    /// Light or dark, whatever the visitor's system says.
+    pub theme: Option<Theme>,
+    /// What made the link.
+    pub made: Option<Made>,
+    /// What many runs are compared with, if the link leads to those: see [`often`](crate::survey).
+    pub often: Option<String>,
+}
+
+/// Where a story comes from.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StorySource {
+    /// From the site, by the name of its file; without a name it is the opening story.
+    Named(String),
+    /// From a file in the folder of the site.
+    File(String),
+    /// From the address itself: the scenario's text.
+    Text(String),
+}
+
+/// Where a run stands.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Position {
+    /// At this time.
+    Time(SimTime),
+    /// Where the first promise is broken, or at the start if none is.
+    Broken,
+}
+
+/// How much of the page there is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ViewMode {
+    /// All of it.
+    #[default]
+    Page,
+    /// The run, its player and a few knobs, for somebody else's page.
+    Figure,
+}
+
+/// When a figure begins to play.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Play {
+    /// When somebody presses Play.
+    #[default]
+    Click,
+    /// When it comes into view.
+    Seen,
+}
+
+/// Colours.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Theme {
+    /// Dark on light.
+    Light,
+    /// Light on dark.
+    Dark,
+}
+
+/// Which version of the simulation made a link, and what it saw.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Made {
+    /// [`replication::run::ENGINE`].
+    pub engine: u32,
+    /// The beginning of the run's fingerprint up to the moment of the link.
+    pub seen: u32,
+}
+
+impl Default for StorySource {
+    fn default() -> Self {
+        StorySource::Named(String::new())
+    }
+}
+
+impl Address {
+    /// Reads what stands after the `#`.
+    ///
+    /// # Errors
+    /// One that names the part of the address, its value and what is allowed.
+    pub fn read(fragment: &str) -> Result<Self, String> {
+        if fragment.len() > MAX {
+            return Err(format!("it is longer than {MAX} characters"));
+        }
+        let (name, parts) = fragment.split_once('?').unwrap_or((fragment, ""));
+        let mut address = Address {
+            story: StorySource::Named(decoded(name)?),
+            ..Address::default()
+        };
+        for part in parts.split('&').filter(|part| !part.is_empty()) {
+            let (name, value) = part.split_once('=').unwrap_or((part, ""));
+            address.take(name, value).map_err(|why| {
+                let shown: String = value.chars().take(40).collect();
+                format!("{name}={shown}: {why}")
+            })?;
+        }
+        Ok(address)
+    }
+
+    /// Takes one part of an address.
+    fn take(&mut self, name: &str, value: &str) -> Result<(), String> {
+        let text = || decoded(value);
+        match name {
+            "src" => self.story = StorySource::File(beside_the_page(text()?)?),
+            "story" => self.story = StorySource::Text(packed::unpack(value)?),
+            "set" => add(&mut self.changes, value)?,
+            "beside" => {
+                let beside = self.beside.get_or_insert_default();
+                if !value.is_empty() {
+                    add(beside, value)?;
+                }
+            }
+            "seed" => {
+                let seed = value.parse().ok().filter(|seed| *seed <= INTEGER_MAX);
+                let allowed = || format!("a whole number from 0 to {INTEGER_MAX} is allowed");
+                self.seed = Some(seed.ok_or_else(allowed)?);
+            }
+            "at" => self.at = Some(moment(value)?),
+            "view" => self.view = one_of(value, &VIEWS)?,
+            "play" => self.play = one_of(value, &PLAYS)?,
+            "theme" => {
+                self.theme = match value {
+                    "auto" => None,
+                    value => Some(one_of(value, &THEMES).map_err(|why| format!("{why}, auto"))?),
+                }
+            }
+            "knobs" => {
+                let pointers = text()?;
+                let pointers = pointers.split(',').filter(|pointer| !pointer.is_empty());
+                self.knobs = Some(pointers.map(str::to_owned).collect());
+            }
+            "made" => self.made = made(value),
+            "often" => self.often = Some(value.to_owned()),
+            _ => return Err(format!("a link has only these parts: {}", PARTS.join(", "))),
+        }
+        Ok(())
+    }
+}
+
+const PARTS: [&str; 12] = [
+    "src", "story", "set", "seed", "beside", "at", "view", "knobs", "play", "theme", "made",
+    "often",
+];
+const VIEWS: [(&str, ViewMode); 2] = [("page", ViewMode::Page), ("figure", ViewMode::Figure)];
+const PLAYS: [(&str, Play); 2] = [("click", Play::Click), ("seen", Play::Seen)];
+const THEMES: [(&str, Theme); 2] = [("light", Theme::Light), ("dark", Theme::Dark)];
+
+fn one_of<T: Copy>(value: &str, all: &[(&str, T)]) -> Result<T, String> {
+    let found = all.iter().find(|(name, _)| *name == value);
+    let names = || all.iter().map(|(name, _)| *name).collect::<Vec<_>>();
+    let found = found.ok_or_else(|| format!("allowed are {}", names().join(", ")))?;
+    Ok(found.1)
+}
+
+fn name_of<T: PartialEq>(value: &T, all: &[(&'static str, T)]) -> &'static str {
+    let found = all.iter().find(|(_, each)| each == value);
+    found.map_or("", |(name, _)| name)
+}
+
+/// Adds a change, as `/reads/policy:leader`.
+fn add(changes: &mut Vec<Patch>, value: &str) -> Result<(), String> {
+    if changes.len() == CHANGES_MAX {
+        return Err(format!("at most {CHANGES_MAX} changes are allowed"));
+    }
+    let (pointer, value) = (value.split_once(':'))
+        .ok_or("a place, a colon and a value are allowed, as /reads/policy:leader")?;
+    changes.push((decoded(pointer)?, notation::read(&decoded(value)?)?));
+    Ok(())
+}
+
+/// A time in milliseconds, or the first broken promise.
+fn moment(value: &str) -> Result<Position, String> {
+    if value == "broken" {
+        return Ok(Position::Broken);
+    }
+    let (whole, part) = value.split_once('.').unwrap_or((value, ""));
+    let is_short = whole.len() <= 10 && part.len() <= 3;
+    let digits = format!("{whole}{part:0<3}");
+    let is_number = !whole.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
+    let us = digits.parse().ok().filter(|_| is_short && is_number);
+    let us = us.ok_or("a time in milliseconds is allowed, or the word broken")?;
+    Ok(Position::Time(SimTime(us)))
+}
+
+/// A file that the page may open: one beside it, and nothing of another host.
+fn beside_the_page(path: String) -> Result<String, String> {
+    let is_elsewhere = path.starts_with('/') || path.contains([':', '\\']) || path.is_empty();
+    let goes_up = path.split('/').any(|folder| folder == "..");
+    match is_elsewhere || goes_up {
+        true => Err("a file in the folder of this site is allowed, as my-story.json".to_owned()),
+        false => Ok(path),
+    }
+}
+
+/// What can't be read says nothing, which is no reason to refuse a link.
+fn made(value: &str) -> Option<Made> {
+    let (engine, seen) = value.split_once('.')?;
+    Some(Made {
+        engine: engine.parse().ok()?,
+        seen: u32::from_str_radix(seen, 16).ok()?,
+    })
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut parts: Vec<(&str, String)> = Vec::new();
+        match &self.story {
+            StorySource::Named(name) => f.write_str(&encoded(name))?,
+            StorySource::File(path) => parts.push(("src", encoded(path))),
+            StorySource::Text(text) => parts.push(("story", packed::pack(text))),
+        }
+        let written = |(pointer, value): &Patch| {
+            let pointer = encoded(pointer).replace(':', "%3A");
+            format!("{pointer}:{}", encoded(&notation::write(value)))
+        };
+        parts.extend(self.changes.iter().map(|change| ("set", written(change))));
+        if let Some(seed) = self.seed {
+            parts.push(("seed", seed.to_string()));
+        }
+        match self.beside.as_deref() {
+            Some([]) => parts.push(("beside", String::new())),
+            changes => {
+                let changes = changes.into_iter().flatten();
+                parts.extend(changes.map(|change| ("beside", written(change))));
+            }
+        }
+        match self.at {
+            Some(Position::Time(at)) => parts.push(("at", in_ms(at))),
+            Some(Position::Broken) => parts.push(("at", "broken".to_owned())),
+            None => {}
+        }
+        if self.view != ViewMode::default() {
+            parts.push(("view", name_of(&self.view, &VIEWS).to_owned()));
+        }
+        if let Some(knobs) = &self.knobs {
+            parts.push(("knobs", encoded(&knobs.join(","))));
+        }
+        if self.play != Play::default() {
+            parts.push(("play", name_of(&self.play, &PLAYS).to_owned()));
+        }
+        if let Some(theme) = &self.theme {
+            parts.push(("theme", name_of(theme, &THEMES).to_owned()));
+        }
+        if let Some(Made { engine, seen }) = self.made {
+            parts.push(("made", format!("{engine}.{seen:08x}")));
+        }
+        if let Some(often) = &self.often {
+            parts.push(("often", often.clone()));
+        }
+        for (place, (name, value)) in parts.iter().enumerate() {
+            let mark = if place == 0 { '?' } else { '&' };
+            write!(f, "{mark}{name}={value}")?;
+        }
+        Ok(())
+    }
+}
+
+fn in_ms(at: SimTime) -> String {
+    let (ms, us) = (at.0 / 1000, at.0 % 1000);
+    match us {
+        0 => ms.to_string(),
+        us => format!("{ms}.{us:03}").trim_end_matches('0').to_owned(),
+    }
+}
+
+/// What an address holds as it is. Other characters are written as bytes, `%20`.
+fn is_plain(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || b"-_.~/:,!*'()@$;".contains(&byte)
+}
+
+fn encoded(text: &str) -> String {
+    let mut encoded = String::with_capacity(text.len());
+    for byte in text.bytes() {
+        match is_plain(byte) {
+            true => encoded.push(char::from(byte)),
+            false => _ = write!(encoded, "%{byte:02X}"),
+        }
+    }
+    // At the end of a link, a full stop is taken for that of the sentence around it.
+    if encoded.ends_with('.') {
+        encoded.truncate(encoded.len() - 1);
+        encoded.push_str("%2E");
+    }
+    encoded
+}
+
+fn decoded(text: &str) -> Result<String, String> {
+    let refused = || "a percent sign must come before two digits, as in %20".to_owned();
+    let mut bytes = Vec::with_capacity(text.len());
+    let mut rest = text.bytes();
+    while let Some(byte) = rest.next() {
+        if byte != b'%' {
+            bytes.push(byte);
+            continue;
+        }
+        let mut digit = || char::from(rest.next()?).to_digit(16);
+        let (high, low) = (digit(), digit());
+        let byte = high.zip(low).map(|(high, low)| high * 16 + low);
+        bytes.push(byte.ok_or_else(refused)? as u8);
+    }
+    String::from_utf8(bytes).map_err(|_| refused())
+}
+
+#[cfg(test)]
+mod tests;

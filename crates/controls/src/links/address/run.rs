@@ -1,0 +1,219 @@
+//! From an address to a run, and back.
+
+use std::sync::Arc;
+
+use replication::fixes::{self, from_the_start};
+use replication::primitives::time::SimTime;
+use replication::run::ENGINE;
+use replication::scenario::{Scenario, ScenarioError};
+use replication::trace::{Record, fingerprint};
+use scene::Branches;
+use serde_json::{Value as Json, json};
+
+use super::changes::between;
+use super::{Address, Made, Patch, Position, StorySource};
+use crate::edits::untold;
+use crate::store::{Beside, PageState, Rival};
+
+/// If its changes take more characters than this, an address has the whole scenario, packed.
+const READABLE: usize = 400;
+/// Where a scenario names the knobs that its story is about.
+const KNOBS: &str = "/knobs";
+/// What is told of a run, which two runs side by side don't show. So an address does not say it of the second one.
+const TOLD: [&str; 4] = ["title", "story", "narration", "expect"];
+/// How many records before the moment of a link speak for the run. Each has its number and its time, so that they differ, too,
+/// if something differed before them.
+const RECORDS: usize = 500;
+
+/// The runs that an address names.
+pub struct Opened {
+    /// The run.
+    pub scenario: Arc<Scenario>,
+    /// What it is called: [`Branches::STORY`], or how it differs from that.
+    pub name: String,
+    /// The one beside it, if two are compared.
+    pub beside: Option<Beside>,
+    /// The story, if it has a narration and the run does not, because the address changes it.
+    pub told: Option<Arc<Scenario>>,
+}
+
+/// Opens the run that an address names. `text` is that of its story.
+///
+/// # Errors
+/// As [`Scenario::from_bytes`].
+pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
+    let story = Scenario::from_bytes(text.as_bytes()).map_err(in_words)?;
+    let mut scenario = story.clone();
+    if !address.changes.is_empty() {
+        let untold = untold(&scenario).map_err(in_words)?;
+        scenario = changed(&untold, &address.changes)?;
+    }
+    if let Some(seed) = address.seed {
+        scenario = scenario.with("/seed", json!(seed)).map_err(in_words)?;
+    }
+    if let Some(knobs) = &address.knobs {
+        scenario = scenario.with(KNOBS, json!(knobs)).map_err(in_words)?;
+    }
+    let beside = match address.beside.as_deref() {
+        None => None,
+        Some([]) => Some(Beside::Nothing),
+        Some(changes) => {
+            let mut rival = changed(&untold(&scenario).map_err(in_words)?, changes)?;
+            let name = match rival.seed != story.seed || fixes::differs(&story, &rival) {
+                true => difference(&scenario, &rival),
+                false => {
+                    // With its own words.
+                    rival = story.clone();
+                    Branches::STORY.to_owned()
+                }
+            };
+            Some(Beside::Run(Rival {
+                name,
+                seed: rival.seed,
+                scenario: Arc::new(rival),
+                branch: None,
+            }))
+        }
+    };
+    let name = match (fixes::differs(&story, &scenario), story.seed) {
+        (false, seed) if seed == scenario.seed => Branches::STORY.to_owned(),
+        (false, seed) => scene::change_words(&story, &scenario, (seed, scenario.seed)),
+        // Another setting says more than another seed.
+        _ => scene::change_words(&story, &scenario, (0, 0)),
+    };
+    let is_untold = scenario.narration.is_empty() && !story.narration.is_empty();
+    Ok(Opened {
+        scenario: Arc::new(scenario),
+        name,
+        beside,
+        told: is_untold.then(|| Arc::new(story)),
+    })
+}
+
+/// What a run is called beside another one: as in the page's list of runs to compare with, if it is there.
+fn difference(scenario: &Scenario, rival: &Scenario) -> String {
+    let variant = fixes::variant_to(scenario, rival).filter(|_| scenario.seed == rival.seed);
+    let words = || scene::change_words(scenario, rival, (scenario.seed, rival.seed));
+    variant.map_or_else(words, |fix| fix.name)
+}
+
+fn changed(scenario: &Scenario, changes: &[Patch]) -> Result<Scenario, String> {
+    let changes = changes.iter();
+    let changes = changes.map(|(pointer, value)| (pointer.as_str(), value.clone()));
+    scenario.with_all(changes).map_err(in_words)
+}
+
+fn in_words(refused: ScenarioError) -> String {
+    refused.to_string()
+}
+
+/// The address of the store's run at a moment. `base` is where its story came from, if that has an address. `records` are all up
+/// to that moment.
+pub fn of_run(
+    store: &PageState,
+    base: Option<StorySource>,
+    now: SimTime,
+    records: &[Record],
+) -> Address {
+    let run = seeded(&store.scenario, store.seed);
+    let based = base.and_then(|base| from_story(base, &store.written, &run));
+    let story = || Address {
+        story: StorySource::Text(run.to_string()),
+        ..Address::default()
+    };
+    let beside = store.beside.as_ref().map(|beside| match beside {
+        Beside::Nothing => Vec::new(),
+        Beside::Run(rival) => {
+            let mut rival = seeded(&rival.scenario, rival.seed);
+            for field in TOLD {
+                rival[field] = run[field].clone();
+            }
+            between(&run, &rival).unwrap_or_default()
+        }
+    });
+    let is_at_start = now == SimTime::ZERO;
+    Address {
+        beside,
+        at: (!is_at_start).then_some(Position::Time(now)),
+        made: (!is_at_start).then(|| Made::of(records)),
+        ..based.unwrap_or_else(story)
+    }
+}
+
+/// The address of the store's run from its start, with the visitor's settings in force from there on. `base` is as for
+/// [`of_run`].
+pub fn of_whole_run(store: &PageState, base: Option<StorySource>) -> Address {
+    let settled = |scenario: &Arc<Scenario>| {
+        from_the_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new)
+    };
+    let mut whole = PageState::open(settled(&store.scenario), store.seed, store.written.clone());
+    whole.beside.clone_from(&store.beside);
+    if let Some(Beside::Run(rival)) = &mut whole.beside {
+        rival.scenario = settled(&rival.scenario);
+        // Two runs may differ only in the moment of a change.
+        if rival.seed == store.seed
+            && !fixes::differs(&rival.scenario, &whole.branches.current().scenario)
+        {
+            return of_run(store, base, SimTime::ZERO, &[]);
+        }
+    }
+    of_run(&whole, base, SimTime::ZERO, &[])
+}
+
+/// The run as its story with a few changes; `None` if there are too many.
+fn from_story(story: StorySource, written: &str, run: &Json) -> Option<Address> {
+    let mut read = Scenario::from_bytes(written.as_bytes()).ok()?;
+    let seed = run["seed"].as_u64().filter(|seed| *seed != read.seed);
+    if let Some(seed) = seed {
+        read = read.with("/seed", json!(seed)).ok()?;
+    }
+    let knobs = (run["knobs"] != read.document["knobs"]).then(|| run["knobs"].clone());
+    if let Some(knobs) = &knobs {
+        read = read.with(KNOBS, knobs.clone()).ok()?;
+    }
+    let changes = match read.document == *run {
+        true => Vec::new(),
+        false => between(&untold(&read).ok()?.document, run)?,
+    };
+    let address = Address {
+        story,
+        changes,
+        seed,
+        knobs: knobs.and_then(|knobs| serde_json::from_value(knobs).ok()),
+        ..Address::default()
+    };
+    (address.changes.is_empty() || address.to_string().len() <= READABLE).then_some(address)
+}
+
+/// The document of a run: its seed may be another than the scenario's own.
+pub(crate) fn seeded(scenario: &Scenario, seed: u64) -> Json {
+    let mut document = scenario.document.clone();
+    if seed != scenario.seed {
+        document["seed"] = json!(seed);
+    }
+    document
+}
+
+impl Made {
+    /// By this version, which saw these records up to the moment of the link.
+    pub fn of(records: &[Record]) -> Self {
+        let last = &records[records.len().saturating_sub(RECORDS)..];
+        let seen = u32::from_str_radix(&fingerprint(last)[..8], 16);
+        Made {
+            engine: ENGINE,
+            seen: seen.unwrap_or_default(),
+        }
+    }
+
+    /// Why a run is not the one that the maker of the link saw, if it isn't.
+    pub fn differs(self, records: &[Record]) -> Option<String> {
+        let now = Made::of(records);
+        (self.seen != now.seen).then(|| match self.engine == ENGINE {
+            true => "The story has changed since this link was made, so the run is not the same.".to_owned(),
+            false => format!(
+                "This link was made with version {} of the simulation. In version {ENGINE}, the run comes out differently.",
+                self.engine
+            ),
+        })
+    }
+}

@@ -1,0 +1,178 @@
+//! What somebody copies to have a run elsewhere.
+
+use super::{Address, Patch, StorySource, ViewMode, encoded, notation, packed};
+use crate::knobs::IN_A_FIGURE;
+
+/// The pieces of text that lead to a run, for those who copy them.
+#[derive(Debug, PartialEq, Eq)]
+pub struct ShareTexts {
+    /// The address of the run in the whole page.
+    pub link: String,
+    /// A frame with the figure.
+    pub frame: String,
+    /// The same as an element, for pages that may load a script.
+    pub element: String,
+}
+
+/// What a figure shows besides the run. Its frame must be high enough for that.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Below {
+    /// How many settings its story is about.
+    pub knobs: usize,
+    /// Whether it is an exercise.
+    pub has_goal: bool,
+}
+
+impl Below {
+    /// The height of the frame in a column, in pixels, and in CSS: there it depends on the frame's width, because a narrow figure
+    /// is higher. A test compares them with real figures.
+    fn heights(self, is_pair: bool) -> (usize, String) {
+        if is_pair {
+            // Below 600 pixels, one run stands above the other. Where a promise is broken, the player says so, and is higher.
+            let height = "clamp(670px, 99 * (600px - 100cqw), 1080px)";
+            return (670, height.to_owned());
+        }
+        // On a phone, each setting has a row, and so has what leads to the others.
+        let rows = 66 * self.knobs.min(IN_A_FIGURE) + 36 * usize::from(self.knobs > IN_A_FIGURE);
+        let (height, narrow) = match self.has_goal {
+            // With what it says about the settings that were tried.
+            true => (690, 1210 + rows),
+            false => (480, 988 + rows),
+        };
+        (height, format!("max({height}px, {narrow}px - 92cqw)"))
+    }
+}
+
+/// What is around a frame, so that its height can depend on its width. Without a width of its own, it would vanish in a row of
+/// columns.
+const AROUND: &str = "container-type: inline-size; contain-intrinsic-width: 300px";
+
+/// What to copy. `site` is the address of the page without what stands after `#`; `title` is that of the story.
+pub fn shared(address: &Address, site: &str, title: &str, below: Below) -> ShareTexts {
+    let whole = Address {
+        view: ViewMode::Page,
+        ..address.clone()
+    };
+    let figure = Address {
+        view: ViewMode::Figure,
+        // Nobody chooses there what to compare with.
+        beside: address.beside.clone().filter(|beside| !beside.is_empty()),
+        ..address.clone()
+    };
+    let folder = &site[..site.rfind('/').map_or(0, |slash| slash + 1)];
+    let mut attributes = String::new();
+    let mut add = |name: &str, value: &str| {
+        attributes += &format!(" {name}=\"{}\"", escaped(value));
+    };
+    match &address.story {
+        StorySource::Named(name) => add("story", name),
+        StorySource::File(path) => add("src", path),
+        StorySource::Text(text) => add("text", &packed::pack(text)),
+    }
+    let beside = address.beside.as_deref().unwrap_or_default();
+    for (name, changes) in [("set", &*address.changes), ("beside", beside)] {
+        if !changes.is_empty() {
+            add(name, &listed(changes));
+        }
+    }
+    // The rest is the same as in the address.
+    let written = Address {
+        story: StorySource::default(),
+        changes: Vec::new(),
+        beside: None,
+        view: ViewMode::Page,
+        made: None,
+        ..address.clone()
+    };
+    let written = written.to_string();
+    for part in written.trim_start_matches('?').split('&') {
+        if let Some((name, value)) = part.split_once('=') {
+            add(name, value);
+        }
+    }
+    // Platforms that take the style away keep the height.
+    let (height, in_css) = below.heights(!beside.is_empty());
+    ShareTexts {
+        link: format!("{site}#{whole}"),
+        frame: format!(
+            "<div style=\"{AROUND}\"><iframe src=\"{}\" title=\"{}\" loading=\"lazy\" height=\"{height}\" style=\"width: 100%; height: {in_css}; border: 0\"></iframe></div>",
+            escaped(&format!("{site}#{figure}")),
+            escaped(title)
+        ),
+        element: format!(
+            "<script src=\"{}replica-scope.js\"></script>\n<replica-scope{attributes} title=\"{}\"></replica-scope>",
+            escaped(folder),
+            escaped(title)
+        ),
+    }
+}
+
+/// Changes as an attribute has them: with spaces between them, so there is none within one.
+fn listed(changes: &[Patch]) -> String {
+    let changes = changes.iter().map(|(pointer, value)| {
+        let value = notation::write(value)
+            .replace('%', "%25")
+            .replace(' ', "%20");
+        format!("{}:{value}", encoded(pointer).replace(':', "%3A"))
+    });
+    changes.collect::<Vec<_>>().join(" ")
+}
+
+/// A text as the value of an attribute.
+fn escaped(text: &str) -> String {
+    let text = text.replace('&', "&amp;").replace('"', "&quot;");
+    text.replace('<', "&lt;").replace('>', "&gt;")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_copied_leads_to_the_run_and_stays_text() {
+        let address = Address::read("double-transfer?set=/reads/policy:leader&set=/title:a%20b&at=broken&theme=light&made=1.0000000a").unwrap();
+        let shared = shared(
+            &address,
+            "https://example.org/sim/index.html",
+            "“A” <b> & \"c\"",
+            Below {
+                knobs: 2,
+                has_goal: false,
+            },
+        );
+        let parts = "set=/reads/policy:leader&set=/title:a%20b&at=broken";
+        assert_eq!(
+            shared.link,
+            format!(
+                "https://example.org/sim/index.html#double-transfer?{parts}&theme=light&made=1.0000000a"
+            )
+        );
+        let title = "“A” &lt;b&gt; &amp; &quot;c&quot;";
+        let parts = parts.replace('&', "&amp;");
+        assert_eq!(
+            shared.frame,
+            format!(
+                "<div style=\"{AROUND}\"><iframe src=\"https://example.org/sim/index.html#double-transfer?{parts}&amp;view=figure&amp;theme=light&amp;made=1.0000000a\" title=\"{title}\" loading=\"lazy\" height=\"480\" style=\"width: 100%; height: max(480px, 1120px - 92cqw); border: 0\"></iframe></div>"
+            )
+        );
+        assert_eq!(
+            shared.element,
+            format!(
+                "<script src=\"https://example.org/sim/replica-scope.js\"></script>\n<replica-scope story=\"double-transfer\" set=\"/reads/policy:leader /title:a%20b\" at=\"broken\" theme=\"light\" title=\"{title}\"></replica-scope>"
+            )
+        );
+    }
+    #[test]
+    fn a_frame_and_an_element_show_both_runs() {
+        let address = Address::read("a?beside=/reads/policy:any&beside=/seed:7").unwrap();
+        let shared = shared(&address, "https://example.org/", "A", Below::default());
+        assert!(shared.frame.contains(
+            "#a?beside=/reads/policy:any&amp;beside=/seed:7&amp;view=figure\" title=\"A\" loading=\"lazy\" height=\"670\""
+        ));
+        assert!(
+            shared
+                .element
+                .contains(" beside=\"/reads/policy:any /seed:7\" ")
+        );
+    }
+}

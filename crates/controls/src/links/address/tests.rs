@@ -1,0 +1,357 @@
+use std::sync::Arc;
+
+use replication::fixes;
+use replication::run;
+use replication::scenario::Scenario;
+use replication::trace::{Record, fingerprint};
+use scene::Branches;
+use serde_json::json;
+use trials::{Random, try_all};
+
+use super::*;
+use crate::edits::{self, Edit};
+use crate::knobs;
+use crate::store::{Beside, Intent, PageState, Rival};
+use crate::tests::shipped;
+
+#[test]
+fn every_part_is_read_and_written() {
+    let written = "double-transfer?set=/reads/policy:leader&set=/shown_as/a%3Ab:money&seed=7&beside=/protocol/nodes:5&at=1252.5&view=figure&knobs=/reads/policy&play=seen&theme=light&made=1.00c0ffee";
+    let address = Address::read(written).unwrap();
+    assert_eq!(
+        address.changes[1],
+        ("/shown_as/a:b".to_owned(), json!("money"))
+    );
+    assert_eq!(address.at, Some(Position::Time(SimTime(1_252_500))));
+    assert_eq!((address.view, address.play), (ViewMode::Figure, Play::Seen));
+    assert_eq!(address.to_string(), written);
+}
+
+/// Links that people have. They have to go on working.
+#[test]
+fn old_links_open() {
+    for (link, story) in [
+        ("", StorySource::default()),
+        (
+            "double-transfer",
+            StorySource::Named("double-transfer".to_owned()),
+        ),
+        (
+            "?src=week%203/my-story.json",
+            StorySource::File("week 3/my-story.json".to_owned()),
+        ),
+        (
+            "?story=q1YqSy0qzszPU7Iy1FEqySzJSVWyUvKtVMgvz1MoLskvqlSqBQA",
+            StorySource::Text("{\"version\":1,\"title\":\"My own story\"}".to_owned()),
+        ),
+    ] {
+        assert_eq!(
+            Address::read(link).map(|read| read.story),
+            Ok(story),
+            "{link}"
+        );
+    }
+}
+
+#[test]
+fn a_damaged_link_names_the_part_its_value_and_what_is_allowed() {
+    for (link, why) in [
+        (
+            "a?seed=x",
+            "seed=x: a whole number from 0 to 9007199254740991 is allowed",
+        ),
+        (
+            "a?at=soon",
+            "at=soon: a time in milliseconds is allowed, or the word broken",
+        ),
+        ("a?view=small", "view=small: allowed are page, figure"),
+        ("a?theme=blue", "theme=blue: allowed are light, dark, auto"),
+        (
+            "a?set=5",
+            "set=5: a place, a colon and a value are allowed, as /reads/policy:leader",
+        ),
+        (
+            "a?story=5",
+            "story=5: a part of the link is missing or was changed on its way",
+        ),
+        (
+            "a?src=//example.org/a.json",
+            "src=//example.org/a.json: a file in the folder of this site is allowed, as my-story.json",
+        ),
+        (
+            "a?src=https:a.json",
+            "src=https:a.json: a file in the folder of this site is allowed, as my-story.json",
+        ),
+        (
+            "a?src=%2e%2e/a.json",
+            "src=%2e%2e/a.json: a file in the folder of this site is allowed, as my-story.json",
+        ),
+        (
+            "a?set=/title:%zz",
+            "set=/title:%zz: a percent sign must come before two digits, as in %20",
+        ),
+        (
+            "a?t=5",
+            "t=5: a link has only these parts: src, story, set, seed, beside, at, view, knobs, play, theme, made, often",
+        ),
+    ] {
+        assert_eq!(Address::read(link), Err(why.to_owned()), "{link}");
+    }
+}
+
+/// A store after a visitor has done a few things at random: turned knobs, crashed replicas, chosen another seed.
+fn visited(random: &mut Random) -> PageState {
+    let stories = shipped::all();
+    let (_, scenario) = &stories[random.below(stories.len() as u32) as usize];
+    let written = scenario.to_text();
+    let mut store = PageState::open(scenario.clone(), scenario.seed, written.as_str().into());
+    for _ in 0..random.below(6) {
+        let length_us = store.scenario.limits.time.0 as u32;
+        let now = SimTime(u64::from(random.below(length_us)) * u64::from(random.below(2)));
+        let names = &store.scenario.names.nodes;
+        let node = &names[random.below(names.len() as u32) as usize];
+        let edited = match random.below(5) {
+            0 => edits::reseed(&store, now, &random.below(1000).to_string()),
+            1 => edits::act(&store, now, &[json!({ "crash": node })]),
+            2 => edits::act(&store, now, &[json!({ "pause": node })]),
+            3 => edits::act(
+                &store,
+                now,
+                &[json!({ "clock": node, "ahead_ms": random.below(500) })],
+            ),
+            _ => edits::change(
+                &store,
+                now,
+                &knobs::KnobChange::set("/network/replication_lag_ms", random.below(900)),
+            ),
+        };
+        // What the scenario refuses is not done on the page, either.
+        if let Ok(Edit { action, .. }) = edited {
+            store = store.after(action);
+        }
+    }
+    store
+}
+
+fn run_to(scenario: &Arc<Scenario>, seed: u64, at: SimTime) -> Vec<Record> {
+    let mut run = run::open(scenario.clone(), seed);
+    run.seek(at);
+    run.records()[..run.happened()].to_vec()
+}
+
+#[test]
+fn a_link_opens_the_same_run_at_the_same_moment() {
+    let mut longest = 0;
+    try_all(500, |_, random| {
+        let store = visited(random);
+        let at = SimTime(u64::from(random.below(store.scenario.limits.time.0 as u32)));
+        let records = run_to(&store.scenario, store.seed, at);
+        let base = random
+            .percent(80)
+            .then(|| StorySource::Named("some-story".to_owned()));
+        let link = of_run(&store, base, at, &records).to_string();
+        longest = longest.max(link.len());
+
+        let read = Address::read(&link).unwrap();
+        let text = match &read.story {
+            StorySource::Text(text) => text,
+            _ => &*store.written,
+        };
+        let opened = open(&read, text).unwrap();
+        // By its document the page finds the run among those that it keeps.
+        let document = seeded(&store.scenario, store.seed);
+        assert!(opened.scenario.document == document, "{link}");
+        let Some(Position::Time(moment)) = read.at.or(Some(Position::Time(SimTime::ZERO))) else {
+            panic!("{link}");
+        };
+        let again = run_to(&opened.scenario, opened.scenario.seed, moment);
+        assert_eq!(fingerprint(&again), fingerprint(&records), "{link}");
+        assert_eq!(read.made.and_then(|made| made.differs(&again)), None);
+    });
+    assert!(longest < 2_000, "{longest}");
+    assert!(longest > 400, "no link had a whole scenario: {longest}");
+}
+
+/// Somebody's program, or a mailer, may change anything in a link. `LINKS=1000000` tries more of them.
+#[test]
+fn no_change_of_a_link_makes_it_panic() {
+    let cases = std::env::var("LINKS")
+        .ok()
+        .and_then(|cases| cases.parse().ok());
+    let links: Vec<String> = (0..50)
+        .map(|seed| {
+            let store = visited(&mut Random::of(seed));
+            let base = (seed % 2 == 0).then(|| StorySource::Named("some-story".to_owned()));
+            of_run(&store, base, SimTime(seed * 1001), &[]).to_string()
+        })
+        .collect();
+    let text = shipped::one("double-transfer").to_text();
+    let (mut opened, mut refused) = (0, 0);
+    try_all(cases.unwrap_or(20_000), |_, random| {
+        let mut link = links[random.below(links.len() as u32) as usize]
+            .clone()
+            .into_bytes();
+        for _ in 0..random.between(1, 4) {
+            let place = random.below(link.len() as u32) as usize;
+            match random.below(4) {
+                0 => link[place] = random.below(128) as u8,
+                1 => drop(link.remove(place)),
+                2 => link.insert(place, b"(!'%&:=,)?"[random.below(10) as usize]),
+                _ => {
+                    let piece = link[place..].to_vec();
+                    link.extend(piece);
+                }
+            }
+            if link.is_empty() {
+                link.push(b'?');
+            }
+        }
+        let link = String::from_utf8_lossy(&link);
+        let read = Address::read(&link).and_then(|read| match &read.story {
+            StorySource::Text(text) => open(&read, text),
+            _ => open(&read, &text),
+        });
+        match read {
+            Ok(_) => opened += 1,
+            Err(why) => {
+                assert!(!why.is_empty());
+                refused += 1;
+            }
+        }
+    });
+    assert!(opened > 100 && refused > 100, "{opened}, {refused}");
+}
+
+/// All addresses and elements in `docs/embedding.md`, which teachers copy.
+#[test]
+fn the_examples_for_teachers_open() {
+    let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+    let read = |path: &str| std::fs::read_to_string(format!("{root}/{path}")).expect(path);
+    let page = read("docs/embedding.md");
+    let ends = ['"', '`', ' ', '\n'];
+    let after_marks = page.split('#').skip(1);
+    let links = after_marks.filter_map(|rest| rest.split(ends).next());
+    let mut examples: Vec<String> = links
+        .filter(|link| link.contains('?'))
+        .map(str::to_owned)
+        .collect();
+    for element in page.split("<replica-scope ").skip(1) {
+        let attributes = element.split('>').next().unwrap_or_default();
+        let words: Vec<&str> = attributes.split('"').collect();
+        let mut story = "";
+        let mut parts = Vec::new();
+        for pair in words.chunks_exact(2) {
+            match pair[0].trim().trim_end_matches('=') {
+                "story" => story = pair[1],
+                "title" | "site" => {}
+                name => parts.extend(pair[1].split(' ').map(|value| format!("{name}={value}"))),
+            }
+        }
+        examples.push(format!("{story}?{}", parts.join("&")));
+    }
+    assert!(examples.len() > 5, "{examples:?}");
+    for example in examples {
+        let address = Address::read(&example).unwrap_or_else(|why| panic!("{example}: {why}"));
+        let StorySource::Named(name) = &address.story else {
+            continue;
+        };
+        let text = match name.as_str() {
+            "playground" => crate::playground::OPENING.to_owned(),
+            name => read(&format!("scenarios/{name}.json")),
+        };
+        let opened = open(&address, &text);
+        assert!(opened.is_ok(), "{example}: {:?}", opened.err());
+    }
+}
+
+/// A visitor changes a setting where a promise is broken, and wants to show others what that setting does.
+#[test]
+fn from_its_start_a_run_has_the_settings_that_it_ends_with() {
+    let scenario = shipped::one("double-transfer");
+    let text = scenario.to_text();
+    let set = json!({ "set": { "/reads/policy": "leader" } });
+    let untold = edits::untold(&scenario).unwrap();
+    let forked = untold.with_intervention(SimTime(1_240_175), set).unwrap();
+    let store = PageState::open(Arc::new(forked), scenario.seed, text.as_str().into());
+    let base = || Some(StorySource::Named("double-transfer".to_owned()));
+    let here = of_run(&store, base(), SimTime(2_000_000), &[]).to_string();
+    assert!(here.contains("at_us:1240175"), "{here}");
+    let whole = of_whole_run(&store, base()).to_string();
+    assert_eq!(whole, "double-transfer?set=/reads/policy:leader");
+    // Beside the story, too. Otherwise the change would come too late to make a difference.
+    let story = Rival {
+        name: String::new(),
+        seed: scenario.seed,
+        scenario: scenario.clone(),
+        branch: None,
+    };
+    let pair = store.after(Intent::Compare(Some(Beside::Run(story))));
+    assert_eq!(
+        of_whole_run(&pair, base()).to_string(),
+        "double-transfer?set=/reads/policy:leader&beside=/reads/policy:any"
+    );
+}
+
+/// Somebody changes a setting and compares that with the run before: the link says only the setting.
+#[test]
+fn two_runs_have_a_short_address_whichever_of_them_is_the_story() {
+    for (name, scenario) in shipped::all() {
+        let groups = fixes::variants(&scenario);
+        let Some(fix) = groups.iter().flat_map(|group| &group.fixes).next() else {
+            continue;
+        };
+        let before = PageState::open(scenario.clone(), scenario.seed, scenario.to_text().into());
+        let edit = edits::run_with(&before, SimTime::ZERO, fix).unwrap();
+        let parent = Rival {
+            name: String::new(),
+            scenario: scenario.clone(),
+            seed: scenario.seed,
+            branch: Some(0),
+        };
+        let compares = Intent::Compare(Some(Beside::Run(parent)));
+        let changed = before.after(edit.action).after(compares);
+        let address = of_whole_run(&changed, Some(StorySource::Named(name))).to_string();
+        assert!(address.len() < 600, "{address}");
+        let read = Address::read(&address).unwrap();
+        let opened = open(&read, &scenario.to_text()).unwrap();
+        let Some(Beside::Run(rival)) = opened.beside else {
+            panic!("{address} shows one run");
+        };
+        let settings = |scenario: &Scenario| edits::untold(scenario).unwrap().document;
+        let mut expected = settings(&scenario);
+        expected["title"] = rival.scenario.document["title"].clone();
+        assert_eq!(settings(&rival.scenario), expected, "{address}");
+    }
+}
+
+/// What the names of two runs say has to be true wherever their address is opened.
+#[test]
+fn only_the_story_as_it_was_is_called_so() {
+    let text = shipped::one("double-transfer").to_text();
+    let names = |link: &str| {
+        let opened = open(&Address::read(link).unwrap(), &text).unwrap();
+        let beside = match opened.beside {
+            Some(Beside::Run(rival)) => (rival.name, !rival.scenario.narration.is_empty()),
+            _ => Default::default(),
+        };
+        (opened.name, beside)
+    };
+    let pair = |one: &str, other: &str, is_told| (one.to_owned(), (other.to_owned(), is_told));
+    let (story, leader) = (Branches::STORY, "reads go to the leader");
+    for (link, expected) in [
+        ("a", pair(story, "", false)),
+        ("a?knobs=/reads/policy", pair(story, "", false)),
+        ("a?seed=7", pair("seed 7", "", false)),
+        ("a?set=/reads/policy:leader&seed=7", pair(leader, "", false)),
+        (
+            "a?beside=/reads/policy:leader",
+            pair(story, "Read from the leader", false),
+        ),
+        (
+            "a?set=/reads/policy:leader&beside=/reads/policy:any",
+            pair(leader, story, true),
+        ),
+    ] {
+        assert_eq!(names(link), expected, "{link}");
+    }
+}

@@ -1,0 +1,125 @@
+//! The lamps above the stage: three promises that are always there, and others once they break.
+
+use std::sync::Arc;
+
+use replication::promise::{Promise, State};
+use replication::run::Run;
+use replication::scenario::Scenario;
+
+use crate::playback::violations::{moment_of, most_telling, violations_until};
+
+/// The promises that always have a lamp.
+pub const ALWAYS: [Promise; 3] = [
+    Promise::ReadYourWrites,
+    Promise::MonotonicReads,
+    Promise::ConsistentPrefix,
+];
+/// How many of the last violations are asked whether they tell something of their own.
+const RECENT: usize = 64;
+
+/// A promise's lamp.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Lamp {
+    /// The promise.
+    pub promise: Promise,
+    /// Whether anything has tested it.
+    pub is_tested: bool,
+    /// How often it was broken.
+    pub count: u32,
+}
+
+/// What the playground's earlier rounds have broken under the same settings.
+#[derive(Clone, Default)]
+pub struct EarlierBreaks {
+    counts: [u32; Promise::ALL.len()],
+    tested: [bool; Promise::ALL.len()],
+    /// Whether a promise has had a lamp of its own.
+    shown: [bool; Promise::ALL.len()],
+    /// For each promise, the last round that broke it.
+    last: [Option<Earlier>; Promise::ALL.len()],
+}
+
+/// A round that is over.
+#[derive(Clone)]
+struct Earlier {
+    round: Arc<Scenario>,
+    seed: u64,
+    counts_before: [u32; Promise::ALL.len()],
+}
+
+impl EarlierBreaks {
+    /// The tally with this round, up to its cursor.
+    #[must_use]
+    pub fn with(&self, round: &Arc<Scenario>, run: &dyn Run) -> EarlierBreaks {
+        let mut tally = self.clone();
+        tally.shown = self.shown_in(run);
+        for promise in Promise::ALL {
+            let (place, lamp) = (promise as usize, self.lamp(run, promise));
+            (tally.counts[place], tally.tested[place]) = (lamp.count, lamp.is_tested);
+            if lamp.count > self.counts[place] {
+                tally.last[place] = Some(Earlier {
+                    round: Arc::clone(round),
+                    seed: run.seed(),
+                    counts_before: self.counts,
+                });
+            }
+        }
+        tally
+    }
+
+    /// The last round that broke a promise, its seed, and the tally as it was before that round.
+    pub fn back_to(&self, promise: Promise) -> Option<(Arc<Scenario>, u64, EarlierBreaks)> {
+        let earlier = self.last[promise as usize].clone()?;
+        let tally = EarlierBreaks {
+            counts: earlier.counts_before,
+            ..self.clone()
+        };
+        Some((earlier.round, earlier.seed, tally))
+    }
+
+    /// The lamps at the cursor, and how many more promises are broken.
+    ///
+    /// One old answer often breaks several promises, and the weakest of them says most. So the others get no lamp for it.
+    pub fn lamps(&self, run: &dyn Run) -> (Vec<Lamp>, usize) {
+        let shown = self.shown_in(run);
+        let others = Promise::ALL.into_iter().filter(|it| !ALWAYS.contains(it));
+        let others = others.map(|promise| self.lamp(run, promise));
+        let (own, more): (Vec<Lamp>, Vec<Lamp>) = others
+            .filter(|lamp| lamp.count > 0)
+            .partition(|lamp| shown[lamp.promise as usize]);
+        let always = ALWAYS.map(|promise| self.lamp(run, promise));
+        (always.into_iter().chain(own).collect(), more.len())
+    }
+
+    fn lamp(&self, run: &dyn Run, promise: Promise) -> Lamp {
+        let (place, verdict) = (promise as usize, run.verdict(promise));
+        Lamp {
+            promise,
+            is_tested: self.tested[place] || verdict.state != State::Unknown,
+            count: self.counts[place].saturating_add(verdict.violations),
+        }
+    }
+
+    /// Which promises have been the most telling one of some moment, or are what the story is about.
+    fn shown_in(&self, run: &dyn Run) -> [bool; Promise::ALL.len()] {
+        let mut shown = self.shown;
+        let so_far = violations_until(run, run.now());
+        let (first, last) = (0..so_far.min(RECENT), so_far.saturating_sub(RECENT)..so_far);
+        let telling = |number| most_telling(run, moment_of(run, number));
+        for number in first.chain(last).filter_map(telling) {
+            shown[run.violations()[number].promise as usize] = true;
+        }
+        for promise in &run.scenario().expect.broken {
+            shown[*promise as usize] = true;
+        }
+        shown
+    }
+}
+
+/// The violation that a click on a lamp goes to: the last one up to the cursor, or else the next one.
+pub fn violation_of(run: &dyn Run, promise: Promise) -> Option<usize> {
+    let is_it = |number: &usize| run.violations()[*number].promise == promise;
+    let so_far = violations_until(run, run.now());
+    let last = (0..so_far).rev().find(is_it);
+    last.or_else(|| (so_far..run.violations().len()).find(is_it))
+}

@@ -1,0 +1,153 @@
+//! Finds violations: by number, by moment, or by how much they tell.
+
+use replication::primitives::time::SimTime;
+use replication::promise::{Promise, Violation};
+use replication::run::Run;
+use replication::scenario::Scenario;
+
+/// The moment of a violation.
+pub fn moment_of(run: &dyn Run, number: usize) -> SimTime {
+    run.records()[run.violations()[number].at.index()].at
+}
+
+/// The number of violations up to a moment.
+pub fn violations_until(run: &dyn Run, at: SimTime) -> usize {
+    let at_of = |violation: &Violation| run.records()[violation.at.index()].at;
+    run.violations()
+        .partition_point(|violation| at_of(violation) <= at)
+}
+
+/// The most telling violation of one moment. One stale answer may break several promises. The first of them in the
+/// order of the screen is the weakest, so its violation says most. Promises that the story is about come first.
+pub fn most_telling(run: &dyn Run, at: SimTime) -> Option<usize> {
+    let before = at.0.checked_sub(1).map(SimTime);
+    let from = before.map_or(0, |before| violations_until(run, before));
+    (from..violations_until(run, at)).min_by_key(|number| {
+        let promise = run.violations()[*number].promise;
+        (!scene::is_about(run, promise), promise)
+    })
+}
+
+/// The violation to describe at the cursor: the highlighted one, or else the newest of a promise that the run is about.
+pub fn told(run: &dyn Run, lit: Option<usize>) -> Option<usize> {
+    let so_far = violations_until(run, run.now());
+    lit.filter(|number| *number < so_far).or_else(|| {
+        let is_told = |number: &usize| scene::is_about(run, run.violations()[*number].promise);
+        let newest = (0..so_far).rev().find(is_told)?;
+        most_telling(run, moment_of(run, newest))
+    })
+}
+
+/// The other promises that were broken at the same moment as a violation, up to the cursor. Each comes with its first
+/// violation at that moment.
+pub fn others_at(run: &dyn Run, told: usize) -> Vec<(usize, Promise)> {
+    let (at, so_far) = (moment_of(run, told), violations_until(run, run.now()));
+    let promise_of = |number: &usize| run.violations()[*number].promise;
+    let same = |promise| {
+        let mut there = (0..so_far).skip_while(|number| moment_of(run, *number) < at);
+        let first = there.find(|number| promise_of(number) == promise)?;
+        (moment_of(run, first) == at && promise != promise_of(&told)).then_some((first, promise))
+    };
+    Promise::ALL.into_iter().filter_map(same).collect()
+}
+
+/// The next moment after `now` at which a promise is broken, as far as the run is known.
+pub fn next_violation(run: &dyn Run, now: SimTime) -> Option<SimTime> {
+    let next = violations_until(run, now);
+    (next < run.violations().len()).then(|| moment_of(run, next))
+}
+
+/// The first violation of a promise, as far as the run is known.
+pub fn first_of(run: &dyn Run, promise: Promise) -> Option<usize> {
+    let mut violations = run.violations().iter();
+    violations.position(|violation| violation.promise == promise)
+}
+
+/// The promises that a story is told for, the most important first.
+pub fn own_promises(story: &Scenario) -> impl Iterator<Item = Promise> {
+    story.expect.broken.iter().chain(&story.about).copied()
+}
+
+/// The violation that a story is told for: the first one of its most important promise that breaks.
+pub fn own_violation(run: &dyn Run) -> Option<usize> {
+    own_promises(run.scenario()).find_map(|promise| first_of(run, promise))
+}
+
+/// The last moment before `now` at which a promise was broken.
+pub fn previous_violation(run: &dyn Run, now: SimTime) -> Option<SimTime> {
+    let before = now.0.checked_sub(1).map(SimTime)?;
+    let last = violations_until(run, before).checked_sub(1)?;
+    Some(moment_of(run, last))
+}
+
+#[cfg(test)]
+mod tests {
+    use replication::run;
+
+    use super::*;
+    use crate::tests::shipped;
+
+    /// The whole run of a story in which promises are broken at several moments.
+    fn whole_run() -> Box<dyn Run> {
+        let scenario = shipped::one("double-transfer");
+        let mut run = run::open(scenario.clone(), scenario.seed);
+        run.seek(SimTime(u64::MAX));
+        run
+    }
+
+    #[test]
+    fn from_one_broken_promise_to_the_next_and_back_are_the_same_moments() {
+        let run = whole_run();
+        let run = run.as_ref();
+        let next = |now: &SimTime| next_violation(run, *now);
+        let there: Vec<SimTime> = std::iter::successors(next(&SimTime::ZERO), next).collect();
+        let end = SimTime(u64::MAX);
+        let previous = |now: &SimTime| previous_violation(run, *now);
+        let mut back: Vec<SimTime> = std::iter::successors(previous(&end), previous).collect();
+        back.reverse();
+        assert_eq!(there, back);
+        assert!(!there.is_empty());
+    }
+
+    #[test]
+    fn a_promise_may_break_later_than_another() {
+        let scenario = shipped::one("baseball");
+        let mut run = run::open(scenario.clone(), scenario.seed);
+        run.seek(SimTime(u64::MAX));
+        let run = run.as_ref();
+        let first = first_of(run, Promise::BoundedStaleness).expect("this story breaks it");
+        assert_eq!(run.violations()[first].promise, Promise::BoundedStaleness);
+        assert!(next_violation(run, SimTime::ZERO) < Some(moment_of(run, first)));
+        assert_eq!(first_of(run, Promise::OneLeaderAtATime), None);
+    }
+
+    #[test]
+    fn every_story_leads_to_the_promise_that_it_names_first() {
+        let mut later_than_another = 0;
+        for (name, scenario) in shipped::all() {
+            let Some(named) = scenario.expect.broken.first().copied() else {
+                continue;
+            };
+            let mut run = run::open(scenario.clone(), scenario.seed);
+            run.seek(SimTime(u64::MAX));
+            let own = own_violation(run.as_ref()).expect("the story breaks it");
+            assert_eq!(run.violations()[own].promise, named, "{name}");
+            later_than_another +=
+                u32::from(moment_of(run.as_ref(), 0) < moment_of(run.as_ref(), own));
+        }
+        assert!(later_than_another > 0);
+    }
+
+    #[test]
+    fn of_those_at_one_moment_the_first_promise_of_the_screen_tells_most() {
+        let run = whole_run();
+        let run = run.as_ref();
+        for number in 0..run.violations().len() {
+            let at = moment_of(run, number);
+            let told = most_telling(run, at).expect("there is one at that moment");
+            assert_eq!(moment_of(run, told), at);
+            assert!(run.violations()[told].promise <= run.violations()[number].promise);
+        }
+        assert_eq!(most_telling(run, SimTime::ZERO), None);
+    }
+}

@@ -1,0 +1,229 @@
+//! An exercise in words: the goal of a scenario, and the result of an attempt.
+
+use replication::fixes::{Attempt, AttemptOutcome};
+use replication::promise::Promise;
+use replication::scenario::Goal;
+use scene::quantity::listed;
+
+use crate::knobs::{self, Board, Knob, KnobChange};
+
+/// What a stale read misses.
+const A_DONE_WRITE: &str = "a write that was already “done”";
+
+/// What the exercise asks the visitor to do.
+pub fn task(goal: &Goal, board: &Board) -> String {
+    let mut wanted = Vec::new();
+    let titles = goal
+        .keep
+        .iter()
+        .map(|promise| format!("“{}”", promise.title()));
+    let titles: Vec<String> = titles.collect();
+    match titles.as_slice() {
+        [] => {}
+        [one] => wanted.push(format!("the promise {one} is kept")),
+        _ => wanted.push(format!("the promises {} are kept", listed(&titles))),
+    }
+    match goal.stale_reads {
+        None => {}
+        // Not "returns an old value": a figure says that, too, if a read misses a write that is not “done” yet.
+        Some(0) => wanted.push(format!("no read misses {A_DONE_WRITE}")),
+        Some(most) => wanted.push(format!("at most {most} reads miss {A_DONE_WRITE}")),
+    }
+    let mut task = format!(
+        "Change the settings so that in {} runs {}. The runs differ only by chance.",
+        goal.seeds,
+        wanted.join(" and ")
+    );
+    if !goal.least.is_empty() {
+        let least = goal.least.iter().map(|pointer| name(board, pointer));
+        let least: Vec<String> = least.collect();
+        task += &format!(" Find the lowest values that work: {}.", listed(&least));
+    }
+    task
+}
+
+/// The result of an attempt; empty while it runs.
+pub fn said(attempt: &Attempt, board: &Board) -> String {
+    let seeds = attempt.sample().len();
+    if let Some(why) = attempt.refutation() {
+        return format!("Not yet: {seeds} runs can go well by luck, but {why}.");
+    }
+    match attempt.outcome() {
+        None => String::new(),
+        Some(AttemptOutcome::Reached) => {
+            format!(
+                "Solved: it works in all {seeds} runs.{}",
+                not_asked_for(attempt)
+            )
+        }
+        Some(AttemptOutcome::Broken { promise, runs, .. }) => format!(
+            "Not yet: “{}” is broken in {runs} of {seeds} runs.",
+            promise.title()
+        ),
+        Some(AttemptOutcome::Untested(promise)) if !is_asked_for(attempt, promise) => {
+            "Not yet: no write or no read succeeded, so the runs show nothing.".to_owned()
+        }
+        Some(AttemptOutcome::Untested(promise)) => format!(
+            "Not yet: people got too few answers, so nothing shows that “{}” is kept.",
+            promise.title()
+        ),
+        Some(AttemptOutcome::Stale { reads, .. }) => {
+            let reads = match reads {
+                1 => "one read".to_owned(),
+                _ => format!("{reads} reads"),
+            };
+            format!("Not yet: in {seeds} runs, {reads} missed {A_DONE_WRITE}.")
+        }
+        Some(AttemptOutcome::CouldBeLower(pointer)) => format!(
+            "It works in all {seeds} runs. But one setting is higher than it has to be: {}.",
+            name(board, &pointer)
+        ),
+    }
+}
+
+fn is_asked_for(attempt: &Attempt, promise: Promise) -> bool {
+    let goal = attempt.scenario().goal.as_ref();
+    goal.is_some_and(|goal| goal.keep.contains(&promise))
+}
+
+/// Names the promises that some runs break although the goal is reached. Without this sentence, their red marks would
+/// be puzzling.
+fn not_asked_for(attempt: &Attempt) -> String {
+    let sample = attempt.sample();
+    let broken = Promise::ALL
+        .iter()
+        .filter(|promise| sample.broken(**promise) > 0);
+    let titles: Vec<String> = broken
+        .map(|promise| format!("“{}”", promise.title()))
+        .collect();
+    match titles.is_empty() {
+        true => String::new(),
+        false => format!(
+            " Some runs still break {}, but this exercise does not ask for that.",
+            listed(&titles)
+        ),
+    }
+}
+
+/// The page's name for the setting at a JSON pointer; the pointer itself if there is no slider for it.
+fn name(board: &Board, pointer: &str) -> String {
+    let mut open = knobs::others(board);
+    while let Some(knob) = open.pop() {
+        match knob {
+            Knob::Slider(slider) => {
+                let change = slider.places.first().map(|place| &place.change);
+                if let Some(KnobChange::Set(set) | KnobChange::Renew(set)) = change
+                    && set.iter().any(|(place, _)| place == pointer)
+                {
+                    return slider.name;
+                }
+            }
+            Knob::Choice(choice) => open.extend(choice.more),
+            Knob::Group(_, knobs) | Knob::Fold { knobs, .. } | Knob::Folds(knobs) => {
+                open.extend(knobs);
+            }
+            _ => {}
+        }
+    }
+    pointer.to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replication::run;
+    use replication::scenario::Scenario;
+    use serde_json::{Value as Json, json};
+
+    use super::*;
+    use crate::tests::shipped;
+
+    /// The task on the page, and the result at the end.
+    fn words(w: u32, goal: Json) -> (String, String) {
+        let changes = [("/goal", goal), ("/protocol/w", json!(w))];
+        let scenario = shipped::one("quorum-no-overlap").with_all(changes);
+        let scenario: Arc<Scenario> = Arc::new(scenario.unwrap());
+        let run = run::open(Arc::clone(&scenario), 0);
+        let board = Board::of(&scenario, run.as_ref());
+        let mut attempt = Attempt::new(&scenario, None);
+        while let Some(task) = attempt.next_task() {
+            assert_eq!(said(&attempt, &board), "");
+            attempt.take(task.run());
+        }
+        (
+            task(scenario.goal.as_ref().unwrap(), &board),
+            said(&attempt, &board),
+        )
+    }
+
+    #[test]
+    fn the_task_names_settings_as_the_page_does() {
+        let goal = json!({ "keep": ["monotonic_reads"], "stale_reads": 0, "seeds": 3, "least": ["/protocol/w"], "answer": {} });
+        let (task, said) = words(1, goal);
+        assert_eq!(
+            task,
+            "Change the settings so that in 3 runs the promise “Monotonic reads” is kept and no read misses a write \
+             that was already “done”. \
+             The runs differ only by chance. Find the lowest values that work: Copies for a write (W)."
+        );
+        assert_eq!(said, "Not yet: “Monotonic reads” is broken in 3 of 3 runs.");
+    }
+
+    /// A solved exercise may still have red marks. They must not sound as if its goal were missed.
+    #[test]
+    fn no_headline_of_a_solved_exercise_contradicts_its_task() {
+        let exercises = shipped::all().into_iter().filter_map(|(name, scenario)| {
+            let goal = scenario.goal.clone()?;
+            Some((name, scenario, goal))
+        });
+        let mut seen = 0;
+        for (name, scenario, goal) in exercises {
+            let answer = goal.answer.iter();
+            let answer = answer.map(|(place, value)| (place.as_str(), value.clone()));
+            let solved: Arc<Scenario> = Arc::new(scenario.with_all(answer).unwrap());
+            for seed in 0..u64::from(goal.seeds) {
+                let mut run = run::open(Arc::clone(&solved), seed);
+                run.seek(solved.limits.time);
+                let task = task(&goal, &Board::of(&solved, run.as_ref()));
+                for violation in run.violations() {
+                    seen += 1;
+                    assert!(!goal.keep.contains(&violation.promise), "{name}");
+                    let is_old =
+                        [" old value", " older value"].map(|old| violation.title.contains(old));
+                    assert!(
+                        !is_old.contains(&true) || !task.contains(" old"),
+                        "{name}: {task} {}",
+                        violation.title
+                    );
+                }
+            }
+        }
+        assert!(seen > 0);
+    }
+
+    #[test]
+    fn quorums_that_were_lucky_are_told_why_they_are_not_enough() {
+        let text = include_bytes!("../../../replication/tests/exercises/lowest-r.json");
+        let scenario = Scenario::from_bytes(text).unwrap();
+        let scenario = Arc::new(scenario.with("/protocol/r", json!(3)).unwrap());
+        let board = Board::of(&scenario, run::open(Arc::clone(&scenario), 0).as_ref());
+        let mut attempt = Attempt::new(&scenario, None);
+        attempt.run_all();
+        assert_eq!(
+            said(&attempt, &board),
+            "Not yet: 50 runs can go well by luck, but a write to 2 and a read from 3 of 5 copies can miss each other."
+        );
+    }
+
+    #[test]
+    fn what_could_be_lower_is_named() {
+        let goal =
+            json!({ "stale_reads": 1000000, "seeds": 3, "least": ["/protocol/w"], "answer": {} });
+        let (_, said) = words(2, goal);
+        assert_eq!(
+            said,
+            "It works in all 3 runs. But one setting is higher than it has to be: Copies for a write (W)."
+        );
+    }
+}

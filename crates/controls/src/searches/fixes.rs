@@ -1,0 +1,274 @@
+//! Work that takes many runs and goes on step by step: a search for changes that keep a promise, or an attempt at an
+//! exercise. The core decides what to run next, and what the results mean.
+
+use std::mem;
+use std::sync::Arc;
+
+use replication::fixes::{Attempt, Finding, FixSearch, Given, SEEDS, Sample, Task, Trial};
+use replication::primitives::time::SimTime;
+use replication::run::{self, Run};
+use replication::scenario::Scenario;
+
+/// The number of steps in which this module makes a run.
+const STEPS: u64 = 512;
+
+/// Work that needs the results of runs.
+pub trait Work {
+    /// What to run next; `None` at the end.
+    fn next_task(&mut self) -> Option<Task>;
+    /// Takes the result of the last task.
+    fn take(&mut self, given: Given);
+}
+
+impl Work for FixSearch {
+    fn next_task(&mut self) -> Option<Task> {
+        FixSearch::next_task(self)
+    }
+
+    fn take(&mut self, given: Given) {
+        FixSearch::take(self, given);
+    }
+}
+
+impl Work for Attempt {
+    fn next_task(&mut self) -> Option<Task> {
+        Attempt::next_task(self)
+    }
+
+    fn take(&mut self, given: Given) {
+        Attempt::take(self, given);
+    }
+}
+
+/// One piece of work. A worker makes its runs, or [`Job::go_on`] makes them here, for a short time on each call.
+pub struct Job<W = FixSearch> {
+    scenario: Arc<Scenario>,
+    seed: u64,
+    work: W,
+    /// The runs that are being made; `None` once there is nothing left to run.
+    task: Option<Task>,
+    progress: WorkProgress,
+    /// Whether any task has a result yet.
+    has_begun: bool,
+    /// The current run, if it is made here.
+    run: Option<Box<dyn Run>>,
+    /// The results so far of the task, if it is made here.
+    sample: Sample,
+}
+
+/// The state of the work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WorkProgress {
+    /// It is in progress.
+    Going,
+    /// It is complete.
+    Done,
+    /// The visitor stopped it.
+    Stopped,
+    /// It failed.
+    Failed,
+}
+
+impl<W: Work> Job<W> {
+    /// Starts the work for a scenario and a seed.
+    pub fn new(scenario: &Arc<Scenario>, seed: u64, mut work: W) -> Self {
+        Job {
+            scenario: Arc::clone(scenario),
+            seed,
+            task: work.next_task(),
+            work,
+            progress: WorkProgress::Going,
+            has_begun: false,
+            run: None,
+            sample: Sample::default(),
+        }
+    }
+
+    /// Whether the work is about this scenario and this seed.
+    pub fn is_about(&self, scenario: &Arc<Scenario>, seed: u64) -> bool {
+        Arc::ptr_eq(&self.scenario, scenario) && self.seed == seed
+    }
+
+    /// The state of the work.
+    pub fn progress(&self) -> WorkProgress {
+        self.progress
+    }
+
+    /// Whether any task has a result yet.
+    pub fn has_begun(&self) -> bool {
+        self.has_begun
+    }
+
+    /// The work itself, with all results so far.
+    pub fn work(&self) -> &W {
+        &self.work
+    }
+
+    /// The next task; `None` if the work has ended.
+    pub fn task(&self) -> Option<&Task> {
+        let task = self.task.as_ref();
+        task.filter(|_| self.progress == WorkProgress::Going)
+    }
+
+    /// Ends the work, unless it has ended already. The results stay.
+    pub fn end(&mut self, progress: WorkProgress) {
+        if self.progress == WorkProgress::Going {
+            self.progress = progress;
+        }
+    }
+
+    /// Takes a worker's result for the task, as JSON. Returns `false` if it is something else.
+    pub fn hear(&mut self, given: &str) -> bool {
+        let given = match self.task().map(|task| task.seeds) {
+            None => return false,
+            Some(0) => serde_json::from_str(given).map(Given::Trial),
+            Some(_) => serde_json::from_str(given).map(Given::Sample),
+        };
+        given.map(|given| self.take(given)).is_ok()
+    }
+
+    /// Makes runs of the task for `for_ms`. Returns whether there is a new result. `now_ms` is the clock.
+    pub fn go_on(&mut self, for_ms: f64, now_ms: &dyn Fn() -> f64) -> bool {
+        let until_ms = now_ms() + for_ms;
+        let mut news = false;
+        while let Some(task) = self.task()
+            && now_ms() < until_ms
+        {
+            let (scenario, seeds) = (Arc::clone(&task.scenario), task.seeds);
+            let step_us = scenario.limits.time.0 / STEPS + 1;
+            let seed = task.seed + self.sample.len() as u64;
+            let run = self.run.take();
+            let mut run = run.unwrap_or_else(|| run::open(scenario, seed));
+            if run.ended().is_none() {
+                run.seek(run.now().after_us(step_us));
+                self.run = Some(run);
+                continue;
+            }
+            run.seek(SimTime(u64::MAX));
+            if seeds == 0 {
+                self.take(Given::Trial(Trial::of_run(run.as_ref())));
+                news = true;
+                continue;
+            }
+            self.sample.add(run.as_ref());
+            if self.sample.len() == seeds as usize {
+                let sample = mem::take(&mut self.sample);
+                self.take(Given::Sample(sample));
+                news = true;
+            }
+        }
+        news
+    }
+
+    fn take(&mut self, given: Given) {
+        self.has_begun = true;
+        self.work.take(given);
+        self.task = self.work.next_task();
+        if self.task.is_none() {
+            self.end(WorkProgress::Done);
+        }
+    }
+}
+
+impl Job {
+    /// How many steps are done, and how many there are. Each change has two: first this run, then runs under other
+    /// seeds and timings.
+    pub fn steps(&self) -> (usize, usize) {
+        let search = &self.work;
+        (search.tried_here() + search.settled(), 2 * search.of())
+    }
+
+    /// The progress in words.
+    pub fn status(&self) -> String {
+        let search = &self.work;
+        let (here, settled, of) = (search.tried_here(), search.settled(), search.of());
+        let before = search.before_seeds();
+        let so_far = match here == of {
+            false => format!("{here} of {of} tried in this run"),
+            true if settled < of => {
+                format!("Trying each change in many runs: {settled} of {of}")
+            }
+            true => "Trying two changes at once".to_owned(),
+        };
+        match self.progress {
+            _ if of == 0 => "Theory offers no other setting for this promise here.".to_owned(),
+            WorkProgress::Going => so_far,
+            WorkProgress::Stopped => format!("Cancelled: {so_far}."),
+            WorkProgress::Failed => format!("The search failed because of a bug: {so_far}."),
+            WorkProgress::Done if (before.tried as usize) < SEEDS => format!(
+                "This run is large, so only {} other runs were tried. That is too few to rule out luck.",
+                before.tried
+            ),
+            WorkProgress::Done => {
+                let tried = search.tried().into_iter();
+                let holding = tried.filter(|tried| tried.finding <= Finding::HoldsBut);
+                let (singles, pairs): (Vec<_>, Vec<_>) =
+                    holding.partition(|tried| tried.number < of);
+                let singles = match singles.len() {
+                    0 => "None".to_owned(),
+                    some => some.to_string(),
+                };
+                let pairs = match pairs.len() {
+                    0 => "",
+                    1 => ", and so did one pair of changes",
+                    _ => ", and so did two pairs of changes",
+                };
+                let share = before.share(before.broken);
+                format!(
+                    "Each change was tried in this run, in 1,000 others, and with other timings. {singles} of {of} kept the promise every time{pairs}. Without a change, it is broken in {share}."
+                )
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use replication::fixes;
+    use replication::promise::Promise;
+
+    use super::*;
+    use crate::tests::shipped;
+
+    fn job() -> Job {
+        let scenario = shipped::one("double-transfer");
+        let search = FixSearch::new(&scenario, scenario.seed, Promise::ReadYourWrites);
+        Job::new(&scenario, scenario.seed, search)
+    }
+
+    #[test]
+    fn who_makes_the_runs_does_not_matter() {
+        let (mut here, mut away) = (job(), job());
+        let now_ms = Cell::new(0.0);
+        let clock = || now_ms.replace(now_ms.get() + 1.0);
+        let mut pieces = 1;
+        while !here.go_on(10.0, &clock) {
+            pieces += 1;
+        }
+        assert!(pieces > 5, "{pieces}");
+        let task = away.task().expect("a search begins with a run");
+        let given = serde_json::to_string(&fixes::trial(&task.scenario, task.seed));
+        assert!(away.hear(&given.expect("plain data can be written")));
+        assert!(here.work().before().is_some());
+        assert_eq!(here.work().before(), away.work().before());
+    }
+
+    #[test]
+    fn what_is_no_answer_is_not_taken_for_one() {
+        let mut job = job();
+        assert!(!job.hear("{}"));
+        assert!(job.task().is_some());
+    }
+
+    #[test]
+    fn a_search_that_was_stopped_has_nothing_left_to_run() {
+        let mut job = job();
+        job.end(WorkProgress::Stopped);
+        job.end(WorkProgress::Failed);
+        assert_eq!(job.progress(), WorkProgress::Stopped);
+        assert!(job.status().starts_with("Cancelled: 0 of "));
+        assert!(job.task().is_none() && !job.go_on(10.0, &|| 0.0));
+    }
+}

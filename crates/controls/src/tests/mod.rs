@@ -1,0 +1,6 @@
+//! Tests over all shipped stories.
+
+pub(crate) mod each_promise;
+pub(crate) mod read_in_time;
+pub(crate) mod shipped;
+pub(crate) mod stories;

@@ -1,0 +1,92 @@
+//! Tests that the menu lists every shipped scenario, and that each of them opens.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use replication::primitives::time::SimTime;
+use replication::run;
+use serde_json::Value as Json;
+
+use crate::edits;
+use crate::knobs::{self, Board};
+use crate::playback::cached_run::CachedRun;
+use crate::store::PageState;
+use crate::tests::shipped;
+
+const CATALOGUE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../web/stories/index.json");
+
+/// The chapter and the title of each story in the menu, by the name of its file.
+fn listed() -> BTreeMap<String, (String, String)> {
+    let text = fs::read_to_string(CATALOGUE).expect("the menu can be read");
+    let chapters: Json = serde_json::from_str(&text).expect("the menu is JSON");
+    assert_eq!(chapters["version"], 1);
+    let written = |json: &Json| json.as_str().expect("a text").to_owned();
+    let mut listed = BTreeMap::new();
+    for chapter in chapters["chapters"].as_array().expect("a list") {
+        for story in chapter["stories"].as_array().expect("a list") {
+            let entry = (written(&chapter["chapter"]), written(&story["title"]));
+            let twice = listed.insert(written(&story["file"]), entry);
+            assert_eq!(twice, None, "{}", story["file"]);
+        }
+    }
+    listed
+}
+
+#[test]
+fn every_shipped_scenario_is_in_the_menu_under_its_chapter_and_title() {
+    let shipped = shipped::all().into_iter().map(|(file, scenario)| {
+        let written = |field: &str| scenario.document[field].as_str().map(str::to_owned);
+        let entry = (written("chapter"), written("title"));
+        (
+            file,
+            (entry.0.expect("a chapter"), entry.1.expect("a title")),
+        )
+    });
+    assert_eq!(listed(), shipped.collect());
+}
+
+#[test]
+fn every_story_of_the_menu_opens_and_can_be_played() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
+    let first = shipped::one("double-transfer");
+    let mut store = PageState::open(first.clone(), first.seed, "".into());
+    for (file, (_, title)) in listed() {
+        let text = fs::read_to_string(format!("{folder}/{file}.json")).expect("a file");
+        let edit = edits::load(&text).unwrap_or_else(|why| panic!("{file}: {why}"));
+        store = store.after(edit.action);
+        assert_eq!((&store.scenario.title, edit.at), (&title, SimTime::ZERO));
+        let mut reel = CachedRun::of(run::open(store.scenario.clone(), store.seed));
+        reel.look_ahead(f64::INFINITY, &|| 0.0);
+        let end = scene::length_us(reel.run.as_ref());
+        reel.seek(SimTime(end * 6 / 10));
+        assert!(
+            reel.run.now() > SimTime::ZERO && reel.run.happened() > 0,
+            "{file}"
+        );
+    }
+}
+
+/// After one of these words, a quoted name is a setting or one of its options.
+const ASKS: [&str; 5] = ["Under “", "choose “", "Choose “", "Set “", "Turn off “"];
+
+#[test]
+fn each_setting_that_a_story_names_stands_beside_it() {
+    let mut named = 0;
+    for (file, scenario) in shipped::all() {
+        let run = run::open(scenario.clone(), scenario.seed);
+        let knobs = format!("{:?}", knobs::told(&Board::of(&scenario, run.as_ref())));
+        for line in &scenario.narration {
+            let places = ASKS.iter().flat_map(|ask| line.say.match_indices(ask));
+            for (place, ask) in places {
+                let name = &line.say[place + ask.len()..];
+                let name = name.split('”').next().unwrap_or_default();
+                assert!(
+                    knobs.contains(name),
+                    "{file}: no setting is called “{name}”"
+                );
+                named += 1;
+            }
+        }
+    }
+    assert!(named > 5, "{named}");
+}

@@ -1,0 +1,180 @@
+//! What the simulation leaves out, for the page that says so.
+
+/// Something that is left out.
+pub struct Omission {
+    /// What it is called.
+    pub what: &'static str,
+    /// What there is not.
+    pub left_out: &'static str,
+    /// Why somebody may miss it.
+    pub matters: &'static str,
+    /// What the simulation does instead.
+    pub instead: &'static str,
+}
+
+/// All of it, by what it belongs to.
+pub const LIMITS: &[(&str, &[Omission])] = &[
+    (
+        "Data",
+        &[
+            Omission {
+                what: "Transactions",
+                left_out: "A write changes one key. There is no transaction over several keys, and there are no isolation levels, locks or constraints.",
+                matters: "Most databases replicate transactions. Weak isolation causes lost updates and write skew even on a single machine. And a transfer between two accounts must happen completely or not at all.",
+                instead: "Each write is one operation on one key. A leader computes “add” itself, so two additions at one leader can’t overwrite each other. Without a leader, the client adds to the value that it last saw.",
+            },
+            Omission {
+                what: "Snapshots across partitions",
+                left_out: "A read of several keys asks each partition separately. Nothing makes the answers belong to the same moment.",
+                matters: "Spanner, CockroachDB and others offer read-only transactions that see all partitions at one moment.",
+                instead: "Each partition answers with its data of one moment. These moments can differ, and this can break a consistent prefix.",
+            },
+            Omission {
+                what: "Real time in session guarantees",
+                left_out: "Session guarantees follow the store’s own order of writes: its log, versions or clocks. If a clock is wrong and an older write wins, “read your writes” and “monotonic reads” still count as kept, because the store has chosen between the two writes.",
+                matters: "A client that made or saw the newer write and then reads the older one still gets a wrong answer.",
+                instead: "The write that was dropped breaks “Conflicting writes survive”. If its writer had seen the older write before, “causal convergent” is broken too. And “linearizable” always uses real time.",
+            },
+            Omission {
+                what: "Conditional writes",
+                left_out: "The replicas have no compare-and-set and no unique indexes.",
+                matters: "A register can be linearizable without consensus, but a compare-and-set can’t. Cassandra, for example, runs Paxos for it, but not for plain writes.",
+                instead: "A step of a client can depend on what this client last saw. The client checks this itself, so others may write in between.",
+            },
+            Omission {
+                what: "Storage engines",
+                left_out: "There are no pages, indexes, buffer pools, checkpoints or compactions, and a disk never gets full.",
+                matters: "Compactions and checkpoints are common causes of lag. And databases can afford to wait for the disk because they persist many writes at once.",
+                instead: "Persisting takes a set time, however much is persisted at once. Applying takes a set time too. A replica has only a log, or a value for each key.",
+            },
+            Omission {
+                what: "Trimming the log, and snapshots",
+                left_out: "Nothing is compacted by key. A snapshot has no size, comes in one piece, and costs its sender nothing.",
+                matters: "A real snapshot can take minutes or days and slows its sender down. Meanwhile the log may be trimmed again, and then the snapshot is too old.",
+                instead: "You can set how many entries a log keeps. A replica that needs an older one gets a snapshot. This is one message. It takes longer than an entry, by a time that you can set.",
+            },
+            Omission {
+                what: "Deletions",
+                left_out: "Here, only a system without a leader can drop its tombstones. Elsewhere, the mark of a deleted value is kept for ever.",
+                matters: "A tombstone takes up space, so real systems drop it. With many leaders, too, a replica that was away for longer than the tombstone was kept can bring the value back.",
+                instead: "With many leaders, deleted keys stay deleted, unless an older disk or backup is put in.",
+            },
+        ],
+    ),
+    (
+        "Machines",
+        &[
+            Omission {
+                what: "A crash of the program alone",
+                left_out: "A crash always stops the whole machine. So it also loses what the operating system had in its cache.",
+                matters: "If only the program crashes, the system still writes its cache to the disk. So Cassandra and Kafka, which don’t flush each write, lose writes only if a machine stops.",
+                instead: "You can choose how often this cache is flushed to disk. If that happens at once, a crash loses no write that was reported as on disk.",
+            },
+            Omission {
+                what: "Disks that lie",
+                left_out: "After a flush, a disk has what it says it has. It never writes half of a write, and never returns wrong bytes.",
+                matters: "Every guarantee about acknowledged writes depends on this. If fsync lies, or a program ignores the errors of fsync, a power cut on several machines can lose what a majority had.",
+                instead: "A disk works, is lost completely with its machine, or is replaced by a backup.",
+            },
+            Omission {
+                what: "Nodes that lie",
+                left_out: "No node sends anything that the protocol would not send, and no message is changed on the way. This is not a model of Byzantine faults.",
+                matters: "Bugs, bad memory and attackers do such things. To survive f nodes that lie, a system usually needs 3f + 1 nodes, and other protocols.",
+                instead: "Nodes crash, pause, get slow, are cut off, lose their disks, or have wrong clocks.",
+            },
+            Omission {
+                what: "Clocks that drift",
+                left_out: "A clock is wrong by a fixed amount until somebody sets it. No clock runs faster than another, and nothing synchronises them.",
+                matters: "A lease lasts for a fixed time, and each node measures it with its own clock. If two clocks run at different speeds, its holder may think that it still has the lease when it has already ended for the others.",
+                instead: "You can set a clock at any moment. To test the margin that a new leader leaves for clocks, set one while a lease runs.",
+            },
+            Omission {
+                what: "Load",
+                left_out: "A node handles each message immediately, however many there are. It has no queue, no limit, and never runs out of memory.",
+                matters: "In production, load causes much of the lag: a follower that applies writes on one thread falls behind a leader that writes on many. And if one copy fails or many clients retry, the rest may get too much load, and fail too.",
+                instead: "You can limit how many writes a second each follower gets. Writes above this limit wait at the leader, and are lost if it crashes. Below the limit, lag does not depend on the number of writes.",
+            },
+            Omission {
+                what: "Applying the log before leading",
+                left_out: "A promoted follower needs no time to apply what is already on its disk.",
+                matters: "PostgreSQL and MySQL apply it first. If a follower is seconds behind in applying, the failover takes that much longer.",
+                instead: "You can set a longer timeout before the failover. For clients, the effect is the same.",
+            },
+            Omission {
+                what: "Failures that come together",
+                left_out: "Each link and each disk is slow or fast independently, and each message is lost independently. Nothing, such as a shared switch, a rack or a bad release, makes two of them fail together.",
+                matters: "Replicas protect you against independent failures. Failures of several machines at once are rarer than those of one, but much more common than if they were independent.",
+                instead: "A script, or you, can cut off a region or crash several nodes at the same moment.",
+            },
+        ],
+    ),
+    (
+        "Network",
+        &[
+            Omission {
+                what: "Connections",
+                left_out: "There is no TCP: no handshake, no window, no backpressure and no reset. Messages have no size, and links have no bandwidth. You can only limit the writes per second.",
+                matters: "A full window stops the sender. If a connection breaks, both ends may learn of it at once, or neither for many minutes. If a connection is refused, a real driver tries the next node at once, but the clients here wait. And a large backlog takes time to send.",
+                instead: "The log is sent over an ordered link: lost entries are sent again after a set time, and entries are never applied with a gap. All other messages between replicas can be lost, arrive twice or overtake each other. A client’s messages can be lost, but never arrive twice. A message is lost if its link is cut when it is sent. If it is already on the wire, it arrives, unless its receiver is down or somebody drops it. If a sender crashes, it loses what it has not sent yet.",
+            },
+            Omission {
+                what: "DNS, load balancers and connection pools",
+                left_out: "There is no DNS, no load balancer, no connection pool, and no virtual address that moves to a new leader.",
+                matters: "After a failover, old DNS entries and connection pools can keep clients on the old leader for longer than the failover took.",
+                instead: "Each client knows all replicas by name and remembers the last leader. If that does not answer, it asks the others.",
+            },
+        ],
+    ),
+    (
+        "People and their programs",
+        &[
+            Omission {
+                what: "Retries that nobody asked for",
+                left_out: "Nothing repeats a request without the client’s knowledge. There is one exception: if a replica can’t meet a session token in time, the read goes on to the leader.",
+                matters: "Drivers retry. A write that timed out may have happened. If it is sent again, it may happen twice, unless it has a key by which the server recognises it.",
+                instead: "A request without an answer stays “unknown”. A retry is a step of the client’s own list, and you can see it on the stage.",
+            },
+            Omission {
+                what: "Many requests at once",
+                left_out: "A client waits for each answer before it asks again. It sends nothing in parallel, and never sends a second read because the first one is slow. But without a leader, the coordinator can ask one more copy if a read is slow.",
+                matters: "Pipelined writes can arrive in another order than they were sent. A second read (hedging) makes the slowest answers faster, but adds load.",
+                instead: "One client is one session with one request at a time. For more requests at once, add clients.",
+            },
+        ],
+    ),
+    (
+        "Protocols",
+        &[
+            Omission {
+                what: "Membership",
+                left_out: "The nodes stay the same from start to end. None joins, leaves for good or is replaced, and no partition moves.",
+                matters: "It is easy to make mistakes when the members change: after one careless step there can be two majorities that do not overlap.",
+                instead: "If you change the number of copies, partitions or regions, a new run starts. A node that comes back without its disk is still the same node, with the same vote.",
+            },
+            Omission {
+                what: "Elections in detail",
+                left_out: "There is no pre-vote, and there are no priorities, witnesses or learners.",
+                matters: "Pre-votes avoid needless changes of the leader. Priorities say who should lead. Witnesses vote without data, and learners have data without a vote.",
+                instead: "A majority votes, and the node with the newest log among those that answered leads. Or a failover manager chooses one of the nodes that it can reach.",
+            },
+            Omission {
+                what: "Failover inside a region with many leaders",
+                left_out: "A region’s followers are never promoted. While its leader is down, the region takes no writes of its own, and its followers get no writes from other regions.",
+                matters: "Real regions have their own failover, which can lose or fork that region’s writes.",
+                instead: "Once a region’s leader does not answer a client, that client reads and writes in other regions. “How often?” counts a write as lost if only a region without its leader has it.",
+            },
+            Omission {
+                what: "The rest of leaderless systems",
+                left_out: "There are no virtual nodes and no Merkle trees.",
+                matters: "Virtual nodes spread the load evenly. Merkle trees make it cheap to compare two replicas.",
+                instead: "Each key has a number. Its copies are on the node with that number and on the next ones. Anti-entropy compares every key that two replicas share.",
+            },
+            Omission {
+                what: "CouchDB’s revision trees",
+                left_out: "They don’t exist here, so there is no preset for CouchDB.",
+                matters: "CouchDB keeps a tree of revisions. Every node picks the same winner from it, and keeps the losers.",
+                instead: "Siblings are the nearest: they keep both values.",
+            },
+        ],
+    ),
+];

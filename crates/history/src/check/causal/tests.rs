@@ -1,0 +1,125 @@
+use trials::{Random, try_all};
+
+use crate::check::causal;
+use crate::check::causal::Model;
+use crate::tests::definitions::{Agreement, Sort, is_causal, is_causal_memory, random_history};
+use crate::{Action, History, Operation, SessionId, Steps, ValueId, Verdict};
+
+fn judged(history: &History) -> Verdict {
+    causal::judge(history, Model::Convergence, &mut Steps::new(10_000_000))
+}
+
+fn judged_as_memory(history: &History) -> Verdict {
+    causal::judge(history, Model::Memory, &mut Steps::new(10_000_000))
+}
+
+#[test]
+fn it_agrees_with_its_definition() {
+    let mut agreement = Agreement::default();
+    try_all(100_000, |case, random| {
+        let history = random_history(random, Sort::of(case, (1, 6)));
+        agreement.check(&history, &is_causal, &judged);
+    });
+    assert!(
+        agreement.yes > 20_000 && agreement.no > 20_000,
+        "{agreement:?}"
+    );
+    assert_eq!(agreement.unknown, 0);
+}
+
+#[test]
+fn causal_memory_agrees_with_its_definition() {
+    let mut agreement = Agreement::default();
+    try_all(30_000, |case, random| {
+        let history = random_history(random, Sort::of(case, (1, 6)));
+        agreement.check(&history, &is_causal_memory, &judged_as_memory);
+    });
+    assert!(
+        agreement.yes > 5_000 && agreement.no > 5_000,
+        "{agreement:?}"
+    );
+    assert_eq!(agreement.unknown, 0);
+}
+
+/// A history of replicas that apply writes in a causal order. With `converges`, the later write wins, else the one that
+/// arrives last.
+fn replicated(random: &mut Random, sort: Sort, converges: bool) -> History {
+    let mut history = random_history(random, sort);
+    // By session: the writes that it has applied, in order.
+    let mut applied: Vec<Vec<usize>> = vec![Vec::new(); sort.sessions as usize];
+    let mut pasts: Vec<Vec<usize>> = Vec::new();
+    for place in 0..history.operations.len() {
+        let operations = &mut history.operations;
+        let session = random.below(sort.sessions);
+        let own = &mut applied[session as usize];
+        let writes = (0..place).filter(|write| operations[*write].wrote().is_some());
+        for write in writes.filter(|_| random.percent(12)) {
+            for write in pasts[write].iter().chain([&write]) {
+                if !own.contains(write) {
+                    own.push(*write);
+                }
+            }
+        }
+        pasts.push(own.clone());
+        let key = operations[place].key;
+        let of_key = own.iter().filter(|write| operations[**write].key == key);
+        let winner = if converges {
+            of_key.max()
+        } else {
+            of_key.clone().next_back()
+        };
+        let action = match random.percent(45) {
+            true => Action::Write(ValueId(place as u32 + 1)),
+            false => Action::Read(ValueId(winner.map_or(0, |write| *write as u32 + 1))),
+        };
+        own.extend(matches!(action, Action::Write(_)).then_some(place));
+        let begins = 2 * place as u32;
+        let (session, ends) = (SessionId(session), Some(begins + 1));
+        operations[place] = Operation {
+            line: begins + 1,
+            session,
+            key,
+            action,
+            begins,
+            ends,
+        };
+    }
+    history
+}
+
+#[test]
+fn neither_model_implies_the_other() {
+    let sort = Sort {
+        sessions: 2,
+        keys: 2,
+        ..Sort::of(0, (14, 16))
+    };
+    let (mut only_memory, mut only_convergent) = (0, 0);
+    try_all(30_000, |case, random| {
+        let converges = case % 4 > 0;
+        let history = replicated(random, sort, converges);
+        let (memory, convergent) = (judged_as_memory(&history), judged(&history));
+        assert_eq!(*if converges { &convergent } else { &memory }, Verdict::Yes);
+        only_memory += u32::from(convergent != Verdict::Yes);
+        only_convergent += u32::from(memory != Verdict::Yes);
+        if memory != Verdict::Yes || case % 250 == 1 {
+            Agreement::default().check(&history, &is_causal_memory, &judged_as_memory);
+        }
+    });
+    assert!(
+        only_memory > 20 && only_convergent > 5,
+        "{only_memory} {only_convergent}"
+    );
+}
+
+#[test]
+fn a_long_history_of_a_causal_memory_is_decided() {
+    let sort = Sort {
+        sessions: 5,
+        keys: 3,
+        ..Sort::of(0, (600, 600))
+    };
+    let history = replicated(&mut Random::of(1), sort, false);
+    assert_eq!(judged_as_memory(&history), Verdict::Yes);
+    assert!(matches!(judged(&history), Verdict::No(_)));
+}

@@ -1,0 +1,370 @@
+//! Linearizable: whether one order of all operations explains their results, and respects real time and each
+//! session's own order.
+//!
+//! Usually keys can be judged one by one, because linearizability is local. If all values written to a key
+//! differ and there are no swaps, [`zones`] decide in O(n log n). Otherwise [`frontier`] searches.
+//!
+//! A coarse clock makes this harder. Several sessions may return from one operation and begin the next at the
+//! same moment. Then no [`timeline`] has exactly the right order, and each key may be linearizable alone but
+//! not all together. In that case a stricter timeline can prove a `yes`, and a looser one a `no`. If neither
+//! does, the search for sequential consistency decides, restricted to real time.
+
+use crate::check::linearizable::states::Misfit;
+use crate::check::linearizable::timeline::{OPEN, Timeline, Turns};
+use crate::check::sequential;
+use crate::proof::evidence::{self, Closure};
+use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict, by_key};
+
+mod frontier;
+mod lately;
+mod states;
+#[cfg(test)]
+mod tests;
+mod timeline;
+mod zones;
+
+/// The result for the operations on a key, by one timeline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Judged {
+    /// Some order explains them.
+    Yes,
+    /// No order does, not even for the operations that begin before this place of the timeline.
+    No(u32),
+    /// The budget was too small.
+    Unknown,
+}
+
+/// The result for a history.
+pub(crate) struct Linearizable {
+    /// The verdict on all keys.
+    pub(crate) verdict: Verdict,
+    /// By key, whether its own operations are known to be linearizable.
+    pub(crate) explained: Vec<bool>,
+    /// If it is a `no`, its proof.
+    pub(crate) proof: Option<Proof>,
+}
+
+/// A few lines that prove a violation.
+#[derive(Clone)]
+pub(crate) struct Proof {
+    /// The lines.
+    pub(crate) lines: Vec<u32>,
+    /// What was true before them, if they do not go back to the start.
+    pub(crate) before: Option<Before>,
+    /// The key, if the lines prove it whatever that key held before them.
+    pub(crate) whatever: Option<KeyId>,
+    /// The swaps that found a value which no line of the proof may have written. It does not matter which one did.
+    pub(crate) found: Vec<Operation>,
+}
+
+impl Proof {
+    /// These lines, perhaps with what was true before them.
+    fn of(lines: Vec<u32>, before: Option<Before>) -> Self {
+        Proof {
+            lines,
+            before,
+            whatever: None,
+            found: Vec::new(),
+        }
+    }
+}
+
+/// What the operations before a proof had left, and the operation that then fits nowhere.
+#[derive(Clone)]
+pub(crate) struct Before {
+    /// The key.
+    pub(crate) key: KeyId,
+    /// The value that it held when the proof begins.
+    pub(crate) value: ValueId,
+    /// The line that left it there; `None` if it was there from the start.
+    pub(crate) left_by: Option<u32>,
+    /// The operation that fits nowhere.
+    pub(crate) misfit: Operation,
+    /// The values that the key can have held when that operation took effect.
+    pub(crate) possible: Vec<ValueId>,
+}
+
+/// Judges all keys. The first `no` gives the evidence.
+pub(crate) fn judge(history: &History, steps: &mut Steps) -> Linearizable {
+    let mut verdict = Verdict::Yes;
+    let mut explained = Vec::new();
+    let mut no = None;
+    for (operations, initial) in history.by_key().iter().zip(&history.initial) {
+        let found = find(operations, *initial, steps);
+        explained.push(matches!(found, Found::Yes));
+        match found {
+            Found::No(order) if !matches!(verdict, Verdict::No(_)) => {
+                let proof = proof(operations, &order, *initial);
+                verdict = Verdict::No(proof.lines.clone());
+                no = Some(proof);
+            }
+            Found::Unknown if verdict == Verdict::Yes => verdict = Verdict::Unknown,
+            _ => {}
+        }
+    }
+    if verdict == Verdict::Yes {
+        verdict = together(history, steps);
+    }
+    Linearizable {
+        verdict,
+        explained,
+        proof: no,
+    }
+}
+
+/// The result for the operations on a key.
+enum Found {
+    /// Some order explains them.
+    Yes,
+    /// No order does. These operations may be the reason, the likeliest first.
+    No(Vec<usize>),
+    /// The budget was too small.
+    Unknown,
+}
+
+/// How many sessions are tried as the only one whose order counts at a moment: see [`Turns::Only`].
+const TURNS_MAX: usize = 16;
+
+/// Judges the operations on a key.
+fn find(operations: &[Operation], initial: ValueId, steps: &mut Steps) -> Found {
+    let timeline = Timeline::of(operations, Turns::All);
+    let is_exact = timeline.turns <= 1;
+    let given = if is_exact {
+        steps.left()
+    } else {
+        steps.left() / 4
+    };
+    match within(given, steps, |steps| {
+        judge_key(operations, &timeline, initial, steps)
+    }) {
+        Judged::Yes => return Found::Yes,
+        Judged::No(place) if is_exact => return Found::No(suspects(&timeline, place)),
+        Judged::Unknown if is_exact => return Found::Unknown,
+        _ => {}
+    }
+    for turn in 0..timeline.turns.min(TURNS_MAX) {
+        let timeline = Timeline::of(operations, Turns::Only(turn));
+        let given = steps.left() / 8;
+        if let Judged::No(place) = within(given, steps, |steps| {
+            judge_key(operations, &timeline, initial, steps)
+        }) {
+            return Found::No(suspects(&timeline, place));
+        }
+    }
+    // The search looks up a key's initial value by the number of the key.
+    let key = operations.first().map_or(0, |one| one.key.0 as usize);
+    match sequential::is_possible_in_time(operations, &vec![initial; key + 1], steps) {
+        Some(true) => Found::Yes,
+        Some(false) => Found::No((0..operations.len()).rev().collect()),
+        None => Found::Unknown,
+    }
+}
+
+/// Judges all keys together. Each is linearizable alone.
+fn together(history: &History, steps: &mut Steps) -> Verdict {
+    let operations = &history.operations;
+    let timeline = Timeline::of(operations, Turns::All);
+    if timeline.turns <= 1 || history.keys.len() <= 1 {
+        return Verdict::Yes;
+    }
+    // By one timeline without equal times for all keys, they can be judged one by one.
+    let mut in_turn = operations.clone();
+    for (operation, (begins, ends)) in in_turn.iter_mut().zip(&timeline.spans) {
+        operation.begins = *begins;
+        operation.ends = operation.ends.map(|_| *ends);
+    }
+    let keys = by_key(&in_turn, history.keys.len());
+    let is_kept = keys.iter().zip(&history.initial).all(|(of_key, initial)| {
+        let timeline = Timeline::of(of_key, Turns::All);
+        let given = steps.left() / 4;
+        within(given, steps, |steps| {
+            judge_key(of_key, &timeline, *initial, steps)
+        }) == Judged::Yes
+    });
+    if is_kept {
+        return Verdict::Yes;
+    }
+    match sequential::is_possible_in_time(operations, &history.initial, steps) {
+        Some(true) => Verdict::Yes,
+        None => Verdict::Unknown,
+        Some(false) => {
+            let mut steps = Steps::new(evidence::STEPS);
+            Verdict::No(evidence::of_sessions(operations, operations, &mut |some| {
+                sequential::is_possible_in_time(some, &history.initial, &mut steps)
+                    .map(|is_possible| !is_possible)
+            }))
+        }
+    }
+}
+
+/// Does some work with a part of the budget.
+fn within<T>(given: u64, steps: &mut Steps, work: impl FnOnce(&mut Steps) -> T) -> T {
+    let mut own = Steps::new(given);
+    let done = work(&mut own);
+    steps.take(given - own.left());
+    done
+}
+
+/// Judges the operations on a key by a timeline.
+fn judge_key(
+    operations: &[Operation],
+    timeline: &Timeline,
+    initial: ValueId,
+    steps: &mut Steps,
+) -> Judged {
+    if let Some(place) = from_nowhere(operations, timeline, initial) {
+        return Judged::No(place);
+    }
+    if is_simple(operations, initial) {
+        return zones::judge(operations, timeline, initial);
+    }
+    frontier::judge(operations, timeline, initial, steps)
+}
+
+/// No order explains the operations that began up to this place. Returns those that may be the reason,
+/// the likeliest first.
+fn suspects(timeline: &Timeline, place: u32) -> Vec<usize> {
+    // An operation that began later can't be the reason. The one that ended last is the likeliest.
+    let mut order: Vec<usize> = (0..timeline.spans.len())
+        .filter(|operation| timeline.spans[*operation].0 <= place)
+        .collect();
+    order.sort_unstable_by_key(|operation| {
+        let (begins, ends) = timeline.spans[*operation];
+        std::cmp::Reverse(if ends == OPEN { begins } else { ends })
+    });
+    order
+}
+
+/// How many operations a proof should have at most.
+pub(crate) const PROOF_MAX: usize = 10;
+
+/// A few lines that prove the violation, either alone or with what was true before them.
+fn proof(operations: &[Operation], order: &[usize], initial: ValueId) -> Proof {
+    let from_the_start = || Proof::of(proof_from_the_start(operations, order, initial), None);
+    if is_simple(operations, initial) {
+        return from_the_start();
+    }
+    let timelines = (0..TURNS_MAX).map(|turn| Timeline::of(operations, Turns::Only(turn)));
+    let timelines = (0..)
+        .zip(timelines)
+        .take_while(|(turn, timeline)| *turn < timeline.turns.max(1));
+    let found = timelines.into_iter().find_map(|(_, timeline)| {
+        let misfit = states::misfit(operations, &timeline, initial)?;
+        Some((timeline, misfit))
+    });
+    // A proof that needs no explanation of what was before is better. But with a lock it would go back to the start.
+    let closure = Closure::of_register(operations);
+    let is_near = found
+        .as_ref()
+        .is_none_or(|(_, misfit)| closure.is_few(operations, misfit.operation, PROOF_MAX));
+    let whole = is_near.then(from_the_start);
+    let is_short = |proof: &Proof| proof.lines.len() <= PROOF_MAX;
+    if let Some(whole) = whole.as_ref().filter(|whole| is_short(whole)) {
+        return whole.clone();
+    }
+    let since =
+        found.and_then(|(timeline, misfit)| proof_since(operations, &timeline, &misfit, initial));
+    if let Some((lines, before)) = since {
+        return Proof::of(lines, Some(before));
+    }
+    let lately = lately::proof(operations, order, initial);
+    if let Some(lately) = lately.as_ref().filter(|lately| is_short(lately)) {
+        return lately.clone();
+    }
+    let whole = whole.unwrap_or_else(from_the_start);
+    let is_shorter = |lately: &Proof| lately.lines.len() < whole.lines.len();
+    lately.filter(is_shorter).unwrap_or(whole)
+}
+
+/// A proof that begins at a moment, if one is short enough.
+fn proof_since(
+    operations: &[Operation],
+    timeline: &Timeline,
+    misfit: &Misfit,
+    initial: ValueId,
+) -> Option<(Vec<u32>, Before)> {
+    let mut best: Option<(Vec<u32>, Before)> = None;
+    for since in misfit.beginnings(operations, timeline) {
+        // If the value is the initial one of the file, the lines need no other first line.
+        let is_first = since.value == initial;
+        let mut steps = Steps::new(evidence::STEPS_EACH);
+        if best.is_some() && !is_first
+            || !matches!(
+                find(&since.operations, since.value, &mut steps),
+                Found::No(_)
+            )
+        {
+            continue;
+        }
+        let mut order: Vec<usize> = (0..since.operations.len()).collect();
+        order.sort_unstable_by_key(|place| {
+            let operation = &since.operations[*place];
+            std::cmp::Reverse(operation.ends.unwrap_or(operation.begins))
+        });
+        let lines = proof_from_the_start(&since.operations, &order, since.value);
+        if lines.len() > PROOF_MAX {
+            // Proofs that begin earlier are only longer.
+            break;
+        }
+        let before = Before {
+            key: operations[misfit.operation].key,
+            value: since.value,
+            left_by: since.left_by.map(|place| operations[place].line),
+            misfit: operations[misfit.operation],
+            possible: misfit.possible.clone(),
+        };
+        best = Some((lines, before));
+        if is_first {
+            break;
+        }
+    }
+    best
+}
+
+/// A few lines that prove the violation alone.
+fn proof_from_the_start(operations: &[Operation], order: &[usize], initial: ValueId) -> Vec<u32> {
+    let closure = Closure::of_register(operations);
+    let mut steps = Steps::new(evidence::STEPS);
+    let smallest = evidence::smallest(operations, order, &closure, &mut |some| {
+        // If an attempt takes too long, it stays undecided. Another one is likelier to give a quick proof.
+        let given = evidence::STEPS_EACH.min(steps.left());
+        let mut own = Steps::new(given);
+        let found = find(some, initial, &mut own);
+        let is_left = steps.take(given - own.left() + some.len() as u64);
+        is_left.then_some(matches!(found, Found::No(_)))
+    });
+    evidence::lines(&smallest)
+}
+
+/// Whether zones can decide: there are no swaps, and all written values differ.
+fn is_simple(operations: &[Operation], initial: ValueId) -> bool {
+    let mut written = vec![initial];
+    for operation in operations {
+        match operation.action {
+            Action::Write(value) => written.push(value),
+            Action::Read(_) => {}
+            Action::Swap(..) | Action::NoSwap(_) => return false,
+        }
+    }
+    written.sort_unstable();
+    written.windows(2).all(|pair| pair[0] != pair[1])
+}
+
+/// The first moment at which an operation saw a value that nobody could have written by then.
+fn from_nowhere(operations: &[Operation], timeline: &Timeline, initial: ValueId) -> Option<u32> {
+    let mut first: Vec<(ValueId, u32)> = vec![(initial, 0)];
+    for (operation, span) in operations.iter().zip(&timeline.spans) {
+        first.extend(operation.wrote().map(|value| (value, span.0)));
+    }
+    first.sort_unstable();
+    let seen = operations.iter().zip(&timeline.spans);
+    let unexplained = seen.filter_map(|(operation, span)| {
+        let value = operation.saw()?;
+        let place = first.partition_point(|(other, _)| *other < value);
+        let is_explained = first
+            .get(place)
+            .is_some_and(|(other, begins)| *other == value && *begins < span.1);
+        (!is_explained).then_some(span.1)
+    });
+    unexplained.min()
+}

@@ -1,0 +1,239 @@
+//! What a key can hold at each moment, and a proof that begins at one.
+//!
+//! If an operation needs what a second one left, and that one needs what a third one left, the proof would go back to
+//! the start. A lock is like this. Instead, this module follows all states that the operations can have left so far,
+//! up to the first operation that fits none. Then it goes back to a moment at which only one value is possible. From
+//! there on, a few operations are enough.
+//!
+//! A state includes the operations that had to take effect by then, and no others. So every order of the whole
+//! history goes through one of the states. A write or swap of unknown outcome may take effect any number of times:
+//! that only adds states.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use crate::check::linearizable::timeline::{OPEN, Timeline};
+use crate::{Action, Operation, ValueId};
+
+/// How many operations may be pending at once.
+const PENDING_MAX: usize = 64;
+/// How many states there may be.
+const STATES_MAX: usize = 1_000;
+/// How many moments back a proof may begin.
+const MOMENTS_MAX: usize = 96;
+
+/// The value, and a bit for each slot whose pending operation took effect.
+type State = (ValueId, u64);
+
+/// A moment, and what is possible then.
+#[derive(Clone)]
+struct Moment {
+    /// How many events of the timeline are over.
+    place: u32,
+    /// Each state, with the operation that left the value.
+    states: BTreeMap<State, Option<usize>>,
+    /// The values that the key can have held since the event before.
+    held: BTreeSet<ValueId>,
+    /// By slot, the pending operation.
+    slots: Vec<Option<usize>>,
+}
+
+/// What is needed for a proof that begins at a moment.
+pub(super) struct Since {
+    /// What the key holds then.
+    pub(super) value: ValueId,
+    /// The operation that left it there; `None` if it was there from the start.
+    pub(super) left_by: Option<usize>,
+    /// The operations to explain from then on. If one may have taken effect before, its outcome counts as unknown
+    /// here.
+    pub(super) operations: Vec<Operation>,
+}
+
+/// The first operation that fits none of the states before it.
+pub(super) struct Misfit {
+    /// The operation.
+    pub(super) operation: usize,
+    /// What the key can have held when it took effect.
+    pub(super) possible: Vec<ValueId>,
+    /// The last moments before it returned, the latest first.
+    moments: VecDeque<Moment>,
+    /// The place of its return.
+    place: u32,
+}
+
+/// Follows the states up to the first operation that fits none. `None` if too much is possible, or if all fit.
+pub(super) fn misfit(
+    operations: &[Operation],
+    timeline: &Timeline,
+    initial: ValueId,
+) -> Option<Misfit> {
+    let mut at = Moment {
+        place: 0,
+        states: BTreeMap::from([((initial, 0), None)]),
+        held: BTreeSet::new(),
+        slots: Vec::new(),
+    };
+    // The operations of unknown outcome that can change the value, one of each kind.
+    let mut open: Vec<usize> = Vec::new();
+    let mut moments = VecDeque::new();
+    for (operation, is_return) in &timeline.events {
+        at.held = at.states.keys().map(|(value, _)| *value).collect();
+        moments.push_front(at.clone());
+        moments.truncate(MOMENTS_MAX);
+        at.place += 1;
+        match is_return {
+            true => {
+                at.returned(operations, *operation, &open)?;
+                if at.states.is_empty() {
+                    let (begins, _) = timeline.spans[*operation];
+                    let during = moments.iter().take_while(|moment| moment.place >= begins);
+                    let held = during
+                        .chain([&at])
+                        .flat_map(|moment| moment.held.iter().copied());
+                    let possible: BTreeSet<ValueId> = held.collect();
+                    return Some(Misfit {
+                        operation: *operation,
+                        possible: possible.into_iter().collect(),
+                        moments,
+                        place: at.place,
+                    });
+                }
+            }
+            false if timeline.spans[*operation].1 == OPEN => {
+                let action = operations[*operation].action;
+                if open.iter().all(|other| operations[*other].action != action) {
+                    open.push(*operation);
+                }
+            }
+            false => at.invoked(operations, *operation)?,
+        }
+    }
+    None
+}
+
+impl Misfit {
+    /// The moments at which a proof may begin, the latest first.
+    pub(super) fn beginnings(
+        &self,
+        operations: &[Operation],
+        timeline: &Timeline,
+    ) -> impl Iterator<Item = Since> {
+        let since = |moment: &Moment| moment.since(operations, timeline, self.place);
+        self.moments.iter().filter_map(since)
+    }
+}
+
+impl Moment {
+    /// Adds a pending operation; `None` if too many are pending.
+    fn invoked(&mut self, operations: &[Operation], operation: usize) -> Option<()> {
+        let free = self.slots.iter().position(Option::is_none);
+        let slot = free.unwrap_or(self.slots.len());
+        if slot == PENDING_MAX {
+            return None;
+        }
+        self.slots.resize(self.slots.len().max(slot + 1), None);
+        self.slots[slot] = Some(operation);
+        let states = std::mem::take(&mut self.states);
+        let states = states.into_iter();
+        self.states = states
+            .map(|(state, by)| (self.settled(operations, state), by))
+            .collect();
+        Some(())
+    }
+
+    /// Keeps the states in which an operation has taken effect by its return; `None` if there are too many.
+    fn returned(
+        &mut self,
+        operations: &[Operation],
+        operation: usize,
+        open: &[usize],
+    ) -> Option<()> {
+        let slot = self
+            .slots
+            .iter()
+            .position(|slot| *slot == Some(operation))?;
+        let mut queue: Vec<(State, Option<usize>)> =
+            std::mem::take(&mut self.states).into_iter().collect();
+        let mut seen: BTreeSet<State> = queue.iter().map(|(state, _)| *state).collect();
+        while let Some(((value, done), by)) = queue.pop() {
+            if done >> slot & 1 == 1 {
+                let state = (value, done & !(1 << slot));
+                self.states.entry(state).or_insert(by);
+                continue;
+            }
+            let pending = self.slots.iter().zip(0..);
+            let pending = pending.filter_map(|(operation, slot)| Some(((*operation)?, 1 << slot)));
+            let pending = pending.filter(|(_, bit)| done & bit == 0);
+            for (next, bit) in pending.chain(open.iter().map(|operation| (*operation, 0))) {
+                let Some(left) = left(operations[next].action, value) else {
+                    continue;
+                };
+                let state = self.settled(operations, (left, done | bit));
+                if seen.insert(state) {
+                    queue.push((state, Some(next)));
+                }
+            }
+            if seen.len() > STATES_MAX {
+                return None;
+            }
+        }
+        self.slots[slot] = None;
+        self.held = seen.into_iter().map(|(value, _)| value).collect();
+        Some(())
+    }
+
+    /// The same state after the pending operations that fit it and change nothing.
+    fn settled(&self, operations: &[Operation], (value, mut done): State) -> State {
+        for (slot, operation) in self.slots.iter().enumerate() {
+            if operation.is_some_and(|operation| {
+                let action = operations[operation].action;
+                !matches!(action, Action::Write(_)) && left(action, value) == Some(value)
+            }) {
+                done |= 1 << slot;
+            }
+        }
+        (value, done)
+    }
+
+    /// What a proof has to explain from here to a later place. `None` unless exactly one value is possible here.
+    fn since(&self, operations: &[Operation], timeline: &Timeline, upto: u32) -> Option<Since> {
+        let ((value, _), left_by) = self.states.first_key_value()?;
+        if self.states.keys().any(|(other, _)| other != value) {
+            return None;
+        }
+        let in_all = self
+            .states
+            .keys()
+            .fold(u64::MAX, |all, (_, done)| all & done);
+        let in_some = self.states.keys().fold(0, |some, (_, done)| some | done);
+        let mut since = Since {
+            value: *value,
+            left_by: *left_by,
+            operations: Vec::new(),
+        };
+        for (place, (begins, ends)) in timeline.spans.iter().enumerate() {
+            let slot = self.slots.iter().position(|slot| *slot == Some(place));
+            let has = |done: u64| slot.is_some_and(|slot| done >> slot & 1 == 1);
+            let mut operation = operations[place];
+            if *begins > upto || *ends <= self.place || has(in_all) {
+                continue;
+            }
+            if *ends > upto || has(in_some) {
+                operation.ends = None;
+            }
+            if operation.ends.is_some() || operation.wrote().is_some() {
+                since.operations.push(operation);
+            }
+        }
+        Some(since)
+    }
+}
+
+/// What a key holds after an operation that finds `value`; `None` if it can't have found that.
+fn left(action: Action, value: ValueId) -> Option<ValueId> {
+    match action {
+        Action::Write(value) => Some(value),
+        Action::Read(seen) => (seen == value).then_some(value),
+        Action::Swap(from, to) => (from == value).then_some(to),
+        Action::NoSwap(not) => (not != value).then_some(value),
+    }
+}

@@ -1,0 +1,319 @@
+//! The four session guarantees. Each key is judged by the order of its versions.
+//!
+//! A version is a value that a write installed, or the initial value. Each guarantee is about pairs of
+//! versions, where the first must not come later than the second:
+//!
+//! - read your writes: the session's last acknowledged write, and what it read after that;
+//! - monotonic reads: what it read, and what it read later;
+//! - monotonic writes: an acknowledged write of the session, and a later write;
+//! - writes follow reads: what it had read, and what it wrote after that.
+//!
+//! A swap is a read and then a write. A write whose outcome is unknown comes before nothing. It comes after
+//! others only if somebody saw it or `version_order` has it.
+//!
+//! If the key has a `version_order`, that is the order ([`given`]), and a value that is not in it has no place.
+//! If not, the order is derived as far as possible ([`derived`]): the initial value is first, and the value that
+//! a swap found precedes the one that it wrote. Real time does not count, because a store with wrong clocks may
+//! order writes in another way without breaking anything. With a derived order, `no` means that no possible order
+//! keeps the guarantee, and `yes` that every one does. If the operations on the key are linearizable, that order
+//! keeps all four guarantees, and the verdict is `yes`. Otherwise it is `unknown`.
+//!
+//! The two guarantees about writes also reach across keys: whoever has seen a write must see what its session had written, or
+//! read, of other keys before. [`pairs`] judges that. It also judges all four by the times of the writes, if one primary took
+//! them all.
+//!
+//! A guarantee is untested if no session did anything that it is about. The order of writes is untested if
+//! nobody read the key and no order is given.
+
+use crate::check::sessions::pairs::Pairs;
+use crate::{Action, History, Operation, Steps, ValueId, Verdict};
+
+mod circles;
+mod derived;
+mod given;
+mod pairs;
+mod spans;
+#[cfg(test)]
+mod tests;
+
+/// If a proof has at most this many operations, the search only tries to leave out each one.
+const TRIED_MAX: usize = 400;
+/// How many operations the attempts to make a proof shorter may look at, beside those of two attempts with all of them.
+const WORK_MAX: usize = 1_000_000;
+
+/// One of the four session guarantees.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Guarantee {
+    ReadYourWrites,
+    MonotonicReads,
+    MonotonicWrites,
+    WritesFollowReads,
+}
+
+/// The result for the operations on one key.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Judged {
+    /// No session did anything that the guarantee is about.
+    Untested,
+    Yes,
+    /// These operations, by their places, show that it is broken. There may be more than are needed.
+    No(Vec<usize>),
+    Unknown,
+}
+
+/// A version that a session saw or wrote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Mention {
+    /// The operation, by its place.
+    place: usize,
+    value: ValueId,
+    /// Whether the session wrote the value. If not, it saw it.
+    wrote: bool,
+    begins: u32,
+    /// When the session learnt about the version; `None` if it never did.
+    ends: Option<u32>,
+}
+
+impl Mention {
+    /// Whether the session knew this version before the other operation began.
+    fn is_over(&self, other: &Mention) -> bool {
+        self.place != other.place && self.ends.is_some_and(|ends| ends <= other.begins)
+            || self.place == other.place && !self.wrote && other.wrote
+    }
+}
+
+/// What is known about a history beside its operations.
+#[derive(Clone, Copy)]
+pub(crate) struct Context {
+    /// One primary has installed each write while it was under way.
+    pub(crate) has_one_primary: bool,
+    /// An order is known that keeps all four guarantees, and the store may have had it.
+    pub(crate) is_explained: bool,
+    /// Some order of the writes keeps all four guarantees.
+    pub(crate) converges: bool,
+}
+
+/// Completes the verdict of [`judge`] with what only all keys together, or the times of one primary, can show.
+pub(crate) fn complete(
+    history: &History,
+    guarantee: Guarantee,
+    by_key: Option<Verdict>,
+    context: Context,
+    steps: &mut Steps,
+) -> Option<Verdict> {
+    let reaches_across = guarantee.asks_writes() && history.keys.len() > 1;
+    let times_may_help = context.has_one_primary && by_key == Some(Verdict::Unknown);
+    if matches!(by_key, Some(Verdict::No(_))) || !(reaches_across || times_may_help) {
+        return by_key;
+    }
+    if context.is_explained {
+        let is_tested = by_key.is_some() || pairs::is_tested_across(history, guarantee, steps);
+        return is_tested.then_some(Verdict::Yes);
+    }
+    let unbroken = match pairs::judge(history, guarantee, context.has_one_primary, steps) {
+        Ok(unbroken) => unbroken,
+        Err(lines) => return Some(Verdict::No(lines)),
+    };
+    let within = match by_key {
+        None => Pairs::Untested,
+        Some(Verdict::Unknown) if !times_may_help || unbroken.within == Pairs::Open => Pairs::Open,
+        Some(_) => Pairs::Kept,
+    };
+    let across = match unbroken.across {
+        Pairs::Open if context.converges => Pairs::Kept,
+        across => across,
+    };
+    match within.max(across) {
+        Pairs::Untested => None,
+        Pairs::Kept => Some(Verdict::Yes),
+        Pairs::Open => Some(Verdict::Unknown),
+    }
+}
+
+/// Judges one guarantee key by key; `None` if nothing in the history tests it. `linearizable` says which keys are known to be
+/// linearizable alone.
+pub(crate) fn judge(
+    history: &History,
+    guarantee: Guarantee,
+    linearizable: &[bool],
+    steps: &mut Steps,
+) -> Option<Verdict> {
+    let mut verdict = None;
+    for (key, operations) in history.by_key().iter().enumerate() {
+        let initial = history.initial[key];
+        let order = history.version_order[key].as_deref();
+        if order.is_none() && linearizable[key] {
+            // The order that explains these operations also keeps the guarantee.
+            let is_shown = operations.iter().any(Operation::is_answer);
+            if is_shown && is_tested(operations, guarantee) {
+                verdict = verdict.or(Some(Verdict::Yes));
+            }
+            continue;
+        }
+        match judge_key(operations, initial, order, guarantee, steps) {
+            Judged::Untested => {}
+            Judged::Yes => verdict = verdict.or(Some(Verdict::Yes)),
+            Judged::No(some) => {
+                let few = fewest(operations, some, &mut |some| {
+                    let judged = judge_key(some, initial, order, guarantee, steps);
+                    matches!(judged, Judged::No(_))
+                });
+                return Some(Verdict::No(crate::proof::evidence::lines(&few)));
+            }
+            Judged::Unknown => verdict = Some(Verdict::Unknown),
+        }
+    }
+    verdict
+}
+
+/// Whether a session did anything that the guarantee is about.
+fn is_tested(operations: &[Operation], guarantee: Guarantee) -> bool {
+    let seen = operations
+        .iter()
+        .filter_map(|operation| Some((operation.saw()?, operation.ends)));
+    let mut seen: Vec<_> = seen.collect();
+    seen.sort_unstable();
+    let may_be_seen = |place: usize| {
+        let upto = seen.partition_point(|(value, _)| Some(*value) <= operations[place].wrote());
+        let last = upto.checked_sub(1).map(|last| seen[last]);
+        last.is_some_and(|(value, ends)| {
+            Some(value) == operations[place].wrote() && ends >= Some(operations[place].begins)
+        })
+    };
+    sessions(operations, may_be_seen).iter().any(|session| {
+        let mut known: Option<Mention> = None;
+        session.iter().any(|mention| {
+            let is_asked = mention.wrote == guarantee.asks_writes()
+                && known.is_some_and(|known| known.is_over(mention));
+            let is_first = known.is_none_or(|known| mention.ends < known.ends);
+            if mention.wrote == guarantee.is_of_own() && mention.ends.is_some() && is_first {
+                known = Some(*mention);
+            }
+            is_asked
+        })
+    })
+}
+
+fn judge_key(
+    operations: &[Operation],
+    initial: ValueId,
+    order: Option<&[ValueId]>,
+    guarantee: Guarantee,
+    steps: &mut Steps,
+) -> Judged {
+    match order {
+        Some(order) => given::judge(operations, initial, order, guarantee),
+        None => derived::judge(operations, initial, guarantee, steps),
+    }
+}
+
+/// Leaves out operations that are not needed, one after another.
+fn fewest(
+    operations: &[Operation],
+    mut some: Vec<usize>,
+    proves: &mut dyn FnMut(&[Operation]) -> bool,
+) -> Vec<Operation> {
+    some.sort_unstable();
+    some.dedup();
+    let mut kept: Vec<Operation> = some.iter().map(|place| operations[*place]).collect();
+    if !proves(&kept) {
+        kept = operations.to_vec();
+    }
+    // Of a long proof, it tries to leave out many operations at a time. That costs little more than to judge them.
+    let mut chunk = match kept.len() > TRIED_MAX {
+        true => kept.len().div_ceil(2),
+        false => 1,
+    };
+    let mut work = kept.len() * 2 + WORK_MAX;
+    while chunk > 0 {
+        let mut end = kept.len();
+        while end > 0 {
+            let begin = end.saturating_sub(chunk);
+            let mut without = kept.clone();
+            without.drain(begin..end);
+            let Some(left) = work.checked_sub(without.len()) else {
+                return kept;
+            };
+            work = left;
+            if proves(&without) {
+                kept = without;
+            }
+            end = begin;
+        }
+        chunk /= 2;
+    }
+    kept
+}
+
+impl Guarantee {
+    /// Whether the earlier version is one that the session wrote. If not, it is one that the session saw.
+    fn is_of_own(self) -> bool {
+        matches!(self, Guarantee::ReadYourWrites | Guarantee::MonotonicWrites)
+    }
+
+    /// Whether the later version is one that the session wrote. If not, it is one that the session saw.
+    fn asks_writes(self) -> bool {
+        matches!(
+            self,
+            Guarantee::MonotonicWrites | Guarantee::WritesFollowReads
+        )
+    }
+}
+
+/// What each session saw and wrote, in its order. A swap first sees and then writes. A write of unknown outcome is
+/// included only if `installed` says that it took effect.
+fn sessions(operations: &[Operation], installed: impl Fn(usize) -> bool) -> Vec<Vec<Mention>> {
+    let mut sessions: Vec<Vec<Mention>> = Vec::new();
+    for (place, operation) in operations.iter().enumerate() {
+        let session = operation.session.0 as usize;
+        if sessions.len() <= session {
+            sessions.resize(session + 1, Vec::new());
+        }
+        let mention = |value: ValueId, wrote: bool| Mention {
+            place,
+            value,
+            wrote,
+            begins: operation.begins,
+            ends: operation.ends,
+        };
+        let saw = operation.saw();
+        sessions[session].extend(saw.map(|value| mention(value, false)));
+        let wrote = operation.wrote();
+        let wrote = wrote.filter(|_| operation.ends.is_some() || installed(place));
+        sessions[session].extend(wrote.map(|value| mention(value, true)));
+    }
+    sessions
+}
+
+/// The versions that a session knew before it did something.
+#[derive(Default)]
+struct Known {
+    /// Versions of operations that may not have returned yet.
+    open: Vec<Mention>,
+    /// Versions that the session has learnt about since the last call of `before`.
+    new: Vec<Mention>,
+}
+
+impl Known {
+    /// The versions that the session has learnt about since the last call, before `next` began.
+    fn before(&mut self, next: &Mention) -> &[Mention] {
+        self.new.clear();
+        let (open, new) = (&mut self.open, &mut self.new);
+        open.retain(|mention| {
+            let is_over = mention.is_over(next);
+            if is_over {
+                new.push(*mention);
+            }
+            !is_over
+        });
+        &self.new
+    }
+}
+
+/// The value that a successful swap found.
+fn swapped(operation: &Operation) -> Option<ValueId> {
+    match operation.action {
+        Action::Swap(from, _) if operation.ends.is_some() => Some(from),
+        _ => None,
+    }
+}

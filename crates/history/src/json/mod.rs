@@ -1,0 +1,560 @@
+//! JSON as a history needs it: scalars are compared by their exact value, and no object has a field twice.
+//!
+//! A number is kept as its decimal digits, and never as a float. So 0.1 is exactly 0.1, and `1`, `1.0` and `10e-1`
+//! are the same value. Two integers beyond 2^53 stay different.
+
+use std::borrow::Cow;
+use std::fmt;
+use std::ops::Range;
+
+pub use decimal::Decimal;
+
+use crate::warnings::confusables::is_blank;
+
+mod decimal;
+
+/// A JSON scalar.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Scalar {
+    /// `null`.
+    Null,
+    /// `true` or `false`.
+    Bool(bool),
+    /// A number, by its value.
+    Number(Decimal),
+    /// A string.
+    Text(String),
+}
+
+/// Any JSON.
+#[derive(Debug)]
+pub enum Json {
+    /// A value.
+    Scalar(Scalar),
+    /// An array.
+    List(Vec<Json>),
+    /// An object, in the order of the file.
+    Object(Fields),
+}
+
+/// The fields of an object, in the order of the file.
+pub type Fields = Vec<(Cow<'static, str>, Json)>;
+
+/// The names that most fields have. They need no memory of their own.
+const NAMES: [&str; 9] = [
+    "session", "op", "key", "value", "invoke", "return", "from", "to", "ok",
+];
+
+/// Why a text is not JSON.
+#[derive(Debug)]
+pub struct Malformed {
+    /// The byte at which the error is, from 0.
+    pub at: usize,
+    /// What is allowed there.
+    pub allowed: &'static str,
+}
+
+/// What is allowed instead of other quotes.
+const STRAIGHT: &str = "write straight double quotes, as \"session\"";
+/// How deep arrays and objects may be nested.
+const DEPTH_MAX: u32 = 4;
+/// How many values a text may have. The longest `version_order` fits.
+const VALUES_MAX: usize = 2_100_000;
+/// How large the exponent of a number may be, either way.
+const EXPONENT_MAX: i32 = 1_000_000;
+
+/// Reads one JSON text.
+///
+/// # Errors
+/// If it is not JSON, is nested too deeply, has a field twice, or has a number that is too
+/// large.
+pub fn parse(text: &str) -> Result<Json, Malformed> {
+    let mut reader = Reader {
+        text,
+        at: 0,
+        values: 0,
+    };
+    let json = reader.value(0)?;
+    reader.space();
+    if reader.at < text.len() {
+        return reader.refuse("nothing after the end of the object");
+    }
+    Ok(json)
+}
+
+struct Reader<'a> {
+    text: &'a str,
+    at: usize,
+    /// How many values have been read.
+    values: usize,
+}
+
+impl Reader<'_> {
+    fn refuse<T>(&self, allowed: &'static str) -> Result<T, Malformed> {
+        Err(Malformed {
+            at: self.at,
+            allowed,
+        })
+    }
+
+    fn peek(&self) -> Option<u8> {
+        self.text.as_bytes().get(self.at).copied()
+    }
+
+    fn take(&mut self, byte: u8) -> bool {
+        let is_there = self.peek() == Some(byte);
+        self.at += usize::from(is_there);
+        is_there
+    }
+
+    /// Skips spaces, also those that other programs put into a text, such as no-break spaces.
+    fn space(&mut self) {
+        loop {
+            match self.peek() {
+                Some(b' ' | b'\t' | b'\r' | b'\n') => self.at += 1,
+                Some(0x80..) => match self.text[self.at..].chars().next() {
+                    Some(next) if is_blank(next) => self.at += next.len_utf8(),
+                    _ => return,
+                },
+                _ => return,
+            }
+        }
+    }
+
+    fn word(&mut self, word: &str, scalar: Scalar) -> Result<Json, Malformed> {
+        if !self.text[self.at..].starts_with(word) {
+            return self.refuse("a JSON value");
+        }
+        self.at += word.len();
+        Ok(Json::Scalar(scalar))
+    }
+
+    fn value(&mut self, depth: u32) -> Result<Json, Malformed> {
+        self.space();
+        self.values += 1;
+        match self.peek() {
+            _ if self.values > VALUES_MAX => self.refuse("at most 2,100,000 values in one object"),
+            Some(b'n') => self.word("null", Scalar::Null),
+            Some(b't') => self.word("true", Scalar::Bool(true)),
+            Some(b'f') => self.word("false", Scalar::Bool(false)),
+            Some(b'"') => Ok(Json::Scalar(Scalar::Text(self.string()?))),
+            Some(b'-' | b'0'..=b'9') => Ok(Json::Scalar(Scalar::Number(self.number()?))),
+            Some(b'[' | b'{') if depth == DEPTH_MAX => {
+                self.refuse("arrays and objects at most 4 deep")
+            }
+            Some(b'[') => self.list(depth + 1),
+            Some(b'{') => self.object(depth + 1),
+            _ if self.is_odd_quote() => self.refuse(STRAIGHT),
+            _ => self.refuse("a JSON value"),
+        }
+    }
+
+    /// Whether the next character is a quote, but not one of JSON.
+    fn is_odd_quote(&self) -> bool {
+        self.text[self.at..].starts_with(['\'', '“', '”', '„', '‘', '’', '«', '»'])
+    }
+
+    fn list(&mut self, depth: u32) -> Result<Json, Malformed> {
+        self.at += 1;
+        let mut items = Vec::new();
+        loop {
+            self.space();
+            // A comma after the last item is allowed.
+            if self.take(b']') {
+                return Ok(Json::List(items));
+            }
+            items.push(self.value(depth)?);
+            self.space();
+            if !self.take(b',') && self.peek() != Some(b']') {
+                return self.refuse("a comma or ]");
+            }
+        }
+    }
+
+    fn object(&mut self, depth: u32) -> Result<Json, Malformed> {
+        self.at += 1;
+        let first = self.at;
+        let mut fields = Fields::new();
+        loop {
+            self.space();
+            if self.take(b'}') {
+                return match twice(&fields) {
+                    None => Ok(Json::Object(fields)),
+                    Some(place) => Err(Malformed {
+                        at: self.begin_of(place, first, depth)?,
+                        allowed: "each field once",
+                    }),
+                };
+            }
+            if self.is_odd_quote() {
+                return self.refuse(STRAIGHT);
+            }
+            if self.peek() != Some(b'"') {
+                return self.refuse("the name of a field, in quotes");
+            }
+            let name = self.name()?;
+            self.space();
+            if !self.take(b':') {
+                return self.refuse("a colon");
+            }
+            let value = self.value(depth)?;
+            fields.push((name, value));
+            self.space();
+            if !self.take(b',') && self.peek() != Some(b'}') {
+                return self.refuse("a comma or }");
+            }
+        }
+    }
+
+    /// Where a field of an object begins. `first` is the place after the opening brace. The object has been read before, so
+    /// nothing in it is wrong.
+    fn begin_of(&mut self, place: usize, first: usize, depth: u32) -> Result<usize, Malformed> {
+        self.at = first;
+        for _ in 0..place {
+            self.space();
+            self.name()?;
+            self.space();
+            self.take(b':');
+            self.value(depth)?;
+            self.space();
+            self.take(b',');
+        }
+        self.space();
+        Ok(self.at)
+    }
+
+    fn name(&mut self) -> Result<Cow<'static, str>, Malformed> {
+        let rest = &self.text[self.at + 1..];
+        let is_it = |name: &&&str| {
+            let after = rest.strip_prefix(**name);
+            after.is_some_and(|after| after.starts_with('"'))
+        };
+        let Some(known) = NAMES.iter().find(is_it) else {
+            return self.string().map(Cow::Owned);
+        };
+        self.at += known.len() + 2;
+        Ok(Cow::Borrowed(known))
+    }
+
+    fn string(&mut self) -> Result<String, Malformed> {
+        self.at += 1;
+        let mut string = String::new();
+        loop {
+            let begin = self.at;
+            while !matches!(self.peek(), None | Some(b'"' | b'\\' | 0..0x20)) {
+                self.at += 1;
+            }
+            string.push_str(&self.text[begin..self.at]);
+            match self.peek() {
+                Some(b'"') => {
+                    self.at += 1;
+                    return Ok(string);
+                }
+                Some(b'\\') => {
+                    self.at += 1;
+                    string.push(self.escaped()?);
+                }
+                _ => return self.refuse("a string without control characters, and its end"),
+            }
+        }
+    }
+
+    fn escaped(&mut self) -> Result<char, Malformed> {
+        let character = match self.peek() {
+            Some(same @ (b'"' | b'\\' | b'/')) => char::from(same),
+            Some(b'b') => '\u{8}',
+            Some(b'f') => '\u{c}',
+            Some(b'n') => '\n',
+            Some(b'r') => '\r',
+            Some(b't') => '\t',
+            Some(b'u') => return self.unicode(),
+            _ => return self.refuse("an escape of JSON"),
+        };
+        self.at += 1;
+        Ok(character)
+    }
+
+    fn unicode(&mut self) -> Result<char, Malformed> {
+        let begin = self.at;
+        let first = self.unit()?;
+        let mut code = first;
+        if (0xd800..0xdc00).contains(&first) && self.take(b'\\') {
+            let second = self.unit()?;
+            if (0xdc00..0xe000).contains(&second) {
+                code = 0x1_0000 + ((first - 0xd800) << 10) + (second - 0xdc00);
+            }
+        }
+        char::from_u32(code).ok_or(Malformed {
+            at: begin,
+            allowed: "surrogates in pairs",
+        })
+    }
+
+    fn unit(&mut self) -> Result<u32, Malformed> {
+        let digits = self.text.get(self.at + 1..self.at + 5);
+        match digits {
+            Some(digits)
+                if self.peek() == Some(b'u') && digits.bytes().all(|b| b.is_ascii_hexdigit()) =>
+            {
+                self.at += 5;
+                Ok(u32::from_str_radix(digits, 16).unwrap_or(0))
+            }
+            _ => self.refuse("u and four hexadecimal digits"),
+        }
+    }
+
+    fn digits(&mut self) -> Result<Range<usize>, Malformed> {
+        let begin = self.at;
+        while matches!(self.peek(), Some(b'0'..=b'9')) {
+            self.at += 1;
+        }
+        if begin == self.at {
+            return self.refuse("a digit");
+        }
+        Ok(begin..self.at)
+    }
+
+    fn number(&mut self) -> Result<Decimal, Malformed> {
+        let begin = self.at;
+        let negative = self.take(b'-');
+        let whole = self.digits()?;
+        if whole.len() > 1 && self.text[whole.clone()].starts_with('0') {
+            self.at = begin;
+            return self.refuse("a number without leading zeros");
+        }
+        let mut fraction = 0..0;
+        if self.take(b'.') {
+            fraction = self.digits()?;
+        }
+        let mut power = 0;
+        if self.take(b'e') || self.take(b'E') {
+            let is_below = match self.peek() {
+                Some(sign @ (b'-' | b'+')) => {
+                    self.at += 1;
+                    sign == b'-'
+                }
+                _ => false,
+            };
+            let size = self.digits()?;
+            let size = self.text[size].parse::<i32>().ok();
+            let Some(size) = size.filter(|size| *size <= EXPONENT_MAX) else {
+                return self.refuse("an exponent from -1000000 to 1000000");
+            };
+            power = if is_below { -size } else { size };
+        }
+        let (whole, fraction) = (&self.text[whole], &self.text[fraction]);
+        Ok(Decimal::of(negative, whole, fraction, power))
+    }
+}
+
+/// The place of a field whose name an earlier one has too.
+fn twice(fields: &Fields) -> Option<usize> {
+    if fields.len() <= 16 {
+        let mut places = 0..fields.len();
+        return places.find(|place| {
+            let mut before = fields[..*place].iter();
+            before.any(|(name, _)| *name == fields[*place].0)
+        });
+    }
+    let names = fields.iter().enumerate();
+    let mut names: Vec<(&str, usize)> = names.map(|(place, (name, _))| (&**name, place)).collect();
+    names.sort_unstable();
+    let same = names.windows(2).find(|pair| pair[0].0 == pair[1].0);
+    same.map(|pair| pair[1].1)
+}
+
+impl fmt::Display for Scalar {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Scalar::Null => f.write_str("null"),
+            Scalar::Bool(true) => f.write_str("true"),
+            Scalar::Bool(false) => f.write_str("false"),
+            Scalar::Number(number) => number.fmt(f),
+            Scalar::Text(text) => f.write_str(&quoted(text)),
+        }
+    }
+}
+
+impl fmt::Display for Json {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Json::Scalar(scalar) => scalar.fmt(f),
+            Json::List(_) => f.write_str("an array"),
+            Json::Object(_) => f.write_str("an object"),
+        }
+    }
+}
+
+/// A text as JSON, in quotes.
+pub fn text(text: &str) -> String {
+    let mut json = String::from("\"");
+    for character in text.chars() {
+        match character {
+            '"' | '\\' => json.extend(['\\', character]),
+            '\0'..' ' | '\u{7f}' => json += &format!("\\u{:04x}", u32::from(character)),
+            _ => json.push(character),
+        }
+    }
+    json.push('"');
+    json
+}
+
+/// How many characters of a foreign text a message repeats.
+const QUOTED_CHARS_MAX: usize = 40;
+
+/// A text in quotes that fits into one line. It is cut short, and control characters and invisible ones appear as
+/// codes.
+pub fn quoted(text: &str) -> String {
+    let mut quoted = String::from("\"");
+    for (place, character) in text.chars().enumerate() {
+        if place == QUOTED_CHARS_MAX {
+            quoted.push('…');
+            break;
+        }
+        match character {
+            '"' | '\\' => quoted.extend(['\\', character]),
+            _ if escape::hides(character) => quoted.extend(character.escape_unicode()),
+            _ => quoted.push(character),
+        }
+    }
+    quoted.push('"');
+    quoted
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn number(text: &str) -> Decimal {
+        match parse(text) {
+            Ok(Json::Scalar(Scalar::Number(number))) => number,
+            other => panic!("{text}: {other:?}"),
+        }
+    }
+
+    #[test]
+    fn numbers_are_compared_by_value() {
+        let ascending = [
+            "-1e400",
+            "-9007199254740993",
+            "-9007199254740992",
+            "-10",
+            "-2",
+            "-1.5",
+            "-0.001",
+            "0",
+            "1e-999999",
+            "0.00099",
+            "0.1",
+            "0.10000000000000001",
+            "1",
+            "1.5",
+            "9",
+            "10",
+            "9007199254740992",
+            "9007199254740993",
+            "18446744073709551616",
+            "18446744073709551617",
+            "1e400",
+        ];
+        for (left, one) in ascending.iter().enumerate() {
+            for (right, other) in ascending.iter().enumerate() {
+                let order = number(one).cmp(&number(other));
+                assert_eq!(order, left.cmp(&right), "{one} {other}");
+            }
+        }
+        for (one, other) in [
+            ("1", "1.0"),
+            ("1", "10e-1"),
+            ("1", "0.1E+1"),
+            ("0", "-0"),
+            ("0", "0.00e7"),
+            ("120", "1.2e2"),
+            ("0.012", "12e-3"),
+        ] {
+            assert_eq!(number(one), number(other), "{one} {other}");
+        }
+    }
+
+    #[test]
+    fn what_is_written_is_read_again() {
+        for text in [
+            "0",
+            "-1",
+            "1.5",
+            "-0.001",
+            "120",
+            "1e300",
+            "1e-300",
+            "123456.789",
+        ] {
+            assert_eq!(number(&number(text).to_string()), number(text), "{text}");
+        }
+        assert_eq!(number("-12.50").to_string(), "-12.5");
+        assert_eq!(number("0.050").to_string(), "0.05");
+        assert_eq!(number("1200").to_string(), "1200");
+    }
+
+    #[test]
+    fn it_agrees_with_another_reader_of_json() {
+        let texts = [
+            "",
+            " ",
+            "nul",
+            "null",
+            "nulll",
+            "true",
+            "[]",
+            "[1 2]",
+            "{}",
+            "{\"a\":}",
+            "{\"a\" 1}",
+            "{a:1}",
+            "01",
+            "-",
+            "1.",
+            ".5",
+            "1e",
+            "1e+",
+            "+1",
+            "\"",
+            "\"a",
+            "\"\\q\"",
+            "\"\\u12\"",
+            "\"\\u00e9\\n\"",
+            "\"\\ud83d\\ude00\"",
+            "\"\\ud83d\"",
+            "\"\\ude00\"",
+            "\"\\ud83dx\"",
+            "\"\t\"",
+            "[[[1]]]",
+            "{\"a\":[1,{\"b\":null}]}",
+            "1 2",
+            "NaN",
+            "-0.0e-5",
+            "\"é\"",
+        ];
+        for text in texts {
+            let theirs = serde_json::from_str::<serde_json::Value>(text);
+            match (parse(text), theirs) {
+                (Ok(Json::Scalar(Scalar::Text(ours))), Ok(theirs)) => {
+                    assert_eq!(Some(&*ours), theirs.as_str());
+                }
+                (ours, theirs) => assert_eq!(ours.is_ok(), theirs.is_ok(), "{text}: {ours:?}"),
+            }
+        }
+        assert!(parse("{\"a\":1,\"a\":2}").is_err());
+        // Spaces of other programs and a comma after the last item are allowed.
+        assert!(parse("\u{a0}1\u{200b}").is_ok());
+        assert!(parse("{\"a\":[1,],\"b\":2,}").is_ok());
+        assert!(parse("{,}").is_err() && parse("[1,,]").is_err());
+        assert!(parse("[[[[[1]]]]]").is_err());
+        assert!(parse("1e1000001").is_err());
+    }
+
+    #[test]
+    fn a_quoted_text_is_one_line() {
+        assert_eq!(quoted("a\n\"b\u{7}"), "\"a\\u{a}\\\"b\\u{7}\"");
+        assert_eq!(quoted(&"x".repeat(50)).chars().count(), 43);
+    }
+}

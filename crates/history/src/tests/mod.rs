@@ -1,0 +1,5 @@
+//! Tests of the whole judge, and what all tests share.
+
+pub(crate) mod definitions;
+pub(crate) mod large;
+pub(crate) mod proofs;

@@ -1,0 +1,71 @@
+//! Paths and names of released versions, for the programs that use them.
+//!
+//! Each module here is glob-imported at the path that it is named after. Our own code uses the new names, and
+//! `cargo xtask test --only order` checks that.
+
+pub(crate) mod root {
+    pub use crate::primitives as ground;
+    pub use crate::primitives::{ids, ordered};
+}
+
+pub(crate) mod primitives {
+    pub use crate::primitives::{jitter as weather, rng as chance};
+}
+
+pub(crate) mod primitives_rng {
+    pub use crate::primitives::rng::{
+        ClientChoice as Choice, DrawAddress as Address, Rng as Chance,
+    };
+}
+
+pub(crate) mod engine {
+    pub use crate::engine::quiescence as rest;
+    pub use crate::faults;
+    pub use crate::primitives::{delay, rng as chance, time};
+    pub use crate::run::session;
+}
+
+pub(crate) mod engine_backups {
+    pub use crate::engine::backups::BackupStore as Backups;
+}
+
+pub(crate) mod explore {
+    pub use crate::explore::FaultBounds as Faults;
+}
+
+pub(crate) mod fixes {
+    pub use crate::fixes::{AttemptOutcome as Outcome, FixEffect as Effect, FixSearch as Search};
+}
+
+pub(crate) mod promise {
+    pub use crate::promise::RecordFilter as Heard;
+    pub use crate::promise::explain::words;
+    pub use crate::promise::monitors::linearizable;
+}
+
+pub(crate) mod protocol_multi_leader_disk {
+    pub use crate::protocol::multi_leader::disk::{DiskChange as Change, PendingAnswer as Then};
+}
+
+pub(crate) mod protocol_multi_leader_state {
+    pub use crate::protocol::multi_leader::state::UpdateEffect as Taken;
+}
+
+pub(crate) mod protocol_multi_leader_wire {
+    pub use crate::protocol::multi_leader::wire::Incarnation as Stream;
+}
+
+pub(crate) mod protocol_single_leader {
+    pub use crate::protocol::single_leader::total_order as one_order;
+}
+
+pub(crate) mod scenario {
+    pub use crate::scenario::{ClientOperation as Deed, QuorumScope as Among};
+}
+
+pub(crate) mod survey {
+    pub use crate::survey::{
+        PromiseStats as Fared, Proportion as Share, StaleReads as Seen, StalenessPoint as Point,
+        WarmUp as Settling,
+    };
+}

@@ -1,0 +1,690 @@
+//! The world: replicas, clients and the network between them, advanced one event at a time.
+//!
+//! A world holds everything that the future depends on and nothing of the past. The trace lives in the sink, so a
+//! world can be kept as a checkpoint. The script is read as time reaches it and never queued in advance. So later
+//! entries can't change what happens before them.
+//!
+//! This file has the state and the event loop. Each file in the folder `world` does one part of a step.
+
+mod interventions;
+mod machines;
+pub(crate) mod messages;
+mod network;
+mod restores;
+mod views;
+mod wire;
+
+use std::sync::Arc;
+
+use messages::{describe_reply, describe_request};
+
+use crate::engine::backups::BackupStore;
+use crate::engine::client::{Client, ClientCtx, ClientEffect};
+use crate::engine::queue::Queue;
+use crate::engine::quiescence::{self, Rest};
+use crate::faults::Faults;
+use crate::primitives::ids::{ClientId, Held, NodeId, OpId, PartitionId, Place};
+use crate::primitives::ordered::Ordered;
+use crate::primitives::rng::Rng;
+use crate::primitives::time::{LocalTime, SimTime};
+use crate::protocol::streams::{Streams, Waits};
+use crate::protocol::{Ctx, Disk, Effect, Replica, Reply, Request};
+use crate::scenario::{Options, Scenario, Settings, Structure, Target};
+use crate::trace::{Detail, DetailKind, Kind, MessageKind, Record, Seq, Sink};
+use crate::view::End;
+
+/// A simulated system at a moment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct World<R: Replica> {
+    scenario: Arc<Scenario>,
+    settings: Arc<Settings>,
+    options: Options,
+    chance: Rng,
+    now: SimTime,
+    queue: Queue<Event<R>>,
+    nodes: Vec<Node<R>>,
+    clients: Vec<Client>,
+    streams: Streams,
+    faults: Faults,
+    backups: BackupStore<R::Disk>,
+    rest: Rest,
+    /// Whether the next run of the backup job is in the queue.
+    backup_queued: bool,
+    /// How often the whole system was restored. Messages between replicas from before the last restore are void.
+    era: u32,
+    scripted: usize,
+    /// The replica that was last crashed or paused as "leader".
+    stopped_leader: Option<NodeId>,
+    /// How many messages of each kind were sent on each way. Only counted if the scenario decides when some arrive.
+    counted: Ordered<(Place, Place, MessageKind), u32>,
+    records: u32,
+    details: u32,
+    operations: u32,
+    writes: u32,
+    in_flight: u32,
+    ended: Option<End>,
+    scratch: Scratch<R>,
+}
+
+/// Buffers for effects, kept to save allocations. They are empty between steps, so they are not part of the state.
+#[derive(Debug)]
+struct Scratch<R: Replica>(Vec<Effect<R>>, Vec<ClientEffect>);
+
+impl<R: Replica> Clone for Scratch<R> {
+    fn clone(&self) -> Self {
+        Scratch(Vec::new(), Vec::new())
+    }
+}
+
+impl<R: Replica> PartialEq for Scratch<R> {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+/// What every run of a scenario begins with. It is computed once, since that takes time.
+#[derive(Clone, Debug)]
+pub(crate) struct Fresh {
+    settings: Arc<Settings>,
+    options: Options,
+    rest: Rest,
+}
+
+impl Fresh {
+    /// Computes the start for a scenario.
+    pub fn of(scenario: &Scenario) -> Self {
+        let (settings, structure) = (&scenario.settings, &scenario.structure);
+        Fresh {
+            settings: Arc::new(settings.clone()),
+            options: scenario.first_options(),
+            rest: Rest::new(quiescence::settle_us(settings, structure, 0)),
+        }
+    }
+}
+
+/// A place for a replica: the machine, with its disk.
+#[derive(Clone, Debug, PartialEq)]
+struct Node<R: Replica> {
+    /// `None` while it is down.
+    replica: Option<R>,
+    disk: R::Disk,
+    /// How often it has crashed. Timers and disk writes from an earlier life have no effect on a later one.
+    life: u32,
+    /// The disk as it was at the last flush of its cache, and when that was. `None` if it has no cache to lose.
+    flushed: Option<(SimTime, R::Disk)>,
+    /// When the disk will have finished all writes requested so far.
+    disk_free: SimTime,
+    timers: Ordered<R::Timer, Armed>,
+    paused: bool,
+    /// Events that reached it while it was paused.
+    waiting: Vec<Event<R>>,
+    /// How far its clock is ahead of true time, in microseconds.
+    skew_us: i64,
+}
+
+impl<R: Replica> Node<R> {
+    fn renew(&mut self, id: NodeId, structure: &Structure) {
+        let Node {
+            replica,
+            disk,
+            life,
+            flushed,
+            disk_free,
+            timers,
+            paused,
+            waiting,
+            skew_us,
+        } = self;
+        match replica {
+            Some(replica) => replica.renew(id, structure),
+            None => *replica = Some(R::new(id, structure)),
+        }
+        disk.renew(structure);
+        *flushed = None;
+        (*life, *disk_free, *paused, *skew_us) = (0, SimTime::ZERO, false, 0);
+        timers.clear();
+        waiting.clear();
+    }
+}
+
+/// A timer. Most timers are reset before they go off. So a timer keeps one event in the queue, which is queued again
+/// if it comes too early.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Armed {
+    /// When it goes off; `None` once cancelled.
+    at: Option<SimTime>,
+    /// When its event in the queue comes.
+    queued: SimTime,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+struct Event<R: Replica> {
+    cause: Option<Seq>,
+    what: What<R>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+enum What<R: Replica> {
+    /// A message that has waited at its sender leaves, unless the sender has crashed since.
+    Leave {
+        from: NodeId,
+        to: NodeId,
+        life: u32,
+        era: u32,
+        message: R::Message,
+    },
+    Deliver {
+        way: Way,
+        packet: Packet<R::Message>,
+    },
+    /// A lost message disappears from the wire.
+    Lose {
+        way: Way,
+        cut: bool,
+    },
+    Timer {
+        node: NodeId,
+        life: u32,
+        timer: R::Timer,
+    },
+    /// The disk has finished a write.
+    Persisted {
+        node: NodeId,
+        life: u32,
+        change: <R::Disk as Disk>::Change,
+    },
+    /// A resumed replica learns of a write that its disk finished during the pause.
+    PersistedMeanwhile {
+        node: NodeId,
+        change: <R::Disk as Disk>::Change,
+    },
+    BackUp,
+    /// A crash whose moment was drawn.
+    Crash {
+        node: Target,
+        lose_disk: bool,
+    },
+    ClientWake {
+        client: ClientId,
+    },
+    ClientTimeout {
+        op: OpId,
+    },
+}
+
+/// A message on the wire: its kind, its sender and its receiver.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Way {
+    from: Place,
+    to: Place,
+    message: MessageKind,
+    /// The stream that it belongs to, if it must arrive in order.
+    stream: Option<PartitionId>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+enum Packet<M> {
+    Request(Request),
+    Reply {
+        from: NodeId,
+        reply: Reply,
+        returned: Box<[Held]>,
+    },
+    Peer {
+        from: NodeId,
+        era: u32,
+        message: M,
+    },
+}
+
+impl<R: Replica> World<R> {
+    /// A world at the start of a run.
+    pub fn new(scenario: Arc<Scenario>, seed: u64) -> Self {
+        let structure = &scenario.structure;
+        let places = structure.replicas().chain(structure.extras());
+        let nodes = places
+            .map(|id| Node {
+                replica: Some(R::new(id, structure)),
+                disk: R::Disk::empty(structure),
+                flushed: None,
+                life: 0,
+                disk_free: SimTime::ZERO,
+                timers: Ordered::default(),
+                paused: false,
+                waiting: Vec::new(),
+                skew_us: 0,
+            })
+            .collect();
+        let clients = (0..scenario.clients.len())
+            .map(|i| Client::new(ClientId(i as u8), structure))
+            .collect();
+        World {
+            settings: Arc::new(scenario.settings.clone()),
+            options: scenario.first_options(),
+            chance: Rng::new(seed),
+            now: SimTime::ZERO,
+            queue: Queue::new(),
+            nodes,
+            clients,
+            streams: Streams::default(),
+            faults: Faults::default(),
+            backups: BackupStore::default(),
+            rest: Rest::new(quiescence::settle_us(&scenario.settings, structure, 0)),
+            backup_queued: false,
+            era: 0,
+            scripted: 0,
+            stopped_leader: None,
+            counted: Ordered::default(),
+            records: 0,
+            details: 0,
+            operations: 0,
+            writes: 0,
+            in_flight: 0,
+            ended: None,
+            scratch: Scratch(Vec::new(), Vec::new()),
+            scenario,
+        }
+    }
+
+    /// Resets it to what [`World::new`] returns for the same scenario and another seed. It keeps its allocated
+    /// memory.
+    pub(crate) fn renew(&mut self, fresh: &Fresh, seed: u64) {
+        // All fields are named, so that none is forgotten.
+        let World {
+            scenario,
+            settings: in_force,
+            options,
+            chance,
+            now,
+            queue,
+            nodes,
+            clients,
+            streams,
+            faults,
+            backups,
+            rest,
+            backup_queued,
+            era,
+            scripted,
+            stopped_leader,
+            counted,
+            records,
+            details,
+            operations,
+            writes,
+            in_flight,
+            ended,
+            scratch: _,
+        } = self;
+        let structure = &scenario.structure;
+        in_force.clone_from(&fresh.settings);
+        options.clone_from(&fresh.options);
+        chance.reseed(seed);
+        *now = SimTime::ZERO;
+        queue.clear();
+        for (number, node) in nodes.iter_mut().enumerate() {
+            node.renew(NodeId(number as u8), structure);
+        }
+        clients.iter_mut().for_each(Client::renew);
+        *streams = Streams::default();
+        *faults = Faults::default();
+        *backups = BackupStore::default();
+        rest.clone_from(&fresh.rest);
+        (*backup_queued, *era, *scripted, *stopped_leader) = (false, 0, 0, None);
+        (*records, *operations, *writes, *in_flight) = (0, 0, 0, 0);
+        (*details, *ended) = (0, None);
+        counted.clear();
+    }
+
+    /// Whether no client will do anything more, whatever else happens.
+    pub(crate) fn has_no_more_operations(&self) -> bool {
+        self.scripted == self.scenario.script.len() && self.clients.iter().all(Client::is_done)
+    }
+
+    /// Starts every replica and client. Call it once, before the first step.
+    pub fn start(&mut self, sink: &mut dyn Sink) {
+        self.start_into(sink);
+    }
+
+    /// [`World::start`], compiled for one type of sink.
+    pub(crate) fn start_into<S: Sink + ?Sized>(&mut self, sink: &mut S) {
+        let mut step = Step {
+            world: self,
+            sink,
+            cause: None,
+        };
+        for i in 0..step.world.nodes.len() {
+            step.replica(NodeId(i as u8), |replica, ctx| replica.on_start(ctx));
+        }
+        for i in 0..step.world.clients.len() {
+            step.client(ClientId(i as u8), Client::on_start);
+        }
+        step.plan_backup();
+    }
+
+    /// When the next thing happens, if anything does.
+    pub fn next_at(&self) -> Option<SimTime> {
+        self.rests_at().or_else(|| self.next_event_at())
+    }
+
+    /// When the system comes to rest, if nothing happens by then.
+    fn rests_at(&self) -> Option<SimTime> {
+        let at = self.rest.due(self.now, self.queue.is_empty())?;
+        self.next_event_at()
+            .is_none_or(|event| at < event)
+            .then_some(at)
+    }
+
+    /// When the last timer goes off that continues unfinished work.
+    fn unfinished_until(&self) -> Option<SimTime> {
+        let timers = self.nodes.iter().flat_map(|node| node.timers.iter());
+        let unfinished = timers.filter(|(timer, _)| R::is_unfinished(*timer));
+        unfinished.filter_map(|(_, armed)| armed.at).max()
+    }
+
+    /// When the next event or intervention comes.
+    fn next_event_at(&self) -> Option<SimTime> {
+        let scripted = self
+            .scenario
+            .script
+            .get(self.scripted)
+            .map(|entry| entry.at);
+        match (scripted, self.queue.next_at()) {
+            (Some(script), Some(event)) => Some(script.min(event)),
+            (script, event) => script.or(event),
+        }
+    }
+
+    /// Lets the next thing happen. Returns whether anything did: `false` once the run has ended.
+    pub fn step(&mut self, sink: &mut dyn Sink) -> bool {
+        self.step_into(sink)
+    }
+
+    /// [`World::step`], compiled for one type of sink. Records that this sink ignores are then not even built.
+    pub(crate) fn step_into<S: Sink + ?Sized>(&mut self, sink: &mut S) -> bool {
+        if self.ended.is_some() {
+            return false;
+        }
+        let rests_at = self.rests_at();
+        let Some(at) = rests_at.or_else(|| self.next_event_at()) else {
+            self.ended = Some(End::Quiet);
+            return false;
+        };
+        if at > self.scenario.limits.time {
+            self.now = self.scenario.limits.time;
+            self.ended = Some(End::Time);
+            return false;
+        }
+        self.now = at;
+        let scripted = self
+            .scenario
+            .script
+            .get(self.scripted)
+            .is_some_and(|entry| entry.at == at);
+        if rests_at.is_some()
+            && let Some(until) = self.unfinished_until()
+        {
+            self.rest.stir(until.max(at));
+        } else if rests_at.is_some() {
+            let since = self.rest.tell(at);
+            let cause = None;
+            Step {
+                world: self,
+                sink,
+                cause,
+            }
+            .record(Kind::Rested { since });
+        } else if scripted {
+            self.scripted += 1;
+            let scenario = Arc::clone(&self.scenario);
+            let entry = &scenario.script[self.scripted - 1];
+            Step {
+                world: self,
+                sink,
+                cause: None,
+            }
+            .intervene(entry.entry, &entry.does);
+        } else if let Some((_, event)) = self.queue.pop() {
+            Step {
+                world: self,
+                sink,
+                cause: event.cause,
+            }
+            .happen(event.what);
+        }
+        let limits = self.scenario.limits;
+        if self.records >= limits.records {
+            self.ended = Some(End::Records);
+        } else if self.operations >= limits.operations {
+            self.ended = Some(End::Operations);
+        } else if self.in_flight >= limits.in_flight {
+            self.ended = Some(End::InFlight);
+        }
+        true
+    }
+
+    /// The same world under a scenario that differs only in the future part of its script.
+    pub fn under(&self, scenario: Arc<Scenario>) -> Self {
+        World {
+            scenario,
+            ended: None,
+            ..self.clone()
+        }
+    }
+
+    /// When the last thing happened; the end of the run once it has ended.
+    pub fn now(&self) -> SimTime {
+        self.now
+    }
+
+    /// Why the run has ended, if it has.
+    pub fn ended(&self) -> Option<End> {
+        self.ended
+    }
+
+    /// How many records it has made.
+    pub fn records(&self) -> u32 {
+        self.records
+    }
+
+    /// How many details it has noted.
+    pub(crate) fn details(&self) -> usize {
+        self.details as usize
+    }
+
+    /// The estimated size in bytes.
+    pub fn bytes(&self) -> usize {
+        let disks: usize = self.nodes.iter().map(|node| 2 * node.disk.bytes()).sum();
+        disks + self.queue.len() * (size_of::<Event<R>>() + 16) + size_of::<Self>()
+    }
+}
+
+/// One step: the world, where its records go, and what caused them.
+struct Step<'a, R: Replica, S: Sink + ?Sized> {
+    world: &'a mut World<R>,
+    sink: &'a mut S,
+    cause: Option<Seq>,
+}
+
+impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
+    fn happen(&mut self, what: What<R>) {
+        if self.is_paused_for(&what) {
+            return self.hold_back(what);
+        }
+        match what {
+            What::Leave {
+                from,
+                to,
+                life,
+                era,
+                message,
+            } => {
+                self.world.in_flight -= 1;
+                if self.world.nodes[index(from)].life == life {
+                    self.send_to_peer(from, to, era, message);
+                }
+            }
+            What::Deliver { way, packet } => {
+                self.world.in_flight -= 1;
+                self.deliver(way.to, packet);
+            }
+            What::Lose { cut, .. } => {
+                self.world.in_flight -= 1;
+                self.record(Kind::Lost { cut });
+            }
+            What::Timer { node, life, timer } => self.timer(node, life, timer),
+            What::Persisted { node, life, change } => {
+                let machine = &mut self.world.nodes[index(node)];
+                if machine.life == life && machine.replica.is_some() {
+                    machine.flush(node, self.world.now, self.world.settings.flush_us);
+                    machine.disk.apply(&change);
+                    self.persisted(node, change);
+                }
+            }
+            What::PersistedMeanwhile { node, change } => self.persisted(node, change),
+            What::BackUp => self.back_up(),
+            What::Crash { node, lose_disk } => self.crash_target(node, lose_disk),
+            What::ClientWake { client } => self.client(client, Client::on_wake),
+            What::ClientTimeout { op } => {
+                self.client(op.client, |client, ctx| client.on_timeout(op, ctx))
+            }
+        }
+    }
+
+    /// Lets a replica handle something, if it is up, and performs its effects.
+    fn replica(&mut self, node: NodeId, handle: impl FnOnce(&mut R, &mut Ctx<'_, R>)) {
+        let world = &mut *self.world;
+        let machine = &mut world.nodes[index(node)];
+        let skew_us = machine.skew_us;
+        let Some(replica) = &mut machine.replica else {
+            return;
+        };
+        let mut effects = std::mem::take(&mut world.scratch.0);
+        let mut ctx = Ctx {
+            now: LocalTime(world.now.0 as i64 + skew_us),
+            structure: &world.scenario.structure,
+            settings: &world.settings,
+            chance: &mut world.chance,
+            waits: Waits::new(world.now, &world.streams, &world.faults)
+                .with_options(&world.options),
+            effects: &mut effects,
+        };
+        handle(replica, &mut ctx);
+        let details = replica.take_details();
+        for effect in effects.drain(..) {
+            self.perform(node, effect, &details);
+        }
+        details.into_iter().for_each(|kind| self.detail(kind));
+        self.world.scratch.0 = effects;
+    }
+
+    fn perform(&mut self, node: NodeId, effect: Effect<R>, details: &[DetailKind]) {
+        match effect {
+            Effect::Send(to, message) => self.send_when_ready(node, to, message),
+            Effect::Reply(client, reply) => {
+                let (kind, topic, carries) = describe_reply(&reply);
+                let returned = reply.returned(details);
+                self.send(
+                    Place::Node(node),
+                    Place::Client(client),
+                    kind,
+                    topic,
+                    carries,
+                    Packet::Reply {
+                        from: node,
+                        reply,
+                        returned,
+                    },
+                );
+            }
+            Effect::SetTimer(timer, after_us) => {
+                let at = self.world.now.after_us(after_us);
+                self.set_timer(node, timer, at);
+            }
+            Effect::CancelTimer(timer) => {
+                if let Some(armed) = self.world.nodes[index(node)].timers.get_mut(timer) {
+                    armed.at = None;
+                }
+            }
+            Effect::Persist(change) => self.persist(node, change),
+            Effect::Note(kind) => {
+                self.record(kind);
+            }
+        }
+    }
+
+    /// Lets a client handle something, and performs its effects.
+    fn client(&mut self, client: ClientId, handle: impl FnOnce(&mut Client, &mut ClientCtx<'_>)) {
+        let world = &mut *self.world;
+        let mut effects = std::mem::take(&mut world.scratch.1);
+        let mut ctx = ClientCtx {
+            now: world.now,
+            scenario: &world.scenario,
+            settings: &world.settings,
+            chance: &mut world.chance,
+            writes: &mut world.writes,
+            operations: &mut world.operations,
+            effects: &mut effects,
+        };
+        handle(&mut world.clients[usize::from(client.0)], &mut ctx);
+        for effect in effects.drain(..) {
+            match effect {
+                ClientEffect::Send(to, request) => {
+                    let (kind, topic, carries) = describe_request(&request);
+                    self.send(
+                        Place::Client(client),
+                        Place::Node(to),
+                        kind,
+                        topic,
+                        carries,
+                        Packet::Request(request),
+                    );
+                }
+                ClientEffect::WakeAt(at) => {
+                    let event = Event {
+                        cause: self.cause,
+                        what: What::ClientWake { client },
+                    };
+                    self.world.queue.push(at.max(self.world.now), event);
+                }
+                ClientEffect::Timeout(op, after_us) => {
+                    self.later(after_us, What::ClientTimeout { op }, self.cause)
+                }
+                ClientEffect::Note(kind) => self.cause = Some(self.record(kind)),
+            }
+        }
+        self.world.scratch.1 = effects;
+    }
+
+    fn later(&mut self, after_us: u64, what: What<R>, cause: Option<Seq>) {
+        let at = self.world.now.after_us(after_us);
+        self.world.queue.push(at, Event { cause, what });
+    }
+
+    fn record(&mut self, kind: Kind) -> Seq {
+        let seq = Seq(self.world.records);
+        self.world.records += 1;
+        self.world.rest.hear(self.world.now, &kind);
+        self.sink.record(&Record {
+            seq,
+            at: self.world.now,
+            cause: self.cause,
+            kind,
+        });
+        seq
+    }
+
+    fn detail(&mut self, kind: DetailKind) {
+        self.sink.detail(&Detail {
+            number: self.world.details,
+            at: self.world.now,
+            cause: self.cause,
+            kind,
+        });
+        self.world.details += 1;
+    }
+}
+
+fn index(node: NodeId) -> usize {
+    usize::from(node.0)
+}

@@ -1,0 +1,216 @@
+//! Compares what [twins](super::Symmetry) do, and chooses one of several states that differ only by names.
+
+use smallvec::SmallVec;
+
+use super::{At, DistinctPlaces, Event, Gap, NumberKind, Outcome, System, Track, kind_of};
+use crate::primitives::ids::{ClientId, NodeId, Place};
+use crate::protocol::Replica;
+
+impl<R: Replica> System<R> {
+    /// Two places that turned out not to be interchangeable. Then what was found since may be wrong.
+    pub fn apart(&self) -> Option<DistinctPlaces> {
+        self.twins.apart()
+    }
+
+    /// Before anything starts, a place has the state that its twin has under another name.
+    pub(super) fn begin_twins(&mut self, state: &[u32]) {
+        for swap in 0..self.twins.len() {
+            for at in 0..self.nodes + self.clients {
+                let other = state[self.twins.to(swap, at)];
+                self.twins.learn(self.of(at), swap, state[at], other);
+            }
+            self.twins
+                .learn(NumberKind::Session, swap, self.over, self.over);
+            self.twins.learn(NumberKind::News, swap, 0, 0);
+            self.twins.learn(NumberKind::Ledger, swap, 0, 0);
+        }
+    }
+
+    /// The start has no other names: each state is as far from it as its twins.
+    pub(super) fn end_start(&mut self, state: &[u32]) {
+        for swap in 1..self.twins.len() {
+            let mut messages = Vec::new();
+            let is_same = |at| self.word(state, swap, at, &mut messages).ok() == Some(state[at]);
+            if !(0..state.len()).all(is_same) {
+                self.twins.differ(swap);
+                return;
+            }
+        }
+    }
+
+    /// Replaces a state by the first of its twins, and returns how many twins there are, itself included.
+    pub fn settle(&self, state: &mut [u32], track: &mut Track) -> Result<u8, Gap> {
+        let swaps = self.twins.len();
+        if swaps == 1 {
+            return Ok(1);
+        }
+        track.before.clear();
+        track.before.extend_from_slice(state);
+        let mut first: SmallVec<[(u32, u8); 24]> = (0..swaps as u8).map(|swap| (0, swap)).collect();
+        for (at, place) in state.iter_mut().enumerate().take(self.at(At::Time)) {
+            for (word, swap) in &mut first {
+                *word = self.word(&track.before, (*swap).into(), at, &mut track.wire)?;
+            }
+            let least = first.iter().map(|(word, _)| *word).min().unwrap_or(0);
+            first.retain(|(word, _)| *word == least);
+            *place = least;
+        }
+        Ok((swaps / first.len()) as u8)
+    }
+
+    /// A word of a state's twin.
+    fn word(
+        &self,
+        state: &[u32],
+        swap: usize,
+        at: usize,
+        messages: &mut Vec<u32>,
+    ) -> Result<u32, Gap> {
+        let twin = |of, word| self.twins.get(of, swap, word);
+        if at < self.nodes + self.clients {
+            return Ok(twin(self.of(at), state[self.twins.from(swap, at)]));
+        }
+        if at == self.at(At::Ledger) {
+            return Ok(twin(NumberKind::Ledger, state[at]));
+        }
+        if at == self.at(At::Wire) && swap > 0 {
+            let other = |message| twin(NumberKind::Letter, message);
+            let wire = self.wires.instead(state[at], other, messages);
+            return wire.ok_or(Gap::Wire);
+        }
+        Ok(state[at])
+    }
+
+    /// What the number of a part stands for.
+    fn of(&self, at: usize) -> NumberKind {
+        match at < self.nodes {
+            true => NumberKind::Machine,
+            false => NumberKind::Session,
+        }
+    }
+
+    /// The same question about a twin: what a part does with an event.
+    pub(super) fn renamed(&self, [part, event, at_us, rest]: [u32; 4], swap: usize) -> [u32; 4] {
+        if swap == 0 {
+            return [part, event, at_us, rest];
+        }
+        let at = (rest & 0xff) as usize;
+        let twin = |place| self.place(self.twins.to(swap, self.index(place)));
+        let node = |node| match twin(Place::Node(node)) {
+            Place::Node(node) => node,
+            Place::Client(_) => node,
+        };
+        let event = match Event::of(event) {
+            Event::Start(place) => Event::Start(twin(place)),
+            Event::Timer(place) => Event::Timer(twin(place)),
+            Event::Arrives(letter) => {
+                Event::Arrives(self.twins.get(NumberKind::Letter, swap, letter))
+            }
+            Event::Lost(letter) => Event::Lost(self.twins.get(NumberKind::Letter, swap, letter)),
+            Event::Crash(of) => Event::Crash(node(of)),
+            Event::Restart(of) => Event::Restart(node(of)),
+            Event::Stands(of) => Event::Stands(node(of)),
+            Event::Step(client, pick) => {
+                let pick = match self.choices_at(at, part) > 1 {
+                    true => node(NodeId(pick)).0,
+                    false => pick,
+                };
+                match twin(Place::Client(client)) {
+                    Place::Client(client) => Event::Step(client, pick),
+                    Place::Node(_) => Event::Step(client, pick),
+                }
+            }
+        };
+        let part = self.twins.get(self.of(at), swap, part);
+        let rest = rest & !0xff | self.twins.to(swap, at) as u32;
+        [part, event.code(), at_us, rest]
+    }
+
+    /// Between how many replicas a client can choose now. 0 if it can't begin a step.
+    fn choices_at(&self, at: usize, part: u32) -> u8 {
+        let client = ClientId((at - self.nodes) as u8);
+        let step = self.sessions.get(part).next_step();
+        step.map_or(0, |step| self.choices(client, step))
+    }
+
+    /// What the rest of the system sees of a part.
+    fn seen(&self, at: usize, part: u32) -> (Option<u32>, u8) {
+        match at < self.nodes {
+            true => {
+                let machine = self.machines.get(part);
+                (machine.due(), machine.replica.is_some().into())
+            }
+            false => (self.sessions.get(part).due(), self.choices_at(at, part)),
+        }
+    }
+
+    /// Compares what the twins of a part do, by swap.
+    pub(super) fn compare_outcomes(&mut self, at: usize, did: &[u32]) {
+        for swap in 1..self.twins.len() {
+            for first in 0..did.len() {
+                let one = self.outcomes[did[first] as usize];
+                let other = self.outcomes[did[self.twins.both(first, swap)] as usize];
+                let at = self.twins.to(first, at);
+                let to = self.twins.to(swap, at);
+                self.twins.learn(self.of(at), swap, one.part, other.part);
+                self.twins
+                    .learn(NumberKind::News, swap, one.news, other.news);
+                let is_same = one.ends == other.ends
+                    && self.seen(at, one.part) == self.seen(to, other.part)
+                    && self.compare_sent(swap, one, other);
+                if !is_same {
+                    self.twins.differ(swap);
+                }
+                if self.apart().is_some() {
+                    return;
+                }
+            }
+        }
+    }
+
+    /// Compares what two twins sent. Messages between replicas go on the wire, so it matters only in which order
+    /// each replica is sent its messages.
+    fn compare_sent(&mut self, swap: usize, one: Outcome, other: Outcome) -> bool {
+        let sent = |outcome: Outcome| outcome.sent.0 as usize..outcome.sent.1 as usize;
+        let mut left: SmallVec<[u32; 8]> = self.sent[sent(other)].into();
+        for at in sent(one) {
+            let letter = self.letters.get(self.sent[at]);
+            let to = self.place(self.twins.to(swap, self.index(letter.to)));
+            let is_between = |from, to| matches!((from, to), (Place::Node(_), Place::Node(_)));
+            let is_next = |message: &u32| {
+                let other = self.letters.get(*message);
+                match is_between(letter.from, letter.to) {
+                    true => other.to == to,
+                    false => !is_between(other.from, other.to),
+                }
+            };
+            let Some(next) = left.iter().position(is_next) else {
+                return false;
+            };
+            let twin = left.remove(next);
+            let other = self.letters.get(twin);
+            if other.to != to || kind_of(other) != kind_of(letter) {
+                return false;
+            }
+            self.twins
+                .learn(NumberKind::Letter, swap, self.sent[at], twin);
+        }
+        left.is_empty()
+    }
+
+    /// Compares the ledgers of twins, by swap.
+    pub(super) fn compare_ledgers(&mut self, did: &[u32]) {
+        for swap in 1..self.twins.len() {
+            for first in 0..did.len() {
+                let (one, other) = (did[first], did[self.twins.both(first, swap)]);
+                self.twins.learn(NumberKind::Ledger, swap, one, other);
+                if self.broken[one as usize] != self.broken[other as usize] {
+                    self.twins.differ(swap);
+                }
+                if self.apart().is_some() {
+                    return;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,791 @@
+//! A whole system as a row of small numbers: its states, the events that can happen in each, and the states
+//! that follow.
+//!
+//! What a part does depends only on that part, on the event, and on the time. So it is computed once and then
+//! looked up. This is the main reason why the search is fast.
+
+mod canonical;
+
+use super::interner::{Memo, Numbers};
+use super::ledger::{Ledger, LedgerChecker};
+use super::parts::{Around, ClientState, Cue, EventTime, Handled, Input, Letter, Machine, Packet};
+use super::symmetry::{DistinctPlaces, NumberKind, Symmetry};
+use super::wires::{Channel, Wires};
+use super::{Bounds, FaultBounds, Sought};
+use crate::engine::world::messages::{describe_reply, describe_request, is_ordered};
+use crate::primitives::ids::{ClientId, NodeId, PartitionId, Place};
+use crate::protocol::{Message, Replica, Request};
+use crate::scenario::{ProtocolKind, ReadPolicy, Scenario};
+use crate::trace::{Action, Kind, MessageKind};
+
+/// An event that can happen next.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Event {
+    /// A node or client starts. This happens before the search.
+    Start(Place),
+    /// A message arrives.
+    Arrives(u32),
+    /// A client begins its next step. If the choice of a replica is random, it asks this one.
+    Step(ClientId, u8),
+    /// Time passes until a place's next timer fires.
+    Timer(Place),
+    /// A replica crashes.
+    Crash(NodeId),
+    /// A replica restarts.
+    Restart(NodeId),
+    /// A replica starts an election.
+    Stands(NodeId),
+    /// A message is lost. The search does this only if later messages have to wait for it.
+    Lost(u32),
+}
+
+impl Event {
+    /// The event as a number.
+    pub fn code(self) -> u32 {
+        let place = |place| match place {
+            Place::Node(NodeId(node)) => u32::from(node),
+            Place::Client(ClientId(client)) => 0x100 | u32::from(client),
+        };
+        let (kind, of) = match self {
+            Event::Stands(node) => (6, place(Place::Node(node))),
+            Event::Start(at) => (7, place(at)),
+            Event::Arrives(message) => (0, message),
+            Event::Lost(message) => (1, message),
+            Event::Step(client, pick) => (2, u32::from(pick) << 8 | u32::from(client.0)),
+            Event::Timer(at) => (3, place(at)),
+            Event::Crash(node) => (4, place(Place::Node(node))),
+            Event::Restart(node) => (5, place(Place::Node(node))),
+        };
+        kind << 29 | of
+    }
+
+    /// The event with this number.
+    pub fn of(code: u32) -> Self {
+        let of = code & ((1 << 29) - 1);
+        let (node, client) = (NodeId(of as u8), ClientId(of as u8));
+        let place = match of >= 0x100 {
+            true => Place::Client(client),
+            false => Place::Node(node),
+        };
+        match code >> 29 {
+            0 => Event::Arrives(of),
+            1 => Event::Lost(of),
+            2 => Event::Step(client, (of >> 8) as u8),
+            3 => Event::Timer(place),
+            4 => Event::Crash(node),
+            5 => Event::Restart(node),
+            6 => Event::Stands(node),
+            _ => Event::Start(place),
+        }
+    }
+}
+
+/// What a part did, in numbers.
+#[derive(Clone, Copy, Debug)]
+struct Outcome {
+    /// The part after the event.
+    part: u32,
+    /// What it sent: a range of [`System::sent`].
+    sent: (u32, u32),
+    /// The timers that it set: a range of [`System::timers`].
+    timers: (u32, u32),
+    news: u32,
+    /// Whether messages on the wire may have become pointless.
+    ends: bool,
+}
+
+/// A system, and everything that was computed about it.
+#[derive(Debug)]
+pub struct System<R: Replica> {
+    around: Around,
+    bounds: Bounds,
+    clerk: LedgerChecker,
+    nodes: usize,
+    clients: usize,
+    machines: Numbers<Machine<R>>,
+    sessions: Numbers<ClientState>,
+    letters: Numbers<Letter<R::Message>>,
+    wires: Wires,
+    ledgers: Numbers<Ledger>,
+    /// By ledger, whether the promise is broken.
+    broken: Vec<bool>,
+    is_tested: bool,
+    /// The empty list is number 0.
+    news: Numbers<Vec<Kind>>,
+    known: Memo<4>,
+    outcomes: Vec<Outcome>,
+    sent: Vec<u32>,
+    timers: Vec<u32>,
+    known_ledgers: Memo<2>,
+    next_ledgers: Vec<u32>,
+    /// The number that stands for a client that does nothing more.
+    over: u32,
+    /// Whether writes get timestamps from clocks.
+    has_stamps: bool,
+    /// Whether messages to and from clients arrive at once.
+    is_direct: bool,
+    track: Track,
+    /// The messages that were sent at the start.
+    started: Vec<PastEvent>,
+    twins: Symmetry,
+}
+
+/// Notes that are taken while an event is followed.
+#[derive(Debug, Default)]
+pub struct Track {
+    /// The state before the event.
+    before: Vec<u32>,
+    /// The messages of the last wire that was looked up.
+    wire: Vec<u32>,
+    /// The events and what was sent, if somebody wants to know.
+    log: Option<Vec<PastEvent>>,
+}
+
+/// A result that must be computed before it is known where an event leads.
+#[derive(Debug)]
+pub enum Gap {
+    /// What a part does.
+    Part([u32; 4]),
+    /// The number of the wire in [`Track::wire`].
+    Wire,
+    /// The ledger after some news.
+    Ledger([u32; 2]),
+}
+
+/// An event that happened.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PastEvent {
+    pub event: Event,
+    /// The time for timers.
+    pub at_us: u32,
+    pub sent: Vec<u32>,
+    /// When the timers that it set will fire, in microseconds.
+    pub timers: Vec<u32>,
+    /// The client that could begin its next step after it.
+    pub frees: Option<ClientId>,
+}
+
+/// The indexes of the other parts of a state, which follow the replicas and the clients.
+#[derive(Clone, Copy)]
+enum At {
+    Wire,
+    Ledger,
+    /// The time in microseconds.
+    Time,
+    /// How many writes have reached a replica at that time, and how many faults were used.
+    Used,
+}
+
+/// The lowest bit of each counter in [`At::Used`].
+const TICKS: u32 = 0;
+const CRASHES: u32 = 8;
+const LOSSES: u32 = 16;
+const ELECTIONS: u32 = 24;
+
+fn used(word: u32, what: u32) -> u32 {
+    word >> what & 0xff
+}
+
+impl<R: Replica> System<R> {
+    /// A system, and its state at the start. For [twins](Symmetry), it needs the places that are apart.
+    pub fn new(
+        scenario: &Scenario,
+        sought: Sought,
+        bounds: Bounds,
+        apart: Option<&[DistinctPlaces]>,
+    ) -> (Self, Vec<u32>) {
+        let structure = &scenario.structure;
+        let around = Around::new(scenario, bounds);
+        let mut news = Numbers::new();
+        news.of(Vec::new());
+        let mut sessions = Numbers::new();
+        let over = sessions.of(ClientState::Over);
+        let (replicas, extras) = (usize::from(structure.nodes), structure.extras().count());
+        let mut kinds = vec![0; replicas];
+        kinds.resize(replicas + extras, 1);
+        kinds.resize(replicas + extras + scenario.clients.len(), 2);
+        if apart.is_none() {
+            kinds = (0..kinds.len() as u8).collect();
+        }
+        let mut system = System {
+            twins: Symmetry::new(&kinds, apart.unwrap_or_default()),
+            nodes: replicas + extras,
+            clients: scenario.clients.len(),
+            clerk: LedgerChecker::new(sought, scenario),
+            bounds,
+            machines: Numbers::new(),
+            sessions,
+            letters: Numbers::new(),
+            wires: Wires::new(),
+            ledgers: Numbers::new(),
+            broken: Vec::new(),
+            is_tested: false,
+            news,
+            known: Memo::new(),
+            outcomes: Vec::new(),
+            sent: Vec::new(),
+            timers: Vec::new(),
+            known_ledgers: Memo::new(),
+            next_ledgers: Vec::new(),
+            over,
+            has_stamps: structure.kind != ProtocolKind::SingleLeader,
+            is_direct: bounds.time_us <= scenario.settings.client_timeout_us
+                && !matches!(scenario.settings.reads, ReadPolicy::LagBudget { .. }),
+            track: Track {
+                log: Some(Vec::new()),
+                ..Track::default()
+            },
+            started: Vec::new(),
+            around,
+        };
+        let ledger = system.ledger(Ledger::default());
+        let mut state = vec![0; system.length()];
+        state[system.at(At::Ledger)] = ledger;
+        for node in (0..system.nodes as u8).map(NodeId) {
+            let machine = Machine::new(node, &system.around);
+            state[usize::from(node.0)] = system.machines.of(machine);
+        }
+        for client in (0..system.clients as u8).map(ClientId) {
+            let session = ClientState::new(client, &system.around);
+            state[system.nodes + usize::from(client.0)] = system.sessions.of(session);
+        }
+        system.begin_twins(&state);
+        let places: Vec<Place> = system.places().collect();
+        for place in places {
+            system.happen(&mut state, Event::Start(place));
+        }
+        system.end_start(&state);
+        system.started = system.track.log.take().unwrap_or_default();
+        (system, state)
+    }
+
+    fn places(&self) -> impl Iterator<Item = Place> + use<R> {
+        let nodes = (0..self.nodes as u8).map(|node| Place::Node(NodeId(node)));
+        nodes.chain((0..self.clients as u8).map(|client| Place::Client(ClientId(client))))
+    }
+
+    /// The place with this index in a state.
+    fn place(&self, at: usize) -> Place {
+        match at.checked_sub(self.nodes) {
+            None => Place::Node(NodeId(at as u8)),
+            Some(client) => Place::Client(ClientId(client as u8)),
+        }
+    }
+
+    /// The index of a place in a state.
+    fn index(&self, place: Place) -> usize {
+        match place {
+            Place::Node(NodeId(node)) => usize::from(node),
+            Place::Client(ClientId(client)) => self.nodes + usize::from(client),
+        }
+    }
+
+    /// How many words a state has. Each state has as many.
+    pub fn length(&self) -> usize {
+        self.at(At::Used) + 1
+    }
+
+    fn at(&self, what: At) -> usize {
+        self.nodes + self.clients + what as usize
+    }
+
+    /// What it was made for.
+    pub fn question(&self) -> (&Scenario, Sought) {
+        (&self.clerk.scenario, self.clerk.sought)
+    }
+
+    /// Whether a state breaks the promise.
+    pub fn is_broken(&self, state: &[u32]) -> bool {
+        self.broken[state[self.at(At::Ledger)] as usize]
+    }
+
+    /// Whether some run has tested the promise.
+    pub fn is_tested(&self) -> bool {
+        self.is_tested
+    }
+
+    /// The time of a state, in microseconds.
+    pub fn time_us(&self, state: &[u32]) -> u32 {
+        state[self.at(At::Time)]
+    }
+
+    /// How many replicas a client's step can choose between.
+    pub fn choices(&self, client: ClientId, step: u32) -> u8 {
+        self.around.choices(client, step)
+    }
+
+    /// The message with this number.
+    pub fn letter(&self, number: u32) -> &Letter<R::Message> {
+        self.letters.get(number)
+    }
+
+    /// The kind of a message.
+    pub fn kind_of(&self, number: u32) -> MessageKind {
+        kind_of(self.letter(number))
+    }
+
+    /// Its memory use in bytes, as an estimate.
+    pub fn bytes(&self) -> usize {
+        // Values that replicas and clients own need about as much memory again.
+        2 * (self.machines.bytes() + self.sessions.bytes() + self.ledgers.bytes())
+            + self.letters.bytes()
+            + self.wires.bytes()
+            + self.known.bytes()
+            + self.known_ledgers.bytes()
+            + self.outcomes.capacity() * size_of::<Outcome>()
+            + (self.sent.capacity() + self.timers.capacity()) * size_of::<u32>()
+            + self.twins.bytes()
+    }
+
+    /// Everything that can happen next, as [codes](Event::code), each once.
+    pub fn events(&self, state: &[u32], events: &mut Vec<u32>) {
+        for client in 0..self.clients {
+            let session = self.sessions.get(state[self.nodes + client]);
+            let client = ClientId(client as u8);
+            if let Some(step) = session.next_step() {
+                let picks = 0..self.around.choices(client, step);
+                events.extend(picks.map(|pick| Event::Step(client, pick).code()));
+            }
+        }
+        let used_up = state[self.at(At::Used)];
+        let FaultBounds {
+            crashes,
+            lost,
+            elections,
+        } = self.bounds.faults;
+        let may_elect = used(used_up, ELECTIONS) < u32::from(elections);
+        let may_lose = used(used_up, LOSSES) < u32::from(lost);
+        let may_crash = used(used_up, CRASHES) < u32::from(crashes);
+        for (message, is_ordered) in self.wires.next(state[self.at(At::Wire)]) {
+            // A message to a replica that is down is lost. That makes no difference, unless other messages
+            // wait behind it.
+            let is_down = match self.letters.get(message).to {
+                Place::Node(node) => self.is_down(state, node),
+                Place::Client(_) => false,
+            };
+            if !is_down || is_ordered {
+                events.push(Event::Arrives(message).code());
+            }
+            if is_ordered && !is_down && may_lose {
+                events.push(Event::Lost(message).code());
+            }
+        }
+        for node in (0..self.nodes as u8).map(NodeId) {
+            if self.is_down(state, node) {
+                events.push(Event::Restart(node).code());
+            } else if may_crash {
+                events.push(Event::Crash(node).code());
+            }
+            if may_elect && !self.is_down(state, node) {
+                events.push(Event::Stands(node).code());
+            }
+        }
+        if self.bounds.time_us > 0 {
+            let next = self
+                .places()
+                .filter_map(|place| self.due(state, place))
+                .min();
+            let next = next.filter(|due| u64::from(*due) <= self.bounds.time_us);
+            for place in self.places() {
+                if next.is_some() && self.due(state, place) == next {
+                    events.push(Event::Timer(place).code());
+                }
+            }
+        }
+    }
+
+    /// When a place's next timer fires.
+    pub fn due(&self, state: &[u32], place: Place) -> Option<u32> {
+        match place {
+            Place::Node(NodeId(node)) => self.machines.get(state[usize::from(node)]).due(),
+            Place::Client(ClientId(client)) => {
+                let session = self.sessions.get(state[self.nodes + usize::from(client)]);
+                session.due()
+            }
+        }
+    }
+
+    fn is_down(&self, state: &[u32], NodeId(node): NodeId) -> bool {
+        let machine = self.machines.get(state[usize::from(node)]);
+        machine.replica.is_none()
+    }
+
+    /// Changes the state to the one after an event.
+    pub fn happen(&mut self, state: &mut [u32], event: Event) {
+        let mut track = std::mem::take(&mut self.track);
+        let logged = track.log.as_ref().map_or(0, Vec::len);
+        track.before.clear();
+        track.before.extend_from_slice(state);
+        while let Err(gap) = self.follow(state, event, &mut track) {
+            self.fill(gap, &track.wire);
+            state.copy_from_slice(&track.before);
+            if let Some(log) = &mut track.log {
+                log.truncate(logged);
+            }
+        }
+        self.track = track;
+    }
+
+    /// Does the same, but with the first of the state's twins. Returns how many twins there are.
+    pub fn lead_on(&mut self, state: &mut [u32], event: Event) -> u8 {
+        self.happen(state, event);
+        if self.twins.len() == 1 {
+            return 1;
+        }
+        let mut track = std::mem::take(&mut self.track);
+        let twins = loop {
+            match self.settle(state, &mut track) {
+                Ok(twins) => break twins,
+                Err(gap) => {
+                    self.fill(gap, &track.wire);
+                    state.copy_from_slice(&track.before);
+                }
+            }
+        };
+        self.track = track;
+        twins
+    }
+
+    /// Changes the state to the one after an event, if all results that this needs are already known.
+    pub fn follow(&self, state: &mut [u32], event: Event, track: &mut Track) -> Result<(), Gap> {
+        let (wire, time, used_up) = (self.at(At::Wire), self.at(At::Time), self.at(At::Used));
+        match event {
+            Event::Arrives(message) | Event::Lost(message) => {
+                let rest = self.wires.without(state[wire], message, &mut track.wire);
+                state[wire] = rest.ok_or(Gap::Wire)?;
+                if matches!(event, Event::Lost(_)) {
+                    state[used_up] += 1 << LOSSES;
+                    self.write_down(state, event, None, track);
+                    return Ok(());
+                }
+                return self.arrive(state, message, track);
+            }
+            Event::Timer(place) => {
+                let due = self.due(state, place).unwrap_or(0);
+                let now = state[time] + used(state[used_up], TICKS);
+                if due > state[time] {
+                    state[time] = due.max(now);
+                    state[used_up] &= !(0xff << TICKS);
+                }
+            }
+            Event::Crash(_) => state[used_up] += 1 << CRASHES,
+            Event::Stands(_) => state[used_up] += 1 << ELECTIONS,
+            Event::Start(_) | Event::Step(..) | Event::Restart(_) => {}
+        }
+        self.handle(state, self.place_of(event), event, track)
+    }
+
+    /// A message reaches a place.
+    fn arrive(&self, state: &mut [u32], message: u32, track: &mut Track) -> Result<(), Gap> {
+        let (to, event) = (self.letters.get(message).to, Event::Arrives(message));
+        if matches!(to, Place::Node(node) if self.is_down(state, node)) {
+            self.write_down(state, event, None, track);
+            return Ok(());
+        }
+        if self.has_stamps && is_write(self.letters.get(message)) {
+            state[self.at(At::Used)] += 1 << TICKS;
+        }
+        self.handle(state, to, event, track)
+    }
+
+    /// A part handles an event.
+    fn handle(
+        &self,
+        state: &mut [u32],
+        place: Place,
+        event: Event,
+        track: &mut Track,
+    ) -> Result<(), Gap> {
+        let (wire, time) = (self.at(At::Wire), state[self.at(At::Time)]);
+        let ticks = used(state[self.at(At::Used)], TICKS);
+        let at = self.index(place);
+        let key = [state[at], event.code(), time, (ticks << 8) + at as u32];
+        let known = self.known.find(&key);
+        let known = known.ok_or(Gap::Part(key))?;
+        let outcome = self.outcomes[known as usize];
+        let was = std::mem::replace(&mut state[at], outcome.part);
+        let sent = outcome.sent.0 as usize..outcome.sent.1 as usize;
+        self.write_down(state, event, Some(outcome), track);
+        if let Place::Client(client) = place
+            && outcome.part == self.over
+            && was != self.over
+        {
+            let to = Place::Client(client);
+            let is_for = |message| self.letters.get(message).to == to;
+            let rest = self.wires.without_all(state[wire], is_for, &mut track.wire);
+            state[wire] = rest.ok_or(Gap::Wire)?;
+        }
+        if outcome.ends {
+            let is_out = |message| self.is_pointless(self.letters.get(message), state);
+            let rest = self.wires.without_all(state[wire], is_out, &mut track.wire);
+            state[wire] = rest.ok_or(Gap::Wire)?;
+        }
+        self.note(state, outcome.news)?;
+        self.sent[sent]
+            .iter()
+            .try_for_each(|message| self.send(state, *message, track))
+    }
+
+    fn write_down(&self, state: &[u32], event: Event, did: Option<Outcome>, track: &mut Track) {
+        let Some(log) = &mut track.log else {
+            return;
+        };
+        let client = match event {
+            Event::Step(client, _) | Event::Timer(Place::Client(client)) => Some(client),
+            Event::Arrives(message) => match self.letters.get(message).to {
+                Place::Client(client) => Some(client),
+                Place::Node(_) => None,
+            },
+            _ => None,
+        };
+        let frees = client.filter(|client| {
+            let session = state[self.nodes + usize::from(client.0)];
+            self.sessions.get(session).next_step().is_some()
+        });
+        let range = |(from, to): (u32, u32)| from as usize..to as usize;
+        let (sent, timers) = did.map_or((0..0, 0..0), |did| (range(did.sent), range(did.timers)));
+        log.push(PastEvent {
+            event,
+            at_us: self.time_us(state),
+            sent: self.sent[sent].to_vec(),
+            timers: self.timers[timers].to_vec(),
+            frees,
+        });
+    }
+
+    /// Puts a message on the wire, unless it makes no difference.
+    fn send(&self, state: &mut [u32], message: u32, track: &mut Track) -> Result<(), Gap> {
+        let wire = self.at(At::Wire);
+        let letter = self.letters.get(message);
+        if let Place::Client(ClientId(client)) = letter.to
+            && state[self.nodes + usize::from(client)] == self.over
+        {
+            return Ok(());
+        }
+        // If a request waits on its way, that is the same as a step that begins later. If a reply waits, that
+        // only hides which operation ended before another began. So neither needs to wait, unless a client
+        // can do something by itself in between.
+        let is_between = matches!((letter.from, letter.to), (Place::Node(_), Place::Node(_)));
+        if !is_between && self.is_direct {
+            return self.arrive(state, message, track);
+        }
+        if !self.is_pointless(letter, state) {
+            let more = self.wires.with(state[wire], message, &mut track.wire);
+            state[wire] = more.ok_or(Gap::Wire)?;
+        }
+        Ok(())
+    }
+
+    /// Adds what happened to the ledger.
+    fn note(&self, state: &mut [u32], news: u32) -> Result<(), Gap> {
+        if news == 0 {
+            return Ok(());
+        }
+        let at = self.at(At::Ledger);
+        let key = [state[at], news];
+        let place = self.known_ledgers.find(&key).ok_or(Gap::Ledger(key))?;
+        state[at] = self.next_ledgers[place as usize];
+        Ok(())
+    }
+
+    /// Computes a missing result, and the same for its twins. `wire` is the last wire that was looked up.
+    fn fill(&mut self, gap: Gap, wire: &[u32]) {
+        match gap {
+            Gap::Part(key) => {
+                let keys = (0..self.twins.len()).map(|swap| self.renamed(key, swap));
+                let keys: Vec<[u32; 4]> = keys.collect();
+                let did = keys.into_iter().map(|key| self.outcome(key));
+                let did: Vec<u32> = did.collect();
+                self.compare_outcomes((key[3] & 0xff) as usize, &did);
+            }
+            Gap::Wire => self.wires.add(wire),
+            Gap::Ledger([ledger, news]) => {
+                let did = (0..self.twins.len()).map(|swap| {
+                    let ledger = self.twins.get(NumberKind::Ledger, swap, ledger);
+                    [ledger, self.twins.get(NumberKind::News, swap, news)]
+                });
+                let did: Vec<[u32; 2]> = did.collect();
+                let did = did.into_iter().map(|key| self.next_ledger(key));
+                let did: Vec<u32> = did.collect();
+                self.compare_ledgers(&did);
+            }
+        }
+    }
+
+    /// What a part does with an event.
+    fn outcome(&mut self, key: [u32; 4]) -> u32 {
+        self.known.find(&key).unwrap_or_else(|| {
+            let outcome = self.compute(key);
+            self.outcomes.push(outcome);
+            self.known.insert(key)
+        })
+    }
+
+    /// The ledger after some news.
+    fn next_ledger(&mut self, key: [u32; 2]) -> u32 {
+        if let Some(known) = self.known_ledgers.find(&key) {
+            return self.next_ledgers[known as usize];
+        }
+        let next = self
+            .clerk
+            .add(self.ledgers.get(key[0]), self.news.get(key[1]));
+        let next = self.ledger(next);
+        self.known_ledgers.insert(key);
+        self.next_ledgers.push(next);
+        next
+    }
+
+    /// The number of a ledger. If the ledger is new, the monitor judges it.
+    fn ledger(&mut self, ledger: Ledger) -> u32 {
+        let number = self.ledgers.of(ledger);
+        if self.broken.len() < self.ledgers.len() {
+            let count = self.clerk.judge(self.ledgers.get(number));
+            self.broken.push(count.broken > 0);
+            self.is_tested |= count.tested > 0;
+        }
+        number
+    }
+
+    /// Computes what a part does with an event.
+    fn compute(&mut self, [part, event, at_us, rest]: [u32; 4]) -> Outcome {
+        let (event, place) = (Event::of(event), self.place((rest & 0xff) as usize));
+        let now = EventTime {
+            at_us,
+            ticks: rest >> 8,
+        };
+        let packet = match event {
+            Event::Arrives(message) => {
+                let Letter { from, packet, .. } = self.letters.get(message).clone();
+                Some((from, packet))
+            }
+            _ => None,
+        };
+        let mut ends = matches!(event, Event::Crash(_));
+        let (part, did) = match place {
+            Place::Node(id) => {
+                let input = match (event, packet) {
+                    (_, Some((_, Packet::Request(request)))) => Input::Request(request),
+                    (_, Some((Place::Node(from), Packet::Peer(message)))) => {
+                        Input::Message(from, message)
+                    }
+                    (Event::Start(_), _) => Input::Start,
+                    (Event::Crash(_), _) => Input::Crash,
+                    (Event::Restart(_), _) => Input::Restart,
+                    (Event::Stands(_), _) => Input::Stand,
+                    _ => Input::Timer,
+                };
+                let mut machine = self.machines.get(part).clone();
+                let stage = |machine: &Machine<R>| machine.replica.as_ref().map(R::stage);
+                let before = stage(&machine);
+                let did = machine.handle(id, input, now, &mut self.around);
+                ends |= stage(&machine) != before;
+                (self.machines.of(machine), did)
+            }
+            Place::Client(id) => {
+                let cue = match (event, packet) {
+                    (_, Some((Place::Node(from), Packet::Reply(reply, returned)))) => {
+                        Cue::Reply(from, reply, returned)
+                    }
+                    (Event::Start(_), _) => Cue::Start,
+                    (Event::Step(_, pick), _) => Cue::Step(pick),
+                    _ => Cue::Timer,
+                };
+                let mut session = self.sessions.get(part).clone();
+                let did = session.handle(id, cue, now, &mut self.around);
+                (self.sessions.of(session), did)
+            }
+        };
+        let timers = self.timers.len() as u32;
+        self.timers.extend(&did.timers);
+        let (sent, news) = self.numbered(did);
+        let from = self.sent.len() as u32;
+        self.sent.extend(sent);
+        Outcome {
+            part,
+            sent: (from, self.sent.len() as u32),
+            timers: (timers, self.timers.len() as u32),
+            news,
+            ends,
+        }
+    }
+
+    /// The place that an event happens to.
+    pub fn place_of(&self, event: Event) -> Place {
+        match event {
+            Event::Start(place) | Event::Timer(place) => place,
+            Event::Arrives(message) | Event::Lost(message) => self.letter(message).to,
+            Event::Step(client, _) => Place::Client(client),
+            Event::Crash(node) | Event::Restart(node) | Event::Stands(node) => Place::Node(node),
+        }
+    }
+
+    fn numbered(&mut self, did: Handled<R::Message>) -> (Vec<u32>, u32) {
+        let mut sent = Vec::new();
+        for letter in did.sent {
+            let stream = stream_of(&letter);
+            let number = self.letters.of(letter);
+            self.wires.learn(number, stream);
+            sent.push(number);
+        }
+        let news = did.news.into_iter();
+        let news = news.filter(|kind| self.clerk.concerns(kind)).collect();
+        (sent, self.news.of(news))
+    }
+
+    /// Whether a message between replicas can no longer make a difference. A message in an ordered stream
+    /// always can.
+    fn is_pointless(&self, letter: &Letter<R::Message>, state: &[u32]) -> bool {
+        let (Place::Node(from), Place::Node(to), Packet::Peer(message)) =
+            (letter.from, letter.to, &letter.packet)
+        else {
+            return false;
+        };
+        let replica = |node: NodeId| {
+            let machine = self.machines.get(state[usize::from(node.0)]);
+            machine.replica.as_ref()
+        };
+        let horizon = self.around.horizon();
+        let ignores = |replica: &R| replica.ignores(from, message, &horizon);
+        let asks_in_vain = |replica: &R| replica.asks_in_vain(message, &horizon);
+        !is_ordered(message.kind())
+            && (replica(to).is_some_and(ignores) || replica(from).is_some_and(asks_in_vain))
+    }
+
+    /// Everything that happens on a path from the start, in order.
+    pub fn told(&mut self, state: &[u32], way: &[Event]) -> Vec<PastEvent> {
+        self.track.log = Some(self.started.clone());
+        let mut state = state.to_vec();
+        way.iter().for_each(|event| self.happen(&mut state, *event));
+        self.track.log.take().unwrap_or_default()
+    }
+}
+
+fn kind_of<M: Message>(letter: &Letter<M>) -> MessageKind {
+    match &letter.packet {
+        Packet::Request(request) => describe_request(request).0,
+        Packet::Reply(reply, _) => describe_reply(reply).0,
+        Packet::Peer(message) => message.kind(),
+    }
+}
+
+/// The ordered stream of a message, if it has one.
+fn stream_of<M: Message>(letter: &Letter<M>) -> Option<Channel> {
+    let (Place::Node(from), Place::Node(to), Packet::Peer(message)) =
+        (letter.from, letter.to, &letter.packet)
+    else {
+        return None;
+    };
+    let PartitionId(partition) = message.topic().partition;
+    is_ordered(message.kind()).then_some((from.0, to.0, partition))
+}
+
+/// Whether the message makes a replica give a write a timestamp.
+fn is_write<M>(letter: &Letter<M>) -> bool {
+    matches!(
+        &letter.packet,
+        Packet::Request(Request::Do {
+            action: Action::Write { .. },
+            ..
+        })
+    )
+}

@@ -1,0 +1,382 @@
+//! Finds the times when the system accepts no writes, even if nobody wants to write.
+//!
+//! A write is **accepted** at a moment if a client that knows where to write would hear "done" for it,
+//! provided that nothing else changes. A write that would be refused, or that would have to wait for a
+//! repair, is not accepted. An **outage** is a time in which all clients of some region can't write some key:
+//!
+//! - *one leader*: they don't reach the leader of the key's partition, or there is none. Or the leader is
+//!   paused, has no valid lease, or reaches too few followers for its acknowledgement rule. Semi-sync needs no
+//!   followers if its timeout is shorter than that of clients, or once it has fallen back;
+//! - *many leaders*: they reach no region's leader. If all leaders agree on one order of writes, the nearest
+//!   leader that they reach must also reach a majority;
+//! - *no leader*: no coordinator that they ask reaches the copies that a write waits for or, with a sloppy
+//!   quorum, enough replicas. They may ask only the nearest: then a quorum in another region does not help them.
+//!
+//! A client may have other problems, which are not outages. It may not know yet who leads, or it alone may
+//! be cut off. A link may be slow, or lose some messages. A replica that is back may have to catch up
+//! before it can acknowledge. [`Metrics::writers_waited_ms`](super::Metrics::writers_waited_ms) includes
+//! all of this, but only if somebody wrote.
+
+use crate::faults::Faults;
+use crate::primitives::ids::{ClientId, KeyId, NodeId, PartitionId, Place, RegionId};
+use crate::primitives::time::SimTime;
+use crate::protocol::routing;
+use crate::scenario::{
+    Ack, AckWhen, Intervention, ProtocolKind, Quorum, Scenario, Settings, Structure,
+};
+use crate::trace::{Kind, Record};
+
+/// A time in which, from some region, writes to some key would not have been accepted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Outage {
+    /// When it began.
+    pub since: SimTime,
+    /// When it ended; `None` if it goes on.
+    pub until: Option<SimTime>,
+}
+
+impl Outage {
+    /// How long it lasted before `now`, in microseconds.
+    pub fn us_until(&self, now: SimTime) -> u64 {
+        let end = self.until.map_or(now, |until| until.min(now));
+        end.0.saturating_sub(self.since.0)
+    }
+}
+
+/// Finds the outages of a run from its records. It can take them piece by piece.
+#[derive(Clone, Debug, Default)]
+pub struct Outages {
+    all: Vec<Outage>,
+    leaders: Vec<Lead>,
+    /// How many partitions have ever had a leader.
+    partitions: u8,
+    /// As bits: the replicas that are down, those that are paused, and those that have stopped at an entry
+    /// that they can't apply.
+    down: u16,
+    paused: u16,
+    stopped: u16,
+    links: Faults,
+    /// The entry of the script that last changed the settings.
+    changed: Option<u16>,
+}
+
+/// A replica that leads a partition.
+#[derive(Clone, Copy, Debug)]
+struct Lead {
+    node: NodeId,
+    partition: PartitionId,
+    epoch: u32,
+    /// Whether its lease allows it to acknowledge writes.
+    serves: bool,
+    /// Semi-sync: whether the leader acknowledges writes alone.
+    fallen_back: bool,
+    /// The standbys that it considers down, or the replicas outside its in-sync set, as bits.
+    disconnected: u16,
+}
+
+impl Outages {
+    /// Takes the next records. Without a scenario, the acknowledgement rule, the quorums and the clients are
+    /// unknown. Then there is an outage only if a partition has no leader.
+    pub fn take(&mut self, records: &[Record], scenario: Option<&Scenario>) {
+        for record in records {
+            if self.follow(record, scenario) {
+                self.mark(record.at, self.accepts(scenario));
+            }
+        }
+    }
+
+    /// All known outages, in order.
+    pub fn all(&self) -> &[Outage] {
+        &self.all
+    }
+
+    /// The outages that had begun before a moment.
+    pub fn before(&self, now: SimTime) -> &[Outage] {
+        let begun = self.all.partition_point(|outage| outage.since < now);
+        &self.all[..begun]
+    }
+
+    /// The longest outage until a moment. If several are equally long, the first.
+    pub fn longest(&self, now: SimTime) -> Option<Outage> {
+        let before = self.before(now).iter().rev();
+        before.max_by_key(|outage| outage.us_until(now)).copied()
+    }
+
+    /// The sum of all outages until a moment, in microseconds.
+    pub fn total_us(&self, now: SimTime) -> u64 {
+        let before = self.before(now).iter();
+        before.map(|outage| outage.us_until(now)).sum()
+    }
+
+    fn mark(&mut self, at: SimTime, accepts: bool) {
+        match (accepts, self.all.last_mut()) {
+            (true, Some(last)) if last.until.is_none() => {
+                last.until = Some(at);
+                // If it ends at the moment when it began, it was not an outage.
+                if last.since == at {
+                    self.all.pop();
+                }
+            }
+            (true, _) => {}
+            (false, Some(last)) if last.until.is_none() => {}
+            // The last outage did not really end.
+            (false, Some(last)) if last.until == Some(at) => last.until = None,
+            (false, _) => self.all.push(Outage {
+                since: at,
+                until: None,
+            }),
+        }
+    }
+
+    /// Returns whether this may have begun or ended an outage.
+    fn follow(&mut self, record: &Record, scenario: Option<&Scenario>) -> bool {
+        match record.kind {
+            Kind::Promoted {
+                node,
+                partition,
+                epoch,
+                ..
+            } => {
+                let settings = scenario.map(|scenario| self.settings(scenario));
+                let fencing = settings.and_then(|settings| settings.fencing);
+                let counts_standbys =
+                    settings.is_some_and(|settings| matches!(settings.ack, Ack::Standbys { .. }));
+                let is_first = record.at == SimTime::ZERO;
+                self.partitions = self.partitions.max(partition.0 + 1);
+                self.resign(node, Some(partition));
+                self.leaders.push(Lead {
+                    node,
+                    partition,
+                    epoch,
+                    // The first leader has no predecessor whose lease it would have to wait for.
+                    serves: fencing.is_none() || is_first,
+                    fallen_back: false,
+                    // A later leader counts a standby only after it has answered.
+                    disconnected: match counts_standbys && !is_first {
+                        true => u16::MAX,
+                        false => 0,
+                    },
+                });
+                self.stopped &= !bit(node);
+            }
+            Kind::SteppedDown {
+                node, partition, ..
+            } => self.resign(node, Some(partition)),
+            Kind::Serving {
+                node, partition, ..
+            }
+            | Kind::LeaseRegained { node, partition } => {
+                self.update(node, partition, |lead| lead.serves = true);
+            }
+            Kind::LeaseLost { node, partition } => {
+                self.update(node, partition, |lead| lead.serves = false);
+            }
+            Kind::FellBack { node, partition } => {
+                self.update(node, partition, |lead| lead.fallen_back = true);
+            }
+            Kind::BackInSync { node, partition } => {
+                self.update(node, partition, |lead| lead.fallen_back = false);
+            }
+            Kind::Standby {
+                node,
+                partition,
+                of,
+                connected,
+            } => self.update(node, partition, |lead| match connected {
+                true => lead.disconnected &= !bit(of),
+                false => lead.disconnected |= bit(of),
+            }),
+            Kind::InSync {
+                node,
+                partition,
+                members,
+            } => self.update(node, partition, |lead| lead.disconnected = !members),
+            Kind::Stopped { node, .. } => self.stopped |= bit(node),
+            Kind::Crashed { node, .. } => {
+                self.down |= bit(node);
+                self.paused &= !bit(node);
+                self.stopped &= !bit(node);
+                self.resign(node, None);
+            }
+            Kind::Restarted { node } => self.down &= !bit(node),
+            Kind::Paused { node } => self.paused |= bit(node),
+            Kind::Resumed { node } => self.paused &= !bit(node),
+            Kind::Cut { .. } | Kind::Healed { .. } => self.links.follow_cuts(&record.kind),
+            Kind::Changed { script } => {
+                self.changed = Some(script);
+                if let Some(scenario) = scenario
+                    && !matches!(self.settings(scenario).ack, Ack::SemiSync { .. })
+                {
+                    let leaders = self.leaders.iter_mut();
+                    leaders.for_each(|lead| lead.fallen_back = false);
+                }
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    fn resign(&mut self, node: NodeId, of: Option<PartitionId>) {
+        self.leaders.retain(|lead| {
+            lead.node != node || of.is_some_and(|partition| lead.partition != partition)
+        });
+    }
+
+    fn update(&mut self, node: NodeId, partition: PartitionId, change: impl FnOnce(&mut Lead)) {
+        let mut leaders = self.leaders.iter_mut();
+        if let Some(lead) = leaders.find(|lead| (lead.node, lead.partition) == (node, partition)) {
+            change(lead);
+        }
+    }
+
+    /// The current settings.
+    fn settings<'a>(&self, scenario: &'a Scenario) -> &'a Settings {
+        let changed = self.changed.and_then(|entry| {
+            let mut script = scenario.script.iter();
+            match &script.find(|scripted| scripted.entry == entry)?.does {
+                Intervention::Set(settings) => Some(settings.as_ref()),
+                _ => None,
+            }
+        });
+        changed.unwrap_or(&scenario.settings)
+    }
+
+    /// Whether each key can be written from each region now.
+    fn accepts(&self, scenario: Option<&Scenario>) -> bool {
+        let Some(scenario) = scenario else {
+            return self.leads_all(|lead| self.runs(lead.node));
+        };
+        let (structure, settings) = (&scenario.structure, self.settings(scenario));
+        let mut keys = (0..structure.keys.max(1)).map(KeyId);
+        match structure.kind {
+            ProtocolKind::SingleLeader => self.leads_all(|lead| {
+                self.meets_its_rule(lead, structure, settings)
+                    && self.in_each_region(structure, |_, silent| silent & bit(lead.node) == 0)
+            }),
+            ProtocolKind::MultiLeader => keys.all(|key| {
+                self.in_each_region(structure, |region, silent| {
+                    let leader = routing::regional_leader(key, region, silent, structure, settings);
+                    silent & bit(leader) == 0
+                        && (!structure.has_one_log() || self.has_order(leader, structure, settings))
+                })
+            }),
+            ProtocolKind::Leaderless => keys.all(|key| {
+                self.in_each_region(structure, |region, silent| {
+                    let asked = routing::coordinators(region, silent, structure, settings);
+                    let mut asked = asked.into_iter().filter(|node| silent & bit(*node) == 0);
+                    asked.any(|node| self.has_a_quorum(key, node, structure, settings))
+                })
+            }),
+        }
+    }
+
+    /// Whether at least one client of each region can write. `can` says whether a client can. It gets the client's region
+    /// and, as bits, the nodes that the client does not reach.
+    fn in_each_region(&self, structure: &Structure, can: impl Fn(RegionId, u16) -> bool) -> bool {
+        let silent = |client: Option<Place>| {
+            let nodes = structure.replicas().chain(structure.extras());
+            let silent = nodes.filter(|node| {
+                let is_linked = |client| self.are_linked(client, Place::Node(*node));
+                !self.runs(*node) || !client.is_none_or(is_linked)
+            });
+            silent.fold(0, |all, node| all | bit(node))
+        };
+        let regions = &structure.region_by_client;
+        if regions.is_empty() {
+            let mut regions = (0..structure.regions).map(RegionId);
+            return regions.all(|region| can(region, silent(None)));
+        }
+        regions.iter().all(|region| {
+            let clients = (0..).map(ClientId).zip(regions);
+            let mut clients = clients.filter(|(_, other)| *other == region);
+            clients.any(|(client, _)| can(*region, silent(Some(Place::Client(client)))))
+        })
+    }
+
+    /// Systems with many leaders that agree on one order: whether a write at this node can get a position in
+    /// that order.
+    fn has_order(&self, node: NodeId, structure: &Structure, settings: &Settings) -> bool {
+        self.leads_all(|lead| {
+            let is_near =
+                lead.node == node || self.are_linked(Place::Node(node), Place::Node(lead.node));
+            is_near && self.runs(lead.node) && self.meets_its_rule(lead, structure, settings)
+        })
+    }
+
+    /// Whether each partition has a leader that may serve and for which `accepts` is true. If several
+    /// replicas believe that they lead, the one of the highest epoch counts.
+    fn leads_all(&self, accepts: impl Fn(&Lead) -> bool) -> bool {
+        (0..self.partitions).map(PartitionId).all(|partition| {
+            let leaders = self.leaders.iter();
+            let leaders = leaders.filter(|lead| lead.partition == partition);
+            let leader = leaders.max_by_key(|lead| lead.epoch);
+            leader.is_some_and(|lead| lead.serves && accepts(lead))
+        })
+    }
+
+    fn meets_its_rule(&self, lead: &Lead, structure: &Structure, settings: &Settings) -> bool {
+        let answers = |node: &NodeId| {
+            self.runs(*node)
+                && self.are_linked(Place::Node(lead.node), Place::Node(*node))
+                && (settings.ack_when != AckWhen::Applied || self.stopped & bit(*node) == 0)
+        };
+        let others = || structure.replicas().filter(|node| *node != lead.node);
+        let followers = others().filter(answers).count();
+        match settings.ack {
+            Ack::Async => true,
+            Ack::SemiSync { k, timeout_us } => {
+                lead.fallen_back
+                    || followers >= usize::from(k)
+                    || timeout_us < settings.client_timeout_us
+            }
+            Ack::Sync => followers == others().count(),
+            Ack::Quorum => followers + 1 >= structure.majority(),
+            Ack::Standbys { count, first, list } => {
+                let standbys = list.iter().filter(|node| *node != lead.node);
+                let asked = standbys.filter(|node| !first || lead.disconnected & bit(*node) == 0);
+                let most = if first { count.into() } else { usize::MAX };
+                asked.take(most).filter(answers).count() >= usize::from(count)
+            }
+            Ack::InSync { min, .. } => {
+                let members = || others().filter(|node| lead.disconnected & bit(*node) == 0);
+                members().count() + 1 >= min.into() && members().all(|node| answers(&node))
+            }
+        }
+    }
+
+    /// No leader: whether this coordinator reaches the copies that a write of the key waits for.
+    fn has_a_quorum(
+        &self,
+        key: KeyId,
+        coordinator: NodeId,
+        structure: &Structure,
+        settings: &Settings,
+    ) -> bool {
+        let is_there = |node: &NodeId| {
+            let may_keep =
+                settings.sloppy.is_some() || structure.copies_of(key).any(|of| of == *node);
+            let is_linked = coordinator == *node
+                || self.are_linked(Place::Node(coordinator), Place::Node(*node));
+            may_keep && self.runs(*node) && is_linked
+        };
+        let there = structure.replicas().filter(is_there);
+        let there = there.fold(0, |all, node| all | bit(node));
+        let (among, w) = (settings.write_quorum, settings.w);
+        Quorum::new(among, w, key, coordinator, structure).is_met(there)
+    }
+
+    fn runs(&self, node: NodeId) -> bool {
+        (self.down | self.paused) & bit(node) == 0
+    }
+
+    fn are_linked(&self, one: Place, other: Place) -> bool {
+        !self.links.is_cut(one, other) && !self.links.is_cut(other, one)
+    }
+}
+
+fn bit(node: NodeId) -> u16 {
+    1 << node.0
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,210 @@
+//! The weather: how slow a link or a disk is at a moment.
+//!
+//! The weather depends on the place and the time, never on a single message. So two messages that are sent
+//! together over one link take equally long, and a bad spell lasts. It changes smoothly: if the delays of a
+//! link are short compared to [`LINK_CHANGES_US`], no message overtakes another. How long a message takes
+//! does not depend on what else is sent.
+//!
+//! At each moment the weather is normally distributed with mean 0 and variance 1. A [`Delay`] turns it into
+//! microseconds, so each delay follows its own distribution exactly. A slower link or more jitter has its
+//! good and bad spells at the same times.
+
+use super::delay::{Delay, standard_normal};
+use super::rng::{DrawAddress, Rng};
+use super::time::SimTime;
+
+/// How long the weather on a link lasts, in microseconds, roughly.
+pub const LINK_CHANGES_US: u64 = 5_000_000;
+/// How long a disk keeps its speed, in microseconds, roughly.
+pub const DISK_CHANGES_US: u64 = 100_000;
+
+/// The weather that was last asked for at a place. This is derived data, like the cache of [`Rng`].
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Spell {
+    seed: u64,
+    address: DrawAddress,
+    /// The weather at the beginning and at the end of this spell.
+    ends: [f64; 2],
+}
+
+/// Something that comes now and then and lasts for a while.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Spells {
+    /// How long it lasts, in microseconds.
+    pub lasts_us: u64,
+    /// How often it comes on average, in microseconds. Not less than `lasts_us`.
+    pub every_us: u64,
+}
+
+/// A power of two, close to the number of links in a busy run.
+const CACHED_SPELLS: usize = 128;
+
+impl Rng {
+    /// The weather at a place, where each spell lasts `changes_us`.
+    pub fn weather(&mut self, place: DrawAddress, at: SimTime, changes_us: u64) -> f64 {
+        let number = (at.0 / changes_us) as u32;
+        let [from, to] = self.spell(place.numbered(number));
+        let way = (at.0 % changes_us) as f64 / changes_us as f64;
+        // Interpolates between two independent values, scaled so that the variance is always 1.
+        let (one, other) = (1.0 - way, way);
+        (from * one + to * other) / (one * one + other * other).sqrt()
+    }
+
+    /// How long something with this delay takes in the weather at a place, in microseconds.
+    pub fn delay_us(
+        &mut self,
+        delay: &Delay,
+        place: DrawAddress,
+        at: SimTime,
+        changes_us: u64,
+    ) -> u64 {
+        if delay.is_steady() {
+            return delay.in_weather(0.0);
+        }
+        delay.in_weather(self.weather(place, at, changes_us))
+    }
+
+    /// How long a spell at this place still goes on, in microseconds; 0 if there is none now.
+    pub fn left_us(&mut self, place: DrawAddress, at: SimTime, spells: Spells) -> u64 {
+        let Spells { lasts_us, every_us } = spells;
+        // One begins in each period, at any moment in it. So the last one may have begun in the period before.
+        let now = at.0 + every_us;
+        let period = now / every_us;
+        let left = |chance: &mut Self, period: u64| {
+            let draw = chance.draw(place.numbered(period as u32));
+            let after_us = (u128::from(draw.size) * u128::from(every_us)) >> 64;
+            let begins = period * every_us + after_us as u64;
+            match begins <= now {
+                true => (begins + lasts_us).saturating_sub(now),
+                false => 0,
+            }
+        };
+        left(self, period).max(left(self, period - 1))
+    }
+
+    fn spell(&mut self, address: DrawAddress) -> [f64; 2] {
+        let slot = address.slot(CACHED_SPELLS);
+        if let Some(Some(spell)) = self.spells.get(slot)
+            && (spell.seed, spell.address) == (self.seed, address)
+        {
+            return spell.ends;
+        }
+        let ends = [address, address.next()].map(|address| {
+            let draw = self.draw(address);
+            // The centre of its cell, so that it is never 0 or 1.
+            standard_normal(draw.uniform() + 0.5 / (1u64 << 53) as f64)
+        });
+        if self.spells.is_empty() {
+            self.spells = vec![None; CACHED_SPELLS];
+        }
+        let seed = self.seed;
+        self.spells[slot] = Some(Spell {
+            seed,
+            address,
+            ends,
+        });
+        ends
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::primitives::ids::{NodeId, PartitionId, Place};
+
+    fn link(to: u8) -> DrawAddress {
+        let [from, to] = [0, to].map(|node| Place::Node(NodeId(node)));
+        DrawAddress::link(from, to, PartitionId(0))
+    }
+
+    fn weather(seed: u64, to: u8, at_us: u64) -> f64 {
+        Rng::new(seed).weather(link(to), SimTime(at_us), LINK_CHANGES_US)
+    }
+
+    #[test]
+    fn it_depends_on_place_and_time_alone() {
+        let mut asked_before = Rng::new(7);
+        for at_us in [9_000_000, 3, 4_999_999, 5_000_000, 70_000_000] {
+            for to in 1..4 {
+                let now = asked_before.weather(link(to), SimTime(at_us), LINK_CHANGES_US);
+                assert_eq!(now, weather(7, to, at_us));
+            }
+        }
+        assert_ne!(weather(7, 1, 3), weather(7, 2, 3));
+    }
+
+    #[test]
+    fn a_moment_later_it_is_much_the_same() {
+        for at_us in (0..60_000_000).step_by(7_919) {
+            let change = weather(1, 1, at_us + 1_000) - weather(1, 1, at_us);
+            assert!(change.abs() < 0.003, "{change} within a millisecond");
+        }
+    }
+
+    #[test]
+    fn spells_come_as_often_as_they_should_and_last_as_long() {
+        let spells = Spells {
+            lasts_us: 3_000_000,
+            every_us: 20_000_000,
+        };
+        let place = DrawAddress::spikes(NodeId(0), NodeId(1), PartitionId(0));
+        let mut chance = Rng::new(3);
+        let mut left = |at_ms: u64| chance.left_us(place, SimTime(at_ms * 1_000), spells) / 1_000;
+        let (mut begun, mut within, mut before) = (0, 0, left(0));
+        for at_ms in (100..20_000_000).step_by(100) {
+            let now = left(at_ms);
+            // It counts down, unless another one begins.
+            let goes_on = now == before.saturating_sub(100);
+            assert!(
+                goes_on || (2_900..=3_000).contains(&now),
+                "{before}, then {now}"
+            );
+            begun += u32::from(!goes_on);
+            within += u32::from(now > 0);
+            before = now;
+        }
+        assert!((999..=1_001).contains(&begun), "{begun} in 1,000 periods");
+        // A little less than 3 of 20, since two may overlap.
+        let share = f64::from(within) / 200_000.0;
+        assert!((0.13..0.15).contains(&share), "{share} of the time");
+    }
+
+    #[test]
+    fn at_each_moment_a_spell_is_equally_likely() {
+        let spells = Spells {
+            lasts_us: 2_000_000,
+            every_us: 20_000_000,
+        };
+        let place = DrawAddress::spikes(NodeId(0), NodeId(1), PartitionId(0));
+        for at_us in [0, 1_000, 10_000_000, 19_999_999, 20_000_000] {
+            let is_one = |seed: &u64| Rng::new(*seed).left_us(place, SimTime(at_us), spells) > 0;
+            let within = (0..20_000).filter(is_one).count();
+            assert!((1_870..=2_130).contains(&within), "{within} at {at_us} µs");
+        }
+    }
+
+    /// Allows three standard errors, at the ends of a spell and in its middle.
+    #[test]
+    fn at_each_moment_it_is_normal() {
+        const SEEDS: u64 = 20_000;
+        for at_us in [0, 1_300_000, 2_500_000, 4_999_999] {
+            let values: Vec<f64> = (0..SEEDS).map(|seed| weather(seed, 1, at_us)).collect();
+            let share = |below: f64| {
+                values.iter().filter(|value| **value < below).count() as f64 / SEEDS as f64
+            };
+            for (below, expected) in [
+                (-1.0, 0.158_655),
+                (0.0, 0.5),
+                (1.0, 0.841_345),
+                (2.0, 0.977_25),
+            ] {
+                let error = 3.0 * f64::sqrt(expected * (1.0 - expected) / SEEDS as f64);
+                let found = share(below);
+                assert!(
+                    (found - expected).abs() < error,
+                    "{found} of {expected} below {below}"
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,13 @@
+//! The foundation of all other modules: names and numbers, time, chance, and delays.
+
+mod chacha;
+pub mod delay;
+pub mod ids;
+pub mod jitter;
+pub mod names;
+pub mod ordered;
+pub mod rng;
+pub(crate) mod shared;
+pub mod time;
+
+pub use crate::compat::primitives::*;

@@ -1,0 +1,356 @@
+//! Chance with addresses: each draw depends only on the seed and on its purpose.
+//!
+//! It does not depend on how many draws came before. So if one setting changes, or one more message
+//! is sent, all other draws stay the same. This lets us compare two configurations under the same
+//! weather.
+
+use super::chacha;
+use super::jitter::Spell;
+pub use crate::compat::primitives_rng::*;
+use crate::primitives::ids::{ClientId, NodeId, OpId, PartitionId, Place};
+use crate::primitives::names::MessageKind;
+
+/// What a draw is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DrawAddress {
+    stream: u64,
+    number: u32,
+}
+
+impl DrawAddress {
+    /// The same stream, at another number.
+    pub(super) fn numbered(self, number: u32) -> Self {
+        DrawAddress { number, ..self }
+    }
+
+    /// The next draw of the same stream.
+    pub(super) fn next(self) -> Self {
+        self.numbered(self.number.wrapping_add(1))
+    }
+
+    /// The slot for this stream in a cache with this many entries, which must be a power of two.
+    pub(super) fn slot(self, entries: usize) -> usize {
+        // Fibonacci hashing: streams differ in their high and low bytes.
+        (self.stream.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (64 - entries.ilog2())) as usize
+    }
+
+    /// A message's loss and delay.
+    pub fn message(kind: MessageKind, from: Place, to: Place, topic: Topic) -> Self {
+        let stream = (kind as u64) << 56
+            | place_code(from) << 48
+            | place_code(to) << 40
+            | u64::from(topic.origin) << 32
+            | u64::from(topic.partition.0) << 24
+            | u64::from(topic.attempt & 0xff_ffff);
+        DrawAddress {
+            stream,
+            number: topic.number,
+        }
+    }
+
+    /// What a client does or chooses at random.
+    pub fn choice(choice: ClientChoice, op: OpId, partition: PartitionId) -> Self {
+        let stream = (0x80 | choice as u64) << 56
+            | u64::from(op.client.0) << 48
+            | u64::from(partition.0) << 24;
+        DrawAddress {
+            stream,
+            number: op.number,
+        }
+    }
+
+    /// The result of a function that a replica evaluates for an operation.
+    pub fn evaluation(node: NodeId, op: OpId) -> Self {
+        let stream = 0xfe << 56 | u64::from(node.0) << 48 | u64::from(op.client.0) << 40;
+        DrawAddress {
+            stream,
+            number: op.number,
+        }
+    }
+
+    /// The weather on the link from one place to another. Each partition's stream has its own
+    /// weather.
+    pub fn link(from: Place, to: Place, partition: PartitionId) -> Self {
+        let stream = 0xfd << 56
+            | place_code(from) << 48
+            | place_code(to) << 40
+            | u64::from(partition.0) << 24;
+        DrawAddress { stream, number: 0 }
+    }
+
+    /// When the lag of a stream is longer than usual.
+    pub fn spikes(from: NodeId, to: NodeId, partition: PartitionId) -> Self {
+        let stream = 0xfb << 56
+            | u64::from(from.0) << 48
+            | u64::from(to.0) << 40
+            | u64::from(partition.0) << 24;
+        DrawAddress { stream, number: 0 }
+    }
+
+    /// When an entry of the script takes place.
+    pub fn scripted(entry: u16) -> Self {
+        DrawAddress {
+            stream: 0xfa << 56,
+            number: entry.into(),
+        }
+    }
+
+    /// How fast a node's disk is.
+    pub fn disk(node: NodeId) -> Self {
+        let stream = 0xfc << 56 | u64::from(node.0) << 48;
+        DrawAddress { stream, number: 0 }
+    }
+
+    /// How long a replica waits before it starts its election number `round`.
+    pub fn election(node: NodeId, partition: PartitionId, round: u32) -> Self {
+        let stream = 0xff << 56 | u64::from(node.0) << 48 | u64::from(partition.0) << 24;
+        DrawAddress {
+            stream,
+            number: round,
+        }
+    }
+}
+
+fn place_code(place: Place) -> u64 {
+    match place {
+        Place::Node(NodeId(node)) => u64::from(node),
+        Place::Client(ClientId(client)) => 0x80 | u64::from(client),
+    }
+}
+
+/// What a message is about. This tells it apart from others of its kind on its link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Topic {
+    /// The client whose operation it serves, or one of the constants here.
+    pub origin: u8,
+    /// The operation's number, or a count of the sender's.
+    pub number: u32,
+    /// The partition of the log.
+    pub partition: PartitionId,
+    /// 0 for the first attempt, then one more for each time that it is sent again.
+    pub attempt: u32,
+}
+
+impl Topic {
+    /// The origin of messages that serve no operation.
+    pub const PROTOCOL: u8 = 0xff;
+    /// The origin of a new leader's no-op.
+    pub const NO_OP: u8 = 0xfe;
+
+    /// A message that serves an operation.
+    pub fn of(op: OpId) -> Self {
+        Topic {
+            origin: op.client.0,
+            number: op.number,
+            partition: PartitionId(0),
+            attempt: 0,
+        }
+    }
+
+    /// A message that serves no operation, numbered by its sender.
+    pub fn counted(number: u32, partition: PartitionId) -> Self {
+        Topic {
+            origin: Self::PROTOCOL,
+            number,
+            partition,
+            attempt: 0,
+        }
+    }
+}
+
+/// What a client makes a random choice about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClientChoice {
+    /// When its next random operation comes, and on which key.
+    Pace,
+    /// Whether its next random operation is a write.
+    WriteOrRead,
+
+    /// Which replica an operation goes to.
+    Target,
+    /// Which copies a read is sent to.
+    Copies,
+    /// Which replica is near, in the WAN latency model.
+    Near,
+    /// What a random write does to a set.
+    Item,
+}
+
+/// The result of a draw. All parts are always drawn, so that a changed loss rate does not change
+/// the delays.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Draw {
+    /// Uniform over all `u32`: decides whether a message is lost, or which of several things is
+    /// chosen.
+    pub which: u32,
+    /// Uniform over all `u32`: decides whether a message arrives twice, and whether it is held
+    /// back.
+    pub oddity: u32,
+    /// Uniform over all `u64`: decides how long something takes.
+    pub size: u64,
+}
+
+impl Draw {
+    /// An index below `of`, which must be at least 1.
+    pub fn pick(self, of: usize) -> usize {
+        ((u64::from(self.which) * of as u64) >> 32) as usize
+    }
+
+    /// Uniform in 0..1.
+    pub fn uniform(self) -> f64 {
+        (self.size >> 11) as f64 / (1u64 << 53) as f64
+    }
+}
+
+/// The source of all draws: ChaCha8, addressed by stream and word position.
+pub struct Rng {
+    pub(super) seed: u64,
+    /// Blocks already computed. This is derived data, not part of a world's state.
+    cache: Vec<Block>,
+    /// The weather that was last asked for. This is derived data, too.
+    pub(super) spells: Vec<Option<Spell>>,
+}
+
+#[derive(Clone, Copy)]
+struct Block {
+    seed: u64,
+    stream: u64,
+    number: u32,
+    words: [u32; WORDS],
+}
+
+/// The number of words in one ChaCha block.
+const WORDS: usize = 16;
+const WORDS_PER_DRAW: usize = 4;
+const DRAWS_PER_BLOCK: u32 = (WORDS / WORDS_PER_DRAW) as u32;
+/// A power of two, close to the number of streams in a busy run.
+const CACHED_BLOCKS: usize = 512;
+/// The number of a block that holds nothing yet.
+const NO_BLOCK: u32 = u32::MAX;
+
+impl Rng {
+    /// All draws of a seed.
+    pub fn new(seed: u64) -> Self {
+        Rng {
+            seed,
+            cache: Vec::new(),
+            spells: Vec::new(),
+        }
+    }
+
+    /// From now on, gives the draws of another seed.
+    pub(crate) fn reseed(&mut self, seed: u64) {
+        self.seed = seed;
+    }
+
+    /// The draw at an address.
+    // Inlined, because most draws find their block in the cache, and a call would cost more than
+    // the lookup.
+    #[inline]
+    pub fn draw(&mut self, address: DrawAddress) -> Draw {
+        let (number, offset) = (
+            address.number / DRAWS_PER_BLOCK,
+            address.number % DRAWS_PER_BLOCK,
+        );
+        let slot = address.slot(CACHED_BLOCKS);
+        let wanted = (self.seed, address.stream, number);
+        let block = match self.cache.get(slot) {
+            Some(block) if (block.seed, block.stream, block.number) == wanted => block,
+            _ => self.compute(slot, address.stream, number),
+        };
+        let at = offset as usize * WORDS_PER_DRAW;
+        let [which, oddity, low, high] = [0, 1, 2, 3].map(|i| block.words[at + i]);
+        Draw {
+            which,
+            oddity,
+            size: u64::from(high) << 32 | u64::from(low),
+        }
+    }
+
+    /// Makes a block and keeps it in this slot of the cache.
+    #[inline(never)]
+    fn compute(&mut self, slot: usize, stream: u64, number: u32) -> &Block {
+        if self.cache.is_empty() {
+            // Allocated only at the first draw, so that a checkpoint carries no cache.
+            let nothing = Block {
+                seed: 0,
+                stream: 0,
+                number: NO_BLOCK,
+                words: [0; WORDS],
+            };
+            self.cache = vec![nothing; CACHED_BLOCKS];
+        }
+        let seed = self.seed;
+        let block = &mut self.cache[slot];
+        *block = Block {
+            seed,
+            stream,
+            number,
+            words: chacha::block(seed, stream, number.into()),
+        };
+        block
+    }
+}
+
+impl Clone for Rng {
+    fn clone(&self) -> Self {
+        Rng::new(self.seed)
+    }
+}
+
+impl PartialEq for Rng {
+    fn eq(&self, other: &Self) -> bool {
+        self.seed == other.seed
+    }
+}
+
+impl std::fmt::Debug for Rng {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "Chance({})", self.seed)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn addresses() -> impl Iterator<Item = DrawAddress> {
+        (0..2000).map(|i| {
+            let op = OpId {
+                client: ClientId((i % 3) as u8),
+                number: i * 7 % 50,
+            };
+            DrawAddress::choice(
+                if i % 2 == 0 {
+                    ClientChoice::Pace
+                } else {
+                    ClientChoice::Target
+                },
+                op,
+                PartitionId((i % 5) as u8),
+            )
+        })
+    }
+
+    #[test]
+    fn a_draw_depends_on_its_address_alone() {
+        let mut in_order = Rng::new(7);
+        let forward: Vec<_> = addresses().map(|address| in_order.draw(address)).collect();
+        let mut backward: Vec<_> = addresses()
+            .collect::<Vec<_>>()
+            .into_iter()
+            .rev()
+            .map(|a| Rng::new(7).draw(a))
+            .collect();
+        backward.reverse();
+        assert_eq!(forward, backward);
+    }
+
+    #[test]
+    fn another_seed_is_other_weather() {
+        let same = addresses()
+            .filter(|address| Rng::new(1).draw(*address) == Rng::new(2).draw(*address))
+            .count();
+        assert_eq!(same, 0);
+    }
+}

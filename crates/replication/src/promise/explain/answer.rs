@@ -1,0 +1,211 @@
+//! Explains why a read was answered without a write, in records and in words.
+
+use std::fmt::{Display, from_fn};
+
+use smallvec::{SmallVec, smallvec};
+
+use crate::primitives::ids::{Held, Version};
+use crate::primitives::time::SimTime;
+use crate::promise::Case;
+use crate::promise::explain::cause::{Cause, Missing, Since};
+use crate::promise::explain::evidence::Look;
+use crate::promise::explain::words;
+use crate::promise::read_value::Shown;
+use crate::trace::{Kind, Record, Seq};
+
+/// The answer to a read that should have shown a write.
+#[derive(Clone, Debug)]
+pub(crate) struct Answer {
+    shown: Shown,
+    missing: Missing,
+    lacking: Lacking,
+    /// What the answer has of the missing write.
+    instead: Instead,
+}
+
+/// What an answer has of a write that it should have shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Instead {
+    /// Nothing.
+    Nothing,
+    /// The write itself, but not the writes that were merged with it.
+    Less,
+    /// A write that the protocol counts as newer, although it came first.
+    Newer,
+}
+
+impl Answer {
+    /// The answer `shown`, which has neither `missing` nor anything newer.
+    pub fn of(case: &Case<'_>, shown: Shown, missing: Missing) -> Self {
+        let has_it = |held: Held| {
+            held.version
+                .is_some_and(|shown| shown.covers(&missing.version))
+        };
+        let instead = match (case.held(shown).any(has_it), missing.version) {
+            (false, _) => Instead::Nothing,
+            (true, Version::Dotted { .. }) => Instead::Less,
+            (true, _) => Instead::Newer,
+        };
+        Answer {
+            shown,
+            missing,
+            lacking: Lacking::of(case, shown, missing),
+            instead,
+        }
+    }
+
+    /// The moment that [`Answer::told`] is about.
+    pub fn at(&self, case: &Case<'_>) -> SimTime {
+        match self.lacking.replicas[..] {
+            [(look, _)] => case.at(look.served),
+            _ => case.at(self.shown.last),
+        }
+    }
+
+    /// What happened, and why, without a full stop: "F2 answered Alice’s read of balance with 100 (#1): #2
+    /// was on its way to F2, and would arrive 312 ms later".
+    pub fn told(&self, case: &Case<'_>) -> impl Display {
+        let (names, missing) = (case.names(), self.missing);
+        from_fn(move |f| {
+            let Some(Record {
+                kind: Kind::Saw { op, key, .. },
+                ..
+            }) = case.record(self.shown.last)
+            else {
+                return Ok(());
+            };
+            let (reader, key, shown) = (
+                names.client(op.client),
+                names.key(*key),
+                words::all_shown(names, case.held(self.shown)),
+            );
+            let since = match self.lacking.replicas[..] {
+                [] => {
+                    write!(f, "{reader} saw {key} = {shown}")?;
+                    Since::JustTold
+                }
+                [(look, _)] => {
+                    write!(
+                        f,
+                        "{} answered {reader}’s read of {key} with {shown}",
+                        names.node(look.node)
+                    )?;
+                    Since::JustTold
+                }
+                ref several => {
+                    let nodes: Vec<&str> = several
+                        .iter()
+                        .map(|(look, _)| names.node(look.node))
+                        .collect();
+                    write!(
+                        f,
+                        "{reader} saw {key} = {shown}, {} that {} had",
+                        if self.shown.is_one() {
+                            "the newest"
+                        } else {
+                            "all"
+                        },
+                        words::listed(&nodes)
+                    )?;
+                    Since::Answered
+                }
+            };
+            let chip = words::chip(missing.write);
+            match self.instead {
+                Instead::Less => return write!(f, ", without all that was merged into {chip}"),
+                Instead::Newer => return write!(f, ", which counts as newer than {chip}"),
+                Instead::Nothing => {}
+            }
+            match self.lacking.told(case, missing, since) {
+                Some(causes) => write!(f, ": {causes}"),
+                None => write!(f, ", without {chip}"),
+            }
+        })
+    }
+
+    /// The records behind that sentence, including what the client saw.
+    pub fn evidence(&self) -> impl Iterator<Item = Seq> {
+        // If the value is there in some form, the sentence says who answered, but not why.
+        let causes = (self.instead == Instead::Nothing).then(|| self.lacking.causes());
+        let looks = self.lacking.looks().chain(causes.into_iter().flatten());
+        looks.chain(self.shown.seqs())
+    }
+}
+
+/// The replicas that an answer came from, each with the reason why it missed a write.
+#[derive(Clone, Debug)]
+pub(crate) struct Lacking {
+    replicas: SmallVec<[(Look, Cause); 3]>,
+    /// Records which prove that their responses had arrived when the answer was made.
+    routes: SmallVec<[Seq; 4]>,
+    /// The invocation of the write. The search for causes starts there.
+    invoked: Option<Seq>,
+}
+
+impl Lacking {
+    /// The replicas behind what the client saw.
+    pub fn of(case: &Case<'_>, shown: Shown, missing: Missing) -> Self {
+        let (looks, routes) = case.looks(shown);
+        let with_cause = |look: Look| (look, Cause::of(case, look.node, missing, look.served));
+        Lacking {
+            replicas: looks.into_iter().map(with_cause).collect(),
+            routes,
+            invoked: case.index.invoked(missing.write),
+        }
+    }
+
+    /// One replica at one moment.
+    pub fn at(case: &Case<'_>, look: Look, missing: Missing) -> Self {
+        Lacking {
+            replicas: smallvec![(look, Cause::of(case, look.node, missing, look.served))],
+            routes: SmallVec::new(),
+            invoked: case.index.invoked(missing.write),
+        }
+    }
+
+    /// The first promotion of a leader without the write, if that is a cause.
+    pub fn left_behind(&self) -> Option<Seq> {
+        self.replicas.iter().find_map(|(_, cause)| match cause {
+            Cause::LeftBehind { promoted } => Some(*promoted),
+            _ => None,
+        })
+    }
+
+    /// Whether one of them had the write on its disk.
+    pub fn is_on_disk(&self) -> bool {
+        let is_there = |(_, cause): &(Look, Cause)| matches!(cause, Cause::NotShown { .. });
+        self.replicas.iter().any(is_there)
+    }
+
+    /// The reasons in words, without a full stop; `None` if none is known.
+    pub fn told(&self, case: &Case<'_>, missing: Missing, since: Since) -> Option<impl Display> {
+        let is_told = |(_, cause): &&(Look, Cause)| *cause != Cause::Untold;
+        self.replicas.iter().find(is_told)?;
+        Some(from_fn(move |f| {
+            for (number, (look, cause)) in self.replicas.iter().filter(is_told).enumerate() {
+                let join = if number == 0 { "" } else { "; " };
+                write!(f, "{join}{}", cause.clause(case, *look, missing, since))?;
+            }
+            Ok(())
+        }))
+    }
+
+    /// The records behind the words.
+    pub fn evidence(&self) -> impl Iterator<Item = Seq> {
+        self.looks().chain(self.causes())
+    }
+
+    /// The records that show which replicas answered.
+    fn looks(&self) -> impl Iterator<Item = Seq> {
+        let served = self.replicas.iter().map(|(look, _)| look.served);
+        served.chain(self.routes.iter().copied())
+    }
+
+    /// The records that show the reasons.
+    fn causes(&self) -> impl Iterator<Item = Seq> {
+        let is_told = |(_, cause): &(Look, Cause)| *cause != Cause::Untold;
+        let invoked = self.invoked.filter(|_| self.replicas.iter().any(is_told));
+        let causes = self.replicas.iter().flat_map(|(_, cause)| cause.evidence());
+        causes.chain(invoked)
+    }
+}

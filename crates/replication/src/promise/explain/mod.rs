@@ -1,0 +1,6 @@
+//! Explains a violation: the records that prove it, its cause, and its sentence.
+
+pub(crate) mod answer;
+pub(crate) mod cause;
+pub(crate) mod evidence;
+pub mod words;

@@ -1,0 +1,421 @@
+//! Bounded staleness: no answer is staler than its read path's budget allows.
+//!
+//! An answer breaks it if, when the replica answered, it missed an acknowledged write to the key that was
+//! older than the path allows, or more acknowledged writes to the key than the path allows. This is per key:
+//! writes to other keys do not make an answer staler.
+//!
+//! *Acknowledged* means that a leader or coordinator has said "done", even if the client has not heard it
+//! yet. From then on a write always counts, even if a failover loses it. An answer does not miss a write if
+//! it shows one that equals or supersedes it; of siblings, one is enough.
+//!
+//! *When the replica answered* is the moment when it looked the key up. If a leaderless read asks several
+//! copies, the first lookup counts: the answer may miss a write that was acknowledged after that.
+//!
+//! *The budget* is that of the read's path when the read began. If the scenario defines read paths, they
+//! apply to all reads, wherever they are sent. The router of the policy `lag_budget` only tries to keep the
+//! budget, with the lag that replicas last reported. If the scenario defines no paths, that policy has a path
+//! of its own. Other policies promise nothing, so the promise stays unknown.
+//!
+//! An answer counts as tested if it could have broken the promise: there was an acknowledged write older than
+//! the path allows, or more of them than it allows.
+//!
+//! Terry, "Replicated data consistency explained through baseball" (2013).
+
+use smallvec::SmallVec;
+
+use crate::primitives::ids::{ClientId, Held, KeyId, NodeId, OpId, Vector, Version, WriteId};
+use crate::primitives::time::SimTime;
+use crate::promise::explain::answer::Lacking;
+use crate::promise::explain::cause::{Missing, Since};
+use crate::promise::explain::evidence::{Look, in_order};
+use crate::promise::explain::words;
+use crate::promise::monitors::bounded_staleness::budgets::{Budget, Budgets};
+use crate::promise::read_value::{self, Shown};
+use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::scenario::Scenario;
+use crate::trace::{Action, Kind, Record, Seq};
+
+mod budgets;
+#[cfg(test)]
+mod tests;
+
+/// How many missing writes a sentence names at most.
+const NAMED_MAX: usize = 3;
+
+/// The monitor.
+#[derive(Clone, Debug)]
+pub(crate) struct BoundedStaleness {
+    budgets: Budgets,
+    /// By client: its open read, if that has a budget.
+    reads: Vec<Option<Reading>>,
+    /// By client: each lookup of a key for its open read, in order.
+    looks: Vec<Vec<Looked>>,
+    /// By write, from #1: its key and invocation, until it is acknowledged.
+    open: Vec<Option<(KeyId, Seq)>>,
+    /// By key: the acknowledged writes, in order.
+    acked: Vec<Vec<Acked>>,
+    checked: u32,
+}
+
+/// An open read.
+#[derive(Clone, Copy, Debug)]
+struct Reading {
+    op: OpId,
+    invoked: Seq,
+    budget: Budget,
+}
+
+/// A replica's lookup of a key.
+#[derive(Clone, Copy, Debug)]
+struct Looked {
+    node: NodeId,
+    key: KeyId,
+    held: Held,
+    seq: Seq,
+    at: SimTime,
+}
+
+/// An acknowledged write.
+#[derive(Clone, Copy, Debug)]
+struct Acked {
+    write: WriteId,
+    version: Version,
+    invoked: Seq,
+    seq: Seq,
+    at: SimTime,
+    /// The newest version among this write and all earlier ones, if versions have one order.
+    newest: Option<Version>,
+    /// Version vectors: covers the dots of this write and all earlier ones, and perhaps more.
+    dots: Vector,
+}
+
+/// An answer that was too stale.
+#[derive(Clone, Debug)]
+pub(crate) struct Finding {
+    read: Seq,
+    key: KeyId,
+    budget: Budget,
+    look: Looked,
+    shown: Shown,
+    /// One write that is too old to be missing, or one write more than may be missing.
+    missing: SmallVec<[Acked; 1]>,
+}
+
+impl BoundedStaleness {
+    /// A monitor that has seen nothing yet.
+    pub fn new(scenario: &Scenario) -> Self {
+        let (clients, keys) = (scenario.clients.len(), usize::from(scenario.structure.keys));
+        BoundedStaleness {
+            budgets: Budgets::new(scenario),
+            reads: vec![None; clients],
+            looks: vec![Vec::new(); clients],
+            open: Vec::new(),
+            acked: vec![Vec::new(); keys],
+            checked: 0,
+        }
+    }
+
+    fn invoke(&mut self, op: OpId, action: Action, record: &Record) {
+        let client = usize::from(op.client.0);
+        self.reads[client] = None;
+        match action {
+            Action::Read { .. } => {
+                self.looks[client].clear();
+                let (seq, budget) = (record.seq, self.budgets.of(op, record.at));
+                self.reads[client] = budget.map(|budget| Reading {
+                    op,
+                    invoked: seq,
+                    budget,
+                });
+            }
+            Action::Write { write, key, .. } => {
+                let number = write.0 as usize;
+                if self.open.len() < number {
+                    self.open.resize(number, None);
+                }
+                self.open[number - 1] = Some((key, record.seq));
+            }
+        }
+    }
+
+    /// A leader or coordinator acknowledges a write, perhaps not for the first time.
+    fn acknowledge(&mut self, write: WriteId, version: Version, record: &Record) {
+        let open = self.open.get_mut(write.0 as usize - 1);
+        let Some((key, invoked)) = open.and_then(Option::take) else {
+            return;
+        };
+        let acked = &mut self.acked[usize::from(key.0)];
+        let (newest, mut dots) = match acked.last() {
+            Some(last) => (last.newest, last.dots),
+            None => (None, Vector::default()),
+        };
+        // A repeated request with the same idempotency key is not another write.
+        if newest.is_some_and(|newest| newest.covers(&version))
+            && acked.iter().any(|acked| acked.version == version)
+        {
+            return;
+        }
+        let newest = match version {
+            Version::Dotted { dot, .. } => {
+                dots.cover(dot);
+                newest
+            }
+            _ => newest
+                .filter(|newest| newest.covers(&version))
+                .or(Some(version)),
+        };
+        acked.push(Acked {
+            write,
+            version,
+            invoked,
+            seq: record.seq,
+            at: record.at,
+            newest,
+            dots,
+        });
+    }
+
+    /// Judges an answer.
+    fn judge(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+        let Kind::Saw {
+            op,
+            key,
+            from,
+            held,
+        } = what[0].kind
+        else {
+            return;
+        };
+        let client = usize::from(op.client.0);
+        let Some(read) = self.reads[client].filter(|read| read.op == op) else {
+            return;
+        };
+        let mut looks = self.looks[client].iter().filter(|look| look.key == key);
+        // If a request arrives twice, the replica answers twice. It may even look the key up again after the
+        // answer.
+        let look = match read.budget.one_answers {
+            true => looks.find(|look| look.node == from && look.held == held),
+            false => looks.next(),
+        };
+        let Some(look) = look.copied() else {
+            return;
+        };
+        let acked = &self.acked[usize::from(key.0)];
+        let acked = &acked[..acked.partition_point(|acked| acked.seq < look.seq)];
+        let old = read.budget.max_us.map_or(0, |max_us| {
+            acked.partition_point(|acked| look.at.since_us(acked.at) > max_us)
+        });
+        let entries = read.budget.max_entries.map(|entries| entries as usize);
+        let too_many = entries.is_some_and(|entries| acked.len() > entries);
+        if old == 0 && !too_many {
+            return;
+        }
+        self.checked += 1;
+        let answer = Answer::of(what);
+        let mut missing: SmallVec<[Acked; 1]> = SmallVec::new();
+        if !answer.has_all(&acked[..old]) {
+            missing.extend(answer.lacks(&acked[..old]).next());
+        } else if let Some(entries) = entries.filter(|_| too_many && !answer.has_all(acked)) {
+            missing.extend(answer.lacks(acked).take(entries + 1));
+            if missing.len() <= entries {
+                missing.clear();
+            }
+        }
+        if !missing.is_empty() {
+            found.push(Finding {
+                read: read.invoked,
+                key,
+                budget: read.budget,
+                look,
+                shown: Shown::of(what),
+                missing,
+            });
+        }
+    }
+}
+
+/// What a read returned for a key.
+struct Answer<'a> {
+    saws: &'a [Record],
+    /// Dots that the answer certainly has. Whether it has others is checked one by one.
+    dots: Vector,
+}
+
+impl<'a> Answer<'a> {
+    fn of(saws: &'a [Record]) -> Self {
+        let mut dots = Vector::default();
+        let versions = || read_value::held(saws).filter_map(|held| held.version);
+        for version in versions() {
+            if let Version::Dotted { seen, .. } = version {
+                dots.join(&seen);
+            }
+        }
+        for version in versions() {
+            if let Version::Dotted { dot, .. } = version
+                && dots.0[usize::from(dot.node.0)] + 1 == dot.counter
+            {
+                dots.cover(dot);
+            }
+        }
+        Answer { saws, dots }
+    }
+
+    /// Whether it misses none of these writes.
+    fn has_all(&self, acked: &[Acked]) -> bool {
+        let Some(last) = acked.last() else {
+            return true;
+        };
+        match last.newest {
+            Some(newest) => read_value::covers(self.saws, newest),
+            None => self.dots.covers_all(&last.dots) || self.lacks(acked).next().is_none(),
+        }
+    }
+
+    /// The writes that it misses.
+    fn lacks(&self, acked: &[Acked]) -> impl Iterator<Item = Acked> {
+        // If versions have one order, the answer misses nothing as long as it covers the newest write so far.
+        let has = |acked: &Acked| {
+            let newest = acked.newest;
+            newest.is_some_and(|newest| read_value::covers(self.saws, newest))
+        };
+        let rest = acked[acked.partition_point(has)..].iter();
+        rest.filter(|acked| !read_value::covers(self.saws, acked.version))
+            .copied()
+    }
+}
+
+impl Monitor for BoundedStaleness {
+    type Finding = Finding;
+    const HEARS: RecordFilter = RecordFilter::CLIENTS
+        .and(RecordFilter::DONE)
+        .and(RecordFilter::SERVED);
+
+    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+        if !self.budgets.are_set() {
+            return;
+        }
+        let record = &what[0];
+        match record.kind {
+            Kind::Invoked { op, action } => self.invoke(op, action, record),
+            Kind::Acknowledged { write, version, .. } => self.acknowledge(write, version, record),
+            Kind::Served {
+                node,
+                op,
+                key,
+                held,
+            } => {
+                let client = usize::from(op.client.0);
+                if self.reads[client].is_some_and(|read| read.op == op) {
+                    self.looks[client].push(Looked {
+                        node,
+                        key,
+                        held,
+                        seq: record.seq,
+                        at: record.at,
+                    });
+                }
+            }
+            Kind::Saw { .. } => self.judge(what, found),
+            Kind::Ended { op, .. } => {
+                let read = &mut self.reads[usize::from(op.client.0)];
+                *read = read.filter(|read| read.op != op);
+            }
+            _ => {}
+        }
+    }
+
+    fn checked(&self) -> u32 {
+        self.checked
+    }
+
+    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+        let Finding {
+            read,
+            key,
+            budget,
+            look,
+            shown,
+            ref missing,
+        } = *finding;
+        let (names, oldest) = (case.names(), missing[0]);
+        let lacked = Missing {
+            write: oldest.write,
+            key,
+            version: oldest.version,
+        };
+        let served = Look {
+            node: look.node,
+            served: look.seq,
+        };
+        let lacking = Lacking::at(case, served, lacked);
+        let reader = match case.record(read).map(|record| record.kind) {
+            Some(Kind::Invoked { op, .. }) => names.client(op.client),
+            _ => "",
+        };
+        let (acker, writer) = match case.record(oldest.seq).map(|record| record.kind) {
+            Some(Kind::Acknowledged { node, op, .. }) => (node, op.client),
+            _ => (look.node, ClientId(0)),
+        };
+        let (key, node) = (names.key(key), names.node(look.node));
+        let path = names_path(case.scenario, budget.path);
+        let saw = words::all_shown(names, case.held(shown));
+        let answered = match budget.one_answers {
+            true => format!("{node} answered {reader}’s read of {key} with {saw}"),
+            false => {
+                format!(
+                    "{reader}’s read of {key} came to {node} first, and was answered with {saw}"
+                )
+            }
+        };
+        let mut sentence = match budget.max_us {
+            Some(max_us) if look.at.since_us(oldest.at) > max_us => format!(
+                "{} said “done” to {}’s {} at {}. {} later {answered}, though this kind of read (“{path}”) may be at most {} late",
+                names.node(acker),
+                names.client(writer),
+                case.write_in_words(oldest.write, oldest.invoked),
+                words::moment(oldest.at),
+                words::span(look.at.since_us(oldest.at)),
+                words::span(max_us),
+            ),
+            _ => {
+                let allowed = missing.len() - 1;
+                let chips: Vec<String> = missing
+                    .iter()
+                    .take(NAMED_MAX)
+                    .map(|acked| words::chip(acked.write).to_string())
+                    .collect();
+                let mut chips: Vec<&str> = chips.iter().map(String::as_str).collect();
+                if missing.len() > NAMED_MAX {
+                    chips.push("others");
+                }
+                format!(
+                    "At {} {answered}, without {}, for which “done” had been said, though this kind of read \
+                     (“{path}”) may miss at most {allowed} write{}",
+                    words::moment(look.at),
+                    words::listed(&chips),
+                    if allowed == 1 { "" } else { "s" },
+                )
+            }
+        };
+        if let Some(cause) = lacking.told(case, lacked, Since::JustTold) {
+            sentence.push_str(&format!(": {cause}"));
+        }
+        sentence.push('.');
+        let mut evidence = vec![read, look.seq];
+        evidence.extend(missing.iter().flat_map(|acked| [acked.invoked, acked.seq]));
+        evidence.extend(lacking.evidence().chain(shown.seqs()));
+        Violation {
+            promise: Promise::BoundedStaleness,
+            at: shown.last,
+            evidence: in_order(evidence),
+            title: format!("{reader} read a value of “{key}” that was too old"),
+            sentence,
+        }
+    }
+}
+
+/// The name of a read path, which can't change during a run.
+fn names_path(scenario: &Scenario, path: u8) -> &str {
+    let path = scenario.settings.paths.get(usize::from(path));
+    path.map_or("", |path| path.name.as_str())
+}

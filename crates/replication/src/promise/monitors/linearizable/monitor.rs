@@ -1,0 +1,686 @@
+//! The monitor of linearizability.
+
+use std::fmt::{Display, from_fn};
+use std::slice;
+
+use crate::primitives::ids::{Change, Held, KeyId, Value, Version, WriteId, covers};
+use crate::promise::explain::answer::{Answer, Lacking};
+use crate::promise::explain::cause::{Missing, Since};
+use crate::promise::explain::evidence::in_order;
+use crate::promise::explain::words;
+use crate::promise::monitors::linearizable::is_merged;
+use crate::promise::read_value::{self, Shown};
+use crate::promise::sessions::{Again, Sessions};
+use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
+use crate::scenario::Scenario;
+use crate::trace::{Action, Kind, Outcome, Record, Seq};
+
+/// The monitor.
+#[derive(Clone, Debug)]
+pub(in crate::promise) struct Linearizable {
+    sessions: Sessions,
+    /// By key.
+    registers: Vec<Register>,
+    /// By write, from #1.
+    clusters: Vec<Cluster>,
+    checked: u32,
+}
+
+/// A key.
+#[derive(Clone, Debug, Default)]
+struct Register {
+    /// Set when the key returned siblings, a merged value, or a value that nobody wrote.
+    is_given_up: bool,
+    /// Among the reads that found nothing, the one that began last.
+    empty: Option<Read>,
+    /// The writes that were acknowledged or seen, in the order in which this first happened.
+    settled: Vec<WriteId>,
+}
+
+/// A write, and the reads that saw it.
+#[derive(Clone, Copy, Debug, Default)]
+struct Cluster {
+    invoked: Option<Seq>,
+    /// The end of the write, if it was acknowledged.
+    done: Option<Seq>,
+    /// If a repeated request with the same idempotency key was acknowledged: the record of that request, and
+    /// the one that recognised it.
+    again: Option<(Seq, Seq)>,
+    refused: Option<Seq>,
+    /// Among the reads, the one that ended first.
+    first: Option<Read>,
+    /// Among the reads, the one that began last.
+    last: Option<Read>,
+    /// The value that the reads saw.
+    value: Value,
+}
+
+/// A read that returned something.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Read {
+    begins: Seq,
+    ends: Seq,
+}
+
+/// An answer that no order explains.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::promise) struct Finding {
+    at: Seq,
+    read: Read,
+    /// The write that it saw; `None` if the key was empty.
+    write: Option<WriteId>,
+    why: Contradiction,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Contradiction {
+    /// This other write was before the read, and what the read saw was before this other write.
+    Behind(WriteId),
+    /// The write that it saw was refused.
+    Refused(Seq),
+    /// Another read saw a different value of the same write.
+    Differs(Read),
+}
+
+/// Proves that one cluster was before another one, which was before a read.
+#[derive(Clone, Copy, Debug)]
+struct Order {
+    /// The operation of the first cluster that ended first; `None` for the empty key, which was before
+    /// everything.
+    one_ends: Option<ClusterOperation>,
+    /// An operation of the other cluster that began after that.
+    other_begins: ClusterOperation,
+    /// An operation of the other cluster that ended before the read began.
+    other_ends: ClusterOperation,
+}
+
+/// An operation of a cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ClusterOperation {
+    /// The write itself, with the record of its beginning or its end.
+    Write(Seq),
+    Read(Read),
+}
+
+impl Linearizable {
+    /// A monitor that has seen nothing yet.
+    pub fn new(scenario: &Scenario) -> Self {
+        Linearizable::of(scenario.clients.len(), usize::from(scenario.structure.keys))
+    }
+
+    /// A monitor for this many clients and keys.
+    pub(super) fn of(clients: usize, keys: usize) -> Self {
+        Linearizable {
+            sessions: Sessions::new(clients),
+            registers: vec![Register::default(); keys],
+            clusters: Vec::new(),
+            checked: 0,
+        }
+    }
+
+    /// Whether the key may still be a register.
+    pub(super) fn is_register(&self, key: KeyId) -> bool {
+        !self.registers[usize::from(key.0)].is_given_up
+    }
+
+    /// Looks at what happened next.
+    pub(super) fn look(&mut self, what: &[Record]) -> Option<Finding> {
+        let record = &what[0];
+        match record.kind {
+            Kind::Invoked { op, action } => {
+                self.sessions.begin(op, action, record.seq);
+                if let Action::Write { write, .. } = action {
+                    let count = place(write) + 1;
+                    if self.clusters.len() < count {
+                        self.clusters.resize(count, Cluster::default());
+                    }
+                    self.clusters[place(write)].invoked = Some(record.seq);
+                }
+                None
+            }
+            Kind::Recognised { op, earlier, .. } => {
+                self.sessions.recognise(op, earlier, record.seq);
+                None
+            }
+            Kind::Ended { op, outcome } => {
+                let open = self.sessions.end(op)?;
+                let Action::Write { write, key, .. } = open.action else {
+                    return None;
+                };
+                if let Some(again) = open.again {
+                    self.done_again(key, (open.invoked, again), record);
+                    return None;
+                }
+                let cluster = &mut self.clusters[place(write)];
+                match outcome {
+                    Outcome::Written { .. } => {
+                        if cluster.first.is_none() {
+                            self.registers[usize::from(key.0)].settled.push(write);
+                        }
+                        cluster.done = Some(record.seq);
+                    }
+                    Outcome::Refused => match cluster.first {
+                        Some(read) => {
+                            return Some(Finding {
+                                at: record.seq,
+                                read,
+                                write: Some(write),
+                                why: Contradiction::Refused(record.seq),
+                            });
+                        }
+                        None => cluster.refused = Some(record.seq),
+                    },
+                    _ => {}
+                }
+                None
+            }
+            Kind::Saw { op, key, held, .. } => {
+                let read = Read {
+                    begins: self.sessions.open(op)?.invoked,
+                    ends: record.seq,
+                };
+                let register = &mut self.registers[usize::from(key.0)];
+                let is_known = |write| {
+                    matches!(
+                        self.clusters.get(place(write)),
+                        Some(Cluster {
+                            invoked: Some(_),
+                            ..
+                        })
+                    )
+                };
+                register.is_given_up |=
+                    what.len() > 1 || is_merged(held) || !held.write.is_none_or(is_known);
+                if register.is_given_up {
+                    return None;
+                }
+                self.answer(key, read, held)
+            }
+            _ => None,
+        }
+    }
+
+    /// A repeated write has ended. It writes nothing. If its client heard "done", the earlier write in the
+    /// log counts as acknowledged.
+    fn done_again(&mut self, key: KeyId, (invoked, again): (Seq, Again), ended: &Record) {
+        if let Kind::Ended {
+            outcome: Outcome::Written { .. },
+            ..
+        } = ended.kind
+            && let Some(cluster) = self.clusters.get_mut(place(again.earlier))
+            && cluster.done.is_none()
+        {
+            if cluster.first.is_none() {
+                let register = &mut self.registers[usize::from(key.0)];
+                register.settled.push(again.earlier);
+            }
+            cluster.done = Some(ended.seq);
+            cluster.again = Some((invoked, again.seq));
+        }
+    }
+
+    /// A read returns a value.
+    fn answer(&mut self, key: KeyId, read: Read, held: Held) -> Option<Finding> {
+        let write = held.write;
+        let why = self.contradiction(key, read, held);
+        let register = &mut self.registers[usize::from(key.0)];
+        let is_tested = register
+            .settled
+            .first()
+            .is_some_and(|first| self.clusters[place(*first)].first_end() < Some(read.begins));
+        self.checked += u32::from(is_tested || why.is_some());
+        if let Some(why) = why {
+            return Some(Finding {
+                at: read.ends,
+                read,
+                write,
+                why,
+            });
+        }
+        let last = match write {
+            None => &mut register.empty,
+            Some(write) => {
+                let cluster = &mut self.clusters[place(write)];
+                if cluster.first_end().is_none() {
+                    register.settled.push(write);
+                }
+                cluster.first.get_or_insert(read);
+                cluster.value = held.value;
+                &mut cluster.last
+            }
+        };
+        if last.is_none_or(|last| last.begins < read.begins) {
+            *last = Some(read);
+        }
+        None
+    }
+
+    /// Why a read can't have seen this value, given all correct answers before it.
+    fn contradiction(&self, key: KeyId, read: Read, held: Held) -> Option<Contradiction> {
+        let register = &self.registers[usize::from(key.0)];
+        let write = held.write;
+        let (first_end, last_begin) = match write {
+            None => (None, register.empty.map(|empty| empty.begins)),
+            Some(write) => {
+                let cluster = &self.clusters[place(write)];
+                if let Some(refused) = cluster.refused {
+                    return Some(Contradiction::Refused(refused));
+                }
+                if let Some(first) = cluster.first
+                    && cluster.value != held.value
+                {
+                    return Some(Contradiction::Differs(first));
+                }
+                // The write is open and nobody has seen it yet, so it may be taking effect right now.
+                cluster.first_end()?;
+                (cluster.first_end(), cluster.last_begin())
+            }
+        };
+        // Writes that were settled before this cluster's last beginning need no new check. Of the writes
+        // settled since, nearly all began after this cluster's first end, so the search stops early.
+        let settled = register.settled.iter().rev().copied();
+        settled
+            .map(|other| (other, &self.clusters[place(other)]))
+            .skip_while(|(_, other)| other.first_end() >= Some(read.begins))
+            .take_while(|(_, other)| other.first_end() >= last_begin)
+            .find(|(other, cluster)| Some(*other) != write && cluster.last_begin() > first_end)
+            .map(|(other, _)| Contradiction::Behind(other))
+    }
+
+    /// Proves that what a read saw was before the other write, and the other write before the read.
+    fn order(&self, finding: &Finding, other: WriteId) -> Option<Order> {
+        let one = finding.write.map(|write| &self.clusters[place(write)]);
+        let other = &self.clusters[place(other)];
+        let first_end = one.and_then(Cluster::first_end);
+        let is_after = |begins: Seq| Some(begins) > first_end;
+        let is_before = |ends: Seq| ends < finding.read.begins;
+        let done = other
+            .done
+            .filter(|done| is_before(*done))
+            .map(ClusterOperation::Write);
+        let first = other.first.filter(|first| is_before(first.ends));
+        let seen = first.map(ClusterOperation::Read);
+        let invoked = other.invoked?;
+        // Uses the fewest operations that prove both. One read may prove both at once.
+        let mut reads = [first, other.last.filter(|last| is_before(last.ends))]
+            .into_iter()
+            .flatten();
+        let (other_begins, other_ends) = if is_after(invoked) {
+            (ClusterOperation::Write(invoked), done.or(seen)?)
+        } else if let Some(both) = reads.find(|read| is_after(read.begins)) {
+            (ClusterOperation::Read(both), ClusterOperation::Read(both))
+        } else {
+            (ClusterOperation::Read(other.last?), done.or(seen)?)
+        };
+        let begins = match other_begins {
+            ClusterOperation::Write(invoked) => invoked,
+            ClusterOperation::Read(read) => read.begins,
+        };
+        let done = |one: &Cluster| {
+            one.done
+                .filter(|done| *done < begins)
+                .map(ClusterOperation::Write)
+        };
+        Some(Order {
+            one_ends: one.and_then(|one| done(one).or(one.first.map(ClusterOperation::Read))),
+            other_begins,
+            other_ends,
+        })
+    }
+
+    /// The records that prove a finding.
+    pub(super) fn proof(&self, finding: &Finding) -> Vec<Seq> {
+        let invoked = |write: WriteId| self.clusters[place(write)].invoked;
+        let mut proof = vec![finding.read.begins, finding.read.ends];
+        proof.extend(finding.write.and_then(invoked));
+        match finding.why {
+            Contradiction::Refused(refused) => proof.push(refused),
+            Contradiction::Differs(other) => proof.extend([other.begins, other.ends]),
+            Contradiction::Behind(other) => {
+                proof.extend(invoked(other));
+                let order = self.order(finding, other);
+                for by in order.iter().flat_map(Order::operations) {
+                    match by {
+                        ClusterOperation::Write(seq) => proof.push(seq),
+                        ClusterOperation::Read(read) => proof.extend([read.begins, read.ends]),
+                    }
+                }
+                for write in finding.write.into_iter().chain([other]) {
+                    let cluster = &self.clusters[place(write)];
+                    if let Some((invoked, recognised)) = cluster.again
+                        && cluster.done.is_some_and(|done| proof.contains(&done))
+                    {
+                        proof.extend([invoked, recognised]);
+                    }
+                }
+            }
+        }
+        proof
+    }
+}
+
+#[cfg(test)]
+impl Finding {
+    /// The record that completes the finding.
+    pub(super) fn at(&self) -> Seq {
+        self.at
+    }
+}
+
+impl Cluster {
+    /// The first end among its operations.
+    fn first_end(&self) -> Option<Seq> {
+        match (self.done, self.first.map(|first| first.ends)) {
+            (Some(done), Some(seen)) => Some(done.min(seen)),
+            (done, seen) => done.or(seen),
+        }
+    }
+
+    /// The last beginning among its operations.
+    fn last_begin(&self) -> Option<Seq> {
+        self.invoked.max(self.last.map(|last| last.begins))
+    }
+}
+
+impl Order {
+    fn operations(&self) -> impl Iterator<Item = ClusterOperation> + use<> {
+        self.one_ends
+            .into_iter()
+            .chain([self.other_begins, self.other_ends])
+    }
+}
+
+impl Monitor for Linearizable {
+    type Finding = Finding;
+    const HEARS: RecordFilter = RecordFilter::CLIENTS;
+
+    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+        found.extend(self.look(what));
+    }
+
+    fn checked(&self) -> u32 {
+        self.checked
+    }
+
+    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+        let mut evidence = self.proof(finding);
+        let mut title = String::new();
+        let mut sentence = String::new();
+        if let Some(record) = case.record(finding.read.ends)
+            && let Kind::Saw { op, key, .. } = record.kind
+        {
+            let names = case.names();
+            let (reader, key) = (names.client(op.client), names.key(key));
+            match finding.why {
+                Contradiction::Refused(refused) => {
+                    let write = finding.write.expect("only a write can be refused");
+                    title = format!("{reader} saw {}, which was refused", words::chip(write));
+                    sentence = format!(
+                        "{} and was refused at {}: it was never done. {reader} saw {}, at {}.",
+                        self.wrote(write, case),
+                        words::moment(case.at(refused)),
+                        saw(finding.read, case),
+                        words::moment(record.at),
+                    );
+                }
+                Contradiction::Differs(other) => {
+                    let write = finding.write.expect("only a write has values");
+                    title = format!("{reader} saw another value of {}", words::chip(write));
+                    let first = case.at(other.ends);
+                    sentence = format!(
+                        "{}. {} saw {}, at {}; {} later {reader} saw {}: one write, and two values{}.",
+                        self.wrote(write, case),
+                        self::reader(other, case),
+                        saw(other, case),
+                        words::moment(first),
+                        words::span(record.at.since_us(first)),
+                        saw(finding.read, case),
+                        if self.is_call(write, case) {
+                            ", since each replica carries the statement out for itself"
+                        } else {
+                            ""
+                        },
+                    );
+                }
+                Contradiction::Behind(other) => {
+                    title = format!("{reader} read “{key}”, and got an old value");
+                    if let Some(order) = self.order(finding, other) {
+                        let (told, causes) = self.told(finding, other, order, case);
+                        sentence = told;
+                        evidence.extend(causes);
+                    }
+                }
+            }
+        }
+        Violation {
+            promise: Promise::Linearizable,
+            at: finding.at,
+            evidence: in_order(evidence),
+            title,
+            sentence,
+        }
+    }
+}
+
+impl Linearizable {
+    /// What happened and why, in sentences, with the records of the causes.
+    fn told(
+        &self,
+        finding: &Finding,
+        other: WriteId,
+        order: Order,
+        case: &Case<'_>,
+    ) -> (String, Vec<Seq>) {
+        let before = ClusterOperation::end(order.other_ends);
+        let (asked, told) = (case.at(finding.read.begins), case.at(before));
+        let begun = from_fn(|f| match order.other_begins {
+            ClusterOperation::Write(_) => {
+                write!(f, "{}", self.wrote(other, case))?;
+                match order.one_ends {
+                    Some(ends) => write!(f, " after {}", self.over(finding, ends, case)),
+                    None => Ok(()),
+                }
+            }
+            ClusterOperation::Read(read) => {
+                let asks = reader(read, case);
+                match order.one_ends {
+                    Some(ClusterOperation::Read(seen)) if reader(seen, case) == asks => {
+                        let over = self.over(finding, ClusterOperation::Read(seen), case);
+                        write!(f, "{over}, asked again")?;
+                    }
+                    Some(ends) => {
+                        write!(f, "{asks} asked after {}", self.over(finding, ends, case))?
+                    }
+                    None => write!(f, "{asks} asked")?,
+                }
+                write!(f, " and saw {}", saw(read, case))
+            }
+        });
+        let ended = from_fn(|f| match (order.other_begins, order.other_ends) {
+            (one, same) if one == same => f.write_str(","),
+            (ClusterOperation::Write(_), ClusterOperation::Write(_))
+                if order.one_ends.is_none() =>
+            {
+                f.write_str(" and heard “done”")
+            }
+            (ClusterOperation::Write(_), ClusterOperation::Write(_)) => {
+                f.write_str(", and heard “done”")
+            }
+            (_, ClusterOperation::Write(_)) => {
+                write!(f, "; {} heard “done” for it", self.writer(other, case))
+            }
+            (_, ClusterOperation::Read(read)) => write!(f, ", and {} saw it", reader(read, case)),
+        });
+        let (answered, causes) = self.answered(finding, other, order, case);
+        let when = from_fn(|f| match asked.since_us(told) {
+            0 => f.write_str("at once"),
+            us => write!(f, "{} later", words::span(us)),
+        });
+        let sentence = format!(
+            "{begun}{ended} at {}. {} asked {when}, and {answered}.",
+            words::moment(told),
+            reader(finding.read, case),
+        );
+        (sentence, causes)
+    }
+
+    /// What the read returned and why, without a full stop, with the records of the causes.
+    fn answered(
+        &self,
+        finding: &Finding,
+        other: WriteId,
+        order: Order,
+        case: &Case<'_>,
+    ) -> (String, Vec<Seq>) {
+        let version = match order.other_ends {
+            ClusterOperation::Write(done) => match case.record(done).map(|record| record.kind) {
+                Some(Kind::Ended {
+                    outcome: Outcome::Written { version },
+                    ..
+                }) => Some(version),
+                _ => None,
+            },
+            ClusterOperation::Read(read) => version_seen(read, case),
+        };
+        let (Some(record), Some(version)) = (case.record(finding.read.ends), version) else {
+            return Default::default();
+        };
+        let Kind::Saw { key, held, .. } = record.kind else {
+            return Default::default();
+        };
+        let of = |write, version| Missing {
+            write,
+            key,
+            version,
+        };
+        let mut causes = Vec::new();
+        if !covers(held.version, Some(version)) {
+            let shown = Shown::of(slice::from_ref(record));
+            let answer = Answer::of(case, shown, of(other, version));
+            causes.extend(answer.evidence());
+            let told = answer.told(case).to_string();
+            // If several replicas answered, the sentence already begins with the reader.
+            let reader = reader(finding.read, case);
+            let told = match told.strip_prefix(reader) {
+                Some(rest) => rest.trim_start().to_owned(),
+                None => told,
+            };
+            return (told, causes);
+        }
+        // In the protocol's own order, this read missed nothing.
+        let mut answered = format!("saw {}", saw(finding.read, case));
+        if let Some((write, later)) = finding.write.zip(held.version) {
+            let (one, other) = (words::chip(write), words::chip(other));
+            answered += &match (later, version) {
+                (Version::Stamp { .. }, _) => {
+                    format!(": by its timestamp {one} is newer than {other}")
+                }
+                (Version::Revision { .. }, _) => {
+                    format!(": {one} has the higher version, and wins over {other}")
+                }
+                (Version::Log(one_at), Version::Log(other_at)) if one_at.epoch > other_at.epoch => {
+                    format!(": {one} is of a higher epoch than {other}, and so counts as newer")
+                }
+                _ => format!(": the protocol takes {one} for newer than {other}"),
+            };
+            // But perhaps the other read did.
+            if let ClusterOperation::Read(read) = order.other_begins
+                && let Some(record) = case.record(read.ends)
+            {
+                let shown = Shown::of(slice::from_ref(record));
+                let missing = of(write, later);
+                let lacking = Lacking::of(case, shown, missing);
+                if let Some(told) = lacking.told(case, missing, Since::Answered) {
+                    answered += &format!("; {told}");
+                    causes.extend(lacking.evidence());
+                }
+            }
+        }
+        (answered, causes)
+    }
+
+    /// The writer and the write, in words.
+    fn wrote(&self, write: WriteId, case: &Case<'_>) -> impl Display {
+        let invoked = self.clusters[place(write)].invoked;
+        let of = move |invoked| case.write_in_words(write, invoked);
+        let (writer, write) = (self.writer(write, case), invoked.map(of));
+        from_fn(move |f| match &write {
+            Some(write) => write!(f, "{writer} wrote {write}"),
+            None => Ok(()),
+        })
+    }
+
+    /// Whether the written value depends on the replica that evaluates it.
+    fn is_call(&self, write: WriteId, case: &Case<'_>) -> bool {
+        let invoked = self.clusters[place(write)].invoked;
+        let written = invoked.and_then(|invoked| case.write(invoked));
+        matches!(written, Some((_, _, Change::Call(_))))
+    }
+
+    fn writer<'a>(&self, write: WriteId, case: &Case<'a>) -> &'a str {
+        let invoked = self.clusters[place(write)].invoked;
+        client(invoked.and_then(|invoked| case.record(invoked)), case)
+    }
+
+    /// How the write that the read saw had ended, in words.
+    fn over(&self, finding: &Finding, ends: ClusterOperation, case: &Case<'_>) -> impl Display {
+        let one = finding.write.map(words::chip);
+        from_fn(move |f| match (&one, ends) {
+            (Some(one), ClusterOperation::Write(_)) => write!(f, "{one} was done"),
+            (Some(one), ClusterOperation::Read(read)) => {
+                write!(f, "{} had seen {one}", reader(read, case))
+            }
+            (None, _) => Ok(()),
+        })
+    }
+}
+
+impl ClusterOperation {
+    /// The record at which the operation ended. Call this only for one that has ended.
+    fn end(self) -> Seq {
+        match self {
+            ClusterOperation::Write(done) => done,
+            ClusterOperation::Read(read) => read.ends,
+        }
+    }
+}
+
+/// The name of the client that read.
+fn reader<'a>(read: Read, case: &Case<'a>) -> &'a str {
+    client(case.record(read.ends), case)
+}
+
+/// The name of the client behind a record.
+fn client<'a>(record: Option<&Record>, case: &Case<'a>) -> &'a str {
+    match record.map(|record| record.kind) {
+        Some(Kind::Invoked { op, .. } | Kind::Saw { op, .. }) => case.names().client(op.client),
+        _ => "",
+    }
+}
+
+/// What a read saw: "balance = 20 (#2), from F1".
+fn saw(read: Read, case: &Case<'_>) -> impl Display {
+    let (names, record) = (case.names(), case.record(read.ends));
+    from_fn(move |f| match record.map(|record| record.kind) {
+        Some(Kind::Saw {
+            key, from, held, ..
+        }) => write!(
+            f,
+            "{} = {}, from {}",
+            names.key(key),
+            words::shown(names, held),
+            names.node(from)
+        ),
+        _ => Ok(()),
+    })
+}
+
+fn version_seen(read: Read, case: &Case<'_>) -> Option<Version> {
+    read_value::held_in(case.record(read.ends)?)?.version
+}
+
+/// A write's index in a table, from 0.
+fn place(write: WriteId) -> usize {
+    // Writes are numbered from 1.
+    write.0 as usize - 1
+}

@@ -1,0 +1,531 @@
+//! Monotonic writes: a session's writes take effect in the order in which it made them.
+//!
+//! There are two ways to break it:
+//!
+//! - A replica holds a write on its disk, but misses an earlier write of the same session, and has nothing
+//!   newer instead. The two writes may be to different keys, if the replica stores both.
+//! - The store's own order puts a write to a key before an earlier one of the same session. For example, a clock
+//!   that is behind gives the later write the earlier timestamp. It does not matter which replica holds what.
+//!
+//! A write counts as earlier if its session had been told "done" for it, or had seen it, before it made the
+//! later one. A write of unknown outcome that nobody saw does not count. Nobody needs to know of the later
+//! write: it is enough that a disk holds it.
+//!
+//! The promise is tested when a write reaches a replica, if its session had made an earlier one to a key that the
+//! replica stores. Each pair of a write and a replica counts once. It breaks the promise at most once: when the
+//! write arrives, or later, when the replica loses the earlier one. A write in the wrong place of the store's order
+//! breaks the promise once, when its version first shows, and not again at the replicas that it reaches. With
+//! version vectors, a later write that had not seen the earlier one does not replace it: both stay. If a value is
+//! made of all writes to its key, none replaces another.
+//!
+//! Terry et al., "Session guarantees for weakly consistent replicated data" (1994).
+
+use std::fmt::{Display, from_fn};
+
+use crate::promise::explain::evidence::in_order;
+use crate::promise::explain::words;
+use crate::promise::monitors::write_order::{Arrivals, Earlier, Finding, Wrong};
+use crate::promise::sessions::Again;
+use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation, read_value};
+use crate::scenario::Scenario;
+use crate::trace::{Action, Kind, Outcome, Record};
+
+/// The monitor.
+#[derive(Clone, Debug)]
+pub(crate) struct MonotonicWrites {
+    arrivals: Arrivals,
+}
+
+impl MonotonicWrites {
+    /// A monitor that has seen nothing yet.
+    pub fn new(scenario: &Scenario) -> Self {
+        MonotonicWrites {
+            arrivals: Arrivals::new(scenario),
+        }
+    }
+}
+
+impl Monitor for MonotonicWrites {
+    type Finding = Finding;
+    const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
+
+    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+        debug_assert!(
+            found.is_empty(),
+            "what is found is found at the end of a moment"
+        );
+        let ended = self.arrivals.observe(what);
+        let record = &what[0];
+        match record.kind {
+            Kind::Ended {
+                op,
+                outcome: Outcome::Written { version },
+            } => {
+                if let Some(open) = ended
+                    && let Action::Write { write, key, .. } = open.action
+                {
+                    let earlier = Earlier {
+                        write: open.again.map_or(write, |again| again.earlier),
+                        key,
+                        version,
+                        by: record.seq,
+                        invoked: Some(open.invoked),
+                        again: open.again,
+                    };
+                    self.arrivals.learn(op.client, earlier);
+                }
+            }
+            Kind::Saw { op, key, .. } => {
+                for saw in what {
+                    if let Some(held) = read_value::held_in(saw)
+                        && let (Some(write), Some(version)) = (held.write, held.version)
+                        && let Some(invoked) = self.arrivals.own_in_doubt(op.client, write)
+                    {
+                        let earlier = Earlier {
+                            write,
+                            key,
+                            version: read_value::of_write(version, None),
+                            by: saw.seq,
+                            invoked: Some(invoked),
+                            again: None,
+                        };
+                        self.arrivals.learn(op.client, earlier);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn settle(&mut self, found: &mut Vec<Finding>) {
+        self.arrivals.settle(found);
+    }
+
+    fn checked(&self) -> u32 {
+        self.arrivals.checked
+    }
+
+    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+        let mut evidence = vec![finding.at];
+        let mut title = String::new();
+        let mut sentence = String::new();
+        if let Some((client, invoked)) = self.arrivals.later(finding)
+            && let Some(earlier) = self.arrivals.earlier(finding)
+            && let Some(begun) = earlier.invoked
+        {
+            let names = case.names();
+            let name = names.client(client);
+            evidence.extend([begun, earlier.by, invoked]);
+            evidence.extend(earlier.again.map(|again| again.seq));
+            title = match finding.wrong {
+                Wrong::Without { node, .. } => {
+                    let replica = names.node(node);
+                    format!("{replica} has {name}’s later change, but not the earlier one")
+                }
+                Wrong::Misplaced { .. } => {
+                    format!("{name}’s later change counts as older than the earlier one")
+                }
+            };
+            let known = words::moment(case.at(earlier.by));
+            sentence = format!(
+                "{name} wrote {}{} {} at {known}, and at {} wrote {}. {}",
+                case.write_in_words(earlier.write, begun),
+                from_fn(|f| match earlier.again {
+                    Some(_) => Again::told(earlier.again).fmt(f),
+                    None => f.write_str(","),
+                }),
+                match case.record(earlier.by).map(|record| record.kind) {
+                    Some(Kind::Saw { .. }) => "saw it",
+                    _ => "heard “done”",
+                },
+                words::moment(case.at(invoked)),
+                case.write_in_words(finding.later, invoked),
+                self.arrivals.told(case, finding, earlier, &mut evidence),
+            );
+        }
+        Violation {
+            promise: Promise::MonotonicWrites,
+            at: finding.at,
+            evidence: in_order(evidence),
+            title,
+            sentence,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use crate::primitives::ids::{Held, NodeId, Version};
+    use crate::promise::tests::histories::*;
+    use crate::promise::{Promise, State};
+    use crate::trace::{Kind, Outcome};
+
+    const PROMISE: Promise = Promise::MonotonicWrites;
+
+    /// Alice writes her photo, hears “done”, and then writes her balance. Both are on the leader's disk. The
+    /// photo reaches F1 at `due_ms`.
+    fn two_writes(due_ms: u64) -> (HistoryBuilder, Written, Written) {
+        let mut history = HistoryBuilder::of(one_leader(3));
+        let earlier = history.at(100).writes(ALICE, PHOTO);
+        history.at(110).persisted(L, earlier);
+        history.appends(L, F1, earlier, Some(due_ms));
+        history.at(120).told_done(earlier);
+        let later = history.at(200).writes(ALICE, BALANCE);
+        history.at(210).persisted(L, later);
+        (history, earlier, later)
+    }
+
+    fn stores(history: &mut HistoryBuilder, node: NodeId, written: Written, version: Version) {
+        let (key, write, newest) = (written.key, written.write, true);
+        history.push(
+            None,
+            Kind::Stored {
+                node,
+                key,
+                version,
+                write,
+                newest,
+            },
+        );
+    }
+
+    #[test]
+    fn a_later_write_that_arrives_first_breaks_it() {
+        let (mut history, _, later) = two_writes(300);
+        history.appends(L, F1, later, Some(230));
+        history.at(230).appended(F1, later);
+        let before = history.trace.len();
+        history.at(240).persisted(F1, later);
+        let violation = history.violation(PROMISE);
+        assert_eq!(
+            violation.title,
+            "F1 has Alice’s later change, but not the earlier one"
+        );
+        assert_eq!(
+            violation.sentence,
+            "Alice wrote photo = 10 (#1), heard “done” at 120 ms, and at 200 ms wrote balance = 20 (#2). F1 had #2 \
+             on its disk at 240 ms, without #1: #1 was on its way to F1, and would arrive 60 ms later."
+        );
+        let watch = history.watched();
+        assert_eq!(watch.verdict(PROMISE, before).state, State::Kept);
+        let verdict = watch.verdict(PROMISE, before + 1);
+        assert_eq!((verdict.state, verdict.checked), (State::Broken, 2));
+    }
+
+    #[test]
+    fn in_their_order_or_with_something_newer_they_keep_it() {
+        let (mut history, earlier, later) = two_writes(225);
+        history.at(230).persisted(F1, earlier);
+        history.at(240).persisted(F1, later);
+        let newer = history.at(250).writes(BOB, PHOTO);
+        history.at(260).persisted(F2, newer);
+        history.at(270).persisted(F2, later);
+        let verdict = history.verdict(PROMISE);
+        assert_eq!((verdict.state, verdict.checked), (State::Kept, 3));
+    }
+
+    #[test]
+    fn what_nobody_was_told_of_promises_nothing_until_its_session_has_seen_it() {
+        for seen in [false, true] {
+            let mut history = HistoryBuilder::of(one_leader(3));
+            let earlier = history.at(100).writes(ALICE, PHOTO);
+            history.at(150).told(earlier.op, Outcome::Unknown);
+            if seen {
+                history.at(160).read(ALICE, PHOTO, L, earlier.held());
+            }
+            let later = history.at(200).writes(ALICE, BALANCE);
+            history.at(240).persisted(F1, later);
+            if seen {
+                assert_eq!(
+                    history.violation(PROMISE).sentence,
+                    "Alice wrote photo = 10 (#1), saw it at 160 ms, and at 200 ms wrote balance = 20 (#2). F1 had #2 on \
+                     its disk at 240 ms, without #1: #1 had not been sent to F1 yet."
+                );
+            } else {
+                assert_eq!(history.verdict(PROMISE).state, State::Unknown);
+            }
+        }
+    }
+
+    #[test]
+    fn an_earlier_write_that_a_failover_discards_breaks_it_at_that_moment() {
+        let (mut history, earlier, later) = two_writes(225);
+        history.at(230).persisted(F1, earlier);
+        history.at(240).persisted(F1, later);
+        history.at(300).discarded(F1, earlier);
+        assert_eq!(
+            history.violation(PROMISE).sentence,
+            "Alice wrote photo = 10 (#1), heard “done” at 120 ms, and at 200 ms wrote balance = 20 (#2). F1 had both \
+             on its disk, and at 300 ms it discarded #1 and kept #2."
+        );
+    }
+
+    #[test]
+    fn the_leader_that_lacked_what_is_discarded_is_named() {
+        let mut history = HistoryBuilder::of(one_leader(3));
+        let earlier = history.at(100).writes(ALICE, BALANCE);
+        history.at(110).persisted(L, earlier);
+        history.at(120).told_done(earlier);
+        let later = history.at(200).writes(ALICE, PHOTO);
+        history.at(210).persisted(L, later);
+        history.at(250).promoted(F2, 2, 0);
+        history.at(300).discarded(L, earlier);
+        let sentence = history.violation(PROMISE).sentence;
+        assert!(
+            sentence.ends_with(
+                "L had both on its disk, and at 300 ms it discarded #1 and kept #2: F2 had become leader of epoch 2 at \
+                 250 ms without #1."
+            ),
+            "{sentence}"
+        );
+    }
+
+    #[test]
+    fn what_superseded_it_may_be_discarded_as_well() {
+        let (mut history, _, later) = two_writes(225);
+        let newer = history.at(220).writes(BOB, PHOTO);
+        history.at(230).persisted(F1, newer);
+        history.at(240).persisted(F1, later);
+        history.at(300).discarded(F1, newer);
+        let sentence = history.violation(PROMISE).sentence;
+        assert!(
+            sentence.ends_with(
+                "F1 had #2 on its disk, and #3, which supersedes #1; at 300 ms it discarded #3 and kept #2."
+            ),
+            "{sentence}"
+        );
+    }
+
+    #[test]
+    fn a_log_that_discards_both_at_once_keeps_it() {
+        let mut history = HistoryBuilder::of(one_leader(3));
+        let earlier = history.at(100).wrote(ALICE, BALANCE);
+        let later = history.at(200).writes(ALICE, BALANCE);
+        history.at(220).persisted(F1, earlier);
+        history.at(240).persisted(F1, later);
+        history.at(300).discarded(F1, earlier);
+        history.discarded(F1, later);
+        let verdict = history.verdict(PROMISE);
+        assert_eq!((verdict.state, verdict.checked), (State::Kept, 1));
+    }
+
+    #[test]
+    fn a_new_leader_that_lacks_the_earlier_write_takes_the_later_one() {
+        let mut history = HistoryBuilder::of(one_leader(3));
+        let earlier = history.at(100).writes(ALICE, BALANCE);
+        history.at(110).persisted(L, earlier);
+        history.at(120).told_done(earlier);
+        history.at(150).crashed(L);
+        history.at(180).promoted(F1, 2, 0);
+        let later = history.at(200).writes(ALICE, PHOTO);
+        history.at(210).persisted(F1, later);
+        let sentence = history.violation(PROMISE).sentence;
+        assert!(
+            sentence.ends_with(
+                "F1 had #2 on its disk at 210 ms, without #1: F1 had become leader of epoch 2 at 180 ms without #1."
+            ),
+            "{sentence}"
+        );
+    }
+
+    #[test]
+    fn siblings_that_come_at_once_come_together() {
+        for apart_ms in [0, 10] {
+            let mut history = HistoryBuilder::of(leaderless(1, 1));
+            let earlier = history.at(100).writes(ALICE, BALANCE);
+            let version = earlier.dotted(&[]);
+            history
+                .at(120)
+                .told(earlier.op, Outcome::Written { version });
+            // She had not seen the first write when she made the next one.
+            let later = history.at(200).writes(ALICE, BALANCE);
+            stores(history.at(220), F1, later, later.dotted(&[]));
+            stores(history.at(220 + apart_ms), F1, earlier, version);
+            let verdict = history.verdict(PROMISE);
+            assert_eq!(verdict.violations, u32::from(apart_ms > 0));
+            assert_eq!(verdict.checked, 1);
+        }
+    }
+
+    #[test]
+    fn only_keys_that_the_replica_stores_count_and_a_hint_is_no_copy() {
+        let scenario = leaderless(1, 1).with("/protocol/copies", json!(2));
+        let mut history = HistoryBuilder::of(scenario.unwrap_or_else(|error| panic!("{error}")));
+        // The copies of the balance are on A and B, those of the photo on B and C.
+        let earlier = history.at(100).writes(ALICE, PHOTO);
+        let version = earlier.stamp();
+        history
+            .at(120)
+            .told(earlier.op, Outcome::Written { version });
+        let later = history.at(200).writes(ALICE, BALANCE);
+        history.at(220).stored(L, later);
+        assert_eq!(history.verdict(PROMISE).state, State::Unknown);
+        let (node, home, key, write) = (F1, F2, earlier.key, earlier.write);
+        history.at(230).push(
+            None,
+            Kind::HintKept {
+                node,
+                home,
+                key,
+                write,
+            },
+        );
+        history.at(240).stored(F1, later);
+        let sentence = history.violation(PROMISE).sentence;
+        assert!(
+            sentence.ends_with(
+                "B had #2 on its disk at 240 ms, without #1: #1 had not been sent to B yet."
+            ),
+            "{sentence}"
+        );
+    }
+
+    /// A timestamp from a coordinator's clock.
+    fn stamp(at_ms: i64, coordinator: NodeId) -> Version {
+        Version::Stamp {
+            at_us: at_ms * 1_000,
+            coordinator,
+            counter: 0,
+        }
+    }
+
+    #[test]
+    fn a_clock_that_is_behind_breaks_it_once_wherever_the_write_goes() {
+        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let by_us = -200_000;
+        history.at(50).push(None, Kind::Skewed { node: F1, by_us });
+        let earlier = history.at(100).writes(ALICE, BALANCE);
+        let version = stamp(110, L);
+        stores(history.at(115), L, earlier, version);
+        history
+            .at(120)
+            .told(earlier.op, Outcome::Written { version });
+        let later = history.at(200).writes(ALICE, BALANCE);
+        let (key, write, version) = (later.key, later.write, stamp(10, F1));
+        // The replica has the earlier write, which counts as newer. So it drops this one.
+        let dropped = Kind::Stored {
+            node: L,
+            key,
+            version,
+            write,
+            newest: false,
+        };
+        let at = history.at(220).push(None, dropped);
+        // This replica has only the later write.
+        stores(history.at(225), F2, later, version);
+        history.at(230).told(later.op, Outcome::Written { version });
+        let violation = history.violation(PROMISE);
+        assert_eq!(violation.at, at);
+        assert_eq!(
+            violation.title,
+            "Alice’s later change counts as older than the earlier one"
+        );
+        assert_eq!(
+            violation.sentence,
+            "Alice wrote balance = 10 (#1), heard “done” at 120 ms, and at 200 ms wrote balance = 20 (#2). But #2 got \
+             the earlier timestamp, so the store counts it as older than #1. The clock of B, which stamped #2, was 200 ms \
+             behind."
+        );
+        let watch = history.watched();
+        assert_eq!(watch.verdict(PROMISE, at.index()).state, State::Unknown);
+        assert_eq!(watch.verdict(PROMISE, at.index() + 1).violations, 1);
+    }
+
+    #[test]
+    fn a_later_write_that_no_disk_kept_still_breaks_it_when_it_is_told_done() {
+        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut earlier = history.at(100).writes(ALICE, BALANCE);
+        earlier.position.epoch = 2;
+        history.at(110).promoted(F1, 2, 0);
+        history.at(120).told_done(earlier);
+        // The old leader does not know yet that there is a new one.
+        let later = history.at(200).writes(ALICE, BALANCE);
+        history.at(210).appended(L, later);
+        assert_eq!(history.verdict(PROMISE).state, State::Unknown);
+        history.at(220).told_done(later);
+        assert_eq!(
+            history.violation(PROMISE).sentence,
+            "Alice wrote balance = 10 (#1), heard “done” at 120 ms, and at 200 ms wrote balance = 20 (#2). But #2 went \
+             to a leader of an older epoch, so the store counts it as older than #1. F1 had become leader of epoch 2 at \
+             110 ms."
+        );
+    }
+
+    #[test]
+    fn a_later_write_of_another_key_may_have_the_earlier_timestamp() {
+        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let earlier = history.at(100).writes(ALICE, BALANCE);
+        let version = stamp(110, L);
+        stores(history.at(115), L, earlier, version);
+        history
+            .at(120)
+            .told(earlier.op, Outcome::Written { version });
+        let later = history.at(200).writes(ALICE, PHOTO);
+        stores(history.at(220), L, later, stamp(10, F1));
+        let verdict = history.verdict(PROMISE);
+        assert_eq!((verdict.state, verdict.checked), (State::Kept, 1));
+    }
+
+    #[test]
+    fn of_what_is_merged_none_supersedes_another() {
+        let scenario = many_leaders().with("/protocol/conflicts", json!("merge"));
+        let mut history = HistoryBuilder::of(scenario.unwrap_or_else(|error| panic!("{error}")));
+        let earlier = history.at(100).writes(ALICE, BALANCE);
+        let version = earlier.dotted(&[]);
+        history
+            .at(120)
+            .told(earlier.op, Outcome::Written { version });
+        // The later write had seen the first one, but contains nothing of it.
+        let later = history.at(200).writes(ALICE, BALANCE);
+        let later_version = Version::Dotted {
+            dot: crate::primitives::ids::Dot {
+                node: F1,
+                counter: 1,
+            },
+            seen: match later.dotted(&[earlier]) {
+                Version::Dotted { seen, .. } => seen,
+                _ => unreachable!(),
+            },
+        };
+        stores(history.at(220), F1, later, later_version);
+        assert_eq!(
+            history.violation(PROMISE).at.index(),
+            history.trace.len() - 1
+        );
+    }
+
+    #[test]
+    fn a_lost_disk_holds_neither_and_each_pair_counts_once() {
+        let (mut history, earlier, later) = two_writes(225);
+        history.at(230).persisted(F1, earlier);
+        history.at(240).persisted(F1, later);
+        history.at(250).lost_its_disk(F1);
+        let verdict = history.verdict(PROMISE);
+        assert_eq!((verdict.violations, verdict.checked), (0, 2));
+        history.at(260).restarted(F1);
+        history.at(270).persisted(F1, later);
+        let sentence = history.violation(PROMISE).sentence;
+        assert!(
+            sentence.ends_with(
+                "F1 had #2 on its disk at 270 ms, without #1: F1 had lost its disk at 250 ms, and #1 with it."
+            ),
+            "{sentence}"
+        );
+        history.at(280).lost_its_disk(F1);
+        history.at(290).persisted(F1, later);
+        let verdict = history.verdict(PROMISE);
+        assert_eq!((verdict.violations, verdict.checked), (1, 2));
+    }
+
+    #[test]
+    fn other_sessions_are_promised_nothing() {
+        let mut history = HistoryBuilder::of(one_leader(3));
+        history.at(100).wrote(ALICE, PHOTO);
+        history.at(150).read(BOB, PHOTO, F1, Held::default());
+        let later = history.at(200).writes(BOB, BALANCE);
+        history.at(240).persisted(F1, later);
+        assert_eq!(history.verdict(PROMISE).state, State::Unknown);
+    }
+}

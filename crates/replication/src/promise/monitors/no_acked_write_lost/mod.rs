@@ -1,0 +1,172 @@
+//! Acknowledged writes survive: if a client heard "done" for a write, the write stays.
+//!
+//! Only acknowledgements that reached the client count. The disk of a crashed replica still holds its
+//! content.
+//!
+//! *One leader.* An entry is lost when a leader of a higher epoch is promoted without it, or when the client
+//! hears "done", if that is later. It does not help that other disks have the entry, because those replicas
+//! will follow the new leader. A newer entry for the same key does not help either, because the new leader
+//! can't have seen this one. If a later leader brings the entry back, it was still gone for a while, and the
+//! violation stays.
+//!
+//! The promise is at risk while a majority of all replicas is up and misses an acknowledged entry, because
+//! they could elect a leader without it. It is also at risk while only one disk has the entry. In a log, the
+//! newest acknowledged entry is on the fewest disks, so the monitor looks only at that one. A single replica
+//! is never at risk: no other replica can take over, and a crash keeps its disk.
+//!
+//! An entry is also lost when the last disk with it is lost, or is replaced by an older copy. A trimmed log
+//! still counts as holding its trimmed entries.
+//!
+//! *Many leaders, or none.* A version is lost when no disk has it or one that supersedes it. A hint on a
+//! disk counts as holding it. With last write wins and highest version wins, an acknowledged write replaces
+//! every version that the protocol orders before it. It does not matter who wrote the two, what they had
+//! seen, and whether the newer write is lost later: silent overwrites are another promise. The promise is at
+//! risk while only one of several copies holds an acknowledged version that nothing supersedes. If every
+//! replica has forgotten a deletion, the deletion is lost only if a disk holds an older value, which then
+//! returns.
+//!
+//! A few records can't prove that no disk holds a write, because that depends on all disks. The evidence
+//! proves that a client heard "done" for the write. It also proves that a leader took over without it, or how
+//! the disks that held it from then on lost it, the last one now. It does not prove that no other disk held
+//! it: only the monitor knows that.
+
+use crate::primitives::ids::{KeyId, NodeId, Position, Version, WriteId};
+use crate::promise::counted::LostWrite;
+use crate::promise::monitors::no_acked_write_lost::logs::Logs;
+use crate::promise::monitors::no_acked_write_lost::registers::Registers;
+use crate::promise::sessions::{Again, Sessions};
+use crate::promise::{Case, Monitor, RecordFilter, Violation};
+use crate::scenario::Scenario;
+use crate::trace::{Action, Kind, Outcome, Record, Seq};
+
+mod explain;
+mod holdings;
+mod logs;
+mod registers;
+#[cfg(test)]
+mod tests;
+
+/// The monitor.
+#[derive(Clone, Debug)]
+pub(crate) struct NoAckedWriteLost {
+    sessions: Sessions,
+    disks: Disks,
+    checked: u32,
+}
+
+/// What the replicas hold.
+#[derive(Clone, Debug)]
+enum Disks {
+    Logs(Logs),
+    Registers(Registers),
+}
+
+/// An acknowledged write.
+#[derive(Clone, Copy, Debug)]
+struct Acked {
+    write: WriteId,
+    key: KeyId,
+    version: Version,
+    again: Option<Again>,
+    invoked: Seq,
+    ended: Seq,
+}
+
+impl Acked {
+    /// Its position in the log.
+    fn position(&self) -> Option<Position> {
+        match self.version {
+            Version::Log(position) => Some(position),
+            _ => None,
+        }
+    }
+}
+
+/// An acknowledged write that was lost.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Finding {
+    acked: Acked,
+    at: Seq,
+    /// The promotion of the leader without it; `None` if no disk has it.
+    promoted: Option<Seq>,
+    /// If replicas have forgotten a deletion: a replica with an older value, and the version of that value.
+    older: Option<(NodeId, Version)>,
+}
+
+impl NoAckedWriteLost {
+    /// A monitor that has seen nothing yet.
+    pub fn new(scenario: &Scenario) -> Self {
+        let structure = &scenario.structure;
+        NoAckedWriteLost {
+            sessions: Sessions::new(scenario.clients.len()),
+            disks: match structure.has_one_log() {
+                true => Disks::Logs(Logs::new(structure)),
+                false => Disks::Registers(Registers::new(structure)),
+            },
+            checked: 0,
+        }
+    }
+}
+
+impl Monitor for NoAckedWriteLost {
+    type Finding = Finding;
+    const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
+
+    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+        let record = &what[0];
+        match record.kind {
+            Kind::Invoked { op, action } => self.sessions.begin(op, action, record.seq),
+            Kind::Recognised { op, earlier, .. } => {
+                self.sessions.recognise(op, earlier, record.seq)
+            }
+            Kind::Ended { op, outcome } => {
+                let Some(open) = self.sessions.end(op) else {
+                    return;
+                };
+                if let (Action::Write { write, key, .. }, Outcome::Written { version }) =
+                    (open.action, outcome)
+                {
+                    let acked = Acked {
+                        write: open.again.map_or(write, |again| again.earlier),
+                        again: open.again,
+                        key,
+                        version,
+                        invoked: open.invoked,
+                        ended: record.seq,
+                    };
+                    self.checked += 1;
+                    match &mut self.disks {
+                        Disks::Logs(logs) => logs.acknowledge(acked, found),
+                        Disks::Registers(registers) => registers.acknowledge(acked, found),
+                    }
+                }
+            }
+            _ => match &mut self.disks {
+                Disks::Logs(logs) => logs.observe(what, found),
+                Disks::Registers(registers) => registers.observe(what, found),
+            },
+        }
+    }
+
+    fn checked(&self) -> u32 {
+        self.checked
+    }
+
+    fn at_risk(&self) -> bool {
+        match &self.disks {
+            Disks::Logs(logs) => logs.at_risk > 0,
+            Disks::Registers(registers) => registers.at_risk > 0,
+        }
+    }
+
+    fn lost_write(finding: &Finding) -> Option<LostWrite> {
+        Some(LostWrite {
+            told: finding.acked.ended,
+            at: finding.at,
+        })
+    }
+
+    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+        explain::violation(case, finding)
+    }
+}

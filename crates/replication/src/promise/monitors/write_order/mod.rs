@@ -1,0 +1,658 @@
+//! Checks that each write comes after all writes that must come first: on each replica that holds it, and in
+//! the store's own order.
+//!
+//! Each session keeps a list of the writes that must come before its later ones. The promise decides which
+//! writes these are. The monitor judges a replica when a write reaches its disk, and when the disk loses
+//! another write. It does this at the end of a moment, because one change can bring several writes to a disk
+//! at once.
+//!
+//! A session's list only grows, and a disk usually only gains writes. So one number for each session and
+//! replica is enough: how many writes from the beginning of the list are all there. The number grows as
+//! writes arrive, and shrinks only when a disk loses something.
+//!
+//! A write's place in the store's own order is checked once, when its version first appears: on a disk, in
+//! the reply to its writer, or in a read. If the order puts the write before one that must come first, that
+//! is one violation. The replicas that the write reaches add no others.
+
+use smallvec::SmallVec;
+
+use crate::primitives::ids::{ClientId, KeyId, KeySet, NodeId, Version, WriteId};
+use crate::promise::monitors::write_order::disks::Disks;
+use crate::promise::read_value;
+use crate::promise::sessions::{Again, Open, Sessions};
+use crate::scenario::Scenario;
+use crate::trace::{Action, Kind, Outcome, Record, Seq};
+
+mod disks;
+mod explain;
+#[cfg(test)]
+mod tests;
+
+/// The writes of all sessions, and what all replicas hold of them.
+#[derive(Clone, Debug)]
+pub(crate) struct Arrivals {
+    nodes: usize,
+    disks: Disks,
+    operations: Sessions,
+    /// By write, from #1.
+    writes: Vec<Write>,
+    sessions: Vec<Session>,
+    /// By session and node: how many writes from the beginning of `Session::earlier` are all there.
+    there: Vec<u32>,
+    /// Changes of this moment that still have to be judged.
+    unsettled: Vec<Unsettled>,
+    /// The number of tests. A pair of a write and a replica is a test if the write's session needed something
+    /// on that replica.
+    pub checked: u32,
+}
+
+/// A write.
+#[derive(Clone, Copy, Debug, Default)]
+struct Write {
+    /// Set when the write is invoked.
+    begun: Option<Begun>,
+    /// Whether a session knows that the write took effect.
+    known: bool,
+    /// Whether its version has appeared.
+    placed: bool,
+    /// The replicas whose disks hold it, as bits.
+    held_by: u16,
+    /// The replicas where it has counted as a test, as bits.
+    tested_at: u16,
+    /// The replicas that held it without an earlier write, as bits.
+    broken_at: u16,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Begun {
+    client: ClientId,
+    key: KeyId,
+    invoked: Seq,
+    /// How many writes from the beginning of `Session::earlier` must come before this one.
+    needs: u32,
+    /// The keys of those writes.
+    needs_keys: KeySet,
+    /// The index of the last of them that has the same key as this write.
+    of_key: Option<u32>,
+}
+
+#[derive(Clone, Debug)]
+struct Session {
+    /// The writes that must come before its later ones, in the order in which it learnt of them. Each has the
+    /// index of the previous one with the same key.
+    earlier: Vec<(Earlier, Option<u32>)>,
+    keys: KeySet,
+    /// By key.
+    of_key: Vec<OfKey>,
+    /// Its own writes, in the order of invocation.
+    writes: Vec<WriteId>,
+}
+
+/// What a session knows of a key.
+#[derive(Clone, Debug, Default)]
+struct OfKey {
+    /// The index in `Session::earlier` of the last write to this key.
+    last: Option<u32>,
+    /// The known versions that no other known version supersedes.
+    newest: SmallVec<[Version; 1]>,
+}
+
+/// A write that must come before a session's later ones.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Earlier {
+    /// The write.
+    pub write: WriteId,
+    /// Its key.
+    pub key: KeyId,
+    /// Its version, as the session heard or saw it.
+    pub version: Version,
+    /// The record from which the session knows it.
+    pub by: Seq,
+    /// Its invocation, if it is the session's own write.
+    pub invoked: Option<Seq>,
+    /// Set if the session had sent the same write before.
+    pub again: Option<Again>,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Unsettled {
+    /// The store's order puts a write before an earlier one, which is at index `earlier` of its session's
+    /// list.
+    Misplaced {
+        write: WriteId,
+        earlier: u32,
+        at: Seq,
+    },
+    /// A write has reached a disk.
+    Came {
+        write: WriteId,
+        node: NodeId,
+        at: Seq,
+    },
+    /// A disk no longer has the last entry of a key.
+    Discarded { node: NodeId, key: KeyId, at: Seq },
+    /// An older version replaced a newer one.
+    WentBack { node: NodeId, key: KeyId, at: Seq },
+}
+
+/// A disk lost something of a key. From index `first` of a session's list on, writes may be missing there.
+#[derive(Clone, Copy, Debug)]
+struct Loss {
+    client: ClientId,
+    node: NodeId,
+    key: KeyId,
+    first: u32,
+    at: Seq,
+}
+
+/// A write that does not come after one that must come first.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Finding {
+    pub later: WriteId,
+    /// The record that completes the violation.
+    pub at: Seq,
+    pub wrong: Wrong,
+}
+
+/// What is wrong with a write.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Wrong {
+    /// A replica holds the write, but misses an earlier one.
+    Without {
+        node: NodeId,
+        /// The key of the lost write, if the replica has just lost one.
+        lost: Option<KeyId>,
+    },
+    /// The store's own order puts the write before one that its session knew of, which is at index `earlier`
+    /// of the session's list.
+    Misplaced { earlier: u32 },
+}
+
+impl Arrivals {
+    /// A monitor that has seen nothing yet.
+    pub fn new(scenario: &Scenario) -> Self {
+        let structure = &scenario.structure;
+        let (clients, nodes) = (scenario.clients.len(), usize::from(structure.nodes));
+        let session = Session {
+            earlier: Vec::new(),
+            keys: KeySet::default(),
+            of_key: vec![OfKey::default(); usize::from(structure.keys)],
+            writes: Vec::new(),
+        };
+        Arrivals {
+            nodes,
+            disks: Disks::new(structure),
+            operations: Sessions::new(clients),
+            writes: Vec::new(),
+            sessions: vec![session; clients],
+            there: vec![0; clients * nodes],
+            unsettled: Vec::new(),
+            checked: 0,
+        }
+    }
+
+    /// Looks at what happened next. Returns the client's operation that has just ended, if one has.
+    pub fn observe(&mut self, what: &[Record]) -> Option<Open> {
+        let Record { seq, kind, .. } = what[0];
+        match kind {
+            Kind::Invoked { op, action } => {
+                self.operations.begin(op, action, seq);
+                if let Action::Write { write, key, .. } = action {
+                    self.begin(op.client, write, key, seq);
+                }
+            }
+            Kind::Recognised { op, earlier, .. } => self.operations.recognise(op, earlier, seq),
+            Kind::Saw { .. } => self.show(what),
+            Kind::Ended { op, outcome } => {
+                let open = self.operations.end(op)?;
+                // A repeated request keeps the place of the first one.
+                if open.again.is_none()
+                    && let (Action::Write { write, .. }, Outcome::Written { version }) =
+                        (open.action, outcome)
+                {
+                    self.tell(write, version, seq);
+                }
+                return Some(open);
+            }
+            _ => self.observe_disk(what),
+        }
+        None
+    }
+
+    /// A session makes a write. Everything that the session knows now must come before it.
+    fn begin(&mut self, client: ClientId, write: WriteId, key: KeyId, invoked: Seq) {
+        let session = &mut self.sessions[usize::from(client.0)];
+        let begun = Begun {
+            client,
+            key,
+            invoked,
+            needs: session.earlier.len() as u32,
+            needs_keys: session.keys,
+            of_key: session.of_key[usize::from(key.0)].last,
+        };
+        let count = write.0 as usize;
+        if self.writes.len() < count {
+            self.writes.resize(count, Write::default());
+        }
+        let write_of = &mut self.writes[count - 1];
+        if write_of.begun.is_none() {
+            write_of.begun = Some(begun);
+            session.writes.push(write);
+        }
+    }
+
+    /// This write must come before the session's later ones.
+    pub fn learn(&mut self, client: ClientId, earlier: Earlier) {
+        let Earlier {
+            write,
+            key,
+            version,
+            ..
+        } = earlier;
+        if let Some(write) = self.writes.get_mut(place(write)) {
+            write.known = true;
+        }
+        let session = &mut self.sessions[usize::from(client.0)];
+        let of_key = &mut session.of_key[usize::from(key.0)];
+        // If the session already knows a write that supersedes this one, that is enough. But of merged
+        // writes, each one is needed.
+        let is_one_of_many = self.disks.merge() && !is_merged(&version);
+        if !is_one_of_many || !matches!(version, Version::Dotted { .. }) {
+            let mut newest = of_key.newest.iter();
+            if newest.any(|newest| read_value::includes(newest, &version)) {
+                return;
+            }
+            of_key
+                .newest
+                .retain(|other| !read_value::includes(&version, other));
+            of_key.newest.push(version);
+        }
+        let before = of_key.last.replace(session.earlier.len() as u32);
+        session.keys.insert(key);
+        session.earlier.push((earlier, before));
+    }
+
+    /// The invocation of this write, if it is the session's own and nobody knows yet that it took effect.
+    pub fn own_in_doubt(&self, client: ClientId, write: WriteId) -> Option<Seq> {
+        let write = self.writes.get(place(write)).filter(|write| !write.known);
+        let begun = write?.begun.filter(|begun| begun.client == client)?;
+        Some(begun.invoked)
+    }
+
+    /// A client hears the version of its write.
+    fn tell(&mut self, write: WriteId, version: Version, at: Seq) {
+        self.checked += u32::from(self.rank(write, version, at));
+    }
+
+    /// A client sees what a read returned for one key.
+    fn show(&mut self, saws: &[Record]) {
+        let mut tested = false;
+        for saw in saws {
+            if let Some(held) = read_value::held_in(saw)
+                && let (Some(write), Some(version)) = (held.write, held.version)
+            {
+                tested |= self.rank(write, version, saw.seq);
+            }
+        }
+        self.checked += u32::from(tested);
+    }
+
+    /// Checks a write's place in the store's own order when its version appears for the first time. Returns
+    /// whether the write is in the wrong place.
+    fn rank(&mut self, write: WriteId, version: Version, at: Seq) -> bool {
+        let Some(of) = self.writes.get_mut(place(write)) else {
+            return false;
+        };
+        let Some(begun) = of.begun.filter(|_| !of.placed) else {
+            return false;
+        };
+        of.placed = true;
+        // Merged writes have no order: each one adds its part.
+        if self.disks.merge() && matches!(version, Version::Dotted { .. }) {
+            return false;
+        }
+        let earlier = &self.sessions[usize::from(begun.client.0)].earlier;
+        let mut next = begun.of_key;
+        while let Some(place) = next {
+            let (one, before) = &earlier[place as usize];
+            if one.version.supersedes(&version) {
+                let earlier = place;
+                self.unsettled
+                    .push(Unsettled::Misplaced { write, earlier, at });
+                return true;
+            }
+            // If all versions have one order, the last write that the session knows is the newest, so one
+            // check is enough.
+            next = before.filter(|_| matches!(version, Version::Dotted { .. }));
+        }
+        false
+    }
+
+    /// A record about a disk.
+    fn observe_disk(&mut self, what: &[Record]) {
+        let Record { seq, kind, .. } = what[0];
+        match kind {
+            Kind::Persisted { .. } | Kind::Stored { .. } => {
+                let misplaced = self.rank_stored(&what[0]);
+                let came = self.take_in(&what[0]);
+                let tested = came.is_some_and(|(write, node)| self.test(write, node));
+                self.checked += u32::from(tested || misplaced);
+                if let Some((write, node)) = came {
+                    let at = seq;
+                    self.unsettled.push(Unsettled::Came { write, node, at });
+                }
+            }
+            Kind::TombstoneGone { key, version, .. } => self.disks.forget(key, version),
+            Kind::Discarded {
+                node,
+                position,
+                write: Some(write),
+                ..
+            } => {
+                if let Some(Begun { key, .. }) = self.begun(write) {
+                    self.writes[place(write)].held_by &= !bit(node);
+                    if self.disks.discard(node, key, position) {
+                        let at = seq;
+                        self.goes_back(Unsettled::Discarded { node, key, at });
+                    }
+                }
+            }
+            Kind::Crashed {
+                node,
+                disk_lost: true,
+            } => self.wipe(node),
+            Kind::Restored { node, .. } => {
+                self.wipe(node);
+                let mut tested = false;
+                for record in &what[1..] {
+                    tested |= self.rank_stored(record);
+                    if let Some((write, node)) = self.take_in(record) {
+                        tested |= self.test(write, node);
+                        let at = record.seq;
+                        self.unsettled.push(Unsettled::Came { write, node, at });
+                    }
+                }
+                self.checked += u32::from(tested);
+            }
+            _ => {}
+        }
+    }
+
+    /// Call this when all records of one moment have been observed.
+    pub fn settle(&mut self, found: &mut Vec<Finding>) {
+        if self.unsettled.is_empty() {
+            return;
+        }
+        let unsettled = std::mem::take(&mut self.unsettled);
+        // The order matters here. First come the writes in a wrong place of the store's order: each is one
+        // violation, on whatever replicas it is. Then come the losses of disks, because everything else is
+        // judged by what the disks still have. Last come the writes that have just arrived.
+        let mut losses: SmallVec<[Loss; 2]> = SmallVec::new();
+        for one in &unsettled {
+            match *one {
+                Unsettled::Discarded { node, key, at } => {
+                    self.set_back(node, key, at, true, &mut losses);
+                }
+                Unsettled::WentBack { node, key, at } => {
+                    self.set_back(node, key, at, false, &mut losses);
+                }
+                Unsettled::Misplaced { write, earlier, at } => {
+                    self.writes[place(write)].broken_at = u16::MAX;
+                    let wrong = Wrong::Misplaced { earlier };
+                    found.push(Finding {
+                        later: write,
+                        at,
+                        wrong,
+                    });
+                }
+                Unsettled::Came { .. } => {}
+            }
+        }
+        for one in &unsettled {
+            if let Unsettled::Came { write, node, at } = *one {
+                self.judge(write, node, at, None, found);
+            }
+        }
+        for loss in losses {
+            self.judge_anew(loss, found);
+        }
+        // Keeps the list's memory for the next moment.
+        self.unsettled = unsettled;
+        self.unsettled.clear();
+    }
+
+    /// A disk loses something. If it loses several writes to a key at one moment, only the last loss is kept.
+    fn goes_back(&mut self, now: Unsettled) {
+        let of = |one: &Unsettled| match *one {
+            Unsettled::Discarded { node, key, .. } | Unsettled::WentBack { node, key, .. } => {
+                Some((node, key))
+            }
+            Unsettled::Came { .. } | Unsettled::Misplaced { .. } => None,
+        };
+        let mut others = self.unsettled.iter_mut();
+        match others.find(|other| of(other) == of(&now)) {
+            Some(other) => *other = now,
+            None => self.unsettled.push(now),
+        }
+    }
+
+    /// Checks a write whose version may first appear on a disk. The disk may also drop the write, because it
+    /// has a newer one.
+    fn rank_stored(&mut self, record: &Record) -> bool {
+        match record.kind {
+            Kind::Persisted {
+                position,
+                write: Some(write),
+                ..
+            } => self.rank(write, Version::Log(position), record.seq),
+            Kind::Stored { version, write, .. } => self.rank(write, version, record.seq),
+            _ => false,
+        }
+    }
+
+    /// Updates the disks. If a write reached a replica's disk, returns the write and the replica.
+    fn take_in(&mut self, record: &Record) -> Option<(WriteId, NodeId)> {
+        let (node, write) = match record.kind {
+            Kind::Persisted {
+                node,
+                position,
+                write: Some(write),
+                ..
+            } => {
+                let Begun { key, .. } = self.begun(write)?;
+                self.disks.append(node, key, position);
+                (node, write)
+            }
+            Kind::Stored {
+                node,
+                key,
+                version,
+                write,
+                newest: true,
+            } if self.disks.is_replica(node) => {
+                let writes = &mut self.writes;
+                let gone = |write: WriteId| {
+                    if let Some(write) = writes.get_mut(place(write)) {
+                        write.held_by &= !bit(node);
+                    }
+                };
+                if self.disks.put(node, key, version, write, gone) {
+                    let at = record.seq;
+                    self.goes_back(Unsettled::WentBack { node, key, at });
+                }
+                (node, write)
+            }
+            _ => return None,
+        };
+        self.begun(write)?;
+        self.writes[place(write)].held_by |= bit(node);
+        Some((write, node))
+    }
+
+    /// Whether this is the first test of the promise for this write on this replica.
+    fn test(&mut self, write: WriteId, node: NodeId) -> bool {
+        let write = &mut self.writes[place(write)];
+        let needs = write
+            .begun
+            .map_or(KeySet::default(), |begun| begun.needs_keys);
+        let first = write.tested_at & bit(node) == 0 && self.disks.store_some(node, needs);
+        write.tested_at |= bit(node) * u16::from(first);
+        first
+    }
+
+    /// Checks whether a replica holds a write but misses one that must come first. Each case is found only
+    /// once. If the replica has just lost a write, `key` is the key of that write, and only missing writes to
+    /// this key count.
+    fn judge(
+        &mut self,
+        later: WriteId,
+        node: NodeId,
+        at: Seq,
+        key: Option<KeyId>,
+        found: &mut Vec<Finding>,
+    ) {
+        let write = self.writes[place(later)];
+        let Some(begun) = write.begun else { return };
+        if write.held_by & bit(node) == 0 || write.broken_at & bit(node) != 0 {
+            return;
+        }
+        let pair = self.pair(begun.client, node);
+        let earlier = &self.sessions[usize::from(begun.client.0)].earlier[..begun.needs as usize];
+        let is_there =
+            |(one, _): &&(Earlier, Option<u32>)| !self.disks.lack(node, one.key, &one.version);
+        let Some(open) = earlier.get(self.there[pair] as usize..) else {
+            return;
+        };
+        let more = open.iter().take_while(is_there).count();
+        self.there[pair] += more as u32;
+        let finding = Finding {
+            later,
+            at,
+            wrong: Wrong::Without { node, lost: key },
+        };
+        if more < open.len() && (key.is_none() || self.earlier(&finding).is_some()) {
+            self.writes[place(later)].broken_at |= bit(node);
+            found.push(finding);
+        }
+    }
+
+    /// A disk has lost something. Finds for each session the first index from which writes may be missing
+    /// now.
+    fn set_back(
+        &mut self,
+        node: NodeId,
+        key: KeyId,
+        at: Seq,
+        is_log: bool,
+        losses: &mut SmallVec<[Loss; 2]>,
+    ) {
+        for (client, session) in self.sessions.iter().enumerate() {
+            let pair = client * self.nodes + usize::from(node.0);
+            let mut first = Some(0).filter(|_| !is_log);
+            if is_log {
+                let mut next = session.of_key[usize::from(key.0)].last;
+                // Entries of one key are in the order of the log.
+                while let Some(place) = next {
+                    let (one, before) = &session.earlier[place as usize];
+                    if !self.disks.lack(node, key, &one.version) {
+                        break;
+                    }
+                    first = Some(place);
+                    next = *before;
+                }
+            }
+            if let Some(first) = first.filter(|first| *first < self.there[pair]) {
+                self.there[pair] = first;
+                let client = ClientId(client as u8);
+                losses.push(Loss {
+                    client,
+                    node,
+                    key,
+                    first,
+                    at,
+                });
+            }
+        }
+    }
+
+    /// Judges again all writes of a session that may need the lost one.
+    fn judge_anew(&mut self, loss: Loss, found: &mut Vec<Finding>) {
+        let Loss {
+            client,
+            node,
+            key,
+            first,
+            at,
+        } = loss;
+        let client = usize::from(client.0);
+        let needs_it = |writes: &[Write], write: WriteId| {
+            let begun = writes[place(write)].begun;
+            begun.is_some_and(|begun| begun.needs > first)
+        };
+        let start = self.sessions[client]
+            .writes
+            .partition_point(|write| !needs_it(&self.writes, *write));
+        for number in start..self.sessions[client].writes.len() {
+            let later = self.sessions[client].writes[number];
+            self.judge(later, node, at, Some(key), found);
+        }
+    }
+
+    fn wipe(&mut self, node: NodeId) {
+        if !self.disks.is_replica(node) {
+            return;
+        }
+        self.disks.wipe(node);
+        self.writes
+            .iter_mut()
+            .for_each(|write| write.held_by &= !bit(node));
+        for client in 0..self.sessions.len() {
+            self.there[client * self.nodes + usize::from(node.0)] = 0;
+        }
+    }
+
+    /// The session and the invocation of the later write.
+    pub fn later(&self, finding: &Finding) -> Option<(ClientId, Seq)> {
+        let begun = self.begun(finding.later)?;
+        Some((begun.client, begun.invoked))
+    }
+
+    /// The write that should come before the later one. If the replica misses several, this is the last one
+    /// that the session learnt of.
+    pub fn earlier(&self, finding: &Finding) -> Option<Earlier> {
+        let begun = self.begun(finding.later)?;
+        let session = &self.sessions[usize::from(begun.client.0)];
+        let (node, lost) = match finding.wrong {
+            Wrong::Without { node, lost } => (node, lost),
+            Wrong::Misplaced { earlier } => {
+                return session.earlier.get(earlier as usize).map(|(one, _)| *one);
+            }
+        };
+        let lacks = |one: &Earlier| {
+            lost.is_none_or(|key| key == one.key) && self.disks.lack(node, one.key, &one.version)
+        };
+        let needs = session.earlier[..begun.needs as usize].iter();
+        needs.rev().map(|(one, _)| *one).find(lacks)
+    }
+
+    fn begun(&self, write: WriteId) -> Option<Begun> {
+        self.writes.get(place(write))?.begun
+    }
+
+    fn pair(&self, client: ClientId, node: NodeId) -> usize {
+        usize::from(client.0) * self.nodes + usize::from(node.0)
+    }
+}
+
+/// Whether the version was merged from several writes.
+fn is_merged(version: &Version) -> bool {
+    matches!(version, Version::Dotted { dot, seen } if seen.covers(*dot))
+}
+
+fn bit(node: NodeId) -> u16 {
+    1 << node.0
+}
+
+fn place(write: WriteId) -> usize {
+    (write.0 as usize).wrapping_sub(1)
+}

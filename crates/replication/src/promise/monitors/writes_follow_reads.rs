@@ -1,0 +1,332 @@
+//! Writes follow reads: a write takes effect after what its session had read before it.
+//!
+//! There are two ways to break it:
+//!
+//! - A replica holds a write on its disk, but misses a write that its session had read before, and has nothing newer
+//!   instead: an answer without its question. The two writes may be to different keys, if the replica stores both.
+//! - The store's own order puts a write to a key before one that its session had read before. For example, a
+//!   correction counts as older than what it corrects.
+//!
+//! Only what the session itself had read counts, not what happened before that. Its own writes count too, once
+//! it had read them. Nobody needs to be told "done" for any of these writes.
+//!
+//! The promise is tested when a write reaches a replica, if its session had read a write to a key that the replica
+//! stores. Each pair of a write and a replica counts once. It breaks the promise at most once: when the write arrives,
+//! or later, when the replica loses what the session had read. A write in the wrong place of the store's order breaks
+//! the promise once, when its version first shows, and not again at the replicas that it reaches. If a read returned
+//! siblings, the session has read each of them. If it returned a merged value, the session has read all writes in it.
+//!
+//! Terry et al., "Session guarantees for weakly consistent replicated data" (1994).
+
+use crate::promise::explain::evidence::in_order;
+use crate::promise::explain::words;
+use crate::promise::monitors::write_order::{Arrivals, Earlier, Finding, Wrong};
+use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation, read_value};
+use crate::scenario::Scenario;
+use crate::trace::{Kind, Record};
+
+/// The monitor.
+#[derive(Clone, Debug)]
+pub(crate) struct WritesFollowReads {
+    arrivals: Arrivals,
+}
+
+impl WritesFollowReads {
+    /// A monitor that has seen nothing yet.
+    pub fn new(scenario: &Scenario) -> Self {
+        WritesFollowReads {
+            arrivals: Arrivals::new(scenario),
+        }
+    }
+}
+
+impl Monitor for WritesFollowReads {
+    type Finding = Finding;
+    const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
+
+    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+        debug_assert!(
+            found.is_empty(),
+            "what is found is found at the end of a moment"
+        );
+        self.arrivals.observe(what);
+        if let Kind::Saw { op, key, .. } = what[0].kind {
+            for saw in what {
+                if let Some(held) = read_value::held_in(saw)
+                    && let (Some(write), Some(version)) = (held.write, held.version)
+                {
+                    let earlier = Earlier {
+                        write,
+                        key,
+                        version,
+                        by: saw.seq,
+                        invoked: None,
+                        again: None,
+                    };
+                    self.arrivals.learn(op.client, earlier);
+                }
+            }
+        }
+    }
+
+    fn settle(&mut self, found: &mut Vec<Finding>) {
+        self.arrivals.settle(found);
+    }
+
+    fn checked(&self) -> u32 {
+        self.arrivals.checked
+    }
+
+    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
+        let mut evidence = vec![finding.at];
+        let mut title = String::new();
+        let mut sentence = String::new();
+        if let Some((client, invoked)) = self.arrivals.later(finding)
+            && let Some(earlier) = self.arrivals.earlier(finding)
+            && let Some(saw) = case.record(earlier.by)
+            && let Some(held) = read_value::held_in(saw)
+        {
+            let names = case.names();
+            let name = names.client(client);
+            evidence.extend([earlier.by, invoked]);
+            title = match finding.wrong {
+                Wrong::Without { node, .. } => {
+                    let replica = names.node(node);
+                    format!("{replica} has {name}’s change, but not what {name} had read before")
+                }
+                Wrong::Misplaced { .. } => {
+                    format!("{name}’s change counts as older than what {name} had read before")
+                }
+            };
+            sentence = format!(
+                "{name} read {} = {} at {}, and at {} wrote {}. {}",
+                names.key(earlier.key),
+                words::shown(names, held),
+                words::moment(saw.at),
+                words::moment(case.at(invoked)),
+                case.write_in_words(finding.later, invoked),
+                self.arrivals.told(case, finding, earlier, &mut evidence),
+            );
+        }
+        Violation {
+            promise: Promise::WritesFollowReads,
+            at: finding.at,
+            evidence: in_order(evidence),
+            title,
+            sentence,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use crate::primitives::ids::{Dot, Held, Value, Vector, Version};
+    use crate::promise::tests::histories::*;
+    use crate::promise::{Promise, State};
+    use crate::trace::{Kind, Outcome};
+
+    const PROMISE: Promise = Promise::WritesFollowReads;
+
+    /// Alice asks a question. Bob reads it at the leader, and answers. Both writes are on the leader's disk.
+    fn question_and_answer() -> (HistoryBuilder, Written, Written) {
+        let mut history = HistoryBuilder::of(one_leader(3));
+        let question = history.at(100).writes(ALICE, PHOTO);
+        history.at(110).persisted(L, question);
+        history.appends(L, F1, question, None);
+        history.at(120).told_done(question);
+        history.at(150).read(BOB, PHOTO, L, question.held());
+        let answer = history.at(200).writes(BOB, BALANCE);
+        history.at(210).persisted(L, answer);
+        (history, question, answer)
+    }
+
+    #[test]
+    fn an_answer_without_its_question_breaks_it() {
+        let (mut history, _, answer) = question_and_answer();
+        history.at(240).persisted(F1, answer);
+        let violation = history.violation(PROMISE);
+        assert_eq!(
+            violation.title,
+            "F1 has Bob’s change, but not what Bob had read before"
+        );
+        assert_eq!(
+            violation.sentence,
+            "Bob read photo = 10 (#1) at 150 ms, and at 200 ms wrote balance = 20 (#2). F1 had #2 on its disk at \
+             240 ms, without #1: #1 had not reached F1, because the message was lost."
+        );
+        let verdict = history.verdict(PROMISE);
+        assert_eq!((verdict.violations, verdict.checked), (1, 2));
+    }
+
+    #[test]
+    fn an_answer_after_its_question_or_something_newer_keeps_it() {
+        let (mut history, question, answer) = question_and_answer();
+        history.at(230).persisted(F1, question);
+        history.at(240).persisted(F1, answer);
+        let newer = history.at(250).writes(CAROL, PHOTO);
+        history.at(260).persisted(F2, newer);
+        history.at(270).persisted(F2, answer);
+        let verdict = history.verdict(PROMISE);
+        assert_eq!((verdict.state, verdict.checked), (State::Kept, 3));
+    }
+
+    #[test]
+    fn a_correction_that_counts_as_older_than_what_it_corrects_breaks_it() {
+        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let stamp = |at_us| Version::Stamp {
+            at_us,
+            coordinator: L,
+            counter: 0,
+        };
+        let title = history.at(100).writes(ALICE, PHOTO);
+        let held = title.held_as(stamp(110_000));
+        history.at(150).read(BOB, PHOTO, L, held);
+        let correction = history.at(200).writes(BOB, PHOTO);
+        let version = stamp(9_000);
+        history
+            .at(220)
+            .told(correction.op, Outcome::Written { version });
+        let violation = history.violation(PROMISE);
+        assert_eq!(
+            violation.title,
+            "Bob’s change counts as older than what Bob had read before"
+        );
+        assert_eq!(
+            violation.sentence,
+            "Bob read photo = 10 (#1) at 150 ms, and at 200 ms wrote photo = 20 (#2). But #2 got the earlier timestamp, \
+             so the store counts it as older than #1."
+        );
+        let verdict = history.verdict(PROMISE);
+        assert_eq!((verdict.violations, verdict.checked), (1, 1));
+    }
+
+    #[test]
+    fn what_was_read_after_the_write_was_made_does_not_count() {
+        let mut history = HistoryBuilder::of(one_leader(3));
+        let question = history.at(100).wrote(ALICE, PHOTO);
+        let answer = history.at(200).writes(BOB, BALANCE);
+        history.at(210).told(answer.op, Outcome::Unknown);
+        history.at(220).read(BOB, PHOTO, L, question.held());
+        history.at(230).read(CAROL, PHOTO, L, question.held());
+        history.at(240).persisted(F1, answer);
+        assert_eq!(history.verdict(PROMISE).state, State::Unknown);
+    }
+
+    #[test]
+    fn a_question_that_is_discarded_breaks_it_at_that_moment() {
+        let (mut history, question, answer) = question_and_answer();
+        history.at(230).persisted(F1, question);
+        history.at(240).persisted(F1, answer);
+        history.at(300).discarded(F1, question);
+        let sentence = history.violation(PROMISE).sentence;
+        assert!(
+            sentence
+                .ends_with("F1 had both on its disk, and at 300 ms it discarded #1 and kept #2."),
+            "{sentence}"
+        );
+    }
+
+    #[test]
+    fn a_restored_disk_is_judged_as_a_whole() {
+        let (mut history, question, answer) = question_and_answer();
+        history.at(230).persisted(F1, question);
+        history.at(240).persisted(F1, answer);
+        // The order in which the records list the copy's content does not matter.
+        history.at(300).restored(F1, 250);
+        history.persisted(F1, answer);
+        history.persisted(F1, question);
+        assert_eq!(history.verdict(PROMISE).violations, 0);
+        history.at(400).restored(F1, 250);
+        history.persisted(F1, answer);
+        let sentence = history.violation(PROMISE).sentence;
+        assert!(
+            sentence.ends_with(
+                "F1 had #2 on its disk at 400 ms, without #1: F1’s disk had been replaced at 400 ms by older data, of \
+                 250 ms, without #1."
+            ),
+            "{sentence}"
+        );
+    }
+
+    #[test]
+    fn each_sibling_that_was_read_must_be_there() {
+        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let [one, other] = [ALICE, CAROL].map(|client| history.at(100).writes(client, PHOTO));
+        let [one_version, other_version] = [one.dotted(&[]), other.dotted(&[])];
+        let held = [one.held_as(one_version), other.held_as(other_version)];
+        history.at(150).read_siblings(BOB, PHOTO, L, &held);
+        let answer = history.at(200).writes(BOB, BALANCE);
+        for (node, both) in [(F1, true), (F2, false)] {
+            let stored = [
+                (one, one_version),
+                (other, other_version),
+                (answer, answer.dotted(&[])),
+            ];
+            for (written, version) in stored
+                .into_iter()
+                .filter(|(it, _)| both || it.write != other.write)
+            {
+                let (key, write, newest) = (written.key, written.write, true);
+                history.at(240).push(
+                    None,
+                    Kind::Stored {
+                        node,
+                        key,
+                        version,
+                        write,
+                        newest,
+                    },
+                );
+            }
+        }
+        let violation = history.violation(PROMISE);
+        assert_eq!(
+            violation.title,
+            "C has Bob’s change, but not what Bob had read before"
+        );
+    }
+
+    #[test]
+    fn of_a_merged_value_all_that_was_merged_must_be_there() {
+        let scenario = many_leaders().with("/protocol/conflicts", json!("merge"));
+        let mut history = HistoryBuilder::of(scenario.unwrap_or_else(|error| panic!("{error}")));
+        let [one, other] = [ALICE, CAROL].map(|client| history.at(100).writes(client, PHOTO));
+        let dot = |node, counter| Dot { node, counter };
+        let mut seen = Vector::default();
+        seen.cover(dot(L, 1));
+        seen.cover(dot(F1, 1));
+        let held = Held {
+            version: Some(Version::Dotted {
+                dot: dot(F1, 1),
+                seen,
+            }),
+            value: Value::Number(30),
+            write: Some(other.write),
+        };
+        history.at(150).read(BOB, PHOTO, L, held);
+        let answer = history.at(200).writes(BOB, BALANCE);
+        let seen = Vector::default();
+        for (written, dot) in [(other, dot(F1, 1)), (answer, dot(F1, 1)), (one, dot(L, 1))] {
+            let (node, key, write, newest) = (F1, written.key, written.write, true);
+            let version = Version::Dotted { dot, seen };
+            let at = if written.write == one.write { 260 } else { 240 };
+            history.at(at).push(
+                None,
+                Kind::Stored {
+                    node,
+                    key,
+                    version,
+                    write,
+                    newest,
+                },
+            );
+        }
+        let sentence = history.violation(PROMISE).sentence;
+        assert!(
+            sentence.ends_with("without all that was merged into #2."),
+            "{sentence}"
+        );
+    }
+}

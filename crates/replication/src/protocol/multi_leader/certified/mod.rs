@@ -1,0 +1,285 @@
+//! Many leaders that refuse a conflicting write, as Galera and MySQL Group Replication do.
+//!
+//! Each region's leader takes writes. All writes get a place in one order, and the places decide: if two leaders
+//! write to the same key and neither knows of the other's write, the first one stands and the second one is refused.
+//! A leader says "done" once the place of a write is final. The others apply the write later, so their reads may
+//! still be old. A read can wait for everything that was certified before it (`reads.leader`: `confirmed`).
+//!
+//! A member that can't reach a majority refuses everything, once it has noticed.
+//!
+//! What this leaves out:
+//! - A write is one operation on one key, and not a transaction on many rows.
+//! - One replica in each region takes writes. In real systems, each replica may.
+//! - One member keeps the order and checks each write. In real systems, each member does, with the same result. So
+//!   here a write takes two round trips if another member keeps the order.
+//! - A place is final once a majority has it on disk.
+
+use super::{Body, DiskChange, Envelope, MultiLeader, Timer, say_done};
+use crate::primitives::ids::{Change as Edit, KeyId, KeySet, NodeId, OpId, Version, WriteId};
+use crate::primitives::time::LocalTime;
+use crate::protocol::single_leader::total_order::{OneOrder, Placed, Wish};
+use crate::protocol::single_leader::{LogChange, SingleLeader};
+use crate::protocol::{Ctx, Effect, Reply};
+use crate::scenario::LeaderReads;
+use crate::trace::{Kept, Kind};
+use crate::view::{NodeView, Role};
+
+/// A member's part.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Certified {
+    id: NodeId,
+    order: OneOrder,
+    /// What its clients wait for, oldest first.
+    open: Vec<Open>,
+    /// In which epoch it last asked for places.
+    epoch: u32,
+}
+
+/// An operation that needs a place.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Open {
+    wish: Wish,
+    /// What a read asks for.
+    keys: KeySet,
+    since: LocalTime,
+    /// How often it has asked.
+    attempts: u32,
+    /// Whether an answer may still come.
+    is_asked: bool,
+    placed: Option<Placed>,
+}
+
+impl Open {
+    fn key(&self) -> Option<KeyId> {
+        self.wish.write.map(|(_, key, _)| key)
+    }
+}
+
+type MemberCtx<'a, 'b> = &'a mut Ctx<'b, MultiLeader>;
+
+/// Lets the log do something, and passes its effects on.
+fn with_log<T>(ctx: MemberCtx<'_, '_>, act: impl FnOnce(&mut Ctx<'_, SingleLeader>) -> T) -> T {
+    let mut effects = Vec::new();
+    let result = act(&mut Ctx {
+        now: ctx.now,
+        structure: ctx.structure,
+        settings: ctx.settings,
+        chance: &mut *ctx.chance,
+        waits: ctx.waits,
+        effects: &mut effects,
+    });
+    ctx.effects
+        .extend(effects.into_iter().map(|effect| match effect {
+            Effect::Send(to, envelope) => Effect::Send(to, Envelope::of_log(envelope)),
+            Effect::Reply(client, reply) => Effect::Reply(client, reply),
+            Effect::SetTimer(timer, after_us) => Effect::SetTimer(Timer::Log(timer), after_us),
+            Effect::CancelTimer(timer) => Effect::CancelTimer(Timer::Log(timer)),
+            Effect::Persist(change) => Effect::Persist(DiskChange::Log(change)),
+            Effect::Note(kind) => Effect::Note(kind),
+        }));
+    result
+}
+
+impl Certified {
+    pub(super) fn new(id: NodeId, order: OneOrder) -> Self {
+        Certified {
+            id,
+            order,
+            open: Vec::new(),
+            epoch: 0,
+        }
+    }
+
+    pub(super) fn on_start(&mut self, ctx: MemberCtx<'_, '_>) {
+        with_log(ctx, |ctx| self.order.on_start(ctx));
+    }
+
+    pub(super) fn on_message(&mut self, from: NodeId, message: Envelope, ctx: MemberCtx<'_, '_>) {
+        let Envelope { topic, body, .. } = message;
+        match body {
+            Body::Log(envelope) => {
+                with_log(ctx, |ctx| self.order.on_message(from, *envelope, ctx));
+            }
+            Body::Certify(wish) => {
+                if let Some(placed) = with_log(ctx, |ctx| self.order.place(wish, ctx)) {
+                    let body = Body::Certified(wish.op, placed);
+                    ctx.send(from, Envelope::of_place(wish.op, topic.attempt, body));
+                }
+            }
+            Body::Certified(op, placed) => self.hear(op, placed),
+            Body::Replicate { .. } | Body::Replicated { .. } => {}
+        }
+        self.go_on(ctx);
+    }
+
+    pub(super) fn on_timer(&mut self, timer: Timer, ctx: MemberCtx<'_, '_>) {
+        match timer {
+            Timer::Log(timer) => with_log(ctx, |ctx| self.order.on_timer(timer, ctx)),
+            Timer::Certify(op) => {
+                let mut open = self.open.iter_mut();
+                if let Some(open) = open.find(|open| open.wish.op == op) {
+                    open.is_asked = false;
+                }
+            }
+            Timer::Resend(_) | Timer::Show(_) | Timer::Rejoin => {}
+        }
+        self.go_on(ctx);
+    }
+
+    pub(super) fn on_persisted(&mut self, change: LogChange, ctx: MemberCtx<'_, '_>) {
+        with_log(ctx, |ctx| self.order.on_persisted(change, ctx));
+        self.go_on(ctx);
+    }
+
+    /// A client writes, or reads these keys.
+    pub(super) fn take(
+        &mut self,
+        op: OpId,
+        write: Option<(WriteId, KeyId, Edit)>,
+        keys: KeySet,
+        ctx: MemberCtx<'_, '_>,
+    ) {
+        if self.order.keeper().is_none() {
+            return ctx.reply(op.client, Reply::Refused { op });
+        }
+        if write.is_none() && ctx.settings.leader_reads != LeaderReads::Confirmed {
+            return with_log(ctx, |ctx| self.order.read(op, keys, ctx));
+        }
+        let seen = 0;
+        self.open.push(Open {
+            wish: Wish { op, write, seen },
+            keys,
+            since: ctx.now,
+            attempts: 0,
+            is_asked: false,
+            placed: None,
+        });
+        self.go_on(ctx);
+    }
+
+    pub(super) fn view(&self, leads: bool) -> NodeView {
+        let log = self.order.view();
+        NodeView {
+            id: self.id,
+            up: true,
+            paused: false,
+            skew_us: 0,
+            role: match log.role {
+                Role::Candidate => Role::Candidate,
+                _ if leads => Role::Leader,
+                _ => Role::Follower,
+            },
+            logs: vec![log],
+            held: self.order.shown().to_vec(),
+            siblings: Vec::new(),
+            hints: Vec::new(),
+            waiting: Vec::new(),
+        }
+    }
+}
+
+/// How its clients' operations get their places.
+impl Certified {
+    /// Takes an answer, unless it has one from a later epoch. A member that answered in an earlier epoch may have
+    /// been cut off from the others.
+    fn hear(&mut self, op: OpId, placed: Placed) {
+        let mut open = self.open.iter_mut();
+        if let Some(open) = open.find(|open| open.wish.op == op)
+            && open
+                .placed
+                .is_none_or(|before| before.at.epoch <= placed.at.epoch)
+        {
+            open.placed = Some(placed);
+        }
+    }
+
+    /// Looks at all open operations: a place may be final, or has to be asked for.
+    fn go_on(&mut self, ctx: MemberCtx<'_, '_>) {
+        with_log(ctx, |ctx| self.order.mind(ctx));
+        if let Some((_, epoch)) = self.order.keeper()
+            && epoch != self.epoch
+        {
+            self.epoch = epoch;
+            self.open.iter_mut().for_each(|open| open.is_asked = false);
+        }
+        let mut place = 0;
+        while let Some(open) = self.open.get(place).copied() {
+            // Its client has given up.
+            let is_over =
+                ctx.now.0.saturating_sub(open.since.0) > ctx.settings.client_timeout_us as i64;
+            if is_over || self.answer(open, ctx) {
+                self.open.remove(place);
+                ctx.cancel_timer(Timer::Certify(open.wish.op));
+                continue;
+            }
+            // This is like a lock on the row: each of its own writes to a key waits for the one before, and sees it.
+            let mut before = self.open[..place].iter();
+            let must_wait = open.key().is_some() && before.any(|other| other.key() == open.key());
+            if !open.is_asked && !must_wait {
+                self.ask(place, ctx);
+            }
+            place += 1;
+        }
+    }
+
+    fn ask(&mut self, place: usize, ctx: MemberCtx<'_, '_>) {
+        let Some((keeper, _)) = self.order.keeper() else {
+            return;
+        };
+        let shown = self.order.shown_upto();
+        let open = &mut self.open[place];
+        if open.attempts == 0 {
+            open.wish.seen = shown;
+        }
+        open.attempts += 1;
+        open.is_asked = true;
+        let (wish, attempt) = (open.wish, open.attempts);
+        ctx.set_timer(Timer::Certify(wish.op), ctx.settings.failure_timeout_us);
+        if keeper == self.id {
+            if let Some(placed) = with_log(ctx, |ctx| self.order.place(wish, ctx)) {
+                self.hear(wish.op, placed);
+            }
+        } else {
+            let envelope = Envelope::of_place(wish.op, attempt, Body::Certify(wish));
+            ctx.send(keeper, envelope);
+        }
+    }
+
+    /// Answers the client, if the place is final. Returns whether it has.
+    fn answer(&mut self, open: Open, ctx: MemberCtx<'_, '_>) -> bool {
+        let Open {
+            wish, keys, placed, ..
+        } = open;
+        let (op, node) = (wish.op, self.id);
+        let Some(Placed { at, against }) = placed else {
+            return false;
+        };
+        if self.order.stands(at) != Some(true) {
+            return false;
+        }
+        if let (Some((came, key, _)), Some(there)) = (wish.write, against) {
+            let kept = Kept::Refused;
+            ctx.note(Kind::Conflict {
+                node,
+                key,
+                there,
+                came,
+                kept,
+            });
+            ctx.reply(op.client, Reply::Refused { op });
+            return true;
+        }
+        if !with_log(ctx, |ctx| self.order.show_own(at, ctx)) {
+            return false;
+        }
+        let Some((write, ..)) = wish.write else {
+            with_log(ctx, |ctx| self.order.read(op, keys, ctx));
+            return true;
+        };
+        say_done(node, op, (write, Version::Log(at)), ctx);
+        true
+    }
+}
+
+#[cfg(test)]
+mod tests;

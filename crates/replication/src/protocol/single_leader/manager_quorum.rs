@@ -1,0 +1,256 @@
+//! Several failover managers: one of them may appoint a leader only if a majority of them agrees.
+//!
+//! Each manager watches the leader for itself. If it can't reach the leader either, it promises an epoch to the first
+//! manager that asks for one, and to nobody else. So a manager that is cut off appoints nobody, and no two managers
+//! appoint leaders in the same epoch. But a leader that is cut off from most managers is replaced, and goes on saying
+//! "done" until it hears of that.
+//!
+//! The managers ask one after another, so that they seldom share the votes. (Redis Sentinel; Orchestrator with Raft.)
+//! An ordered change of leader needs no majority, as with Sentinel.
+
+use super::manager::Watch;
+use super::{Body, GroupCtx, LogChange, Timer, WhatChanged};
+use crate::primitives::ids::{NodeId, Position};
+use crate::primitives::rng::DrawAddress;
+use crate::primitives::time::LocalTime;
+use crate::scenario::Structure;
+
+/// What a manager has promised to others, and they to it.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Mandate {
+    /// The highest epoch that it has promised, and to whom. The epoch is on its disk.
+    pub(super) promised: u32,
+    to: Option<NodeId>,
+    /// Since when it would appoint a leader, if enough managers agreed.
+    since: Option<LocalTime>,
+    /// The epoch that it asks for, if any, and the managers that have promised it, as bits.
+    asked: Option<u32>,
+    by: u16,
+}
+
+impl Mandate {
+    /// The epoch in which it may appoint a leader, once.
+    pub(super) fn take(&mut self) -> Option<u32> {
+        self.by = 0;
+        self.asked.take()
+    }
+
+    /// Forgets its last request, so that it can ask anew.
+    pub(super) fn begin(&mut self) {
+        (self.since, self.asked, self.by) = (None, None, 0);
+    }
+}
+
+impl Watch {
+    /// Whether enough managers agree. If not, it asks them, when it is its turn.
+    pub(super) fn is_agreed(&mut self, heard: u32, ctx: GroupCtx<'_, '_>) -> bool {
+        if ctx.structure.managers < 2 || self.has_majority(ctx.structure) {
+            return true;
+        }
+        let wait_us = self.turn_us(ctx);
+        let since = *self.mandate.since.get_or_insert(ctx.now);
+        let waited_us = ctx.now.0.saturating_sub(since.0).max(0) as u64;
+        let timer = Timer::Choose(self.partition);
+        if self.mandate.asked.is_none() && waited_us < wait_us {
+            ctx.set_timer(timer, wait_us - waited_us);
+            return false;
+        }
+        let epoch = match self.mandate.asked {
+            Some(epoch) => epoch,
+            None => {
+                let epoch = self.epoch.max(heard).max(self.mandate.promised) + 1;
+                self.mandate.asked = Some(epoch);
+                self.promise(epoch, self.id, ctx);
+                epoch
+            }
+        };
+        for other in ctx.structure.managers() {
+            if other != self.id && self.mandate.by & bit(other) == 0 {
+                self.send_in(epoch, other, Body::VoteRequest, ctx);
+            }
+        }
+        // Perhaps a question is lost, or another manager has not noticed yet.
+        ctx.set_timer(timer, ctx.settings.heartbeat_us);
+        false
+    }
+
+    /// How long it lets the others ask first, in microseconds. It asks before its patience is over again.
+    fn turn_us(&self, ctx: GroupCtx<'_, '_>) -> u64 {
+        let patience_us = ctx.settings.failure_timeout_us;
+        let number = u64::from(self.id.0 - ctx.structure.nodes);
+        let step_us = self.round_trip_us(ctx.structure, ctx.settings);
+        let turn_us = number * step_us.min(patience_us / 6);
+        if self.asking_since == Some(self.round) {
+            return turn_us;
+        }
+        // The managers have split the votes before. Chance decides who asks first now, or they might split them for
+        // ever.
+        let draw = ctx.draw(DrawAddress::election(self.id, self.partition, self.round));
+        turn_us + ((u128::from(draw.size) * u128::from(patience_us / 3)) >> 64) as u64
+    }
+
+    /// Another manager wants to appoint a leader.
+    pub(super) fn consider(&mut self, manager: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
+        let Mandate { promised, to, .. } = self.mandate;
+        let is_free = epoch > promised.max(self.epoch) && self.asking_since.is_some();
+        if is_free {
+            // It no longer asks for itself, until its own patience is over again.
+            self.asking_since = None;
+            self.mandate.begin();
+            self.wait(ctx);
+        }
+        if is_free || (promised, to) == (epoch, Some(manager)) {
+            self.promise(epoch, manager, ctx);
+        }
+    }
+
+    fn promise(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
+        (self.mandate.promised, self.mandate.to) = (epoch, Some(to));
+        let (partition, what) = (self.partition, WhatChanged::Promise { epoch, to });
+        ctx.persist(LogChange { partition, what });
+    }
+
+    /// A promise to a manager is on its disk.
+    pub(super) fn on_promised(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
+        if to == self.id {
+            self.count_promise(to, epoch, ctx);
+        } else if epoch == self.mandate.promised {
+            let (last, in_sync) = (Position::default(), self.in_sync);
+            self.send_in(epoch, to, Body::Vote { last, in_sync }, ctx);
+        }
+    }
+
+    pub(super) fn count_promise(&mut self, by: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
+        if self.mandate.asked == Some(epoch) {
+            self.mandate.by |= bit(by);
+            if self.has_majority(ctx.structure) {
+                self.choose(ctx);
+            }
+        }
+    }
+
+    fn has_majority(&self, structure: &Structure) -> bool {
+        self.mandate.by.count_ones() > u32::from(structure.managers / 2)
+    }
+}
+
+fn bit(node: NodeId) -> u16 {
+    1 << node.0
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+    use std::sync::Arc;
+
+    use serde_json::{Value as Json, json};
+
+    use crate::primitives::names::Promise;
+    use crate::primitives::time::SimTime;
+    use crate::promise::State;
+    use crate::run::{self, Run};
+    use crate::scenario::Scenario;
+    use crate::trace::Kind;
+
+    fn ran(managers: u8, ack: &str, script: &Json, seed: u64) -> Box<dyn Run> {
+        let scenario = Scenario::from_document(json!({
+            "version": 1, "title": "Managers",
+            "protocol": {
+                "kind": "single_leader", "promotion": "reachable", "managers": managers,
+                "ack": { "mode": ack, "timeout_ms": 300 }, "heartbeat_ms": 50, "failure_timeout_ms": 300
+            },
+            "network": { "replication_lag_ms": 20, "client_timeout_ms": 400 },
+            "clients": [{ "name": "App", "random": { "keys": ["x"], "writes_per_s": 30 } }],
+            "script": script, "limits": { "time_ms": 5000 }
+        }));
+        let mut run = run::open(Arc::new(scenario.expect("valid")), seed);
+        run.seek(SimTime(u64::MAX));
+        run
+    }
+
+    /// Each promotion: the epoch, the new leader, and the time in milliseconds.
+    fn leaders(run: &dyn Run) -> Vec<(u32, u8, u64)> {
+        let leader = |kind: &Kind| match *kind {
+            Kind::Promoted { node, epoch, .. } => Some((epoch, node.0)),
+            _ => None,
+        };
+        let records = run.records().iter();
+        let promoted = records.filter_map(|record| {
+            let (epoch, node) = leader(&record.kind)?;
+            Some((epoch, node, record.at.0 / 1000))
+        });
+        promoted.collect()
+    }
+
+    #[test]
+    fn a_manager_that_is_cut_off_replaces_nobody() {
+        let all = ["L", "F1", "F2"];
+        // It still reaches the followers, and not the leader.
+        for from in [&all[..], &all[..1]] {
+            let script = json!([{ "at_ms": 1000, "cut": "manager", "from": from }]);
+            assert_eq!(leaders(ran(3, "async", &script, 1).as_ref()).len(), 1);
+        }
+        let script = json!([{ "at_ms": 1000, "cut": "manager", "from": "L" }]);
+        assert!(leaders(ran(1, "async", &script, 1).as_ref()).len() > 1);
+    }
+
+    #[test]
+    fn a_leader_that_crashes_is_replaced_once_and_soon() {
+        for seed in 0..40 {
+            // One manager may be down too: the first or the second one.
+            let down =
+                [json!([]), json!(["manager"]), json!(["manager 2"])][seed as usize % 3].clone();
+            let mut script = vec![json!({ "at_ms": 1500, "crash": "L" })];
+            let crash = |name: &Json| json!({ "at_ms": 500, "crash": name });
+            script.extend(down.as_array().into_iter().flatten().map(crash));
+            let led = leaders(ran(3, "async", &json!(script), seed).as_ref());
+            assert_eq!(led.len(), 2, "seed {seed}: {led:?}");
+            assert!((1750..2300).contains(&led[1].2), "seed {seed}: {led:?}");
+        }
+    }
+
+    #[test]
+    fn most_managers_replace_a_leader_that_goes_on_elsewhere() {
+        let script = json!([
+            { "at_ms": 1000, "cut": ["L", "App", "manager"], "from": ["F1", "F2", "manager 2", "manager 3"] },
+            { "at_ms": 3000, "heal": "all" }
+        ]);
+        let run = ran(3, "async", &script, 1);
+        assert_eq!(leaders(run.as_ref()).len(), 2);
+        assert_eq!(run.verdict(Promise::NoAckedWriteLost).state, State::Broken);
+    }
+
+    #[test]
+    fn no_epoch_has_two_leaders() {
+        for seed in 0..150_u64 {
+            let places = ["manager", "manager 2", "manager 3", "leader", "F1", "F2"];
+            let one = |step: u64| places[((seed / 2 + step * 5) % 6) as usize];
+            let at = |step: u64| 300 + (seed * 71 + step * 977) % 3000;
+            let script: Vec<Json> = (0..3)
+                .flat_map(|step| {
+                    let other = one(step + 1 + seed % 3);
+                    [
+                        json!({ "at_ms": at(step), "crash": one(step) }),
+                        json!({ "at_ms": at(step) + 500, "restart": one(step) }),
+                        json!({ "at_ms": at(step + 3), "cut": one(step + 2), "from": [other, "manager 2"] }),
+                    ]
+                })
+                .chain([json!({ "at_ms": 3800, "heal": "all" })])
+                .collect();
+            let ack = if seed % 2 == 0 { "async" } else { "in_sync" };
+            let run = ran(3, ack, &json!(script), seed);
+            let mut led = BTreeMap::new();
+            for (epoch, node, _) in leaders(run.as_ref()) {
+                assert_eq!(
+                    *led.entry(epoch).or_insert(node),
+                    node,
+                    "seed {seed}, epoch {epoch}"
+                );
+            }
+            if ack == "in_sync" {
+                let state = run.verdict(Promise::NoAckedWriteLost).state;
+                assert_ne!(state, State::Broken, "seed {seed}");
+            }
+        }
+    }
+}

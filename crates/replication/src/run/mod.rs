@@ -1,0 +1,124 @@
+//! A run for screens, the command line and workers: plain data, the same for every protocol.
+
+pub mod later;
+pub mod session;
+
+use std::sync::Arc;
+
+use later::{later, open_as};
+
+use crate::primitives::time::SimTime;
+use crate::promise::{Promise, Verdict, Violation};
+use crate::protocol::single_leader::SingleLeader;
+use crate::scenario::{ProtocolKind, Scenario, Settings};
+use crate::trace::{Detail, Record, Seq};
+pub use crate::view::{
+    BackupView, ClientView, End, EntryView, HintView, LinkView, LogView, NodeView, Role,
+    UnsentView, Waiting,
+};
+
+/// The version of the simulation. Increase it if a scenario may now give a different run.
+pub const ENGINE: u32 = 3;
+
+/// Opens a run at its start.
+///
+/// # Panics
+/// If the page loads its program in parts, the scenario has many leaders or none, and the later parts have
+/// not [arrived](later::arrive) yet.
+pub fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+    let later = || later().expect("the page waits for the other protocols");
+    let open = match scenario.structure.kind {
+        ProtocolKind::SingleLeader => open_as::<SingleLeader>,
+        ProtocolKind::MultiLeader => later().multi_leader,
+        ProtocolKind::Leaderless => later().leaderless,
+    };
+    open(scenario, seed)
+}
+
+/// A run with a cursor that moves in time.
+///
+/// Everything up to the cursor has happened, its own moment included. Records are known up to the furthest
+/// moment that the cursor has reached, or that [`look_ahead`](Run::look_ahead) has.
+pub trait Run {
+    /// The scenario.
+    fn scenario(&self) -> &Arc<Scenario>;
+
+    /// Its seed.
+    fn seed(&self) -> u64;
+
+    /// The cursor.
+    fn now(&self) -> SimTime;
+
+    /// Moves the cursor: forward by running, backward from the nearest checkpoint. It stops at the end of the
+    /// run.
+    fn seek(&mut self, to: SimTime);
+
+    /// Runs a few events beyond what is known. The cursor stays. Returns the moment up to which the run is known
+    /// then.
+    ///
+    /// A long run takes a while. With this, a screen can make it in short pieces. The default makes it in one piece.
+    fn look_ahead(&mut self, _events: u32) -> SimTime {
+        let (cursor, end) = (self.now(), SimTime(u64::MAX));
+        self.seek(end);
+        self.seek(cursor);
+        end
+    }
+
+    /// Why and when the run ends, if that is already known.
+    fn ended(&self) -> Option<(End, SimTime)>;
+
+    /// All known records, including those after the cursor.
+    fn records(&self) -> &[Record];
+
+    /// All known details, including those after the cursor. By default there are none.
+    fn details(&self) -> &[Detail] {
+        &[]
+    }
+
+    /// How many records lie at or before the cursor.
+    fn happened(&self) -> usize;
+
+    /// All known violations, in order, including those after the cursor.
+    fn violations(&self) -> &[Violation];
+
+    /// How a promise stands at the cursor.
+    fn verdict(&self, promise: Promise) -> Verdict;
+
+    /// How a promise stands at the end of the known records.
+    fn foreseen(&self, promise: Promise) -> Verdict {
+        let mut ahead = self.fork(Arc::clone(self.scenario()));
+        ahead.seek(self.records().last().map_or(self.now(), |last| last.at));
+        ahead.verdict(promise)
+    }
+
+    /// The settings in force at the cursor.
+    fn settings(&self) -> &Settings;
+
+    /// The replicas at the cursor. If there is a proxy, it comes last.
+    fn nodes(&self) -> Vec<NodeView>;
+
+    /// The clients at the cursor.
+    fn clients(&self) -> Vec<ClientView>;
+
+    /// The links that are cut or slowed at the cursor, by direction.
+    fn links(&self) -> Vec<LinkView>;
+
+    /// The backups that were taken up to the cursor and are still kept, oldest first.
+    fn backups(&self) -> Vec<BackupView>;
+
+    /// The messages on the wire at the cursor, oldest first, as their
+    /// [`Kind::Sent`](crate::trace::Kind::Sent) records. Includes messages that will be lost on the way.
+    fn in_flight(&self) -> Vec<Seq>;
+
+    /// The writes that wait at their sender at the cursor, by stream. By default there are none.
+    fn unsent(&self) -> Vec<UnsentView> {
+        Vec::new()
+    }
+
+    /// A new run that is the same up to the cursor, and then follows the given scenario. That scenario may
+    /// differ from this one only in its script after the cursor.
+    fn fork(&self, scenario: Arc<Scenario>) -> Box<dyn Run>;
+
+    /// The estimated size of the checkpoints, in bytes.
+    fn checkpoint_bytes(&self) -> usize;
+}

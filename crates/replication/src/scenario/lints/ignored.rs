@@ -1,0 +1,311 @@
+//! Entries of `script` and `deliveries` that did not do what they say. Only the records of a run can show that.
+
+use crate::primitives::ids::{NodeId, Place};
+use crate::primitives::ordered::Ordered;
+use crate::primitives::time::SimTime;
+use crate::scenario::{Intervention, Promotion, Scenario, Scripted};
+use crate::trace::{Kind, Record};
+
+/// How many failure timeouts a change of leader may take. What happens later has another cause.
+const TIMEOUTS: u64 = 4;
+
+impl Scenario {
+    /// Whether it has entries whose effect depends on the run. If not, [`Scenario::ignored`] never finds any.
+    pub fn may_be_ignored(&self) -> bool {
+        let depends = |entry: &Scripted| {
+            use Intervention::{Delay, Drop, Promote};
+            matches!(entry.does, Promote { .. } | Drop(_) | Delay { .. })
+        };
+        !self.deliveries.is_empty() || self.script.iter().any(depends)
+    }
+
+    /// The entries that did not do what they say in the run that has these records, and has ended at `end`. Each is a
+    /// JSON pointer, and the rest of a sentence that begins with it.
+    pub fn ignored(&self, records: &[Record], end: SimTime) -> Vec<(String, String)> {
+        let mut ignored = Vec::new();
+        let mut add = |list: &str, number: usize, says: Option<String>| {
+            ignored.extend(says.map(|says| (format!("/{list}/{number}"), says)));
+        };
+        let mut changes: Vec<&Record> = Vec::new();
+        changes.extend(records.iter().filter(|record| is_about_roles(record.kind)));
+        let mut orders =
+            (0..changes.len()).filter(|at| matches!(changes[*at].kind, Kind::Ordered { .. }));
+        for entry in self.script.iter().take_while(|entry| entry.at < end) {
+            let says = match entry.does {
+                Intervention::Promote { node, forced } => orders.next().and_then(|order| {
+                    let (before, after) = changes.split_at(order + 1);
+                    let why = not_promoted(self, entry.at, node, forced, before, after)?;
+                    let node = self.names.node(node);
+                    Some(format!("does not make {node} the leader: {why}."))
+                }),
+                Intervention::Drop(_) | Intervention::Delay { .. } => no_message(entry, records),
+                _ => None,
+            };
+            add("script", entry.entry.into(), says);
+        }
+        for (number, says) in undelivered(self, records).into_iter().enumerate() {
+            add("deliveries", number, says);
+        }
+        ignored
+    }
+}
+
+/// Whether a record changes who leads, or who could.
+fn is_about_roles(kind: Kind) -> bool {
+    matches!(
+        kind,
+        Kind::Ordered { .. }
+            | Kind::Promoted { .. }
+            | Kind::SteppedDown { .. }
+            | Kind::Crashed { .. }
+            | Kind::Restarted { .. }
+            | Kind::Paused { .. }
+            | Kind::Resumed { .. }
+    )
+}
+
+/// What is known of a node at some moment.
+#[derive(Default)]
+struct Standing {
+    /// The partitions that it leads, as bits.
+    leads: u16,
+    is_down: bool,
+    is_paused: bool,
+}
+
+impl Standing {
+    fn after(records: &[&Record], of: NodeId) -> Self {
+        let mut it = Standing::default();
+        for record in records {
+            match record.kind {
+                Kind::Promoted {
+                    node, partition, ..
+                } if node == of => it.leads |= 1 << partition.0,
+                Kind::SteppedDown {
+                    node, partition, ..
+                } if node == of => it.leads &= !(1 << partition.0),
+                Kind::Crashed { node, .. } if node == of => {
+                    (it.leads, it.is_down, it.is_paused) = (0, true, false);
+                }
+                Kind::Restarted { node } if node == of => it.is_down = false,
+                Kind::Paused { node } if node == of => it.is_paused = true,
+                Kind::Resumed { node } if node == of => it.is_paused = false,
+                _ => {}
+            }
+        }
+        it
+    }
+}
+
+/// Why an order did not make a replica the leader. `None` if it did.
+fn not_promoted(
+    scenario: &Scenario,
+    at: SimTime,
+    node: NodeId,
+    forced: bool,
+    before: &[&Record],
+    after: &[&Record],
+) -> Option<&'static str> {
+    let structure = &scenario.structure;
+    let it = Standing::after(before, node);
+    let manager = structure.manager().map(|id| Standing::after(before, id));
+    let leads_all = it.leads.count_ones() == u32::from(structure.partitions);
+    let elects = structure.promotion == Promotion::Majority;
+    // A request for votes, or a manager's message, can still succeed much later.
+    let (why, may_take_long) = match manager {
+        _ if leads_all => ("it leads already", false),
+        _ if it.is_down => ("it is down", forced && !elects),
+        _ if it.is_paused => ("it is paused", forced && !elects),
+        Some(manager) if manager.is_down || manager.is_paused => {
+            ("the failover manager is not running", !forced)
+        }
+        _ if !forced => (
+            "without “forced”, a leader has to hand over to it within “failure_timeout_ms”",
+            false,
+        ),
+        _ if elects => ("it only asks for votes, and no majority elects it", true),
+        _ => (
+            "the failover manager can’t reach it, or it is not in the in-sync set",
+            true,
+        ),
+    };
+    let set = scenario.script.iter().map(|entry| match &entry.does {
+        Intervention::Set(settings) => settings.failure_timeout_us,
+        _ => 0,
+    });
+    let timeout_us = set.fold(scenario.settings.failure_timeout_us, u64::max);
+    let soon = at.after_us(TIMEOUTS * timeout_us);
+    for record in after {
+        match record.kind {
+            _ if record.at > soon && !may_take_long => break,
+            Kind::Ordered { node: again, .. } if again == node && record.at > soon => break,
+            Kind::Promoted { node: leader, .. } if leader == node => return None,
+            _ => {}
+        }
+    }
+    Some(why)
+}
+
+/// Words if a `drop` or a `delay` has found no message.
+fn no_message(entry: &Scripted, records: &[Record]) -> Option<String> {
+    let from = records.partition_point(|record| record.at < entry.at);
+    let mut then = records[from..]
+        .iter()
+        .take_while(|record| record.at == entry.at);
+    let has_hit = then.any(|record| match entry.does {
+        Intervention::Drop(_) => matches!(record.kind, Kind::Dropped),
+        _ => matches!(record.kind, Kind::Delayed { .. }),
+    });
+    let says = "has no effect: no such message is on the wire at that moment.";
+    (!has_hit).then(|| says.to_owned())
+}
+
+/// For each entry of `deliveries`: words if it has decided nothing.
+fn undelivered(scenario: &Scenario, records: &[Record]) -> Vec<Option<String>> {
+    let deliveries = &scenario.deliveries;
+    let mut counts = Ordered::default();
+    let mut is_lost = vec![false; deliveries.len()];
+    for record in records {
+        let Kind::Sent {
+            from,
+            to,
+            message,
+            arrives,
+            ..
+        } = record.kind
+        else {
+            continue;
+        };
+        let count = counts.or_insert((from, to, message), 0_u32);
+        *count += 1;
+        if arrives.is_none() {
+            for (one, is_lost) in deliveries.iter().zip(&mut is_lost) {
+                *is_lost |=
+                    (one.number, one.from, one.to, one.message) == (*count, from, to, message);
+            }
+        }
+    }
+    let name = |place| match place {
+        Place::Node(node) => scenario.names.node(node),
+        Place::Client(client) => scenario.names.client(client),
+    };
+    let all = deliveries.iter().zip(is_lost).map(|(one, is_lost)| {
+        let (from, to, message) = (name(one.from), name(one.to), one.message.name());
+        let why = match counts.get((one.from, one.to, one.message)) {
+            None => format!("{from} sends no “{message}” to {to}"),
+            Some(count) if *count < one.number => {
+                format!("the last “{message}” from {from} to {to} is number {count}")
+            }
+            _ if is_lost && one.arrives.is_some() => "the link is cut".to_owned(),
+            _ => return None,
+        };
+        Some(format!("has no effect: {why}."))
+    });
+    all.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use serde_json::{Value as Json, json};
+
+    use super::*;
+    use crate::run;
+
+    fn said(promotion: &str, script: Json, deliveries: Json) -> Vec<String> {
+        let scenario = Scenario::from_document(json!({
+            "version": 1, "title": "T", "protocol": { "kind": "single_leader", "promotion": promotion },
+            "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }, { "wait_ms": 1500, "write": { "x": 2 } }] }],
+            "script": script, "deliveries": deliveries,
+        }));
+        let scenario = Arc::new(scenario.unwrap());
+        assert!(scenario.may_be_ignored());
+        let mut run = run::open(Arc::clone(&scenario), 1);
+        run.seek(SimTime(u64::MAX));
+        let ignored = scenario.ignored(run.records(), run.ended().unwrap().1);
+        let said = |(pointer, says)| format!("{pointer} {says}");
+        ignored.into_iter().map(said).collect()
+    }
+
+    fn order(at_ms: u32, node: &str, forced: bool) -> Json {
+        json!({ "at_ms": at_ms, "promote": node, "forced": forced })
+    }
+
+    #[test]
+    fn an_order_that_is_obeyed_is_not_named() {
+        for promotion in ["majority", "reachable"] {
+            for forced in [false, true] {
+                let script = json!([order(1000, "F2", forced), order(3000, "L", forced)]);
+                assert_eq!(said(promotion, script, json!([])), [""; 0]);
+            }
+        }
+    }
+
+    #[test]
+    fn an_order_that_is_not_obeyed_says_why() {
+        for (promotion, fault, of, node, forced, why) in [
+            ("majority", "pause", "F2", "L", true, "it leads already"),
+            ("reachable", "pause", "F2", "L", false, "it leads already"),
+            ("majority", "crash", "F1", "F1", true, "it is down"),
+            ("reachable", "pause", "F1", "F1", true, "it is paused"),
+            ("majority", "cut", "F1", "F1", true, "no majority"),
+            ("reachable", "cut", "F1", "F1", true, "can’t reach it"),
+            ("reachable", "crash", "manager", "F1", true, "not running"),
+            ("majority", "cut", "F1", "F1", false, "hand over"),
+        ] {
+            let script = json!([{ "at_ms": 0, fault: of }, order(200, node, forced)]);
+            let said = said(promotion, script, json!([]));
+            let start = format!("/script/1 does not make {node} the leader: ");
+            assert!(
+                said.len() == 1 && said[0].starts_with(&start) && said[0].contains(why),
+                "{why}: {said:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_later_order_does_not_count_for_an_earlier_one() {
+        let script = json!([
+            { "at_ms": 900, "crash": "F1" }, order(1000, "F1", true),
+            { "at_ms": 2000, "restart": "F1" }, order(5000, "F1", true),
+        ]);
+        let early = "/script/1 does not make F1 the leader: it is down.";
+        assert_eq!(said("majority", script, json!([])), [early]);
+    }
+
+    #[test]
+    fn a_delivery_that_decides_nothing_says_why() {
+        let deliveries = json!([
+            { "message": "done", "from": "L", "to": "Ann", "at_ms": 300 },
+            { "message": "done", "from": "F1", "to": "Ann", "at_ms": 300 },
+            { "message": "write", "from": "Ann", "to": "L", "number": 3, "lost": true },
+            { "message": "append", "from": "L", "to": "F2", "at_ms": 300 },
+            { "message": "append", "from": "L", "to": "F1", "lost": true },
+        ]);
+        assert_eq!(
+            said(
+                "reachable",
+                json!([{ "at_ms": 0, "cut": "F2" }]),
+                deliveries
+            ),
+            [
+                "/deliveries/1 has no effect: F1 sends no “done” to Ann.",
+                "/deliveries/2 has no effect: the last “write” from Ann to L is number 2.",
+                "/deliveries/3 has no effect: the link is cut.",
+            ]
+        );
+    }
+
+    #[test]
+    fn a_drop_or_a_delay_needs_a_message() {
+        let write = json!({ "from": "Ann", "to": "L" });
+        let script = json!([
+            { "at_ms": 1, "delay": write, "by_ms": 5 }, { "at_ms": 2, "drop": write },
+            { "at_ms": 3, "delay": write, "by_ms": 5 }, { "at_ms": 4, "drop": write },
+        ]);
+        let says = "has no effect: no such message is on the wire at that moment.";
+        let late = [2, 3].map(|entry| format!("/script/{entry} {says}"));
+        assert_eq!(said("majority", script, json!([])), late);
+    }
+}

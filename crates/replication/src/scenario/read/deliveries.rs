@@ -1,0 +1,134 @@
+//! Reading the messages whose arrival the scenario decides.
+
+use super::places;
+use super::reader::{Object, Read};
+use crate::primitives::names::MessageKind;
+use crate::primitives::time::SimTime;
+use crate::scenario::limits;
+use crate::scenario::{Delivery, Names};
+
+/// Reads them. No message can be named twice.
+pub(crate) fn read(root: &Object<'_>, names: &Names) -> Read<Vec<Delivery>> {
+    let Some(at) = root.optional("deliveries") else {
+        return Ok(Vec::new());
+    };
+    let mut deliveries: Vec<Delivery> = Vec::new();
+    for at in at.list(0..=limits::DELIVERIES, "messages")? {
+        let fields = ["message", "from", "to", "number", "at_ms", "at_us", "lost"];
+        let entry = at.object(&fields)?;
+        let most = limits::RECORDS.end();
+        let delivery = Delivery {
+            message: entry.at("message").one_of(&MessageKind::NAMED)?,
+            from: places::place(&entry.at("from"), names)?,
+            to: places::place(&entry.at("to"), names)?,
+            number: entry.or("number", 1, |at| at.whole(1..=*most))? as u32,
+            arrives: match entry.exactly_one(&["at_ms", "at_us", "lost"])? {
+                ("at_ms", at) => Some(SimTime(at.ms_as_us(limits::TIME_MS)?)),
+                ("at_us", at) => Some(SimTime(at.whole(0..=limits::TIME_MS.end() * 1000)?)),
+                (_, at) if at.boolean()? => None,
+                (_, at) => return Err(at.refuse("true, or when it arrives as at_ms or at_us")),
+            },
+        };
+        let is_same = |other: &Delivery| {
+            let arrives = delivery.arrives;
+            Delivery { arrives, ..*other } == delivery
+        };
+        if deliveries.iter().any(is_same) {
+            let allowed = "an entry has this message already; each message once";
+            return Err(entry.at("message").refuse(allowed));
+        }
+        deliveries.push(delivery);
+    }
+    Ok(deliveries)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use serde_json::{Value as Json, json};
+
+    use crate::primitives::time::SimTime;
+    use crate::run;
+    use crate::scenario::{Scenario, ScenarioError};
+    use crate::trace::{Kind, MessageKind, Record};
+
+    fn scenario(deliveries: Json) -> Result<Scenario, ScenarioError> {
+        Scenario::from_document(json!({
+            "version": 1, "title": "Deliveries",
+            "protocol": { "kind": "single_leader", "nodes": 3 },
+            "clients": [ { "name": "Alice", "does": [ { "write": { "x": 1 } }, { "write": { "x": 2 } } ] } ],
+            "deliveries": deliveries,
+        }))
+    }
+
+    fn records(deliveries: Json) -> Vec<Record> {
+        let mut run = run::open(Arc::new(scenario(deliveries).unwrap()), 1);
+        run.seek(SimTime(u64::MAX));
+        run.records().to_vec()
+    }
+
+    /// When messages of a kind arrive, in the order in which they were sent.
+    fn arrivals(records: &[Record], of: MessageKind) -> Vec<Option<SimTime>> {
+        let arrives = |record: &Record| match record.kind {
+            Kind::Sent {
+                message, arrives, ..
+            } if message == of => Some(arrives),
+            _ => None,
+        };
+        records.iter().filter_map(arrives).collect()
+    }
+
+    #[test]
+    fn one_message_has_its_own_time_and_the_others_keep_theirs() {
+        let usual = records(json!([]));
+        let done =
+            json!({ "message": "done", "from": "L", "to": "Alice", "number": 2, "at_ms": 700 });
+        let late = records(json!([done]));
+        let (before, after) = (
+            arrivals(&usual, MessageKind::Done),
+            arrivals(&late, MessageKind::Done),
+        );
+        assert_eq!(after, [before[0], Some(SimTime(700_000))]);
+        let others = |records: &[Record]| arrivals(records, MessageKind::Append);
+        assert_eq!(others(&late), others(&usual));
+    }
+
+    #[test]
+    fn a_lost_one_never_arrives_and_one_that_is_sent_later_takes_no_time() {
+        let write = |how: Json| {
+            let mut entry = json!({ "message": "write", "from": "Alice", "to": "L" });
+            let more = how.as_object().unwrap().clone();
+            entry.as_object_mut().unwrap().extend(more);
+            arrivals(&records(json!([entry])), MessageKind::Write)[0]
+        };
+        assert_eq!(write(json!({ "lost": true })), None);
+        assert_eq!(write(json!({ "at_us": 0 })), Some(SimTime(1)));
+    }
+
+    #[test]
+    fn what_makes_no_sense_is_refused() {
+        let one = json!({ "message": "done", "from": "L", "to": "Alice", "at_ms": 5 });
+        let with = |field: &str, value: Json| {
+            let mut one = one.clone();
+            one[field] = value;
+            one
+        };
+        for (deliveries, error) in [
+            (
+                json!([one, one]),
+                "/deliveries/1/message: \"done\" is not allowed: an entry has this message already; each message once",
+            ),
+            (
+                json!([with("from", json!("Bob"))]),
+                "/deliveries/0/from: \"Bob\" is not allowed: L, F1, F2, Alice",
+            ),
+            (
+                json!([with("lost", json!(true))]),
+                "/deliveries/0: at_ms and lost together are not allowed: exactly one of at_ms, at_us, lost",
+            ),
+        ] {
+            assert_eq!(scenario(deliveries).unwrap_err().to_string(), error);
+        }
+    }
+}

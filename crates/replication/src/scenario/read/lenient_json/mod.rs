@@ -1,0 +1,381 @@
+//! A scenario's text as people type and save it.
+//!
+//! People write comments, leave a comma after the last entry, use single quotes, or leave out the quotes of a field's
+//! name. Some programs save text as UTF-16 or UTF-32. The meaning of all this is certain, so it is accepted. Everything else is
+//! refused. The error says what is there, and what to write instead.
+
+use super::reader::{Read, ScenarioError, too_deep};
+use crate::scenario::limits;
+
+/// How many characters of a text an error shows.
+const SHOWN_CHARS: usize = 30;
+
+/// The text of a file in UTF-8, UTF-16 or UTF-32. `None` if it is none of them.
+pub fn text_of(bytes: &[u8]) -> Option<String> {
+    let (number, text): (fn([u8; 4]) -> u32, _) = match bytes {
+        [0xff, 0xfe, 0, 0, text @ ..] => (u32::from_le_bytes, text),
+        [0, 0, 0xfe, 0xff, text @ ..] => (u32::from_be_bytes, text),
+        // Without a mark: a scenario begins with a plain character, and the rest of its number is zero.
+        [1..=255, 0, 0, 0, ..] => (u32::from_le_bytes, bytes),
+        [0, 0, 0, 1..=255, ..] => (u32::from_be_bytes, bytes),
+        _ => return in_shorter_units(bytes),
+    };
+    let (units, rest) = text.as_chunks();
+    let text = units.iter().map(|unit| char::from_u32(number(*unit)));
+    text.collect::<Option<_>>().filter(|_| rest.is_empty())
+}
+
+fn in_shorter_units(bytes: &[u8]) -> Option<String> {
+    let (unit, text): (fn([u8; 2]) -> u16, _) = match bytes {
+        [0xff, 0xfe, text @ ..] => (u16::from_le_bytes, text),
+        [0xfe, 0xff, text @ ..] => (u16::from_be_bytes, text),
+        // Likewise, but here each plain character has a single zero beside it.
+        [1..=255, 0, 1..=255, 0, ..] => (u16::from_le_bytes, bytes),
+        [0, 1..=255, 0, 1..=255, ..] => (u16::from_be_bytes, bytes),
+        _ => {
+            let text = std::str::from_utf8(bytes).ok()?;
+            return Some(text.trim_start_matches('\u{feff}').to_owned());
+        }
+    };
+    let (pairs, rest) = text.as_chunks();
+    let units = pairs.iter().map(|pair| unit(*pair));
+    let text: Option<String> = char::decode_utf16(units).map(Result::ok).collect();
+    text.filter(|_| rest.is_empty())
+}
+
+/// The same text as JSON. Everything stays on its line.
+pub(crate) fn as_json(text: &str) -> Read<String> {
+    let mut typed = Typed {
+        text,
+        at: 0,
+        json: String::with_capacity(text.len()),
+    };
+    typed.space()?;
+    if let Some(what) = typed.other_format() {
+        return Err(typed.refuse(what));
+    }
+    typed.value(limits::DEPTH)?;
+    typed.space()?;
+    if typed.peek().is_some() {
+        let is_history = text.contains("\"session\"") && text.contains("\"op\"");
+        return Err(typed.refuse(match is_history {
+            true => "nothing after the end of the object. This is a history, not a scenario: `replicascope history` judges it, and so does “Judge a history” on the page",
+            false => "nothing after the end of the scenario",
+        }));
+    }
+    Ok(typed.json)
+}
+
+struct Typed<'a> {
+    text: &'a str,
+    at: usize,
+    /// What was read so far, as JSON.
+    json: String,
+}
+
+impl<'a> Typed<'a> {
+    fn rest(&self) -> &'a str {
+        &self.text[self.at..]
+    }
+
+    fn peek(&self) -> Option<char> {
+        self.rest().chars().next()
+    }
+
+    /// Copies this many bytes to the JSON, and goes on after them.
+    fn keep(&mut self, bytes: usize) {
+        self.json += &self.rest()[..bytes];
+        self.at += bytes;
+    }
+
+    /// The word, the number or the single character at this place.
+    fn word(&self) -> &'a str {
+        let rest = self.rest();
+        let is_part = |next: char| next.is_alphanumeric() || "_$-+.".contains(next);
+        let end = rest.find(|next| !is_part(next)).unwrap_or(rest.len());
+        let sign = self.peek().map_or(0, char::len_utf8);
+        &rest[..end.max(sign)]
+    }
+
+    fn refuse(&self, allowed: &str) -> ScenarioError {
+        self.refuse_word(self.word(), allowed)
+    }
+
+    /// The error for this word, which begins here.
+    fn refuse_word(&self, word: &str, allowed: &str) -> ScenarioError {
+        let before = &self.text[..self.at];
+        let line = before.matches('\n').count() + 1;
+        let column = before.rsplit('\n').next().unwrap_or("").chars().count() + 1;
+        let message = match word.char_indices().nth(SHOWN_CHARS) {
+            _ if word.is_empty() => {
+                format!("the file ends in the middle of the document. Allowed: {allowed}")
+            }
+            Some((end, _)) => format!("not JSON ({}… is not allowed: {allowed})", &word[..end]),
+            None => format!("not JSON ({word} is not allowed: {allowed})"),
+        };
+        ScenarioError::new("", format!("line {line}, column {column}: {message}"))
+    }
+
+    /// What is allowed instead, if the file is clearly not JSON from its first character on.
+    fn other_format(&self) -> Option<&'static str> {
+        let rest = self.rest();
+        let first = rest.lines().next().unwrap_or("").trim_end();
+        let is_name = |name: &str| {
+            name.chars()
+                .all(|next| next.is_alphanumeric() || next == '_')
+        };
+        if rest.starts_with("```") {
+            Some("a scenario without the lines of Markdown around it")
+        } else if first == "---" || first.split_once(':').is_some_and(|(name, _)| is_name(name)) {
+            Some("a JSON object, which begins with {. This looks like YAML")
+        } else if first
+            .split_once('=')
+            .is_some_and(|(name, _)| is_name(name.trim()))
+        {
+            Some("a JSON object, which begins with {. This looks like TOML")
+        } else {
+            (!rest.starts_with(['{', '['])).then_some("a JSON object, which begins with {")
+        }
+    }
+
+    /// Skips spaces and comments. Line breaks stay.
+    fn space(&mut self) -> Read<()> {
+        while let Some(next) = self.peek() {
+            let comment = if self.rest().starts_with("//") {
+                self.rest().find(['\n', '\r']).unwrap_or(self.rest().len())
+            } else if self.rest().starts_with("/*") {
+                let end = self.rest().find("*/");
+                end.ok_or_else(|| self.refuse("a comment with its end, */"))? + 2
+            } else if next.is_ascii_whitespace() {
+                let is_other = |next: char| !next.is_ascii_whitespace();
+                self.keep(self.rest().find(is_other).unwrap_or(self.rest().len()));
+                continue;
+            } else if next.is_whitespace() || next == '\u{feff}' {
+                self.at += next.len_utf8();
+                self.json.push(' ');
+                continue;
+            } else {
+                break;
+            };
+            let lines = self.rest()[..comment].matches('\n');
+            self.json.extend(lines);
+            self.at += comment;
+        }
+        Ok(())
+    }
+
+    fn value(&mut self, levels: usize) -> Read<()> {
+        match self.peek() {
+            Some('{' | '[') if levels == 0 => {
+                let error = self.refuse("");
+                let place = error.message.split(": ").next().unwrap_or("").to_owned();
+                Err(ScenarioError::new("", format!("{place}: {}", too_deep())))
+            }
+            Some('{') => self.entries('}', levels - 1),
+            Some('[') => self.entries(']', levels - 1),
+            Some('"' | '\'') => self.string(),
+            Some('0'..='9' | '-' | '+' | '.') => self.number(),
+            _ => match self.word() {
+                word @ ("true" | "false" | "null") => {
+                    self.keep(word.len());
+                    Ok(())
+                }
+                _ => Err(self.no_value()),
+            },
+        }
+    }
+
+    fn no_value(&self) -> ScenarioError {
+        let word = self.word();
+        self.refuse(&match word {
+            "" => "a value".to_owned(),
+            "True" | "TRUE" | "yes" => "true".to_owned(),
+            "False" | "FALSE" | "no" => "false".to_owned(),
+            "None" | "NULL" | "nil" => "null".to_owned(),
+            "NaN" | "Infinity" => "a number".to_owned(),
+            _ if is_word_processors(word) => self.straight(),
+            "#" => "a value. A comment begins with //".to_owned(),
+            _ if word.starts_with(char::is_alphabetic) => {
+                format!("a text in quotes, as \"{word}\"")
+            }
+            _ => "a value".to_owned(),
+        })
+    }
+
+    /// What to write in place of quotes that a word processor made.
+    fn straight(&self) -> String {
+        let inside = self.rest().chars().skip(1);
+        let inside = inside.take_while(|next| !"“”„‘’‚«»\"'\n".contains(*next));
+        let inside: String = inside.take(SHOWN_CHARS).collect();
+        format!("straight quotes, as \"{inside}\"")
+    }
+
+    /// Reads the entries of an object or a list.
+    fn entries(&mut self, end: char, levels: usize) -> Read<()> {
+        self.keep(1);
+        // The place of the last comma, in case nothing follows it.
+        let mut comma = None;
+        loop {
+            self.space()?;
+            if self.peek() == Some(end) {
+                if let Some(comma) = comma {
+                    self.json.remove(comma);
+                }
+                self.keep(1);
+                return Ok(());
+            }
+            if end == '}' {
+                self.name()?;
+                self.space()?;
+                if self.peek() != Some(':') {
+                    return Err(self.refuse("a colon between a name and its value"));
+                }
+                self.keep(1);
+                self.space()?;
+            }
+            self.value(levels)?;
+            self.space()?;
+            match self.peek() {
+                Some(',') => {
+                    comma = Some(self.json.len());
+                    self.keep(1);
+                }
+                Some(next) if next == end => comma = None,
+                // What people type for a comma on other keyboards, or from habit.
+                Some(';' | '，' | '、') => {
+                    return Err(self.refuse(&format!("a comma in its place, or {end}")));
+                }
+                _ => return Err(self.refuse(&format!("a comma before it, or {end}"))),
+            }
+        }
+    }
+
+    fn name(&mut self) -> Read<()> {
+        let word = self.word();
+        match self.peek() {
+            Some('"' | '\'') => self.string(),
+            Some(first) if first.is_alphabetic() || "_$".contains(first) => {
+                self.json.extend(["\"", word, "\""]);
+                self.at += word.len();
+                Ok(())
+            }
+            _ if is_word_processors(word) => Err(self.refuse(&self.straight())),
+            _ if word == "#" => Err(self.refuse("the name of a field. A comment begins with //")),
+            Some('0'..='9') if self.json.ends_with(',') => {
+                Err(self
+                    .refuse("the name of a field, or }. A number has no comma: write 0.5 or 1500"))
+            }
+            _ => Err(self.refuse("the name of a field, or }")),
+        }
+    }
+
+    /// A text in straight quotes, of either kind.
+    fn string(&mut self) -> Read<()> {
+        let begin = self.at;
+        let quote = self.peek();
+        self.at += 1;
+        self.json.push('"');
+        while let Some(next) = self.peek() {
+            self.at += next.len_utf8();
+            match next {
+                _ if Some(next) == quote => {
+                    self.json.push('"');
+                    return Ok(());
+                }
+                '\\' if self.peek() == Some('\'') => {
+                    self.at += 1;
+                    self.json.push('\'');
+                }
+                '\\' if !self.is_escape() => {
+                    self.at -= 1;
+                    return Err(self.refuse("\\\\ for one backslash"));
+                }
+                '\\' => {
+                    self.json.push('\\');
+                    let escaped = self.peek().map_or(0, char::len_utf8);
+                    self.keep(escaped);
+                }
+                '"' => self.json += "\\\"",
+                '\n' => {
+                    self.at = begin;
+                    break;
+                }
+                _ if next < ' ' && next != '\r' => {
+                    self.at -= 1;
+                    let (word, allowed) = match next {
+                        '\t' => ("a tab in a text", "write \\t".to_owned()),
+                        _ => (
+                            "a control character",
+                            format!("write \\u{:04x}", u32::from(next)),
+                        ),
+                    };
+                    return Err(self.refuse_word(word, &allowed));
+                }
+                _ => self.json.push(next),
+            }
+        }
+        Err(self.refuse("a text with its closing quote on the same line"))
+    }
+
+    /// Whether the backslash before this place begins a JSON escape, such as a line break.
+    fn is_escape(&self) -> bool {
+        match self.peek() {
+            Some('u') => {
+                let code = self.rest().get(1..5).unwrap_or_default();
+                code.len() == 4 && code.bytes().all(|digit| digit.is_ascii_hexdigit())
+            }
+            // At the end of a line or of the file, the quote is missing.
+            next => next.is_none_or(|next| "\"\\/bfnrt\n".contains(next)),
+        }
+    }
+
+    /// Reads a number. A plus before it is dropped.
+    fn number(&mut self) -> Read<()> {
+        let word = self.word();
+        let plain = word.strip_prefix('+').unwrap_or(word);
+        let digits = plain.find(|next: char| !"0123456789.-".contains(next));
+        let number = &plain[..digits.unwrap_or(plain.len())];
+        let has_digits = plain.ends_with(|next: char| next.is_ascii_digit());
+        let is_decimal = plain.chars().all(|next| "0123456789.eE+-".contains(next));
+        if !has_digits || !is_decimal || plain.starts_with('.') {
+            let joined = plain.replace('_', "");
+            return Err(self.refuse(&match number {
+                _ if joined.len() < plain.len() && joined.bytes().all(|b| b.is_ascii_digit()) => {
+                    joined
+                }
+                "" | "-" | "." => "a number".to_owned(),
+                "0" if plain.starts_with("0x") => "a decimal number".to_owned(),
+                _ if number.starts_with('.') => format!("0{number}"),
+                _ if number.ends_with('.') => format!("{number}0"),
+                _ if ["ms", "%"].contains(&&plain[number.len()..]) => {
+                    format!("a number alone, as {number}")
+                }
+                _ if number.len() < plain.len() => {
+                    "a number alone. Times are in milliseconds: 2 s is 2000".to_owned()
+                }
+                _ => "a number, as 7 or 0.5".to_owned(),
+            }));
+        }
+        let sign = if plain.starts_with('-') { "-" } else { "" };
+        let digits = &plain[sign.len()..];
+        let without_zeros = digits.trim_start_matches('0');
+        let zero = match without_zeros.starts_with(|next: char| next.is_ascii_digit()) {
+            true => "",
+            false => "0",
+        };
+        if zero.len() + without_zeros.len() < digits.len() {
+            return Err(self.refuse(&format!("write {sign}{zero}{without_zeros}")));
+        }
+        self.json += plain;
+        self.at += word.len();
+        Ok(())
+    }
+}
+
+/// Whether a word begins with a quote that a word processor made.
+fn is_word_processors(word: &str) -> bool {
+    word.starts_with(['“', '”', '„', '‘', '’', '‚', '«', '»'])
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,302 @@
+//! `preset` in a file: the settings of a real system, and the file's own fields on top of them.
+//!
+//! The settings are data, in `presets.json`. The texts about them are in another file, since the page only needs
+//! those later: see `presets`.
+
+use std::sync::OnceLock;
+
+use serde_json::{Value as Json, json};
+
+use super::network::PEER_MS;
+use super::reader::{self, At, Read, ScenarioError};
+use crate::scenario::pointer;
+
+/// The code that `preset` needs. The first part of the page does not have it: see `run::later`.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Later {
+    spelled_out: fn(Json) -> Read<Json>,
+    put: fn(&mut Json, &str, Json) -> Read<()>,
+}
+
+static LATER: OnceLock<Later> = OnceLock::new();
+
+/// Call this once all code is there. Before that, a file's `preset` has no effect.
+pub(crate) fn arrive() {
+    LATER.get_or_init(|| Later {
+        spelled_out: with_its_settings,
+        put: put_system,
+    });
+}
+
+fn later() -> Option<&'static Later> {
+    #[cfg(not(target_family = "wasm"))]
+    arrive();
+    LATER.get()
+}
+
+/// Where a document says how many replicas there are, unless it has regions.
+pub(crate) const NODES: &str = "/protocol/nodes";
+
+/// The settings of a real system.
+#[derive(Clone)]
+pub(crate) struct System {
+    /// What files and links call it.
+    pub id: String,
+    /// The kind of replication that it is for, as files name it.
+    pub kind: String,
+    /// JSON pointers, and the values that it puts there.
+    pub changes: Vec<(String, Json)>,
+}
+
+/// All systems, in the order in which people are shown them.
+pub(crate) fn systems() -> Vec<System> {
+    let file = reader::parse(include_bytes!("../../../presets.json"));
+    let file = file.expect("the presets are JSON: a test reads them");
+    let list = file.as_array().into_iter().flatten();
+    let system = |entry: &Json| {
+        let text = |name: &str| entry[name].as_str().unwrap_or_default().to_owned();
+        let changes = entry["changes"].as_object().into_iter().flatten();
+        System {
+            id: text("id"),
+            kind: text("kind"),
+            changes: changes
+                .map(|(pointer, value)| (pointer.clone(), value.clone()))
+                .collect(),
+        }
+    };
+    list.map(system).collect()
+}
+
+/// The document with the settings that its `preset` names. If the document has a field itself, that field stays.
+pub(crate) fn spelled_out(document: Json) -> Read<Json> {
+    match later() {
+        Some(later) if document.get("preset").is_some() => (later.spelled_out)(document),
+        _ => Ok(document),
+    }
+}
+
+fn with_its_settings(mut document: Json) -> Read<Json> {
+    let root = At::root(&document).any_object("").ok();
+    let Some(at) = root.and_then(|root| root.optional("preset")) else {
+        return Ok(document);
+    };
+    let system = named(&at)?;
+    let kind = document.pointer("/protocol/kind");
+    if let Some(kind) = kind.filter(|kind| **kind != *system.kind) {
+        let message = format!(
+            "{} is not allowed: the preset {} has the kind {}",
+            reader::shortened(kind),
+            system.id,
+            system.kind
+        );
+        return Err(ScenarioError::new("/protocol/kind", message));
+    }
+    if let Some(fields) = document.as_object_mut() {
+        fields.remove("preset");
+    }
+    for (pointer, value) in settings(system, &document) {
+        if document.pointer(&pointer).is_none() {
+            // If there is a plain value on the way, the reader refuses that.
+            let _ = pointer::put(&mut document, &pointer, value);
+        }
+    }
+    Ok(document)
+}
+
+/// Puts a value into a document. At `/preset`, the value is the name of a system, and all its settings are put there.
+pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
+    match later() {
+        Some(later) if pointer == "/preset" => (later.put)(document, pointer, value),
+        _ => pointer::put(document, pointer, value),
+    }
+}
+
+fn put_system(document: &mut Json, _: &str, value: Json) -> Read<()> {
+    let holder = json!({ "preset": value });
+    let system = named(&At::root(&holder).any_object("")?.at("preset"))?;
+    let kind = document.pointer("/protocol/kind");
+    if kind.is_some_and(|kind| *kind != *system.kind) {
+        remove_system(document);
+    }
+    for (pointer, value) in settings(system, document) {
+        pointer::put(document, &pointer, value)?;
+    }
+    Ok(())
+}
+
+/// Removes the settings of the system that a document has, if it has all of one: another kind of replication does not know
+/// them.
+fn remove_system(document: &mut Json) {
+    let has_regions = document.get("regions").is_some();
+    let kind = document.pointer("/protocol/kind");
+    let is_there = |(pointer, value): &(String, Json)| {
+        document.pointer(pointer) == Some(value) || (has_regions && pointer == NODES)
+    };
+    let systems = systems().into_iter();
+    let there = systems
+        .filter(|system| kind.is_some_and(|kind| *kind == *system.kind))
+        .filter(|system| system.changes.iter().all(is_there));
+    if let Some(system) = there.max_by_key(|system| system.changes.len()) {
+        let pointers = system.changes.iter().map(|(pointer, _)| pointer);
+        pointers.for_each(|pointer| pointer::remove(document, pointer));
+    }
+}
+
+fn named(at: &At<'_>) -> Read<System> {
+    let systems = systems();
+    let choices = systems.iter().map(|system| (&*system.id, system));
+    let choices: Vec<(&str, &System)> = choices.collect();
+    at.one_of(&choices).cloned()
+}
+
+/// What a system puts into a document, its kind first. If the document has regions, these decide how many replicas
+/// there are. With many leaders, each leader needs a region. If the document has none, it gets three that are near
+/// one another. Without a leader, a write takes as long to another copy as the answer takes back, unless the document
+/// says how long.
+fn settings(system: System, document: &Json) -> Vec<(String, Json)> {
+    let kind = ("/protocol/kind".to_owned(), system.kind.clone().into());
+    let has_regions = document.get("regions").is_some();
+    let fits = |(pointer, _): &(String, Json)| !(has_regions && pointer == NODES);
+    let near = (!has_regions && system.kind == "multi_leader").then(|| {
+        let regions = ["node-1", "node-2", "node-3"].map(|name| json!({ "name": name }));
+        [
+            ("/regions", json!(regions)),
+            ("/network/distance_ms", 1.into()),
+        ]
+    });
+    let is_even =
+        system.kind == "leaderless" && document.pointer("/network/replication_lag_ms").is_none();
+    let even = is_even.then(|| {
+        let peer_ms = document.pointer("/network/peer_ms").cloned();
+        let peer_ms = peer_ms.unwrap_or_else(|| PEER_MS.into());
+        ("/network/replication_lag_ms".to_owned(), peer_ms)
+    });
+    let near = near.into_iter().flatten();
+    let near = near.map(|(pointer, value)| (pointer.to_owned(), value));
+    let changes = system.changes.into_iter().filter(fits);
+    let all = [kind].into_iter().chain(near).chain(even);
+    all.chain(changes).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::scenario::presets::presets;
+    use crate::scenario::{Ack, ReadPolicy, Scenario};
+
+    use super::*;
+
+    fn named(preset: &str) -> Json {
+        json!({
+            "version": 1, "title": "T", "preset": preset,
+            "clients": [{ "name": "Alice", "does": [{ "write": { "x": 1 } }] }]
+        })
+    }
+
+    fn read(document: Json) -> Scenario {
+        Scenario::from_document(document).unwrap_or_else(|error| panic!("{error}"))
+    }
+
+    fn refused(document: Json) -> String {
+        Scenario::from_document(document).unwrap_err().to_string()
+    }
+
+    #[test]
+    fn a_file_that_names_a_system_has_the_same_settings_as_one_that_spells_them_out() {
+        for preset in presets() {
+            let named = read(named(&preset.id));
+            let mut spelled = preset.fields();
+            spelled["version"] = 1.into();
+            spelled["title"] = "T".into();
+            spelled["clients"] = named.document["clients"].clone();
+            assert_eq!(named, read(spelled), "{}", preset.id);
+            let again = read(named.document.clone());
+            assert_eq!(named, again, "{}", preset.id);
+        }
+    }
+
+    #[test]
+    fn the_fields_of_the_file_come_on_top() {
+        let mut document = named("mongodb");
+        document["protocol"] = json!({ "nodes": 5, "ack": { "mode": "async" } });
+        document["reads"] = json!({ "policy": "any" });
+        let scenario = read(document);
+        assert_eq!(scenario.structure.nodes, 5);
+        assert_eq!(scenario.settings.ack, Ack::Async);
+        assert_eq!(scenario.settings.reads, ReadPolicy::Any);
+        assert_eq!(scenario.document["protocol"]["visible"], "on_append");
+    }
+
+    #[test]
+    fn regions_say_how_many_replicas_there_are() {
+        let mut document = named("cassandra-quorum");
+        document["regions"] =
+            json!([{ "name": "here", "nodes": 2 }, { "name": "there", "nodes": 2 }]);
+        let scenario = read(document);
+        assert_eq!(
+            (scenario.structure.nodes, scenario.structure.copies),
+            (4, 3)
+        );
+    }
+
+    #[test]
+    fn without_a_leader_a_write_reaches_the_other_copies_as_fast_as_their_answers_return() {
+        let with = |network: Json| {
+            let mut document = named("cassandra");
+            document["network"] = network;
+            let settings = read(document).settings;
+            (settings.network.w, settings.network.a)
+        };
+        for network in [json!({}), json!({ "peer_ms": 2 })] {
+            let (there, back) = with(network);
+            assert_eq!(there, back);
+        }
+        let (there, back) = with(json!({ "replication_lag_ms": 30 }));
+        assert_ne!(there, back);
+    }
+
+    #[test]
+    fn a_local_quorum_has_copies_in_each_region() {
+        let mut document = named("cassandra-local-quorum");
+        document["regions"] =
+            json!([{ "name": "here", "nodes": 3 }, { "name": "there", "nodes": 3 }]);
+        assert_eq!(read(document).structure.copies, 6);
+    }
+
+    #[test]
+    fn a_name_that_nobody_has_is_refused_with_those_that_there_are() {
+        let error = refused(named("postgres"));
+        let start = "/preset: \"postgres\" is not allowed: postgresql, postgresql-on, ";
+        assert!(error.starts_with(start), "{error}");
+        for preset in presets() {
+            assert!(error.contains(&preset.id), "{error}");
+        }
+        let mut document = named("mysql");
+        document["preset"] = Json::Null;
+        assert!(refused(document).starts_with("/preset: null is not allowed: postgresql, "));
+    }
+
+    #[test]
+    fn a_system_of_another_kind_is_refused() {
+        let mut document = named("riak");
+        document["protocol"] = json!({ "kind": "single_leader" });
+        assert_eq!(
+            refused(document),
+            "/protocol/kind: \"single_leader\" is not allowed: the preset riak has the kind leaderless"
+        );
+        let mut document = named("riak");
+        document["protocol"] = "riak".into();
+        assert!(refused(document).starts_with("/protocol: \"riak\" is not allowed: "));
+    }
+
+    #[test]
+    fn a_change_to_another_system_replaces_its_settings() {
+        let scenario = read(named("postgresql"));
+        let changed = scenario.with("/preset", "etcd".into()).unwrap();
+        assert_eq!(changed, read(named("etcd")));
+        // The settings of one kind mean nothing to another.
+        let other = scenario.with("/preset", "cassandra".into()).unwrap();
+        assert_eq!(other.settings, read(named("cassandra")).settings);
+        let refused = scenario.with("/preset", "oracle".into()).unwrap_err();
+        assert_eq!(refused.pointer, "/preset");
+    }
+}

@@ -1,0 +1,86 @@
+//! The beginning of a run, in which reads with a lag budget are not as they usually are.
+//!
+//! A run can begin within a spike of the lag. In a system that has run for long, clients avoid that follower by then. In a
+//! new run, it has missed nothing yet. So each such run would show the start of a spike, when reads miss the most.
+
+use serde::{Deserialize, Serialize};
+
+use crate::scenario::{Does, ReadPolicy, Scenario};
+
+/// For how long after the first write clients may not have noticed a spike.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct WarmUp {
+    /// That time, in microseconds.
+    pub us: u64,
+    /// Whether a survey leaves out its reads. It can't if too little time is left before the end or the script.
+    pub is_left_out: bool,
+}
+
+impl WarmUp {
+    /// `None` unless random clients avoid followers whose lag rises to `spike_us`.
+    pub(super) fn of(scenario: &Scenario, spike_us: u64) -> Option<Self> {
+        let settings = &scenario.settings;
+        let ReadPolicy::LagBudget {
+            report_us,
+            evict_us,
+            ..
+        } = settings.reads
+        else {
+            return None;
+        };
+        let budget_us = settings
+            .paths
+            .first()?
+            .max_us
+            .unwrap_or(evict_us)
+            .min(evict_us);
+        let mut plans = scenario.clients.iter();
+        let are_random = plans.all(|plan| matches!(plan.does, Does::Random { .. }));
+        let us = budget_us + report_us + 2 * settings.heartbeat_us;
+        let usual = scenario
+            .script
+            .first()
+            .map_or(scenario.limits.time, |entry| entry.at);
+        (are_random && (1..spike_us).contains(&budget_us)).then_some(WarmUp {
+            us,
+            is_left_out: 2 * us <= usual.0,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use serde_json::json;
+
+    use super::*;
+    use crate::survey::{Asked, Survey, Surveyor};
+
+    /// Runs that last 10,000 s together.
+    fn survey(time_s: u64) -> Survey {
+        let random = json!({ "writes_per_s": 4, "reads_per_s": 4, "keys": ["x"] });
+        let scenario = Scenario::from_document(json!({
+            "version": 1, "title": "T", "protocol": { "kind": "single_leader", "ack": { "mode": "async" } },
+            "network": { "replication_lag_ms": 2, "client_ms": 5, "lag_spikes": { "to_ms": 5000, "every_ms": 20000 } },
+            "reads": { "policy": "lag_budget", "paths": [{ "name": "feed", "max_ms": 500 }] },
+            "clients": [{ "name": "Ann", "random": random }], "limits": { "time_ms": time_s * 1000 }
+        }));
+        let mut surveyor = Surveyor::new(&Arc::new(scenario.unwrap()), Asked::staleness());
+        surveyor.add(0..10_000 / time_s);
+        surveyor.take()
+    }
+
+    #[test]
+    fn short_runs_show_as_many_stale_reads_as_long_ones() {
+        let [short, long] = [4, 200].map(|time_s| survey(time_s).stale.estimate().unwrap().value);
+        assert!((short / long - 1.0).abs() < 0.3, "{short} and {long}");
+    }
+
+    #[test]
+    fn runs_that_are_too_short_for_that_say_so() {
+        let said = survey(1).remarks(&[]).join(" ");
+        assert!(said.contains("too short for this budget"), "{said}");
+    }
+}

@@ -1,0 +1,57 @@
+//! The space-time diagram: a lane for each place, time to the right, messages slanted between lanes.
+//!
+//! An [`Axis`] says which part of the run is visible and where each moment is. Everything that can be pointed at is a
+//! [`PointerTarget`]. It can be found under a pointer and described in words, and [`light`] says what belongs to it.
+
+use replication::promise::Violation;
+use replication::run::Run;
+
+use crate::query::focus::Focus;
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
+
+mod axis;
+mod bands;
+mod brackets;
+mod drawn;
+mod light;
+mod lines;
+mod parts;
+mod plan;
+mod things;
+
+pub use axis::{Axis, Fold, Window, around_cursor, busy, run_us};
+pub use drawn::{evidence, joined};
+pub use light::{Light, light};
+pub use lines::{LINES_MAX, NUMBER_SIZE};
+pub use parts::{Band, Bracket, Break, Diagram, EventDot, FaultInterval, Lane, Reign, Slant};
+pub use plan::NAME_SIZE;
+pub use things::{PointerTarget, THINGS_MAX, What, all_told, told};
+
+/// The diagram of an axis. It shows everything that is known of the run, even after the cursor.
+pub fn space_time(
+    run: &dyn Run,
+    index: &SceneIndex,
+    (width, height): (f64, f64),
+    axis: &Axis,
+    focus: Option<&Violation>,
+) -> Diagram {
+    let now = Moment::of(run, index);
+    let focus = Focus::on(run, focus);
+    let plan = plan::Plan::of(&now, width, height, axis);
+    Diagram {
+        width,
+        height,
+        plot: plan.plot,
+        lanes: plan.lanes.clone(),
+        ticks: plan.ticks(),
+        breaks: plan.breaks(),
+        lines: lines::lines(&now, &plan, &focus),
+        dots: lines::dots(&now, &plan, &focus),
+        bands: bands::bands(&now, &plan),
+        reigns: bands::reigns(&now, &plan),
+        brackets: brackets::brackets(run, &plan),
+        cursor_x: plan.x(now.now_us),
+        now_us: now.now_us,
+    }
+}

@@ -1,0 +1,4 @@
+//! The scene as SVG text, still or moving.
+
+pub mod film;
+pub mod svg;

@@ -1,0 +1,142 @@
+//! The scene as SVG text, for tests that compare pictures. The page draws its own.
+
+use std::fmt::Write;
+
+use crate::diagram::{Diagram, Slant, joined};
+use crate::messages::{Flight, LossMark, position};
+use crate::picture::geometry::tenths;
+use crate::picture::glyphs;
+use crate::picture::shape::{Shape, escaped};
+use crate::stage::Stage;
+
+/// The stage, the messages on the wire and the lost ones, at a moment in microseconds.
+pub fn svg(stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) -> String {
+    let mut out = Drawing::of(stage.width, stage.height);
+    for group in stage.groups() {
+        out.group(group.class, group.aria, &group.shapes);
+    }
+    for mark in marks {
+        let cross = glyphs::cross(mark.at, 0.5 * stage.chip_radius);
+        out.shapes(&[Shape::path("lost", cross)]);
+    }
+    for flight in flights {
+        let at = position(flight, now_us as f64);
+        let place = format!("translate({} {})", tenths(at.x), tenths(at.y));
+        let _ = writeln!(out.text, "<g class=\"chip\" transform=\"{place}\">");
+        let trail = flight.trail(flight.trip.share(now_us as f64));
+        let mut shapes = flight.shapes(stage.chip_radius);
+        if !trail.is_empty() {
+            shapes.insert(0, Shape::path("trail", trail));
+        }
+        out.group(&flight.class(), "", &shapes);
+        out.text += "</g>\n";
+    }
+    out.finish()
+}
+
+/// The space-time diagram.
+pub fn diagram(diagram: &Diagram) -> String {
+    let mut out = Drawing::of(diagram.width, diagram.height);
+    out.diagram(diagram);
+    out.finish()
+}
+
+/// A picture that a browser has written as XML, so that other programs can open it. Browsers write the control characters
+/// of a name as they are, although XML forbids them.
+pub fn well_formed(xml: &str) -> String {
+    escape::line(xml).into_owned()
+}
+
+/// SVG text that is being written.
+struct Drawing {
+    text: String,
+}
+
+impl Drawing {
+    /// An empty drawing of this size. It looks as on the page, even if a browser opens only this file.
+    fn of(width: f64, height: f64) -> Self {
+        let mut text = String::new();
+        for style in ["tokens", "stage", "diagram"] {
+            let _ = writeln!(
+                text,
+                "<?xml-stylesheet href=\"../../../../web/styles/{style}.css\"?>"
+            );
+        }
+        let (width, height) = (tenths(width), tenths(height));
+        let _ = writeln!(
+            text,
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"scene\" viewBox=\"0 0 {width} {height}\">"
+        );
+        Drawing { text }
+    }
+
+    fn finish(self) -> String {
+        escape::lines(&self.text).into_owned() + "</svg>\n"
+    }
+
+    fn group(&mut self, class: &str, title: &str, shapes: &[Shape]) {
+        if shapes.is_empty() {
+            return;
+        }
+        let _ = writeln!(self.text, "<g class=\"{class}\">");
+        if !title.is_empty() {
+            let _ = writeln!(self.text, "<title>{}</title>", escaped(title));
+        }
+        self.shapes(shapes);
+        self.text += "</g>\n";
+    }
+
+    fn diagram(&mut self, diagram: &Diagram) {
+        self.shapes(&diagram.ground());
+        for each in &diagram.breaks {
+            self.group("break", "", &each.shapes());
+        }
+        self.shapes(&joined(diagram.lines.iter()));
+        self.shapes(
+            &diagram
+                .lines
+                .iter()
+                .flat_map(Slant::ends)
+                .collect::<Vec<Shape>>(),
+        );
+        let dots = diagram.dots.iter().map(|dot| dot.shape(false));
+        self.shapes(&dots.collect::<Vec<Shape>>());
+        self.shapes(&diagram.names());
+        self.shapes(diagram.future().as_slice());
+        for bracket in &diagram.brackets {
+            self.group("bracket", "", &bracket.shapes());
+        }
+        self.shapes(&diagram.cursor());
+    }
+
+    fn shapes(&mut self, shapes: &[Shape]) {
+        for shape in shapes {
+            let (head, words) = shape.head();
+            let _ = match words.is_empty() {
+                true => writeln!(self.text, "<{head}/>"),
+                false => writeln!(self.text, "<{head}>{words}</text>"),
+            };
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_picture_has_no_character_that_xml_forbids() {
+        let mut drawing = Drawing::of(1.0, 1.0);
+        drawing.group(
+            "node",
+            "<\u{1b}\u{ffff}",
+            &[Shape::path("lost", "M0 0".to_owned())],
+        );
+        assert!(
+            drawing
+                .finish()
+                .contains(r"<title>&lt;\u{1b}\u{ffff}</title>")
+        );
+        assert_eq!(well_formed("<text>a\0</text>"), r"<text>a\u{0}</text>");
+    }
+}

@@ -1,0 +1,397 @@
+//! Possible fixes for a broken promise: a row for each change that was tried, with its effect and its cost.
+//!
+//! Every row comes from real runs. Changes that keep the promise under other seeds and timings too come first, the
+//! cheapest at the top. Changes that helped only by luck come later, and say so.
+
+use replication::fixes::{Finding, FixSearch, Price, Standing, Tried, compare};
+use replication::measure::Latency;
+use replication::promise::Promise;
+
+use crate::quantity::{duration, listed};
+
+/// A change that was tried.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FixRow {
+    /// The number of the change.
+    pub number: usize,
+    /// The overall result, in a word.
+    pub finding: Finding,
+    /// A mark for the result.
+    pub mark: &'static str,
+    /// The name of the change.
+    pub name: String,
+    /// Why the change should help, in theory.
+    pub why: String,
+    /// How the promise fared: "The promise is kept in 1,000 of 1,000 runs".
+    pub verdict: String,
+    /// "Not available in SQL Server"; empty unless the scenario's real system lacks the change.
+    pub not_in: String,
+    /// Which promises it breaks: "It breaks Monotonic reads"; empty if there are none.
+    pub breaks: String,
+    /// Which other promises it keeps; empty if there are none.
+    pub also_keeps: String,
+    /// What happened when the promise was first broken again, if it still is.
+    pub still: Option<String>,
+    /// What it costs, in a sentence: "Writes take 36 ms longer."
+    pub price: String,
+    /// All measurements, without the change and with it.
+    pub measured: Vec<BeforeAfter>,
+    /// The true values at the end, if the change makes them different.
+    pub truth: Vec<String>,
+}
+
+/// One measurement of two runs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BeforeAfter {
+    /// Its name.
+    pub name: &'static str,
+    /// Its value in the run without the change.
+    pub now: String,
+    /// Its value in the run with the change.
+    pub then: String,
+}
+
+/// How many of the changes that keep the promise are shown at first.
+const SHOWN_MAX: usize = 3;
+
+/// Which rows a list shows, by the numbers of their changes, and in which order. `None` stands for the rows that are
+/// folded away. `held` is what the list shows already, if somebody is in it: these rows stay where they are, although the
+/// results would put them elsewhere.
+pub fn shown_fixes(rows: &[FixRow], unfolded: bool, held: &[Option<usize>]) -> Vec<Option<usize>> {
+    let helping = rows.iter().filter(|row| row.finding <= Finding::Unproven);
+    let helping = helping.count();
+    let folded = !unfolded && helping > SHOWN_MAX + 1;
+    let mut now = Vec::new();
+    for (place, row) in rows.iter().enumerate() {
+        if !folded || place < SHOWN_MAX || place >= helping {
+            now.push(Some(row.number));
+        }
+        if folded && place + 1 == helping {
+            now.push(None);
+        }
+    }
+    let is_there = |item: &&Option<usize>| match item {
+        Some(number) => rows.iter().any(|row| row.number == *number),
+        None => folded,
+    };
+    let mut shown: Vec<Option<usize>> = held.iter().filter(is_there).copied().collect();
+    now.retain(|item| !shown.contains(item));
+    shown.append(&mut now);
+    if shown.len() > rows.len() {
+        shown.retain(Option::is_some);
+    }
+    shown
+}
+
+/// A row for each change that has been tried, in the order of the search.
+pub fn fix_rows(search: &FixSearch) -> Vec<FixRow> {
+    let tried = search.tried().into_iter();
+    tried.filter_map(|tried| row(search, tried)).collect()
+}
+
+fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
+    let (promise, finding) = (search.promise(), tried.finding);
+    let comparison = compare(search.before()?, tried.after, promise);
+    let standing = tried.after.of(promise);
+    let mark = match finding {
+        Finding::Holds => "✓",
+        Finding::HoldsBut => "!",
+        Finding::Unproven => "?",
+        Finding::Luck => "~",
+        Finding::Broken => "✗",
+        Finding::Untested => "–",
+    };
+    let verdict = match finding {
+        Finding::Broken => broken(standing),
+        Finding::Untested => "No longer put to the test: neither kept nor broken".to_owned(),
+        Finding::Luck => capital(&search.verdict(&tried)),
+        _ => format!("The promise is {}", tried.verdict()),
+    };
+    let titles = |promises: &[Promise]| {
+        let titles: Vec<&str> = promises.iter().map(|promise| promise.title()).collect();
+        listed(&titles)
+    };
+    let breaks = match (tried.breaks.as_slice(), comparison.now_broken.as_slice()) {
+        ([], []) => String::new(),
+        ([], here) => format!("On this run it breaks {}", titles(here)),
+        (often, _) => format!("It breaks {}", titles(often)),
+    };
+    let [now, then] = &tried.prices;
+    Some(FixRow {
+        number: tried.number,
+        finding,
+        mark,
+        name: tried.fix.name.clone(),
+        why: tried.fix.why.clone(),
+        verdict,
+        not_in: search
+            .not_in(tried.number)
+            .map_or_else(String::new, |system| format!("Not available in {system}")),
+        breaks,
+        also_keeps: titles(&comparison.also_kept),
+        still: standing.first.clone(),
+        price: price(now, then),
+        measured: measured(now, then),
+        truth: comparison.truth,
+    })
+}
+
+/// The same with a capital letter.
+fn capital(words: &str) -> String {
+    let (first, rest) = words.split_at(usize::from(!words.is_empty()));
+    first.to_uppercase() + rest
+}
+
+fn broken(standing: &Standing) -> String {
+    let (violations, checked) = (standing.violations, standing.checked);
+    // One check can find several violations.
+    match violations <= checked {
+        true => format!("Still broken in this run: {violations} of {checked} checks failed"),
+        false => format!("Still broken in this run, {}", times(violations)),
+    }
+}
+
+fn times(count: u32) -> String {
+    match count {
+        1 => "once".to_owned(),
+        2 => "twice".to_owned(),
+        count => format!("{count} times"),
+    }
+}
+
+/// What gets worse, in a sentence. The numbers are in the table.
+fn price(now: &Price, then: &Price) -> String {
+    let mut worse = Vec::new();
+    let latencies = [
+        ("writes", now.write_latency_us, then.write_latency_us),
+        ("reads", now.read_latency_us, then.read_latency_us),
+    ];
+    for (what, now, then) in latencies {
+        let (Some(now), Some(then)) = (now, then) else {
+            continue;
+        };
+        let longer = |now: u64, then: u64| then > now + now / 10 + 1_000;
+        if longer(now.p50, then.p50) {
+            worse.push(format!(
+                "{what} take {} longer",
+                duration(then.p50 - now.p50)
+            ));
+        } else if longer(now.p99, then.p99) {
+            let more = duration(then.p99 - now.p99);
+            worse.push(format!("the slowest {what} take {more} longer"));
+        }
+    }
+    let failed = |price: &Price| COUNTS.iter().map(|(_, number)| number(price)).sum::<u32>();
+    if failed(then) > failed(now) {
+        worse.push("more requests get no answer".to_owned());
+    }
+    if let (Some(now), Some(then)) = (&now.busiest, &then.busiest)
+        && then.percent() > now.percent() + 5
+    {
+        worse.push(format!("{} has more work", then.node));
+    }
+    match worse.is_empty() {
+        true => "It costs nothing here.".to_owned(),
+        false => capital(&format!("{}.", listed(&worse))),
+    }
+}
+
+/// All measurements.
+pub(crate) fn measured(now: &Price, then: &Price) -> Vec<BeforeAfter> {
+    let rank = |latency: Option<Latency>, of: fn(&Latency) -> u64| {
+        latency.map_or_else(|| "–".to_owned(), |latency| duration(of(&latency)))
+    };
+    let latency = |name, of: fn(&Price) -> Option<Latency>, at: fn(&Latency) -> u64| BeforeAfter {
+        name,
+        now: rank(of(now), at),
+        then: rank(of(then), at),
+    };
+    let mut pairs = vec![
+        latency("a usual write", |price| price.write_latency_us, |us| us.p50),
+        latency("a slow write", |price| price.write_latency_us, |us| us.p99),
+        latency("a usual read", |price| price.read_latency_us, |us| us.p50),
+        latency("a slow read", |price| price.read_latency_us, |us| us.p99),
+    ];
+    pairs.extend(COUNTS.map(|(name, number)| BeforeAfter {
+        name,
+        now: number(now).to_string(),
+        then: number(then).to_string(),
+    }));
+    pairs.push(BeforeAfter {
+        name: "busiest copy",
+        now: load(now),
+        then: load(then),
+    });
+    pairs
+}
+
+type Count = (&'static str, fn(&Price) -> u32);
+
+/// Operations that did not go well for clients.
+const COUNTS: [Count; 4] = [
+    ("refused", |price| {
+        price.writes.refused + price.reads.refused
+    }),
+    ("writes without an answer", |price| price.writes.unknown),
+    ("reads without an answer", |price| price.reads.unknown),
+    ("under way at the end", |price| {
+        price.writes.pending + price.reads.pending
+    }),
+];
+
+/// "67 % on L".
+fn load(price: &Price) -> String {
+    let load = price.busiest.as_ref();
+    load.map_or_else(
+        || "–".to_owned(),
+        |load| format!("{} % on {}", load.percent(), load.node),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replication::fixes::Load;
+    use replication::measure::Operations;
+    use replication::promise::State;
+    use replication::scenario::Scenario;
+
+    use super::*;
+
+    const BROKEN: Promise = Promise::ReadYourWrites;
+
+    /// The rows of a search whose tasks are run up to the first one that `is_last`.
+    fn searched(is_last: impl Fn(&FixSearch, u32) -> bool) -> FixSearch {
+        let text = include_bytes!("../../../../scenarios/double-transfer.json");
+        let scenario = Arc::new(Scenario::from_bytes(text).unwrap());
+        let mut search = FixSearch::new(&scenario, scenario.seed, BROKEN);
+        while let Some(task) = search.next_task() {
+            if is_last(&search, task.seeds) {
+                break;
+            }
+            search.take(task.run());
+        }
+        search
+    }
+
+    #[test]
+    fn this_run_alone_gives_no_tick() {
+        let search = searched(|_, seeds| seeds > 0);
+        let rows = fix_rows(&search);
+        assert_eq!(rows.len(), search.of());
+        for row in &rows {
+            assert_eq!(row.name, search.fix(row.number).name);
+            let expected = match row.finding {
+                Finding::Unproven => ("?", "The promise is kept in this run"),
+                Finding::Broken => ("✗", "Still broken in this run: 1 of 1 checks failed"),
+                other => panic!("{}: {other:?}", row.name),
+            };
+            assert_eq!((row.mark, row.verdict.as_str()), expected, "{}", row.name);
+            // It says what happened only if the promise is still broken.
+            assert_eq!(row.still.is_some(), row.finding == Finding::Broken);
+        }
+        assert!(rows.iter().any(|row| row.finding == Finding::Broken));
+    }
+
+    #[test]
+    fn luck_is_called_luck_and_stands_behind_what_helps() {
+        let search = searched(|search, _| {
+            let mut tried = search.tried().into_iter();
+            tried.any(|tried| tried.finding == Finding::Luck)
+        });
+        let rows = fix_rows(&search);
+        let luck = rows.iter().position(|row| row.mark == "~").unwrap();
+        let said = "Luck: kept in this run, broken in ";
+        assert!(rows[luck].verdict.starts_with(said), "{:?}", rows[luck]);
+        assert!(rows[..luck].iter().all(|row| row.finding < Finding::Luck));
+        assert!(rows[..luck].iter().any(|row| row.mark == "✓"));
+    }
+
+    #[test]
+    fn a_verdict_says_how_often() {
+        let said = |checked, violations| {
+            broken(&Standing {
+                state: State::Broken,
+                checked,
+                violations,
+                first: None,
+            })
+        };
+        assert_eq!(
+            said(12, 3),
+            "Still broken in this run: 3 of 12 checks failed"
+        );
+        assert_eq!(said(1, 3), "Still broken in this run, 3 times");
+        assert_eq!(said(0, 2), "Still broken in this run, twice");
+        assert_eq!(said(0, 1), "Still broken in this run, once");
+    }
+
+    #[test]
+    fn a_price_is_a_sentence_about_what_gets_worse() {
+        let with = |p50_ms: u64, p99_ms: u64, node: &str, handled| Price {
+            write_latency_us: Some(Latency {
+                p50: p50_ms * 1000,
+                p99: p99_ms * 1000,
+            }),
+            read_latency_us: None,
+            writes: Operations::default(),
+            reads: Operations::default(),
+            busiest: Some(Load {
+                node: node.to_owned(),
+                handled,
+                of: 3,
+            }),
+        };
+        let now = with(25, 26, "L", 2);
+        assert_eq!(price(&now, &now), "It costs nothing here.");
+        assert_eq!(
+            price(&now, &with(25, 1_226, "L", 3)),
+            "The slowest writes take 1.2 s longer and L has more work."
+        );
+        // An improvement is not a cost.
+        assert_eq!(price(&with(25, 26, "L", 3), &now), "It costs nothing here.");
+        let then = with(61, 61, "F1", 2);
+        assert_eq!(price(&now, &then), "Writes take 36 ms longer.");
+        let p50 = &measured(&now, &then)[0];
+        assert_eq!(
+            (p50.name, p50.now.as_str(), p50.then.as_str()),
+            ("a usual write", "25 ms", "61 ms")
+        );
+    }
+
+    fn found(number: usize, finding: Finding) -> FixRow {
+        FixRow {
+            number,
+            finding,
+            mark: "",
+            name: String::new(),
+            why: String::new(),
+            verdict: String::new(),
+            not_in: String::new(),
+            breaks: String::new(),
+            also_keeps: String::new(),
+            still: None,
+            price: String::new(),
+            measured: Vec::new(),
+            truth: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn rows_stay_where_they_are_while_somebody_is_in_the_list() {
+        let before = [found(4, Finding::Holds), found(1, Finding::Broken)];
+        let held = shown_fixes(&before, false, &[]);
+        assert_eq!(held, [Some(4), Some(1)]);
+        // Better ones come, which would even fold #4 away.
+        let better = (5..9).map(|number| found(number, Finding::Holds));
+        let after: Vec<FixRow> = better.chain(before).collect();
+        let sorted = [Some(5), Some(6), Some(7), None, Some(1)];
+        assert_eq!(shown_fixes(&after, false, &[]), sorted);
+        let shown = [Some(4), Some(1), Some(5), Some(6), Some(7), None];
+        assert_eq!(shown_fixes(&after, false, &held), shown);
+        // Once all rows are there, nothing is folded.
+        let all = [Some(4), Some(1), Some(5), Some(6), Some(7), Some(8)];
+        assert_eq!(shown_fixes(&after, true, &shown), all);
+    }
+}

@@ -1,0 +1,10 @@
+//! What is said about a moment, a run, or two runs.
+
+pub mod branches;
+pub mod captions;
+pub mod compare;
+pub(crate) mod fixes;
+pub(crate) mod reading_time;
+pub mod retold;
+pub(crate) mod state;
+pub(crate) mod text_alternative;

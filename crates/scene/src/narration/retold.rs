@@ -1,0 +1,324 @@
+//! The narration of a story that somebody has changed. It has the story's own lines until something differs, and then
+//! it says what differs.
+
+use replication::fixes::Sample;
+use replication::primitives::ids::ClientId;
+use replication::promise::{Promise, Violation};
+use replication::run::Run;
+use replication::scenario::NarrationEvent;
+use replication::trace::{Action, Kind, Outcome};
+
+use crate::narration::branches::change_words;
+use crate::quantity::{duration, listed};
+use crate::query::beats::{first_breaks, is_about, numbered, set_off, told_breaks};
+use crate::query::index::{Line, SceneIndex};
+use crate::query::moment::Moment;
+
+/// How many promises one sentence may name.
+const NAMES_MAX: usize = 2;
+
+/// Who changed a story.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ChangedBy {
+    /// The reader, who knows how it was before.
+    Reader,
+    /// A link, or the page around a figure.
+    Link,
+}
+
+/// Writes the narration of a changed story: how it differs from the run before the change, as far as both are known.
+/// `others` are the runs of the changed story under other seeds, once they are made.
+pub fn retell(
+    index: &mut SceneIndex,
+    run: &dyn Run,
+    (before, its): (&dyn Run, &SceneIndex),
+    by: ChangedBy,
+    others: Option<&Sample>,
+) {
+    let same = in_common(run, before, index.in_common());
+    let (now, before) = (Moment::of(run, index), Moment::of(before, its));
+    let lines = retold(&now, &before, same, by, others);
+    index.tell(lines, same);
+}
+
+/// The promises that the run before a change breaks, and the run after it does not.
+pub fn saved(now: &dyn Run, before: &dyn Run) -> Vec<Promise> {
+    let old = first_breaks(before).map(|first| first.promise);
+    old.filter(|promise| first_breaks(now).all(|first| first.promise != *promise))
+        .collect()
+}
+
+/// The lines for a run, as far as it is known. `before` is the run before the change, and `same` is how many records
+/// the two have in common.
+fn retold(
+    now: &Moment<'_>,
+    before: &Moment<'_>,
+    same: usize,
+    by: ChangedBy,
+    others: Option<&Sample>,
+) -> Vec<Line> {
+    let (old, new) = (before.run.scenario(), now.run.scenario());
+    // A change during the run is no difference at the start.
+    let is_from_start = old.script.len() == new.script.len() && old.settings != new.settings
+        || old.structure != new.structure;
+    let start = is_from_start.then(|| {
+        let seeds = (now.run.seed(), now.run.seed());
+        let words = change_words(old, new, seeds);
+        let here = if by == ChangedBy::Reader {
+            "now"
+        } else {
+            "here"
+        };
+        (0, format!("What is different {here}: {words}."))
+    });
+    let own = numbered(&old.narration);
+    // The first line is about the settings, and the last one about the results. Both may be wrong now.
+    let own =
+        own.filter(|(line, _)| !matches!(line.on, NarrationEvent::Start | NarrationEvent::End));
+    // Other settings for reads don't affect a finished write, but its line may mention them.
+    let reads_same = now.run.settings().reads == before.run.settings().reads;
+    let own = own.filter(|(line, _)| reads_same || line.on != NarrationEvent::Acknowledged);
+    let own = own.filter_map(|(line, number)| {
+        let at = set_off(now, line.on, number).filter(|at| *at <= same)?;
+        Some((at, line.say.clone()))
+    });
+    let seen = first_breaks(before.run).filter_map(|violation| seen(now, before, violation, by));
+    let end = now.run.ended().and_then(|_| {
+        let promises = end(now, before, by, others);
+        promises.or_else(|| served(now, before, by))
+    });
+    let end = end.map(|say| (usize::MAX, say));
+    let mut all: Vec<Line> = start
+        .into_iter()
+        .chain(own)
+        .chain(seen)
+        .chain(end)
+        .collect();
+    // One read may have broken several promises, which gives the same line several times.
+    all.dedup();
+    all
+}
+
+/// How many records two runs have in common. It is known to be at least `known`.
+fn in_common(now: &dyn Run, before: &dyn Run, known: usize) -> usize {
+    let pairs = now.records().iter().zip(before.records()).skip(known);
+    known + pairs.take_while(|(one, other)| one == other).count()
+}
+
+/// What a client sees now, if it saw something wrong before. `None` if that is wrong again, or not known yet.
+fn seen(
+    now: &Moment<'_>,
+    before: &Moment<'_>,
+    violation: &Violation,
+    by: ChangedBy,
+) -> Option<Line> {
+    let Kind::Saw { op, key, held, .. } = before.record(violation.at)?.kind else {
+        return None;
+    };
+    let facts = now.index.op(op)?;
+    let (ended, outcome) = facts.ended?;
+    let is_again = |other: &Violation| {
+        let its = now.record(other.at).map(|record| record.kind);
+        let is_same_read = matches!(its, Some(Kind::Saw { op: of, .. }) if of == op);
+        is_same_read || other.promise == violation.promise && other.at <= ended
+    };
+    if now.run.violations().iter().any(is_again) {
+        return None;
+    }
+    let who = now.names.client(op.client);
+    let during = now.run.records().get(facts.invoked.index()..=ended.index());
+    let found = during?.iter().find_map(|record| match record.kind {
+        Kind::Saw {
+            op: of,
+            key: what,
+            held,
+            ..
+        } if (of, what) == (op, key) => Some(held),
+        _ => None,
+    });
+    let say = match (found, by) {
+        (Some(found), ChangedBy::Reader) if found.value != held.value => format!(
+            "Now {who} sees {}. Before your change, it was {}.",
+            now.quoted(found.value),
+            before.quoted(held.value)
+        ),
+        (Some(_), ChangedBy::Reader) => format!("This time, what {who} sees is right."),
+        (Some(found), ChangedBy::Link) => format!("{who} sees {}.", now.quoted(found.value)),
+        (None, _) if outcome == Outcome::Answered => return None,
+        (None, _) => format!("{who} gets no answer."),
+    };
+    Some((ended.index() + 1, say))
+}
+
+/// How the promises fare that one of the runs breaks; `None` if neither breaks any.
+fn end(
+    now: &Moment<'_>,
+    before: &Moment<'_>,
+    by: ChangedBy,
+    others: Option<&Sample>,
+) -> Option<String> {
+    let was_broken = |promise: &Promise| first_breaks(before.run).any(|it| it.promise == *promise);
+    // What the story was never about would only confuse.
+    let broken = told_breaks(now.run).map(|first| first.promise);
+    let (still, more): (Vec<_>, Vec<_>) = broken.partition(was_broken);
+    let kept = saved(now.run, before.run);
+    let mut said = match (by, kept.is_empty()) {
+        (ChangedBy::Reader, false) => helped(now.run, &kept, others),
+        (ChangedBy::Reader, true) if !still.is_empty() => "Your change has not helped. ".to_owned(),
+        _ => this_run("keeps", &kept),
+    };
+    said += &this_run("still breaks", &still);
+    said += &this_run("now breaks", &more);
+    // A write that is never "done" can't break a promise, but it is missing all the same.
+    if !kept.is_empty()
+        && let [after, at_first] = [now, before].map(|run| Served::of(run).not_done)
+        && after > at_first
+    {
+        said += &format!("But {}, so the client must try again.", not_done(after));
+    }
+    (!said.is_empty()).then(|| said.trim_end().to_owned())
+}
+
+/// What a change is worth that keeps these promises in one run. Other runs tell whether that was luck.
+fn helped(run: &dyn Run, kept: &[Promise], others: Option<&Sample>) -> String {
+    let Some(others) = others else {
+        return format!(
+            "Your change has helped this time. {}",
+            this_run("keeps", kept)
+        );
+    };
+    let (sure, lucky): (Vec<_>, Vec<_>) = kept.iter().partition(|it| others.broken(**it) == 0);
+    let is_meant = |promise: &&Promise| is_about(run, **promise);
+    let tried = format!(
+        "We ran this story {} more times with other delays",
+        others.len()
+    );
+    let luck = lucky
+        .iter()
+        .find(is_meant)
+        .or(lucky.first().filter(|_| sure.is_empty()));
+    let luck = luck.map(|promise| {
+        format!(
+            "{tried}, and “{}” was broken in {} of them. ",
+            promise.title(),
+            others.broken(*promise)
+        )
+    });
+    match luck {
+        None => format!(
+            "Your change has helped. {}{tried}, and the result was the same. ",
+            this_run("keeps", &sure)
+        ),
+        Some(luck) if sure.iter().any(|promise| is_meant(&promise)) => {
+            format!(
+                "Your change has helped in part. {}{luck}",
+                this_run("keeps", &sure)
+            )
+        }
+        Some(luck) => format!("This run went well, but that was luck. {luck}"),
+    }
+}
+
+/// A sentence such as "This run keeps …", and a space. It is empty without promises.
+fn this_run(does: &str, promises: &[Promise]) -> String {
+    match promises {
+        [] => String::new(),
+        promises => format!("This run {does} {}. ", named(promises)),
+    }
+}
+
+/// How many writes are not "done", in words.
+fn not_done(writes: usize) -> String {
+    match writes {
+        0 => "every write is “done”".to_owned(),
+        1 => "1 write is not “done”".to_owned(),
+        count => format!("{count} writes are not “done”"),
+    }
+}
+
+/// What a change means for the clients, if neither run breaks a promise that the story is about. `None` if the end of the run before the change is not
+/// known yet.
+fn served(now: &Moment<'_>, before: &Moment<'_>, by: ChangedBy) -> Option<String> {
+    before.run.ended()?;
+    let (old, new) = (Served::of(before), Served::of(now));
+    let wait = duration(new.longest_us);
+    let (is_better, here, was) = if new.not_done != old.not_done {
+        let here = not_done(new.not_done);
+        let was = match old.not_done {
+            0 => "every write was".to_owned(),
+            1 => "1 was not".to_owned(),
+            count => format!("{count} were not"),
+        };
+        (new.not_done < old.not_done, here, was)
+    } else if new.longest_us.abs_diff(old.longest_us) > new.longest_us.min(old.longest_us) {
+        let was = format!("it was {}", duration(old.longest_us));
+        let here = format!("the longest wait for an answer is {wait}");
+        (new.longest_us < old.longest_us, here, was)
+    } else {
+        let mut broken = first_breaks(now.run).chain(first_breaks(before.run));
+        let what = match broken.next() {
+            None => "No promise",
+            Some(_) => "No promise that this story is about",
+        };
+        return Some(match by {
+            ChangedBy::Reader => format!("{what} is broken, with or without your change."),
+            ChangedBy::Link => format!("{what} is broken here."),
+        });
+    };
+    let helped = if is_better {
+        "Your change has helped. "
+    } else {
+        ""
+    };
+    Some(match by {
+        ChangedBy::Reader => format!("{helped}Now {here}. Before your change, {was}."),
+        ChangedBy::Link => format!("Here, {here}."),
+    })
+}
+
+/// What the clients of a run got.
+struct Served {
+    /// How many writes ended without a "done" for their client.
+    not_done: usize,
+    /// The longest time that a client waited.
+    longest_us: u64,
+}
+
+impl Served {
+    fn of(now: &Moment<'_>) -> Served {
+        let records = now.run.records();
+        let clients = 0..now.run.scenario().clients.len();
+        let ops = clients.flat_map(|client| {
+            let client = ClientId(client as u8);
+            now.index.ops_back(client, records.len())
+        });
+        let mut served = Served {
+            not_done: 0,
+            longest_us: 0,
+        };
+        for facts in ops {
+            let Some((ended, outcome)) = facts.ended else {
+                continue;
+            };
+            let is_done = matches!(outcome, Outcome::Written { .. });
+            served.not_done +=
+                usize::from(matches!(facts.action, Action::Write { .. }) && !is_done);
+            let waited_us = records[ended.index()].at.0 - records[facts.invoked.index()].at.0;
+            served.longest_us = served.longest_us.max(waited_us);
+        }
+        served
+    }
+}
+
+/// The names of promises. If there are many, it names only some.
+fn named(promises: &[Promise]) -> String {
+    let mut names: Vec<String> = promises
+        .iter()
+        .map(|promise| format!("“{}”", promise.title()))
+        .collect();
+    if names.len() > NAMES_MAX {
+        let others = names.split_off(NAMES_MAX - 1).len();
+        names.push(format!("{others} other promises"));
+    }
+    listed(&names)
+}

@@ -1,0 +1,182 @@
+//! One plain sentence for a record: for stepping, the live region and the event log.
+
+use std::sync::OnceLock;
+
+use replication::run::Run;
+use replication::trace::{Kind, Seq};
+
+use crate::phrases::settings::changed;
+use crate::quantity::duration;
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
+use crate::records::is_quiet;
+
+mod clients;
+mod copies;
+mod faults;
+mod leaders;
+mod logs;
+mod messages;
+mod requests;
+
+pub(crate) use messages::{kind_words, what};
+
+/// The function that says which settings an entry of the script has changed. [`arrive`] sets it.
+static CHANGED: OnceLock<fn(&Moment<'_>, u16) -> String> = OnceLock::new();
+
+/// Call this when all code is loaded. The page's first part has no words for settings, because nothing can change
+/// them yet.
+pub fn arrive() {
+    CHANGED.get_or_init(|| changed);
+}
+
+/// What happened, in one sentence. `None` if the sentence of a later record covers it.
+pub fn event_words(run: &dyn Run, index: &SceneIndex, seq: Seq) -> Option<String> {
+    words(&Moment::of(run, index), seq)
+}
+
+/// The same for a log, which has no picture beside it. So it also tells who asks whom, why a request is turned away,
+/// and who leads at the start.
+pub fn log_words(run: &dyn Run, index: &SceneIndex, seq: Seq) -> Option<String> {
+    let moment = Moment::of(run, index);
+    words(&moment, seq).or_else(|| requests::words(&moment, moment.record(seq)?))
+}
+
+/// The most important event since a record, in a sentence, for people who can't be told everything. Of several, it is
+/// the newest one. Without `since`, only the last record counts. The result also has the last record that it covers.
+/// `None` if nothing is new.
+pub fn foremost_event(
+    run: &dyn Run,
+    index: &SceneIndex,
+    since: Option<Seq>,
+) -> Option<(Seq, String)> {
+    let moment = Moment::of(run, index);
+    let loud = index.trace.loud();
+    let so_far = &loud[..loud.partition_point(|seq| seq.index() < moment.happened)];
+    let last = *so_far.last()?;
+    let from = since.unwrap_or(Seq(last.0.saturating_sub(1)));
+    let fresh = &so_far[so_far.partition_point(|seq| *seq <= from)..];
+    let weight = |seq: &&Seq| moment.record(**seq).map(|record| weight(&record.kind));
+    let foremost = fresh.iter().max_by_key(weight)?;
+    Some((last, words(&moment, *foremost)?))
+}
+
+/// How important an event is for the story. What people do and hear is important, and so is what happens to machines.
+fn weight(kind: &Kind) -> u8 {
+    match kind {
+        Kind::Acknowledged { .. }
+        | Kind::Saw { .. }
+        | Kind::Ended { .. }
+        | Kind::Promoted { .. }
+        | Kind::FellBack { .. }
+        | Kind::InSync { .. }
+        | Kind::Discarded { .. }
+        | Kind::Conflict { .. }
+        | Kind::Crashed { .. }
+        | Kind::Restarted { .. }
+        | Kind::Paused { .. }
+        | Kind::Resumed { .. }
+        | Kind::Cut { .. }
+        | Kind::Healed { .. }
+        | Kind::Restored { .. }
+        | Kind::Ordered { .. }
+        | Kind::Changed { .. } => 2,
+        Kind::Invoked { .. }
+        | Kind::BackInSync { .. }
+        | Kind::LeaseLost { .. }
+        | Kind::SteppedDown { .. }
+        | Kind::HintKept { .. }
+        | Kind::HintGone { .. }
+        | Kind::TombstoneGone { .. }
+        | Kind::Slowed { .. }
+        | Kind::Skewed { .. }
+        | Kind::Dropped
+        | Kind::Delayed { .. } => 1,
+        _ => 0,
+    }
+}
+
+/// What a crash left on a disk that had not flushed its cache.
+pub(crate) fn unflushed(
+    moment: &Moment<'_>,
+    node: replication::primitives::ids::NodeId,
+    as_of: replication::primitives::time::SimTime,
+) -> String {
+    format!(
+        "{} last flushed its disk at {}: what came after that is gone there.",
+        moment.names.node(node),
+        crate::quantity::moment(as_of.0)
+    )
+}
+
+pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
+    let record = moment.record(seq)?;
+    if is_quiet(record, moment.run.records()) {
+        return None;
+    }
+    let kind = &record.kind;
+    match kind {
+        Kind::Restored { node, as_of } if record.cause.is_some() => {
+            Some(unflushed(moment, *node, *as_of))
+        }
+        Kind::Sent { .. } | Kind::Appended { .. } => None,
+        Kind::Invoked { .. }
+        | Kind::Saw { .. }
+        | Kind::Ended { .. }
+        | Kind::Evicted { .. }
+        | Kind::LetBack { .. } => clients::words(moment, kind),
+        Kind::Delivered
+        | Kind::Lost { .. }
+        | Kind::Undelivered
+        | Kind::Dropped
+        | Kind::Delayed { .. } => messages::words(moment, record),
+        Kind::Persisted { .. }
+        | Kind::Applied { .. }
+        | Kind::Committed { .. }
+        | Kind::Discarded { .. }
+        | Kind::Trimmed { .. }
+        | Kind::Installed { .. }
+        | Kind::Stopped { .. }
+        | Kind::Evaluated { .. }
+        | Kind::Recognised { .. } => logs::words(moment, kind),
+        Kind::Suspected { .. }
+        | Kind::Promoted { .. }
+        | Kind::SteppedDown { .. }
+        | Kind::Serving { .. }
+        | Kind::LeaseLost { .. }
+        | Kind::LeaseRegained { .. }
+        | Kind::FellBack { .. }
+        | Kind::BackInSync { .. }
+        | Kind::Standby { .. }
+        | Kind::InSync { .. } => leaders::words(moment, kind),
+        Kind::Stored { .. }
+        | Kind::Served { .. }
+        | Kind::Acknowledged { .. }
+        | Kind::Doubted { .. }
+        | Kind::HintKept { .. }
+        | Kind::HintGone { .. }
+        | Kind::TombstoneGone { .. }
+        | Kind::Conflict { .. } => copies::words(moment, kind),
+        Kind::Crashed { .. }
+        | Kind::Restarted { .. }
+        | Kind::Paused { .. }
+        | Kind::Resumed { .. }
+        | Kind::Skewed { .. }
+        | Kind::Cut { .. }
+        | Kind::Healed { .. }
+        | Kind::Slowed { .. }
+        | Kind::BackedUp { .. }
+        | Kind::Restored { .. }
+        | Kind::NothingToRestore { .. }
+        | Kind::Ordered { .. } => faults::words(moment, kind),
+        Kind::Changed { script } => {
+            #[cfg(not(target_family = "wasm"))]
+            arrive();
+            CHANGED.get().map(|changed| changed(moment, *script))
+        }
+        Kind::Rested { since } => {
+            let quiet = duration(record.at.since_us(*since));
+            Some(format!("Nothing has changed for {quiet}."))
+        }
+    }
+}

@@ -1,0 +1,46 @@
+//! Who asks whom, and why a request is turned away. On the page the picture shows this.
+
+use replication::primitives::ids::Place;
+use replication::trace::{Kind, MessageKind, Record};
+
+use super::{leaders, messages};
+use crate::query::moment::Moment;
+use crate::records::Message;
+
+/// What only a reader without the picture has to be told.
+pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
+    match record.kind {
+        Kind::Sent { .. } => asked(moment, &Message::of(record)?),
+        Kind::Delivered => turned_away(moment, &moment.message(record.cause?)?.1),
+        // Says who leads at the start.
+        Kind::Promoted { .. } => leaders::words(moment, &record.kind),
+        _ => None,
+    }
+}
+
+fn asked(moment: &Moment<'_>, message: &Message) -> Option<String> {
+    let is_request = match message.kind {
+        MessageKind::Write | MessageKind::Read => true,
+        // Without an operation, the client only asks how far the replicas are behind.
+        MessageKind::Ask => message.carries.op.is_some(),
+        _ => false,
+    };
+    let from_client = matches!(message.from, Place::Client(_));
+    (is_request && from_client).then(|| {
+        let what = messages::what(moment, message);
+        let (from, to) = (moment.place(message.from), moment.place(message.to));
+        format!("{what} goes from {from} to {to}.")
+    })
+}
+
+fn turned_away(moment: &Moment<'_>, message: &Message) -> Option<String> {
+    let why = match message.kind {
+        MessageKind::NotLeader if moment.has_logs() => "does not lead",
+        MessageKind::NotLeader => "takes no requests now",
+        MessageKind::Refused if moment.has_many_leaders() => "refuses the request",
+        MessageKind::Refused => "reaches too few copies",
+        _ => return None,
+    };
+    let (from, to) = (moment.place(message.from), moment.place(message.to));
+    Some(format!("{to} hears that {from} {why}."))
+}

@@ -1,0 +1,64 @@
+//! Colours by their meaning. The page's style sheet defines what they look like, in each theme.
+
+use replication::primitives::ids::WriteId;
+
+/// What a colour means.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Tone {
+    /// Ordinary ink.
+    #[default]
+    Ink,
+    /// Less prominent ink.
+    Muted,
+    /// The leader.
+    Leader,
+    /// Any other replica.
+    Follower,
+    /// A client.
+    Client,
+    /// Good: done, caught up, kept.
+    Ok,
+    /// Not good yet: behind, at risk.
+    Warn,
+    /// Broken.
+    Bad,
+    /// A wire without a problem.
+    Wire,
+}
+
+impl Tone {
+    /// Its class in style sheets.
+    pub fn class(self) -> &'static str {
+        match self {
+            Tone::Ink => "t-ink",
+            Tone::Muted => "t-muted",
+            Tone::Leader => "t-leader",
+            Tone::Follower => "t-follower",
+            Tone::Client => "t-client",
+            Tone::Ok => "t-ok",
+            Tone::Warn => "t-warn",
+            Tone::Bad => "t-bad",
+            Tone::Wire => "t-wire",
+        }
+    }
+}
+
+/// The colour of a write, 0 to [`Hue::COUNT`] - 1. The class is `v` and this number. The colour is never the only
+/// sign: the write's number is always near.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Hue(pub u8);
+
+impl Hue {
+    /// How many there are.
+    pub const COUNT: u32 = 8;
+
+    /// Its class in style sheets.
+    pub fn class(self) -> &'static str {
+        ["v0", "v1", "v2", "v3", "v4", "v5", "v6", "v7"][usize::from(self.0 % 8)]
+    }
+
+    /// The colour of a write. Writes with neighbouring numbers have different colours.
+    pub fn of(write: WriteId) -> Hue {
+        Hue((write.0 % Hue::COUNT) as u8)
+    }
+}

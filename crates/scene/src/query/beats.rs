@@ -1,0 +1,221 @@
+//! The key moments of a story, at which the player can stop.
+
+use replication::primitives::ordered::sort_by_key;
+use replication::primitives::time::SimTime;
+use replication::promise::{Promise, Violation};
+use replication::run::Run;
+use replication::scenario::{Narration, NarrationEvent};
+use replication::trace::Kind;
+
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
+
+/// Something this close to another moment is seen with it, so it gets no stop of its own. In microseconds.
+const NEAR_US: u64 = 200_000;
+
+/// The key moments of a run, as far as it is known: the start, each new line of the narration, the first violation of
+/// each promise that the story is about, and the end. If there is no narration, as after a visitor's change, the list
+/// also has each crash and restart, each cut and healed link, and each new leader.
+pub fn beats(run: &dyn Run, index: &SceneIndex) -> Vec<SimTime> {
+    let records = run.records();
+    let broken =
+        told_breaks(run).filter_map(|violation| Some(records.get(violation.at.index())?.at));
+    let turns = index
+        .trace
+        .turns()
+        .iter()
+        .filter_map(|seq| records.get(seq.index()))
+        .filter(|record| run.scenario().narration.is_empty() && is_turn(&record.kind))
+        .map(|record| record.at);
+    let end = run.ended().map(|(_, at)| at);
+    let mut beats: Vec<SimTime> = std::iter::once(SimTime::ZERO)
+        .chain(told_lines(run, index).into_iter().map(|(at, _)| at))
+        .chain(broken)
+        .chain(turns)
+        .chain(end)
+        .collect();
+    sort_by_key(&mut beats, |at| (0, at.0));
+    beats.dedup();
+    beats
+}
+
+/// The lines of the narration and their moments, as far as the run is known. They are in the order of the scenario,
+/// without the line for the end.
+pub fn told_lines<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Vec<(SimTime, &'a str)> {
+    let records = run.records();
+    let now = Moment::of(run, index);
+    let told = lines(&now, index).filter(|(after, _)| *after != usize::MAX);
+    let told = told.map(|(after, say)| {
+        let last = after.checked_sub(1).and_then(|last| records.get(last));
+        (last.map_or(SimTime::ZERO, |record| record.at), say)
+    });
+    told.collect()
+}
+
+/// Whether a run has any narration.
+pub fn is_told(run: &dyn Run, index: &SceneIndex) -> bool {
+    !run.scenario().narration.is_empty() || !index.retold().is_empty()
+}
+
+/// Every line of the narration, as far as the run is known.
+pub fn all_lines<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Vec<&'a str> {
+    let now = Moment::of(run, index);
+    lines(&now, index).map(|(_, say)| say).collect()
+}
+
+/// Each line of the narration, with the number of records after which it is said, as far as the run is known.
+/// `usize::MAX` is the end.
+pub(crate) fn lines<'a>(
+    now: &Moment<'a>,
+    index: &'a SceneIndex,
+) -> impl Iterator<Item = (usize, &'a str)> {
+    let narration = &now.run.scenario().narration;
+    let own = numbered(narration).filter_map(|(line, number)| {
+        let after = match line.on {
+            NarrationEvent::End => now.run.ended().map(|_| usize::MAX),
+            event => set_off(now, event, number),
+        };
+        Some((after?, line.say.as_str()))
+    });
+    let retold = index.retold().iter();
+    own.chain(retold.map(|(after, say)| (*after, say.as_str())))
+}
+
+/// The key moments of two runs that share a cursor: those of the first run, the moment at which the runs diverge, and
+/// those of the second run that are not close to one of these.
+pub fn beats_of_both(
+    first: Vec<SimTime>,
+    parting: Option<SimTime>,
+    second: Vec<SimTime>,
+) -> Vec<SimTime> {
+    let mut beats = first;
+    for beat in parting.into_iter().chain(second) {
+        if beats.iter().all(|other| other.0.abs_diff(beat.0) > NEAR_US) {
+            beats.push(beat);
+        }
+    }
+    sort_by_key(&mut beats, |at| (0, at.0));
+    beats
+}
+
+/// The first violation of each promise, as far as the run is known, in order.
+pub fn first_breaks(run: &dyn Run) -> impl Iterator<Item = &Violation> {
+    let mut broken = [false; Promise::ALL.len()];
+    let is_first = move |violation: &&Violation| {
+        !std::mem::replace(&mut broken[violation.promise as usize], true)
+    };
+    run.violations().iter().filter(is_first)
+}
+
+/// The same, but only for the promises that the story is about. Stronger promises may be broken there, too, and that
+/// is no surprise: a photo may be a little old.
+pub fn told_breaks(run: &dyn Run) -> impl Iterator<Item = &Violation> {
+    first_breaks(run).filter(|violation| is_about(run, violation.promise))
+}
+
+/// Whether a run is about a promise: its story mentions it or expects a verdict on it. Without a story, a run is
+/// about all promises. If the visitor has changed a story, any other promise may break because of that, so it counts too. Only
+/// linearizability does not: a system that was never meant to keep it breaks it with and without the change.
+pub fn is_about(run: &dyn Run, promise: Promise) -> bool {
+    let scenario = run.scenario();
+    if let Some(goal) = &scenario.goal {
+        return goal.keep.contains(&promise) || scenario.expect.broken.contains(&promise);
+    }
+    let is_changed = scenario.narration.is_empty();
+    scenario.about.is_empty()
+        || scenario.about.contains(&promise)
+        || is_changed && promise != Promise::Linearizable
+}
+
+/// Each line, with the number of earlier lines that wait for the same event. So the second of them is said at the
+/// second such event.
+pub(crate) fn numbered(narration: &[Narration]) -> impl Iterator<Item = (&Narration, usize)> {
+    let same = |(at, line): (usize, &Narration)| {
+        let before = narration[..at].iter();
+        before.filter(|before| before.on == line.on).count()
+    };
+    narration
+        .iter()
+        .enumerate()
+        .map(move |(at, line)| (line, same((at, line))))
+}
+
+/// The number of records after which an event of the narration has happened for the `number`th time, counted from 0.
+/// `None` if that is not known yet, or if the event is the end of the run, which is no record.
+pub(crate) fn set_off(now: &Moment<'_>, event: NarrationEvent, number: usize) -> Option<usize> {
+    match event {
+        NarrationEvent::Start => Some(0),
+        NarrationEvent::End => None,
+        NarrationEvent::Broken(promise) => {
+            let violations = now.run.violations();
+            let mut broken = violations
+                .iter()
+                .filter(|violation| violation.promise == promise);
+            Some(broken.nth(number)?.at.index() + 1)
+        }
+        event => Some(now.index.firsts(event).nth(number)?.index() + 1),
+    }
+}
+
+fn is_turn(kind: &Kind) -> bool {
+    match kind {
+        Kind::Crashed { .. }
+        | Kind::Restarted { .. }
+        | Kind::Cut { .. }
+        | Kind::Healed { .. }
+        | Kind::Changed { .. } => true,
+        Kind::Promoted { epoch, .. } => *epoch > 1,
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replication::run;
+    use replication::scenario::Scenario;
+
+    use super::*;
+
+    fn beats_of(scenario: Scenario) -> Vec<u64> {
+        let seed = scenario.seed;
+        let mut run = run::open(Arc::new(scenario), seed);
+        run.seek(SimTime(u64::MAX));
+        let mut index = SceneIndex::new();
+        index.update(run.as_ref());
+        let beats = beats(run.as_ref(), &index);
+        beats.into_iter().map(|at| at.0).collect()
+    }
+
+    #[test]
+    fn of_two_runs_what_happens_at_about_one_time_is_one_stop() {
+        let ms = |all: &[u64]| all.iter().map(|ms| SimTime(ms * 1_000)).collect::<Vec<_>>();
+        let both = |parting: &[u64]| {
+            let parting = ms(parting).first().copied();
+            beats_of_both(
+                ms(&[0, 1_000, 1_100, 9_000]),
+                parting,
+                ms(&[0, 1_150, 4_000, 9_000]),
+            )
+        };
+        assert_eq!(both(&[2_000]), ms(&[0, 1_000, 1_100, 2_000, 4_000, 9_000]));
+        assert_eq!(both(&[1_000]), ms(&[0, 1_000, 1_100, 4_000, 9_000]));
+        assert_eq!(both(&[]), both(&[1_000]));
+    }
+
+    #[test]
+    fn where_nobody_narrates_one_stops_at_faults_and_new_leaders() {
+        let document = include_bytes!("../../../../scenarios/leader-crash-async.json");
+        let mut scenario = Scenario::from_bytes(document).unwrap();
+        let crash_us = 3_040_000;
+        let narrated = beats_of(scenario.clone());
+        scenario.narration.clear();
+        let bare = beats_of(scenario);
+        let near = |beats: &[u64]| beats.iter().any(|at| at.abs_diff(crash_us) < 2_000);
+        assert!(near(&narrated) && near(&bare), "{narrated:?} {bare:?}");
+        assert!(bare.len() > 4, "{bare:?}");
+        assert_eq!(bare.first(), Some(&0));
+        assert_eq!(bare.last(), narrated.last());
+    }
+}

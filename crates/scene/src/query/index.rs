@@ -1,0 +1,80 @@
+//! An index of a run's trace, and the positions of everything on the last stage. They make the next picture cheap.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use replication::run::Run;
+
+use crate::layout::{Cast, Layout};
+use crate::query::trace_index::TraceIndex;
+
+/// A line of narration, with the number of records after which it is said. `usize::MAX` is the end.
+pub(crate) type Line = (usize, String);
+
+/// What is known of one run.
+///
+/// The page keeps an index for each run and calls [`update`](SceneIndex::update) after each `seek`. A fork gets a new
+/// one. If an index is shown another run, it notices and starts again.
+#[derive(Clone, Debug, Default)]
+pub struct SceneIndex {
+    pub(crate) trace: TraceIndex,
+    /// The positions on the last stage. The next stage uses them again.
+    placed: RefCell<Option<Placed>>,
+    /// The narration of a changed story, and how many records it has in common with the one before the change.
+    retold: (Vec<Line>, usize),
+}
+
+/// A layout, and the size of its stage.
+#[derive(Clone, Debug)]
+struct Placed {
+    size: (f64, f64),
+    layout: Rc<Layout>,
+}
+
+impl SceneIndex {
+    /// An empty index.
+    pub fn new() -> Self {
+        SceneIndex::default()
+    }
+
+    /// Takes in the records that are new since the last call.
+    pub fn update(&mut self, run: &dyn Run) {
+        self.trace.update(run);
+    }
+
+    /// How many records a changed story has in common with the one before, as far as both were known.
+    pub(crate) fn in_common(&self) -> usize {
+        self.retold.1
+    }
+
+    /// Sets the narration of a changed story.
+    pub(crate) fn tell(&mut self, lines: Vec<Line>, in_common: usize) {
+        self.retold = (lines, in_common);
+    }
+
+    /// The narration of a changed story.
+    pub(crate) fn retold(&self) -> &[Line] {
+        &self.retold.0
+    }
+
+    /// How often somebody has dropped a message or held one up.
+    pub fn disturbed(&self) -> usize {
+        self.trace.disturbed()
+    }
+
+    /// The positions on a stage of this size.
+    pub(crate) fn layout(&self, cast: Cast, size: (f64, f64)) -> Rc<Layout> {
+        let mut last = self.placed.borrow_mut();
+        if let Some(last) = &*last
+            && (last.layout.cast, last.size) == (cast, size)
+        {
+            return Rc::clone(&last.layout);
+        }
+        let layout = Rc::new(Layout::of(cast, size.0, size.1));
+        *last = Some(Placed {
+            size,
+            layout: Rc::clone(&layout),
+        });
+        layout
+    }
+}

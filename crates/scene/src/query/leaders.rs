@@ -1,0 +1,93 @@
+//! Who leads at the cursor.
+
+use replication::primitives::ids::{NodeId, PartitionId};
+use replication::run::{EntryView, LogView, NodeView, Role};
+use replication::trace::Kind;
+
+use crate::query::moment::Moment;
+
+/// The log of the leader or, if there is none, that of the last one.
+#[derive(Clone, Copy)]
+pub(crate) struct Reference<'a> {
+    pub node: NodeId,
+    pub log: &'a LogView,
+    /// Whether its owner leads now.
+    pub leads: bool,
+}
+
+impl Moment<'_> {
+    /// The leader. If several running replicas believe that they lead, it is the one with the highest epoch.
+    pub fn leader(&self, partition: PartitionId) -> Option<(NodeId, &LogView)> {
+        let leads = |node: &&NodeView| {
+            node.up
+                && self
+                    .log_of(node, partition)
+                    .is_some_and(|log| log.role == Role::Leader)
+        };
+        let epoch = |node: &&NodeView| self.log_of(node, partition).map_or(0, |log| log.epoch);
+        let leader = self.replicas().filter(leads).max_by_key(epoch)?;
+        self.log_of(leader, partition).map(|log| (leader.id, log))
+    }
+
+    pub fn is_leader(&self, node: NodeId) -> bool {
+        if self.has_many_leaders() {
+            let view = self.nodes().get(usize::from(node.0));
+            return view.is_some_and(|view| view.role == Role::Leader);
+        }
+        self.partitions().any(|partition| {
+            self.leader(partition)
+                .is_some_and(|(leader, _)| leader == node)
+        })
+    }
+
+    /// Whether it believes that it leads, although there is a leader with a higher epoch.
+    pub fn is_deposed(&self, node: &NodeView) -> bool {
+        node.up
+            && node.logs.iter().any(|log| {
+                let leader = self.leader(log.partition);
+                log.role == Role::Leader && leader.is_some_and(|(leader, _)| leader != node.id)
+            })
+    }
+
+    /// The log with which the others are compared.
+    pub fn reference(&self, partition: PartitionId) -> Option<Reference<'_>> {
+        if let Some((node, log)) = self.leader(partition) {
+            return Some(Reference {
+                node,
+                log,
+                leads: true,
+            });
+        }
+        let turns = self.index.turns();
+        let before = turns.partition_point(|seq| seq.index() < self.happened);
+        let last = turns[..before].iter().rev().find_map(|seq| {
+            let Kind::Promoted {
+                node, partition: p, ..
+            } = self.record(*seq)?.kind
+            else {
+                return None;
+            };
+            (p == partition).then_some(node)
+        })?;
+        let log = self.log(last, partition)?;
+        Some(Reference {
+            node: last,
+            log,
+            leads: false,
+        })
+    }
+
+    pub fn log(&self, node: NodeId, partition: PartitionId) -> Option<&LogView> {
+        self.log_of(self.nodes().get(usize::from(node.0))?, partition)
+    }
+
+    pub fn log_of<'b>(&self, node: &'b NodeView, partition: PartitionId) -> Option<&'b LogView> {
+        node.logs.get(usize::from(partition.0))
+    }
+}
+
+/// The entry at an index, if it is in the visible part of the log.
+pub(crate) fn entry_at(log: &LogView, index: u32) -> Option<&EntryView> {
+    let first = log.tail.first()?.position.index;
+    log.tail.get(index.checked_sub(first)? as usize)
+}

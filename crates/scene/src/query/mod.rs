@@ -1,0 +1,14 @@
+//! Questions about a run at its cursor, such as who leads and who has a write.
+
+pub(crate) mod beats;
+pub(crate) mod behind;
+pub(crate) mod copies;
+pub(crate) mod discards;
+pub(crate) mod focus;
+pub mod index;
+pub(crate) mod leaders;
+pub(crate) mod moment;
+pub(crate) mod trace_index;
+pub mod trip;
+pub(crate) mod truth;
+pub(crate) mod values;

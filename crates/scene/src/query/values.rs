@@ -1,0 +1,63 @@
+//! Values in the few words that fit on a copy, a message or a screen: "$40", "milk, eggs".
+
+use replication::primitives::ids::{Change, Function, KeyId, Value, WriteId};
+use replication::scenario::ShownAs;
+
+use crate::picture::tone::Hue;
+use crate::query::moment::Moment;
+
+/// The class that gives something the colour of a write, or the grey of no write.
+pub(crate) fn hue_class(write: Option<WriteId>) -> &'static str {
+    write.map_or("v-none", |write| Hue::of(write).class())
+}
+
+impl Moment<'_> {
+    /// A value of a key.
+    pub fn shown(&self, key: KeyId, value: Value) -> String {
+        let is_money =
+            self.run.scenario().shown_as.get(usize::from(key.0)) == Some(&ShownAs::Money);
+        match value {
+            Value::Number(number) if is_money => {
+                let sign = if number < 0 { "−" } else { "" };
+                format!("{sign}${}", number.unsigned_abs())
+            }
+            Value::Set(items) if items.iter().next().is_some() => {
+                let items: Vec<&str> = items.iter().map(|item| self.item(item)).collect();
+                items.join(", ")
+            }
+            Value::Absent | Value::Set(_) => "empty".to_owned(),
+            _ => self.value(value),
+        }
+    }
+
+    /// What a write asks for: "$40", "−$60", "+ milk".
+    pub fn requested(&self, write: WriteId) -> String {
+        let Some(facts) = self.index.write(write) else {
+            return String::new();
+        };
+        match facts.change {
+            Change::Set(Value::Absent) => "erase".to_owned(),
+            Change::Set(value) => self.shown(facts.key, value),
+            Change::Add(by) => {
+                let sign = if by < 0 { "" } else { "+" };
+                format!("{sign}{}", self.shown(facts.key, Value::Number(by)))
+            }
+            Change::Insert(item) => format!("+ {}", self.item(item)),
+            Change::Remove(item) => format!("− {}", self.item(item)),
+            Change::Call(Function::Now) => "NOW()".to_owned(),
+            Change::Call(Function::Rand) => "RAND()".to_owned(),
+            Change::Call(Function::Uuid) => "UUID()".to_owned(),
+            Change::Call(Function::NextId) => "NEXT_ID()".to_owned(),
+        }
+    }
+
+    /// The value that a write has made. If each copy computes its own, what the write asked for.
+    pub fn written(&self, write: WriteId) -> String {
+        let facts = self
+            .index
+            .write(write)
+            .filter(|facts| matches!(facts.change, Change::Add(_)) && !self.has_many_leaders());
+        let made = facts.and_then(|facts| Some(self.shown(facts.key, facts.value?)));
+        made.unwrap_or_else(|| self.requested(write))
+    }
+}

@@ -1,0 +1,180 @@
+//! Single results as text, with their ranges.
+
+use replication::survey::{Estimate, PerRun, Proportion, StalenessPoint, Survey};
+
+use crate::quantity::{decimal, duration};
+
+/// One result of one of the settings.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Cell {
+    /// "3.1 %", or "–" if that is not known.
+    pub value: String,
+    /// The range of the true value, with 95 % confidence: "2.9 to 3.3 %".
+    pub range: String,
+    /// The seed of a run that shows it.
+    pub seed: Option<u64>,
+}
+
+/// How long after the write: "200 ms", "200 to 250 ms".
+pub(super) fn after(point: &StalenessPoint) -> String {
+    between(point.from_us, point.to_us)
+}
+
+/// "200 to 250 ms", or "200 ms" if both are written alike.
+pub(super) fn between(from_us: u64, to_us: u64) -> String {
+    let (from, to) = (duration(from_us), duration(to_us));
+    if from == to { from } else { range(&from, &to) }
+}
+
+/// How many of these reads missed a write. Unless the row already says it, also when the reads came.
+pub(super) fn missed(point: Option<StalenessPoint>, when: &str) -> Cell {
+    let Some(point) = point else {
+        return Cell::default();
+    };
+    let (value, range) = percent(Some(point.share));
+    let outages = match point.is_of_outages() {
+        true => "mostly during outages",
+        false => "",
+    };
+    let range = [&range, when, outages]
+        .into_iter()
+        .filter(|it| !it.is_empty());
+    Cell {
+        value,
+        range: range.collect::<Vec<&str>>().join(", "),
+        seed: point.seeds.first().copied(),
+    }
+}
+
+/// A part of the operations.
+pub(super) fn part((count, all): (u64, u64)) -> Cell {
+    if all == 0 {
+        return Cell::default();
+    }
+    let value = count as f64 / all as f64;
+    // Two significant digits.
+    let (low, high) = (value, value + value / 10.0);
+    Cell {
+        value: percent(Some(Estimate { value, low, high })).0,
+        ..Cell::default()
+    }
+}
+
+/// How long an outage or a wait was: "at least 2 s" if some run ended too soon to tell.
+pub(super) fn lasted(runs: &PerRun, us: u64) -> String {
+    match runs.is_at_least(us) {
+        true => format!("at least {}", duration(us)),
+        false => duration(us),
+    }
+}
+
+/// How often something happens.
+pub fn share(share: &Proportion) -> Cell {
+    let Some(estimate) = share.estimate() else {
+        return Cell::default();
+    };
+    let (value, range) = percent(Some(estimate));
+    Cell {
+        value,
+        range,
+        seed: share.seeds.seeds().first().copied(),
+    }
+}
+
+/// The median of the runs in which it was not zero.
+pub(super) fn typical(runs: &PerRun, written: &dyn Fn(u64) -> String) -> Cell {
+    runs.typical().map_or_else(Cell::default, |typical| Cell {
+        value: written(typical),
+        ..Cell::default()
+    })
+}
+
+pub(super) fn worst(runs: &PerRun, written: &dyn Fn(u64) -> String) -> Cell {
+    let Some(worst) = runs.worst else {
+        return Cell::default();
+    };
+    Cell {
+        value: written(worst.value),
+        range: String::new(),
+        seed: (worst.value > 0).then_some(worst.seed),
+    }
+}
+
+/// A time that was estimated in microseconds: "over 2 s" if clients had given up by then.
+pub(super) fn time(survey: &Survey, estimate: Option<Estimate>) -> Cell {
+    let patience_us = survey.premises.patience_us.unwrap_or_default();
+    estimate.map_or_else(Cell::default, |estimate| {
+        match survey.is_given_up(estimate.value as u64) {
+            true => Cell {
+                value: format!("over {}", duration(patience_us)),
+                ..Cell::default()
+            },
+            false => Cell {
+                value: duration(estimate.value as u64),
+                range: time_range(estimate),
+                seed: None,
+            },
+        }
+    })
+}
+
+/// "61 to 89 ms", or "61 ms or more" if there are too few values to know an upper end.
+fn time_range(Estimate { low, high, .. }: Estimate) -> String {
+    let from = duration(low as u64);
+    match high.is_finite().then(|| duration(high as u64)) {
+        Some(to) if from == to => String::new(),
+        Some(to) => range(&from, &to),
+        None if low > 0.0 => format!("{from} or more"),
+        None => "too few runs for a range".to_owned(),
+    }
+}
+
+/// "3.1 %", and "2.9 to 3.3 %".
+pub(super) fn percent(estimate: Option<Estimate>) -> (String, String) {
+    let Some(Estimate { value, low, high }) = estimate else {
+        return Default::default();
+    };
+    // Two significant digits, or as many as the range has.
+    let width = (high - low).max(1e-5);
+    let written = |share: f64| {
+        let of: u64 = match width {
+            0.1.. => 1,
+            0.01.. => 10,
+            0.001.. => 100,
+            _ => 1000,
+        };
+        let parts = (share * 100.0 * of as f64).round() as u64;
+        match of {
+            1 => format!("{parts} %"),
+            _ => format!("{} %", decimal(parts, of)),
+        }
+    };
+    (written(value), range(&written(low), &written(high)))
+}
+
+/// "2.9 to 3.3 %". The unit is written only once if both have the same.
+fn range(low: &str, high: &str) -> String {
+    match (low.rsplit_once(' '), high.rsplit_once(' ')) {
+        (Some((low, unit)), Some((_, other))) if unit == other => format!("{low} to {high}"),
+        _ => format!("{low} to {high}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_range_without_an_upper_end_says_so() {
+        let of = |low, high| {
+            time_range(Estimate {
+                value: 8e4,
+                low,
+                high,
+            })
+        };
+        assert_eq!(of(6e4, 9e4), "60 to 90 ms");
+        assert_eq!(of(6e4, f64::INFINITY), "60 ms or more");
+        assert_eq!(of(0.0, f64::INFINITY), "too few runs for a range");
+    }
+}

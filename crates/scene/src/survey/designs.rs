@@ -1,0 +1,153 @@
+//! The settings that results depend on most, in words. Designs may differ in more than the reader has chosen.
+
+use replication::primitives::ids::{NodeId, Place};
+use replication::scenario::{Intervention, ProtocolKind, ReadPolicy, Scenario};
+use replication::survey::Survey;
+
+use super::{Cell, RowGroup, SurveyRow};
+use crate::phrases::settings::{ack_name, among_words, reads_name};
+use crate::quantity::{count, decimal, duration};
+
+/// The title of these rows. They are known before any run is made.
+pub const DESIGNS: &str = "What is compared";
+
+/// The parts of a cell. Commas stand between them.
+type Words = fn(&Scenario, &Survey) -> Vec<String>;
+
+const ROWS: [(&str, Words); 6] = [
+    ("Replicas", replicas),
+    ("“Done” waits for", done),
+    ("Reads go to", reads),
+    ("Lag", lag),
+    ("Random clients", clients),
+    ("Each run", run),
+];
+
+/// The rows for these designs, each with its survey.
+pub fn designs(designs: &[(&Scenario, &Survey)]) -> RowGroup {
+    let rows = ROWS.iter().map(|(name, words)| {
+        let cells = designs.iter().map(|(scenario, survey)| Cell {
+            value: words(scenario, survey).join(", "),
+            ..Cell::default()
+        });
+        SurveyRow::new(name, cells.collect())
+    });
+    RowGroup {
+        title: DESIGNS,
+        rows: rows.filter(SurveyRow::has_values).collect(),
+    }
+}
+
+fn replicas(
+    Scenario {
+        structure, names, ..
+    }: &Scenario,
+    _: &Survey,
+) -> Vec<String> {
+    if structure.regions < 2 {
+        return vec![structure.nodes.to_string()];
+    }
+    let regions = names.regions.iter().zip(0..).map(|(name, region)| {
+        let is_there = |node: &u8| structure.region_of(Place::Node(NodeId(*node))).0 == region;
+        format!(
+            "{} in {name}",
+            (0..structure.nodes).filter(is_there).count()
+        )
+    });
+    regions.collect()
+}
+
+fn done(
+    Scenario {
+        structure,
+        settings,
+        ..
+    }: &Scenario,
+    _: &Survey,
+) -> Vec<String> {
+    vec![match structure.kind {
+        ProtocolKind::SingleLeader => ack_name(settings.ack),
+        ProtocolKind::MultiLeader if structure.has_one_log() => "a majority".to_owned(),
+        ProtocolKind::MultiLeader => "one leader".to_owned(),
+        ProtocolKind::Leaderless => among_words(settings.write_quorum, settings.w),
+    }]
+}
+
+fn reads(
+    Scenario {
+        structure,
+        settings,
+        ..
+    }: &Scenario,
+    _: &Survey,
+) -> Vec<String> {
+    let name = reads_name(settings.reads);
+    let budget_us = settings.paths.first().and_then(|path| path.max_us);
+    vec![match (structure.kind, settings.reads, budget_us) {
+        (ProtocolKind::Leaderless, ..) => among_words(settings.read_quorum, settings.r),
+        (_, ReadPolicy::Any, _) if structure.regions > 1 => {
+            format!("{name} in any region, leaders too")
+        }
+        (_, ReadPolicy::LagBudget { .. }, Some(us)) => {
+            format!("{name} of {}, else the leader", duration(us))
+        }
+        _ => name.to_owned(),
+    }]
+}
+
+fn lag(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
+    let Some(lag_us) = premises.lag_us else {
+        return Vec::new();
+    };
+    let mut words = vec![duration(lag_us)];
+    words.extend(
+        premises
+            .spikes_us
+            .map(|[to_us, _]| format!("at times {}", duration(to_us))),
+    );
+    let split = &scenario.document["network"]["lag_split"];
+    for (place, name) in [
+        ("unsent", "before sending"),
+        ("on_wire", "on the way"),
+        ("unapplied", "before applying"),
+    ] {
+        words.extend((split[place].as_f64() > Some(0.0)).then(|| name.to_owned()));
+    }
+    words
+}
+
+fn clients(scenario: &Scenario, survey: &Survey) -> Vec<String> {
+    let premises = &survey.premises;
+    let rates = scenario.settings.rates.iter();
+    let per_s: f64 = rates.map(|rates| rates.writes_per_s).sum();
+    let writes = decimal((per_s * 100.0).round() as u64, 100);
+    let keys = count(premises.written_keys as u64, "key", "keys");
+    let all = if premises.written_keys > 1 {
+        "; a client reads all its keys at once"
+    } else {
+        ""
+    };
+    let writes = match survey.slowed_writes_per_s() {
+        Some(made) => format!("only {made} of {writes} planned"),
+        None => writes,
+    };
+    Vec::from_iter((per_s > 0.0).then(|| format!("{writes} writes/s to {keys}{all}")))
+}
+
+fn run(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
+    let mut words = vec![duration(scenario.limits.time.0)];
+    let crash = scenario.script.iter().find_map(|entry| match entry.does {
+        Intervention::Crash { within_us: 0, .. } => Some(("at", entry.at)),
+        Intervention::Crash { .. } => Some(("after", entry.at)),
+        _ => None,
+    });
+    if let Some((when, at)) = crash {
+        words.push(format!("crash {when} {}", duration(at.0)));
+        words.extend(
+            premises
+                .silence_us
+                .map(|[us, _]| format!("failover after {}", duration(us))),
+        );
+    }
+    words
+}

@@ -1,0 +1,150 @@
+//! How often things happen: the results of many runs of one to four settings, as sentences, a table and a chart.
+
+mod against;
+mod cells;
+mod curves;
+mod designs;
+mod table;
+#[cfg(test)]
+mod tests;
+
+use replication::promise::Promise;
+use replication::survey::{Period, Survey};
+
+use crate::quantity::{count, listed};
+
+pub use against::against;
+pub use cells::{Cell, share};
+use cells::{after, lasted, percent};
+pub use curves::{Curves, curves};
+pub use designs::{DESIGNS, designs};
+pub use table::{RowGroup, SurveyRow, table};
+
+/// What the runs say about these settings, in a few sentences. If there are several settings, all sentences are about
+/// the same moment. Empty before the first run.
+pub fn sentences(survey: &Survey, all: &[&Survey]) -> Vec<String> {
+    let runs = survey.seeds.len();
+    if runs == 0 {
+        return Vec::new();
+    }
+    let worst = survey.promises.iter().filter(|fared| fared.runs.hits > 0);
+    // These two break together with most others, which say more. Of several, the first one counts.
+    let is_wide = |promise| matches!(promise, Promise::Linearizable | Promise::Causal);
+    let worst = worst
+        .rev()
+        .max_by_key(|fared| (!is_wide(fared.promise), fared.runs.hits));
+    let promise = match worst {
+        Some(fared) => {
+            let (broken, range) = percent(fared.runs.estimate());
+            format!(
+                "“{}” is broken in {broken} of the runs ({range}).",
+                fared.promise.title()
+            )
+        }
+        None => format!("No promise is broken in {}.", count(runs, "run", "runs")),
+    };
+    let failed = [
+        ("writes", &survey.failed_writes),
+        ("reads", &survey.failed_reads),
+    ];
+    let failed = failed.into_iter().filter(|(_, failed)| failed.hits > 0);
+    let failed = failed.map(|(what, failed)| format!("{} of {what}", percent(failed.estimate()).0));
+    let failed = listed(&failed.collect::<Vec<String>>());
+    let failed = (!failed.is_empty()).then(|| {
+        let length = match survey.has_faults() {
+            true => " That share depends on how long the runs are.",
+            false => "",
+        };
+        format!("{failed} fail: they are refused or get no answer.{length}")
+    });
+    let sentences = [Some(promise)].into_iter().chain(of_reads(survey, all));
+    let sentences = sentences.chain([failed]).flatten();
+    let alone = (all.len() < 2).then(|| remarks(survey, all));
+    sentences.chain(alone.into_iter().flatten()).collect()
+}
+
+/// Sentences about stale reads.
+fn of_reads(survey: &Survey, all: &[&Survey]) -> [Option<String>; 3] {
+    let period = survey.main_period();
+    let seen = survey.seen(period);
+    let reads = seen.any_reads;
+    let curves: Vec<_> = all
+        .iter()
+        .map(|survey| survey.seen(period).any_reads)
+        .collect();
+    let told = reads.told(&curves).filter(|_| seen.stale.hits > 0);
+    let later = told.as_ref().and_then(|told| {
+        let worst = reads.worst_from(told.to_us + 1)?;
+        (worst.share.low > told.share.high).then(|| {
+            let (missed, range) = percent(Some(worst.share));
+            let after = after(&worst);
+            let outages = match worst.is_of_outages() {
+                true => ", mostly during outages",
+                false => "",
+            };
+            format!(
+                "Later reads can be worse: {after} after it, {missed} miss it ({range}){outages}."
+            )
+        })
+    });
+    let stale = match told {
+        Some(point) => {
+            let (missed, range) = percent(Some(point.share));
+            let after = after(&point);
+            Some(format!(
+                "A read {after} after anybody’s write misses it in {missed} of cases ({range})."
+            ))
+        }
+        None => (seen.stale.tests > 0)
+            .then(|| "No read missed a write that was “done” before it began.".to_owned()),
+    };
+    let failed = survey.seen(Period::AfterFault).stale.estimate();
+    let failed = failed
+        .filter(|_| period == Period::Usual && survey.stale.hits > 0)
+        .map(|stale| {
+            let (missed, _) = percent(Some(stale));
+            format!("That holds until something fails. After that, {missed} of reads miss a write.")
+        });
+    [stale, later, failed]
+}
+
+/// Something that has to be said beside the results of some settings.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Note {
+    /// What it is about: "“PostgreSQL” and “MySQL”". `None` if that is all settings.
+    pub about: Option<String>,
+    /// What is said.
+    pub words: String,
+}
+
+/// What has to be said beside the results of several settings, each thing once. Beside one alone, it is among its
+/// [`sentences`].
+pub fn notes(surveys: &[&Survey], names: &[&str]) -> Vec<Note> {
+    let mut said: Vec<(String, Vec<String>)> = Vec::new();
+    let whole = surveys
+        .iter()
+        .zip(names)
+        .filter(|(survey, _)| surveys.len() > 1 && !survey.seeds.is_empty());
+    for (survey, name) in whole {
+        for remark in remarks(survey, surveys) {
+            match said.iter_mut().find(|(words, _)| *words == remark) {
+                Some((_, about)) => about.push(format!("“{name}”")),
+                None => said.push((remark, vec![format!("“{name}”")])),
+            }
+        }
+    }
+    let note = |(words, about): (String, Vec<String>)| Note {
+        about: (about.len() < surveys.len()).then(|| listed(&about)),
+        words,
+    };
+    said.into_iter().map(note).collect()
+}
+
+/// What has to be said beside the results of one of the settings.
+fn remarks(survey: &Survey, all: &[&Survey]) -> Vec<String> {
+    let stopped = (survey.ended.stopped() > 0).then(|| {
+        let runs = count(survey.ended.stopped(), "run", "runs");
+        format!("{runs} stopped early, at a limit, and did not count.")
+    });
+    stopped.into_iter().chain(survey.remarks(all)).collect()
+}

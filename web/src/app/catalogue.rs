@@ -1,0 +1,68 @@
+//! The stories of the site: the list of them, and the playground. The stories are files next to the page,
+//! loaded when they are chosen (see [`stories`](crate::app::stories)). The list is such a file too, so anyone who hosts the
+//! site can add stories.
+
+use std::rc::Rc;
+
+use serde_json::Value as Json;
+use yew::prelude::*;
+
+use crate::platform;
+
+/// The playground's name in an address.
+pub const PLAYGROUND: &str = "playground";
+/// The story that an address means if it has parts, but no name.
+pub const UNNAMED: &str = "double-transfer";
+
+/// A heading of the list, and the stories under it.
+#[derive(PartialEq)]
+pub struct Chapter {
+    /// The heading.
+    pub name: String,
+    /// The stories, in order.
+    pub stories: Vec<Story>,
+}
+
+/// A story that can be chosen.
+#[derive(Clone, PartialEq)]
+pub struct Story {
+    /// The name of its file, without its ending.
+    pub file: String,
+    /// Its title.
+    pub title: String,
+}
+
+/// The address of a story's text, by the name of its file.
+pub fn address_of(file: &str) -> String {
+    format!("scenarios/{file}.json")
+}
+
+/// All chapters, once the site's list is loaded; empty before that.
+#[hook]
+pub fn use_chapters() -> Rc<[Chapter]> {
+    let chapters = use_state(Rc::<[Chapter]>::default);
+    let setter = chapters.setter();
+    use_effect_with((), move |()| {
+        let heard = Callback::from(move |text: Option<String>| {
+            setter.set(read(&text.unwrap_or_default()));
+        });
+        platform::read_file(&address_of("index"), heard);
+    });
+    (*chapters).clone()
+}
+
+/// Reads the list. Anyone who hosts the site may have changed it, so entries that are not stories are left out.
+fn read(list: &str) -> Rc<[Chapter]> {
+    let list: Json = serde_json::from_str(list).unwrap_or_default();
+    let text = |of: &Json, field: &str| of[field].as_str().unwrap_or_default().to_owned();
+    let all = |of: &Json| of.as_array().cloned().unwrap_or_default();
+    let story = |of: Json| Story {
+        file: text(&of, "file"),
+        title: text(&of, "title"),
+    };
+    let chapter = |of: Json| Chapter {
+        name: text(&of, "chapter"),
+        stories: all(&of["stories"]).into_iter().map(story).collect(),
+    };
+    all(&list["chapters"]).into_iter().map(chapter).collect()
+}

@@ -1,0 +1,162 @@
+//! The desk's verbs for broken promises, branches, and two runs side by side.
+
+use std::rc::Rc;
+
+use controls::edits;
+use controls::playback::violations::{
+    first_of, moment_of, most_telling, own_promises, own_violation,
+};
+use controls::playback::watched::Watched;
+use replication::fixes::Fix;
+use replication::primitives::time::SimTime;
+use replication::promise::Promise;
+use replication::run::Run;
+use scene::Branches;
+use yew::Callback;
+
+use super::AppContext;
+use crate::app::store::{Beside, Intent, Rival};
+
+impl AppContext {
+    // Broken promises.
+
+    /// Goes to the next moment at which a promise is broken, and pauses there.
+    ///
+    /// If none is known yet, this looks further ahead in the run.
+    pub fn next_violation(&self) {
+        let desk = self.clone();
+        let found = Callback::from(move |at| desk.show_moment(at));
+        (self.player).wait_for(|watched| watched.violation_ahead(), found);
+    }
+
+    /// Goes to the first moment at which this promise is broken. If it is kept, another promise of the story will do, or
+    /// else any.
+    pub fn first_violation_of(&self, promise: Promise) {
+        let desk = self.clone();
+        let first = move |run: &dyn Run| first_of(run, promise).or_else(|| own_violation(run));
+        let found = Callback::from(move |_| match desk.with(|run, _| first(run)) {
+            Some(number) => desk.show_violation(number),
+            None => desk.next_violation(),
+        });
+        let find = move |watched: &Watched| {
+            watched.with(|run, _| first_of(run, promise).map(|number| moment_of(run, number)))
+        };
+        self.player.wait_for(find, found);
+    }
+
+    /// Goes to the violation that the story is told for, or to the first one if it has none.
+    pub fn own_violation(&self) {
+        let Some(promise) = own_promises(&self.store.scenario).next() else {
+            return self.next_violation();
+        };
+        self.first_violation_of(promise);
+    }
+
+    /// Goes to the last moment before the cursor at which a promise was broken, and pauses there.
+    pub fn previous_violation(&self) {
+        self.show_moment(self.player.violation_behind());
+    }
+
+    /// Goes to a moment at which a promise is broken. If it is broken in this run, the violation is highlighted.
+    fn show_moment(&self, at: Option<SimTime>) {
+        let Some(at) = at else { return };
+        match self.with(|run, _| most_telling(run, at)) {
+            Some(number) => self.show_violation(number),
+            None => self.wait_at(at),
+        }
+    }
+
+    // Branches.
+
+    /// Goes back to the run that this one was made from.
+    pub fn undo(&self) {
+        if let Some(parent) = self.store.branches.parent() {
+            self.go_to(parent.id);
+        }
+    }
+
+    /// Goes to a branch, with the cursor where it was.
+    pub fn go_to(&self, id: u32) {
+        if let Some(edit) = edits::go_to(&self.store, self.player.now(), id) {
+            self.enter(edit);
+            self.light_here();
+        }
+    }
+
+    /// Brings back the runs that the visitor has tried in this story before. The current run stays.
+    pub fn recall(&self, branches: Branches, written: Rc<str>) {
+        self.store.dispatch(Intent::Recall(branches, written));
+    }
+
+    /// Gives a branch another name.
+    pub fn rename(&self, id: u32, name: String) {
+        self.store.dispatch(Intent::Rename(id, name));
+    }
+
+    /// Removes a branch.
+    pub fn remove(&self, id: u32) {
+        self.store.dispatch(Intent::Remove(id));
+    }
+
+    // Comparing.
+
+    /// Whether the visitor wants to compare this run, but has not chosen with what.
+    pub fn is_choosing(&self) -> bool {
+        matches!(self.store.beside, Some(Beside::Nothing))
+    }
+
+    /// Asks what to compare this run with, or ends the comparison.
+    pub fn toggle_comparing(&self) {
+        let beside = self.store.beside.is_none().then_some(Beside::Nothing);
+        self.store.dispatch(Intent::Compare(beside));
+    }
+
+    /// Compares this run with a branch.
+    pub fn compare_with(&self, id: u32) {
+        if let Some(branch) = self.store.branches.get(id) {
+            self.put_beside(Rival {
+                name: branch.name.clone(),
+                scenario: branch.scenario.clone(),
+                seed: branch.seed,
+                branch: Some(id),
+            });
+        }
+    }
+
+    /// Compares this run with the one that it was made from.
+    pub fn compare_with_parent(&self) {
+        if let Some(parent) = self.store.branches.parent() {
+            self.compare_with(parent.id);
+        }
+    }
+
+    /// Compares this run with the same run after one change.
+    pub fn compare_changed(&self, fix: &Fix) {
+        match edits::rival(&self.store, fix) {
+            Ok(rival) => self.put_beside(rival),
+            Err(why) => self.complain(why),
+        }
+    }
+
+    fn put_beside(&self, rival: Rival) {
+        self.compare(Beside::Run(rival));
+    }
+
+    /// Compares this run with another, or asks with which one.
+    pub fn compare(&self, beside: Beside) {
+        self.store.dispatch(Intent::Compare(Some(beside)));
+    }
+
+    /// Ends the comparison.
+    pub fn compare_no_more(&self) {
+        self.store.dispatch(Intent::Compare(None));
+    }
+
+    /// Continues in the run beside this one, from the same moment.
+    pub fn go_on_with_rival(&self) {
+        if let Some(edit) = edits::go_on_with_rival(&self.store, self.player.now()) {
+            self.compare_no_more();
+            self.enter(edit);
+        }
+    }
+}

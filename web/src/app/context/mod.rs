@@ -1,0 +1,597 @@
+//! The desk: the store and the player of one visitor, and every action ("verb") that the page offers on them.
+//!
+//! Components get the desk as a property and call its verbs. They never change the run themselves.
+
+mod courses;
+mod playground;
+
+use std::sync::Arc;
+
+use controls::edits::{self, Edit, Edited};
+use controls::knobs::KnobChange;
+pub use controls::playback::render_scheduler::Part;
+use controls::playback::speed::Speed;
+use controls::playback::violations::{moment_of, most_telling, told};
+use controls::searches::fixes::Job;
+use replication::fixes::{self, Fix};
+use replication::primitives::time::SimTime;
+use replication::promise::{Promise, Violation};
+use replication::run::Run;
+use replication::scenario::{Scenario, ScenarioError};
+use scene::SceneIndex;
+use serde_json::Value as Json;
+use yew::prelude::*;
+
+use crate::app::player::{Player, PlayerEvents};
+use crate::app::recording;
+use crate::app::store::{Intent, Open, PageState, SharedState, Stopped};
+use crate::platform;
+use crate::workers::fixes::Runner;
+pub use playground::ToolbarRequest;
+
+const CHOOSE_FIRST: &str = "Choose first what to compare with: the lecture view then shows both.";
+
+/// The properties of a component that only needs a desk.
+#[derive(PartialEq, Properties)]
+pub struct OfDesk {
+    /// The desk.
+    pub desk: AppContext,
+}
+
+/// The properties of a component that is drawn again at each turn of a part.
+#[derive(Properties)]
+pub struct Turning {
+    /// The desk.
+    pub desk: AppContext,
+    /// The part that the component is, or belongs to.
+    pub part: Part,
+}
+
+impl PartialEq for Turning {
+    fn eq(&self, other: &Self) -> bool {
+        self.desk.is_drawn_same(&other.desk, self.part)
+    }
+}
+
+/// One visitor's store and player.
+#[derive(Clone)]
+pub struct AppContext {
+    /// This handle always shows the newest state. `revision` is the state for which this desk was drawn.
+    store: UseReducerHandle<SharedState>,
+    revision: u32,
+    player: Player,
+    version: u32,
+    settled: u32,
+    search: Runner,
+    found: u32,
+    only_watched: bool,
+    /// Whether a change of a setting starts a new run.
+    renews: bool,
+    /// Why time has stopped, on this desk or on the one that takes it along.
+    stopped: Option<Stopped>,
+    /// Whether the pictures leave out what went wrong, on this desk or on the one that takes it along.
+    pub is_exam: bool,
+}
+
+/// Equal if a component would draw the same: with the same run, cursor and state of the page.
+impl PartialEq for AppContext {
+    fn eq(&self, other: &Self) -> bool {
+        self.player == other.player
+            && self.version == other.version
+            && self.settled == other.settled
+            && self.revision == other.revision
+            && self.found == other.found
+    }
+}
+
+/// A new desk with the store that `open` returns.
+#[hook]
+pub fn use_desk(open: impl FnOnce() -> PageState) -> AppContext {
+    let store = use_reducer(|| SharedState(open()));
+    let redraw = use_force_update();
+    let player = {
+        let (store, redraw) = (store.clone(), redraw.clone());
+        let heard = Callback::from({
+            let dispatch = store.dispatcher();
+            move |heard| match heard {
+                PlayerEvents::Changed => redraw.force_update(),
+                PlayerEvents::Stopped(why) => dispatch.dispatch(Intent::Stop(why)),
+            }
+        });
+        use_state(move || Player::open(store.scenario.clone(), store.seed, heard))
+    };
+    let search = use_state(|| Runner::new(Callback::from(move |()| redraw.force_update())));
+    {
+        let (player, search) = ((*player).clone(), (*search).clone());
+        use_effect_with((), move |()| {
+            move || {
+                player.pace(None, None);
+                player.stop_making();
+                search.forget();
+            }
+        });
+    }
+    {
+        let search = (*search).clone();
+        let (scenario, seed) = (Arc::clone(&store.scenario), store.seed);
+        use_effect(move || search.keep_to(&scenario, seed));
+    }
+    {
+        let player = (*player).clone();
+        // The player may have stopped by itself and be started again before this effect runs. `played` shows that.
+        let pace = (
+            store.playing.then_some(store.speed),
+            store.until,
+            store.played,
+        );
+        // Visitors who see the speed control get exactly the speed that it shows.
+        let hurries = !store.explores;
+        use_effect_with(pace, move |(speed, until, _)| {
+            let rest_ms = player.rest_ms().filter(|_| hurries);
+            let hurry = |speed: Speed| rest_ms.map_or(speed, |rest_ms| speed.hurried(rest_ms));
+            player.pace(speed.map(hurry), *until);
+        });
+    }
+    AppContext {
+        revision: store.revision,
+        version: player.version(),
+        settled: player.settled(),
+        player: (*player).clone(),
+        found: search.version(),
+        search: (*search).clone(),
+        only_watched: false,
+        renews: false,
+        stopped: store.stopped,
+        is_exam: store.is_exam,
+        store,
+    }
+}
+
+/// The desk in its current state. The component is drawn again at each turn of the part.
+#[hook]
+pub fn use_turns(desk: &AppContext, part: Part) -> AppContext {
+    let redraw = use_force_update();
+    use_effect_with(desk.player.clone(), move |player| {
+        let drawer = player.on_turn(part, Callback::from(move |()| redraw.force_update()));
+        move || drop(drawer)
+    });
+    AppContext {
+        version: desk.player.version(),
+        settled: desk.player.settled(),
+        ..desk.clone()
+    }
+}
+
+impl AppContext {
+    /// Whether the visitor has changed nothing. Changes by time alone do not count.
+    pub fn is_of_same_intent(&self, other: &Self) -> bool {
+        self.player == other.player && self.revision == other.revision && self.found == other.found
+    }
+
+    /// Whether a part of the page would look the same. While the visitor scrubs, parts that take longer to draw wait
+    /// until the cursor rests.
+    pub fn is_drawn_same(&self, other: &Self, part: Part) -> bool {
+        let at = |desk: &AppContext| match part {
+            Part::Stage | Part::Player | Part::Said => desk.version,
+            _ if desk.store.playing => desk.version,
+            _ => desk.settled,
+        };
+        self.is_of_same_intent(other) && at(self) == at(other)
+    }
+
+    /// The state of the page.
+    pub fn store(&self) -> &PageState {
+        &self.store
+    }
+
+    /// The same desk, but only for watching: nothing on its stage can be changed.
+    pub fn to_watch(&self) -> Self {
+        AppContext {
+            only_watched: true,
+            ..self.clone()
+        }
+    }
+
+    /// The same desk, but a change of a setting applies from the start of the run. This is for visitors who do not know
+    /// that it could apply later.
+    pub fn to_renew(&self) -> Self {
+        AppContext {
+            renews: true,
+            ..self.clone()
+        }
+    }
+
+    /// The same desk, taken along by another one: its time stops with the other's, and it is only for watching.
+    pub fn taken_along_by(&self, other: &Self) -> Self {
+        AppContext {
+            stopped: other.store.stopped,
+            is_exam: other.is_exam,
+            // It is also drawn again when the other desk's visitor has changed something.
+            revision: self.revision.wrapping_add(other.revision),
+            ..self.to_watch()
+        }
+    }
+
+    /// Whether the desk is only for watching.
+    pub fn is_only_watched(&self) -> bool {
+        self.only_watched
+    }
+
+    /// The player, which owns the run.
+    pub fn player(&self) -> &Player {
+        &self.player
+    }
+
+    /// Calls `look` with the run.
+    pub fn with<T>(&self, look: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> T {
+        self.player.with(look)
+    }
+
+    /// The violation that is highlighted: the chosen one, or the one at which time has just stopped.
+    pub fn focus(&self) -> Option<usize> {
+        self.chosen().filter(|_| !self.is_exam)
+    }
+
+    /// The same, even if it is not shown because of an exam.
+    pub fn chosen(&self) -> Option<usize> {
+        let stopped = self.stopped == Some(Stopped::Violation);
+        let here = || self.with(|run, _| most_telling(run, run.now()));
+        self.store.focus.or_else(|| stopped.then(here).flatten())
+    }
+
+    /// Calls `look` with the run and the highlighted violation.
+    pub fn with_lit<T>(
+        &self,
+        look: impl FnOnce(&dyn Run, &SceneIndex, Option<&Violation>) -> T,
+    ) -> T {
+        let focus = self.focus();
+        self.with(|run, index| {
+            let violation = focus.and_then(|number| run.violations().get(number));
+            look(run, index, violation)
+        })
+    }
+
+    /// The violation that the page describes: the highlighted one, or else the newest at the cursor.
+    pub fn told(&self) -> Option<usize> {
+        let lit = self.focus();
+        self.with(|run, _| told(run, lit))
+    }
+
+    /// A callback that calls a verb for any event.
+    pub fn does<E>(&self, verb: impl Fn(&AppContext) + 'static) -> Callback<E> {
+        let desk = self.clone();
+        Callback::from(move |_| verb(&desk))
+    }
+
+    /// Two numbers that change whenever the run's address may change. They are equal if the same run is at the same
+    /// moment.
+    pub fn stands_at(&self) -> (u32, u32) {
+        (self.revision, self.settled)
+    }
+
+    // Time.
+
+    /// Starts time, from the beginning if the run has ended. The store only notes this; the effect in `use_desk` starts
+    /// the clock.
+    pub fn play(&self) {
+        // The playground has no end: `Flow` opens its next round.
+        if self.player.over().is_some() && !self.store.is_playground() {
+            self.player.seek(self.start());
+        }
+        if self.is_searching() && !self.store.explores {
+            self.search.forget();
+        }
+        self.store.dispatch(Intent::Play(recording::limit()));
+    }
+
+    /// Sets whether a story continues by itself or waits for its reader.
+    pub fn flow(&self, flows: bool) {
+        self.store.dispatch(Intent::Flow(flows));
+    }
+
+    /// Opens all panels, or only those that first visitors need.
+    pub fn explore(&self, explores: bool) {
+        platform::keep_choice(platform::EXPLORE, explores);
+        self.store.dispatch(Intent::Explore(explores));
+    }
+
+    /// Plays although nobody has pressed Play. It begins with a pause, so that the first sentence can be read.
+    pub fn play_alone(&self) {
+        self.flow(true);
+        self.store.dispatch(Intent::Stop(Stopped::Told));
+    }
+
+    /// Plays up to the next key moment. If time runs already, this jumps there.
+    pub fn next_beat(&self) {
+        let desk = self.clone();
+        let open = self.store.open;
+        let found = Callback::from(move |at: Option<SimTime>| match at {
+            // The visitor has opened something meanwhile, which playing would close.
+            _ if desk.store.open != open => {}
+            Some(at) if desk.store.playing => desk.wait_at(at),
+            Some(at) => desk.store.dispatch(Intent::Play(Some(at))),
+            None => desk.pause(),
+        });
+        self.player.wait_for(|watched| watched.beats().1, found);
+    }
+
+    /// Goes back to the last key moment, and pauses there.
+    pub fn previous_beat(&self) {
+        self.pause();
+        self.seek(self.player.beats().0.unwrap_or_default());
+    }
+
+    /// Opens or closes the lecture view.
+    pub fn toggle_lecture(&self) {
+        if self.is_choosing() && !self.store.lecture {
+            return self.complain(CHOOSE_FIRST.to_owned());
+        }
+        self.store.dispatch(Intent::Lecture(!self.store.lecture));
+    }
+
+    /// Shows the results of many runs, or the single run again.
+    pub fn toggle_often(&self) {
+        self.pause();
+        self.store.dispatch(Intent::Often(!self.store.often));
+    }
+
+    /// Notes what else a link compares.
+    pub fn compared(&self, scenarios: Vec<Arc<Scenario>>) {
+        self.store.dispatch(Intent::Compared(scenarios));
+    }
+
+    /// Opens a run that serves as an example, where it first breaks this promise. If it is kept, that is where it first
+    /// breaks any. Without a promise, it is where its script begins, for example with a crash.
+    pub fn show_seed(&self, scenario: &Arc<Scenario>, seed: u64, promise: Option<Promise>) {
+        if scenario.document != self.store.scenario.document {
+            self.rewrite(Ok(Scenario::clone(scenario)));
+        }
+        self.store.dispatch(Intent::Often(false));
+        self.reseed(&seed.to_string());
+        match promise {
+            Some(promise) => self.first_violation_of(promise),
+            None => self.wait_at(
+                scenario
+                    .script
+                    .first()
+                    .map_or(SimTime::ZERO, |entry| entry.at),
+            ),
+        }
+    }
+
+    /// Pauses.
+    pub fn pause(&self) {
+        self.player.catch_up();
+        self.store.dispatch(Intent::Pause);
+    }
+
+    /// Plays if the run is paused, and pauses if it plays.
+    pub fn toggle(&self) {
+        if self.store.is_going() {
+            self.pause()
+        } else {
+            self.play()
+        }
+    }
+
+    /// Moves the cursor. If time runs, it goes on from there.
+    pub fn seek(&self, to: SimTime) {
+        let store = &self.store;
+        if store.focus.is_some() || store.stopped.is_some() || store.held.is_some() {
+            self.store.dispatch(Intent::Focus(None));
+        }
+        self.player.seek(to);
+    }
+
+    /// Moves the cursor, and pauses there.
+    pub fn wait_at(&self, at: SimTime) {
+        self.pause();
+        self.seek(at);
+    }
+
+    /// Goes to the start, and pauses there.
+    pub fn restart(&self) {
+        self.wait_at(self.start());
+    }
+
+    /// Goes to the next event, and pauses there.
+    pub fn step(&self) {
+        self.pause();
+        if let Some(to) = self.player.step() {
+            self.seek(to);
+        }
+    }
+
+    /// Goes back to the last event, and pauses there.
+    pub fn step_back(&self) {
+        self.pause();
+        self.seek(self.player.previous_event());
+    }
+
+    /// Goes to a violation, pauses there, and highlights it.
+    pub fn show_violation(&self, number: usize) {
+        let at = self.with(|run, _| {
+            let known = number < run.violations().len();
+            known.then(|| moment_of(run, number))
+        });
+        if let Some(at) = at {
+            self.pause();
+            self.player.seek(at);
+            self.store.dispatch(Intent::Focus(Some(number)));
+        }
+    }
+
+    /// Highlights the violation at the cursor, if there is one. So a link to a moment shows what its author saw.
+    pub fn light_here(&self) {
+        let desk = self.clone();
+        self.player.once_there(Callback::from(move |()| {
+            let here = desk.with(|run, _| most_telling(run, run.now()));
+            if here.is_some() {
+                desk.store.dispatch(Intent::Focus(here));
+            }
+        }));
+    }
+
+    /// Leaves out of the pictures what went wrong, or shows it again.
+    pub fn toggle_exam(&self) {
+        self.store.dispatch(Intent::Exam(!self.store.is_exam));
+    }
+
+    /// Sets the speed.
+    pub fn pace(&self, speed: Speed) {
+        self.player.catch_up();
+        self.store.dispatch(Intent::Pace(speed));
+    }
+
+    // The run.
+
+    /// Makes the change of a knob.
+    pub fn change(&self, change: &KnobChange) {
+        self.slide(change, None);
+    }
+
+    /// The same for a slider, which has this name.
+    pub fn slide(&self, change: &KnobChange, slider: Option<&str>) {
+        self.edit_holding(self.changed(change), slider);
+    }
+
+    /// Makes a change that the page around a figure asks for. If that starts a new run, the cursor goes to its start.
+    ///
+    /// # Errors
+    /// If the scenario refuses the change.
+    pub fn try_change(&self, change: &KnobChange) -> Result<(), String> {
+        self.changed(change).map(|edit| self.enter(edit))
+    }
+
+    fn changed(&self, change: &KnobChange) -> Edited {
+        if self.player.now() > SimTime::ZERO && !self.is_over() {
+            self.player.catch_up();
+        }
+        let renewing = match change {
+            KnobChange::Set(changes) if self.changes_whole_run() => {
+                Some(KnobChange::Renew(changes.clone()))
+            }
+            _ => None,
+        };
+        let change = renewing.as_ref().unwrap_or(change);
+        edits::change(&self.store, self.player.now(), change)
+    }
+
+    /// Runs a scenario that `make` builds from the current one. The picture keeps its event.
+    pub fn remake(&self, make: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>) {
+        self.edit_holding(edits::remake(&self.store, self.player.now(), make), None);
+    }
+
+    /// Does something to the run, a microsecond after the cursor, and moves the cursor there.
+    pub fn act(&self, intervention: Json) {
+        self.act_all(&[intervention]);
+    }
+
+    /// Does several things to the run at once.
+    pub fn act_all(&self, interventions: &[Json]) {
+        if !self.is_over() {
+            self.player.catch_up();
+        }
+        self.make_room();
+        self.edit(edits::act(&self.store, self.player.now(), interventions));
+    }
+
+    /// Replaces this run with one of an edited scenario, from 0. The visitor can go back to this one.
+    pub fn rewrite(&self, scenario: Result<Scenario, ScenarioError>) {
+        self.edit(edits::rewrite(&self.store, self.player.now(), scenario));
+    }
+
+    /// Starts the search for changes that would keep a promise in this run.
+    pub fn search(&self, promise: Promise) {
+        self.pause();
+        let store = &self.store;
+        let search = fixes::FixSearch::new(&store.scenario, store.seed, promise);
+        self.search
+            .start(Job::new(&store.scenario, store.seed, search));
+    }
+
+    /// Whether there is a search for this run, or its results.
+    pub fn is_searching(&self) -> bool {
+        let is_about = |job: &Job| job.is_about(&self.store.scenario, self.store.seed);
+        self.search.look(is_about).unwrap_or_default()
+    }
+
+    /// Stops the search. The results stay.
+    pub fn stop_search(&self) {
+        self.search.stop();
+    }
+
+    /// Removes the results of the search.
+    pub fn forget_search(&self) {
+        self.search.forget();
+    }
+
+    /// Calls `look` with the results for a promise in this run. Returns `None` if there was no search for it.
+    pub fn found<T>(&self, promise: Promise, look: impl FnOnce(&Job) -> T) -> Option<T> {
+        let store = &self.store;
+        self.search.with(&store.scenario, store.seed, promise, look)
+    }
+
+    /// The same run with one change, at the same event: the same seed, and the same interventions.
+    pub fn run_with(&self, fix: &Fix) {
+        self.edit_holding(edits::run_with(&self.store, self.player.now(), fix), None);
+    }
+
+    /// Opens another story.
+    pub fn load(&self, written: &str) {
+        self.edit(edits::load(written));
+    }
+
+    /// Runs the same scenario under another seed, from 0. `typed` is the visitor's text.
+    pub fn reseed(&self, typed: &str) {
+        self.edit(edits::reseed(&self.store, self.player.now(), typed));
+    }
+
+    /// Opens another run, or says why that is not possible.
+    fn edit(&self, edited: Edited) {
+        match edited {
+            Ok(edit) => self.enter(edit),
+            Err(why) => self.complain(why),
+        }
+    }
+
+    /// Opens another run. All changes of the current run happen here: the store decides which run it is, and the player
+    /// opens it.
+    pub fn enter(&self, Edit { action, at }: Edit) {
+        let goes_on = matches!(action, Intent::Replace { goes_on: true, .. });
+        self.store.dispatch(action);
+        let scenario = self.store.scenario.clone();
+        match goes_on {
+            true => self.player.fork(scenario, at),
+            false => self.player.replace(scenario, self.store.seed, at),
+        }
+    }
+
+    /// Whether the run is over at the cursor. Then the visitor can't do anything there.
+    pub fn is_over(&self) -> bool {
+        edits::is_over(&self.store, self.player.now())
+    }
+
+    // The page.
+
+    /// Opens a menu or dialog over the page, or closes it.
+    pub fn show(&self, open: Open) {
+        self.player.catch_up();
+        self.store.dispatch(Intent::Show(open));
+    }
+
+    /// Closes the open menu or dialog.
+    pub fn close(&self) {
+        self.show(Open::Nothing);
+    }
+
+    /// Tells the visitor why something was not possible.
+    pub fn complain(&self, why: String) {
+        self.store.dispatch(Intent::Refuse(why));
+    }
+
+    /// Removes that message.
+    pub fn accept(&self) {
+        self.store.dispatch(Intent::Accept);
+    }
+}

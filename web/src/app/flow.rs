@@ -1,0 +1,69 @@
+//! Lets time go on by itself after it has stopped. The playground always does that, unless the visitor has paused it. A
+//! told story stops at each new sentence, and visitors can choose that it continues after enough time to read it.
+
+use gloo_timers::callback::Interval;
+use yew::prelude::*;
+
+use crate::app::context::{AppContext, OfDesk};
+use crate::app::store::{Open, Stopped};
+use crate::platform;
+
+/// How long the playground stays at a broken promise, in milliseconds.
+const AT_VIOLATION_MS: u32 = 5_000;
+/// How long it stays after the last move of a slider.
+const AT_CHANGE_MS: u32 = 1_500;
+/// What keeps it waiting: a slider that is held, and a fix that the visitor is about to try.
+const IN_USE: &str = "input:active, .offer button:hover, .offer button:focus";
+
+/// Draws nothing. It starts time again when the visitor has had time to look.
+#[component]
+pub fn Flow(props: &OfDesk) -> Html {
+    let desk = props.desk.clone();
+    let store = desk.store();
+    // A visitor who has opened a menu or dialog is busy with it.
+    let is_told = store.flows && store.stopped == Some(Stopped::Told);
+    let waits = (is_told || store.resumes && !store.playing) && store.open == Open::Nothing;
+    use_effect_with((waits, store.revision), move |(waits, _)| {
+        let going_on = waits.then(|| wait(desk)).flatten();
+        move || drop(going_on)
+    });
+    Html::default()
+}
+
+/// Plays after a while, or at once if a round of the playground is over.
+fn wait(desk: AppContext) -> Option<Interval> {
+    let wait_ms = match (desk.store().resumes, desk.focus()) {
+        (true, _) if desk.player().over().is_some() => {
+            desk.next_round();
+            if desk.player().over().is_none() {
+                desk.play();
+            }
+            return None;
+        }
+        (true, Some(_)) => AT_VIOLATION_MS,
+        (true, None) => AT_CHANGE_MS,
+        (false, _) => {
+            let caption = desk.with_lit(scene::caption);
+            scene::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32
+        }
+    };
+    Some(Interval::new(wait_ms, move || {
+        let in_use = platform::document().and_then(|page| page.query_selector(IN_USE).ok()?);
+        // If the player is not visible, nobody has looked.
+        if desk.player().is_seen() && in_use.is_none() && !desk.player().is_sliding() {
+            desk.play();
+        }
+    }))
+}
+
+/// A box to choose whether the story waits for its reader.
+pub fn waits(desk: &AppContext) -> Html {
+    let flows = desk.store().flows;
+    let onchange = desk.does::<Event>(move |desk| {
+        platform::keep_choice(platform::FLOW, !flows);
+        desk.flow(!flows);
+    });
+    html! {
+        <label class="waits"><input type="checkbox" checked={!flows} {onchange}/>{ "Wait at each sentence" }</label>
+    }
+}

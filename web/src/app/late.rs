@@ -1,0 +1,602 @@
+//! The parts of the program that load after the first picture.
+//!
+//! The playground needs the stage, its caption, the player and one protocol. The program's first part has only
+//! these, so that it can start soon. The rest loads by itself. The judge of histories, and everything else with
+//! a page or a dialog of its own, loads on request.
+//!
+//! Each later part is one function that returns other functions. Those can be called like any function. A later part
+//! contains only the code that no other part refers to. So the first part must never call a panel directly: it draws
+//! [`Late`]. `cargo xtask test --only size` shows what is in which part.
+//!
+//! Without the feature `parts`, as in a plain `trunk serve`, the program is a single part.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use controls::judged::{self, sent};
+use controls::searches::explore::Searcher;
+use controls::survey;
+use controls::worker_api::{self, Question};
+use scene::picture::geometry::Rect;
+use wasm_bindgen::JsValue;
+#[cfg(feature = "parts")]
+use wasm_split_helpers::{SplitLoaderError as Failure, wasm_split};
+use web_sys::KeyboardEvent;
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use crate::app::context::{AppContext, Part, ToolbarRequest};
+use crate::app::flow::Flow;
+use crate::app::links;
+use crate::app::progress::Unseen;
+use crate::components::diagram::Diagram;
+use crate::components::dialogs::help::Keys;
+use crate::components::dialogs::menu::{Menu, Whose};
+use crate::components::dialogs::share::Share;
+use crate::components::dialogs::terms::{Prose, TermCard};
+use crate::components::host::Host;
+use crate::components::knobs::{knobs, told_knobs};
+use crate::components::panels::document::Document;
+use crate::components::panels::exercise::Exercise;
+use crate::components::panels::lamps::{lamps, unlit};
+use crate::components::panels::offer::Offer;
+use crate::components::panels::survey::Often;
+use crate::components::panels::toolbar::Extras;
+use crate::components::panels::topbar::Ways;
+use crate::components::player::branches::Branches;
+use crate::components::player::lecture::lecture;
+use crate::components::player::luck::Luck;
+use crate::components::player::timeline::Timeline;
+use crate::components::player::tools::PlayerTools;
+use crate::components::results::Results;
+use crate::components::results::details::Figures;
+use crate::components::results::promises::Promises;
+use crate::components::stage::announce::Announce;
+use crate::components::stage::caption::narration;
+use crate::components::stage::{Buttons, twin};
+use crate::components::title::Title;
+use crate::components::widgets::in_turn::in_turn;
+use crate::pages::compare::Compare;
+use crate::pages::glossary::Glossary;
+use crate::pages::history::HistoryPage;
+use crate::pages::limits::Limits;
+use crate::pages::{Page, watch};
+use crate::platform;
+use crate::platform::files;
+
+/// Why a part did not load. In a program with a single part, this can't happen.
+#[cfg(not(feature = "parts"))]
+type Failure = std::convert::Infallible;
+
+/// The views that later parts draw.
+#[derive(Clone, PartialEq)]
+pub enum LateView {
+    /// What screen readers announce. It also asks for [`LateView::Luck`].
+    Announce,
+    /// The visitor's other runs.
+    Branches,
+    /// The buttons on a stage.
+    Buttons(Rc<scene::Stage>),
+    /// Two runs side by side.
+    Compare,
+    /// The space-time diagram.
+    Diagram,
+    /// The scenario's text.
+    Document,
+    /// The goal of an exercise.
+    Exercise,
+    /// The playground's settings that no slider shows.
+    Extras,
+    /// Continues a story by itself, and names it in the title of the page.
+    Flow,
+    /// The messages between a figure and the page around it.
+    Host,
+    /// The help.
+    Keys,
+    /// The settings.
+    Knobs,
+    /// The settings that the story is about.
+    ToldKnobs,
+    /// The lamps of the promises.
+    Lamps,
+    /// The buttons of the lecture view.
+    Lecture,
+    /// Finds out whether a change has helped only by luck.
+    Luck,
+    /// A menu on the stage: what it belongs to, the place of that, and the size of the stage.
+    Menu(Whose, Rect, (f64, f64)),
+    /// The caption of a story.
+    Narration,
+    /// The fix that a broken promise offers.
+    Offer,
+    /// The results of many runs.
+    Often,
+    /// The player's tools and notices, and the diagram below it.
+    PlayerTools,
+    /// A page beside the run, and the address that leads back to the run.
+    Page(Page, String),
+    /// The verdicts on the promises, for paper.
+    Promises,
+    /// A text in which the terms of the glossary can be clicked, and the text before it.
+    Prose(AttrValue, AttrValue),
+    /// The results of the run.
+    Results,
+    /// More results, which first visitors do not need.
+    Figures,
+    /// The card that explains a term.
+    TermCard,
+    /// The links that lead to the run from elsewhere.
+    Share,
+    /// The time line of the player.
+    Timeline,
+    /// The stage in words.
+    Twin,
+    /// The next story, for visitors who have been here before.
+    Unseen,
+    /// The ways to the rest of the site.
+    Ways,
+}
+
+impl LateView {
+    /// Whether it stays as it is while a slider moves. So the stage can follow the slider within one frame.
+    fn waits_for_sliders(&self) -> bool {
+        matches!(
+            self,
+            LateView::Announce
+                | LateView::Branches
+                | LateView::Extras
+                | LateView::Flow
+                | LateView::PlayerTools
+                | LateView::Promises
+                | LateView::Results
+                | LateView::TermCard
+                | LateView::Timeline
+                | LateView::Twin
+                | LateView::Unseen
+                | LateView::Ways
+        )
+    }
+}
+
+/// The functions that a later part offers.
+#[derive(Clone, Copy)]
+pub struct Offered {
+    /// Draws its views.
+    draw: fn(&AppContext, &LateView) -> Html,
+    /// Does what a key stands for. Returns whether it did something.
+    act: fn(&AppContext, &KeyboardEvent) -> bool,
+    /// Changes a mode or a slider of the playground.
+    pub grant: fn(&AppContext, ToolbarRequest),
+    /// Answers a question about a scenario and a seed.
+    pub answer: fn(Question, &str, f64) -> Result<String, String>,
+    /// Judges the bytes of a history, and returns the page's words about it as JSON.
+    pub judge: fn(&[u8], bool) -> String,
+    /// Runs a scenario under the seeds from the first number up to but not including the second. Returns the results as
+    /// JSON.
+    pub survey: fn(&str, f64, f64) -> Result<String, String>,
+    /// Searches through every order of events, or continues the last search. Returns what is known after a short time,
+    /// as JSON.
+    pub search: fn(&str, &str) -> Result<String, String>,
+    /// Writes a run for other programs. Returns a list: what is left out, and the file.
+    pub export: fn(&str, f64, &str) -> Result<JsValue, JsValue>,
+    /// Opens the run in the address.
+    pub open: fn(&AppContext),
+    /// Writes the run into the address.
+    pub follow: fn(&AppContext),
+    /// Keeps the visitor's runs of this story.
+    pub keep_runs: fn(&AppContext),
+    /// Brings them back.
+    pub recall_runs: fn(&AppContext),
+}
+
+/// The functions of a part that does not offer them.
+const NOTHING: Offered = Offered {
+    draw: |_, _| Html::default(),
+    act: |_, _| false,
+    grant: |_, _| {},
+    answer: |_, _, _| Err(String::new()),
+    judge: |_, _| String::new(),
+    survey: |_, _, _| Err(String::new()),
+    search: |_, _| Err(String::new()),
+    export: |_, _, _| Err(JsValue::NULL),
+    open: |_| {},
+    follow: |_| {},
+    keep_runs: |_| {},
+    recall_runs: |_| {},
+};
+
+#[cfg_attr(feature = "parts", wasm_split(rest, fallible))]
+fn rest() -> Result<Offered, Failure> {
+    replication::run::later::arrive();
+    controls::playback::cached_run::arrive();
+    controls::texts::bidi::arrive();
+    scene::phrases::events::arrive();
+    Ok(Offered {
+        draw,
+        act: watch::act_more,
+        grant: AppContext::grant,
+        answer: |question, text, seed| worker_api::answer(question, text, seed, &platform::now_ms),
+        ..NOTHING
+    })
+}
+
+#[cfg_attr(feature = "parts", wasm_split(pages, fallible))]
+fn pages() -> Result<Offered, Failure> {
+    Ok(Offered {
+        draw: |desk, view| {
+            let desk = desk.clone();
+            match view {
+                LateView::Compare => html! { <Compare {desk}/> },
+                LateView::Document => html! { <Document {desk}/> },
+                LateView::Exercise => html! { <Exercise {desk} part={Part::Read}/> },
+                LateView::Keys => html! { <Keys {desk}/> },
+                LateView::Lecture => in_turn(&desk, Part::Player, lecture),
+                LateView::Luck => html! { <Luck {desk}/> },
+                LateView::Menu(whose, beside, (width, height)) => html! {
+                    <Menu {desk} whose={*whose} beside={*beside} width={*width} height={*height}/>
+                },
+                LateView::Page(Page::Glossary, back) => html! { <Glossary back={back.clone()}/> },
+                LateView::Page(Page::Limits, back) => html! { <Limits back={back.clone()}/> },
+                LateView::Host => html! { <Host {desk} part={Part::Player}/> },
+                LateView::Share => html! { <Share {desk}/> },
+                _ => Html::default(),
+            }
+        },
+        export: files::export,
+        open: links::open,
+        follow: links::follow,
+        keep_runs: links::keep_runs,
+        recall_runs: links::recall_runs,
+        ..NOTHING
+    })
+}
+
+#[cfg_attr(feature = "parts", wasm_split(panels, fallible))]
+fn panels() -> Result<Offered, Failure> {
+    Ok(Offered {
+        draw: |desk, view| {
+            let desk = desk.clone();
+            match view {
+                LateView::Branches => html! { <Branches {desk}/> },
+                LateView::Diagram => html! { <Diagram {desk} part={Part::Diagram}/> },
+                LateView::Figures => html! { <Figures {desk} part={Part::Read}/> },
+                LateView::Knobs => in_turn(&desk, Part::Read, knobs),
+                _ => Html::default(),
+            }
+        },
+        ..NOTHING
+    })
+}
+
+#[cfg_attr(feature = "parts", wasm_split(judge, fallible))]
+fn judge() -> Result<Offered, Failure> {
+    Ok(Offered {
+        draw: |desk, view| match view {
+            LateView::Page(Page::History, back) => {
+                html! { <HistoryPage desk={desk.clone()} back={back.clone()}/> }
+            }
+            _ => Html::default(),
+        },
+        judge: |file, has_one_primary| sent::write(&judged::judge_file(file, has_one_primary)),
+        ..NOTHING
+    })
+}
+
+#[cfg_attr(feature = "parts", wasm_split(surveys, fallible))]
+fn surveys() -> Result<Offered, Failure> {
+    Ok(Offered {
+        draw: |desk, view| match view {
+            LateView::Often => html! { <Often desk={desk.clone()}/> },
+            _ => Html::default(),
+        },
+        survey: |text, from, to| survey::run(text, from as u64..to as u64),
+        ..NOTHING
+    })
+}
+
+/// How long a worker searches before it returns what is known, in milliseconds.
+const SEARCH_MS: f64 = 250.0;
+
+thread_local! {
+    /// Only workers use this.
+    static SEARCHER: RefCell<Searcher> = RefCell::default();
+}
+
+#[cfg_attr(feature = "parts", wasm_split(searches, fallible))]
+fn searches() -> Result<Offered, Failure> {
+    // The ordinary monitors check the runs that the search finds.
+    replication::run::later::arrive();
+    Ok(Offered {
+        search: |text, promise| {
+            let go_on = |searcher: &mut Searcher| {
+                searcher.go_on(text, promise, SEARCH_MS, &platform::now_ms)
+            };
+            SEARCHER.with_borrow_mut(go_on)
+        },
+        ..NOTHING
+    })
+}
+
+fn draw(desk: &AppContext, view: &LateView) -> Html {
+    let desk = desk.clone();
+    match view {
+        LateView::Announce => html! {
+            <>
+                <Announce desk={desk.clone()} part={Part::Told}/>
+                if desk.player().reel().may_be_luck() { <Asked {desk} view={LateView::Luck}/> }
+            </>
+        },
+        LateView::Buttons(stage) => html! { <Buttons {desk} buttons={stage.buttons()}/> },
+        LateView::Flow => html! { <><Flow desk={desk.clone()}/><Title {desk}/></> },
+        LateView::PlayerTools => html! { <PlayerTools {desk}/> },
+        LateView::Timeline => html! { <Timeline {desk}/> },
+        LateView::Prose(text, _) if desk.player().is_sliding() => html! { { text } },
+        LateView::Prose(text, after) => {
+            html! { <Prose text={text.clone()} after={after.clone()}/> }
+        }
+        LateView::Promises => html! {
+            <div class="on-paper"><Promises {desk} part={Part::Promises}/></div>
+        },
+        LateView::Results => html! { <Results {desk} part={Part::Read}/> },
+        LateView::TermCard => html! { <TermCard/> },
+        LateView::Twin => in_turn(&desk, Part::Told, twin),
+        LateView::Unseen => html! { <Unseen/> },
+        LateView::Ways => html! { <Ways {desk}/> },
+        LateView::Extras => html! { <Extras {desk}/> },
+        LateView::Lamps => in_turn(&desk, Part::Said, lamps),
+        LateView::Narration => narration(&desk),
+        LateView::Offer => html! { <Offer {desk}/> },
+        LateView::ToldKnobs => in_turn(&desk, Part::Read, told_knobs),
+        _ => Html::default(),
+    }
+}
+
+/// A later part.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Later {
+    /// The rest of the program, which loads by itself.
+    Rest,
+    /// The panels that a first visitor does not see.
+    Panels,
+    /// Pages, dialogs and links to runs, which load on request.
+    Pages,
+    /// The judge of histories.
+    Judge,
+    /// Many runs of one scenario.
+    Surveys,
+    /// The search through every order of events.
+    Searches,
+}
+
+/// Whether a part is loaded.
+#[derive(Clone, Copy)]
+enum State {
+    Unasked,
+    OnItsWay,
+    Here(Offered),
+    Failed,
+}
+
+/// A part, and the callbacks that wait until it loads or fails.
+struct Parcel {
+    state: Cell<State>,
+    waiting: RefCell<Vec<Callback<()>>>,
+}
+
+impl Parcel {
+    const fn new() -> Self {
+        Parcel {
+            state: Cell::new(State::Unasked),
+            waiting: RefCell::new(Vec::new()),
+        }
+    }
+}
+
+thread_local! {
+    static PARCELS: [Parcel; 6] = const { [const { Parcel::new() }; 6] };
+}
+
+impl Later {
+    fn state(self) -> State {
+        PARCELS.with(|parcels| parcels[self as usize].state.get())
+    }
+
+    fn set_state(self, state: State) {
+        PARCELS.with(|parcels| parcels[self as usize].state.set(state));
+    }
+
+    fn tell(self, told: Callback<()>) {
+        PARCELS.with(|parcels| parcels[self as usize].waiting.borrow_mut().push(told));
+    }
+
+    async fn load(self) -> Result<Offered, Failure> {
+        #[cfg(feature = "parts")]
+        return match self {
+            Later::Rest => rest().await,
+            Later::Panels => panels().await,
+            Later::Pages => pages().await,
+            Later::Judge => judge().await,
+            Later::Surveys => surveys().await,
+            Later::Searches => searches().await,
+        };
+        #[cfg(not(feature = "parts"))]
+        match self {
+            Later::Rest => rest(),
+            Later::Panels => panels(),
+            Later::Pages => pages(),
+            Later::Judge => judge(),
+            Later::Surveys => surveys(),
+            Later::Searches => searches(),
+        }
+    }
+
+    /// Loads the part, unless it is loaded or loading.
+    fn fetch(self) {
+        if let State::OnItsWay | State::Here(_) = self.state() {
+            return;
+        }
+        self.set_state(State::OnItsWay);
+        spawn_local(async move {
+            self.set_state(self.load().await.map_or(State::Failed, State::Here));
+            let waiting = PARCELS.with(|parcels| parcels[self as usize].waiting.take());
+            for told in waiting {
+                told.emit(());
+            }
+        });
+    }
+
+    /// Waits for the part, and returns its functions. Only [`exports`](crate::workers::exports) need this.
+    ///
+    /// # Errors
+    /// If the part does not load.
+    pub async fn offered(self) -> Result<Offered, JsValue> {
+        let missing = |_| "a part of the program did not load".into();
+        self.load().await.map_err(missing)
+    }
+}
+
+/// Calls `act` as soon as the rest of the program is loaded.
+pub fn then(act: impl Fn() + 'static) {
+    with(Later::Rest, move |_| act());
+}
+
+/// Calls `act` with the functions of a part, as soon as the part is loaded.
+pub fn with(part: Later, act: impl Fn(Offered) + 'static) {
+    let act = move || match part.state() {
+        State::Here(offered) => {
+            act(offered);
+            true
+        }
+        _ => false,
+    };
+    if !act() {
+        part.tell(Callback::from(move |()| _ = act()));
+        part.fetch();
+    }
+}
+
+/// Handles a key that needs the rest of the program. Returns whether it did something. If that part is not loaded yet,
+/// the key is handled later.
+pub fn act(desk: &AppContext, event: &KeyboardEvent) -> bool {
+    if let State::Here(rest) = Later::Rest.state() {
+        return (rest.act)(desk, event);
+    }
+    let (desk, event) = (desk.clone(), event.clone());
+    then(move || _ = self::act(&desk, &event));
+    false
+}
+
+/// The state of a part. The component is drawn again when the state changes.
+#[hook]
+fn use_part(part: Later) -> State {
+    let again = use_force_update();
+    let waits_for = use_mut_ref(|| None::<Later>);
+    let state = part.state();
+    let is_here = matches!(state, State::Here(_));
+    if !is_here && waits_for.replace(Some(part)) != Some(part) {
+        part.tell(Callback::from(move |()| {
+            waits_for.take();
+            again.force_update();
+        }));
+    }
+    state
+}
+
+/// The properties of a view that a later part draws.
+#[derive(Properties)]
+pub struct Props {
+    /// The desk.
+    pub desk: AppContext,
+    /// The view.
+    pub view: LateView,
+}
+
+impl PartialEq for Props {
+    fn eq(&self, other: &Self) -> bool {
+        let waits = self.view.waits_for_sliders() && self.desk.player().is_sliding();
+        self.view == other.view && (waits || self.desk == other.desk)
+    }
+}
+
+/// A view that a later part draws. Before that part is loaded, this is empty or plain text.
+#[component]
+pub fn Late(props: &Props) -> Html {
+    let part = match props.view {
+        LateView::Branches | LateView::Diagram | LateView::Figures | LateView::Knobs => {
+            Later::Panels
+        }
+        _ => Later::Rest,
+    };
+    let state = use_part(part);
+    if let (Later::Panels, State::Unasked) = (part, state) {
+        // The part that every visitor needs is loaded first.
+        then(|| Later::Panels.fetch());
+    }
+    match (state, &props.view) {
+        (State::Here(part), view) => (part.draw)(&props.desk, view),
+        (_, LateView::Prose(text, _)) => html! { { text } },
+        (_, LateView::Lamps) => unlit(),
+        // The place is reserved, so that the stage does not move when the diagram appears.
+        (_, LateView::Diagram) => html! { <div class="diagram"></div> },
+        _ => Html::default(),
+    }
+}
+
+/// A page or a dialog whose part loads when this is drawn. Once a page is loaded, the browser goes to it.
+#[component]
+pub fn Asked(props: &Props) -> Html {
+    let part = match props.view {
+        LateView::Page(Page::History, _) => Later::Judge,
+        LateView::Often => Later::Surveys,
+        _ => Later::Pages,
+    };
+    let state = use_part(part);
+    if let State::Unasked = state {
+        part.fetch();
+    }
+    let is_here = matches!(state, State::Here(_));
+    let came_late = use_mut_ref(|| false);
+    came_late.replace_with(|late| *late || !is_here);
+    let address = match props.view {
+        LateView::Compare => Some(None),
+        LateView::Page(page, _) => Some(Some(page)),
+        _ => None,
+    };
+    use_effect_with(address.filter(|_| is_here), move |address| match address {
+        Some(Some(page)) => platform::go_to(page.name()),
+        // If the page was loaded at once, it has the focus already.
+        Some(None) if came_late.take() => platform::focus_on(".play"),
+        _ => {}
+    });
+    match state {
+        State::Here(part) => (part.draw)(&props.desk, &props.view),
+        _ if address.is_none() => Html::default(),
+        _ => html! { <main><p class="notice" role="status">{ "Loading…" }</p></main> },
+    }
+}
+
+/// Says that a part did not load, and offers to try again.
+#[component]
+pub fn Missing() -> Html {
+    let parts = [
+        (Later::Rest, use_part(Later::Rest)),
+        (Later::Panels, use_part(Later::Panels)),
+        (Later::Pages, use_part(Later::Pages)),
+        (Later::Judge, use_part(Later::Judge)),
+        (Later::Surveys, use_part(Later::Surveys)),
+    ];
+    let missing = parts
+        .into_iter()
+        .filter(|(_, state)| matches!(state, State::Failed));
+    let missing: Vec<Later> = missing.map(|(part, _)| part).collect();
+    if missing.is_empty() {
+        return Html::default();
+    }
+    let onclick = Callback::from(move |_: MouseEvent| missing.iter().for_each(|part| part.fetch()));
+    html! {
+        <div class="error" role="alert">
+            <p>{ "A part of the page did not load. Check your connection." }</p>
+            <button type="button" {onclick}>{ "Try again" }</button>
+        </div>
+    }
+}

@@ -1,0 +1,191 @@
+//! Links to runs: the page opens what its address says, and its address says what is open.
+
+use std::cell::RefCell;
+
+use controls::edits::Edit;
+use controls::links::address::{self, Address, Play, Position, StorySource, Theme};
+use controls::playground;
+use controls::storage::runs;
+use yew::Callback;
+
+use crate::app::catalogue;
+use crate::app::context::AppContext;
+use crate::app::drafts::RUNS;
+use crate::app::late;
+use crate::app::store::Intent;
+use crate::app::stories;
+use crate::platform;
+
+thread_local! {
+    /// What the address has to say of the settings that are compared.
+    static OFTEN: RefCell<String> = const { RefCell::new(String::new()) };
+    /// What a link said of them, until somebody takes it.
+    static ASKED: RefCell<Option<String>> = const { RefCell::new(None) };
+}
+
+/// From now on the address says this of the settings that are compared, while they are shown.
+pub fn set_often(link: &str) {
+    OFTEN.set(link.to_owned());
+}
+
+/// What the link by which one came says of settings to compare: once.
+pub fn take_often() -> Option<String> {
+    ASKED.take()
+}
+
+/// Opens the run that the page's address names.
+pub fn open(desk: &AppContext) {
+    let fragment = platform::fragment();
+    let (address, damage) = match Address::read(&fragment) {
+        Ok(address) => (address, None),
+        Err(why) => (without_parts(&fragment), Some(why)),
+    };
+    let opens = match fragment.starts_with('?') {
+        true => "and its own story can’t be read. You see the first story of this site instead",
+        false => "so only its story opens",
+    };
+    let damage = damage.map(|why| format!("This link is damaged, {opens}. The problem: {why}."));
+    if let Some(theme) = address.theme {
+        platform::show_dark(theme == Theme::Dark);
+    }
+    let path = match &address.story {
+        StorySource::Text(text) => return enter(desk, &address, text, damage),
+        StorySource::Named(name) if name == catalogue::PLAYGROUND => {
+            return enter(desk, &address, playground::OPENING, damage);
+        }
+        StorySource::Named(name) if name.is_empty() => catalogue::address_of(catalogue::UNNAMED),
+        StorySource::Named(name) => catalogue::address_of(name),
+        StorySource::File(path) => path.clone(),
+    };
+    let desk = desk.clone();
+    let file = path.clone();
+    let heard = Callback::from(move |text: Option<String>| {
+        // Of several that are on their way, the one that was asked for last is opened.
+        if platform::fragment() != fragment {
+            return;
+        }
+        match text {
+            Some(text) => enter(&desk, &address, &text, damage.clone()),
+            None if platform::site().starts_with("file:") => desk.complain(format!(
+                "A page from your disk can’t read {path}. Press “Open or edit…”, and open the file there."
+            )),
+            None => desk.complain(format!(
+                "The story {path} did not load, so you see another one. Check its name, its folder and your connection."
+            )),
+        }
+    });
+    platform::read_file(&file, heard);
+}
+
+/// Goes to the run, and to its moment. Then says what was wrong with the link, if anything was.
+fn enter(desk: &AppContext, address: &Address, text: &str, damage: Option<String>) {
+    let opened = match address::open(address, text) {
+        Ok(opened) => opened,
+        Err(why) => return desk.complain(format!("This link can’t be opened. {why}")),
+    };
+    let at = match address.at {
+        Some(Position::Time(at)) => at,
+        _ => playground::start_of(&opened.scenario),
+    };
+    let (desk, address, text) = (desk.clone(), address.clone(), text.to_owned());
+    let fragment = platform::fragment();
+    late::then(move || {
+        if platform::fragment() != fragment {
+            return;
+        }
+        let action = Intent::Load(opened.scenario.clone(), text.as_str().into());
+        desk.enter(Edit { action, at });
+        if desk.store().name != opened.name {
+            desk.rename(desk.store().id, opened.name.clone());
+        }
+        if let Some(story) = &opened.told {
+            desk.player().tell_like(story.clone());
+        }
+        stories::arrive(&desk);
+        if let Some(beside) = &opened.beside {
+            desk.compare(beside.clone());
+        }
+        match address.at {
+            Some(Position::Broken) => desk.own_violation(),
+            Some(Position::Time(_)) => desk.light_here(),
+            None => {}
+        }
+        let (damage, made, checked) = (damage.clone(), address.made, desk.clone());
+        desk.player().once_there(Callback::from(move |()| {
+            let differs = |made: address::Made| {
+                checked.with(|run, _| made.differs(&run.records()[..run.happened()]))
+            };
+            if let Some(why) = damage.clone().or_else(|| made.and_then(differs)) {
+                checked.complain(why);
+            }
+        }));
+        if let Some(link) = &address.often {
+            // Without a text, it is a link to these settings alone. If the text is the last one that the page wrote, the
+            // settings and their runs are still here.
+            let is_here = link.is_empty() || OFTEN.with_borrow(|last| last == link);
+            ASKED.set((!is_here).then(|| link.clone()));
+            desk.explore(true);
+            desk.toggle_often();
+        }
+        if address.play == Play::Seen {
+            // Where nobody sees it, time stands still.
+            desk.play_alone();
+        }
+    });
+}
+
+/// Keeps the visitor's runs of this story.
+pub fn keep_runs(desk: &AppContext) {
+    RUNS.change(|kept| runs::with_runs(kept, desk.store()));
+}
+
+/// Brings back the runs that the visitor has tried in this story before.
+pub fn recall_runs(desk: &AppContext) {
+    let is_new = desk.store().branches.count() == 1;
+    let recalled = || runs::recalled(&RUNS.all(), desk.store());
+    if let Some((branches, written)) = is_new.then(recalled).flatten() {
+        desk.recall(branches, written);
+    }
+}
+
+/// Writes the run and its moment into the page's address. Back and forward lead past it: only another story is another place.
+pub fn follow(desk: &AppContext) {
+    if stories::is_shown() {
+        platform::replace_fragment(&address(desk, true).to_string());
+        stories::note_address();
+    }
+}
+
+/// The address of the run as it stands here, or from its start with the settings that it has now.
+pub fn address(desk: &AppContext, is_here: bool) -> Address {
+    let fragment = stories::shown();
+    let old = Address::read(&fragment).unwrap_or_else(|_| without_parts(&fragment));
+    let base = match old.story {
+        StorySource::Text(_) => None,
+        _ if fragment.is_empty() => Some(StorySource::Named(catalogue::PLAYGROUND.to_owned())),
+        StorySource::Named(name) if name.is_empty() => {
+            Some(StorySource::Named(catalogue::UNNAMED.to_owned()))
+        }
+        other => Some(other),
+    };
+    let run = desk.with(|run, _| match is_here {
+        true => {
+            let records = &run.records()[..run.happened()];
+            address::of_run(desk.store(), base, run.now(), records)
+        }
+        false => address::of_whole_run(desk.store(), base),
+    });
+    Address {
+        view: old.view,
+        play: old.play,
+        theme: old.theme,
+        often: desk.store().often.then(|| OFTEN.with_borrow(String::clone)),
+        ..run
+    }
+}
+
+/// The address of the same story and nothing else.
+fn without_parts(fragment: &str) -> Address {
+    let name = fragment.split('?').next().unwrap_or_default();
+    Address::read(name).unwrap_or_default()
+}

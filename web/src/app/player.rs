@@ -1,0 +1,663 @@
+//! The player. It owns the run, outside the virtual DOM, and moves its cursor.
+//!
+//! [`controls::playback::watched`] finds the moments worth seeing, and [`controls::playback::clock`] decides how the cursor moves. This
+//! module adds the browser's frames and timeouts. While time runs, the player moves the cursor at each turn, paints,
+//! and lets Yew draw the parts of the page whose turn it is. If the messages can't move by themselves until the next
+//! turn, the cursor moves with each frame. If time stands still, or nobody can see the page, nothing runs at all.
+
+use std::any::Any;
+use std::cell::{Cell, RefCell};
+use std::ops::Deref;
+use std::rc::{Rc, Weak};
+use std::sync::Arc;
+
+use controls::playback::clock::Clock;
+pub use controls::playback::clock::Pace;
+use controls::playback::render_scheduler::{Drawer, Part, Turns};
+use controls::playback::speed::Speed;
+use controls::playback::watched::Watched;
+use controls::texts::bidi::for_screen;
+use gloo_render::{AnimationFrame, request_animation_frame};
+use gloo_timers::callback::Timeout;
+use replication::fixes::Sample;
+use replication::primitives::time::SimTime;
+use replication::run::{self, Run};
+use replication::scenario::Scenario;
+use scene::SceneIndex;
+use yew::Callback;
+
+use crate::app::store::Stopped;
+use crate::platform;
+
+/// While the visitor scrubs, parts of the page that are read wait until the cursor rests this long, in milliseconds. It
+/// is longer than a slow machine takes to draw all parts. Otherwise it would draw them after each movement.
+const SETTLED_MS: u32 = 120;
+/// The same for a slider of a setting. Its places are further apart, and each move makes a new run.
+const SLID_MS: u32 = 250;
+/// How long each step stays on the screen if the visitor prefers reduced motion, in milliseconds.
+const STILL_MS: u32 = 900;
+/// While the page looks ahead in a run, it does so for this long at once, in milliseconds, and then takes a break of this
+/// length. So it stays responsive.
+const LOOK_AHEAD_MS: (f64, u32) = (30.0, 10);
+/// The same while time runs, which needs most of the time.
+const LOOK_AHEAD_WHILE_PLAYING_MS: (f64, u32) = (20.0, 100);
+/// If a moment is not known after this time, in milliseconds, the page goes on, and comes back to it later.
+const LOOK_AHEAD_AT_ONCE_MS: f64 = 60.0;
+/// A run with more records than this is not copied at its cursor, but made again from its start. Copying it would take
+/// longer than the page may stand still.
+const COPIED_MAX: usize = 20_000;
+
+/// Draws the moving messages at the cursor. The last argument says how the cursor moves, if time runs.
+pub type Paint = Box<dyn FnMut(&dyn Run, &SceneIndex, Option<Pace>) -> Again>;
+
+/// When the moving messages have to be painted again while time runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Again {
+    /// In the next frame.
+    Frame,
+    /// At the next turn. Until then they move by themselves.
+    Turn,
+}
+
+/// The events that the player reports to the page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PlayerEvents {
+    /// The run or its cursor has changed.
+    Changed,
+    /// Time has stopped by itself.
+    Stopped(Stopped),
+}
+
+/// Looks for a moment in what is made of a run.
+type Find = dyn Fn(&Watched) -> Option<SimTime>;
+
+/// A moment that the page waits for, because it is in a part of the run that is not made yet.
+struct Wanted {
+    find: Box<Find>,
+    found: Callback<Option<SimTime>>,
+    /// What else waits for it.
+    after: Vec<Callback<()>>,
+}
+
+/// Opens a run for the screen.
+fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+    run::open(for_screen(scenario), seed)
+}
+
+/// Owns a run and moves its cursor. It is cheap to clone: all clones are the same player.
+#[derive(Clone)]
+pub struct Player(Rc<Inner>);
+
+struct Inner {
+    watched: Watched,
+    /// The player of the run beside this one, with the same cursor.
+    beside: RefCell<Option<Player>>,
+    paint: RefCell<Option<Paint>>,
+    listener: Callback<PlayerEvents>,
+    turns: Turns,
+    clock: RefCell<Clock>,
+    again: Cell<Again>,
+    on_screen: Cell<bool>,
+    version: Cell<u32>,
+    /// The last version in which the cursor rested.
+    settled: Cell<u32>,
+    /// Whether a slider has just replaced the run, and will probably do so again.
+    is_sliding: Cell<bool>,
+    // The fields below are frames and timeouts. If one is dropped, it never fires.
+    /// The next move of the cursor.
+    beat: RefCell<Option<Box<dyn Any>>>,
+    /// The frame that will draw the parts whose turn it is.
+    drawing: RefCell<Option<AnimationFrame>>,
+    /// A timeout after the drawing, to measure how long it took.
+    drawn: RefCell<Option<Timeout>>,
+    settling: RefCell<Option<Timeout>>,
+    /// The next look ahead, until the end of the run is known.
+    looking: RefCell<Option<Timeout>>,
+    /// The moment that the page waits for, if it waits.
+    wanted: RefCell<Option<Wanted>>,
+    /// Whether the visitor has stopped the looks ahead.
+    is_stopped: Cell<bool>,
+}
+
+impl PartialEq for Player {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+/// A player offers everything that its run offers.
+impl Deref for Player {
+    type Target = Watched;
+
+    fn deref(&self) -> &Watched {
+        &self.0.watched
+    }
+}
+
+impl Player {
+    /// A player at the start of a run. `listener` gets the events that concern the whole page.
+    pub fn open(scenario: Arc<Scenario>, seed: u64, listener: Callback<PlayerEvents>) -> Self {
+        let player = Player(Rc::new(Inner {
+            watched: Watched::of(open(scenario, seed)),
+            beside: RefCell::default(),
+            paint: RefCell::default(),
+            listener,
+            turns: Turns::default(),
+            clock: RefCell::default(),
+            again: Cell::new(Again::Frame),
+            on_screen: Cell::new(true),
+            version: Cell::new(0),
+            settled: Cell::new(0),
+            is_sliding: Cell::new(false),
+            beat: RefCell::default(),
+            drawing: RefCell::default(),
+            drawn: RefCell::default(),
+            settling: RefCell::default(),
+            looking: RefCell::default(),
+            wanted: RefCell::default(),
+            is_stopped: Cell::new(false),
+        }));
+        player.look_ahead(&platform::now_ms);
+        Inner::plan_look_ahead(&player.0);
+        player
+    }
+
+    /// Puts another run beside this one, with the same cursor. `None` removes it.
+    pub fn set_beside(&self, beside: Option<Player>) {
+        let at = self.now();
+        self.put_beside(beside.as_deref());
+        self.0.beside.replace(beside);
+        match self.is_waiting() {
+            true => self.0.put_down(at),
+            false => self.arrive(at),
+        }
+    }
+
+    /// Counts the changes that the page, or a part of it, was told about.
+    pub fn version(&self) -> u32 {
+        self.0.version.get()
+    }
+
+    /// The last version in which the cursor rested, and did not only pass by while the visitor scrubbed.
+    pub fn settled(&self) -> u32 {
+        self.0.settled.get()
+    }
+
+    /// Moves the cursor to where the messages on the screen are by now. Call this before time stops, so that nothing
+    /// jumps.
+    pub fn catch_up(&self) {
+        let (cursor, next_stop) = self.0.ahead();
+        let mut clock = self.0.clock.borrow_mut();
+        let now_ms = platform::now_ms();
+        if let Some(to) =
+            self.with_pacing(|pacing| clock.catch_up(pacing, cursor, next_stop, now_ms))
+        {
+            self.0.watched.seek(to);
+            self.0.count(true);
+        }
+    }
+
+    /// Looks at the whole run again. Call this when the monitors are loaded.
+    pub fn find_marks_again(&self) {
+        self.reel_mut().forget_markers();
+        self.changed();
+    }
+
+    /// Moves the cursor. If the run is not known that far, this takes a while, and the page goes on meanwhile.
+    pub fn seek(&self, to: SimTime) {
+        let weak = Rc::downgrade(&self.0);
+        self.reach(to, move || {
+            let Some(this) = weak.upgrade() else { return };
+            this.put_down(to);
+            Inner::settle_after(&this, SETTLED_MS);
+            this.show(true);
+        });
+    }
+
+    /// Call this when a slider has replaced the run. Then only the picture follows at once, and the other parts of the
+    /// page wait until the slider rests.
+    pub fn slide(&self) {
+        self.0.is_sliding.set(true);
+        Inner::settle_after(&self.0, SLID_MS);
+    }
+
+    /// Whether a slider is moving.
+    pub fn is_sliding(&self) -> bool {
+        self.0.is_sliding.get()
+    }
+
+    /// Replaces the run, with the cursor at `at`.
+    pub fn replace(&self, scenario: Arc<Scenario>, seed: u64, at: SimTime) {
+        self.put(open(scenario, seed), at);
+    }
+
+    /// Replaces the run, with the cursor at the moment that `find` returns as soon as enough of the run is known.
+    pub fn replace_at(
+        &self,
+        scenario: Arc<Scenario>,
+        seed: u64,
+        find: impl Fn(&Watched) -> Option<SimTime> + 'static,
+    ) {
+        self.0.watched.replace(open(scenario, seed));
+        self.0.is_stopped.set(false);
+        self.look_ahead(&platform::now_ms);
+        if let Some(at) = find(self) {
+            return self.arrive(at);
+        }
+        self.arrive(SimTime::ZERO);
+        let player = self.clone();
+        let found =
+            Callback::from(move |at: Option<SimTime>| player.arrive(at.unwrap_or_default()));
+        self.wait_for(find, found);
+    }
+
+    /// Compares this run with the story that a link has changed, so that the narration says what is different.
+    pub fn tell_like(&self, story: Arc<Scenario>) {
+        let seed = story.seed;
+        self.0.watched.tell_like(open(story, seed));
+        self.changed();
+    }
+
+    /// Has the end of a changed story say how its runs under other seeds went.
+    pub fn tell_luck(&self, others: Sample) {
+        self.reel_mut().tell_luck(others);
+        self.0.show(false);
+    }
+
+    /// Continues the run with another scenario from the cursor on, and moves the cursor to `at`.
+    pub fn fork(&self, scenario: Arc<Scenario>, at: SimTime) {
+        let forked = self.with(|run, _| match run.happened() > COPIED_MAX {
+            true => open(scenario, run.seed()),
+            false => run.fork(for_screen(scenario)),
+        });
+        self.put(forked, at);
+    }
+
+    fn put(&self, run: Box<dyn Run>, at: SimTime) {
+        self.0.watched.replace(run);
+        self.0.is_stopped.set(false);
+        self.look_ahead(&platform::now_ms);
+        self.arrive(at);
+    }
+
+    /// Moves the cursor of a run that has just come, and shows it. Until it is known that far, it is shown at its start.
+    fn arrive(&self, at: SimTime) {
+        let weak = Rc::downgrade(&self.0);
+        let is_there = self.reach(at, move || {
+            if let Some(this) = weak.upgrade() {
+                this.put_down(at);
+                this.show(false);
+            }
+        });
+        if !is_there {
+            self.0.put_down(SimTime::ZERO);
+            self.0.show(false);
+        }
+        Inner::plan_look_ahead(&self.0);
+    }
+
+    /// Calls `there` as soon as the run is known up to a moment. Returns whether that was at once.
+    fn reach(&self, to: SimTime, there: impl Fn() + 'static) -> bool {
+        let is_there = move |watched: &Watched| watched.is_known_at(to).then_some(to);
+        self.wait_for(is_there, Callback::from(move |_| there()))
+    }
+
+    /// Looks ahead until `find` returns a moment, or until the whole run is known. Then it calls `found`. If that takes
+    /// longer, the page goes on meanwhile. Returns whether it was done at once.
+    ///
+    /// This replaces what was looked for before.
+    pub fn wait_for(
+        &self,
+        find: impl Fn(&Watched) -> Option<SimTime> + 'static,
+        found: Callback<Option<SimTime>>,
+    ) -> bool {
+        let until_ms = platform::now_ms() + LOOK_AHEAD_AT_ONCE_MS;
+        self.0.wanted.replace(Some(Wanted {
+            find: Box::new(find),
+            found,
+            after: Vec::new(),
+        }));
+        while !self.0.meet() {
+            if platform::now_ms() > until_ms {
+                Inner::plan_look_ahead(&self.0);
+                if self.0.is_stopped.replace(false) {
+                    // The page says again that it runs.
+                    self.0.show(false);
+                }
+                return false;
+            }
+            self.look_ahead_for(LOOK_AHEAD_MS.0, &platform::now_ms);
+        }
+        true
+    }
+
+    /// Whether the page waits for a moment that is not known yet.
+    fn is_waiting(&self) -> bool {
+        self.0.wanted.borrow().is_some()
+    }
+
+    /// Calls `act` once the cursor is where it was last sent.
+    pub fn once_there(&self, act: Callback<()>) {
+        if let Some(wanted) = self.0.wanted.borrow_mut().as_mut() {
+            return wanted.after.push(act);
+        }
+        act.emit(());
+    }
+
+    /// How much of the run is made, in percent, if the page is still making it.
+    pub fn making(&self) -> Option<u64> {
+        let is_making = self.0.looking.borrow().is_some();
+        is_making.then(|| self.reel().known_percent())
+    }
+
+    /// Makes no more of the run than the cursor needs, and stays where the cursor is.
+    pub fn stop_making(&self) {
+        self.0.wanted.take();
+        self.0.looking.take();
+        self.0.is_stopped.set(true);
+    }
+
+    /// Call this when there is something new to know about the run.
+    fn changed(&self) {
+        self.look_ahead(&platform::now_ms);
+        Inner::plan_look_ahead(&self.0);
+        self.0.show(false);
+    }
+
+    /// Starts time at a speed, up to a moment or without end. With no speed, it stops time.
+    pub fn pace(&self, speed: Option<Speed>, until: Option<SimTime>) {
+        let now_ms = platform::now_ms();
+        let cursor = self.0.watched.now();
+        self.0.clock.borrow_mut().set(speed, until, cursor, now_ms);
+        Inner::beat(&self.0);
+        match speed {
+            Some(_) if self.0.again.get() == Again::Turn => self.0.paint(Some(self.0.pace())),
+            Some(_) => {}
+            None => self.0.paint(None),
+        }
+    }
+
+    /// Sets whether the player is in the visible part of the page. If it is not, nothing moves.
+    pub fn set_on_screen(&self, on_screen: bool) {
+        if self.0.on_screen.replace(on_screen) != on_screen {
+            self.visibility_changed();
+        }
+    }
+
+    /// Whether the player is visible now.
+    pub fn is_seen(&self) -> bool {
+        self.0.is_seen()
+    }
+
+    /// Call this when the page was hidden or is shown again.
+    pub fn visibility_changed(&self) {
+        self.0.clock.borrow_mut().skip();
+        Inner::beat(&self.0);
+        Inner::plan_look_ahead(&self.0);
+    }
+
+    /// Calls `act` while all messages are shown as SVG. While time runs they are on a canvas, which `act` could not
+    /// read.
+    pub fn at_rest<T>(&self, act: impl FnOnce() -> T) -> T {
+        self.0.paint(None);
+        let done = act();
+        if self.0.runs() {
+            self.0.paint(Some(self.0.pace()));
+            Inner::beat(&self.0);
+        }
+        done
+    }
+
+    /// Sets the function that draws the moving messages.
+    pub fn set_paint(&self, paint: Option<Paint>) {
+        self.0.paint.replace(paint);
+        self.0.paint(None);
+    }
+
+    /// Calls `draw` at each turn of a part, until the returned drawer is dropped.
+    pub fn on_turn(&self, part: Part, draw: Callback<()>) -> Rc<Drawer> {
+        self.0.turns.on(part, Box::new(move || draw.emit(())))
+    }
+}
+
+impl Inner {
+    /// Moves the cursor. If time runs, it goes on from there.
+    fn put_down(&self, to: SimTime) {
+        self.clock.borrow_mut().put_down(to, platform::now_ms());
+        self.watched.seek(to);
+    }
+
+    /// Shows the whole page once nothing has moved for this long.
+    fn settle_after(this: &Rc<Self>, rest_ms: u32) {
+        let weak = Rc::downgrade(this);
+        let settling = Timeout::new(rest_ms, move || {
+            if let Some(this) = weak.upgrade() {
+                this.show(false);
+            }
+        });
+        this.settling.replace(Some(settling));
+    }
+
+    /// Whether time runs.
+    fn runs(&self) -> bool {
+        self.clock.borrow().runs()
+    }
+
+    /// Whether the player is visible now.
+    fn is_seen(&self) -> bool {
+        self.on_screen.get() && !platform::is_hidden()
+    }
+
+    /// Schedules the next move, if time runs.
+    fn beat(this: &Rc<Self>) {
+        let weak = Rc::downgrade(this);
+        let next = || -> Box<dyn Any> {
+            if platform::prefers_still() {
+                return Box::new(Timeout::new(STILL_MS, move || Inner::on_step(&weak)));
+            }
+            if this.again.get() == Again::Turn {
+                let (cursor, next_stop) = this.ahead();
+                let clock = this.clock.borrow();
+                let wait_ms = this.watched.with_pacing(|pacing| {
+                    clock.wait_ms(pacing, cursor, next_stop, platform::now_ms())
+                });
+                let on_turn = move || Inner::on_frame(&weak, platform::now_ms());
+                return Box::new(Timeout::new(wait_ms, on_turn));
+            }
+            let on_frame = move |now_ms| Inner::on_frame(&weak, now_ms);
+            Box::new(request_animation_frame(on_frame))
+        };
+        let next = (this.runs() && this.is_seen()).then(next);
+        this.beat.replace(next);
+    }
+
+    /// Schedules the next look ahead, if the end of the run is not known yet and the player is visible.
+    fn plan_look_ahead(this: &Rc<Self>) {
+        let is_known = this.watched.with(|run, _| run.ended().is_some());
+        let is_needed = this.wanted.borrow().is_some() || !is_known && !this.is_stopped.get();
+        let next = (this.is_seen() && is_needed).then(|| {
+            let weak = Rc::downgrade(this);
+            let (_, break_ms) = this.look_ahead_ms();
+            Timeout::new(break_ms, move || Inner::on_look_ahead(&weak))
+        });
+        this.looking.replace(next);
+    }
+
+    fn look_ahead_ms(&self) -> (f64, u32) {
+        match self.runs() {
+            true => LOOK_AHEAD_WHILE_PLAYING_MS,
+            false => LOOK_AHEAD_MS,
+        }
+    }
+
+    fn on_look_ahead(weak: &Weak<Self>) {
+        let Some(this) = weak.upgrade() else { return };
+        let broken = || this.watched.with(|run, _| scene::first_breaks(run).count());
+        let before = broken();
+        this.watched
+            .look_ahead_for(this.look_ahead_ms().0, &platform::now_ms);
+        if this.wanted.borrow().is_some() {
+            this.meet();
+        }
+        Inner::plan_look_ahead(&this);
+        // While time runs, the next turn shows it.
+        let is_news = broken() > before || this.looking.borrow().is_none();
+        if is_news && !this.runs() {
+            this.show(false);
+        }
+    }
+
+    /// Whether the moment that the page waits for is known, or can't come any more. Then this says so.
+    fn meet(&self) -> bool {
+        let find = |wanted: &Wanted| (wanted.find)(&self.watched);
+        let at = self.wanted.borrow().as_ref().and_then(find);
+        if at.is_none() && !self.watched.is_known() {
+            return false;
+        }
+        // What is called may wait for another moment.
+        if let Some(wanted) = self.wanted.take() {
+            wanted.found.emit(at);
+            wanted.after.iter().for_each(|act| act.emit(()));
+        }
+        true
+    }
+
+    fn on_frame(weak: &Weak<Self>, now_ms: f64) {
+        let Some(this) = weak.upgrade() else { return };
+        let cursor = this.watched.now();
+        let to = this
+            .watched
+            .with_pacing(|pacing| this.clock.borrow_mut().go_on(pacing, cursor, now_ms));
+        let Some(to) = to else { return };
+        if this.advance(to) {
+            Inner::paint_and_draw(&this);
+            Inner::beat(&this);
+        }
+    }
+
+    /// The next move if the visitor prefers reduced motion: straight to the next event.
+    fn on_step(weak: &Weak<Self>) {
+        let Some(this) = weak.upgrade() else { return };
+        let end = || {
+            this.watched
+                .with(|run, _| run.scenario().limits.time.after_us(1))
+        };
+        let next = this.watched.next_event(this.watched.now());
+        let to = this.clock.borrow().limited(next.unwrap_or_else(end));
+        if this.advance(to) {
+            this.show(false);
+            Inner::beat(&this);
+        }
+    }
+
+    /// Plays up to `to`, and returns whether time still runs. It stops earlier if a promise is broken for the first
+    /// time, if the story says something new, at the moment set by `pace`, or at the end of the run.
+    fn advance(&self, to: SimTime) -> bool {
+        let by_itself = self.watched.advance(to);
+        let is_over = self.watched.over().is_some();
+        let stopped = self.clock.borrow().stops(to, by_itself, is_over);
+        if let Some(why) = stopped {
+            self.clock.borrow_mut().stop();
+            self.show(false);
+            self.listener.emit(PlayerEvents::Stopped(why));
+        }
+        stopped.is_none()
+    }
+
+    /// The cursor, and the next moment after it at which time stops by itself.
+    fn ahead(&self) -> (SimTime, Option<SimTime>) {
+        let now = self.watched.now();
+        (now, self.watched.next_stop(now).map(|(at, _)| at))
+    }
+
+    /// How the cursor moves from now on. Its start is in milliseconds since 1970, because workers have another time
+    /// origin than the page.
+    fn pace(&self) -> Pace {
+        let (cursor, next_stop) = self.ahead();
+        let clock = self.clock.borrow();
+        let pace = self
+            .watched
+            .with_pacing(|pacing| clock.pace(pacing, cursor, next_stop, platform::now_ms()));
+        Pace {
+            since_ms: platform::since_1970_ms(pace.since_ms),
+            ..pace
+        }
+    }
+
+    /// Paints the messages. If a turn has come, the next frame draws the parts whose turn it is.
+    fn paint_and_draw(this: &Rc<Self>) {
+        this.paint(Some(this.pace()));
+        if !this.clock.borrow_mut().turns(platform::now_ms()) {
+            return;
+        }
+        this.count(true);
+        let on_the_wire = this.watched.with(|run, _| run.in_flight().len());
+        if this.turns.pass(on_the_wire) && this.drawing.borrow().is_none() {
+            let weak = Rc::downgrade(this);
+            let drawing = request_animation_frame(move |_| Inner::on_draw(&weak));
+            this.drawing.replace(Some(drawing));
+        }
+    }
+
+    /// Draws the parts whose turn it is, here and in the run beside this one, and measures how long that takes.
+    fn on_draw(weak: &Weak<Self>) {
+        let Some(this) = weak.upgrade() else { return };
+        this.drawing.take();
+        let from_ms = platform::now_ms();
+        let turns = this.turns.take();
+        this.each(|of| of.turns.draw(&turns));
+        // The timeout fires after Yew and the browser have finished drawing.
+        let weak = weak.clone();
+        let drawn = Timeout::new(0, move || {
+            if let Some(this) = weak.upgrade() {
+                this.turns.note(platform::now_ms() - from_ms);
+            }
+        });
+        this.drawn.replace(Some(drawn));
+    }
+
+    /// Calls `act` for this player and for the one beside it.
+    fn each(&self, act: impl Fn(&Inner)) {
+        let beside = self.beside.borrow().clone();
+        act(self);
+        if let Some(beside) = beside {
+            act(&beside.0);
+        }
+    }
+
+    /// Counts a change. `is_settled` is false while the cursor only passes by.
+    fn count(&self, is_settled: bool) {
+        self.each(|of| {
+            of.version.set(of.version.get().wrapping_add(1));
+            if is_settled {
+                of.settling.take();
+                of.is_sliding.set(false);
+                of.settled.set(of.version.get());
+            }
+        });
+    }
+
+    /// Shows the whole page at the cursor. `passes` says that the cursor will soon be elsewhere. Then parts that take
+    /// longer to draw wait.
+    fn show(&self, passes: bool) {
+        if !passes {
+            self.drawing.take();
+            self.drawn.take();
+        }
+        self.count(!passes);
+        self.clock.borrow_mut().show(platform::now_ms());
+        self.paint(passes.then(|| self.pace()));
+        self.each(|of| of.listener.emit(PlayerEvents::Changed));
+    }
+
+    /// Paints the moving messages, here and in the run beside this one.
+    fn paint(&self, pace: Option<Pace>) {
+        self.again.set(Again::Turn);
+        self.each(|of| {
+            if let Some(paint) = of.paint.borrow_mut().as_mut() {
+                let again = of.watched.with(|run, index| paint(run, index, pace));
+                self.again.set(self.again.get().min(again));
+            }
+        });
+    }
+}

@@ -1,0 +1,69 @@
+//! The stories that this browser has played to their end. There is no account: only the browser keeps the list.
+
+use yew::prelude::*;
+
+use crate::app::catalogue::{self, Story};
+use crate::app::context::{AppContext, OfDesk};
+use crate::app::store::Stopped;
+use crate::app::stories;
+use crate::platform;
+
+/// Whether a story was played to its end.
+pub fn is_seen(story: &Story) -> bool {
+    let seen = platform::kept(platform::SEEN).unwrap_or_default();
+    seen.split(' ').any(|file| file == story.file)
+}
+
+/// At the end of a story, this notes that the visitor has seen it, and offers the next one in the list.
+#[component]
+pub fn Onward(props: &OfDesk) -> Html {
+    let store = props.desk.store();
+    let chapters = catalogue::use_chapters();
+    let stories: Vec<&Story> = chapters
+        .iter()
+        .flat_map(|chapter| &chapter.stories)
+        .collect();
+    // After a change, the title has the name of the change at its end.
+    let title = store.scenario.title.split(" · ").next();
+    let place = stories
+        .iter()
+        .position(|story| Some(story.title.as_str()) == title);
+    let here = place.map(|place| stories[place].clone());
+    use_effect_with((here, store.stopped), |(here, stopped)| {
+        if let Some(story) = here
+            .as_ref()
+            .filter(|story| *stopped == Some(Stopped::End) && !is_seen(story))
+        {
+            let seen = platform::kept(platform::SEEN).unwrap_or_default();
+            platform::keep(platform::SEEN, format!("{seen} {}", story.file).trim());
+        }
+    });
+    match place.and_then(|place| stories.get(place + 1)) {
+        Some(next) => html! {
+            <a class="onward" href={format!("#{}", next.file)}>{ format!("Next story: {}", next.title) }</a>
+        },
+        None => Html::default(),
+    }
+}
+
+/// For returning visitors: the first story that they have not seen.
+#[component]
+pub fn Unseen() -> Html {
+    let chapters = catalogue::use_chapters();
+    let mut all = chapters.iter().flat_map(|chapter| &chapter.stories);
+    let is_new_here = all.clone().all(|story| !is_seen(story));
+    let shown = stories::shown();
+    let is_open = |story: &Story| shown.split('?').next() == Some(&*story.file);
+    let next = all.find(|story| !is_seen(story) && !is_open(story));
+    match next.filter(|_| !is_new_here) {
+        Some(next) => html! {
+            <a class="quiet" href={format!("#{}", next.file)}>{ format!("Welcome back. Your next story: {}", next.title) }</a>
+        },
+        None => Html::default(),
+    }
+}
+
+/// Whether a story is at its end, and is not one of two that are compared.
+pub fn is_at_end(desk: &AppContext) -> bool {
+    desk.store().beside.is_none() && desk.player().over().is_some()
+}

@@ -1,0 +1,174 @@
+//! The part of the page's address after the `#` names a story, or describes a whole run.
+//!
+//! Choosing a story only changes the address, and each change of the address opens what it names. So there is a single
+//! way to open a story, and a link to a story is the page's address with its name.
+
+use std::cell::RefCell;
+
+use controls::playground;
+use yew::Callback;
+
+use crate::app::catalogue;
+use crate::app::context::AppContext;
+use crate::app::drafts::RUNS;
+use crate::app::late::{self, Later};
+use crate::app::store::Stopped;
+use crate::platform;
+
+thread_local! {
+    /// The address of the open run, when it was opened or when the run was last written into the address. If the
+    /// current address differs, either another page is open, or another run is loading.
+    static SHOWN: RefCell<String> = const { RefCell::new(String::new()) };
+    /// The address that was last opened. The current address follows what the visitor does since.
+    static OPENED: RefCell<String> = const { RefCell::new(String::new()) };
+}
+
+/// The address of the run that is open.
+pub fn shown() -> String {
+    SHOWN.with_borrow(String::clone)
+}
+
+/// Notes that the open run is the one in the address.
+pub fn note_address() {
+    SHOWN.set(platform::fragment());
+}
+
+/// Call this when a story was opened. It brings back the runs that the visitor has tried in it before.
+pub fn arrive(desk: &AppContext) {
+    note_address();
+    if keeps_runs(desk) && !RUNS.all().is_empty() {
+        let desk = desk.clone();
+        late::with(Later::Pages, move |links| (links.recall_runs)(&desk));
+    }
+}
+
+/// Keeps the runs of this story, if there are several or were some before. While another story is loading, the open one
+/// may not have its runs yet.
+pub fn keep_runs(desk: &AppContext) {
+    let is_worth_it = || desk.store().branches.count() > 1 || !RUNS.all().is_empty();
+    if is_shown() && keeps_runs(desk) && is_worth_it() {
+        let desk = desk.clone();
+        late::with(Later::Pages, move |links| (links.keep_runs)(&desk));
+    }
+}
+
+/// A figure has only the run that its address names, and the runs of the playground last for one round.
+fn keeps_runs(desk: &AppContext) -> bool {
+    !is_small() && !playground::is_round(&desk.store().scenario)
+}
+
+/// Whether the open run is the one in the address.
+pub fn is_shown() -> bool {
+    SHOWN.with_borrow(|shown| *shown == platform::fragment())
+}
+
+/// Whether the address is that of the home page, whose run is part of the program.
+pub fn is_opening() -> bool {
+    platform::fragment().is_empty()
+}
+
+/// Whether another run is loading: a story, or one that the address describes. Until then, the playground should not be
+/// visible.
+pub fn is_awaited() -> bool {
+    !is_opening() && !platform::is_here(&platform::fragment())
+}
+
+/// Whether a visitor who has seen stories before is on the home page again.
+pub fn is_return() -> bool {
+    is_opening() && platform::kept(platform::SEEN).is_some()
+}
+
+/// The part of an address that turns the page into a figure for other pages.
+const SMALL: &str = "view=figure";
+
+/// Whether the address asks for a figure.
+pub fn is_small() -> bool {
+    platform::fragment()
+        .split(['?', '&'])
+        .any(|part| part == SMALL)
+}
+
+/// The address of the same run in the whole page.
+pub fn whole_page() -> String {
+    format!("#{}", platform::fragment().replace(SMALL, "view=page"))
+}
+
+/// Whether the visitor has changed or moved something that the address does not contain. If the story has only played
+/// by itself, that does not count.
+pub fn has_moved(desk: &AppContext) -> bool {
+    let store = desk.store();
+    let is_made = store.branches.count() > 1 || store.beside.is_some();
+    let is_elsewhere = desk.player().now() > desk.start() && store.stopped.is_none();
+    let is_between_rounds = store.resumes && store.stopped == Some(Stopped::End);
+    let stands = !store.playing && !is_between_rounds;
+    is_shown() && stands && (is_made || is_elsewhere || platform::fragment().contains('?'))
+}
+
+/// Opens a story.
+pub fn go_to(desk: &AppContext, file: &str) {
+    if platform::fragment() == file {
+        // The address already names the story, but the visitor has changed the run. So the story is opened again.
+        open_named(desk);
+    } else {
+        platform::set_fragment(file);
+    }
+}
+
+/// Leaves a story for the playground, at once. The browser's Back leads to the story again.
+pub fn turn_to_playground(desk: &AppContext) {
+    platform::set_fragment(catalogue::PLAYGROUND);
+    desk.load(playground::OPENING);
+    arrive(desk);
+}
+
+/// Opens what was opened last, as it was then.
+pub fn open_again(desk: &AppContext) {
+    platform::replace_fragment(&OPENED.with_borrow(String::clone));
+    open_named(desk);
+}
+
+/// Opens the story or run in the address, or the playground if the address is empty.
+pub fn open_named(desk: &AppContext) {
+    let fragment = platform::fragment();
+    OPENED.set(fragment.clone());
+    if fragment.contains('?') {
+        let desk = desk.clone();
+        return late::with(Later::Pages, move |links| (links.open)(&desk));
+    }
+    let name = fragment.as_str();
+    if ["", catalogue::PLAYGROUND].contains(&name) {
+        return open(desk, playground::OPENING, fragment);
+    }
+    if platform::is_here(name) {
+        // The link led to a part of the page. The browser is there now, and the run stays the same.
+        return platform::replace_fragment(&shown());
+    }
+    let (desk, name) = (desk.clone(), name.to_owned());
+    let path = catalogue::address_of(&name);
+    let heard = Callback::from(move |text: Option<String>| {
+        // If several stories are loading, only the one that was chosen last is opened.
+        if platform::fragment() != fragment {
+            return;
+        }
+        match text {
+            Some(text) => open(&desk, &text, fragment.clone()),
+            None => desk.complain(format!(
+                "There is no story called “{name}” here, or it did not load. Check the link and your connection."
+            )),
+        }
+    });
+    platform::read_file(&path, heard);
+}
+
+fn open(desk: &AppContext, text: &str, fragment: String) {
+    let (desk, text) = (desk.clone(), text.to_owned());
+    late::then(move || {
+        if platform::fragment() == fragment {
+            desk.load(&text);
+            arrive(&desk);
+            if desk.store().is_playground() && !platform::prefers_still() {
+                desk.play();
+            }
+        }
+    });
+}

@@ -1,0 +1,8 @@
+//! What opens above the page.
+
+pub mod actions;
+pub mod help;
+pub mod menu;
+pub mod requests;
+pub mod share;
+pub mod terms;

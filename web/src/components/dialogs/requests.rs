@@ -1,0 +1,156 @@
+//! Forms that let a client write or read what the visitor chooses.
+
+use controls::editing::requests;
+use replication::primitives::ids::{ClientId, KeyId};
+use replication::scenario::{ProtocolKind, ReadPolicy, Scenario, Stream};
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+use crate::app::context::AppContext;
+use crate::platform::value_of;
+
+/// The properties of the forms.
+#[derive(PartialEq, Properties)]
+pub struct Props {
+    /// The desk.
+    pub desk: AppContext,
+    /// The client.
+    pub client: u8,
+}
+
+/// Two small forms: one to write, one to read.
+#[component]
+pub fn Wishes(props: &Props) -> Html {
+    let Props { desk, client } = props;
+    let scenario = &desk.store().scenario;
+    let names = &scenario.names;
+    let name = names.client(ClientId(*client)).to_owned();
+    let (value, read) = (use_node_ref(), use_node_ref());
+    let (w, r, path) = (use_node_ref(), use_node_ref(), use_node_ref());
+    let (key, way) = (use_state(|| 0usize), use_state(|| 0usize));
+    let (stream, policy, paths) = desk.with(|run, _| {
+        let settings = run.settings();
+        let paths: Vec<String> = settings
+            .paths
+            .iter()
+            .map(|path| path.name.clone())
+            .collect();
+        (settings.stream, settings.reads, paths)
+    });
+    let ways = requests::ways(scenario, KeyId(*key as u8), stream == Stream::Statement);
+    let does = ways[(*way).min(ways.len() - 1)];
+    let write = {
+        let (desk, name, value, w) = (desk.clone(), name.clone(), value.clone(), w.clone());
+        let key = names.keys.get(*key).cloned().unwrap_or_default();
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            let (value, w) = (value_of(&value), value_of(&w));
+            desk.act(requests::write(&name, &key, does, &value, &w));
+            desk.close();
+        })
+    };
+    let look = {
+        let (desk, name) = (desk.clone(), name.clone());
+        let (read, r, path) = (read.clone(), r.clone(), path.clone());
+        let all = names.keys.clone();
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            let keys = match value_of(&read) {
+                key if key.is_empty() => all.clone(),
+                key => vec![key],
+            };
+            desk.act(requests::read(
+                &name,
+                &keys,
+                &value_of(&r),
+                &value_of(&path),
+            ));
+            desk.close();
+        })
+    };
+    // The first option of each list has `selected`. Otherwise the browser selects the option that is inserted first,
+    // which may be another one.
+    let choose = |state: &UseStateHandle<usize>, other: Option<&UseStateHandle<usize>>| {
+        let (state, other) = (state.setter(), other.map(UseStateHandle::setter));
+        Callback::from(move |event: Event| {
+            let select = event.target_dyn_into::<HtmlSelectElement>();
+            state.set(select.map_or(0, |select| select.selected_index().max(0) as usize));
+            if let Some(other) = &other {
+                other.set(0);
+            }
+        })
+    };
+    let keys = || {
+        names
+            .keys
+            .iter()
+            .map(|key| html! { <option value={key.clone()}>{ key }</option> })
+    };
+    let busy = desk.with(|run, _| {
+        run.clients()
+            .get(usize::from(*client))
+            .is_some_and(|client| client.busy.is_some())
+    });
+    let (of_items, proposal) = requests::proposal(scenario, &ways);
+    html! {
+        <>
+            <p>
+                if busy { { format!("{name} is waiting for an answer, and will do this afterwards.") } }
+                else { { format!("{name} will do it now: press play to watch.") } }
+            </p>
+            <form onsubmit={write}>
+                <div class="row">
+                    <label>{ "Key" }<select onchange={choose(&key, Some(&way))}>{ for keys() }</select></label>
+                    <label>
+                        { "What" }
+                        <select key={*key} onchange={choose(&way, None)}>
+                            for (i, way) in ways.iter().enumerate() { <option value={way.name} selected={i == 0}>{ way.words }</option> }
+                        </select>
+                    </label>
+                    if does.asks_for_value() {
+                        <label>{ if of_items { "Item" } else { "New value" } }<input ref={value} type="text" value={proposal} maxlength="40"/></label>
+                    }
+                    { quorum(scenario, "W", &w) }
+                </div>
+                <button type="submit">{ "Write" }</button>
+            </form>
+            <form onsubmit={look}>
+                <div class="row">
+                    <label>
+                        { "Key" }
+                        <select ref={read}>
+                            { for keys() }
+                            if names.keys.len() > 1 { <option value="">{ "all of them, in one view" }</option> }
+                        </select>
+                    </label>
+                    { quorum(scenario, "R", &r) }
+                    if matches!(policy, ReadPolicy::LagBudget { .. }) && paths.len() > 1 {
+                        <label>
+                            { "Read path" }
+                            <select ref={path}>
+                                for (i, path) in paths.iter().enumerate() { <option value={path.clone()} selected={i == 0}>{ path }</option> }
+                            </select>
+                        </label>
+                    }
+                </div>
+                <button type="submit">{ "Read" }</button>
+            </form>
+        </>
+    }
+}
+
+/// Leaderless: the W or R for this request only.
+fn quorum(scenario: &Scenario, which: &'static str, select: &NodeRef) -> Html {
+    if scenario.structure.kind != ProtocolKind::Leaderless {
+        return Html::default();
+    }
+    html! {
+        <label>
+            { which }
+            <select ref={select.clone()} aria-label={format!("{which} of this request")}>
+                <option value="" selected=true>{ "as set" }</option>
+                for n in 1..=scenario.structure.copies { <option value={n.to_string()}>{ n }</option> }
+            </select>
+        </label>
+    }
+}

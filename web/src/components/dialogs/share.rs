@@ -1,0 +1,167 @@
+//! Everything by which a run can be taken elsewhere: a link, a figure for another page, a file.
+
+use controls::knobs::{Board, told};
+use controls::links::address::{Address, Below, Theme, shared};
+use replication::fixes::from_the_start;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+use crate::app::context::{AppContext, OfDesk};
+use crate::app::links;
+use crate::components::dialogs::help::use_modal;
+use crate::platform;
+use crate::platform::files;
+
+/// The colours of what is shared.
+const THEMES: [(&str, Option<Theme>); 3] = [
+    ("Like the reader’s device", None),
+    ("Always light", Some(Theme::Light)),
+    ("Always dark", Some(Theme::Dark)),
+];
+
+/// The dialog.
+#[component]
+pub fn Share(props: &OfDesk) -> Html {
+    let desk = &props.desk;
+    let dialog = use_node_ref();
+    use_modal(&dialog);
+    let store = desk.store();
+    // A friend should see what the visitor sees. A figure for a course should not begin with its answer.
+    let is_within = desk.player().now().0 > 0 && desk.player().over().is_none();
+    let (link_here, figure_here) = (use_state(|| is_within), use_state(|| false));
+    let copied = use_state(|| None::<&'static str>);
+    let theme = use_state(|| links::address(desk, false).theme);
+    // A page that was opened from a disk.
+    let is_file = platform::site().starts_with("file:");
+    let scenario = &store.scenario;
+    let has_late_settings =
+        from_the_start(scenario).is_ok_and(|whole| whole.script.len() != scenario.script.len());
+    let below = Below {
+        knobs: desk.with(|run, _| told(&Board::of(scenario, run)).len()),
+        has_goal: scenario.goal.is_some(),
+    };
+    let texts = |is_here: bool| {
+        let address = Address {
+            theme: *theme,
+            ..links::address(desk, is_here)
+        };
+        shared(&address, &platform::site(), &scenario.title, below)
+    };
+    let (link, figure) = (texts(*link_here).link, texts(*figure_here));
+    let moment = |here: &UseStateHandle<bool>, words: &'static str| {
+        let (is_here, here, copied) = (**here, here.setter(), copied.setter());
+        let onchange = Callback::from(move |_: Event| {
+            here.set(!is_here);
+            copied.set(None);
+        });
+        html! {
+            if desk.player().now().0 > 0 {
+                <label class="flip"><input type="checkbox" checked={is_here} {onchange}/><span>{ words }</span></label>
+            }
+        }
+    };
+    let ontheme = {
+        let (theme, copied) = (theme.setter(), copied.setter());
+        Callback::from(move |event: Event| {
+            let chosen = platform::changed::<usize>(&event);
+            theme.set(chosen.and_then(|place| THEMES.get(place)?.1));
+            copied.set(None);
+        })
+    };
+    let text = |id: &'static str, name: &'static str, rows: &'static str, text: String| {
+        let copied_setter = copied.setter();
+        let onclick = Callback::from(move |_: MouseEvent| {
+            if copy(id) {
+                copied_setter.set(Some(id));
+            }
+        });
+        let said = if *copied == Some(id) {
+            "Copied"
+        } else {
+            "Copy"
+        };
+        html! {
+            <div class="shared">
+                <label for={id}>{ name }</label>
+                <textarea {id} {rows} readonly=true value={text}/>
+                <button type="button" aria-label={format!("{said}: {name}")} {onclick}>{ said }</button>
+            </div>
+        }
+    };
+    let file = use_node_ref();
+    let has_words = use_state(|| false);
+    let onwords = {
+        let has_words = has_words.clone();
+        Callback::from(move |_: Event| has_words.set(!*has_words))
+    };
+    let saved = use_state(String::new);
+    let save = {
+        let (file, saved, has_words) = (file.clone(), saved.setter(), *has_words);
+        desk.does(move |desk| {
+            let chosen = platform::value_of(&file);
+            let mut offered = files::offered();
+            if let Some((_, file)) = offered.find(|(name, _)| *name == chosen) {
+                let saved = saved.clone();
+                files::save(
+                    desk,
+                    file,
+                    has_words,
+                    Callback::from(move |words| saved.set(words)),
+                );
+            }
+        })
+    };
+    html! {
+        <dialog ref={dialog} class="share" aria-labelledby="share-title" onclose={desk.does(AppContext::close)}>
+            <h2 id="share-title" tabindex="-1" autofocus=true>{ "Share this run" }</h2>
+            <p>{ "The link contains the story and your settings. Nothing is stored on a server." }</p>
+            if is_file {
+                <p>{ "You have opened this page from a file, so these links work only on this computer. To share one, open the site on the web." }</p>
+            }
+            if has_late_settings {
+                <p>{ "You have changed settings during the run. If a link or a figure starts at the beginning, they apply from there. So it can end differently." }</p>
+            }
+            <label class="field">
+                <span>{ "Colours" }</span>{ " " }
+                <select onchange={ontheme}>
+                    for (place, (name, each)) in THEMES.iter().enumerate() {
+                        <option value={place.to_string()} selected={*each == *theme}>{ *name }</option>
+                    }
+                </select>
+            </label>
+            { text("share-link", "Link", "2", link) }
+            { moment(&link_here, "The link opens at this moment") }
+            { text("share-frame", "Figure for your page", "3", figure.frame) }
+            { text("share-element", "Figure that sets its own height (needs scripts in your page)", "3", figure.element) }
+            { moment(&figure_here, "The figures start at this moment") }
+            <div class="shared">
+                <label for="share-file">{ "File" }</label>
+                <select id="share-file" ref={file}>
+                    for (place, (name, _)) in files::offered().enumerate() {
+                        <option value={name} selected={place == 0}>{ name }</option>
+                    }
+                </select>
+                <button type="button" onclick={save}>{ "Save" }</button>
+            </div>
+            <label class="flip"><input type="checkbox" checked={*has_words} onchange={onwords}/><span>{ "Add title and explanation to pictures" }</span></label>
+            <label class="flip"><input type="checkbox" checked={desk.is_exam} onchange={desk.does(AppContext::toggle_exam)}/><span>{ "For an exam: don’t mark what went wrong" }</span></label>
+            <p role="status">{ &*saved }</p>
+            <a class="quiet" href="embedding.html" target="_blank">{ "How to put a figure into a course page" }</a>
+            <div class="row">
+                <button type="button" onclick={desk.does(AppContext::close)}>{ "Close" }</button>
+            </div>
+        </dialog>
+    }
+}
+
+/// Copies what is in a field, and says whether the browser did.
+fn copy(id: &str) -> bool {
+    let document = platform::document();
+    let field = document.and_then(|document| document.get_element_by_id(id));
+    let field = field.map(|field| field.unchecked_into::<HtmlTextAreaElement>());
+    field.is_some_and(|field| {
+        field.select();
+        platform::copy_selected()
+    })
+}

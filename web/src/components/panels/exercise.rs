@@ -1,0 +1,94 @@
+//! An exercise: the goal, a button that checks the settings, and the result.
+
+use std::sync::Arc;
+
+use controls::knobs::Board;
+use controls::links::host::result;
+use controls::searches::exercise::{said, task};
+use controls::searches::fixes::{Job, WorkProgress};
+use replication::fixes::Attempt;
+use yew::prelude::*;
+
+use crate::app::context::{AppContext, Turning, use_turns};
+use crate::components::host::say;
+use crate::workers::fixes::{Runner, use_runner};
+
+/// The exercise, if the scenario is one.
+#[component]
+pub fn Exercise(props: &Turning) -> Html {
+    let desk = &use_turns(&props.desk, props.part);
+    let attempt = use_attempt();
+    let scenario = &desk.store().scenario;
+    // The page around a figure would take a result of other settings for one of these.
+    let is_astray = attempt
+        .look(|job| job.task().is_some() && job.work().scenario().document != scenario.document);
+    use_effect_with(is_astray == Some(true), {
+        let attempt = attempt.clone();
+        move |is_astray| {
+            if *is_astray {
+                attempt.forget();
+            }
+        }
+    });
+    let Some(goal) = &scenario.goal else {
+        return Html::default();
+    };
+    let board = desk.with(|run, _| Board::of(scenario, run));
+    // Another seed or moment does not count as another attempt. Other settings do.
+    let found = attempt.look(|job| {
+        let is_it = job.work().scenario().document == scenario.document;
+        let (runs, said) = (job.work().runs(), said(job.work(), &board));
+        is_it.then(|| (job.progress(), runs, said, job.work().example()))
+    });
+    let start = {
+        let (attempt, scenario) = (attempt.clone(), Arc::clone(scenario));
+        desk.does(move |desk| {
+            desk.pause();
+            let work = Attempt::new(&scenario, None);
+            attempt.start(Job::new(&scenario, 0, work));
+        })
+    };
+    let stop = {
+        let attempt = attempt.clone();
+        Callback::from(move |_: MouseEvent| attempt.forget())
+    };
+    let is_going = matches!(found, Some(Some((WorkProgress::Going, ..))));
+    html! {
+        <section class="exercise" aria-label="Exercise">
+            <p>{ task(goal, &board) }</p>
+            <div class="row">
+                // Both actions use the same button, so that it keeps the focus.
+                <button type="button" onclick={if is_going { stop } else { start }}>{ if is_going { "Cancel" } else { "Check my settings" } }</button>
+                if let Some(Some((_, (made, of), ..))) = found.as_ref().filter(|_| is_going) {
+                    <progress max={of.to_string()} value={made.to_string()} aria-label="Runs tried"></progress>
+                }
+                <p role="status">
+                    if let Some(Some((_, _, said, _))) = &found { { said } }
+                </p>
+                if let Some(Some((_, _, _, Some(seed)))) = found {
+                    <button type="button" class="link" onclick={desk.does(move |desk| show(desk, seed))}>{ "Show me such a run" }</button>
+                }
+            </div>
+        </section>
+    }
+}
+
+/// Goes to the first broken promise under a seed.
+fn show(desk: &AppContext, seed: u64) {
+    desk.reseed(&seed.to_string());
+    desk.next_violation();
+}
+
+/// Makes runs under many seeds. At the end, the page around a figure gets the result.
+#[hook]
+pub fn use_attempt() -> Runner<Attempt> {
+    let attempt = use_runner::<Attempt>();
+    let is_done = attempt.look(|job| job.progress() == WorkProgress::Done);
+    let (is_done, told) = (is_done == Some(true), attempt.clone());
+    use_effect_with(is_done, move |is_done| {
+        if *is_done {
+            told.look(|job| say(&result(job.work())));
+        }
+    });
+    attempt
+}

@@ -1,0 +1,40 @@
+//! The seed. The same seed gives the same run again.
+
+use replication::scenario::limits;
+use yew::prelude::*;
+
+use crate::app::context::OfDesk;
+use crate::platform;
+
+/// Seeds that the button draws are small enough to remember.
+const DRAWN_BELOW: f64 = 10_000.0;
+
+/// A number field, and a button that draws another seed.
+#[component]
+pub fn Seed(props: &OfDesk) -> Html {
+    let desk = &props.desk;
+    let field = use_node_ref();
+    let seed = desk.store().seed;
+    let onchange = {
+        let field = field.clone();
+        desk.does(move |desk| {
+            desk.reseed(&platform::value_of(&field));
+            // If the seed was refused, the field shows the seed of the current run again.
+            platform::set_value(&field, &desk.store().seed.to_string());
+        })
+    };
+    let another = desk.does(|desk| {
+        let drawn = (js_sys::Math::random() * DRAWN_BELOW) as u64;
+        desk.reseed(&drawn.to_string());
+    });
+    html! {
+        <div class="knob">
+            <div class="head"><label for="seed">{ "Seed" }<span class="tag">{ "starts a new run" }</span></label></div>
+            <div class="seed">
+                <input ref={field} type="text" inputmode="numeric" id="seed" value={seed.to_string()} aria-describedby="seed-note" autocomplete="off" {onchange}/>
+                <button type="button" onclick={another}>{ "Another seed" }</button>
+            </div>
+            <p class="why" id="seed-note">{ format!("Everything random in a run comes from this number (0 to {}). The same seed gives the same run.", limits::INTEGER_MAX) }</p>
+        </div>
+    }
+}

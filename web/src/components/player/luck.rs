@@ -1,0 +1,37 @@
+//! Finds out whether a visitor's change has helped only by luck. The end of the story then says so.
+
+use controls::searches::fixes::{Job, WorkProgress};
+use replication::fixes::Attempt;
+use yew::prelude::*;
+
+use crate::app::context::OfDesk;
+use crate::workers::fixes::use_runner;
+
+/// Runs the changed story under other seeds. It draws nothing.
+#[component]
+pub fn Luck(props: &OfDesk) -> Html {
+    let (desk, runner) = (props.desk.clone(), use_runner());
+    use_effect(move || {
+        let (store, player) = (desk.store(), desk.player());
+        let scenario = &store.scenario;
+        runner.keep_to(scenario, store.seed);
+        if !player.reel().may_be_luck() {
+            return;
+        }
+        let found = runner.look(|job: &Job<Attempt>| {
+            let is_done = job.progress() == WorkProgress::Done;
+            let is_it = job.is_about(scenario, store.seed);
+            is_it.then(|| is_done.then(|| job.work().sample().clone()))
+        });
+        match found.flatten() {
+            Some(Some(others)) => player.tell_luck(others),
+            // A visitor who drags a slider makes many runs that nobody watches.
+            None if store.playing || player.over().is_some() => {
+                let attempt = player.reel().luck_attempt(scenario);
+                runner.start(Job::new(scenario, store.seed, attempt));
+            }
+            _ => {}
+        }
+    });
+    Html::default()
+}

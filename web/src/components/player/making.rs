@@ -1,0 +1,41 @@
+//! Says that a long run is still being made, and lets the visitor stop that.
+
+use gloo_timers::callback::Interval;
+use yew::prelude::*;
+
+use crate::app::context::{AppContext, OfDesk};
+
+/// Most runs are made before this many milliseconds are over. Then nobody has to read anything.
+const LOOK_MS: u32 = 500;
+
+/// How much of the run is made, until all of it is.
+#[component]
+pub fn Making(props: &OfDesk) -> Html {
+    let desk = &props.desk;
+    let made = use_state_eq(|| None::<u64>);
+    let is_making = desk.player().making().is_some();
+    {
+        let (player, made) = (desk.player().clone(), made.setter());
+        use_effect_with(is_making, move |is_making| {
+            made.set(None);
+            let look = move || made.set(player.making());
+            let looks = is_making.then(|| Interval::new(LOOK_MS, look));
+            move || drop(looks)
+        });
+    }
+    let stop = {
+        let made = made.setter();
+        desk.does(move |desk: &AppContext| {
+            desk.player().stop_making();
+            made.set(None);
+        })
+    };
+    html! {
+        if let Some(percent) = made.filter(|_| is_making) {
+            <span class="making">
+                <span role="status">{ "Running…" }</span>{ format!(" {percent} % ") }
+                <button type="button" class="link" onclick={stop}>{ "Stop" }</button>
+            </span>
+        }
+    }
+}

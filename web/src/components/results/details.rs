@@ -1,0 +1,24 @@
+//! More results of the run: the verdicts on the promises, discarded writes, backups and measurements.
+
+use yew::prelude::*;
+
+use crate::app::context::{Part, Turning, use_turns};
+use crate::components::results::discarded::discarded;
+use crate::components::results::measured::Measured;
+use crate::components::results::promises::Promises;
+use crate::components::stage::backups::backups;
+use crate::components::widgets::fold::Fold;
+
+/// The lower half of the column beside the stage.
+#[component]
+pub fn Figures(props: &Turning) -> Html {
+    let desk = &use_turns(&props.desk, props.part);
+    html! {
+        <>
+            <Promises desk={props.desk.clone()} part={Part::Promises}/>
+            { discarded(desk) }
+            { backups(desk) }
+            <Fold id="measured" name="Measured so far"><Measured desk={props.desk.clone()} part={Part::Measured}/></Fold>
+        </>
+    }
+}

@@ -1,0 +1,124 @@
+//! The measurements up to the cursor.
+
+use scene::charts::{
+    Chart, ChartRow, ChartShape, Measure, PLOT_H, PLOT_W, recovery, stopped_early,
+};
+use scene::{ChartData, Tone};
+use yew::prelude::*;
+
+use crate::app::context::{Turning, use_turns};
+use crate::paint::number;
+use crate::platform;
+
+/// The charts are open at first on these screens.
+const ROOMY: &str = "(min-width: 760px)";
+
+/// A few bars, and the charts under a heading that folds them.
+#[component]
+pub fn Measured(props: &Turning) -> Html {
+    let desk = &use_turns(&props.desk, props.part);
+    let tally = use_mut_ref(ChartData::default);
+    let open = use_state(|| platform::matches_media(ROOMY));
+    let onclick = {
+        let open = open.clone();
+        Callback::from(move |_: MouseEvent| open.set(!*open))
+    };
+    let (stopped, measures, charts) = desk.with(|run, index| {
+        let mut tally = tally.borrow_mut();
+        tally.update(run);
+        let measures = scene::trilemma(run, index, &tally);
+        let measures: Vec<Measure> = measures.into_iter().chain(recovery(run, &tally)).collect();
+        let charts = open.then(|| scene::charts(run, &tally));
+        (stopped_early(run), measures, charts)
+    });
+    html! {
+        <section class="measured" aria-labelledby="measured-title">
+            <h2 id="measured-title">{ "Measured so far" }</h2>
+            if let Some(stopped) = stopped {
+                <p class="stopped-early">{ stopped }{ " All numbers cover only that time." }</p>
+            }
+            <div class="trilemma">{ for measures.iter().map(measure) }</div>
+            <button type="button" class="quiet unfold" aria-expanded={if *open { "true" } else { "false" }} {onclick}>
+                { "Charts" }
+            </button>
+            if let Some(charts) = charts {
+                { for charts.iter().map(chart) }
+            }
+        </section>
+    }
+}
+
+/// A bar. A click on it explains the measurement.
+fn measure(measure: &Measure) -> Html {
+    let share = measure.share.unwrap_or(0.0);
+    html! {
+        <details key={measure.title} class={format!("measure {}", measure.tone.class())}>
+            <summary>
+                <span class="what">{ measure.title }</span>
+                { " " }
+                <b>{ &measure.value }</b>
+                <svg viewBox="0 0 100 6" preserveAspectRatio="none" aria-hidden="true">
+                    <rect width="100" height="6" class="ground"/>
+                    <rect width={number(share * 100.0)} height="6" class="bar"/>
+                </svg>
+            </summary>
+            <p>{ &measure.how }</p>
+        </details>
+    }
+}
+
+fn chart(chart: &Chart) -> Html {
+    html! {
+        <table key={chart.id} class="chart" data-chart={chart.id}>
+            <caption>
+                <b>{ chart.title }</b>
+                <span>{ &chart.sentence }</span>
+            </caption>
+            <tbody>{ for chart.rows.iter().map(|each| row(each, chart.cursor)) }</tbody>
+            <tfoot aria-hidden="true">
+                <tr>
+                    <td/>
+                    <td class="ends"><span>{ &chart.ends[0] }</span><span>{ &chart.ends[1] }</span></td>
+                    <td/>
+                </tr>
+            </tfoot>
+        </table>
+    }
+}
+
+fn row(row: &ChartRow, cursor: Option<f64>) -> Html {
+    let (w, h) = (PLOT_W.to_string(), PLOT_H.to_string());
+    html! {
+        <tr key={row.name.clone()}>
+            <th scope="row">{ &row.name }</th>
+            <td class="plot">
+                <svg viewBox={format!("0 0 {w} {h}")} preserveAspectRatio="none" aria-hidden="true">
+                    { for row.shapes.iter().map(shape) }
+                    if let Some(x) = cursor.map(|share| share * f64::from(PLOT_W)) {
+                        <rect x={number(x)} width={number(f64::from(PLOT_W) - x)} height={h.clone()} class="future"/>
+                        <path d={format!("M{} 0V{h}", number(x))} class="cursor-line"/>
+                    }
+                </svg>
+            </td>
+            <td class={format!("value {}", row.tone.class())}>{ &row.value }</td>
+        </tr>
+    }
+}
+
+fn shape(shape: &ChartShape) -> Html {
+    let tone = |tone: &Tone| tone.class();
+    match shape {
+        ChartShape::Area { path, tone: of } => {
+            html! { <path d={path.clone()} class={classes!("area", tone(of))}/> }
+        }
+        ChartShape::Marks { path, tone: of } => {
+            html! { <path d={path.clone()} class={classes!("marks", tone(of))}/> }
+        }
+        ChartShape::Bar { w, tone: of } => {
+            html! { <rect y="4" width={number(*w)} height="12" class={classes!("load", tone(of))}/> }
+        }
+        ChartShape::Line { x } => {
+            html! { <path d={format!("M{} 0V{PLOT_H}", number(*x))} class="percentile"/> }
+        }
+    }
+}

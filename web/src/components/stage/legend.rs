@@ -1,0 +1,119 @@
+//! What the signs on the stage and on the time line mean.
+
+use controls::playback::marks::MarkShape;
+use controls::texts::help::{CELLS, CROSS, CROWNS, MARKS};
+use scene::messages::legend::{CHIP_RADIUS, LegendRow, legend};
+use scene::picture::geometry::{Point, Rect};
+use scene::picture::glyphs;
+use scene::stage::CellState;
+use yew::prelude::*;
+
+use crate::paint::{number, shapes};
+
+/// The height of a picture, in pixels.
+const HEIGHT: f64 = 2.6 * CHIP_RADIUS;
+/// The largest width of a picture, in pixels.
+const WIDTH: f64 = 84.0;
+
+/// A picture and its words for each shape.
+#[component]
+pub fn Legend() -> Html {
+    let crown = |(class, looks, words): (&'static str, &'static str, &'static str)| {
+        let at = Rect::around(Point::default(), 18.0, 11.0);
+        drawn(
+            html! { <g {class}><path class="crown" d={glyphs::crown(at)}/></g> },
+            looks,
+            words,
+        )
+    };
+    html! {
+        <>
+        <h3>{ "What is what on the stage" }</h3>
+        <dl class="legend">
+            for (looks, words, picture) in signs() { { drawn(picture, looks, words) } }
+            for row in legend().iter() { { message(row) } }
+            { drawn(html! { <path class="lost" d={glyphs::cross(Point::default(), 0.5 * CHIP_RADIUS)}/> }, "Cross", CROSS) }
+            for (state, looks, words) in CELLS { { cell(state, looks, words) } }
+            for each in CROWNS { { crown(each) } }
+        </dl>
+        <h3>{ "On the time line" }</h3>
+        <dl class="legend">
+            for (shape, looks, up, words) in MARKS { { mark(shape, looks, up, words) } }
+        </dl>
+        </>
+    }
+}
+
+/// The signs of waiting, of quorums and of reads: what each looks like, what it means, and its picture.
+fn signs() -> [(&'static str, &'static str, Html); 4] {
+    let outline = |class: &'static str| html! { <rect {class} x="-22" y="-10" width="44" height="20" rx="7"/> };
+    let slots = html! {
+        <>
+            <circle class="slot filled" cx="-12" r="10"/>
+            <path class="check" d={glyphs::check(Point::new(-12.0, 0.0), 10.0)}/>
+            <circle class="slot" cx="12" r="10"/>
+        </>
+    };
+    [
+        (
+            "Slots",
+            "A write is “done” when all its slots are filled. Each acknowledgement fills one.",
+            slots,
+        ),
+        (
+            "Solid outline",
+            "The copies that acknowledged the last write (the write quorum, W).",
+            outline("quorum write v7"),
+        ),
+        (
+            "Dashed outline",
+            "The copies that answered the last read (the read quorum, R). A copy in both is lit.",
+            outline("quorum read"),
+        ),
+        (
+            "Dashed line",
+            "The path of a read.",
+            html! { <path class="wire read" d="M-24 0h48"/> },
+        ),
+    ]
+}
+
+fn mark(shape: MarkShape, looks: &'static str, up: f64, words: &'static str) -> Html {
+    let (class, d) = shape.drawn();
+    let transform = format!("translate(0 {})", number(-up));
+    drawn(
+        html! { <g class="marks" {transform}><path {class} {d}/></g> },
+        looks,
+        words,
+    )
+}
+
+fn message(row: &LegendRow) -> Html {
+    let class = format!("chip {}", row.flight.class());
+    let all = shapes(&row.flight.shapes(CHIP_RADIUS));
+    drawn(html! { <g {class}>{ all }</g> }, row.looks, row.words)
+}
+
+fn cell(state: CellState, looks: &'static str, words: &'static str) -> Html {
+    let place = Rect::around(Point::default(), 17.0, 17.0);
+    let Rect { x, y, w, h } = state.shape(place);
+    let class = format!("cell {} v7", state.class());
+    let picture = html! {
+        <>
+            <rect {class} x={number(x)} y={number(y)} width={number(w)} height={number(h)} rx={number((0.24 * w).min(0.4 * h))}/>
+            if state == CellState::Discarded { <path class="hatch" d={glyphs::hatch(place)}/> }
+        </>
+    };
+    drawn(picture, looks, words)
+}
+
+/// A picture, with its origin in the middle, its name for screen readers, and its words.
+fn drawn(picture: Html, looks: &'static str, words: &'static str) -> Html {
+    let view = format!("{} {} {WIDTH} {HEIGHT}", -WIDTH / 2.0, -HEIGHT / 2.0);
+    html! {
+        <div>
+            <dt><svg class="scene" viewBox={view} width={number(WIDTH)} height={number(HEIGHT)} role="img" aria-label={looks}>{ picture }</svg></dt>
+            <dd>{ words }</dd>
+        </div>
+    }
+}

@@ -1,0 +1,7 @@
+//! Small controls that know nothing about replication.
+
+pub mod choice;
+pub mod fold;
+pub mod in_turn;
+pub mod slider;
+pub mod text_file;

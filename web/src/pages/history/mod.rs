@@ -1,0 +1,200 @@
+//! The page that judges a history: one that the visitor brings, or the history of the run.
+
+mod judging;
+
+use controls::judged::{Drawing, FILE_BYTES_MAX, Judged, JudgedOperation, Proof, VerdictRow};
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::app::context::AppContext;
+use crate::components::widgets::text_file::{FileError, read_chosen};
+use crate::pages::Page;
+use judging::{Judging, bytes_of, use_judging};
+
+const EXAMPLE: &str = r#"{"initial":{"price":10}}
+{"session":"Alice","op":"write","key":"price","value":12,"invoke":0,"return":90}
+{"session":"Bob","op":"read","key":"price","value":12,"invoke":20,"return":40}
+{"session":"Carol","op":"read","key":"price","value":10,"invoke":50,"return":70}
+"#;
+
+/// The box shows this instead of a longer text.
+const LONG: &str = "This history is too long to show here. “Judge it” judges all of it.";
+
+/// The properties of the page.
+#[derive(PartialEq, Properties)]
+pub struct Props {
+    /// The desk, whose run may be judged.
+    pub desk: AppContext,
+    /// The address that leads back to the run.
+    pub back: String,
+}
+
+/// A history and its verdicts.
+#[component]
+pub fn HistoryPage(props: &Props) -> Html {
+    let judging = use_judging(&props.desk);
+    let oninput = judging.does::<InputEvent>(Judging::keep_typed);
+    let onprimary = {
+        let has_one_primary = judging.has_one_primary.setter();
+        Callback::from(move |event: Event| {
+            has_one_primary.set(event.target_unchecked_into::<HtmlInputElement>().checked());
+        })
+    };
+    let onexample =
+        judging.does::<MouseEvent>(|it| it.judge((String::new(), Ok(bytes_of(EXAMPLE)))));
+    let onfile = {
+        let judging = judging.clone();
+        Callback::from(move |event: Event| {
+            let judging = judging.clone();
+            read_chosen(
+                &event,
+                FILE_BYTES_MAX,
+                Callback::from(move |file| judging.judge(file)),
+            );
+        })
+    };
+    let (judged, refused, said) = match &*judging.outcome {
+        Some(Ok((judged, said))) => (Some(judged), None, said.as_str()),
+        // Beside “Judging…”, an old error would seem to be about the new file.
+        Some(Err(why)) => (None, Some(why).filter(|_| !*judging.is_judging), ""),
+        None => (None, None, ""),
+    };
+    let said = if *judging.is_judging {
+        "Judging…"
+    } else {
+        said
+    };
+    html! {
+        <main class="history" id="history" tabindex="-1">
+            <nav><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
+            <h2>{ Page::History.title() }</h2>
+            <p class="intro">
+                { "What did the clients of your store do, and what were they told? Give that as one JSON object a line, as Jepsen’s history.edn or as a table, and see which promises it keeps. Nothing leaves this page." }
+            </p>
+            <div class="given">
+                <label for="history-text">{ "The history" }</label>
+                <textarea
+                    id="history-text"
+                    ref={&judging.area}
+                    rows="10"
+                    spellcheck="false"
+                    autocomplete="off"
+                    placeholder={if judging.long.is_some() { LONG } else { EXAMPLE }}
+                    {oninput}
+                    aria-invalid={refused.is_some_and(FileError::is_text).then_some("true")}
+                    aria-describedby={refused.is_some().then_some("history-refused")}
+                />
+                if let Some(why) = refused { <p class="refused" id="history-refused" role="alert">{ why.words() }</p> }
+                <div class="row">
+                    <label class="flip">
+                        <input type="checkbox" checked={*judging.has_one_primary} onchange={onprimary}/>
+                        <span>{ "The store has one primary, which takes all writes" }</span>
+                    </label>
+                </div>
+                <div class="row">
+                    <button type="button" class="primary" onclick={judging.does(Judging::judge_box)}>{ "Judge it" }</button>
+                    <label class="file">
+                        { "Open a file…" }
+                        <input type="file" accept=".jsonl,.ndjson,.json,.edn,.csv,.tsv,.txt,.md,.log,application/json,text/csv,text/plain" onchange={onfile}/>
+                    </label>
+                    <button type="button" onclick={judging.does(Judging::judge_run)}>{ "This run’s history" }</button>
+                    <button type="button" onclick={onexample}>{ "An example" }</button>
+                    if *judging.is_replaced { <button type="button" onclick={judging.does(Judging::turn)}>{ "Show my text again" }</button> }
+                    <span class="note" role="status">{ said }</span>
+                </div>
+                { format_help() }
+            </div>
+            if let Some(judged) = judged { { verdicts(judged, *judging.is_judging) } }
+        </main>
+    }
+}
+
+fn format_help() -> Html {
+    html! {
+        <details>
+            <summary>{ "What a line looks like" }</summary>
+            <ul>
+                <li><code>{ r#"{"session":"A","op":"write","key":"x","value":1,"invoke":0,"return":1}"# }</code></li>
+                <li><code>{ r#"{"session":"B","op":"read","key":"x","value":1,"invoke":2,"return":3}"# }</code></li>
+                <li><code>{ r#"{"session":"C","op":"cas","key":"x","from":1,"to":2,"ok":true,"invoke":4,"return":6}"# }</code></li>
+            </ul>
+            <p>
+                { "Values are any JSON scalars, and may repeat. “return”: null is an unknown outcome: it may have happened, may still, or never. “ok”: false says that the value was not “from”. One operation precedes another if its return is less than the other’s invoke. If the two are equal, it precedes only operations of its own session. Times are numbers of any unit." }
+            </p>
+            <p>
+                { "The first line may be " }<code>{ r#"{"initial":{"x":0},"version_order":{"x":[0,1,2]}}"# }</code>
+                { ", each part optional: what was there before, and the order in which the store installed the values. If the store has one primary, say so above: then the times of the writes give this order." }
+            </p>
+            <p>
+                { "A session does one thing after another. If yours is a pool of connections, give each connection a session of its own." }
+            </p>
+            <p><a href="histories.html" target="_blank">{ "All fields, other files, and what the verdicts mean" }</a></p>
+        </details>
+    }
+}
+
+/// `is_old` says that another text is being judged now.
+fn verdicts(judged: &Judged, is_old: bool) -> Html {
+    html! {
+        <section aria-labelledby="verdicts-title" aria-busy={is_old.then_some("true")}>
+            <h3 id="verdicts-title">{ "What it keeps" }</h3>
+            <p class={if judged.said.contains('\n') { "of doubted" } else { "of" }} role="status">{ &judged.said }</p>
+            <ul class="verdicts">{ for judged.rows.iter().map(row) }</ul>
+        </section>
+    }
+}
+
+fn row(row: &VerdictRow) -> Html {
+    html! {
+        <li key={row.title.clone()} class={row.verdict.clone()} data-verdict={row.verdict.clone()}>
+            <span class="sign" aria-hidden="true">{ &row.mark }</span>
+            <span class="title">{ &row.title }</span>
+            <span class="state">{ &row.state }</span>
+            <span class="ask">{ &row.meaning }</span>
+            { for row.proof.iter().map(proof) }
+            for note in &row.notes { <span class="ask">{ note }</span> }
+        </li>
+    }
+}
+
+/// The lines that prove the verdict, as a drawing and as text.
+fn proof(proof: &Proof) -> Html {
+    html! {
+        <div class="proof">
+            <p>{ &proof.said }</p>
+            { for proof.drawing.iter().map(drawn) }
+            <details>
+                <summary>{ "The lines" }</summary>
+                <ol>
+                    for (line, text) in &proof.lines { <li key={*line} value={line.to_string()}><code>{ text }</code></li> }
+                </ol>
+            </details>
+        </div>
+    }
+}
+
+fn drawn(drawing: &Drawing) -> Html {
+    let width = drawing.width.to_string();
+    html! {
+        <div class="lanes-of-proof" tabindex="0" role="img" aria-label={drawing.words.clone()}>
+            <svg width={width.clone()} height={drawing.height.to_string()} aria-hidden="true">
+                for (name, y) in &drawing.lanes {
+                    <text class="who" x="0" y={(y + 33).to_string()}>{ name }</text>
+                    <line class="lane" x1="84" x2={width.clone()} y1={(y + 29).to_string()} y2={(y + 29).to_string()}/>
+                }
+                { for drawing.bars.iter().map(bar) }
+            </svg>
+        </div>
+    }
+}
+
+fn bar(bar: &JudgedOperation) -> Html {
+    let class = if bar.is_open { "bar open" } else { "bar" };
+    html! {
+        <g>
+            <rect {class} x={bar.x.to_string()} y={(bar.y + 22).to_string()} width={bar.width.to_string()} height="14" rx="4"/>
+            <text x={(bar.x + 2).to_string()} y={(bar.y + 16).to_string()}>{ &bar.words }</text>
+            <text class="number" x={(bar.x + 6).to_string()} y={(bar.y + 33).to_string()}>{ bar.line }</text>
+        </g>
+    }
+}

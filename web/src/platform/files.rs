@@ -1,0 +1,185 @@
+//! Files that a visitor can save: what is on the page as a picture, and the run for other programs.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use ::exports::Format;
+use controls::storage::files::file_name;
+use gloo_events::EventListener;
+use js_sys::Array;
+use replication::primitives::time::SimTime;
+use replication::run;
+use replication::scenario::Scenario;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{Blob, HtmlAnchorElement, Url};
+use yew::Callback;
+
+use crate::app::context::AppContext;
+use crate::paint::picture::{self, DIAGRAM, RUN};
+use crate::platform;
+use crate::workers::worker::{self, Away};
+
+thread_local! {
+    /// What the runs do whose results are shown, if that is more than the settings say.
+    static SURVEYED: RefCell<Option<Arc<Scenario>>> = const { RefCell::new(None) };
+}
+
+/// From now on, this is the story that is saved while the results of many runs are shown.
+pub fn set_surveyed(scenario: Option<&Arc<Scenario>>) {
+    SURVEYED.set(scenario.cloned());
+}
+
+/// Draws a picture as PNG, and saves it. It stands beside the page. The page that is a single file has an element with this id.
+const PNG: &str = "png.js";
+
+/// What a file has in it.
+#[derive(Clone, Copy)]
+pub enum File {
+    /// These parts of the page, as SVG.
+    Svg(&'static str),
+    /// The same as PNG.
+    Png(&'static str),
+    /// The scenario, with the visitor's changes: the page can open it again.
+    Story,
+    /// The whole run.
+    Run(Format),
+}
+
+/// All files, with what the page calls them.
+const FILES: [(&str, File); 10] = [
+    ("Picture of the stage (SVG)", File::Svg(RUN)),
+    ("Picture of the stage (PNG)", File::Png(RUN)),
+    ("Space-time diagram (SVG)", File::Svg(DIAGRAM)),
+    ("Space-time diagram (PNG)", File::Png(DIAGRAM)),
+    ("The story, to open again (JSON)", File::Story),
+    ("All records: JSON Lines", File::Run(Format::Trace)),
+    ("All records: table (CSV)", File::Run(Format::Csv)),
+    ("What clients saw: JSON Lines", File::Run(Format::History)),
+    ("What clients saw: Jepsen (EDN)", File::Run(Format::Edn)),
+    ("Log for ShiViz", File::Run(Format::Shiviz)),
+];
+
+/// Those that can be saved now: there are only pictures of what is on the page.
+pub fn offered() -> impl Iterator<Item = (&'static str, File)> {
+    let document = platform::document();
+    FILES.into_iter().filter(move |(_, file)| match file {
+        File::Svg(parts) | File::Png(parts) => {
+            let found = document.as_ref().map(|page| page.query_selector(parts));
+            matches!(found, Some(Ok(Some(_))))
+        }
+        File::Story | File::Run(_) => true,
+    })
+}
+
+/// Has the browser save a file; a picture with its title and what is said of it, if it is to have words. `told` hears how that
+/// went.
+pub fn save(desk: &AppContext, file: File, has_words: bool, told: Callback<String>) {
+    let draw = |parts| picture::draw(desk, parts, has_words);
+    let name = file_name(&desk.store().scenario.title);
+    let offered = |text: &str, ending| {
+        offer(&file_of(text)?, &format!("{name}.{ending}"))?;
+        told.emit("Saved.".to_owned());
+        Ok(())
+    };
+    let saved = match file {
+        File::Svg(parts) => draw(parts).and_then(|svg| offered(&svg, "svg")),
+        File::Png(parts) => {
+            draw(parts).and_then(|svg| offer_png(&svg, &format!("{name}.png"), told.clone()))
+        }
+        File::Story => offered(&story(desk), "json"),
+        File::Run(format) => {
+            save_run(desk, format, name.clone(), told.clone());
+            Ok(())
+        }
+    };
+    if saved.is_err() {
+        told.emit(REFUSED.to_owned());
+    }
+}
+
+/// The scenario as a file. Beside the results of many runs, it is what these runs do.
+fn story(desk: &AppContext) -> String {
+    let store = desk.store();
+    let surveyed = SURVEYED.with_borrow(|scenario| Some(scenario.as_ref()?.to_text()));
+    let surveyed = surveyed.filter(|_| store.often);
+    surveyed.unwrap_or_else(|| store.text())
+}
+
+/// Has the browser save the whole run. `told` hears how that went.
+fn save_run(desk: &AppContext, format: Format, name: String, told: Callback<String>) {
+    told.emit("Saving…".to_owned());
+    let worker = Rc::new(RefCell::new(None::<Away>));
+    let at_it = worker.clone();
+    let heard = Callback::from(move |written: JsValue| {
+        let saved = written.dyn_into::<Array>().ok().and_then(|written| {
+            let (gaps, file) = (written.get(0).as_string()?, written.get(1));
+            let name = format!("{name}.{}", format.ending());
+            offer(file.dyn_ref()?, &name).ok()?;
+            Some(format!("Saved. {gaps}"))
+        });
+        told.emit(saved.unwrap_or_else(|| REFUSED.to_owned()));
+        at_it.take();
+    });
+    let hired = worker::write_run(desk.store(), format.name(), heard);
+    if hired.is_some() {
+        worker.replace(hired);
+    }
+}
+
+/// Writes a whole run. Returns a list: what is left out, and the file. The page never reads the file, which may be long.
+///
+/// # Errors
+/// If it is no scenario, or no format has this name.
+pub fn export(document: &str, seed: f64, format: &str) -> Result<JsValue, JsValue> {
+    let scenario = Scenario::from_bytes(document.as_bytes()).map_err(|error| error.to_string())?;
+    let format = Format::named(format).ok_or("no such format")?;
+    let mut run = run::open(Arc::new(scenario), seed as u64);
+    run.seek(SimTime(u64::MAX));
+    let export = ::exports::export(run.as_ref(), format);
+    let gaps = export.gaps(&run.scenario().names).join(". ");
+    let file = file_of(&export.text)?;
+    Ok(Array::of2(&gaps.into(), file.as_ref()).into())
+}
+
+const REFUSED: &str = "This file can’t be made here. Choose another one.";
+
+/// A file with this text.
+fn file_of(text: &str) -> Result<Blob, JsValue> {
+    Blob::new_with_str_sequence(&Array::of1(&text.into()))
+}
+
+/// Offers a file under this name.
+fn offer(file: &Blob, name: &str) -> Result<(), JsValue> {
+    let document = platform::document().ok_or(JsValue::NULL)?;
+    let address = Url::create_object_url_with_blob(file)?;
+    let link: HtmlAnchorElement = document.create_element("a")?.unchecked_into();
+    link.set_href(&address);
+    link.set_download(name);
+    link.click();
+    Url::revoke_object_url(&address)
+}
+
+/// Has the script draw a picture, which it finds on its own tag.
+fn offer_png(svg: &str, name: &str, told: Callback<String>) -> Result<(), JsValue> {
+    let document = platform::document().ok_or(JsValue::NULL)?;
+    let script = document.create_element("script")?;
+    script.set_attribute("data-svg", svg)?;
+    script.set_attribute("data-name", name)?;
+    match document.get_element_by_id(PNG) {
+        Some(inside) => {
+            script.set_text_content(inside.text_content().as_deref());
+            told.emit("Saved.".to_owned());
+        }
+        None => script.set_attribute("src", PNG)?,
+    }
+    for (event, words) in [("load", "Saved."), ("error", REFUSED)] {
+        let told = told.clone();
+        EventListener::once(&script, event, move |_| told.emit(words.to_owned())).forget();
+    }
+    document
+        .body()
+        .ok_or(JsValue::NULL)?
+        .append_child(&script)?;
+    Ok(())
+}

@@ -1,0 +1,196 @@
+//! Lets a worker or the page do work that takes many runs ([`controls::searches::fixes`]).
+//!
+//! If there can be no worker, the page makes the runs, in pieces that leave it time to draw. Like the run, the work is
+//! outside the virtual DOM, and tells the page when there are new results.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use std::sync::Arc;
+
+use controls::searches::fixes::{Job, Work, WorkProgress};
+use gloo_timers::callback::Timeout;
+use js_sys::Array;
+use replication::fixes::{self, Task};
+use replication::promise::Promise;
+use replication::scenario::Scenario;
+use wasm_bindgen::JsValue;
+use yew::prelude::*;
+
+use crate::platform;
+use crate::workers::worker::Away;
+
+/// The longest time that a piece of work may hold up the page, in milliseconds.
+const PIECE_MS: f64 = 10.0;
+
+/// The current or the last work, if there is any. It is cheap to clone: all clones are the same.
+pub struct Runner<W = fixes::FixSearch>(Rc<Inner<W>>);
+
+impl<W> Clone for Runner<W> {
+    fn clone(&self) -> Self {
+        Runner(Rc::clone(&self.0))
+    }
+}
+
+struct Inner<W> {
+    job: RefCell<Option<Job<W>>>,
+    /// The worker that makes the runs, if there can be one.
+    worker: RefCell<Option<Away>>,
+    /// The next piece of the work, if the page does it.
+    piece: RefCell<Option<Timeout>>,
+    listener: Callback<()>,
+    version: Cell<u32>,
+}
+
+/// A runner of the component's own. The component is drawn again when there are new results.
+#[hook]
+pub fn use_runner<W: Work + 'static>() -> Runner<W> {
+    let redraw = use_force_update();
+    let runner = use_state(|| Runner::new(Callback::from(move |()| redraw.force_update())));
+    Runner::clone(&runner)
+}
+
+impl<W: Work + 'static> Runner<W> {
+    /// A runner without work. `listener` is called when there are new results.
+    pub fn new(listener: Callback<()>) -> Self {
+        Runner(Rc::new(Inner {
+            job: RefCell::default(),
+            worker: RefCell::default(),
+            piece: RefCell::default(),
+            listener,
+            version: Cell::new(0),
+        }))
+    }
+
+    /// Counts the new results.
+    pub fn version(&self) -> u32 {
+        self.0.version.get()
+    }
+
+    /// Calls `look` with the work, if there is any.
+    pub fn look<T>(&self, look: impl FnOnce(&Job<W>) -> T) -> Option<T> {
+        self.0.job.borrow().as_ref().map(look)
+    }
+
+    /// Starts new work, which replaces the old.
+    pub fn start(&self, job: Job<W>) {
+        self.put(Some(job));
+        let weak = Rc::downgrade(&self.0);
+        let heard = Callback::from(move |given: Option<String>| {
+            if let Some(this) = weak.upgrade() {
+                Inner::hear(&this, given);
+            }
+        });
+        self.0.worker.replace(Away::hire(heard));
+        Inner::go_on(&self.0);
+        self.0.tell();
+    }
+
+    /// Stops at once. The results stay.
+    pub fn stop(&self) {
+        let mut job = self.0.job.take();
+        if let Some(job) = &mut job {
+            job.end(WorkProgress::Stopped);
+        }
+        self.put(job);
+        self.0.tell();
+    }
+
+    /// Removes the results.
+    pub fn forget(&self) {
+        self.put(None);
+        self.0.tell();
+    }
+
+    /// Call this when another run is opened. Work on the run before is given up.
+    pub fn keep_to(&self, scenario: &Arc<Scenario>, seed: u64) {
+        let astray = |job: &Job<W>| job.task().is_some() && !job.is_about(scenario, seed);
+        if self.0.job.borrow().as_ref().is_some_and(astray) {
+            self.put(None);
+        }
+    }
+
+    /// Replaces the work, and stops everything that was done for the old.
+    fn put(&self, job: Option<Job<W>>) {
+        self.0.worker.take();
+        self.0.piece.take();
+        self.0.job.replace(job);
+    }
+}
+
+impl Runner {
+    /// Calls `look` with the results for a promise in this run.
+    pub fn with<T>(
+        &self,
+        scenario: &Arc<Scenario>,
+        seed: u64,
+        promise: Promise,
+        look: impl FnOnce(&Job) -> T,
+    ) -> Option<T> {
+        let is_it = |job: &Job| job.is_about(scenario, seed) && job.work().promise() == promise;
+        self.look(|job| is_it(job).then(|| look(job)))?
+    }
+}
+
+impl<W: Work + 'static> Inner<W> {
+    fn tell(&self) {
+        self.version.set(self.version.get().wrapping_add(1));
+        self.listener.emit(());
+    }
+
+    /// The worker has made the runs, or has failed.
+    fn hear(this: &Rc<Self>, given: Option<String>) {
+        if let Some(job) = this.job.borrow_mut().as_mut() {
+            let is_first = !job.has_begun();
+            if !given.is_some_and(|given| job.hear(&given)) {
+                this.worker.take();
+                // If the worker has not made any run at all, workers do not work here. Then the page makes the runs.
+                if !is_first {
+                    job.end(WorkProgress::Failed);
+                }
+            }
+        }
+        Inner::go_on(this);
+        this.tell();
+    }
+
+    /// Starts the next runs, if there are any left.
+    fn go_on(this: &Rc<Self>) {
+        let job = this.job.borrow();
+        let Some(task) = job.as_ref().and_then(Job::<W>::task) else {
+            this.worker.take();
+            return;
+        };
+        let worker = this.worker.borrow();
+        if worker
+            .as_ref()
+            .is_some_and(|worker| ask(worker, task).is_ok())
+        {
+            return;
+        }
+        let weak = Rc::downgrade(this);
+        let piece = Timeout::new(0, move || {
+            let Some(this) = weak.upgrade() else { return };
+            let mut job = this.job.take();
+            let news = job
+                .as_mut()
+                .is_some_and(|job| job.go_on(PIECE_MS, &platform::now_ms));
+            this.job.replace(job);
+            Inner::go_on(&this);
+            if news {
+                this.tell();
+            }
+        });
+        this.piece.replace(Some(piece));
+    }
+}
+
+/// Asks a worker for the runs of a task.
+fn ask(worker: &Away, task: &Task) -> Result<(), JsValue> {
+    let document = task.scenario.document.to_string();
+    // JavaScript numbers can hold every seed exactly.
+    let (seed, seeds) = (task.seed as f64, task.seeds);
+    worker.ask(
+        "trial",
+        &Array::of3(&document.into(), &seed.into(), &seeds.into()),
+    )
+}

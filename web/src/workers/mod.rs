@@ -1,0 +1,6 @@
+//! Work outside the page's thread.
+
+pub(crate) mod exports;
+pub(crate) mod fixes;
+pub(crate) mod pool;
+pub(crate) mod worker;

@@ -1,0 +1,120 @@
+//! The workers that make the many runs of a [`Lab`]: as many as the machine has processors, minus one for the page.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use controls::survey::{Lab, SeedBatch};
+use js_sys::Array;
+use yew::Callback;
+
+use crate::platform;
+use crate::workers::worker::Away;
+
+/// More workers than this would use much memory and save little time.
+const WORKERS_MAX: usize = 6;
+
+thread_local! {
+    /// The lab stays while the visitor looks at a run.
+    static LAB: RefCell<Lab> = RefCell::default();
+}
+
+/// Reads or changes the lab.
+pub fn with_lab<T>(look: impl FnOnce(&mut Lab) -> T) -> T {
+    LAB.with_borrow_mut(look)
+}
+
+/// A worker, and the batch that it runs, with the time at which it started.
+struct Hand {
+    away: Away,
+    runs: Option<(SeedBatch, f64)>,
+}
+
+/// All workers. If this is dropped, they stop at once.
+pub struct WorkerPool {
+    hands: RefCell<Vec<Hand>>,
+    /// Called after each result. The argument says whether the work goes on.
+    tell: Callback<bool>,
+}
+
+impl Drop for WorkerPool {
+    fn drop(&mut self) {
+        let runs = self.hands.take().into_iter().filter_map(|hand| hand.runs);
+        runs.for_each(|(batch, _)| with_lab(|lab| lab.give_back(batch)));
+    }
+}
+
+impl WorkerPool {
+    /// Starts the workers. Returns `None` if this page may not have any.
+    pub fn hire(tell: Callback<bool>) -> Option<Rc<WorkerPool>> {
+        let crew = Rc::new(WorkerPool {
+            hands: RefCell::default(),
+            tell,
+        });
+        for place in 0..workers() {
+            let weak = Rc::downgrade(&crew);
+            let heard = Callback::from(move |given: Option<String>| {
+                if let Some(crew) = weak.upgrade() {
+                    crew.hear(place, given);
+                }
+            });
+            let away = Away::hire(heard)?;
+            crew.hands.borrow_mut().push(Hand { away, runs: None });
+            crew.go_on(place);
+        }
+        Some(crew)
+    }
+
+    /// Gives work to idle workers. Call this when there may be more work.
+    pub fn wake(&self) {
+        let idle = |(place, hand): (usize, &Hand)| hand.runs.is_none().then_some(place);
+        let idle: Vec<usize> = self
+            .hands
+            .borrow()
+            .iter()
+            .enumerate()
+            .filter_map(idle)
+            .collect();
+        idle.into_iter().for_each(|place| self.go_on(place));
+    }
+
+    fn hear(&self, place: usize, given: Option<String>) {
+        let runs = self.hands.borrow_mut()[place].runs.take();
+        let Some((batch, since_ms)) = runs else {
+            return;
+        };
+        let took_ms = platform::now_ms() - since_ms;
+        let is_taken = given.is_some_and(|given| {
+            let taken = with_lab(|lab| lab.take(&batch, &given, took_ms));
+            taken.is_ok()
+        });
+        if !is_taken {
+            with_lab(|lab| lab.give_back(batch));
+            return self.tell.emit(false);
+        }
+        self.go_on(place);
+        let works = |hand: &Hand| hand.runs.is_some();
+        self.tell.emit(self.hands.borrow().iter().any(works));
+    }
+
+    fn go_on(&self, place: usize) {
+        let Some(batch) = with_lab(Lab::next_batch) else {
+            return;
+        };
+        let hand = &mut self.hands.borrow_mut()[place];
+        // JavaScript numbers can hold every seed exactly.
+        let (from, to) = (batch.seeds.start as f64, batch.seeds.end as f64);
+        let arguments = Array::of3(&batch.document.as_str().into(), &from.into(), &to.into());
+        match hand.away.ask("survey", &arguments) {
+            Ok(()) => hand.runs = Some((batch, platform::now_ms())),
+            Err(_) => with_lab(|lab| lab.give_back(batch)),
+        }
+    }
+}
+
+fn workers() -> usize {
+    let window = web_sys::window();
+    let processors = window.map_or(1.0, |window| window.navigator().hardware_concurrency());
+    (processors as usize)
+        .saturating_sub(1)
+        .clamp(1, WORKERS_MAX)
+}
