@@ -97,14 +97,14 @@ fn mark_all(json: &mut Json) -> bool {
 
 /// The text on one line, as people will see it.
 pub fn line(text: &str) -> String {
-    escape::line(&text.replace(MARK, "\n")).into_owned()
+    text::escape::line(&text.replace(MARK, "\n")).into_owned()
 }
 
 /// Prints everything at once. It is no error if the reader has closed the pipe, as `head` does.
 pub fn print(text: &str, audience: Audience) -> Result<(), String> {
     let text = match audience {
-        Audience::People => escape::lines(text).replace(MARK, &line(MARK)).into(),
-        Audience::Programs => escape::json(text),
+        Audience::People => text::escape::lines(text).replace(MARK, &line(MARK)).into(),
+        Audience::Programs => text::escape::json(text),
     };
     let mut stdout = io::stdout().lock();
     let printed = stdout

@@ -34,7 +34,7 @@ pub fn log(run: &dyn Run) -> Log {
         }
         lines += 1;
         let (ms, us) = (at_us / 1_000, at_us % 1_000);
-        let words = escape::line(words);
+        let words = text::escape::line(words);
         writeln!(text, "{ms:>7}.{us:03} ms  {words}").expect("a text takes all that is written");
     };
     for record in run.records() {

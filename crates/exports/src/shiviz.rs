@@ -12,7 +12,7 @@ use crate::clocks::Clocks;
 use crate::row::Row;
 use crate::told::rows;
 
-/// The regular expression with which ShiViz reads an event. Names have no tabs: see [`escape::line`].
+/// The regular expression with which ShiViz reads an event. Names have no tabs: see [`text::escape::line`].
 const EVENT: &str = r"^(?<host>[^\t]*)\t(?<clock>{.*})\t(?<ms>[^\t]*)\t(?<event>.*)$";
 
 /// The two lines that ShiViz expects first, then a line for each event.
@@ -35,7 +35,7 @@ pub(crate) fn shiviz(run: &dyn Run) -> String {
             text.push(if place == 0 { '{' } else { ',' });
             text += &format!("{host}:{count}");
         }
-        text += &format!("}}\t{}\t{}\n", row.ms, escape::line(&event(&row)));
+        text += &format!("}}\t{}\t{}\n", row.ms, text::escape::line(&event(&row)));
     }
     text
 }
@@ -44,7 +44,7 @@ pub(crate) fn shiviz(run: &dyn Run) -> String {
 fn hosts(names: &Names) -> Vec<String> {
     let mut hosts: Vec<String> = Vec::new();
     for name in names.nodes.iter().chain(&names.clients) {
-        let name = escape::line(name).into_owned();
+        let name = text::escape::line(name).into_owned();
         let numbered = (2..).map(|number| format!("{name} ({number})"));
         let mut free = std::iter::once(name.clone()).chain(numbered);
         hosts.extend(free.find(|name| !hosts.contains(name)));

@@ -13,18 +13,19 @@ use crate::shell;
 /// Which other crates of the workspace each crate may name in its `Cargo.toml`. A crate that is not listed is
 /// refused.
 const ALLOWED: &[(&str, &[&str])] = &[
-    ("escape", &[]),
-    ("replication", &["escape"]),
-    ("scene", &["escape", "replication"]),
+    ("text", &[]),
+    ("replication", &["text"]),
+    ("scene", &["text", "replication"]),
     ("controls", &["replication", "scene", "history"]),
-    ("history", &["escape"]),
-    ("exports", &["escape", "replication", "scene"]),
+    ("history", &["text"]),
+    ("exports", &["text", "replication", "scene"]),
     (
         "replicascope",
-        &["escape", "replication", "history", "exports"],
+        &["text", "replication", "history", "exports"],
     ),
     ("web", &["replication", "scene", "controls", "exports"]),
     ("xtask", &["replication"]),
+    ("swarm", &["replication", "history"]),
     ("parts", &[]),
     ("trials", &[]),
 ];

@@ -37,5 +37,5 @@ pub fn swarm(project: &Project, seeds: &str, document: Option<&str>) -> Result<E
 
 /// The command for the swarm, without its arguments.
 pub fn command(project: &Project) -> Command {
-    project.checking_cargo("run --quiet --profile native --example swarm --")
+    project.checking_cargo("run --quiet --profile native --bin swarm --")
 }

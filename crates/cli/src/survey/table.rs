@@ -1,6 +1,6 @@
 //! Surveys as a table for spreadsheets and plots: one row for each figure.
 
-use escape::quoted_cell;
+use text::escape::quoted_cell;
 
 use super::OfFile;
 use super::figures::figures;

@@ -413,7 +413,7 @@ pub fn quoted(text: &str) -> String {
         }
         match character {
             '"' | '\\' => quoted.extend(['\\', character]),
-            _ if escape::hides(character) => quoted.extend(character.escape_unicode()),
+            _ if text::escape::hides(character) => quoted.extend(character.escape_unicode()),
             _ => quoted.push(character),
         }
     }

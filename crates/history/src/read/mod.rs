@@ -66,7 +66,7 @@ impl fmt::Display for ParseError {
         };
         // The message stays on one line, even if a column name has line breaks.
         for character in line.iter().chain([&what]).flat_map(|text| text.chars()) {
-            match escape::hides(character) {
+            match text::escape::hides(character) {
                 true => write!(f, "{}", character.escape_default())?,
                 false => f.write_char(character)?,
             }

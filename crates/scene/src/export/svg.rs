@@ -44,7 +44,7 @@ pub fn diagram(diagram: &Diagram) -> String {
 /// A picture that a browser has written as XML, so that other programs can open it. Browsers write the control characters
 /// of a name as they are, although XML forbids them.
 pub fn well_formed(xml: &str) -> String {
-    escape::line(xml).into_owned()
+    text::escape::line(xml).into_owned()
 }
 
 /// SVG text that is being written.
@@ -71,7 +71,7 @@ impl Drawing {
     }
 
     fn finish(self) -> String {
-        escape::lines(&self.text).into_owned() + "</svg>\n"
+        text::escape::lines(&self.text).into_owned() + "</svg>\n"
     }
 
     fn group(&mut self, class: &str, title: &str, shapes: &[Shape]) {

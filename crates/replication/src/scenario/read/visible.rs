@@ -7,7 +7,7 @@
 //! Two characters make all letters after them run from right to left, or from left to right. In a name, they would
 //! change the sentences of the page. So each is read as an arrow.
 
-pub(crate) use escape::hides;
+pub(crate) use text::escape::hides;
 
 /// The text, or its code points if it can't be seen.
 pub(crate) fn visible(text: String) -> String {

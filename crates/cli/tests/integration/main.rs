@@ -1,0 +1,13 @@
+//! Tests of the command, as its users run it. They are one program, because each program takes time to link.
+
+mod command_line;
+mod common;
+mod explore;
+mod fixes;
+mod history;
+mod judged_history;
+mod merge_limits;
+mod no_effect;
+mod round_trip;
+mod survey;
+mod users_text;

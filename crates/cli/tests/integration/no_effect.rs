@@ -1,0 +1,196 @@
+//! What has no effect says so, and nothing else does.
+
+use std::fs;
+
+use crate::common::replicascope;
+use serde_json::json;
+
+/// The warnings of a command that gets a small scenario of this kind on its standard input.
+fn warnings(kind: &str, command: &str) -> Vec<String> {
+    let does = json!([{ "write": { "x": 1 }, "as": "first" }, { "read": ["x"] }]);
+    let mut scenario = json!({
+        "version": 1, "title": "T", "protocol": { "kind": kind },
+        "clients": [{ "name": "Ann", "does": does }], "limits": { "time_ms": 300 },
+    });
+    match kind {
+        "single_leader" => scenario["protocol"]["ack"] = json!({ "mode": "async" }),
+        "multi_leader" => scenario["regions"] = json!([{ "name": "us" }, { "name": "eu" }]),
+        _ => {}
+    }
+    let arguments: Vec<&str> = command.split(' ').collect();
+    let given = replicascope(&arguments, scenario.to_string().as_bytes());
+    assert_eq!(given.exit, Some(0), "{command}: {given:?}");
+    let lines = given.stderr.lines();
+    let said = lines.map(|line| line.replace("replicascope: standard input: ", ""));
+    said.collect()
+}
+
+#[test]
+fn each_command_says_what_a_field_needs() {
+    for (command, option) in [
+        ("run -", "--set"),
+        ("run - --seeds 0..5 --json", "--set"),
+        ("explore - --promise read_your_writes", "--set"),
+        ("survey - --seeds 0..5", "--set"),
+        ("survey - --seeds 0..5", "--also"),
+    ] {
+        let change = format!("{option} /protocol/ack/k=2");
+        assert_eq!(
+            warnings("single_leader", &format!("{command} {change}")),
+            [format!(
+                "{change} has no effect: k needs semi_sync at /protocol/ack/mode."
+            )]
+        );
+    }
+}
+
+#[test]
+fn a_change_without_effect_is_named_with_or_without_a_known_reason() {
+    let (one, many, none) = ("single_leader", "multi_leader", "leaderless");
+    for (kind, change, why) in [
+        (
+            none,
+            "/protocol/speculative_retry_ms=1",
+            "needs r at /protocol/reads_sent_to",
+        ),
+        (none, "/protocol/hint_expires_ms=5", "needs sloppy"),
+        (
+            none,
+            "/network/stream_writes_per_s=1",
+            "needs single_leader or multi_leader",
+        ),
+        (
+            none,
+            "/network/lag_spikes/to_ms=900",
+            "lag_spikes needs single_leader",
+        ),
+        (
+            many,
+            "/writes/homes/x=eu",
+            "homes needs home at /writes/policy",
+        ),
+        (one, "/protocol/managers=3", "needs reachable"),
+        (one, "/protocol/snapshot_ms=9", "needs /protocol/log_keeps"),
+        (
+            one,
+            "/network/reorder_ms=9",
+            "needs /network/reorder_percent",
+        ),
+        (one, "/reads/window_ms=9", "needs leader_after_write"),
+        (
+            one,
+            "/network/client_timeout_ms=9000",
+            "all 100 runs that were compared",
+        ),
+    ] {
+        let said = warnings(kind, &format!("run - --set {change}"));
+        let start = format!("--set {change} has no effect: ");
+        assert!(
+            said.len() == 1 && said[0].starts_with(&start) && said[0].contains(why),
+            "{change}: {said:?}"
+        );
+    }
+}
+
+#[test]
+fn a_column_that_repeats_the_file_is_named() {
+    let change = "--also /protocol/ack/mode=async";
+    assert_eq!(
+        warnings("single_leader", &format!("survey - --seeds 0..5 {change}")),
+        [format!(
+            "{change} has no effect: the scenario is the same without it."
+        )]
+    );
+}
+
+#[test]
+fn a_change_with_an_effect_is_not_named() {
+    for command in [
+        "run - --set /protocol/ack/k=2 --set /protocol/ack/mode=semi_sync",
+        "survey - --seeds 0..5 --set /protocol/ack/k=2 --also /protocol/ack/mode=semi_sync",
+        "run - --set /seed=2",
+        // This only makes sure of a value.
+        "run - --set /protocol/ack/mode=async",
+        "run - --set /preset=mongodb",
+        // Most runs lose no message.
+        "run - --set /network/loss_percent=0.5",
+        // The records are the same, but a verdict is not.
+        r#"run - --set /reads/paths=[{"name":"reads","max_ms":5}]"#,
+        "run - --set /title=Other --set /clients/0/name=Bob --set /clients/0/does/0/as=pay",
+        "run - --set /limits/records=900000",
+        // No ordinary run waits for this, but a search may.
+        "explore - --promise read_your_writes --set /network/client_timeout_ms=9000",
+    ] {
+        assert_eq!(warnings("single_leader", command), [""; 0], "{command}");
+    }
+}
+
+#[test]
+fn each_command_that_runs_a_scenario_names_a_delivery_that_matches_nothing() {
+    let scenario = json!({
+        "version": 1, "title": "T", "protocol": { "kind": "single_leader" },
+        "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }] }], "limits": { "time_ms": 300 },
+        "deliveries": [{ "message": "done", "from": "L", "to": "Ann", "number": 2, "lost": true }],
+    });
+    let said = "replicascope: standard input: /deliveries/0 has no effect: the last “done” from L to Ann is number 1.\n";
+    for command in [
+        "run -",
+        "run - --seeds 0..5",
+        "check -",
+        "fixes -",
+        "survey - --seeds 0..5",
+    ] {
+        let arguments: Vec<&str> = command.split(' ').collect();
+        let given = replicascope(&arguments, scenario.to_string().as_bytes());
+        assert_eq!((given.exit, &*given.stderr), (Some(0), said), "{command}");
+    }
+}
+
+#[test]
+fn an_entry_that_only_some_seeds_obey_is_named_only_for_a_run_that_does_not() {
+    let scenario = json!({
+        "version": 1, "title": "T", "protocol": { "kind": "single_leader" }, "reads": { "policy": "any" },
+        "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }, { "read": ["x"] }] }], "limits": { "time_ms": 300 },
+        "deliveries": [{ "message": "read", "from": "Ann", "to": "F1", "at_ms": 200 }],
+    });
+    let warns = |option: &str, seeds: &str| {
+        let given = replicascope(
+            &["run", "-", option, seeds],
+            scenario.to_string().as_bytes(),
+        );
+        assert_eq!(given.exit, Some(0), "{given:?}");
+        !given.stderr.is_empty()
+    };
+    assert!((0..10).any(|seed| warns("--seed", &seed.to_string())));
+    assert!(!warns("--seeds", "0..10"));
+}
+
+#[test]
+fn an_order_to_a_restarted_leader_is_obeyed_or_says_why_not() {
+    let file = "crates/cli/tests/forced-promote.json";
+    let given = replicascope(&["run", file, "--log"], b"");
+    let leads_again = given.stdout.matches("  L becomes leader").count() > 1;
+    let said = "/script/2 does not make L the leader";
+    assert_ne!(leads_again, given.stderr.contains(said), "{}", given.stderr);
+}
+
+#[test]
+fn no_shipped_story_gives_a_warning() {
+    let folder = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios"));
+    let mut tried = 0;
+    for file in folder.unwrap().map(|file| file.unwrap().path()) {
+        let text = fs::read_to_string(&file).unwrap();
+        let entries = ["promote", "drop", "delay", "deliveries"];
+        if entries
+            .iter()
+            .any(|entry| text.contains(&format!("\"{entry}\"")))
+        {
+            for command in [&["run", "-"][..], &["survey", "-", "--seeds", "0..20"]] {
+                let given = replicascope(command, text.as_bytes());
+                assert_eq!(given.stderr, "", "{}", file.display());
+            }
+            tried += 1;
+        }
+    }
+    assert!(tried > 0);
+}

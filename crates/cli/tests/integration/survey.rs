@@ -1,0 +1,325 @@
+//! `survey` and `merge`: shards give what one run gives, the documented JSON stays as it is, and bad input is refused.
+
+use std::{env, fs};
+
+use crate::common::replicascope;
+use serde_json::{Value as Json, json};
+
+const STORY: &str = "scenarios/double-transfer.json";
+const CRASH: &str = "scenarios/leader-crash-async.json";
+
+/// The output of a command that must succeed.
+fn printed(arguments: &[&str]) -> String {
+    let given = replicascope(arguments, b"");
+    assert_eq!(
+        (given.exit, given.stderr.as_str()),
+        (Some(0), ""),
+        "{arguments:?}"
+    );
+    given.stdout
+}
+
+/// A temporary file that is deleted at the end of the test.
+struct Kept(std::path::PathBuf);
+
+impl Kept {
+    fn new(name: &str, text: &str) -> Self {
+        let path = env::temp_dir().join(format!("replicascope-{}-{name}", std::process::id()));
+        fs::write(&path, text).expect("there is room for a small file");
+        Kept(path)
+    }
+
+    fn name(&self) -> &str {
+        self.0.to_str().expect("its name is plain")
+    }
+}
+
+impl Drop for Kept {
+    fn drop(&mut self) {
+        let _ = fs::remove_file(&self.0);
+    }
+}
+
+#[test]
+fn shards_merged_in_any_order_give_what_one_command_gives() {
+    let seeds = ["--seeds", "5..105"];
+    let whole = [&["survey", STORY, CRASH, "--json"][..], &seeds].concat();
+    let whole = printed(&whole);
+    let shards: Vec<Kept> = ["3/3", "1/3", "2/3"]
+        .into_iter()
+        .map(|shard| {
+            let one = ["survey", STORY, CRASH, "--json", "--shard", shard];
+            let text = printed(&[&one[..], &seeds].concat());
+            Kept::new(&format!("shard-{}", &shard[..1]), &text)
+        })
+        .collect();
+    let files: Vec<&str> = shards.iter().map(Kept::name).collect();
+    assert_eq!(printed(&[&["merge", "--json"][..], &files].concat()), whole);
+    // The first shard is given twice, so its seeds would count twice.
+    let twice = [&["merge"][..], &files, &files[..1]].concat();
+    let given = replicascope(&twice, b"");
+    assert_eq!((given.exit, given.stdout.as_str()), (Some(2), ""));
+    assert!(
+        given.stderr.contains("seeds: 71 is in both"),
+        "{}",
+        given.stderr
+    );
+}
+
+/// A leader crashes soon after a write. A follower takes over, which may not have the write yet.
+const SCENARIO: &str = include_str!("../survey-scenario.json");
+
+/// The format is documented in `docs/survey.md`. To write the file again: `UPDATE_EXPECT=1`.
+#[test]
+fn the_json_is_as_it_was() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/survey.json");
+    let arguments = ["survey", "-", "--seeds", "0..40", "--json"];
+    let given = replicascope(&arguments, SCENARIO.as_bytes());
+    assert_eq!((given.exit, given.stderr.as_str()), (Some(0), ""));
+    let text = given.stdout;
+    let now: Json = serde_json::from_str(&text).expect("it is JSON");
+    if env::var_os("UPDATE_EXPECT").is_some() {
+        let text = serde_json::to_string_pretty(&now).expect("it was JSON");
+        fs::write(path, text + "\n").expect("the tests can be written");
+    }
+    let expected = fs::read(path).expect("the file is there");
+    let expected: Json = serde_json::from_slice(&expected).expect("the file is JSON");
+    assert!(
+        now == expected,
+        "the JSON has changed: see the difference after UPDATE_EXPECT=1"
+    );
+    // The stored document can still be merged.
+    let merged = replicascope(&["merge", path, "--json"], b"");
+    assert_eq!(merged.stdout, text);
+}
+
+/// `survey-v1.json` is the output of the first version. It must not change.
+#[test]
+fn what_the_first_version_printed_can_be_merged() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/survey-v1.json");
+    let merged: Json = serde_json::from_str(&printed(&["merge", path, "--json"])).expect("JSON");
+    let then: Json = serde_json::from_slice(&fs::read(path).expect("the file is there")).unwrap();
+    let figures = |document: &Json| document["surveys"][0]["figures"].as_array().cloned();
+    let now = figures(&merged).expect("a list");
+    // The intervals of its percentiles were wrong. With so few runs, only a median has an upper end.
+    let corrected = [
+        ("write_latency_p50_us", 17_984.0, Some(23_232.0)),
+        ("write_latency_p99_us", 28_864.0, None),
+        ("write_latency_p999_us", 32_576.0, None),
+        ("read_latency_p50_us", 15_712.0, Some(22_720.0)),
+        ("read_latency_p99_us", 26_432.0, None),
+        ("read_latency_p999_us", 28_480.0, None),
+    ];
+    for mut figure in figures(&then).expect("a list") {
+        if let Some((_, low, high)) = corrected.iter().find(|it| figure["figure"] == it.0) {
+            figure["low"] = (*low).into();
+            match high {
+                Some(high) => figure["high"] = (*high).into(),
+                None => _ = figure.as_object_mut().unwrap().remove("high"),
+            }
+        }
+        assert!(now.contains(&figure), "{figure}");
+    }
+}
+
+/// `survey-8ed88b4.json` is the output of that release for the seeds 0..40. It must not change.
+#[test]
+fn a_saved_survey_can_be_merged_with_new_runs_of_its_scenario() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/survey-8ed88b4.json");
+    let survey = |seeds| {
+        let arguments = ["survey", "-", "--seeds", seeds, "--json"];
+        replicascope(&arguments, SCENARIO.as_bytes()).stdout
+    };
+    let more = Kept::new("more", &survey("40..80"));
+    assert_eq!(
+        printed(&["merge", path, more.name(), "--json"]),
+        survey("0..80")
+    );
+}
+
+#[test]
+fn a_percentile_has_no_upper_end_until_there_are_enough_values() {
+    let high = |seeds| {
+        let text = printed(&["survey", STORY, "--seeds", seeds, "--json"]);
+        let survey: Json = serde_json::from_str(&text).expect("JSON");
+        let mut figures = survey["surveys"][0]["figures"]
+            .as_array()
+            .expect("a list")
+            .iter();
+        let figure = figures.find(|figure| figure["figure"] == "read_latency_p999_us");
+        figure.expect("it has reads").get("high").cloned()
+    };
+    assert_eq!(high("0..100"), None);
+    assert!(high("0..20000").is_some_and(|high| high.is_number()));
+}
+
+/// A leader crashes, no successor takes over before the run ends, and clients keep trying.
+const CUT_OFF: &str = include_str!("../cut-off.json");
+
+#[test]
+fn what_an_outage_hides_is_said() {
+    let given = replicascope(&["survey", "-", "--seeds", "0..60"], CUT_OFF.as_bytes());
+    let text = given.stdout;
+    for said in [
+        "at least 3 s typically, and at least 3 s at worst",
+        "In 60 of these 60 runs, that lasts until the run ends.",
+        " % of writes and ",
+        "Writes without an answer  ",
+        "Newest write missed at worst, after 250 ms or more  ",
+        "mostly during outages",
+    ] {
+        assert!(text.contains(said), "{said}: {text}");
+    }
+}
+
+/// In Cassandra with LOCAL_QUORUM, a replica crashes. The other one in its region is no majority.
+const NO_QUORUM: &str = include_str!("../no-quorum.json");
+
+#[test]
+fn requests_that_are_refused_are_shown() {
+    let given = replicascope(&["survey", "-", "--seeds", "0..20"], NO_QUORUM.as_bytes());
+    let text = given.stdout;
+    for said in [
+        " % of reads were refused.",
+        "Writes that were refused  ",
+        "At least one region can’t write for a time in 100 % of runs",
+        "In 20 of these 20 runs, that lasts until the run ends.",
+        "until something fails, p50  ",
+        "after that, p50  ",
+    ] {
+        assert!(text.contains(said), "{said}: {text}");
+    }
+}
+
+#[test]
+fn one_file_can_stand_beside_itself_with_other_settings() {
+    let also = [
+        "--also",
+        "/reads/policy=leader",
+        "--also",
+        "/reads/policy=session_token",
+    ];
+    let survey = ["survey", STORY, "--seeds", "0..50"];
+    let text = printed(&[&survey[..], &also].concat());
+    for said in [
+        "[1] The double transfer (scenarios/double-transfer.json)",
+        "[2] The double transfer (scenarios/double-transfer.json, /reads/policy=leader)",
+        "[3] The double transfer (scenarios/double-transfer.json, /reads/policy=session_token)",
+    ] {
+        assert!(text.contains(said), "{said}: {text}");
+    }
+    let wrong = replicascope(&["survey", STORY, "--also", "/reads/policy=all"], b"");
+    assert_eq!(wrong.exit, Some(2));
+    assert!(
+        wrong.stderr.contains("--also: /reads/policy"),
+        "{}",
+        wrong.stderr
+    );
+}
+
+#[test]
+fn latencies_without_the_replication_lag_are_said_to_be_so() {
+    const LEADER_DIES: &str = "crates/cli/tests/survey-scenario.json";
+    let said = "assume that “done” does not wait for the usual replication lag";
+    for (ack, is_said) in [("sync", true), ("async", false)] {
+        let set = format!("/protocol/ack/mode={ack}");
+        let text = printed(&["survey", LEADER_DIES, "--seeds", "0..5", "--set", &set]);
+        assert_eq!(text.contains(said), is_said, "{ack}: {text}");
+    }
+}
+
+#[test]
+fn it_answers_in_sentences() {
+    let text = printed(&["survey", STORY, "--seeds", "0..400"]);
+    assert!(
+        text.contains("400 runs, with the seeds 0 to 399."),
+        "{text}"
+    );
+    assert!(
+        text.contains("A read 150 ms after the newest write misses it in "),
+        "{text}"
+    );
+    assert!(text.contains("No acknowledged write was lost."), "{text}");
+    let beside = printed(&["survey", STORY, CRASH, "--seeds", "0..50"]);
+    let mut lines = beside.lines();
+    assert!(
+        lines.any(|line| line.split_whitespace().eq(["[1]", "[2]"])),
+        "{beside}"
+    );
+}
+
+#[test]
+fn runs_that_stop_early_are_named_and_left_out() {
+    let text = printed(&[
+        "survey",
+        STORY,
+        "--seeds",
+        "0..9",
+        "--set",
+        "/limits/records=30",
+    ]);
+    let expected =
+        "9 of them stopped early, at the limit of events, and are left out (seeds 0, 1 and 2).";
+    assert!(text.contains(expected), "{text}");
+    assert!(!text.contains("misses"), "{text}");
+}
+
+#[test]
+fn a_table_has_a_row_for_each_figure() {
+    let text = printed(&["survey", CRASH, "--seeds", "0..40", "--csv"]);
+    let mut lines = text.lines();
+    let header = lines.next().expect("there is a header");
+    assert_eq!(
+        header,
+        "file,title,figure,after_from_us,after_to_us,value,low,high,of,seeds,region"
+    );
+    let names: Vec<&str> = lines
+        .filter_map(|line| line.split("\",").nth(2)?.split(',').next())
+        .collect();
+    for name in [
+        "stale_reads",
+        "write_latency_p999_us",
+        "lost_writes_worst",
+        "outage_typical_us",
+    ] {
+        assert!(names.contains(&name), "{name} is not in {names:?}");
+    }
+}
+
+#[test]
+fn what_is_no_survey_is_refused() {
+    let survey = printed(&["survey", STORY, "--seeds", "0..3", "--json"]);
+    let survey: Json = serde_json::from_str(&survey).expect("it is JSON");
+    let with = |pointer: &str, value: Json| {
+        let mut document = survey.clone();
+        *document.pointer_mut(pointer).expect("it is there") = value;
+        document.to_string()
+    };
+    for (text, error) in [
+        ("{}".to_owned(), "not what `survey --json` prints"),
+        (
+            with("/format", json!("x")),
+            "format: \"x\" is not allowed: \"replicascope survey\"",
+        ),
+        (with("/version", json!(2)), "version: 2 is not allowed: 1"),
+        (
+            with("/surveys/0/counts/seeds", json!([[3, 1]])),
+            "seeds: at most 100000 ranges, in order and apart",
+        ),
+        (
+            with(
+                "/surveys/0/counts/write_latency/0",
+                json!([[4_000_000_000_u64, 1]]),
+            ),
+            "buckets: each with a count",
+        ),
+    ] {
+        let given = replicascope(&["merge", "-"], text.as_bytes());
+        assert_eq!(
+            (given.exit, given.stdout.as_str()),
+            (Some(2), ""),
+            "{error}"
+        );
+        assert!(given.stderr.contains(error), "{}", given.stderr);
+    }
+}

@@ -1,0 +1,18 @@
+//! Tests of the core, through its public API. They are one program, because each program takes time to link.
+
+mod any_bytes;
+mod claims;
+mod corners;
+mod corrections;
+mod coverage;
+mod cures;
+mod documentation;
+mod exercises;
+mod fixes;
+mod idempotency;
+mod incidents;
+mod interactions;
+mod lag;
+mod quorum_staleness;
+mod regressions;
+mod time_travel;

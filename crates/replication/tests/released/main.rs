@@ -1,0 +1,93 @@
+//! Checks what releases have promised: programs still compile, and saved scenarios still open and give the same runs.
+//!
+//! The files in `released/` are frozen. Never change a line there; add lines for a new release.
+//! `scenarios-of-version-1.jsonl` has every field of the format, and every word that a field allows.
+
+#[rustfmt::skip]
+mod history_8ed88b4;
+mod programs_1668df9;
+#[rustfmt::skip]
+mod replication_8ed88b4;
+
+use std::sync::Arc;
+
+use replication::primitives::time::SimTime;
+use replication::run::{self, ENGINE};
+use replication::scenario::Scenario;
+use replication::survey::{Asked, Survey};
+use replication::trace::fingerprint;
+use serde_json::Value as Json;
+
+#[test]
+fn every_released_scenario_is_read_whole_and_runs_to_its_end() {
+    let files = include_str!("scenarios-of-version-1.jsonl");
+    for (number, line) in files.lines().enumerate() {
+        let number = number + 1;
+        let scenario = Scenario::from_bytes(line.as_bytes())
+            .unwrap_or_else(|error| panic!("line {number}: {error}"));
+        let written: Json = serde_json::from_str(line).expect("JSON");
+        assert_eq!(scenario.document, written, "line {number}");
+        let seed = scenario.seed;
+        let mut run = run::open(Arc::new(scenario), seed);
+        run.seek(SimTime(u64::MAX));
+        assert!(run.ended().is_some(), "line {number} does not end");
+    }
+}
+
+/// The scenarios of the release, by name.
+fn scenarios() -> Vec<(String, Json)> {
+    let json = |line| serde_json::from_str::<Json>(line).expect("JSON");
+    let stories = include_str!("scenarios-of-8ed88b4.jsonl").lines().map(json);
+    let stories = stories.map(|story| {
+        let name = story["name"].as_str().expect("a name");
+        (name.to_owned(), story["scenario"].clone())
+    });
+    let fields = include_str!("scenarios-of-version-1.jsonl").lines();
+    let fields = (1..=43)
+        .zip(fields)
+        .map(|(number, line)| (format!("line-{number}"), json(line)));
+    stories.chain(fields).collect()
+}
+
+/// The released scenarios whose runs were wrong, with their fingerprints since the correction. The changelog names each
+/// correction.
+const CORRECTED: (u32, &[&str]) = (
+    3,
+    &[
+        // A disk came on top of measured legs.
+        "measured-delays aeeff48245eb8c99 cd2cd9a65e31d24a d0f2e6de693b47f2",
+        "line-9 c32539cb62e82340 0261960a3b2a4756 b58a2651b66a00f6",
+    ],
+);
+
+/// Each line has a name, and the fingerprints under the scenario's own seed and under the seeds 101 and 102.
+#[test]
+fn released_scenarios_give_the_runs_that_they_gave() {
+    let (engine, corrected) = CORRECTED;
+    assert_eq!(engine, ENGINE, "links must know that runs have changed");
+    let released = include_str!("fingerprints-of-8ed88b4.txt");
+    let scenarios = scenarios();
+    assert_eq!(scenarios.len(), released.lines().count());
+    let mut changed = Vec::new();
+    for ((name, document), then) in scenarios.into_iter().zip(released.lines()) {
+        let scenario = Arc::new(Scenario::from_document(document).expect("it can be read"));
+        let fingerprints = [scenario.seed, 101, 102].map(|seed| {
+            let mut run = run::open(Arc::clone(&scenario), seed);
+            run.seek(SimTime(u64::MAX));
+            fingerprint(run.records())
+        });
+        let now = format!("{name} {}", fingerprints.join(" "));
+        if now != then {
+            let survey = Survey::new(&scenario, Asked::staleness());
+            assert!(
+                !survey.scenario.ends_with("-2"),
+                "{name}: old surveys would be merged with other runs"
+            );
+            changed.push(now);
+        }
+    }
+    assert_eq!(
+        changed, corrected,
+        "only a wrong run may change: see CONTRIBUTING.md"
+    );
+}

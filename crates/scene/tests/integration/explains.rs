@@ -1,0 +1,296 @@
+//! The stage explains without a caption: it draws the wait, the quorums, and each broken promise.
+
+use crate::common::reading::{can_be_read, has, having, texts};
+use crate::common::{Watched, shipped};
+use replication::primitives::time::SimTime;
+use replication::promise::Promise;
+use scene::picture::geometry::Rect;
+use scene::stage::{Actor, Stage, for_exam};
+use scene::{Form, draws_proxy, stage};
+
+const DESK: (f64, f64) = (1440.0, 590.0);
+
+/// Alice writes $100 and then $40, and Bob reads. `fields` are the protocol, and whatever else the scenario needs.
+fn bank(fields: &str) -> Watched {
+    Watched::new(&format!(
+        r#"{{ "version": 1, "title": "Bank", "story": "Alice pays.", "seed": 6, {fields},
+        "network": {{ "replication_lag_ms": 320, "jitter": 4, "client_ms": 25 }},
+        "shown_as": {{ "balance": "money" }},
+        "clients": [
+          {{ "name": "Alice", "does": [{{ "wait_ms": 10, "write": {{ "balance": 100 }} }}, {{ "wait_ms": 1500, "write": {{ "balance": 40 }} }}] }},
+          {{ "name": "Bob", "does": [{{ "wait_ms": 2050, "read": ["balance"] }}] }}
+        ] }}"#
+    ))
+}
+
+fn led(mode: &str, nodes: usize) -> Watched {
+    bank(&format!(
+        r#""protocol": {{ "kind": "single_leader", "nodes": {nodes}, "ack": {{ "mode": "{mode}" }} }}"#
+    ))
+}
+
+fn leaderless(nodes: usize, (w, r): (usize, usize), script: &str) -> Watched {
+    bank(&format!(
+        r#""protocol": {{ "kind": "leaderless", "nodes": {nodes}, "copies": {nodes}, "w": {w}, "r": {r}, "coordinator": "proxy", "reads_sent_to": "all" }}, "script": [{script}]"#
+    ))
+}
+
+fn look(watched: &Watched, (width, height): (f64, f64)) -> Stage {
+    stage(watched.run(), &watched.index, width, height, None)
+}
+
+/// How many slots are filled, and how many there are.
+fn slots(actor: &Actor) -> (usize, usize) {
+    (
+        having(&actor.shapes, "slot filled").len(),
+        having(&actor.shapes, "slot").len(),
+    )
+}
+
+#[test]
+fn each_mode_has_its_own_wait_at_rest() {
+    for (mode, nodes, need, words) in [
+        ("async", 3, 0, "waits for nobody"),
+        ("semi_sync", 3, 1, "waits for 1"),
+        ("sync", 3, 2, "waits for all 2"),
+        ("quorum", 3, 1, "waits for a majority"),
+        ("quorum", 7, 3, "waits for a majority"),
+    ] {
+        for size in [DESK, (390.0, 400.0), (700.0, 300.0)] {
+            for (ms, filled) in [(0, 0), (9000, need)] {
+                let stage = look(&led(mode, nodes).at_ms(ms), size);
+                assert_eq!(slots(&stage.nodes[0]), (filled, need), "{mode} at {ms} ms");
+                assert_eq!(texts(&stage.nodes[0].shapes, "wait"), [words]);
+            }
+        }
+    }
+}
+
+#[test]
+fn slots_fill_one_by_one_and_the_write_is_saved_only_when_all_are_full() {
+    let is_leaderless = |watched: &Watched| watched.run().scenario().structure.proxy().is_some();
+    for mut watched in [led("sync", 4), leaderless(5, (3, 2), "")] {
+        let mut seen = Vec::new();
+        for ms in 11..1500 {
+            watched.seek_ms(ms);
+            let stage = look(&watched, DESK);
+            let alice = &stage.people[0];
+            let (filled, all) = slots(if is_leaderless(&watched) {
+                alice
+            } else {
+                &stage.nodes[0]
+            });
+            assert_eq!(all, 3);
+            let status = texts(&alice.shapes, "status");
+            assert!(
+                status == ["saving…"] || (status == ["saved ✓"] && filled == 3),
+                "{ms} ms"
+            );
+            seen.push(filled);
+        }
+        seen.dedup();
+        assert!(seen.is_sorted() && seen.len() > 2, "{seen:?}");
+        assert_eq!((seen[0], seen[seen.len() - 1]), (0, 3));
+    }
+}
+
+/// The copies inside the shapes of these classes.
+fn outlined<'a>(stage: &'a Stage, classes: &str) -> Vec<&'a str> {
+    let outlines = having(&stage.grounds, classes).into_iter();
+    let outlines: Vec<Rect> = outlines.filter_map(|shape| shape.bounds()).collect();
+    let inside = |node: &&Actor| {
+        outlines
+            .iter()
+            .any(|outline| outline.contains(node.rect.centre()))
+    };
+    stage
+        .nodes
+        .iter()
+        .filter(inside)
+        .map(|node| node.name.as_str())
+        .collect()
+}
+
+#[test]
+fn quorums_hold_as_many_copies_as_they_need_and_their_overlap_is_lit() {
+    let mut apart = 0;
+    for (w, r) in (1..=5).flat_map(|w| (1..=5).map(move |r| (w, r))) {
+        let watched = leaderless(5, (w, r), "").at_ms(9000);
+        for size in [DESK, (390.0, 400.0)] {
+            let stage = look(&watched, size);
+            let (wrote, read) = (
+                outlined(&stage, "quorum write"),
+                outlined(&stage, "quorum read"),
+            );
+            assert_eq!((wrote.len(), read.len()), (w, r));
+            let both: Vec<&str> = wrote
+                .into_iter()
+                .filter(|copy| read.contains(copy))
+                .collect();
+            assert_eq!(outlined(&stage, "overlap"), both);
+            assert!(w + r <= 5 || !both.is_empty());
+            assert_eq!(
+                texts(&stage.signs, "quorum-name"),
+                [format!("W = {w}"), format!("R = {r}")]
+            );
+            let outlines = |classes| {
+                having(&stage.grounds, classes)
+                    .into_iter()
+                    .filter_map(|it| it.bounds())
+            };
+            let touch = outlines("quorum write")
+                .any(|one| outlines("quorum read").any(|other| one.overlaps(other)));
+            assert_eq!(touch, !both.is_empty(), "W = {w}, R = {r}");
+            apart += usize::from(both.is_empty());
+        }
+    }
+    assert!(apart > 0, "some quorums do not overlap");
+}
+
+#[test]
+fn a_proxy_is_drawn_only_if_something_happens_to_it() {
+    for (script, is_drawn) in [
+        ("", false),
+        (r#"{ "at_ms": 5, "crash": "A" }"#, false),
+        (r#"{ "at_ms": 5, "cut": "A" }"#, false),
+        (r#"{ "at_ms": 5, "crash": "proxy" }"#, true),
+        (r#"{ "at_ms": 5, "cut": "A", "from": "proxy" }"#, true),
+        (r#"{ "at_ms": 5, "cut": "Bob" }"#, true),
+    ] {
+        let watched = leaderless(3, (2, 2), script).at_ms(0);
+        assert_eq!(draws_proxy(watched.run().scenario()), is_drawn, "{script}");
+        assert_eq!(look(&watched, DESK).nodes.len(), 3 + usize::from(is_drawn));
+    }
+}
+
+/// A shipped story, a moment after it first breaks a promise.
+fn after(story: &str, promise: Promise) -> Watched {
+    let found = shipped().into_iter().find(|(name, _)| name == story);
+    let mut watched = Watched::of(found.expect("a shipped story").1);
+    watched.run.seek(SimTime(u64::MAX));
+    let violation = watched
+        .run
+        .violations()
+        .iter()
+        .find(|it| it.promise == promise);
+    let at = watched.run.records()[violation.expect("it is broken").at.index()].at;
+    watched.at_ms(at.0 / 1000 + 20)
+}
+
+fn victim(stage: &Stage) -> &Actor {
+    let mut harmed = stage
+        .people
+        .iter()
+        .filter(|person| has(&person.class, "bad"));
+    harmed.next().expect("somebody is harmed")
+}
+
+#[test]
+fn each_of_the_three_violations_has_its_own_picture_without_being_in_focus() {
+    for (story, promise, sign, words) in [
+        (
+            "double-transfer",
+            Promise::ReadYourWrites,
+            "pill",
+            &["Alice", "Read your writes", "wrote", "$40", "saw", "$100"][..],
+        ),
+        (
+            "vanishing-comment",
+            Promise::MonotonicReads,
+            "back",
+            &["Alice", "Monotonic reads", "Great photo!", "empty"],
+        ),
+        (
+            "answer-before-question",
+            Promise::ConsistentPrefix,
+            "gap",
+            &["Carol", "Consistent prefix", "question missing", "At five."],
+        ),
+    ] {
+        let watched = after(story, promise);
+        for size in [DESK, (390.0, 400.0)] {
+            let stage = look(&watched, size);
+            let shapes = &victim(&stage).shapes;
+            assert_eq!(texts(shapes, ""), words);
+            assert!(!having(shapes, sign).is_empty());
+            assert_eq!(having(shapes, promise.name()).len(), 1);
+        }
+        let asked = watched.run().violations().first();
+        let exam = for_exam(watched.run(), &watched.index, DESK, asked);
+        for group in exam.groups() {
+            assert!(!has(group.class, "bad"), "{story}");
+            for class in ["bad", "t-bad", "harmed", "halo", "gap", "back"] {
+                assert!(having(&group.shapes, class).is_empty(), "{story}: {class}");
+            }
+        }
+    }
+}
+
+#[test]
+fn of_two_writers_only_the_one_whose_write_was_dropped_is_red() {
+    for story in ["the-clock-decides", "highest-version"] {
+        let watched = after(story, Promise::NoSilentOverwrite);
+        let mut all = watched.run().violations().iter();
+        let dropped = all.find(|it| it.promise == Promise::NoSilentOverwrite);
+        let stage = stage(watched.run(), &watched.index, DESK.0, DESK.1, dropped);
+        let red = stage
+            .people
+            .iter()
+            .filter(|person| has(&person.class, "bad"));
+        let red: Vec<&str> = red.map(|person| person.name.as_str()).collect();
+        assert_eq!(red, ["Taro"], "{story}");
+    }
+}
+
+#[test]
+fn harm_stays_until_the_next_thing_happens_to_the_person() {
+    let watched = after("double-transfer", Promise::ReadYourWrites);
+    let ms = watched.run().now().0 / 1000;
+    // Alice pays again 500 ms after her read.
+    let watched = watched.at_ms(ms + 450);
+    assert_eq!(victim(&look(&watched, DESK)).name, "Alice");
+    let stage = look(&watched.at_ms(ms + 490), DESK);
+    assert_eq!(texts(&stage.people[0].shapes, "status"), ["saving…"]);
+    assert_eq!(stage.people[0].class, "person");
+}
+
+#[test]
+fn the_playground_has_few_words_in_few_sizes_that_can_be_read() {
+    for nodes in 2..=7 {
+        let all = ["async", "semi_sync", "sync", "quorum"].map(|mode| led(mode, nodes));
+        for mut watched in all.into_iter().chain([leaderless(nodes, (2, 2), "")]) {
+            watched.seek_ms(9000);
+            for size in [
+                DESK,
+                (1366.0, 460.0),
+                (1060.0, 590.0),
+                (700.0, 450.0),
+                (390.0, 400.0),
+            ] {
+                let stage = look(&watched, size);
+                can_be_read(&stage, &format!("{nodes} copies"));
+                let groups = stage.groups().into_iter().flat_map(|group| group.shapes);
+                let buttons = stage.buttons().into_iter().flat_map(|button| button.shapes);
+                let (mut words, mut sizes) = (0, Vec::new());
+                for shape in groups.chain(buttons) {
+                    if let Form::Text(_, _, font, text) = shape.form {
+                        assert!(
+                            font >= if size.0 < 480.0 { 11.0 } else { 12.0 },
+                            "{text} on {size:?}"
+                        );
+                        assert!(!text.ends_with('…'), "{text} on {size:?}");
+                        words += text
+                            .split(' ')
+                            .filter(|word| word.contains(char::is_alphanumeric))
+                            .count();
+                        if !sizes.contains(&font) {
+                            sizes.push(font);
+                        }
+                    }
+                }
+                assert!(sizes.len() <= 3, "{sizes:?}");
+                assert!(nodes != 3 || words <= 28, "{words} words");
+            }
+        }
+    }
+}

@@ -1,0 +1,14 @@
+//! Tests of the scene of whole runs. They are one program, because each program takes time to link.
+
+mod colours;
+mod common;
+mod diagram;
+mod explains;
+mod flights;
+mod geometry;
+mod pictures;
+mod screens;
+mod stage;
+mod timeline;
+mod victims;
+mod words;

@@ -1,0 +1,344 @@
+//! What is on the stage, and whether it can be read.
+
+use crate::common::reading::{can_be_read, has, having, texts};
+use crate::common::{FAILOVER, QUORUM, STALE_READ, Watched, busy, interactions, shipped};
+use crate::common::{MANAGED, SLOPPY, TWO_LEADERS};
+use scene::picture::geometry::Rect;
+use scene::stage::{Stage, for_exam};
+use scene::{SceneIndex, stage};
+
+const SIZES: [(f64, f64); 11] = [
+    (390.0, 400.0),
+    (700.0, 300.0),
+    (700.0, 450.0),
+    (1366.0, 460.0),
+    (1440.0, 590.0),
+    (320.0, 300.0),
+    (360.0, 420.0),
+    (390.0, 460.0),
+    (680.0, 420.0),
+    (820.0, 500.0),
+    (1060.0, 560.0),
+];
+
+fn look(watched: &Watched, (width, height): (f64, f64)) -> Stage {
+    stage(watched.run(), &watched.index, width, height, None)
+}
+
+#[test]
+fn everything_written_can_be_read_in_every_shipped_scenario() {
+    for (name, scenario) in shipped() {
+        let mut watched = Watched::of(scenario);
+        for ms in [0, 40, 300, 1100, 2700, 5400, 9900] {
+            watched.seek_ms(ms);
+            for size in SIZES {
+                can_be_read(&look(&watched, size), &format!("{name} at {ms} ms"));
+            }
+        }
+    }
+}
+
+#[test]
+fn everything_written_can_be_read_in_every_interaction() {
+    for (name, scenario) in interactions() {
+        let mut watched = Watched::of(scenario);
+        for ms in [60, 350, 700, 1200, 2600] {
+            watched.seek_ms(ms);
+            for size in [(390.0, 460.0), (680.0, 420.0), (1060.0, 560.0)] {
+                can_be_read(&look(&watched, size), &format!("{name} at {ms} ms"));
+            }
+        }
+    }
+}
+
+#[test]
+fn everything_written_can_be_read_however_many_there_are() {
+    for leaderless in [false, true] {
+        for (nodes, clients) in [(1, 1), (2, 3), (4, 6), (7, 2), (12, 6), (12, 12)] {
+            let mut watched = Watched::new(&busy(leaderless, nodes, clients));
+            for ms in [900, 1700, 3600] {
+                watched.seek_ms(ms);
+                for size in SIZES {
+                    can_be_read(
+                        &look(&watched, size),
+                        &format!("{nodes} nodes, {clients} clients at {ms} ms"),
+                    );
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn on_a_phone_no_leader_has_half_a_name() {
+    for (name, scenario) in shipped() {
+        let watched = Watched::of(scenario).at_ms(1000);
+        let stage = look(&watched, (390.0, 460.0));
+        for card in stage
+            .nodes
+            .iter()
+            .filter(|card| has(&card.class, "crowned"))
+        {
+            let whole = texts(&card.shapes, "name") == [&card.name];
+            assert!(whole, "{name}: {}", card.name);
+        }
+    }
+}
+
+#[test]
+fn places_do_not_change_while_a_run_goes_on() {
+    for json in [STALE_READ, FAILOVER, QUORUM] {
+        let mut watched = Watched::new(json);
+        let places = |watched: &Watched| -> Vec<Rect> {
+            look(watched, (820.0, 500.0))
+                .actors()
+                .map(|actor| actor.rect)
+                .collect()
+        };
+        watched.seek_ms(0);
+        let at_first = places(&watched);
+        for ms in [500, 1200, 2300, 3000, 6000] {
+            watched.seek_ms(ms);
+            assert_eq!(places(&watched), at_first);
+        }
+    }
+}
+
+#[test]
+fn a_stale_copy_has_the_colour_and_the_value_of_the_older_write() {
+    let watched = Watched::new(STALE_READ).at_ms(1100);
+    let stage = look(&watched, (820.0, 500.0));
+    let [leader, follower, _] = &stage.nodes[..] else {
+        panic!("three replicas");
+    };
+    assert!(has(&leader.class, "crowned") && !has(&follower.class, "crowned"));
+    assert_eq!(having(&leader.shapes, "disc v2").len(), 1);
+    assert_eq!(having(&follower.shapes, "disc v1").len(), 1);
+    assert!(texts(&follower.shapes, "value")[0].ends_with("100"));
+    assert_eq!(
+        follower.aria,
+        "Replica F1, follower, 1 entry and 124 ms behind the leader, shows balance 100, older than what was acknowledged"
+    );
+}
+
+#[test]
+fn after_a_failover_the_crown_moves_and_what_the_old_leader_has_alone_is_hatched() {
+    let crowns = |stage: &Stage| -> Vec<usize> {
+        stage
+            .nodes
+            .iter()
+            .map(|node| having(&node.shapes, "crown").len())
+            .collect()
+    };
+    let watched = Watched::new(FAILOVER).at_ms(2050);
+    assert_eq!(crowns(&look(&watched, (820.0, 500.0))), [1, 0, 0]);
+    let watched = watched.at_ms(3500);
+    let stage = look(&watched, (820.0, 500.0));
+    assert_eq!(
+        (crowns(&stage)[0], crowns(&stage).iter().sum::<usize>()),
+        (0, 1)
+    );
+    let old = &stage.nodes[0];
+    assert!(!old.up && having(&old.shapes, "crashed").len() == 1);
+    assert_eq!(having(&old.shapes, "cell c-discarded v2").len(), 1);
+    assert!(old.aria.ends_with("1 entry will be discarded"));
+    let exam = for_exam(watched.run(), &watched.index, (820.0, 500.0), None);
+    for class in ["hatch", "doomed", "c-discarded", "t-bad"] {
+        assert!(
+            exam.actors()
+                .all(|actor| having(&actor.shapes, class).is_empty()),
+            "{class}"
+        );
+    }
+}
+
+#[test]
+fn the_violation_in_focus_shows_its_victim_and_its_cause() {
+    let watched = Watched::new(STALE_READ).at_ms(4000);
+    let run = watched.run();
+    let violation = run.violations().first().expect("a stale read");
+    let stage = stage(run, &watched.index, 820.0, 500.0, Some(violation));
+    let bad = stage.nodes.iter().filter(|node| has(&node.class, "bad"));
+    assert_eq!(bad.count(), 1);
+    assert!(has(&stage.people[0].class, "bad"));
+    let wires = stage
+        .wires
+        .iter()
+        .filter(|wire| has(&wire.line.class, "bad"));
+    assert_eq!(wires.count(), 1);
+}
+
+#[test]
+fn an_index_that_grew_with_its_run_equals_one_that_was_made_at_its_end() {
+    for (name, scenario) in shipped() {
+        let mut grown = Watched::of(scenario.clone());
+        for ms in [5, 120, 900, 901, 3000, 7000] {
+            grown.seek_ms(ms);
+        }
+        let at_once = Watched::of(scenario).at_ms(7000);
+        for size in SIZES {
+            assert_eq!(look(&grown, size), look(&at_once, size), "{name}");
+        }
+    }
+}
+
+#[test]
+fn the_past_looks_the_same_after_the_future_is_known() {
+    for (name, scenario) in shipped() {
+        let fresh = Watched::of(scenario.clone()).at_ms(1300);
+        let mut back = Watched::of(scenario);
+        back.seek_ms(6000);
+        back.seek_ms(1300);
+        let size = (820.0, 500.0);
+        assert_eq!(look(&fresh, size), look(&back, size), "{name}");
+    }
+}
+
+#[test]
+fn an_index_that_is_shown_another_run_starts_afresh() {
+    let mut index = SceneIndex::new();
+    let one = Watched::new(STALE_READ).at_ms(2000);
+    let other = Watched::new(QUORUM).at_ms(2000);
+    index.update(one.run());
+    index.update(other.run());
+    let expected = look(&other, (820.0, 500.0));
+    assert_eq!(stage(other.run(), &index, 820.0, 500.0, None), expected);
+}
+
+#[test]
+fn absurd_sizes_are_drawn_too() {
+    let watched = Watched::new(STALE_READ).at_ms(1000);
+    for size in [(0.0, 0.0), (-5.0, 10.0), (f64::NAN, 300.0), (1e6, 20.0)] {
+        assert_eq!(look(&watched, size).nodes.len(), 3);
+    }
+}
+
+#[test]
+fn regions_are_grounds_with_their_nodes_and_clients_on_them() {
+    let watched = Watched::new(MANAGED).at_ms(700);
+    let stage = look(&watched, (820.0, 500.0));
+    assert_eq!(texts(&stage.signs, "region-name"), ["us-east", "us-west"]);
+    let grounds = having(&stage.grounds, "region");
+    for actor in stage.actors() {
+        let region = watched.run().scenario().structure.region_of(actor.place);
+        let ground = grounds[usize::from(region.0)].bounds();
+        assert!(
+            ground.is_some_and(|ground| ground.holds(actor.rect)),
+            "{}",
+            actor.name
+        );
+    }
+    assert_eq!(texts(&stage.signs, "tag"), ["44 ms apart"]);
+}
+
+#[test]
+fn what_is_still_on_its_way_to_a_leader_keeps_it_from_being_caught_up() {
+    // Tokyo has the later title, so New York's will be dropped. But the later title has not arrived in New York yet.
+    let titles = shipped()
+        .into_iter()
+        .find(|(name, _)| name.contains("two-titles"));
+    let watched = Watched::of(titles.expect("a shipped story").1);
+    let caught_up = |watched: &Watched| {
+        let stage = look(watched, (820.0, 500.0));
+        let cards = stage.nodes.iter();
+        cards
+            .map(|card| card.aria.contains("caught up"))
+            .collect::<Vec<_>>()
+    };
+    let watched = watched.at_ms(881);
+    assert_eq!(caught_up(&watched), [false, false]);
+    assert_eq!(caught_up(&watched.at_ms(1_250)), [true, true]);
+}
+
+#[test]
+fn a_failover_manager_is_a_box_without_a_value() {
+    let watched = Watched::new(MANAGED).at_ms(700);
+    let stage = look(&watched, (820.0, 500.0));
+    let manager = stage.nodes.last().expect("a manager");
+    assert_eq!(manager.class, "node manager");
+    assert_eq!(texts(&manager.shapes, ""), ["manager"]);
+}
+
+#[test]
+fn what_is_the_matter_with_a_replica_is_on_its_tags() {
+    let mut watched = Watched::new(MANAGED);
+    watched.seek_ms(1100);
+    let stage = look(&watched, (1440.0, 590.0));
+    assert_eq!(texts(&stage.nodes[1].shapes, "tag"), ["clock −200 ms"]);
+    assert!(
+        texts(&stage.nodes[0].shapes, "tag")
+            .iter()
+            .any(|tag| tag.ends_with("trimmed"))
+    );
+    let paused = &stage.nodes[3];
+    assert_eq!(having(&paused.shapes, "bars").len(), 1);
+    assert!(paused.aria.contains("paused"));
+    watched.seek_ms(2900);
+    let stage = look(&watched, (1440.0, 590.0));
+    assert_eq!(texts(&stage.nodes[2].shapes, "tag")[0], "disk lost");
+    assert!(texts(&stage.signs, "tag").contains(&"+300 ms"));
+}
+
+#[test]
+fn a_cut_link_has_a_cross_where_messages_end() {
+    let watched = Watched::new(TWO_LEADERS).at_ms(950);
+    let stage = look(&watched, (820.0, 500.0));
+    let cut: Vec<_> = stage.wires.iter().filter(|wire| wire.is_cut).collect();
+    assert_eq!(cut.len(), 1, "between the leaders");
+    assert_eq!(having(&stage.signs, "cut").len(), 1);
+    assert_eq!(having(&stage.signs, "frontier").len(), 1);
+    let lost = scene::marks(watched.run(), &watched.index, &stage);
+    assert!(!lost.is_empty());
+    for mark in lost {
+        assert!(mark.cut && mark.at.distance(cut[0].curve.at(0.5)) < 1.0);
+    }
+}
+
+#[test]
+fn siblings_are_side_by_side_in_their_colours() {
+    let watched = Watched::new(TWO_LEADERS).at_ms(2300);
+    for node in &look(&watched, (1440.0, 590.0)).nodes {
+        assert_eq!(texts(&node.shapes, "value v2"), ["Blue"], "{}", node.name);
+        assert_eq!(texts(&node.shapes, "value v3"), ["Red"], "{}", node.name);
+        let tops: Vec<f64> = having(&node.shapes, "value")
+            .iter()
+            .filter_map(|it| Some(it.bounds()?.centre().y))
+            .collect();
+        assert!((tops[0] - tops[1]).abs() < 2.0, "{tops:?}");
+    }
+}
+
+#[test]
+fn a_substitute_bears_the_hints_that_it_keeps() {
+    let watched = Watched::new(SLOPPY).at_ms(600);
+    let stage = look(&watched, (1060.0, 560.0));
+    let tags: Vec<Vec<&str>> = stage
+        .nodes
+        .iter()
+        .map(|node| texts(&node.shapes, "tag"))
+        .collect();
+    assert_eq!(tags[3], ["2 hints for C"]);
+    assert_eq!(tags.concat().len(), 1);
+}
+
+#[test]
+fn a_leader_says_what_it_has_not_sent_yet() {
+    let story = STALE_READ.replace(
+        r#""lag_split": { "on_wire": 1 }"#,
+        r#""lag_split": { "unsent": 1 }"#,
+    );
+    let mut watched = Watched::new(&story);
+    watched.seek_ms(1100);
+    let stage = look(&watched, (820.0, 500.0));
+    let [leader, _, _] = &stage.nodes[..] else {
+        panic!("three replicas");
+    };
+    assert!(
+        leader
+            .aria
+            .contains("1 write still to be sent to F1 and F2"),
+        "{}",
+        leader.aria
+    );
+    assert_eq!(texts(&leader.shapes, "tag"), ["1 write not sent"]);
+}

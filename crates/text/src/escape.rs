@@ -1,0 +1,144 @@
+//! The one rule by which users' text stays text.
+//!
+//! A title or a name can have any characters. Some of them [act](acts): they move a terminal's cursor, begin a new
+//! line, or make an XML file invalid. Every output shows such a character as its code, such as `\n` or `\u{1b}`.
+//! `docs/exports.md` describes the rule for users.
+
+use std::borrow::Cow;
+
+/// Whether a character does something, instead of being shown: a control character, a line or paragraph separator, one
+/// that turns all letters after it round, or one that XML forbids.
+pub fn acts(character: char) -> bool {
+    character.is_control()
+        || matches!(
+            character,
+            '\u{2028}' | '\u{2029}' | '\u{202d}' | '\u{202e}' | '\u{fffe}' | '\u{ffff}'
+        )
+}
+
+/// Whether a character [acts], or hides in a word: two words that differ only in it look the same. An error shows all of
+/// these as codes, because they may be the mistake.
+pub fn hides(character: char) -> bool {
+    character.is_control()
+        || matches!(character,
+            '\u{ad}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}'
+                | '\u{feff}' | '\u{fffe}' | '\u{ffff}')
+}
+
+/// The text on one line, with a code for each character that acts.
+pub fn line(text: &str) -> Cow<'_, str> {
+    except(text, &[], as_code)
+}
+
+/// As [`line()`], for a text whose line breaks are our own.
+pub fn lines(text: &str) -> Cow<'_, str> {
+    except(text, &['\n'], as_code)
+}
+
+/// JSON or EDN that means exactly the same, and is safe on a terminal. Their writers escape only the first 32 characters.
+/// Tabs and line ends stay.
+pub fn json(text: &str) -> Cow<'_, str> {
+    except(text, &['\t', '\n', '\r'], |character, json| {
+        *json += &format!("\\u{:04x}", u32::from(character));
+    })
+}
+
+/// A cell of CSV, in quotation marks if it needs them. See [`quoted_cell`].
+pub fn cell(text: &str) -> String {
+    match text.contains([',', '"', '\n']) {
+        true => quoted_cell(text),
+        false => no_formula(text),
+    }
+}
+
+/// A cell of CSV in quotation marks, as RFC 4180 describes it. A cell may have tabs and line breaks, so they stay.
+pub fn quoted_cell(text: &str) -> String {
+    format!("\"{}\"", no_formula(text).replace('"', "\"\""))
+}
+
+/// Puts an apostrophe before a text that a spreadsheet would read as a formula. Quotation marks don't prevent that.
+///
+/// A text that already begins with an apostrophe gets another one. So a reader can always remove the first apostrophe.
+fn no_formula(text: &str) -> String {
+    // Some spreadsheets skip blanks, and some accept the wide signs of East Asian keyboards.
+    const SIGNS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
+    let is_formula = text.starts_with(['\t', '\r', '\'']) || text.trim_start().starts_with(SIGNS);
+    let apostrophe = if is_formula { "'" } else { "" };
+    format!("{apostrophe}{}", except(text, &['\t', '\n'], as_code))
+}
+
+fn as_code(character: char, text: &mut String) {
+    text.extend(character.escape_default());
+}
+
+/// Rewrites each character that acts, except those that the format has a use for.
+fn except<'a>(text: &'a str, kept: &[char], write: fn(char, &mut String)) -> Cow<'a, str> {
+    let is_escaped = |character| acts(character) && !kept.contains(&character);
+    if !text.chars().any(is_escaped) {
+        return text.into();
+    }
+    let mut escaped = String::with_capacity(text.len());
+    for character in text.chars() {
+        match is_escaped(character) {
+            true => write(character, &mut escaped),
+            false => escaped.push(character),
+        }
+    }
+    escaped.into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_acts_is_shown_as_its_code() {
+        let text = "a\n\t\r\u{1b}[1m\u{9b}\u{2028}\u{202e}\u{ffff}";
+        assert_eq!(
+            line(text),
+            r"a\n\t\r\u{1b}[1m\u{9b}\u{2028}\u{202e}\u{ffff}"
+        );
+        assert_eq!(lines("a\n\rb"), "a\n\\rb");
+        assert_eq!(json("\"\u{7f}\u{9b}\"\n"), "\"\\u007f\\u009b\"\n");
+    }
+
+    #[test]
+    fn ordinary_text_stays_in_every_script() {
+        for text in [
+            "Zoë’s C:\\new",
+            "\u{2068}מחיר\u{2069}",
+            "東京",
+            "👩\u{200d}💻",
+        ] {
+            assert_eq!([line(text), json(text), cell(text).into()], [text; 3]);
+        }
+    }
+
+    #[test]
+    fn a_line_has_only_characters_that_xml_allows() {
+        let all: String = (char::MIN..=char::MAX).collect();
+        // This is the production `Char` of XML 1.0, without tabs and line ends.
+        let is_allowed = |character| matches!(character, ' '..='\u{fffd}' | '\u{10000}'..);
+        assert!(line(&all).chars().all(is_allowed));
+        assert!(all.chars().filter(|one| acts(*one)).all(hides));
+    }
+
+    #[test]
+    fn no_cell_is_a_formula() {
+        for text in ["=1+1", "+1", "-1", "@SUM(A1)", "\t=1", " =1", "＝1", "'=1"] {
+            assert_eq!(cell(text), format!("'{text}"));
+            assert_eq!(quoted_cell(text), format!("\"'{text}\""));
+        }
+        assert_eq!(cell("\n=1"), "\"'\n=1\"");
+        assert_eq!(cell("\r=1"), "'\\r=1");
+        assert_eq!(cell("a=b"), "a=b");
+    }
+
+    #[test]
+    fn commas_quotation_marks_and_line_breaks_are_quoted() {
+        assert_eq!(cell("a,b"), "\"a,b\"");
+        assert_eq!(cell("say \"hi\""), "\"say \"\"hi\"\"\"");
+        assert_eq!(cell("a\nb"), "\"a\nb\"");
+        assert_eq!(cell("=\"x\""), "\"'=\"\"x\"\"\"");
+    }
+}

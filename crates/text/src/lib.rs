@@ -1,0 +1,5 @@
+//! Rules for text that every other crate shares. It knows nothing about replication.
+
+#![forbid(unsafe_code)]
+
+pub mod escape;
