@@ -4,7 +4,7 @@ use replication::run::Run;
 use serde_json::Value as Json;
 
 use crate::row::Row;
-use crate::told::rows;
+use crate::rows::rows;
 
 /// A line with the names of the columns, then a line for each record.
 pub(crate) fn csv(run: &dyn Run) -> String {

@@ -3,7 +3,7 @@
 //! Pure: a run goes in, text comes out. The command line prints it. `docs/exports.md` describes each format for its
 //! users.
 //!
-//! To read the code, begin with [`row`], which lists the columns of a row. Then read [`told`], which fills a row from
+//! To read the code, begin with [`row`], which lists the columns of a row. Then read [`rows`], which fills a row from
 //! each kind of record. `trace`, `csv` and `shiviz` write these rows. `edn` writes what clients did and saw. `log` is
 //! for people.
 
@@ -12,10 +12,11 @@
 mod clocks;
 mod csv;
 mod edn;
+pub mod kinds;
 mod log;
 pub mod row;
+pub mod rows;
 mod shiviz;
-pub mod told;
 mod trace;
 
 pub use log::{LINES, Log, log};

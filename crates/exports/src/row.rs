@@ -5,18 +5,21 @@ use serde_json::Value as Json;
 
 /// Makes [`Row`] and its list of columns from one list of names.
 macro_rules! columns {
-    ($($(#[$about:meta])* $name:ident,)*) => {
+    ($(#[doc = $meaning:literal] $name:ident,)*) => {
         /// What one record says. A cell that does not apply is `null`.
         #[derive(Clone, Debug, Default, PartialEq)]
         pub struct Row {
             /// The replica or client at which it happens. If a message is lost, nobody notices, so there is no place.
             pub place: Option<Place>,
-            $($(#[$about])* pub $name: Json,)*
+            $(#[doc = $meaning] pub $name: Json,)*
         }
 
         impl Row {
             /// The names of the columns, in order.
             pub const COLUMNS: &[&str] = &[$(stringify!($name)),*];
+
+            /// Each name, with its meaning for `docs/reference/trace.md`.
+            pub const MEANINGS: &[(&str, &str)] = &[$((stringify!($name), $meaning)),*];
 
             /// All cells, in the order of the columns.
             pub fn cells(&self) -> impl Iterator<Item = (&'static str, &Json)> {
@@ -31,11 +34,11 @@ columns! {
     number,
     /// When it happened, in milliseconds of the run.
     ms,
-    /// The number of the record that made it happen.
+    /// The number of the record that made it happen. For a message that arrives, this is its sending.
     cause,
     /// What kind of record it is.
     kind,
-    /// The sentence that the page shows. There is none if the sentence of a later record covers it.
+    /// The sentence that the page shows, if there is one. It is for people, and its words can change.
     says,
     /// The client at which it happens.
     client,
@@ -55,7 +58,7 @@ columns! {
     to,
     /// The key, or a list of keys that are read together.
     key,
-    /// The value that is written or shown.
+    /// The value that is written or shown: a number, a text, or a list of a set's items.
     value,
     /// The number of the write.
     write,
@@ -71,9 +74,9 @@ columns! {
     entry,
     /// How many entries or updates the message carries.
     entries,
-    /// The result.
+    /// How it came out, in a few words.
     result,
-    /// When the message is due.
+    /// When the message is due. A message that will be lost has none.
     due_ms,
     /// A duration: of the message, of a link's slowdown, of a clock's lead or of a replica's lag.
     by_ms,

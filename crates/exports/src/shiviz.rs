@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::clocks::Clocks;
 use crate::row::Row;
-use crate::told::rows;
+use crate::rows::rows;
 
 /// The regular expression with which ShiViz reads an event. Names have no tabs: see [`text::escape::line`].
 const EVENT: &str = r"^(?<host>[^\t]*)\t(?<clock>{.*})\t(?<ms>[^\t]*)\t(?<event>.*)$";

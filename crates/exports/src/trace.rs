@@ -4,7 +4,7 @@ use replication::run::Run;
 use replication::trace::fingerprint;
 use serde_json::json;
 
-use crate::told::rows;
+use crate::rows::rows;
 
 /// The version of the format. It changes if a field is removed or gets another meaning.
 const VERSION: u32 = 1;

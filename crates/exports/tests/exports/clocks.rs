@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::stories::{run, story};
-use exports::told::rows;
+use exports::rows::rows;
 use exports::{Format, export};
 use replication::run::Run;
 use serde_json::{Value as Json, json};

@@ -1,13 +1,13 @@
-//! Checks the examples in `docs/exports.md` against exports of the shipped scenarios.
+//! Checks the examples in `docs/exports.md` against exports of the shipped scenarios, and writes the reference.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
 use crate::stories::run;
+use expect_test::expect_file;
 use exports::row::Row;
-use exports::told::rows;
-use exports::{Format, export};
+use exports::{Format, export, kinds};
 
 fn page() -> String {
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/exports.md");
@@ -37,18 +37,20 @@ fn each_example_looks_like_what_is_written_today() {
 }
 
 #[test]
-fn the_page_names_each_format_each_field_and_each_kind_of_record() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let page = page();
-    let mut names: BTreeSet<String> = Row::COLUMNS.iter().map(|name| name.to_string()).collect();
-    names.extend(Format::ALL.map(|format| format.name().to_owned()));
-    for file in fs::read_dir(root.join("scenarios")).expect("the scenarios") {
-        let text = fs::read_to_string(file.expect("a file").path()).expect("a text");
-        let run = run(serde_json::from_str(&text).expect("JSON"));
-        names.extend(rows(run.as_ref()).map(|row| row.kind.as_str().expect("a name").to_owned()));
-    }
-    let missing = names
-        .iter()
-        .filter(|name| !page.contains(&format!("`{name}`")));
-    assert_eq!(missing.collect::<Vec<_>>(), Vec::<&String>::new());
+fn the_reference_has_each_field_and_each_kind_of_record() {
+    let rows = |meanings: &[(&str, &str)]| {
+        let row = |(name, meaning): &(&str, &str)| {
+            format!("| `{name}` | {} |\n", meaning.trim().trim_end_matches('.'))
+        };
+        meanings.iter().map(row).collect::<String>()
+    };
+    let page = format!(
+        "# Fields of a trace\n\n<!-- Generated from crates/exports/src/row.rs and kinds.rs. -->\n\n\
+         A record of the formats [`trace` and `csv`](../exports.md) has these fields. One that does not apply is left out.\n\n\
+         | Field | Meaning |\n|---|---|\n{}\n\
+         ## Kinds of records\n\nLater versions may have more.\n\n| Kind | Meaning |\n|---|---|\n{}",
+        rows(Row::MEANINGS),
+        rows(kinds::MEANINGS),
+    );
+    expect_file!["../../../../docs/reference/trace.md"].assert_eq(&page);
 }

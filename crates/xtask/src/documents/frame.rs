@@ -50,7 +50,7 @@ pub fn around(page: &Page, tokens: &str, place: &Place) -> String {
 <script src="replica-scope.js" defer></script>
 {of_path}</head>
 <body>
-<header><a href="./"><img src="favicon.svg" width="22" height="22" alt="">Replicascope</a><a href="learn.html"{current}>Learn</a></header>
+<header><a href="./"><img src="favicon.svg" width="22" height="22" alt="">Replicascope</a><a href="learn.html"{current}>Learn</a><a href="manual.html">Manual</a></header>
 <main>
 {before}{body}{after}</main>
 </body>

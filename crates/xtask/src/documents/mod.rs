@@ -17,10 +17,6 @@ mod page;
 use frame::Place;
 use page::Page;
 
-/// The list of chapters.
-const PATH: &str = "docs/learn/README.md";
-/// The folder of the chapters.
-const CHAPTERS: &str = "docs/learn/";
 /// Files of `web/` that only these pages need.
 const OWN: [&str; 4] = ["docs.css", "docs.js", "learn.css", "learn.js"];
 
@@ -33,7 +29,9 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
     let dist = env::var_os("TRUNK_STAGING_DIR").ok_or("only Trunk calls this: see Trunk.toml")?;
     let dist = Path::new(&dist);
     let copy = |from: &Path, name: &str| {
-        let copied = fs::copy(from.join(name), dist.join(name));
+        let to = dist.join(name);
+        let copied = fs::create_dir_all(to.parent().unwrap_or(dist))
+            .and_then(|()| fs::copy(from.join(name), &to));
         copied.map_err(|error| format!("{name}: {error}"))
     };
     for name in OWN {
@@ -53,40 +51,44 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The manuals in `docs` that are pages of the site, too.
-const MANUALS: [&str; 6] = [
-    "embedding",
-    "scenarios",
-    "real-systems",
-    "survey",
-    "search",
-    "histories",
+/// The folders whose texts are pages of the site, each with the beginning of their names there.
+const FOLDERS: [(&str, &str); 3] = [
+    ("docs/", ""),
+    ("docs/reference/", "reference-"),
+    ("docs/learn/", "learn-"),
 ];
 
 /// The name in the site for a text of the repository, if it is a page there.
 fn name_in_site(path: &str) -> Option<String> {
-    if path == PATH {
-        return Some("learn.html".to_owned());
+    match path {
+        "docs/README.md" => return Some("manual.html".to_owned()),
+        "docs/learn/README.md" => return Some("learn.html".to_owned()),
+        _ => {}
     }
     let name = path.strip_suffix(".md")?;
-    if let Some(chapter) = name.strip_prefix(CHAPTERS) {
-        return Some(format!("learn-{chapter}.html"));
-    }
-    let manual = name.strip_prefix("docs/")?;
-    MANUALS.contains(&manual).then(|| format!("{manual}.html"))
+    FOLDERS.iter().find_map(|(folder, start)| {
+        let name = name
+            .strip_prefix(folder)
+            .filter(|name| !name.contains('/'))?;
+        Some(format!("{start}{name}.html"))
+    })
 }
 
 /// Reads the pages, by their names in the site, and checks the links between them.
 fn read(root: &Path) -> Result<BTreeMap<String, Page>, String> {
-    let mut texts = MANUALS.map(|name| format!("docs/{name}.md")).to_vec();
-    let folder =
-        fs::read_dir(root.join(CHAPTERS)).map_err(|error| format!("{CHAPTERS}: {error}"))?;
-    let names = folder.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
-    texts.extend(names.map(|name| format!("{CHAPTERS}{name}")));
+    let mut texts = Vec::new();
+    for (folder, _) in FOLDERS {
+        let files =
+            fs::read_dir(root.join(folder)).map_err(|error| format!("{folder}: {error}"))?;
+        let names = files.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
+        texts.extend(names.map(|name| format!("{folder}{name}")));
+    }
 
     let mut pages = BTreeMap::new();
     for path in texts {
-        let name = name_in_site(&path).ok_or_else(|| format!("{path}: not a page"))?;
+        let Some(name) = name_in_site(&path) else {
+            continue;
+        };
         let text = fs::read_to_string(root.join(&path));
         let text = text.map_err(|error| format!("{path}: {error}"))?;
         let page = Page::read(&path, &text).map_err(|why| format!("{path}: {why}"))?;
@@ -157,6 +159,19 @@ mod tests {
                 );
             }
         }
+    }
+
+    #[test]
+    fn the_manual_lists_each_of_its_pages() {
+        let pages = read(Project::find().root()).unwrap();
+        let listed: BTreeSet<_> = pages["manual.html"]
+            .links
+            .iter()
+            .map(|(to, _)| to)
+            .collect();
+        let is_missing = |name: &&String| !name.starts_with("learn") && !listed.contains(name);
+        let missing: Vec<_> = pages.keys().filter(is_missing).collect();
+        assert_eq!(missing, ["manual.html"]);
     }
 
     #[test]

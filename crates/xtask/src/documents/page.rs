@@ -25,7 +25,7 @@ pub struct Page {
     pub places: BTreeSet<String>,
     /// Where its links lead: a file of the site, or an empty name for this page, and a place in it.
     pub links: Vec<(String, String)>,
-    /// The files of `docs/` that it links to.
+    /// The files of `docs/` that it links to or shows.
     pub files: BTreeSet<String>,
     /// The stories that run on the page.
     pub stories: BTreeSet<String>,
@@ -61,6 +61,17 @@ impl Page {
                     title,
                     id,
                 }) => written.push(Event::Start(Tag::Link {
+                    link_type,
+                    dest_url: page.link(&dest_url)?.into(),
+                    title,
+                    id,
+                })),
+                Event::Start(Tag::Image {
+                    link_type,
+                    dest_url,
+                    title,
+                    id,
+                }) => written.push(Event::Start(Tag::Image {
                     link_type,
                     dest_url: page.link(&dest_url)?.into(),
                     title,
@@ -145,7 +156,7 @@ impl Page {
             None => {
                 let beside = path
                     .strip_prefix("docs/")
-                    .filter(|name| !name.contains('/') && !name.ends_with(".md"));
+                    .filter(|name| !name.ends_with(".md"));
                 let name =
                     beside.ok_or_else(|| format!("the site has no page for the link to {to}"))?;
                 self.files.insert(name.to_owned());

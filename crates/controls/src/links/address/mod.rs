@@ -1,7 +1,7 @@
 //! The address of a run: all that stands after the `#`, so that any static host serves it and nothing is sent anywhere.
 //!
 //! `double-transfer?set=/reads/policy:leader&seed=7&at=broken&view=figure` is the story of that name with one setting
-//! changed, under another seed, where the first promise is broken, as a figure. `docs/embedding.md` lists all parts.
+//! changed, under another seed, where the first promise is broken, as a figure. `docs/addresses.md` lists all parts.
 
 mod changes;
 mod notation;

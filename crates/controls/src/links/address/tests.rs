@@ -222,12 +222,13 @@ fn no_change_of_a_link_makes_it_panic() {
     assert!(opened > 100 && refused > 100, "{opened}, {refused}");
 }
 
-/// All addresses and elements in `docs/embedding.md`, which teachers copy.
+/// All addresses and elements in the manual, which teachers copy.
 #[test]
 fn the_examples_for_teachers_open() {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
     let read = |path: &str| std::fs::read_to_string(format!("{root}/{path}")).expect(path);
-    let page = read("docs/embedding.md");
+    let page = ["embedding", "addresses"].map(|name| read(&format!("docs/{name}.md")));
+    let page = page.concat();
     let ends = ['"', '`', ' ', '\n'];
     let after_marks = page.split('#').skip(1);
     let links = after_marks.filter_map(|rest| rest.split(ends).next());

@@ -13,13 +13,14 @@ use replication::trace::{Action, Carries, Kept, Kind, Outcome, Record, Seq};
 use scene::{SceneIndex, event_words};
 use serde_json::Value as Json;
 
+use crate::kinds::name;
 use crate::row::Row;
 
 /// A row for each record that the run has so far, in order.
 pub fn rows(run: &dyn Run) -> impl Iterator<Item = Row> {
     let mut index = SceneIndex::new();
     index.update(run);
-    let mut teller = Teller {
+    let mut builder = RowBuilder {
         records: run.records(),
         names: &run.scenario().names,
         has_partitions: run.scenario().structure.partitions > 1,
@@ -30,7 +31,7 @@ pub fn rows(run: &dyn Run) -> impl Iterator<Item = Row> {
         ms: ms(record.at.0 as i64),
         cause: record.cause.map(|cause| cause.0).into(),
         says: event_words(run, &index, record.seq).into(),
-        ..teller.row(record)
+        ..builder.row(record)
     })
 }
 
@@ -43,7 +44,7 @@ fn ms(us: i64) -> Json {
 }
 
 /// What is needed to name replicas, clients, keys and operations.
-struct Teller<'a> {
+struct RowBuilder<'a> {
     records: &'a [Record],
     names: &'a Names,
     has_partitions: bool,
@@ -51,7 +52,7 @@ struct Teller<'a> {
     began: BTreeMap<OpId, Seq>,
 }
 
-impl Teller<'_> {
+impl RowBuilder<'_> {
     /// The part of a row that depends on the kind of record.
     fn row(&mut self, record: &Record) -> Row {
         if let Kind::Invoked { op, .. } = record.kind {
@@ -652,65 +653,6 @@ impl Teller<'_> {
             }
         };
         words.into()
-    }
-}
-
-/// The name of each kind of record.
-fn name(kind: &Kind) -> &'static str {
-    match kind {
-        Kind::Invoked { .. } => "invoked",
-        Kind::Saw { .. } => "saw",
-        Kind::Ended { .. } => "ended",
-        Kind::Evicted { .. } => "evicted",
-        Kind::LetBack { .. } => "let_back",
-        Kind::Sent { .. } => "sent",
-        Kind::Delivered => "delivered",
-        Kind::Lost { .. } => "lost",
-        Kind::Undelivered => "undelivered",
-        Kind::Dropped => "dropped",
-        Kind::Delayed { .. } => "delayed",
-        Kind::Appended { .. } => "appended",
-        Kind::Persisted { .. } => "persisted",
-        Kind::Discarded { .. } => "discarded",
-        Kind::Applied { .. } => "applied",
-        Kind::Committed { .. } => "committed",
-        Kind::Trimmed { .. } => "trimmed",
-        Kind::Installed { .. } => "snapshot",
-        Kind::Stopped { .. } => "stopped",
-        Kind::Evaluated { .. } => "evaluated",
-        Kind::Recognised { .. } => "recognised",
-        Kind::Stored { .. } => "stored",
-        Kind::Served { .. } => "served",
-        Kind::Acknowledged { .. } => "acknowledged",
-        Kind::FellBack { .. } => "fell_back",
-        Kind::BackInSync { .. } => "back_in_sync",
-        Kind::Suspected { .. } => "suspected",
-        Kind::Promoted { .. } => "promoted",
-        Kind::SteppedDown { .. } => "stepped_down",
-        Kind::Serving { .. } => "serving",
-        Kind::LeaseLost { .. } => "lease_lost",
-        Kind::LeaseRegained { .. } => "lease_regained",
-        Kind::Standby { .. } => "standby",
-        Kind::InSync { .. } => "in_sync",
-        Kind::Doubted { .. } => "doubted",
-        Kind::HintKept { .. } => "hinted",
-        Kind::HintGone { .. } => "hint_gone",
-        Kind::TombstoneGone { .. } => "tombstone_gone",
-        Kind::Conflict { .. } => "conflict",
-        Kind::Crashed { .. } => "crashed",
-        Kind::Restarted { .. } => "restarted",
-        Kind::Paused { .. } => "paused",
-        Kind::Resumed { .. } => "resumed",
-        Kind::NothingToRestore { .. } => "nothing_to_restore",
-        Kind::Skewed { .. } => "skewed",
-        Kind::Ordered { .. } => "ordered",
-        Kind::Restored { .. } => "restored",
-        Kind::Cut { .. } => "cut",
-        Kind::Healed { .. } => "healed",
-        Kind::Slowed { .. } => "slowed",
-        Kind::BackedUp { .. } => "backed_up",
-        Kind::Changed { .. } => "changed",
-        Kind::Rested { .. } => "rested",
     }
 }
 

@@ -3,6 +3,8 @@
 //! If a module uses only earlier modules, it can be understood without the later ones. To check another crate, add
 //! its order to [`ORDERS`].
 
+mod compat;
+
 use std::collections::BTreeSet;
 use std::fs;
 
@@ -49,8 +51,8 @@ const ORDERS: &[Order] = &[
     Order {
         name: "exports",
         rows: &[
-            &["row", "clocks"],
-            &["told"],
+            &["row", "kinds", "clocks"],
+            &["rows"],
             &["trace", "csv", "shiviz", "edn", "log"],
         ],
     },
@@ -71,10 +73,10 @@ const ORDERS: &[Order] = &[
 /// Reads the sources of the crates that have an order, and checks them.
 ///
 /// # Errors
-/// If a source can't be read, or a module uses one that comes after it: each breach on a line.
+/// If a source can't be read, a module uses one that comes after it, or a path is an old one: each breach on a line.
 pub fn check(project: &Project) -> Result<String, String> {
     let mut modules = 0;
-    let mut breaches = Vec::new();
+    let mut breaches = compat::breaches(project.root())?;
     for order in ORDERS {
         let folder = format!("crates/{}/src", order.name);
         let read = |file: &str| fs::read_to_string(project.root().join(&folder).join(file)).ok();

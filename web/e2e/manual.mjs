@@ -1,0 +1,70 @@
+// Takes the pictures of the manual, from the manual's own examples.
+//
+// `node manual.mjs FOLDER`. This needs a built site.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { chromium } from '@playwright/test';
+import { ARGUMENTS, executablePath } from './chromium.mjs';
+import { load, open, openAllPanels, settled } from './helpers.mjs';
+import { serve } from './server.mjs';
+
+const [folder] = process.argv.slice(2);
+if (!folder) throw new Error('Where to? `node manual.mjs FOLDER`');
+
+/** @param {string} name */
+const manual = (name) => readFile(new URL(`../../docs/${name}.md`, import.meta.url), 'utf8');
+
+/**
+ * Each sets up its page, and returns what the picture shows.
+ * @type {Record<string, (page: import('@playwright/test').Page) => Promise<import('@playwright/test').Locator | import('@playwright/test').Page>>}
+ */
+const PICTURES = {
+  async playground(page) {
+    await page.goto('./#playground');
+    await page.locator('button.lamp.lit').waitFor();
+    await page.getByRole('button', { name: 'Pause' }).click();
+    await page.getByRole('radio', { name: 'Leaderless' }).check();
+    await page.getByRole('slider', { name: 'Copies N' }).fill('5');
+    await page.getByRole('slider', { name: 'Write W' }).fill('3');
+    await page.getByRole('slider', { name: 'Read R' }).fill('3');
+    await settled(page);
+    return page;
+  },
+  async scenario(page) {
+    await open(page);
+    await load(page, JSON.parse((await manual('scenarios')).split(/```(?:json)?/)[1]));
+    await page.getByRole('button', { name: /^Read your writes/ }).first().click();
+    await page.locator('.lamp.lit').waitFor();
+    await settled(page);
+    return page.locator('.stage').first();
+  },
+  async survey(page) {
+    await openAllPanels(page.context());
+    await open(page);
+    await page.getByRole('button', { name: 'How often?' }).click();
+    await page.getByRole('button', { name: 'Keep these to compare' }).click();
+    await page.locator('#reads input[value=leader]').check({ force: true });
+    await page.getByRole('status').getByText('20000 runs').waitFor({ timeout: 120_000 });
+    await page.locator('.often').evaluate((often) => often.scrollIntoView());
+    return page;
+  },
+  async history(page) {
+    await page.goto('./#history');
+    const lines = (await manual('histories')).match(/(?<=^ {4})\{.*/gm) ?? [];
+    await page.getByRole('textbox', { name: 'The history' }).fill(lines.join('\n'));
+    await page.getByRole('button', { name: 'Judge it' }).click();
+    return page.locator('.verdicts > li').first();
+  },
+};
+
+const site = await serve();
+const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
+for (const [name, setUp] of Object.entries(PICTURES)) {
+  const page = await browser.newPage({
+    baseURL: site.url, viewport: { width: 1280, height: 720 }, colorScheme: 'light', serviceWorkers: 'block',
+  });
+  await (await setUp(page)).screenshot({ path: join(folder, `${name}.png`) });
+  await page.close();
+}
+await browser.close();
+await site.close();
