@@ -64,6 +64,10 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
         &shown(file),
         no_effect::in_a_search(&loaded, &arguments.changes),
     );
+    warn_of(
+        &shown(file),
+        replication::promise::single_runs_only(&scenario),
+    );
     let all = || Search::promises(&scenario).iter().copied();
     let sought = match arguments.sought {
         Some(sought) => vec![sought],

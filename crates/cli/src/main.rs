@@ -155,6 +155,10 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
     let scenario = audience.scenario(scenario)?;
     let seed = match seeds {
         Seeds::Each(seeds) => {
+            warn_of(
+                &shown(file),
+                replication::promise::single_runs_only(&scenario),
+            );
             let survey = ManySeeds::of(&scenario, seeds.clone());
             return Ok(Outcome::fine(if arguments.json {
                 json(&survey)
@@ -194,6 +198,10 @@ fn fix(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String
     let scenario = load(&arguments.file)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
     warn(&shown(&arguments.file), &scenario, &Seeds::One(seed));
+    warn_of(
+        &shown(&arguments.file),
+        replication::promise::single_runs_only(&scenario),
+    );
     let scenario = audience.scenario(scenario)?;
     let fixes = Fixes::of(&scenario, seed, arguments.promise);
     Ok(Outcome::fine(if arguments.json {

@@ -8,7 +8,7 @@ mod needs;
 use std::ops::Range;
 use std::sync::Arc;
 
-use replication::promise::Promise;
+use replication::promise::PromiseId;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use serde_json::Value as Json;
@@ -218,7 +218,7 @@ fn are_equal(one: &mut dyn Run, other: &mut dyn Run) -> bool {
         }
         compared = known;
     }
-    let verdicts = |run: &dyn Run| Promise::ALL.map(|promise| run.foreseen(promise));
+    let verdicts = |run: &dyn Run| Vec::from_iter(PromiseId::all().map(|it| run.foreseen_of(it)));
     one.records().len() == other.records().len() && verdicts(one) == verdicts(other)
 }
 

@@ -4,7 +4,7 @@ use std::fmt;
 
 use replication::measure::stranded::writes_away;
 use replication::measure::{Latency, Metrics, measure_run};
-use replication::promise::{Promise, State};
+use replication::promise::{Promise, PromiseId, State};
 use replication::run::{End, Run};
 use replication::trace::fingerprint;
 use serde::{Serialize, Serializer};
@@ -23,7 +23,7 @@ pub struct Report {
     /// When, in simulated time.
     pub ended_at_us: u64,
     /// How each promise stands at the end.
-    pub promises: ByPromise<Judged>,
+    pub promises: ByPromise<Judged, PromiseId>,
     /// What was measured.
     pub metrics: Metrics,
     /// How many acknowledged writes only regions have whose leader is down.
@@ -54,15 +54,11 @@ pub struct First {
 
 /// A value for each promise, in the order of the page.
 #[derive(Debug, PartialEq)]
-pub struct ByPromise<T>(pub Vec<(Promise, T)>);
+pub struct ByPromise<T, P = Promise>(pub Vec<(P, T)>);
 
-impl<T: Serialize> Serialize for ByPromise<T> {
+impl<T: Serialize, P: Serialize> Serialize for ByPromise<T, P> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(
-            self.0
-                .iter()
-                .map(|(promise, value)| (promise.name(), value)),
-        )
+        serializer.collect_map(self.0.iter().map(|(promise, value)| (promise, value)))
     }
 }
 
@@ -77,9 +73,10 @@ impl Report {
             ended,
             ended_at_us: at.0,
             promises: ByPromise(
-                Promise::ALL
+                run.scenario()
+                    .promises()
                     .map(|promise| (promise, judged(run, promise)))
-                    .into(),
+                    .collect(),
             ),
             metrics: measure_run(run),
             acked_writes_away: writes_away(run.scenario(), run.records()),
@@ -87,10 +84,10 @@ impl Report {
     }
 }
 
-fn judged(run: &dyn Run, promise: Promise) -> Judged {
-    let verdict = run.verdict(promise);
+fn judged(run: &dyn Run, promise: PromiseId) -> Judged {
+    let verdict = run.verdict_of(promise);
     let first = run
-        .violations()
+        .all_violations()
         .iter()
         .find(|violation| violation.promise == promise);
     Judged {
@@ -106,11 +103,16 @@ fn judged(run: &dyn Run, promise: Promise) -> Judged {
 
 /// What a scenario expects but its run did not give, in a sentence each. The run must have ended.
 pub fn unmet(run: &dyn Run) -> Vec<String> {
-    let expect = &run.scenario().expect;
-    let broken = expect.broken.iter().map(|promise| (*promise, "broken"));
-    let kept = expect.kept.iter().map(|promise| (*promise, "kept"));
-    let unmet = |(promise, expected): (Promise, &str)| {
-        let verdict = run.verdict(promise);
+    let broken = run
+        .scenario()
+        .expected_broken()
+        .map(|promise| (promise, "broken"));
+    let kept = run
+        .scenario()
+        .expected_kept()
+        .map(|promise| (promise, "kept"));
+    let unmet = |(promise, expected): (PromiseId, &str)| {
+        let verdict = run.verdict_of(promise);
         let is = match verdict.state {
             State::Broken => "broken",
             _ if verdict.checked == 0 => "unknown",

@@ -8,7 +8,6 @@ use std::{env, fs};
 use controls::playback::violations::most_telling;
 use controls::playback::watched::Watched;
 use controls::store::Stopped;
-use controls::texts::words::meaning;
 use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::Scenario;
@@ -30,14 +29,14 @@ fn read(scenario: &Arc<Scenario>) {
         watched.with(|run, index| {
             let broken =
                 most_telling(run, run.now()).filter(|_| stopped == Some(Stopped::Violation));
-            let lit = broken.and_then(|place| run.violations().get(place));
+            let lit = broken.and_then(|place| run.all_violations().get(place));
             let caption = scene::caption(run, index, lit);
             println!("{}\n{}\n", caption.headline, caption.text);
             if let Some(lit) = lit {
                 println!(
                     "! {}\n! {}\n! {}\n",
                     lit.title,
-                    meaning(lit.promise),
+                    lit.promise.meaning(),
                     lit.sentence
                 );
             }

@@ -100,7 +100,7 @@ fn heading(round: &Arc<Scenario>, film: &Film) -> String {
     let mut run = run::open(Arc::clone(round), round.seed);
     for (at, from_s, hidden) in [(START, 0.0, ""), (film.end, film.length_s, " hidden")] {
         run.seek(at);
-        let lit = most_telling(run.as_ref(), at).map(|number| &run.violations()[number]);
+        let lit = most_telling(run.as_ref(), at).map(|number| &run.all_violations()[number]);
         let scene::Caption { headline, text } = playground::caption(run.as_ref(), lit);
         let _ = writeln!(
             out,

@@ -13,7 +13,7 @@ mod svg;
 use std::rc::Rc;
 
 use replication::primitives::ordered::{Ordered, sort_by_key};
-use replication::promise::Violation;
+use replication::promise::AnyViolation;
 use replication::run::Run;
 use replication::trace::Seq;
 use scene::messages::FLIGHTS_MAX;
@@ -55,7 +55,7 @@ pub struct Painter {
     /// The surroundings of the canvas.
     pub around: Surroundings,
     /// The violation that is highlighted.
-    pub focus: Option<Violation>,
+    pub focus: Option<AnyViolation>,
     /// Whether chips stay in the middle of their way instead of moving.
     pub still: bool,
 }

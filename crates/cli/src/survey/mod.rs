@@ -78,6 +78,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     let each = Seeds::Each(seeds.clone());
     for (file, scenario) in &scenarios {
         warn(file, scenario, &each);
+        crate::warn_of(file, replication::promise::single_runs_only(scenario));
     }
     for (file, loaded) in &originals {
         let (set, also) = (&arguments.changes, &arguments.also);

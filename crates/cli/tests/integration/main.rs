@@ -11,3 +11,4 @@ mod no_effect;
 mod round_trip;
 mod survey;
 mod users_text;
+mod watch;

@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 
 use replication::fixes::{Attempt, SEEDS, Sample};
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, State};
+use replication::promise::{PromiseId, State};
 use replication::run::{End, Run};
 use replication::scenario::Scenario;
 use scene::narration::retold::ChangedBy;
@@ -40,8 +40,8 @@ pub struct CachedRun {
     pub run: Box<dyn Run>,
     /// The index of its trace, as far as the cursor has been.
     pub index: SceneIndex,
-    /// Which promises the run tests, in the order of [`Promise::ALL`], as far as it is known.
-    tested: [bool; Promise::ALL.len()],
+    /// Which promises the run tests, in the order of [`PromiseId::ALL`], as far as it is known.
+    tested: [bool; PromiseId::COUNT],
     /// The moment up to which the run is known. The last record may be much earlier.
     known_until: SimTime,
     /// The outcome of the run, once it was asked for.
@@ -211,9 +211,8 @@ impl CachedRun {
     }
 
     /// Whether the known part of the run tests a promise.
-    pub fn tests(&self, promise: Promise) -> bool {
-        let mut tested = Promise::ALL.into_iter().zip(self.tested);
-        tested.any(|(other, tested)| other == promise && tested)
+    pub fn tests(&self, promise: PromiseId) -> bool {
+        self.tested[promise.number()]
     }
 
     /// The next moment at which a promise breaks that was kept until then, as far as the run is known. In a story, only
@@ -235,8 +234,8 @@ impl CachedRun {
     }
 
     fn note_tested(&mut self) {
-        for (tested, promise) in self.tested.iter_mut().zip(Promise::ALL) {
-            *tested |= self.run.foreseen(promise).state != State::Unknown;
+        for (tested, promise) in self.tested.iter_mut().zip(PromiseId::all()) {
+            *tested |= self.run.foreseen_of(promise).state != State::Unknown;
         }
     }
 
@@ -534,7 +533,7 @@ mod tests {
             let mut reel = CachedRun::of(run::open(Arc::new(changed.unwrap()), story.seed));
             reel.look_ahead(f64::INFINITY, &clock());
             let mut broken = scene::first_breaks(reel.run.as_ref());
-            let is_weak = broken.any(|first| first.promise == Promise::Linearizable);
+            let is_weak = broken.any(|first| first.promise == PromiseId::Linearizable);
             (is_weak, reel.next_break(SimTime::ZERO).is_some())
         };
         let sticky = [("/reads/policy", json!("sticky"))];

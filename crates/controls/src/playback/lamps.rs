@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
-use replication::promise::{Promise, State};
+use replication::promise::{PromiseId, State};
 use replication::run::Run;
 use replication::scenario::Scenario;
 
 use crate::playback::violations::{moment_of, most_telling, violations_until};
 
 /// The promises that always have a lamp.
-pub const ALWAYS: [Promise; 3] = [
-    Promise::ReadYourWrites,
-    Promise::MonotonicReads,
-    Promise::ConsistentPrefix,
+pub const ALWAYS: [PromiseId; 3] = [
+    PromiseId::ReadYourWrites,
+    PromiseId::MonotonicReads,
+    PromiseId::ConsistentPrefix,
 ];
 /// How many of the last violations are asked whether they tell something of their own.
 const RECENT: usize = 64;
@@ -21,7 +21,7 @@ const RECENT: usize = 64;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lamp {
     /// The promise.
-    pub promise: Promise,
+    pub promise: PromiseId,
     /// Whether anything has tested it.
     pub is_tested: bool,
     /// How often it was broken.
@@ -31,12 +31,12 @@ pub struct Lamp {
 /// What the playground's earlier rounds have broken under the same settings.
 #[derive(Clone, Default)]
 pub struct EarlierBreaks {
-    counts: [u32; Promise::ALL.len()],
-    tested: [bool; Promise::ALL.len()],
+    counts: [u32; PromiseId::COUNT],
+    tested: [bool; PromiseId::COUNT],
     /// Whether a promise has had a lamp of its own.
-    shown: [bool; Promise::ALL.len()],
+    shown: [bool; PromiseId::COUNT],
     /// For each promise, the last round that broke it.
-    last: [Option<Earlier>; Promise::ALL.len()],
+    last: [Option<Earlier>; PromiseId::COUNT],
 }
 
 /// A round that is over.
@@ -44,7 +44,7 @@ pub struct EarlierBreaks {
 struct Earlier {
     round: Arc<Scenario>,
     seed: u64,
-    counts_before: [u32; Promise::ALL.len()],
+    counts_before: [u32; PromiseId::COUNT],
 }
 
 impl EarlierBreaks {
@@ -53,8 +53,8 @@ impl EarlierBreaks {
     pub fn with(&self, round: &Arc<Scenario>, run: &dyn Run) -> EarlierBreaks {
         let mut tally = self.clone();
         tally.shown = self.shown_in(run);
-        for promise in Promise::ALL {
-            let (place, lamp) = (promise as usize, self.lamp(run, promise));
+        for promise in PromiseId::all() {
+            let (place, lamp) = (promise.number(), self.lamp(run, promise));
             (tally.counts[place], tally.tested[place]) = (lamp.count, lamp.is_tested);
             if lamp.count > self.counts[place] {
                 tally.last[place] = Some(Earlier {
@@ -68,8 +68,8 @@ impl EarlierBreaks {
     }
 
     /// The last round that broke a promise, its seed, and the tally as it was before that round.
-    pub fn back_to(&self, promise: Promise) -> Option<(Arc<Scenario>, u64, EarlierBreaks)> {
-        let earlier = self.last[promise as usize].clone()?;
+    pub fn back_to(&self, promise: PromiseId) -> Option<(Arc<Scenario>, u64, EarlierBreaks)> {
+        let earlier = self.last[promise.number()].clone()?;
         let tally = EarlierBreaks {
             counts: earlier.counts_before,
             ..self.clone()
@@ -82,17 +82,17 @@ impl EarlierBreaks {
     /// One old answer often breaks several promises, and the weakest of them says most. So the others get no lamp for it.
     pub fn lamps(&self, run: &dyn Run) -> (Vec<Lamp>, usize) {
         let shown = self.shown_in(run);
-        let others = Promise::ALL.into_iter().filter(|it| !ALWAYS.contains(it));
+        let others = PromiseId::all().filter(|it| !ALWAYS.contains(it));
         let others = others.map(|promise| self.lamp(run, promise));
         let (own, more): (Vec<Lamp>, Vec<Lamp>) = others
             .filter(|lamp| lamp.count > 0)
-            .partition(|lamp| shown[lamp.promise as usize]);
+            .partition(|lamp| shown[lamp.promise.number()]);
         let always = ALWAYS.map(|promise| self.lamp(run, promise));
         (always.into_iter().chain(own).collect(), more.len())
     }
 
-    fn lamp(&self, run: &dyn Run, promise: Promise) -> Lamp {
-        let (place, verdict) = (promise as usize, run.verdict(promise));
+    fn lamp(&self, run: &dyn Run, promise: PromiseId) -> Lamp {
+        let (place, verdict) = (promise.number(), run.verdict_of(promise));
         Lamp {
             promise,
             is_tested: self.tested[place] || verdict.state != State::Unknown,
@@ -101,25 +101,25 @@ impl EarlierBreaks {
     }
 
     /// Which promises have been the most telling one of some moment, or are what the story is about.
-    fn shown_in(&self, run: &dyn Run) -> [bool; Promise::ALL.len()] {
+    fn shown_in(&self, run: &dyn Run) -> [bool; PromiseId::COUNT] {
         let mut shown = self.shown;
         let so_far = violations_until(run, run.now());
         let (first, last) = (0..so_far.min(RECENT), so_far.saturating_sub(RECENT)..so_far);
         let telling = |number| most_telling(run, moment_of(run, number));
         for number in first.chain(last).filter_map(telling) {
-            shown[run.violations()[number].promise as usize] = true;
+            shown[run.all_violations()[number].promise.number()] = true;
         }
-        for promise in &run.scenario().expect.broken {
-            shown[*promise as usize] = true;
+        for promise in run.scenario().expected_broken() {
+            shown[promise.number()] = true;
         }
         shown
     }
 }
 
 /// The violation that a click on a lamp goes to: the last one up to the cursor, or else the next one.
-pub fn violation_of(run: &dyn Run, promise: Promise) -> Option<usize> {
-    let is_it = |number: &usize| run.violations()[*number].promise == promise;
+pub fn violation_of(run: &dyn Run, promise: PromiseId) -> Option<usize> {
+    let is_it = |number: &usize| run.all_violations()[*number].promise == promise;
     let so_far = violations_until(run, run.now());
     let last = (0..so_far).rev().find(is_it);
-    last.or_else(|| (so_far..run.violations().len()).find(is_it))
+    last.or_else(|| (so_far..run.all_violations().len()).find(is_it))
 }

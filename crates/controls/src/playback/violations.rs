@@ -1,19 +1,19 @@
 //! Finds violations: by number, by moment, or by how much they tell.
 
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, Violation};
+use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::scenario::Scenario;
 
 /// The moment of a violation.
 pub fn moment_of(run: &dyn Run, number: usize) -> SimTime {
-    run.records()[run.violations()[number].at.index()].at
+    run.records()[run.all_violations()[number].at.index()].at
 }
 
 /// The number of violations up to a moment.
 pub fn violations_until(run: &dyn Run, at: SimTime) -> usize {
-    let at_of = |violation: &Violation| run.records()[violation.at.index()].at;
-    run.violations()
+    let at_of = |violation: &AnyViolation| run.records()[violation.at.index()].at;
+    run.all_violations()
         .partition_point(|violation| at_of(violation) <= at)
 }
 
@@ -23,7 +23,7 @@ pub fn most_telling(run: &dyn Run, at: SimTime) -> Option<usize> {
     let before = at.0.checked_sub(1).map(SimTime);
     let from = before.map_or(0, |before| violations_until(run, before));
     (from..violations_until(run, at)).min_by_key(|number| {
-        let promise = run.violations()[*number].promise;
+        let promise = run.all_violations()[*number].promise;
         (!scene::is_about(run, promise), promise)
     })
 }
@@ -32,7 +32,7 @@ pub fn most_telling(run: &dyn Run, at: SimTime) -> Option<usize> {
 pub fn told(run: &dyn Run, lit: Option<usize>) -> Option<usize> {
     let so_far = violations_until(run, run.now());
     lit.filter(|number| *number < so_far).or_else(|| {
-        let is_told = |number: &usize| scene::is_about(run, run.violations()[*number].promise);
+        let is_told = |number: &usize| scene::is_about(run, run.all_violations()[*number].promise);
         let newest = (0..so_far).rev().find(is_told)?;
         most_telling(run, moment_of(run, newest))
     })
@@ -40,32 +40,33 @@ pub fn told(run: &dyn Run, lit: Option<usize>) -> Option<usize> {
 
 /// The other promises that were broken at the same moment as a violation, up to the cursor. Each comes with its first
 /// violation at that moment.
-pub fn others_at(run: &dyn Run, told: usize) -> Vec<(usize, Promise)> {
+pub fn others_at(run: &dyn Run, told: usize) -> Vec<(usize, PromiseId)> {
     let (at, so_far) = (moment_of(run, told), violations_until(run, run.now()));
-    let promise_of = |number: &usize| run.violations()[*number].promise;
+    let promise_of = |number: &usize| run.all_violations()[*number].promise;
     let same = |promise| {
         let mut there = (0..so_far).skip_while(|number| moment_of(run, *number) < at);
         let first = there.find(|number| promise_of(number) == promise)?;
         (moment_of(run, first) == at && promise != promise_of(&told)).then_some((first, promise))
     };
-    Promise::ALL.into_iter().filter_map(same).collect()
+    PromiseId::all().filter_map(same).collect()
 }
 
 /// The next moment after `now` at which a promise is broken, as far as the run is known.
 pub fn next_violation(run: &dyn Run, now: SimTime) -> Option<SimTime> {
     let next = violations_until(run, now);
-    (next < run.violations().len()).then(|| moment_of(run, next))
+    (next < run.all_violations().len()).then(|| moment_of(run, next))
 }
 
 /// The first violation of a promise, as far as the run is known.
-pub fn first_of(run: &dyn Run, promise: Promise) -> Option<usize> {
-    let mut violations = run.violations().iter();
+pub fn first_of(run: &dyn Run, promise: PromiseId) -> Option<usize> {
+    let mut violations = run.all_violations().iter();
     violations.position(|violation| violation.promise == promise)
 }
 
 /// The promises that a story is told for, the most important first.
-pub fn own_promises(story: &Scenario) -> impl Iterator<Item = Promise> {
-    story.expect.broken.iter().chain(&story.about).copied()
+pub fn own_promises(story: &Scenario) -> impl Iterator<Item = PromiseId> {
+    let about = story.about.iter().map(|promise| PromiseId::from(*promise));
+    story.expected_broken().chain(about)
 }
 
 /// The violation that a story is told for: the first one of its most important promise that breaks.
@@ -115,10 +116,13 @@ mod tests {
         let mut run = run::open(scenario.clone(), scenario.seed);
         run.seek(SimTime(u64::MAX));
         let run = run.as_ref();
-        let first = first_of(run, Promise::BoundedStaleness).expect("this story breaks it");
-        assert_eq!(run.violations()[first].promise, Promise::BoundedStaleness);
+        let first = first_of(run, PromiseId::BoundedStaleness).expect("this story breaks it");
+        assert_eq!(
+            run.all_violations()[first].promise,
+            PromiseId::BoundedStaleness
+        );
         assert!(next_violation(run, SimTime::ZERO) < Some(moment_of(run, first)));
-        assert_eq!(first_of(run, Promise::OneLeaderAtATime), None);
+        assert_eq!(first_of(run, PromiseId::OneLeaderAtATime), None);
     }
 
     #[test]
@@ -131,7 +135,7 @@ mod tests {
             let mut run = run::open(scenario.clone(), scenario.seed);
             run.seek(SimTime(u64::MAX));
             let own = own_violation(run.as_ref()).expect("the story breaks it");
-            assert_eq!(run.violations()[own].promise, named, "{name}");
+            assert_eq!(run.all_violations()[own].promise, named, "{name}");
             later_than_another +=
                 u32::from(moment_of(run.as_ref(), 0) < moment_of(run.as_ref(), own));
         }
@@ -142,11 +146,11 @@ mod tests {
     fn of_those_at_one_moment_the_first_promise_of_the_screen_tells_most() {
         let run = whole_run();
         let run = run.as_ref();
-        for number in 0..run.violations().len() {
+        for number in 0..run.all_violations().len() {
             let at = moment_of(run, number);
             let told = most_telling(run, at).expect("there is one at that moment");
             assert_eq!(moment_of(run, told), at);
-            assert!(run.violations()[told].promise <= run.violations()[number].promise);
+            assert!(run.all_violations()[told].promise <= run.all_violations()[number].promise);
         }
         assert_eq!(most_telling(run, SimTime::ZERO), None);
     }

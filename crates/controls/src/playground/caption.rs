@@ -1,7 +1,7 @@
 //! The sentence above the playground. It gives the rule of the mode, until a promise breaks.
 
 use replication::primitives::ids::{Change, Value};
-use replication::promise::{Promise, Violation};
+use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::trace::{Action, Kind};
 use scene::Caption;
@@ -12,7 +12,7 @@ use super::{Mode, START, Setup};
 const PAYMENT_US: u64 = 1_300_000;
 
 /// What to say at the cursor. `lit` is the violation that is highlighted.
-pub fn caption(run: &dyn Run, lit: Option<&Violation>) -> Caption {
+pub fn caption(run: &dyn Run, lit: Option<&AnyViolation>) -> Caption {
     let (headline, text) = match lit {
         Some(violation) => broken(run, violation),
         None => calm(run),
@@ -78,7 +78,7 @@ fn rule(Setup { mode, n, w, r, .. }: Setup) -> (String, String) {
 }
 
 /// Who is harmed, and why.
-fn broken(run: &dyn Run, violation: &Violation) -> (String, String) {
+fn broken(run: &dyn Run, violation: &AnyViolation) -> (String, String) {
     let (records, names) = (run.records(), &run.scenario().names);
     let Kind::Saw { op, from, held, .. } = records[violation.at.index()].kind else {
         return (format!("{}.", violation.title), String::new());
@@ -93,10 +93,10 @@ fn broken(run: &dyn Run, violation: &Violation) -> (String, String) {
         _ => false,
     });
     let headline = match violation.promise {
-        Promise::ReadYourWrites if is_payment => format!("{who}’s payment is missing."),
-        Promise::MonotonicReads => format!("For {who}, time runs backwards."),
-        Promise::ConsistentPrefix => format!("{who} sees only the answer."),
-        Promise::Linearizable => format!("{who} sees an old value."),
+        PromiseId::ReadYourWrites if is_payment => format!("{who}’s payment is missing."),
+        PromiseId::MonotonicReads => format!("For {who}, time runs backwards."),
+        PromiseId::ConsistentPrefix => format!("{who} sees only the answer."),
+        PromiseId::Linearizable => format!("{who} sees an old value."),
         _ => format!("{}.", violation.title),
     };
     // A read of two keys may go to two copies.

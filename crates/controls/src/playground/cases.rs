@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, Violation};
+use replication::promise::{AnyViolation, PromiseId};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::Kind;
@@ -31,7 +31,7 @@ pub struct BrokenRound {
 ///
 /// It has the settings of `scenario`, if that is a round and they allow it. Otherwise it has the mode and the sliders
 /// alone, then the usual lag too, and in the end it waits for fewer copies.
-pub fn case(scenario: &Scenario, promise: Promise) -> Option<BrokenRound> {
+pub fn case(scenario: &Scenario, promise: PromiseId) -> Option<BrokenRound> {
     let first = opening();
     let round = if is_round(scenario) { scenario } else { &first };
     let (own, usual) = (Setup::of(round), Setup::of(&first));
@@ -85,8 +85,8 @@ fn difference(before: &Scenario, case: &Scenario) -> Option<String> {
 }
 
 /// The first round with people who can break this promise: one document for each timing that is worth a try.
-fn casts(first: &Scenario, promise: Promise) -> Vec<Json> {
-    if promise != Promise::ConsistentPrefix {
+fn casts(first: &Scenario, promise: PromiseId) -> Vec<Json> {
+    if promise != PromiseId::ConsistentPrefix {
         return vec![first.document.clone()];
     }
     let chat: Json = serde_json::from_str(CHAT).expect("the chat is JSON");
@@ -106,7 +106,7 @@ fn casts(first: &Scenario, promise: Promise) -> Vec<Json> {
 
 /// The scenario under a seed with which this promise is the main thing that goes wrong at some moment. It prefers a
 /// seed with which the cause can still be seen then.
-fn breaking(scenario: Scenario, promise: Promise) -> Option<Scenario> {
+fn breaking(scenario: Scenario, promise: PromiseId) -> Option<Scenario> {
     let scenario = Arc::new(scenario);
     let breaks = |seed: u64| {
         let mut run = run::open(Arc::clone(&scenario), seed);
@@ -114,7 +114,7 @@ fn breaking(scenario: Scenario, promise: Promise) -> Option<Scenario> {
         let run = run.as_ref();
         let first = first_of(run, promise)
             .filter(|it| most_telling(run, moment_of(run, *it)) == Some(*it))?;
-        Some((seed, is_still_behind(run, &run.violations()[first])))
+        Some((seed, is_still_behind(run, &run.all_violations()[first])))
     };
     let mut found = (1..=SEEDS).filter_map(breaks).peekable();
     let (first, _) = *found.peek()?;
@@ -125,7 +125,7 @@ fn breaking(scenario: Scenario, promise: Promise) -> Option<Scenario> {
 }
 
 /// Whether the copy that gave an old value has not changed by the time at which its answer arrives.
-fn is_still_behind(run: &dyn Run, violation: &Violation) -> bool {
+fn is_still_behind(run: &dyn Run, violation: &AnyViolation) -> bool {
     scene::stale_answers(run, violation).next().is_some_and(|(served, copy)| {
         let mut since = run.records()[served.index()..violation.at.index()].iter();
         !since.any(|record| matches!(record.kind, Kind::Applied { node, .. } | Kind::Stored { node, .. } if node == copy))

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replication::primitives::ids::{NodeId, Value};
-use replication::promise::Promise;
+use replication::promise::PromiseId;
 use replication::run::{self, Role, Run};
 use replication::trace::{Kind, MessageKind};
 use serde_json::json;
@@ -48,8 +48,9 @@ fn alice_sees(setup: Setup) -> Value {
 #[test]
 fn the_first_round_opens_with_the_missing_payment() {
     let run = whole(&opening());
-    let lit = &run.violations()[first_of(run.as_ref(), Promise::ReadYourWrites).expect("broken")];
-    assert_eq!(lit.at, run.violations()[0].at);
+    let lit =
+        &run.all_violations()[first_of(run.as_ref(), PromiseId::ReadYourWrites).expect("broken")];
+    assert_eq!(lit.at, run.all_violations()[0].at);
     let words = caption(run.as_ref(), Some(lit));
     assert_eq!(words.headline, "Alice’s payment is missing.");
 }
@@ -210,6 +211,7 @@ fn each_lamp_has_a_case_from_every_setup_and_a_fix_for_it() {
                 && setup.mode != Mode::MultiLeader
             {
                 assert_eq!(case.notice, None, "{setup:?} {promise:?}");
+                let promise = promise.standard().expect("its lamp is always there");
                 assert!(best_fix(&case.round, run.as_ref(), promise).is_some());
             }
         }
@@ -219,11 +221,11 @@ fn each_lamp_has_a_case_from_every_setup_and_a_fix_for_it() {
 #[test]
 fn the_copy_that_the_caption_blames_still_lacks_the_question() {
     for mode in [Mode::Async, Mode::SemiSync, Mode::Sync] {
-        let chat = case(&round(usual().in_mode(mode)), Promise::ConsistentPrefix);
+        let chat = case(&round(usual().in_mode(mode)), PromiseId::ConsistentPrefix);
         let mut run = whole(&chat.expect("a case").round);
-        let first = first_of(run.as_ref(), Promise::ConsistentPrefix).expect("it is broken");
+        let first = first_of(run.as_ref(), PromiseId::ConsistentPrefix).expect("it is broken");
         run.seek(moment_of(run.as_ref(), first));
-        let lit = &run.violations()[first];
+        let lit = &run.all_violations()[first];
         let mut index = scene::SceneIndex::new();
         index.update(run.as_ref());
         let stage = scene::stage(run.as_ref(), &index, 1200.0, 600.0, Some(lit));
@@ -238,7 +240,7 @@ fn the_copy_that_the_caption_blames_still_lacks_the_question() {
 #[test]
 fn after_the_chat_alice_and_bob_come_back_with_the_same_sliders() {
     let five = round(usual().turned(Parameter::Copies, 5));
-    let chat = case(&five, Promise::ConsistentPrefix)
+    let chat = case(&five, PromiseId::ConsistentPrefix)
         .expect("a case")
         .round;
     let next = next_round(&chat, whole(&chat).as_ref()).expect("a next round");
@@ -263,15 +265,15 @@ fn a_fix_stays_through_slider_moves_until_it_is_taken_back() {
 fn lamps_count_across_rounds_and_lead_back_to_the_last_one_that_broke() {
     let first = Arc::new(opening());
     let ended = whole(&first);
-    let broken = ended.verdict(Promise::ReadYourWrites).violations;
+    let broken = ended.verdict_of(PromiseId::ReadYourWrites).violations;
     let tally = EarlierBreaks::default().with(&first, ended.as_ref());
     let mut next = whole(&next_round(&first, ended.as_ref()).expect("a next round"));
     next.seek(START);
     assert!(broken > 0 && tally.lamps(next.as_ref()).0[0].count == broken);
-    let (earlier, seed, before) = tally.back_to(Promise::ReadYourWrites).expect("a round");
+    let (earlier, seed, before) = tally.back_to(PromiseId::ReadYourWrites).expect("a round");
     assert_eq!((earlier, seed), (first.clone(), first.seed));
     assert_eq!(before.lamps(ended.as_ref()).0[0].count, broken);
-    assert!(tally.back_to(Promise::ConsistentPrefix).is_none());
+    assert!(tally.back_to(PromiseId::ConsistentPrefix).is_none());
 }
 
 #[test]

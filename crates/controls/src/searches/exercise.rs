@@ -186,9 +186,12 @@ mod tests {
                 let mut run = run::open(Arc::clone(&solved), seed);
                 run.seek(solved.limits.time);
                 let task = task(&goal, &Board::of(&solved, run.as_ref()));
-                for violation in run.violations() {
+                for violation in run.all_violations() {
                     seen += 1;
-                    assert!(!goal.keep.contains(&violation.promise), "{name}");
+                    assert!(
+                        goal.keep.iter().all(|kept| violation.promise != *kept),
+                        "{name}"
+                    );
                     let is_old =
                         [" old value", " older value"].map(|old| violation.title.contains(old));
                     assert!(

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use replication::explore::{Answer, Bounds, FaultBounds, Search};
-use replication::promise::Promise;
+use replication::promise::{Promise, PromiseId, SearchRequest};
 use replication::scenario::{Promotion, ProtocolKind, ReadPolicy, Scenario, Token};
 use serde_json::{Map, Value as Json, json};
 
@@ -137,29 +137,22 @@ fn small(scenario: &Scenario, promise: Promise) -> Result<Scenario, String> {
         write.insert(key.clone(), value.into());
         json!({ "write": write })
     };
-    let read = || json!({ "read": [key] });
-    let [alice, bob] = match promise {
-        // After a failover, the first read may only say that the write is lost. The next one returns old data.
-        Promise::ReadYourWrites => {
-            let reads = scenario.settings.reads;
-            // Only another write can take the position that a token names.
-            let is_by_position = matches!(reads, ReadPolicy::SessionToken { .. })
-                && scenario.settings.token == Token::Position;
-            let others = is_by_position.then(|| write(2));
-            [vec![write(1), read(), read()], Vec::from_iter(others)]
-        }
-        Promise::NoAckedWriteLost => [vec![write(1)], vec![]],
-        Promise::OneLeaderAtATime => [vec![write(1)], vec![write(2)]],
-        Promise::MonotonicReads
-        | Promise::MonotonicWrites
-        | Promise::WritesFollowReads
-        | Promise::ConsistentPrefix
-        | Promise::Causal
-        | Promise::Linearizable
-        | Promise::BoundedStaleness
-        | Promise::NoSilentOverwrite
-        | Promise::Convergence => [vec![write(1)], vec![read(), read()]],
+    let needs = PromiseId::from(promise)
+        .search()
+        .ok_or("no search for this promise")?;
+    let request = |request: &SearchRequest| match request {
+        SearchRequest::Write(value) => write(*value),
+        _ => json!({ "read": [key] }),
     };
+    let [alice, mut bob] = needs
+        .clients
+        .map(|requests| Vec::from_iter(requests.iter().map(request)));
+    let is_by_position = matches!(scenario.settings.reads, ReadPolicy::SessionToken { .. })
+        && scenario.settings.token == Token::Position;
+    if is_by_position && promise == Promise::ReadYourWrites {
+        // Only another write can take the position that a token names.
+        bob.push(write(2));
+    }
     let mut clients = vec![
         json!({ "name": "Alice", "does": alice }),
         json!({ "name": "Bob", "does": bob }),

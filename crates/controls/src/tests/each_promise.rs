@@ -4,22 +4,21 @@ use std::sync::Arc;
 
 use replication::fixes::{Finding, FixSearch};
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, State};
+use replication::promise::{Promise, PromiseId, State};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
+use serde_json::json;
 
 use crate::edits;
 use crate::playback::cached_run::CachedRun;
-use crate::playback::violations::{moment_of, told};
+use crate::playback::lamps::EarlierBreaks;
+use crate::playback::violations::{first_of, moment_of, own_promises, told};
 use crate::store::PageState;
 use crate::tests::shipped;
 
-/// A story that breaks a promise.
+/// What happens in the story that a standard promise declares.
 struct Case {
-    /// The name of the promise in the page.
-    promise: &'static str,
-    /// The file of the story.
-    story: &'static str,
+    promise: Promise,
     /// What the page says about the first violation in plain words. An ellipsis stands for any words.
     means: &'static str,
     /// What exactly happened.
@@ -32,8 +31,7 @@ struct Case {
 
 const CASES: [Case; Promise::ALL.len()] = [
     Case {
-        promise: "Read your writes",
-        story: "double-transfer",
+        promise: Promise::ReadYourWrites,
         means: "Alice had changed “balance”, and had heard “done”. Then F2 answered with the old value: 100.…",
         says: "Alice wrote balance − 60 (#2) and heard “done” at … later F2 answered Alice’s read of balance with 100 (#1): #2 was on its way to F2, and would arrive …",
         kept_by: "Read from the leader",
@@ -42,40 +40,35 @@ const CASES: [Case; Promise::ALL.len()] = [
     // The textbook's answer does not help here. Its time window only covers a client's own writes, and the comment is
     // from somebody else.
     Case {
-        promise: "Monotonic reads",
-        story: "vanishing-comment",
+        promise: Promise::MonotonicReads,
         means: "Alice had already seen “Great photo!” in “comment”. Then F2 answered with the old value: nothing.…",
         says: "Alice saw comment = “Great photo!” (#1), from L, at … later F2 answered Alice’s read of comment with nothing: …",
         kept_by: "Always read from the same copy",
         not_by: Some("Read from the leader for 6000 ms after a write"),
     },
     Case {
-        promise: "Monotonic writes",
-        story: "still-on-the-list",
+        promise: Promise::MonotonicWrites,
         means: "A copy has somebody’s later change, but not the earlier one.",
         says: "Alice wrote friends − the boss (#2), heard “done” at … F1 had #3 on its disk at …, without #2: …",
         kept_by: "Keep everything in one partition",
         not_by: None,
     },
     Case {
-        promise: "Writes follow reads",
-        story: "the-answer-overtakes",
+        promise: Promise::WritesFollowReads,
         means: "A copy has a change, but not what its writer had seen before.",
         says: "Lena read question = “Who takes Friday?” (#1) at … wrote answer = “I do.” (#2). Tokyo had #2 on its disk at …, without #1: …",
         kept_by: "Send each key’s writes to its home region",
         not_by: None,
     },
     Case {
-        promise: "Consistent prefix",
-        story: "answer-before-question",
+        promise: Promise::ConsistentPrefix,
         means: "Carol sees something new, but not what came before it.…",
         says: "Carol’s view showed answer = “At five.” (#2), from L, but question = nothing, from F2. …",
         kept_by: "Keep everything in one partition",
         not_by: Some("Carry a session token"),
     },
     Case {
-        promise: "Causal convergent",
-        story: "the-answer-overtakes",
+        promise: Promise::Causal,
         means: "Taro sees something new, but not what came before it.…",
         says: "Lena saw question = “Who takes Friday?” (#1), from London, and then wrote answer = “I do.” (#2); Taro saw #2 at … with nothing: #1 was on its way to Tokyo, …",
         kept_by: "Write and read each key in its home region",
@@ -84,62 +77,48 @@ const CASES: [Case; Promise::ALL.len()] = [
     // W + R > N holds already, and a larger W does not help. One read may find a write that is still in progress, and
     // the next read may miss it.
     Case {
-        promise: "Linearizable",
-        story: "trap-read-during-write",
+        promise: Promise::Linearizable,
         means: "Bob sees 10. But there is a newer value, and this read should have found it.…",
         says: "Alice wrote price = 12 (#2) after #1 was done, and Bob saw it at … and saw price = 10 (#1), the newest that C and B had: …",
         kept_by: "Before a read answers, write its result to W copies",
         not_by: Some("Wait for 3 copies to have a write"),
     },
     Case {
-        promise: "Bounded staleness",
-        story: "the-reported-lag",
+        promise: Promise::BoundedStaleness,
         means: "F2 answered with the old value: 5. That is older than this read may be.…",
         says: "L said “done” to Shop’s stock = 4 (#2) at … though this kind of read (“stock”) may be at most 300 ms late: …",
         kept_by: "Read from the leader",
         not_by: Some("Carry a session token"),
     },
     Case {
-        promise: "Acknowledged writes survive",
-        story: "leader-crash-async",
+        promise: Promise::NoAckedWriteLost,
         means: "Alice changed “order”, and heard “done”. But the change is lost, and nobody said so.",
         says: "Alice heard “done” for order = “paid” (#2) at … F2 became leader of epoch 2 at …, without #2: …",
         kept_by: "Wait for a majority",
         not_by: Some("Fence off the old leader"),
     },
     Case {
-        promise: "Conflicting writes survive",
-        story: "two-titles",
+        promise: Promise::NoSilentOverwrite,
         means: "Two people changed the same thing. One change was dropped, and nobody was told.",
         says: "Nora wrote title = “Blue” (#1) and … Taro wrote title = “Red” (#2) and … neither had seen the other’s. …",
         kept_by: "Keep both values as siblings",
         not_by: Some("Merge conflicting writes"),
     },
     Case {
-        promise: "One leader at a time",
-        story: "split-brain",
+        promise: Promise::OneLeaderAtATime,
         means: "An old leader still said “done”, although a new one had taken its place.",
         says: "F2, leader of epoch 2 since …, said “done” for #2 at … later L, still leading epoch 1, said “done” for #3.",
         kept_by: "Fence off the old leader",
         not_by: None,
     },
     Case {
-        promise: "Convergence",
-        story: "repaired-only-where-read",
+        promise: Promise::Convergence,
         means: "Nothing happens any more, but the copies are still different.",
         says: "By … A and B held address = “7 Oak Lane” (#2), C did not: #2 had arrived while C was down.",
         kept_by: "Let copies compare what they have, twice a second",
         not_by: Some("Before a read answers, write its result to W copies"),
     },
 ];
-
-impl Case {
-    fn promise(&self) -> Promise {
-        let mut all = Promise::ALL.into_iter();
-        let promise = all.find(|promise| promise.title() == self.promise);
-        promise.unwrap_or_else(|| panic!("{} is no promise", self.promise))
-    }
-}
 
 fn at_its_end(scenario: &Arc<Scenario>, seed: u64) -> CachedRun {
     let mut reel = CachedRun::of(run::open(scenario.clone(), seed));
@@ -149,7 +128,7 @@ fn at_its_end(scenario: &Arc<Scenario>, seed: u64) -> CachedRun {
 
 /// The number of the first violation of a promise, among all violations of the run.
 fn first_violation(run: &dyn Run, promise: Promise) -> usize {
-    let mut violations = run.violations().iter();
+    let mut violations = run.all_violations().iter();
     let first = violations.position(|violation| violation.promise == promise);
     first.unwrap_or_else(|| panic!("{} is not broken", promise.title()))
 }
@@ -171,54 +150,105 @@ fn holds(search: &FixSearch, name: &str) -> bool {
 }
 
 #[test]
-fn every_promise_has_a_story() {
-    assert_eq!(CASES.map(|case| case.promise()), Promise::ALL);
+fn each_declared_promise_gets_its_lamp_its_row_and_its_words() {
+    for promise in PromiseId::all() {
+        let changes = [
+            ("/watch", json!([promise])),
+            ("/expect", json!({ "broken": [promise] })),
+        ];
+        let scenario = Arc::new(
+            shipped::one(promise.story())
+                .with_all(changes)
+                .expect("valid"),
+        );
+        assert_eq!(own_promises(&scenario).next(), Some(promise));
+        let mut cached = at_its_end(&scenario, scenario.seed);
+        let number = first_of(cached.run.as_ref(), promise).expect("it is broken");
+        cached.seek(moment_of(cached.run.as_ref(), number));
+        let (run, index) = (cached.run.as_ref(), &cached.index);
+        assert!(scene::is_about(run, promise), "{promise:?}");
+
+        let (lamps, _) = EarlierBreaks::default().lamps(run);
+        assert!(
+            lamps
+                .iter()
+                .any(|lamp| lamp.promise == promise && lamp.count > 0),
+            "{promise:?}"
+        );
+        let rows = scene::promise_rows(run, index);
+        let row = rows
+            .iter()
+            .find(|row| row.promise == promise)
+            .expect("a row");
+        assert_eq!(row.state, State::Broken);
+        let violation = &run.all_violations()[number];
+        for words in [&row.note, &scene::plain_words(run, index, violation)] {
+            assert!(!words.contains('{'), "{promise:?} has a gap: {words}");
+        }
+        let stage = scene::stage(run, index, 820.0, 500.0, Some(violation));
+        assert!(
+            stage.actors().any(|actor| actor.class.contains(" bad")),
+            "{promise:?}"
+        );
+    }
+}
+
+#[test]
+fn every_standard_promise_has_a_case() {
+    assert_eq!(CASES.map(|case| case.promise), Promise::ALL);
 }
 
 #[test]
 fn the_page_says_what_happened_and_shows_whom_it_is_about() {
     for case in CASES {
-        let scenario = shipped::one(case.story);
+        let scenario = shipped::one(PromiseId::from(case.promise).story());
         let mut reel = at_its_end(&scenario, scenario.seed);
-        let number = first_violation(reel.run.as_ref(), case.promise());
+        let number = first_violation(reel.run.as_ref(), case.promise);
         reel.seek(moment_of(reel.run.as_ref(), number));
         let run = reel.run.as_ref();
         assert_eq!(told(run, Some(number)), Some(number));
-        let violation = &run.violations()[number];
+        let violation = &run.all_violations()[number];
         let sentence = &violation.sentence;
-        assert!(is_like(sentence, case.says), "{}: {sentence}", case.promise);
+        assert!(
+            is_like(sentence, case.says),
+            "{:?}: {sentence}",
+            case.promise
+        );
         let means = scene::plain_words(run, &reel.index, violation);
-        assert!(is_like(&means, case.means), "{}: {means}", case.promise);
+        assert!(is_like(&means, case.means), "{:?}: {means}", case.promise);
         let stage = scene::stage(run, &reel.index, 820.0, 500.0, Some(violation));
         let is_shown = stage.actors().any(|actor| actor.class.contains(" bad"));
-        assert!(is_shown, "{}", case.promise);
+        assert!(is_shown, "{:?}", case.promise);
     }
 }
 
 #[test]
 fn one_change_keeps_the_promise_and_another_does_not() {
     for case in CASES {
-        let (promise, scenario) = (case.promise(), shipped::one(case.story));
+        let (promise, scenario) = (
+            case.promise,
+            shipped::one(PromiseId::from(case.promise).story()),
+        );
         let mut search = FixSearch::new(&scenario, scenario.seed, promise);
         // The search tries every change in this run before it tries any under other seeds.
         while !holds(&search, case.kept_by) {
             let task = search.next_task();
-            let task = task.unwrap_or_else(|| panic!("{}: {}", case.promise, case.kept_by));
+            let task = task.unwrap_or_else(|| panic!("{:?}: {}", case.promise, case.kept_by));
             search.take(task.run());
         }
         let rows = scene::fix_rows(&search);
         let row = |name: &str| {
             let row = rows.iter().find(|row| row.name == name);
-            row.unwrap_or_else(|| panic!("{}: {name} is not offered", case.promise))
+            row.unwrap_or_else(|| panic!("{:?}: {name} is not offered", case.promise))
         };
         let kept = row(case.kept_by);
         let is_kept =
             kept.verdict.starts_with("The promise is kept in ") && kept.verdict.contains(" of ");
-        assert!(is_kept, "{}: {}", case.promise, kept.verdict);
+        assert!(is_kept, "{:?}: {}", case.promise, kept.verdict);
         if let Some(name) = case.not_by {
             let verdict = &row(name).verdict;
             let is_broken = verdict.starts_with("Still broken in this run");
-            assert!(is_broken, "{}: {verdict}", case.promise);
+            assert!(is_broken, "{:?}: {verdict}", case.promise);
         }
 
         // With the change, the run keeps the promise, as the page claims.
@@ -227,6 +257,6 @@ fn one_change_keeps_the_promise_and_another_does_not() {
         let store = store.after(edit.unwrap_or_else(|why| panic!("{why}")).action);
         let reel = at_its_end(&store.scenario, store.seed);
         let state = reel.run.verdict(promise).state;
-        assert_eq!(state, State::Kept, "{}", case.promise);
+        assert_eq!(state, State::Kept, "{:?}", case.promise);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replication::promise::Violation;
+use replication::promise::AnyViolation;
 use replication::run::{End, Run};
 use replication::scenario::Scenario;
 use replication::trace::Seq;
@@ -24,7 +24,7 @@ pub struct Situation<'a> {
     /// The index of its trace.
     pub index: &'a SceneIndex,
     /// The violation that is highlighted.
-    pub lit: Option<&'a Violation>,
+    pub lit: Option<&'a AnyViolation>,
     /// Why nothing is left to play, if the cursor is at the end.
     pub over: Option<End>,
     /// The current time, in milliseconds.
@@ -164,11 +164,11 @@ fn narrated(moment: &Situation<'_>) -> Option<String> {
 
 /// The promise that was just broken in the second of two runs.
 pub fn broken_beside(run: &dyn Run) -> Option<String> {
-    let violation = run.violations().get(most_telling(run, run.now())?)?;
+    let violation = run.all_violations().get(most_telling(run, run.now())?)?;
     Some(format!("In the second run: {}", sentences(violation)))
 }
 
-fn sentences(violation: &Violation) -> String {
+fn sentences(violation: &AnyViolation) -> String {
     format!("{}. {}", violation.title, violation.sentence)
 }
 
@@ -223,7 +223,7 @@ mod tests {
         let (store, reel) = story(u64::MAX);
         let store = store.after(Intent::Play(None));
         let store = store.after(Intent::Stop(Stopped::Violation));
-        let lit = reel.run.violations().first();
+        let lit = reel.run.all_violations().first();
         let moment = Situation {
             lit,
             ..moment(&store, &reel, 0.0)

@@ -5,6 +5,8 @@
 //! once. The ordinary monitor judges each different ledger once, from records that say the same as the
 //! ledger.
 
+use std::sync::OnceLock;
+
 use smallvec::SmallVec;
 
 use super::Sought;
@@ -15,7 +17,8 @@ use crate::primitives::ordered::Ordered;
 use crate::primitives::time::SimTime;
 use crate::promise::counted::{Count, Promises};
 use crate::promise::counters::Counters;
-use crate::promise::{Promise, belongs};
+use crate::promise::declaration::SystemClass;
+use crate::promise::{Promise, PromiseId, belongs};
 use crate::scenario::{Does, ProtocolKind, Scenario, Structure, Versions};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -76,22 +79,19 @@ enum Keeps {
 impl LedgerChecker {
     /// The promises that a search can answer questions about.
     pub fn allowed(structure: &Structure) -> &'static [Promise] {
-        match structure.kind {
-            ProtocolKind::SingleLeader => &[
-                Promise::ReadYourWrites,
-                Promise::MonotonicReads,
-                Promise::Linearizable,
-                Promise::NoAckedWriteLost,
-                Promise::OneLeaderAtATime,
-            ],
-            ProtocolKind::Leaderless if structure.versions == Versions::Timestamps => &[
-                Promise::ReadYourWrites,
-                Promise::MonotonicReads,
-                Promise::Linearizable,
-            ],
-            // If a key can return siblings or merged values, it is not a register.
-            _ => &[Promise::ReadYourWrites, Promise::MonotonicReads],
-        }
+        static ALLOWED: [OnceLock<Vec<Promise>>; 3] = [const { OnceLock::new() }; 3];
+        let system = match structure.kind {
+            ProtocolKind::SingleLeader => SystemClass::SingleLeader,
+            ProtocolKind::Leaderless if structure.versions == Versions::Timestamps => {
+                SystemClass::Registers
+            }
+            _ => SystemClass::Any,
+        };
+        let fits = |promise: &Promise| {
+            let search = PromiseId::from(*promise).search();
+            search.is_some_and(|needs| needs.system <= system)
+        };
+        ALLOWED[system as usize].get_or_init(|| Promise::ALL.into_iter().filter(fits).collect())
     }
 
     /// A clerk for one question.

@@ -1,8 +1,8 @@
 //! What would fix it? For a broken promise, this module offers the changes that theory suggests. Each is
 //! tried on the same run, with the same seed and the same interventions.
 //!
-//! The suggestions are data, in `fixes.json`. They guarantee nothing: some do not help on some runs, and it
-//! is useful to see that. [`trial`] runs a scenario to its end, and [`compare`] says what a change did.
+//! The changes are data, in `fixes.json`, and each promise declares which of them it suggests. They guarantee nothing:
+//! some do not help on some runs, and it is useful to see that. [`trial`] runs a scenario to its end, and [`compare`] says what a change did.
 //!
 //! One run proves little, because a change may keep the promise there by luck. A [`FixSearch`] tries each change
 //! on many runs, with other seeds and with other timings.
@@ -28,7 +28,7 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use crate::primitives::time::SimTime;
-use crate::promise::Promise;
+use crate::promise::{Promise, PromiseId};
 use crate::run::{self, Run};
 use crate::scenario::{ProtocolKind, Scenario, ScenarioError};
 
@@ -89,13 +89,18 @@ impl Fix {
 /// fits the script, and is not already in the scenario. Some change what can't change during a run: like all
 /// others, they apply from the start.
 pub fn candidates(scenario: &Scenario, promise: Promise) -> Vec<Fix> {
+    candidates_for(scenario, promise.into())
+}
+
+/// As [`candidates`], for any promise. A [`FixSearch`] can try them only for a standard one.
+pub fn candidates_for(scenario: &Scenario, promise: PromiseId) -> Vec<Fix> {
     offered(scenario, promise, None)
 }
 
 /// As [`candidates`], and also the change that depends on which reads broke the promise in this run. The run must be
 /// known to its end.
 pub fn candidates_in(run: &dyn Run, promise: Promise) -> Vec<Fix> {
-    offered(run.scenario(), promise, Some(run))
+    offered(run.scenario(), promise.into(), Some(run))
 }
 
 /// As [`candidates_in`]. It makes the run only if that can add a change.
@@ -108,26 +113,25 @@ fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: Promise) -> Ve
     candidates_in(run.as_ref(), promise)
 }
 
-fn offered(scenario: &Scenario, promise: Promise, run: Option<&dyn Run>) -> Vec<Fix> {
+fn offered(scenario: &Scenario, promise: PromiseId, run: Option<&dyn Run>) -> Vec<Fix> {
     let data = data();
     let kind = match scenario.structure.kind {
         ProtocolKind::SingleLeader => "single_leader",
         ProtocolKind::MultiLeader => "multi_leader",
         ProtocolKind::Leaderless => "leaderless",
     };
-    let offered = data["promises"][promise.name()].as_object();
     let known = data["fixes"].as_array().map(Vec::as_slice);
     let known = known.unwrap_or_default();
     let mut results: Vec<Scenario> = Vec::new();
     let mut fixes = Vec::new();
-    for (id, why) in offered.into_iter().flatten() {
-        let entry = known.iter().find(|entry| entry["id"] == id.as_str());
+    for &(id, why) in promise.fixes() {
+        let entry = known.iter().find(|entry| entry["id"] == id);
         let Some(entry) = entry else { continue };
         let kinds = entry["kinds"].as_array().into_iter().flatten();
         if !kinds.into_iter().any(|other| other == kind) {
             continue;
         }
-        let Some(fix) = read(id, entry, why, scenario, run.map(|run| (run, promise))) else {
+        let Some(fix) = read(id, entry, why, scenario, run.zip(promise.standard())) else {
             continue;
         };
         let Ok(result) = fix.applied_to(scenario) else {
@@ -141,7 +145,7 @@ fn offered(scenario: &Scenario, promise: Promise, run: Option<&dyn Run>) -> Vec<
     fixes
 }
 
-/// The suggestions.
+/// The changes, and the real systems that lack some.
 fn data() -> Json {
     serde_json::from_str(include_str!("../../fixes.json"))
         .expect("the fixes are JSON: a test reads them")
@@ -151,7 +155,7 @@ fn data() -> Json {
 fn read(
     id: &str,
     entry: &Json,
-    why: &Json,
+    why: &str,
     scenario: &Scenario,
     broken: Option<(&dyn Run, Promise)>,
 ) -> Option<Fix> {
@@ -176,7 +180,7 @@ fn read(
     Some(Fix {
         id: id.to_owned(),
         name: name.replace("{n}", &words),
-        why: why.as_str()?.to_owned(),
+        why: why.to_owned(),
         changes,
     })
 }

@@ -1,4 +1,4 @@
-//! The foundation of all other modules: names and numbers, time, chance, and delays.
+//! The foundation of all other modules: names and numbers, time, random draws, and delays.
 
 mod chacha;
 pub mod delay;
@@ -6,6 +6,7 @@ pub mod ids;
 pub mod jitter;
 pub mod names;
 pub mod ordered;
+pub(crate) mod promise_id;
 pub mod rng;
 pub(crate) mod shared;
 pub mod time;

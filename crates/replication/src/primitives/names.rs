@@ -2,7 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A promise of replication.
+use crate::primitives::promise_id::PromiseId;
+
+/// The twelve standard promises, which every run judges. This type never grows: see [`PromiseId`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Promise {
@@ -28,20 +30,9 @@ pub enum Promise {
     NoSilentOverwrite,
     /// Once a leader has acknowledged a write, no leader of a lower epoch acknowledges one.
     OneLeaderAtATime,
-    /// If nothing new happens, all copies become equal. Add a new promise before this one.
+    /// If nothing new happens, all copies become equal.
     Convergence,
 }
-
-// Each promise stands in `ALL` at the index that is its number, because arrays are indexed by
-// promise.
-const _: () = {
-    assert!(Promise::ALL.len() == Promise::Convergence as usize + 1);
-    let mut number = 0;
-    while number < Promise::ALL.len() {
-        assert!(Promise::ALL[number] as usize == number);
-        number += 1;
-    }
-};
 
 impl Promise {
     /// All promises, in the order of the screen.
@@ -62,45 +53,12 @@ impl Promise {
 
     /// Its name in files.
     pub fn name(self) -> &'static str {
-        match self {
-            Promise::ReadYourWrites => "read_your_writes",
-            Promise::MonotonicReads => "monotonic_reads",
-            Promise::MonotonicWrites => "monotonic_writes",
-            Promise::WritesFollowReads => "writes_follow_reads",
-            Promise::ConsistentPrefix => "consistent_prefix",
-            Promise::Causal => "causal",
-            Promise::Linearizable => "linearizable",
-            Promise::BoundedStaleness => "bounded_staleness",
-            Promise::NoAckedWriteLost => "no_acked_write_lost",
-            Promise::NoSilentOverwrite => "no_silent_overwrite",
-            Promise::OneLeaderAtATime => "one_leader_at_a_time",
-            Promise::Convergence => "convergence",
-        }
-    }
-
-    /// Its name on the screen.
-    pub fn title(self) -> &'static str {
-        match self {
-            Promise::ReadYourWrites => "Read your writes",
-            Promise::MonotonicReads => "Monotonic reads",
-            Promise::MonotonicWrites => "Monotonic writes",
-            Promise::WritesFollowReads => "Writes follow reads",
-            Promise::ConsistentPrefix => "Consistent prefix",
-            Promise::Causal => "Causal convergent",
-            Promise::Linearizable => "Linearizable",
-            Promise::BoundedStaleness => "Bounded staleness",
-            Promise::NoAckedWriteLost => "Acknowledged writes survive",
-            Promise::NoSilentOverwrite => "Conflicting writes survive",
-            Promise::OneLeaderAtATime => "One leader at a time",
-            Promise::Convergence => "Convergence",
-        }
+        PromiseId::from(self).name()
     }
 
     /// The promise of this name.
     pub fn named(name: &str) -> Option<Promise> {
-        Promise::ALL
-            .into_iter()
-            .find(|promise| promise.name() == name)
+        PromiseId::named(name)?.standard()
     }
 }
 

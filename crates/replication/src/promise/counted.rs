@@ -1,18 +1,19 @@
 //! One monitor that only counts, and the types of its results.
 
-use crate::promise::{Monitor, Promise};
+use crate::promise::PromiseId;
+use crate::promise::declaration::Declared;
 use crate::trace::{Record, Seq};
 
 /// A set of promises, as bits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Promises(u16);
+pub(crate) struct Promises(u32);
 
-const _: () = assert!(Promise::ALL.len() <= u16::BITS as usize);
+const _: () = assert!(PromiseId::COUNT <= u32::BITS as usize);
 
 impl Promises {
     /// Whether the set has this promise.
-    pub fn contains(self, promise: Promise) -> bool {
-        self.0 >> promise as u16 & 1 == 1
+    pub fn contains(self, promise: impl Into<PromiseId>) -> bool {
+        self.0 >> promise.into().number() & 1 == 1
     }
 
     /// Whether the set is empty.
@@ -21,9 +22,11 @@ impl Promises {
     }
 }
 
-impl FromIterator<Promise> for Promises {
-    fn from_iter<I: IntoIterator<Item = Promise>>(promises: I) -> Self {
-        let bits = promises.into_iter().map(|promise| 1 << promise as u16);
+impl<P: Into<PromiseId>> FromIterator<P> for Promises {
+    fn from_iter<I: IntoIterator<Item = P>>(promises: I) -> Self {
+        let bits = promises
+            .into_iter()
+            .map(|promise| 1 << promise.into().number());
         Promises(bits.fold(0, |all, bit| all | bit))
     }
 }
@@ -48,14 +51,14 @@ pub struct LostWrite {
 
 /// A monitor, and what it has counted.
 #[derive(Clone, Debug)]
-pub(super) struct Counted<M: Monitor> {
+pub(super) struct Counted<M: Declared> {
     monitor: M,
     /// New findings. Empty between two calls.
     found: Vec<M::Finding>,
     count: Count,
 }
 
-impl<M: Monitor> Counted<M> {
+impl<M: Declared> Counted<M> {
     pub fn new(monitor: M) -> Self {
         Counted {
             monitor,

@@ -3,7 +3,7 @@
 //! They look at each record once, as it happens, and keep no trace. [`Watch`](super::Watch) gets the same
 //! numbers from the same run, and a test compares the two.
 
-use crate::promise::Promise;
+use crate::promise::PromiseId;
 use crate::promise::counted::{Count, LostWrite, Promises};
 use crate::promise::watch::Counting;
 use crate::scenario::Scenario;
@@ -36,11 +36,11 @@ impl Counters {
     }
 
     /// The count for a promise. Zero if the promise is not watched.
-    pub fn count(&self, promise: Promise) -> Count {
-        self.monitors.count(promise)
+    pub fn count(&self, promise: impl Into<PromiseId>) -> Count {
+        self.monitors.count(promise.into())
     }
 
-    /// The acknowledged writes that were lost. This needs a monitor for [`Promise::NoAckedWriteLost`].
+    /// The acknowledged writes that were lost. This needs a monitor for [`PromiseId::NoAckedWriteLost`].
     pub fn lost(&self) -> &[LostWrite] {
         &self.lost
     }

@@ -1,6 +1,7 @@
 //! The promises, and the monitors that watch them.
 //!
-//! A monitor reads only records. A violation names the few records that prove it.
+//! A monitor reads only records. A violation names the few records that prove it. Beside each monitor stands
+//! the declaration of its promise: all its words and its fixes. The methods of [`PromiseId`] give them out.
 //!
 //! All promises are per key, as in most checkers. (Terry's session guarantees are about the whole database.)
 //! "Equals or supersedes" means [`Version::covers`](crate::primitives::ids::Version::covers). That is the order
@@ -11,10 +12,12 @@ use serde::{Deserialize, Serialize};
 
 pub use crate::compat::promise::*;
 pub use crate::primitives::names::Promise;
+pub use crate::primitives::promise_id::PromiseId;
 use crate::trace::{Record, Seq};
 
 pub(crate) mod counted;
 pub(crate) mod counters;
+pub(crate) mod declaration;
 pub mod explain;
 mod happens_before;
 pub mod monitors;
@@ -25,6 +28,7 @@ mod tests;
 mod watch;
 
 pub use counted::LostWrite;
+pub use declaration::{GlossaryEntry, SearchNeeds, SearchRequest, single_runs_only};
 pub use explain::evidence::{Case, Index};
 pub use monitors::linearizable::{Judgement, linearizable};
 pub use watch::{DETAILS_MAX, RecordFilter, Watch};
@@ -55,7 +59,57 @@ pub struct Verdict {
     pub violations: u32,
 }
 
-/// One violation of a promise.
+impl Verdict {
+    /// The verdict on a promise that nothing has tested, or that is not watched.
+    pub const UNKNOWN: Verdict = Verdict {
+        state: State::Unknown,
+        checked: 0,
+        violations: 0,
+    };
+}
+
+/// One violation of any promise.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct AnyViolation {
+    /// The promise.
+    pub promise: PromiseId,
+    /// The record from which the violation exists.
+    pub at: Seq,
+    /// The few records that prove the violation and show its cause, in order. `at` is among them.
+    pub evidence: Vec<Seq>,
+    /// A few words: who was harmed, and how.
+    pub title: String,
+    /// One or two plain sentences, written from the evidence.
+    pub sentence: String,
+}
+
+impl AnyViolation {
+    /// The same violation, if it is of a standard promise.
+    pub fn standard(&self) -> Option<Violation> {
+        Some(Violation {
+            promise: self.promise.standard()?,
+            at: self.at,
+            evidence: self.evidence.clone(),
+            title: self.title.clone(),
+            sentence: self.sentence.clone(),
+        })
+    }
+}
+
+impl From<Violation> for AnyViolation {
+    fn from(violation: Violation) -> Self {
+        AnyViolation {
+            promise: violation.promise.into(),
+            at: violation.at,
+            evidence: violation.evidence,
+            title: violation.title,
+            sentence: violation.sentence,
+        }
+    }
+}
+
+/// One violation of a standard promise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     /// The promise.
@@ -70,13 +124,13 @@ pub struct Violation {
     pub sentence: String,
 }
 
-/// Watches one promise.
+/// Watches one promise. `V` is the type of its violations.
 ///
 /// A monitor finds violations and explains them, in two separate steps. To find one, it looks at every record
 /// and at nothing else. So if a new monitor gets only the evidence of a violation, it finds the same
 /// violation again. To explain one, it looks back into the trace for the cause. This is done only for
 /// violations that were found.
-pub trait Monitor {
+pub trait Monitor<V = Violation> {
     /// Everything that is needed to explain a violation.
     type Finding;
 
@@ -107,5 +161,5 @@ pub trait Monitor {
     }
 
     /// Explains a finding. The trace in `case` ends where the finding was made.
-    fn explain(&self, finding: &Self::Finding, case: &Case<'_>) -> Violation;
+    fn explain(&self, finding: &Self::Finding, case: &Case<'_>) -> V;
 }

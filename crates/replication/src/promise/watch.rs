@@ -4,21 +4,15 @@
 //! danger. To know how it stood at a cursor, count the records before the cursor. All violations are counted,
 //! but after the first [`DETAILS_MAX`] of a promise, only one in each second is explained and kept.
 
+use std::sync::OnceLock;
+
+use crate::primitives::promise_id::with_promises;
 use crate::promise::counted::{Count, Counted, LostWrite, Promises};
+use crate::promise::declaration::Declared;
 use crate::promise::explain::evidence::{Case, Index};
-use crate::promise::monitors::bounded_staleness::BoundedStaleness;
-use crate::promise::monitors::causal::Causal;
-use crate::promise::monitors::consistent_prefix::ConsistentPrefix;
-use crate::promise::monitors::convergence::Convergence;
-use crate::promise::monitors::linearizable::Linearizable;
-use crate::promise::monitors::monotonic_reads::MonotonicReads;
-use crate::promise::monitors::monotonic_writes::MonotonicWrites;
-use crate::promise::monitors::no_acked_write_lost::NoAckedWriteLost;
-use crate::promise::monitors::no_silent_overwrite::NoSilentOverwrite;
-use crate::promise::monitors::one_leader_at_a_time::OneLeaderAtATime;
-use crate::promise::monitors::read_your_writes::ReadYourWrites;
-use crate::promise::monitors::writes_follow_reads::WritesFollowReads;
-use crate::promise::{Monitor, Promise, State, Verdict, Violation};
+use crate::promise::{
+    AnyViolation, Monitor, Promise, PromiseId, State, Verdict, Violation, monitors,
+};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record, Seq};
 
@@ -92,32 +86,32 @@ impl RecordFilter {
 }
 
 /// Makes structs with one field for each monitor, named after its promise.
-macro_rules! monitors {
+macro_rules! monitor_sets {
     ($($name:ident: $Monitor:ident,)*) => {
-        /// All monitors.
+        /// The monitors of the promises that a scenario watches.
         #[derive(Clone, Debug)]
         struct Monitors {
-            $($name: Watched<$Monitor>,)*
+            $($name: Option<Watched<monitors::$name::$Monitor>>,)*
         }
 
         /// The monitors of some promises. They only count violations.
         #[derive(Clone, Debug)]
         pub(super) struct Counting {
-            $($name: Option<Counted<$Monitor>>,)*
+            $($name: Option<Counted<monitors::$name::$Monitor>>,)*
         }
 
         impl Counting {
             pub fn new(scenario: &Scenario, promises: Promises) -> Self {
                 Counting {
                     $($name: promises
-                        .contains(Promise::$Monitor)
-                        .then(|| Counted::new($Monitor::new(scenario))),)*
+                        .contains(PromiseId::$Monitor)
+                        .then(|| Counted::new(monitors::$name::$Monitor::new(scenario))),)*
                 }
             }
 
             pub fn observe(&mut self, what: &[Record], lost: &mut Vec<LostWrite>) {
                 let heard = RecordFilter::of(&what[0].kind);
-                $(if $Monitor::HEARS.meets(heard)
+                $(if monitors::$name::$Monitor::HEARS.meets(heard)
                     && let Some(counted) = &mut self.$name
                 {
                     counted.observe(what, lost);
@@ -130,9 +124,9 @@ macro_rules! monitors {
                 })*
             }
 
-            pub fn count(&self, promise: Promise) -> Count {
+            pub fn count(&self, promise: PromiseId) -> Count {
                 let count = match promise {
-                    $(Promise::$Monitor => self.$name.as_ref().map(Counted::count),)*
+                    $(PromiseId::$Monitor => self.$name.as_ref().map(Counted::count),)*
                 };
                 count.unwrap_or_default()
             }
@@ -141,44 +135,36 @@ macro_rules! monitors {
         impl Monitors {
             fn new(scenario: &Scenario) -> Self {
                 Monitors {
-                    $($name: Watched::new($Monitor::new(scenario)),)*
+                    $($name: scenario
+                        .watches(PromiseId::$Monitor)
+                        .then(|| Watched::new(monitors::$name::$Monitor::new(scenario))),)*
                 }
             }
 
             fn observe(&mut self, what: &[Record], case: &Case<'_>, kept: &mut Kept<'_>) {
                 let heard = RecordFilter::of(&what[0].kind);
-                $(if $Monitor::HEARS.meets(heard) {
-                    self.$name.observe(what, case, kept);
+                $(if monitors::$name::$Monitor::HEARS.meets(heard)
+                    && let Some(watched) = &mut self.$name
+                {
+                    watched.observe(what, case, kept);
                 })*
             }
 
             fn settle(&mut self, case: &Case<'_>, kept: &mut Kept<'_>) {
-                $(self.$name.settle(case, kept);)*
+                $(if let Some(watched) = &mut self.$name {
+                    watched.settle(case, kept);
+                })*
             }
 
-            fn history(&self, promise: Promise) -> &History {
+            fn history(&self, promise: PromiseId) -> Option<&History> {
                 match promise {
-                    $(Promise::$Monitor => &self.$name.history,)*
+                    $(PromiseId::$Monitor => Some(&self.$name.as_ref()?.history),)*
                 }
             }
         }
     };
 }
-
-monitors! {
-    read_your_writes: ReadYourWrites,
-    monotonic_reads: MonotonicReads,
-    monotonic_writes: MonotonicWrites,
-    writes_follow_reads: WritesFollowReads,
-    consistent_prefix: ConsistentPrefix,
-    causal: Causal,
-    linearizable: Linearizable,
-    bounded_staleness: BoundedStaleness,
-    no_acked_write_lost: NoAckedWriteLost,
-    no_silent_overwrite: NoSilentOverwrite,
-    one_leader_at_a_time: OneLeaderAtATime,
-    convergence: Convergence,
-}
+with_promises!(monitor_sets);
 
 /// All monitors, with their findings so far.
 ///
@@ -188,7 +174,9 @@ pub struct Watch {
     observed: usize,
     index: Index,
     monitors: Monitors,
-    violations: Vec<Violation>,
+    violations: Vec<AnyViolation>,
+    /// The violations of the standard promises, once somebody has asked for only these.
+    standard: OnceLock<Vec<Violation>>,
     details_max: u32,
 }
 
@@ -200,6 +188,7 @@ impl Watch {
             index: Index::new(scenario),
             monitors: Monitors::new(scenario),
             violations: Vec::new(),
+            standard: OnceLock::new(),
             details_max: DETAILS_MAX,
         }
     }
@@ -216,6 +205,7 @@ impl Watch {
     /// Looks at the new records of `trace`. Since the last call, records may only have been added at its end.
     /// The trace must contain all records of its last moment.
     pub fn observe(&mut self, trace: &[Record], scenario: &Scenario) {
+        let explained = self.violations.len();
         while let rest @ [_, ..] = &trace[self.observed.min(trace.len())..] {
             let what = &rest[..together(rest)];
             what.iter()
@@ -236,16 +226,31 @@ impl Watch {
                 self.monitors.settle(&case, &mut kept);
             }
         }
+        if self.violations.len() > explained {
+            self.standard.take();
+        }
     }
 
     /// The explained violations, in the order of the records that caused them.
-    pub fn violations(&self) -> &[Violation] {
+    pub fn all_violations(&self) -> &[AnyViolation] {
         &self.violations
     }
 
+    /// The same, but only for the standard promises.
+    pub fn violations(&self) -> &[Violation] {
+        let standard = self.violations.iter().filter_map(AnyViolation::standard);
+        self.standard.get_or_init(|| standard.collect())
+    }
+
     /// How a promise stood after the first `happened` records.
+    pub fn verdict_of(&self, promise: PromiseId, happened: usize) -> Verdict {
+        let history = self.monitors.history(promise);
+        history.map_or(Verdict::UNKNOWN, |history| history.verdict(happened))
+    }
+
+    /// The same for a standard promise.
     pub fn verdict(&self, promise: Promise, happened: usize) -> Verdict {
-        self.monitors.history(promise).verdict(happened)
+        self.verdict_of(promise.into(), happened)
     }
 }
 
@@ -294,13 +299,13 @@ fn moment(what: &[Record]) -> Seq {
 
 /// The explained violations, and up to which number each one of a promise is explained.
 struct Kept<'a> {
-    violations: &'a mut Vec<Violation>,
+    violations: &'a mut Vec<AnyViolation>,
     details_max: u32,
 }
 
 impl Kept<'_> {
     /// Inserts a violation in order. One that was found at the end of a moment may belong before others.
-    fn keep(&mut self, violation: Violation) {
+    fn keep(&mut self, violation: AnyViolation) {
         let mut before = self.violations.iter();
         let place = before.rposition(|other| other.at <= violation.at);
         self.violations
@@ -310,14 +315,14 @@ impl Kept<'_> {
 
 /// A monitor, and the history of its promise.
 #[derive(Clone, Debug)]
-struct Watched<M: Monitor> {
+struct Watched<M: Declared> {
     monitor: M,
     /// New findings. Empty between two calls.
     found: Vec<M::Finding>,
     history: History,
 }
 
-impl<M: Monitor> Watched<M> {
+impl<M: Declared> Watched<M> {
     fn new(monitor: M) -> Self {
         Watched {
             monitor,
@@ -351,7 +356,7 @@ impl<M: Monitor> Watched<M> {
             if broken.len() < kept.details_max as usize
                 || kept.details_max > 0 && broken.last().map(second) != Some(second(&seq))
             {
-                kept.keep(self.monitor.explain(&finding, case));
+                kept.keep(self.monitor.explain(&finding, case).into());
             }
             self.history.broken.push(seq);
         }
@@ -445,6 +450,17 @@ mod tests {
                 .violations()
                 .is_sorted_by_key(|violation| violation.at)
         );
+    }
+
+    #[test]
+    fn the_standard_violations_keep_up_with_the_trace() {
+        let history = history();
+        let mut watch = Watch::new(&history.scenario);
+        watch.observe(&history.trace[..1], &history.scenario);
+        assert!(watch.violations().is_empty());
+        watch.observe(&history.trace, &history.scenario);
+        assert!(!watch.violations().is_empty());
+        assert_eq!(watch.violations().len(), watch.all_violations().len());
     }
 
     #[test]

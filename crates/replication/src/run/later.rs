@@ -7,7 +7,7 @@
 use std::fmt::Debug;
 use std::sync::{Arc, OnceLock};
 
-use crate::promise::{Promise, Verdict, Violation, Watch};
+use crate::promise::{AnyViolation, PromiseId, Verdict, Violation, Watch};
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
@@ -57,7 +57,8 @@ pub(crate) fn open_as<R: Replica + 'static>(scenario: Arc<Scenario>, seed: u64) 
 pub(crate) trait Watching: Debug {
     fn observe(&mut self, trace: &[Record], scenario: &Scenario);
     fn violations(&self) -> &[Violation];
-    fn verdict(&self, promise: Promise, happened: usize) -> Verdict;
+    fn all_violations(&self) -> &[AnyViolation];
+    fn verdict(&self, promise: PromiseId, happened: usize) -> Verdict;
 }
 
 impl Watching for Watch {
@@ -69,7 +70,11 @@ impl Watching for Watch {
         Watch::violations(self)
     }
 
-    fn verdict(&self, promise: Promise, happened: usize) -> Verdict {
-        Watch::verdict(self, promise, happened)
+    fn all_violations(&self) -> &[AnyViolation] {
+        Watch::all_violations(self)
+    }
+
+    fn verdict(&self, promise: PromiseId, happened: usize) -> Verdict {
+        Watch::verdict_of(self, promise, happened)
     }
 }

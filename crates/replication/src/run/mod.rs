@@ -8,7 +8,7 @@ use std::sync::Arc;
 use later::{later, open_as};
 
 use crate::primitives::time::SimTime;
-use crate::promise::{Promise, Verdict, Violation};
+use crate::promise::{AnyViolation, Promise, PromiseId, Verdict, Violation};
 use crate::protocol::single_leader::SingleLeader;
 use crate::scenario::{ProtocolKind, Scenario, Settings};
 use crate::trace::{Detail, Record, Seq};
@@ -78,13 +78,30 @@ pub trait Run {
     /// How many records lie at or before the cursor.
     fn happened(&self) -> usize;
 
-    /// All known violations, in order, including those after the cursor.
-    fn violations(&self) -> &[Violation];
+    /// All known violations, in order, including those after the cursor. By default there are none.
+    fn all_violations(&self) -> &[AnyViolation] {
+        &[]
+    }
 
-    /// How a promise stands at the cursor.
-    fn verdict(&self, promise: Promise) -> Verdict;
+    /// How a promise stands at the cursor. It is unknown if the scenario does not [watch](Scenario::watches) it.
+    fn verdict_of(&self, promise: PromiseId) -> Verdict {
+        let standard = promise.standard();
+        standard.map_or(Verdict::UNKNOWN, |promise| self.verdict(promise))
+    }
 
     /// How a promise stands at the end of the known records.
+    fn foreseen_of(&self, promise: PromiseId) -> Verdict {
+        let standard = promise.standard();
+        standard.map_or(Verdict::UNKNOWN, |promise| self.foreseen(promise))
+    }
+
+    /// [`Run::all_violations`], but only for the standard promises.
+    fn violations(&self) -> &[Violation];
+
+    /// [`Run::verdict_of`] for a standard promise.
+    fn verdict(&self, promise: Promise) -> Verdict;
+
+    /// [`Run::foreseen_of`] for a standard promise.
     fn foreseen(&self, promise: Promise) -> Verdict {
         let mut ahead = self.fork(Arc::clone(self.scenario()));
         ahead.seek(self.records().last().map_or(self.now(), |last| last.at));

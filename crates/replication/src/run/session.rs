@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::engine::world::World;
 use crate::primitives::time::SimTime;
-use crate::promise::{Promise, State, Verdict, Violation};
+use crate::promise::{AnyViolation, Promise, PromiseId, Verdict, Violation};
 use crate::protocol::Replica;
 use crate::run::Run;
 use crate::run::later::{Watching, later};
@@ -138,14 +138,9 @@ impl<R: Replica> Session<R> {
         world.records() as usize == self.known.records.len()
     }
 
-    fn verdict_after(&self, promise: Promise, happened: usize) -> Verdict {
-        let unknown = Verdict {
-            state: State::Unknown,
-            checked: 0,
-            violations: 0,
-        };
+    fn verdict_after(&self, promise: PromiseId, happened: usize) -> Verdict {
         let watch = self.watch.as_ref();
-        watch.map_or(unknown, |watch| watch.verdict(promise, happened))
+        watch.map_or(Verdict::UNKNOWN, |watch| watch.verdict(promise, happened))
     }
 
     /// The last checkpoint at which nothing after `to` has happened.
@@ -230,16 +225,30 @@ impl<R: Replica + 'static> Run for Session<R> {
         self.world.records() as usize
     }
 
+    fn all_violations(&self) -> &[AnyViolation] {
+        self.watch
+            .as_ref()
+            .map_or(&[], |watch| watch.all_violations())
+    }
+
+    fn verdict_of(&self, promise: PromiseId) -> Verdict {
+        self.verdict_after(promise, self.happened())
+    }
+
+    fn foreseen_of(&self, promise: PromiseId) -> Verdict {
+        self.verdict_after(promise, self.known.records.len())
+    }
+
     fn violations(&self) -> &[Violation] {
         self.watch.as_ref().map_or(&[], |watch| watch.violations())
     }
 
     fn verdict(&self, promise: Promise) -> Verdict {
-        self.verdict_after(promise, self.happened())
+        self.verdict_of(promise.into())
     }
 
     fn foreseen(&self, promise: Promise) -> Verdict {
-        self.verdict_after(promise, self.known.records.len())
+        self.foreseen_of(promise.into())
     }
 
     fn settings(&self) -> &Settings {

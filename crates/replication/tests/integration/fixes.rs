@@ -9,7 +9,7 @@ use replication::fixes::{
 };
 use replication::measure::measure;
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, State};
+use replication::promise::{Promise, PromiseId, State};
 use replication::run;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
@@ -116,16 +116,12 @@ fn what_the_data_offers_exists_and_some_scenario_can_use_it() {
     let data: Json = serde_json::from_str(include_str!("../../fixes.json")).expect("JSON");
     let fixes = data["fixes"].as_array().expect("a list");
     let ids: Vec<&str> = fixes.iter().filter_map(|fix| fix["id"].as_str()).collect();
-    let promises = data["promises"].as_object().expect("an object");
-    let names: Vec<&str> = promises.keys().map(String::as_str).collect();
-    assert_eq!(names, Promise::ALL.map(Promise::name));
     let changed = [
         ("not-a-backup", "/backups/point_in_time", json!(false)),
         ("two-titles", "/reads/policy", json!("any")),
     ];
     let changed = changed.map(|(name, pointer, value)| shipped(name).with(pointer, value));
-    for (promise, offered) in promises {
-        let promise = Promise::named(promise).expect("a promise");
+    for promise in Promise::ALL {
         let mut usable: Vec<String> = Vec::new();
         for scenario in &changed {
             let fixes = candidates(scenario.as_ref().expect("valid"), promise);
@@ -150,10 +146,10 @@ fn what_the_data_offers_exists_and_some_scenario_can_use_it() {
                     .map(|fix| fix.id),
             );
         }
-        for id in offered.as_object().expect("an object").keys() {
-            assert!(ids.contains(&id.as_str()), "{id}");
+        for (id, _) in PromiseId::from(promise).fixes() {
+            assert!(ids.contains(id), "{id}");
             assert!(
-                usable.contains(id),
+                usable.iter().any(|usable| usable == id),
                 "{}: {id} fits no scenario",
                 promise.name()
             );

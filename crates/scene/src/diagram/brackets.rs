@@ -23,7 +23,7 @@ pub(super) fn brackets(run: &dyn Run, plan: &Plan<'_>) -> Vec<Bracket> {
     // The parts of each row that are taken, from where to where.
     let mut rows: Vec<Vec<(f64, f64)>> = vec![Vec::new(); plan.rows];
     let mut brackets = Vec::new();
-    let violations = run.violations();
+    let violations = run.all_violations();
     let begin = violations
         .partition_point(|violation| time(violation.at).is_some_and(|at| at < window.from_us));
     let known = violations.iter().enumerate().skip(begin);

@@ -85,7 +85,7 @@ fn chain(now: &Moment<'_>, seq: Seq, until_us: u64) -> Vec<Seq> {
 
 /// The records that prove a violation. If a message arrived, this includes its sending.
 fn proof(now: &Moment<'_>, diagram: &Diagram, axis: &Axis, number: usize) -> Light {
-    let Some(violation) = now.run.violations().get(number) else {
+    let Some(violation) = now.run.all_violations().get(number) else {
         return Light::default();
     };
     let records = violation.evidence.iter().filter_map(|seq| now.record(*seq));

@@ -3,7 +3,7 @@
 //! An [`Axis`] says which part of the run is visible and where each moment is. Everything that can be pointed at is a
 //! [`PointerTarget`]. It can be found under a pointer and described in words, and [`light`] says what belongs to it.
 
-use replication::promise::Violation;
+use replication::promise::AnyViolation;
 use replication::run::Run;
 
 use crate::query::focus::Focus;
@@ -34,7 +34,7 @@ pub fn space_time(
     index: &SceneIndex,
     (width, height): (f64, f64),
     axis: &Axis,
-    focus: Option<&Violation>,
+    focus: Option<&AnyViolation>,
 ) -> Diagram {
     let now = Moment::of(run, index);
     let focus = Focus::on(run, focus);

@@ -1,7 +1,7 @@
 //! The parts of a diagram, each with its position.
 
 use replication::primitives::ids::{Place, WriteId};
-use replication::promise::Promise;
+use replication::promise::PromiseId;
 use replication::trace::Seq;
 
 use super::axis::Window;
@@ -198,7 +198,7 @@ pub struct Bracket {
     /// When that happened.
     pub at_us: u64,
     /// The promise.
-    pub promise: Promise,
+    pub promise: PromiseId,
     /// Where its evidence begins.
     pub from_x: f64,
     /// Where its evidence is complete.

@@ -137,7 +137,7 @@ fn tell(now: &Moment<'_>, about: What) -> String {
     match about {
         What::Message(seq) => format!("{}: {}", at(seq), sending(now, seq).unwrap_or_default()),
         What::Event(seq) => format!("{}: {}", at(seq), words(now, seq).unwrap_or_default()),
-        What::Violation(number) => match now.run.violations().get(number) {
+        What::Violation(number) => match now.run.all_violations().get(number) {
             Some(violation) => format!(
                 "{}: {}. Broken: {}.",
                 at(violation.at),

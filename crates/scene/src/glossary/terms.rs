@@ -1,7 +1,9 @@
 //! The terms of the field, as this page uses them.
 
+use replication::promise::{GlossaryEntry, PromiseId};
+
 /// A term of the field.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Term {
     /// Its address in the glossary.
     pub id: &'static str,
@@ -13,8 +15,50 @@ pub struct Term {
     pub means: &'static str,
 }
 
-/// All of them, by name.
-pub const TERMS: &[Term] = &[
+/// All of them, by name: those below, and the term that each promise declares.
+pub const TERMS: &[Term] = &{
+    let mut terms = [OTHERS[0]; OTHERS.len() + PromiseId::COUNT];
+    let mut known = 0;
+    while known < terms.len() {
+        let term = match known.checked_sub(OTHERS.len()) {
+            None => OTHERS[known],
+            Some(number) => {
+                let GlossaryEntry {
+                    id,
+                    name,
+                    also,
+                    means,
+                    ..
+                } = PromiseId::ALL[number].term();
+                Term {
+                    id,
+                    name,
+                    also,
+                    means,
+                }
+            }
+        };
+        let mut place = known;
+        while place > 0 && is_before(term.name.as_bytes(), terms[place - 1].name.as_bytes()) {
+            terms[place] = terms[place - 1];
+            place -= 1;
+        }
+        terms[place] = term;
+        known += 1;
+    }
+    terms
+};
+
+const fn is_before(one: &[u8], other: &[u8]) -> bool {
+    match (one, other) {
+        ([a, one @ ..], [b, other @ ..]) if a.eq_ignore_ascii_case(b) => is_before(one, other),
+        ([a, ..], [b, ..]) => a.to_ascii_lowercase() < b.to_ascii_lowercase(),
+        _ => !other.is_empty(),
+    }
+}
+
+/// The terms that are no promises.
+const OTHERS: &[Term] = &[
     Term {
         id: "acknowledged",
         name: "acknowledged",
@@ -28,12 +72,6 @@ pub const TERMS: &[Term] = &[
             "said “done”",
         ],
         means: "The person or program that made the write has heard “done”. How safe the write is depends on how many copies had it at that moment.",
-    },
-    Term {
-        id: "no-acked-write-lost",
-        name: "acknowledged writes survive",
-        also: &[],
-        means: "After a client has heard “done”, no failover or crash loses the write. Only a later write may replace it. It is at risk if one more failure can lose it: because only one disk has it, or because a new leader can be chosen without it.",
     },
     Term {
         id: "all-to-all",
@@ -66,12 +104,6 @@ pub const TERMS: &[Term] = &[
         means: "The data as it was at an earlier moment. A replica is not a backup: if somebody deletes the wrong data, the replica deletes it too.",
     },
     Term {
-        id: "bounded-staleness",
-        name: "bounded staleness",
-        also: &["lag budget", "lag budgets"],
-        means: "Reads may return old data, but only up to a fixed age or number of writes. Nobody reads from a replica that lags further, until it lags less.",
-    },
-    Term {
         id: "caught-up",
         name: "caught up",
         also: &[],
@@ -82,12 +114,6 @@ pub const TERMS: &[Term] = &[
         name: "causal consistency",
         also: &["causally consistent", "causal memory"],
         means: "Anyone who has seen a write also sees what its writer had read or written before it, or something newer. Two clients may see concurrent writes in different orders.",
-    },
-    Term {
-        id: "causal-convergent",
-        name: "causal convergent",
-        also: &["causal convergence"],
-        means: "Causes come before their effects, and all clients agree which of two concurrent writes wins (causal+). A run is judged by this.",
     },
     Term {
         id: "certification",
@@ -118,24 +144,6 @@ pub const TERMS: &[Term] = &[
         name: "conflict",
         also: &["conflicts", "concurrent writes"],
         means: "Two writes to one key, made by writers who had not seen each other’s write. A rule can drop one, a merge can keep both changes, or the application gets both and decides.",
-    },
-    Term {
-        id: "no-silent-overwrite",
-        name: "conflicting writes survive",
-        also: &[],
-        means: "If neither writer knew of the other’s write, no write is dropped silently: both are kept, or merged, or a client is told.",
-    },
-    Term {
-        id: "consistent-prefix",
-        name: "consistent prefix",
-        also: &[],
-        means: "A reader sees the data as it was at some moment: never a reply without its comment, even if the two are in different partitions with their own logs.",
-    },
-    Term {
-        id: "convergence",
-        name: "convergence",
-        also: &["converge", "converges"],
-        means: "If nobody writes any more and nothing is broken, all replicas end up with the same data. The promise says neither when, nor which data.",
     },
     Term {
         id: "coordinator",
@@ -246,12 +254,6 @@ pub const TERMS: &[Term] = &[
         means: "A right that ends after a fixed time, for example the right to lead. It ends even if its holder can’t be reached. But clocks must run equally fast.",
     },
     Term {
-        id: "linearizable",
-        name: "linearizable",
-        also: &["linearizability"],
-        means: "The store behaves as if there were one copy, and each operation happened at one moment between its call and its answer. After a write is done, or after anyone has seen it, every later read returns it or something newer.",
-    },
-    Term {
         id: "log",
         name: "log",
         also: &["logs"],
@@ -264,28 +266,10 @@ pub const TERMS: &[Term] = &[
         means: "A rule that joins two conflicting values and loses neither change, for example by adding both changes of a counter. A CRDT is a data type with a fixed rule for conflicts, so all replicas end up equal. Some of these rules merge, others drop a write.",
     },
     Term {
-        id: "monotonic-reads",
-        name: "monotonic reads",
-        also: &[],
-        means: "After a reader has seen a value, the same reader never sees an older one.",
-    },
-    Term {
-        id: "monotonic-writes",
-        name: "monotonic writes",
-        also: &[],
-        means: "The writes of one client take effect on every replica in the order in which the client made them.",
-    },
-    Term {
         id: "n",
         name: "N",
         also: &["copies N"],
         means: "The number of replicas that keep a key.",
-    },
-    Term {
-        id: "one-leader-at-a-time",
-        name: "one leader at a time",
-        also: &[],
-        means: "After a leader of a later epoch has said “done”, no leader of an earlier epoch says it any more. Two replicas may both believe that they lead: that alone does not break the promise.",
     },
     Term {
         id: "percentile",
@@ -334,12 +318,6 @@ pub const TERMS: &[Term] = &[
         name: "read repair",
         also: &["repair"],
         means: "If a read gets old and new values, it sends the new value to the replicas that miss it, before or after it answers.",
-    },
-    Term {
-        id: "read-your-writes",
-        name: "read your writes",
-        also: &["read-your-writes"],
-        means: "After a client has heard “done” for a write, its own reads return that write or something newer. Other clients may still see the old value.",
     },
     Term {
         id: "recovery-point",
@@ -484,11 +462,5 @@ pub const TERMS: &[Term] = &[
         name: "write-back",
         also: &["write_back"],
         means: "Before a read answers, it stores the newest value on a quorum. So no later read returns an older value.",
-    },
-    Term {
-        id: "writes-follow-reads",
-        name: "writes follow reads",
-        also: &[],
-        means: "No replica has a write without what its writer had read before it.",
     },
 ];

@@ -10,7 +10,7 @@ pub(crate) mod underway;
 use replication::primitives::ids::{Held, KeyId, Place, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
-use replication::promise::Violation;
+use replication::promise::AnyViolation;
 use replication::run::Run;
 use replication::trace::{Kind, MessageKind, Record, Seq};
 
@@ -65,7 +65,7 @@ pub fn flights(
     run: &dyn Run,
     index: &SceneIndex,
     stage: &Stage,
-    focus: Option<&Violation>,
+    focus: Option<&AnyViolation>,
 ) -> Vec<Flight> {
     let moment = Moment::of(run, index);
     let mut shown: Vec<Seq> = moment.in_flight().to_vec();
@@ -90,7 +90,7 @@ pub fn flights_of(
     index: &SceneIndex,
     seqs: &[Seq],
     stage: &Stage,
-    focus: Option<&Violation>,
+    focus: Option<&AnyViolation>,
 ) -> Vec<Flight> {
     flights_among(&Moment::of(run, index), seqs, stage, focus)
 }
@@ -126,7 +126,7 @@ fn flights_among(
     moment: &Moment<'_>,
     seqs: &[Seq],
     stage: &Stage,
-    focus: Option<&Violation>,
+    focus: Option<&AnyViolation>,
 ) -> Vec<Flight> {
     let focus = Focus::on(moment.run, focus);
     let flight = |seq: &Seq| flight(moment, &stage.layout, &focus, *seq);

@@ -3,13 +3,14 @@
 use std::cmp::Reverse;
 
 use replication::primitives::ids::KeyId;
-use replication::promise::{Promise, State, Violation};
+use replication::promise::{AnyViolation, PromiseId, State};
 use replication::run::Run;
 
 use crate::narration::reading_time::reading_us;
 use crate::narration::state::state_words;
+use crate::phrases::promises::tally;
 use crate::picture::tone::Tone;
-use crate::quantity::{count, listed};
+use crate::quantity::listed;
 use crate::query::beats::{is_about, lines, told_breaks};
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
@@ -28,7 +29,7 @@ pub struct Caption {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PromiseRow {
     /// Which.
-    pub promise: Promise,
+    pub promise: PromiseId,
     /// Its name on the screen.
     pub title: &'static str,
     /// How it stands.
@@ -44,7 +45,7 @@ pub struct PromiseRow {
 }
 
 /// What to say at the cursor: the narration in force, or the story; and what is going on.
-pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&Violation>) -> Caption {
+pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
     let now = Moment::of(run, index);
     let scenario = run.scenario();
     let line = narration(&now, index, focus);
@@ -87,7 +88,7 @@ fn stopped(sentence: &str) -> String {
 /// What is going on at the cursor, in a story or not. A broken promise comes first, in the story's words if it has any for
 /// it. It stays until something else has happened, or as long as it is lit. A story also has its first sentence at the
 /// start, and its result at the end.
-pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&Violation>) -> Caption {
+pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
     let now = Moment::of(run, index);
     let is_edge =
         |after: usize| after == 0 && now.now_us == 0 || after == usize::MAX && is_over(&now);
@@ -129,17 +130,12 @@ fn untold(now: &Moment<'_>) -> Caption {
 /// One sentence about the promises that a run has tested up to the cursor. A story has only some promises as its subject:
 /// then the sentence is about these.
 pub fn verdict_words(run: &dyn Run) -> String {
-    let state = |promise: &Promise| run.verdict(*promise).state;
-    let tested = Promise::ALL
-        .iter()
-        .filter(|each| state(each) != State::Unknown);
-    let broken = || {
-        let all = Promise::ALL.iter();
-        all.filter(|each| state(each) == State::Broken)
-    };
-    let others = broken().any(|each| !is_about(run, *each));
+    let state = |promise: &PromiseId| run.verdict_of(*promise).state;
+    let tested = PromiseId::all().filter(|each| state(each) != State::Unknown);
+    let broken = || PromiseId::all().filter(|each| state(each) == State::Broken);
+    let others = broken().any(|each| !is_about(run, each));
     let broken: Vec<String> = broken()
-        .filter(|each| is_about(run, **each))
+        .filter(|each| is_about(run, *each))
         .map(|each| format!("“{}”", each.title()))
         .collect();
     match (tested.count(), broken.len()) {
@@ -155,19 +151,19 @@ pub fn verdict_words(run: &dyn Run) -> String {
     }
 }
 
-/// Each promise at the cursor, in the order of the screen.
+/// Each watched promise at the cursor, in the order of the screen.
 pub fn promise_rows(run: &dyn Run, index: &SceneIndex) -> Vec<PromiseRow> {
     let now = Moment::of(run, index);
     let over = run.ended().is_some_and(|(_, at)| at <= run.now());
     let kept = if over { "kept" } else { "kept so far" };
-    let row = |promise: Promise| {
-        let verdict = run.verdict(promise);
+    let row = |promise: PromiseId| {
+        let verdict = run.verdict_of(promise);
         let (checked, violations) = (verdict.checked, verdict.violations);
         let (mark, tone, note) = match verdict.state {
             State::Unknown => ("–", Tone::Muted, "not tested yet".to_owned()),
             State::Kept => ("✓", Tone::Ok, format!("{kept} · {checked} checked")),
             State::AtRisk => ("!", Tone::Warn, risk_words(&now)),
-            State::Broken => ("✗", Tone::Bad, broken_words(promise, violations, checked)),
+            State::Broken => ("✗", Tone::Bad, tally(promise, verdict)),
         };
         PromiseRow {
             promise,
@@ -179,7 +175,7 @@ pub fn promise_rows(run: &dyn Run, index: &SceneIndex) -> Vec<PromiseRow> {
             tone,
         }
     };
-    Promise::ALL.into_iter().map(row).collect()
+    run.scenario().promises().map(row).collect()
 }
 
 /// The last line of the story whose moment has come, or the title of the last broken promise, whichever came later. It is
@@ -188,9 +184,9 @@ pub fn promise_rows(run: &dyn Run, index: &SceneIndex) -> Vec<PromiseRow> {
 fn narration<'a>(
     now: &Moment<'a>,
     index: &'a SceneIndex,
-    focus: Option<&'a Violation>,
+    focus: Option<&'a AnyViolation>,
 ) -> Option<&'a str> {
-    let moment_of = |violation: &Violation| violation.at.index() + 1;
+    let moment_of = |violation: &AnyViolation| violation.at.index() + 1;
     let broken = last_broken(now).map(|violation| (moment_of(violation), violation.title.as_str()));
     let is_over = is_over(now);
     let said = lines(now, index);
@@ -213,7 +209,7 @@ fn narration<'a>(
 }
 
 /// The last promise that was broken up to the cursor. If several break at one moment, this is the first one on the screen.
-fn last_broken<'a>(now: &Moment<'a>) -> Option<&'a Violation> {
+fn last_broken<'a>(now: &Moment<'a>) -> Option<&'a AnyViolation> {
     told_breaks(now.run)
         .filter(|violation| violation.at.index() < now.happened)
         .max_by_key(|violation| (violation.at, Reverse(violation.promise)))
@@ -294,32 +290,6 @@ fn risk_words(now: &Moment<'_>) -> String {
             }
         }
         None => "one more crash could break it".to_owned(),
-    }
-}
-
-fn broken_words(promise: Promise, violations: u32, checked: u32) -> String {
-    let checked = checked.max(violations);
-    let of =
-        |one: &str, many: &str| format!("{violations} of {}", count(u64::from(checked), one, many));
-    match promise {
-        Promise::ReadYourWrites
-        | Promise::MonotonicReads
-        | Promise::ConsistentPrefix
-        | Promise::Causal
-        | Promise::BoundedStaleness => format!("{} broke it", of("read", "reads")),
-        Promise::MonotonicWrites | Promise::WritesFollowReads => {
-            format!("{} out of order", of("arrival", "arrivals"))
-        }
-        Promise::Linearizable => format!("{} broke it", of("answer", "answers")),
-        Promise::NoAckedWriteLost => format!("{} lost", of("write", "writes")),
-        Promise::NoSilentOverwrite => {
-            let dropped = count(u64::from(violations), "write", "writes");
-            format!("{dropped} dropped, and nobody was told")
-        }
-        Promise::OneLeaderAtATime => format!("{} by a replaced leader", of("“done”", "“done”s")),
-        Promise::Convergence => {
-            format!("still different {} when all was quiet", of("time", "times"))
-        }
     }
 }
 

@@ -3,7 +3,7 @@
 
 use replication::fixes::Sample;
 use replication::primitives::ids::ClientId;
-use replication::promise::{Promise, Violation};
+use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::scenario::NarrationEvent;
 use replication::trace::{Action, Kind, Outcome};
@@ -42,7 +42,7 @@ pub fn retell(
 }
 
 /// The promises that the run before a change breaks, and the run after it does not.
-pub fn saved(now: &dyn Run, before: &dyn Run) -> Vec<Promise> {
+pub fn saved(now: &dyn Run, before: &dyn Run) -> Vec<PromiseId> {
     let old = first_breaks(before).map(|first| first.promise);
     old.filter(|promise| first_breaks(now).all(|first| first.promise != *promise))
         .collect()
@@ -109,7 +109,7 @@ fn in_common(now: &dyn Run, before: &dyn Run, known: usize) -> usize {
 fn seen(
     now: &Moment<'_>,
     before: &Moment<'_>,
-    violation: &Violation,
+    violation: &AnyViolation,
     by: ChangedBy,
 ) -> Option<Line> {
     let Kind::Saw { op, key, held, .. } = before.record(violation.at)?.kind else {
@@ -117,12 +117,12 @@ fn seen(
     };
     let facts = now.index.op(op)?;
     let (ended, outcome) = facts.ended?;
-    let is_again = |other: &Violation| {
+    let is_again = |other: &AnyViolation| {
         let its = now.record(other.at).map(|record| record.kind);
         let is_same_read = matches!(its, Some(Kind::Saw { op: of, .. }) if of == op);
         is_same_read || other.promise == violation.promise && other.at <= ended
     };
-    if now.run.violations().iter().any(is_again) {
+    if now.run.all_violations().iter().any(is_again) {
         return None;
     }
     let who = now.names.client(op.client);
@@ -157,7 +157,8 @@ fn end(
     by: ChangedBy,
     others: Option<&Sample>,
 ) -> Option<String> {
-    let was_broken = |promise: &Promise| first_breaks(before.run).any(|it| it.promise == *promise);
+    let was_broken =
+        |promise: &PromiseId| first_breaks(before.run).any(|it| it.promise == *promise);
     // What the story was never about would only confuse.
     let broken = told_breaks(now.run).map(|first| first.promise);
     let (still, more): (Vec<_>, Vec<_>) = broken.partition(was_broken);
@@ -180,15 +181,17 @@ fn end(
 }
 
 /// What a change is worth that keeps these promises in one run. Other runs tell whether that was luck.
-fn helped(run: &dyn Run, kept: &[Promise], others: Option<&Sample>) -> String {
-    let Some(others) = others else {
+fn helped(run: &dyn Run, kept: &[PromiseId], others: Option<&Sample>) -> String {
+    // The other runs judge only the standard promises.
+    let Some(others) = others.filter(|_| kept.iter().all(|it| it.standard().is_some())) else {
         return format!(
             "Your change has helped this time. {}",
             this_run("keeps", kept)
         );
     };
-    let (sure, lucky): (Vec<_>, Vec<_>) = kept.iter().partition(|it| others.broken(**it) == 0);
-    let is_meant = |promise: &&Promise| is_about(run, **promise);
+    let broken = |promise: PromiseId| promise.standard().map_or(0, |it| others.broken(it));
+    let (sure, lucky): (Vec<_>, Vec<_>) = kept.iter().partition(|it| broken(**it) == 0);
+    let is_meant = |promise: &&PromiseId| is_about(run, **promise);
     let tried = format!(
         "We ran this story {} more times with other delays",
         others.len()
@@ -201,7 +204,7 @@ fn helped(run: &dyn Run, kept: &[Promise], others: Option<&Sample>) -> String {
         format!(
             "{tried}, and “{}” was broken in {} of them. ",
             promise.title(),
-            others.broken(*promise)
+            broken(*promise)
         )
     });
     match luck {
@@ -220,7 +223,7 @@ fn helped(run: &dyn Run, kept: &[Promise], others: Option<&Sample>) -> String {
 }
 
 /// A sentence such as "This run keeps …", and a space. It is empty without promises.
-fn this_run(does: &str, promises: &[Promise]) -> String {
+fn this_run(does: &str, promises: &[PromiseId]) -> String {
     match promises {
         [] => String::new(),
         promises => format!("This run {does} {}. ", named(promises)),
@@ -311,7 +314,7 @@ impl Served {
 }
 
 /// The names of promises. If there are many, it names only some.
-fn named(promises: &[Promise]) -> String {
+fn named(promises: &[PromiseId]) -> String {
     let mut names: Vec<String> = promises
         .iter()
         .map(|promise| format!("“{}”", promise.title()))

@@ -2,68 +2,68 @@
 //! what happened.
 
 use replication::primitives::ids::{ClientId, Held, KeyId, NodeId, Value};
-use replication::promise::{Promise, Violation};
+use replication::promise::{AnyViolation, PromiseId, Verdict};
 use replication::run::Run;
 use replication::trace::{Action, Kind};
 
+use crate::quantity::count;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 
 /// Who was harmed, and how.
-pub fn plain_words(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String {
+pub fn plain_words(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> String {
     let now = Moment::of(run, index);
-    let Some(Kind::Saw {
-        op,
-        key,
-        from,
-        held,
-    }) = now.record(violation.at).map(|record| record.kind)
+    let seen = now.record(violation.at).map(|record| record.kind);
+    let (
+        Some(sentence),
+        Some(Kind::Saw {
+            op,
+            key,
+            from,
+            held,
+        }),
+    ) = (violation.promise.harm_to_reader(), seen)
     else {
-        return lost(&now, violation)
-            .unwrap_or_else(|| without_a_reader(violation.promise).to_owned());
+        return lost(&now, violation).unwrap_or_else(|| violation.promise.harm().to_owned());
     };
-    let since = since(&now, from, key, held);
-    let (who, copy, key) = (
-        now.names.client(op.client),
-        now.names.node(from),
-        now.names.key(key),
-    );
-    let answer = format!(
-        "{copy} answered with the old value: {}",
-        now.quoted(held.value)
-    );
-    let what = match violation.promise {
-        Promise::ReadYourWrites => {
-            format!("{who} had changed “{key}”, and had heard “done”. Then {answer}.")
-        }
-        Promise::MonotonicReads => {
-            let newer = match seen_before(&now, violation, op.client, held) {
-                Some(value) => now.quoted(value),
-                None => "a newer value".to_owned(),
-            };
-            format!("{who} had already seen {newer} in “{key}”. Then {answer}.")
-        }
-        Promise::BoundedStaleness => {
-            format!("{answer}. That is older than this read may be.")
-        }
-        Promise::Linearizable => {
-            let value = now.quoted(held.value);
-            format!(
-                "{who} sees {value}. But there is a newer value, and this read should have found it."
-            )
-        }
-        Promise::MonotonicWrites
-        | Promise::WritesFollowReads
-        | Promise::ConsistentPrefix
-        | Promise::Causal
-        | Promise::NoAckedWriteLost
-        | Promise::NoSilentOverwrite
-        | Promise::OneLeaderAtATime
-        | Promise::Convergence => {
-            format!("{who} sees something new, but not what came before it.")
-        }
+    let newer = match seen_before(&now, violation, op.client, held) {
+        Some(value) => now.quoted(value),
+        None => "a newer value".to_owned(),
     };
-    what + &since
+    let words = [
+        ("who", now.names.client(op.client)),
+        ("key", now.names.key(key)),
+        ("copy", now.names.node(from)),
+        ("value", &now.quoted(held.value)),
+        ("newer", &newer),
+    ];
+    filled(sentence, &words) + &since(&now, from, key, held)
+}
+
+/// How often a promise was broken: "2 of 9 reads broke it".
+pub(crate) fn tally(promise: PromiseId, verdict: Verdict) -> String {
+    let [one, many] = promise.counted();
+    let (broken, all) = (verdict.violations, verdict.checked.max(verdict.violations));
+    let share = format!("{broken} of {}", count(all.into(), one, many));
+    let words = [
+        ("share", share.as_str()),
+        ("count", &count(broken.into(), one, many)),
+    ];
+    filled(promise.tally(), &words)
+}
+
+/// A declared sentence, with words in the place of each `{name}`. Braces in these words stay as they are.
+fn filled(mut sentence: &str, words: &[(&str, &str)]) -> String {
+    let mut text = String::new();
+    while let Some((before, rest)) = sentence.split_once('{')
+        && let Some((name, after)) = rest.split_once('}')
+        && let Some((_, word)) = words.iter().find(|(known, _)| *known == name)
+    {
+        text += before;
+        text += word;
+        sentence = after;
+    }
+    text + sentence
 }
 
 /// What the replica has at the cursor, if that is no longer what it answered. The stage beside the sentence shows the
@@ -82,7 +82,7 @@ fn since(now: &Moment<'_>, copy: NodeId, key: KeyId, answered: Held) -> String {
 /// What a reader had seen before they saw an older value.
 fn seen_before(
     now: &Moment<'_>,
-    violation: &Violation,
+    violation: &AnyViolation,
     reader: ClientId,
     older: Held,
 ) -> Option<Value> {
@@ -96,8 +96,8 @@ fn seen_before(
 }
 
 /// Whose acknowledged write is lost.
-fn lost(now: &Moment<'_>, violation: &Violation) -> Option<String> {
-    if violation.promise != Promise::NoAckedWriteLost {
+fn lost(now: &Moment<'_>, violation: &AnyViolation) -> Option<String> {
+    if violation.promise != PromiseId::NoAckedWriteLost {
         return None;
     }
     let mut records = violation.evidence.iter().filter_map(|seq| now.record(*seq));
@@ -114,28 +114,13 @@ fn lost(now: &Moment<'_>, violation: &Violation) -> Option<String> {
     ))
 }
 
-/// The words for violations that no read has shown.
-fn without_a_reader(promise: Promise) -> &'static str {
-    match promise {
-        Promise::MonotonicWrites => "A copy has somebody’s later change, but not the earlier one.",
-        Promise::WritesFollowReads => {
-            "A copy has a change, but not what its writer had seen before."
-        }
-        Promise::NoAckedWriteLost => {
-            "Somebody made a change, and heard “done”. But the change is lost, and nobody said so."
-        }
-        Promise::NoSilentOverwrite => {
-            "Two people changed the same thing. One change was dropped, and nobody was told."
-        }
-        Promise::OneLeaderAtATime => {
-            "An old leader still said “done”, although a new one had taken its place."
-        }
-        Promise::Convergence => "Nothing happens any more, but the copies are still different.",
-        Promise::ReadYourWrites
-        | Promise::MonotonicReads
-        | Promise::ConsistentPrefix
-        | Promise::Causal
-        | Promise::Linearizable
-        | Promise::BoundedStaleness => "Somebody got an answer that can’t be right.",
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_with_braces_is_not_filled_again() {
+        let words = [("who", "{key}"), ("key", "x")];
+        assert_eq!(filled("{who} reads {key}.", &words), "{key} reads x.");
     }
 }

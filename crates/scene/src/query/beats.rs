@@ -2,7 +2,7 @@
 
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, Violation};
+use replication::promise::{AnyViolation, Promise, PromiseId};
 use replication::run::Run;
 use replication::scenario::{Narration, NarrationEvent};
 use replication::trace::Kind;
@@ -99,25 +99,28 @@ pub fn beats_of_both(
 }
 
 /// The first violation of each promise, as far as the run is known, in order.
-pub fn first_breaks(run: &dyn Run) -> impl Iterator<Item = &Violation> {
-    let mut broken = [false; Promise::ALL.len()];
-    let is_first = move |violation: &&Violation| {
-        !std::mem::replace(&mut broken[violation.promise as usize], true)
+pub fn first_breaks(run: &dyn Run) -> impl Iterator<Item = &AnyViolation> {
+    let mut broken = [false; PromiseId::COUNT];
+    let is_first = move |violation: &&AnyViolation| {
+        !std::mem::replace(&mut broken[violation.promise.number()], true)
     };
-    run.violations().iter().filter(is_first)
+    run.all_violations().iter().filter(is_first)
 }
 
 /// The same, but only for the promises that the story is about. Stronger promises may be broken there, too, and that
 /// is no surprise: a photo may be a little old.
-pub fn told_breaks(run: &dyn Run) -> impl Iterator<Item = &Violation> {
+pub fn told_breaks(run: &dyn Run) -> impl Iterator<Item = &AnyViolation> {
     first_breaks(run).filter(|violation| is_about(run, violation.promise))
 }
 
 /// Whether a run is about a promise: its story mentions it or expects a verdict on it. Without a story, a run is
 /// about all promises. If the visitor has changed a story, any other promise may break because of that, so it counts too. Only
 /// linearizability does not: a system that was never meant to keep it breaks it with and without the change.
-pub fn is_about(run: &dyn Run, promise: Promise) -> bool {
+pub fn is_about(run: &dyn Run, promise: PromiseId) -> bool {
     let scenario = run.scenario();
+    let Some(promise) = promise.standard() else {
+        return scenario.watches(promise);
+    };
     if let Some(goal) = &scenario.goal {
         return goal.keep.contains(&promise) || scenario.expect.broken.contains(&promise);
     }
@@ -147,7 +150,7 @@ pub(crate) fn set_off(now: &Moment<'_>, event: NarrationEvent, number: usize) ->
         NarrationEvent::Start => Some(0),
         NarrationEvent::End => None,
         NarrationEvent::Broken(promise) => {
-            let violations = now.run.violations();
+            let violations = now.run.all_violations();
             let mut broken = violations
                 .iter()
                 .filter(|violation| violation.promise == promise);

@@ -21,7 +21,7 @@ mod spoken;
 mod waits;
 mod wires;
 
-use replication::promise::Violation;
+use replication::promise::AnyViolation;
 use replication::run::Run;
 
 use crate::layout::{Cast, Layout};
@@ -48,7 +48,7 @@ pub fn stage(
     index: &SceneIndex,
     width: f64,
     height: f64,
-    focus: Option<&Violation>,
+    focus: Option<&AnyViolation>,
 ) -> Stage {
     drawn(run, index, (width, height), focus, false)
 }
@@ -59,7 +59,7 @@ pub fn for_exam(
     run: &dyn Run,
     index: &SceneIndex,
     size: (f64, f64),
-    asked: Option<&Violation>,
+    asked: Option<&AnyViolation>,
 ) -> Stage {
     drawn(run, index, size, asked, true)
 }
@@ -70,7 +70,7 @@ struct Context<'a> {
     layout: &'a Layout,
     focus: Focus,
     /// The violation in focus.
-    violation: Option<&'a Violation>,
+    violation: Option<&'a AnyViolation>,
     /// Whether nothing may show that a promise is broken.
     is_exam: bool,
     /// The last operation of each client.
@@ -82,7 +82,7 @@ fn drawn(
     run: &dyn Run,
     index: &SceneIndex,
     (width, height): (f64, f64),
-    violation: Option<&Violation>,
+    violation: Option<&AnyViolation>,
     is_exam: bool,
 ) -> Stage {
     let now = &Moment::of(run, index);

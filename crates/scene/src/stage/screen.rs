@@ -3,7 +3,7 @@
 //! It depends only on the run at the cursor, so it stays until the next thing happens to that person.
 
 use replication::primitives::ids::{Held, KeyId, Value, WriteId};
-use replication::promise::{Promise, Violation};
+use replication::promise::{AnyViolation, PromiseId};
 use replication::run::ClientView;
 use replication::trace::{Action, Kind, Outcome};
 
@@ -17,10 +17,10 @@ use crate::query::moment::Moment;
 use crate::query::values::hue_class;
 
 /// The promises that have a picture of their own, the most telling first.
-const PICTURED: [Promise; 3] = [
-    Promise::ReadYourWrites,
-    Promise::MonotonicReads,
-    Promise::ConsistentPrefix,
+const PICTURED: [PromiseId; 3] = [
+    PromiseId::ReadYourWrites,
+    PromiseId::MonotonicReads,
+    PromiseId::ConsistentPrefix,
 ];
 
 /// The most keys of a read that a screen shows.
@@ -30,12 +30,12 @@ const KEYS_MAX: usize = 6;
 type Shown = (String, Option<WriteId>);
 
 /// The violation that an operation has suffered: the one in focus, or else the most telling one.
-pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a Violation> {
+pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a AnyViolation> {
     let now = context.now;
     if context.is_exam {
         return None;
     }
-    let is_its = |violation: &&Violation| {
+    let is_its = |violation: &&AnyViolation| {
         let kind = now.record(violation.at).map(|record| record.kind);
         violation.at.index() < now.happened
             && match last.write() {
@@ -48,13 +48,13 @@ pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a Vio
         return in_focus;
     }
     let ended = now.index.op(last.op)?.ended;
-    let all = now.run.violations();
+    let all = now.run.all_violations();
     let since = &all[all.partition_point(|violation| violation.at < last.invoked)..];
     let during = since
         .iter()
         .take_while(|it| ended.is_none_or(|(ended, _)| it.at <= ended));
-    let mut best: Option<&Violation> = None;
-    let rank = |it: &Violation| (!PICTURED.contains(&it.promise), it.promise);
+    let mut best: Option<&AnyViolation> = None;
+    let rank = |it: &AnyViolation| (!PICTURED.contains(&it.promise), it.promise);
     for violation in during.filter(is_its) {
         best = best
             .filter(|best| rank(best) <= rank(violation))
@@ -68,7 +68,7 @@ pub(super) fn draw(
     context: &Context<'_>,
     pen: &mut Pen<'_>,
     client: &ClientView,
-    harm: Option<&Violation>,
+    harm: Option<&AnyViolation>,
 ) {
     let (now, m) = (context.now, pen.m);
     let at = context.layout.people[usize::from(client.id.0)].screen;
@@ -198,7 +198,7 @@ enum Harm {
 }
 
 impl Harm {
-    fn of(now: &Moment<'_>, violation: &Violation, read: &Exchange) -> Option<Harm> {
+    fn of(now: &Moment<'_>, violation: &AnyViolation, read: &Exchange) -> Option<Harm> {
         let Kind::Saw {
             key, held: last, ..
         } = now.record(violation.at)?.kind
@@ -208,7 +208,7 @@ impl Harm {
         let mut evidence = violation.evidence.iter().filter_map(|seq| now.record(*seq));
         let pictured = evidence.find_map(|record| match (violation.promise, record.kind) {
             (
-                Promise::ReadYourWrites,
+                PromiseId::ReadYourWrites,
                 Kind::Invoked {
                     op,
                     action: Action::Write { write, .. },
@@ -216,11 +216,11 @@ impl Harm {
             ) if op.client == read.op.client => {
                 Some(Harm::OwnWrite(key, (now.written(write), Some(write))))
             }
-            (Promise::MonotonicReads, Kind::Saw { op, held, .. }) if op != read.op => {
+            (PromiseId::MonotonicReads, Kind::Saw { op, held, .. }) if op != read.op => {
                 Some(Harm::WentBack(key, shown(now, key, held)))
             }
             (
-                Promise::ConsistentPrefix,
+                PromiseId::ConsistentPrefix,
                 Kind::Saw {
                     op,
                     key: other,

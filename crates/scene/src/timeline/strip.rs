@@ -5,7 +5,7 @@
 
 use replication::primitives::ids::{ClientId, NodeId, OpId, Value, WriteId};
 use replication::primitives::time::SimTime;
-use replication::promise::Violation;
+use replication::promise::AnyViolation;
 use replication::run::Run;
 use replication::trace::{Action, Kind, Outcome, Record};
 
@@ -127,7 +127,7 @@ impl Strip {
         index: &SceneIndex,
         scale: Scale<'_>,
         lanes_max: usize,
-        is_shown: &dyn Fn(&Violation) -> bool,
+        is_shown: &dyn Fn(&AnyViolation) -> bool,
     ) -> Strip {
         let now = Moment::of(run, index);
         let known = &run.records()[..now.index.known()];
@@ -146,7 +146,7 @@ impl Strip {
         };
         let mut lanes: Vec<StripLane> = (0..people.min(lanes_max)).map(lane).collect();
         let mut broken = vec![false; records.len()];
-        for violation in run.violations().iter().filter(|one| is_shown(one)) {
+        for violation in run.all_violations().iter().filter(|one| is_shown(one)) {
             if let Some(Kind::Saw { op, .. } | Kind::Ended { op, .. }) =
                 records.get(violation.at.index()).map(|record| record.kind)
                 && let Some(facts) = now.index.op(op)

@@ -202,7 +202,7 @@ fn a_violation_lights_its_evidence_and_joins_it() {
         let mut watched = Watched::of(scenario);
         watched.seek_ms(60_000);
         let run = watched.run();
-        let Some(violation) = run.violations().first() else {
+        let Some(violation) = run.all_violations().first() else {
             continue;
         };
         let axis = folded(&watched, Window::new(0, run_us(run)));

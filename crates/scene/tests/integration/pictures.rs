@@ -12,7 +12,7 @@ use scene::{flights, marks, space_time, stage, svg};
 fn picture(json: &str, ms: u64, (width, height): (f64, f64), expect: ExpectFile) {
     let watched = Watched::new(json).at_ms(ms);
     let run = watched.run();
-    let focus = run.violations().last();
+    let focus = run.all_violations().last();
     let stage = stage(run, &watched.index, width, height, focus);
     let flights = flights(run, &watched.index, &stage, focus);
     let marks = marks(run, &watched.index, &stage);
@@ -140,7 +140,7 @@ fn three_managers_that_ask_one_another() {
 fn a_diagram() {
     let watched = Watched::new(STALE_READ).at_ms(1275);
     let run = watched.run();
-    let focus = run.violations().last();
+    let focus = run.all_violations().last();
     let axis = Axis::even(Window::new(800_000, 1_800_000));
     let diagram = space_time(run, &watched.index, (840.0, 250.0), &axis, focus);
     expect_file!["../snapshots/diagram.svg"].assert_eq(&scene::export::svg::diagram(&diagram));

@@ -156,7 +156,7 @@ fn after_a_failover_the_crown_moves_and_what_the_old_leader_has_alone_is_hatched
 fn the_violation_in_focus_shows_its_victim_and_its_cause() {
     let watched = Watched::new(STALE_READ).at_ms(4000);
     let run = watched.run();
-    let violation = run.violations().first().expect("a stale read");
+    let violation = run.all_violations().first().expect("a stale read");
     let stage = stage(run, &watched.index, 820.0, 500.0, Some(violation));
     let bad = stage.nodes.iter().filter(|node| has(&node.class, "bad"));
     assert_eq!(bad.count(), 1);

@@ -9,7 +9,7 @@ use controls::playback::violations::{
 use controls::playback::watched::Watched;
 use replication::fixes::Fix;
 use replication::primitives::time::SimTime;
-use replication::promise::Promise;
+use replication::promise::PromiseId;
 use replication::run::Run;
 use scene::Branches;
 use yew::Callback;
@@ -31,7 +31,7 @@ impl AppContext {
 
     /// Goes to the first moment at which this promise is broken. If it is kept, another promise of the story will do, or
     /// else any.
-    pub fn first_violation_of(&self, promise: Promise) {
+    pub fn first_violation_of(&self, promise: PromiseId) {
         let desk = self.clone();
         let first = move |run: &dyn Run| first_of(run, promise).or_else(|| own_violation(run));
         let found = Callback::from(move |_| match desk.with(|run, _| first(run)) {

@@ -15,7 +15,7 @@ use controls::playback::violations::{moment_of, most_telling, told};
 use controls::searches::fixes::Job;
 use replication::fixes::{self, Fix};
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, Violation};
+use replication::promise::{AnyViolation, Promise};
 use replication::run::Run;
 use replication::scenario::{Scenario, ScenarioError};
 use scene::SceneIndex;
@@ -242,11 +242,11 @@ impl AppContext {
     /// Calls `look` with the run and the highlighted violation.
     pub fn with_lit<T>(
         &self,
-        look: impl FnOnce(&dyn Run, &SceneIndex, Option<&Violation>) -> T,
+        look: impl FnOnce(&dyn Run, &SceneIndex, Option<&AnyViolation>) -> T,
     ) -> T {
         let focus = self.focus();
         self.with(|run, index| {
-            let violation = focus.and_then(|number| run.violations().get(number));
+            let violation = focus.and_then(|number| run.all_violations().get(number));
             look(run, index, violation)
         })
     }
@@ -349,7 +349,7 @@ impl AppContext {
         self.store.dispatch(Intent::Often(false));
         self.reseed(&seed.to_string());
         match promise {
-            Some(promise) => self.first_violation_of(promise),
+            Some(promise) => self.first_violation_of(promise.into()),
             None => self.wait_at(
                 scenario
                     .script
@@ -411,7 +411,7 @@ impl AppContext {
     /// Goes to a violation, pauses there, and highlights it.
     pub fn show_violation(&self, number: usize) {
         let at = self.with(|run, _| {
-            let known = number < run.violations().len();
+            let known = number < run.all_violations().len();
             known.then(|| moment_of(run, number))
         });
         if let Some(at) = at {

@@ -10,7 +10,7 @@ use controls::playback::watched::Watched;
 use controls::playground::{self, Mode, Parameter, START, Setup};
 use controls::store::HeldEvent;
 use replication::primitives::time::SimTime;
-use replication::promise::Promise;
+use replication::promise::PromiseId;
 use replication::scenario::{Scenario, ScenarioError};
 use yew::Callback;
 
@@ -123,7 +123,7 @@ impl AppContext {
 
     /// Goes to a moment at which a promise breaks: in this run, in an earlier round, or else in a round that is set up for
     /// it.
-    pub fn show_promise(&self, promise: Promise) {
+    pub fn show_promise(&self, promise: PromiseId) {
         self.pause();
         if let Some(number) = self.with(|run, _| violation_of(run, promise)) {
             return self.show_violation(number);

@@ -104,7 +104,7 @@ fn Opened(props: &Turning) -> Html {
             stretch.axis(shown, window)
         });
         let picture = desk.with(|run, index| {
-            let focus = focus.and_then(|number| run.violations().get(number));
+            let focus = focus.and_then(|number| run.all_violations().get(number));
             space_time(run, index, *size, &axis, focus)
         });
         Seen { axis, picture }

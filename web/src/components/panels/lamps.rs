@@ -1,7 +1,6 @@
 //! A lamp for each of three promises, and for others once they break.
 
 use controls::playback::lamps::{ALWAYS, Lamp};
-use controls::texts::words::meaning;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -30,7 +29,7 @@ pub fn lamps(desk: &AppContext) -> Html {
                 key={promise.name()}
                 type="button"
                 class={classes!("lamp", class, (lit == Some(promise)).then_some("lit"))}
-                title={format!("{}\n{does}", meaning(promise))}
+                title={format!("{}\n{does}", promise.meaning())}
                 onclick={desk.does(move |desk| desk.show_promise(promise))}
             >
                 <i aria-hidden="true">{ sign }</i>

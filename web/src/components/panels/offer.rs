@@ -18,7 +18,7 @@ const REST_MS: u32 = 250;
 #[component]
 pub fn Offer(props: &OfDesk) -> Html {
     let (desk, store) = (&props.desk, props.desk.store());
-    let promise = desk.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
+    let promise = desk.with_lit(|_, _, lit| lit?.promise.standard());
     // In an exercise, the fix is the answer. And once all fixes are listed, one list is enough.
     let promise = promise.filter(|_| store.scenario.goal.is_none() && !desk.is_searching());
     let about = promise.map(|promise| (Arc::as_ptr(&store.scenario), store.seed, promise));

@@ -98,6 +98,7 @@ pub fn Often(props: &OfDesk) -> Html {
                 </div>
                 <a class="address" href={address}>{ format!("Open this comparison at {} (in a PDF, click here)", platform::site()) }</a>
                 <p>{ "These settings run again and again. Each run has other delays, drawn by chance. Change a setting, and the runs begin anew." }</p>
+                if let Some(note) = replication::promise::single_runs_only(scenario) { <p>{ note }</p> }
                 if let Some(notice) = notice { <p role="status">{ notice }</p> }
                 { buttons(lab, &work, &redraw) }
                 // Screen readers tell what appears in an element that was there before.

@@ -6,7 +6,7 @@ use std::fmt::Write;
 use std::rc::Rc;
 
 use replication::primitives::time::SimTime;
-use replication::promise::Violation;
+use replication::promise::AnyViolation;
 use replication::run::Run;
 use scene::timeline::{Marker, Scale, Strip, StripBar, StripLane, Stripe};
 use scene::{Hue, SceneIndex};
@@ -119,7 +119,7 @@ fn strip(desk: &AppContext, scale: Scale<'_>) -> Strip {
     let player = desk.player();
     let lanes_max = if player.is_pair() { 1 } else { LANES_MAX };
     let of_run = |run: &dyn Run, index: &SceneIndex| {
-        let is_shown = |violation: &Violation| {
+        let is_shown = |violation: &AnyViolation| {
             !desk.is_exam && (shows_all(desk) || scene::is_about(run, violation.promise))
         };
         Strip::of(run, index, scale, lanes_max, &is_shown)

@@ -86,7 +86,7 @@ pub fn PlayerTools(props: &OfDesk) -> Html {
 fn steps(desk: &AppContext) -> Html {
     let player = desk.player();
     let at_start = player.now() == SimTime::ZERO;
-    let mut broken = player.each(|run, _| !run.violations().is_empty());
+    let mut broken = player.each(|run, _| !run.all_violations().is_empty());
     html! {
         <>
             <button type="button" class="icon to-start" aria-label="To the start" title="To the start" aria-disabled={idle(player.now() == desk.start())} onclick={desk.does(AppContext::restart)}>{ "|◂" }</button>

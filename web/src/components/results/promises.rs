@@ -1,6 +1,5 @@
 //! The verdicts on the promises.
 
-use controls::texts::words::meaning;
 use replication::promise::State;
 use scene::PromiseRow;
 use yew::prelude::*;
@@ -68,18 +67,18 @@ fn view(row: &PromiseRow, meant: bool, desk: &AppContext) -> Html {
         }
     };
     let first = desk.with(|run, _| {
-        run.violations()
+        run.all_violations()
             .iter()
             .position(|violation| violation.promise == row.promise)
     });
     match first.filter(|_| row.state == State::Broken) {
         Some(number) => {
             let onclick = desk.does(move |desk| desk.show_violation(number));
-            html! { <button type="button" {class} title="Go to where it was first broken" {onclick}>{ words(row.title.into(), meaning(row.promise).into()) }</button> }
+            html! { <button type="button" {class} title="Go to where it was first broken" {onclick}>{ words(row.title.into(), row.promise.meaning().into()) }</button> }
         }
         None => {
             let told = |text: &'static str| html! { <Prose {text}/> };
-            html! { <div {class}>{ words(told(row.title), told(meaning(row.promise))) }</div> }
+            html! { <div {class}>{ words(told(row.title), told(row.promise.meaning())) }</div> }
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The broken promise: who was told what, when, why the answer was old, and what would have helped.
 
 use controls::playback::violations::{moment_of, others_at, violations_until};
-use replication::promise::{DETAILS_MAX, Promise};
+use replication::promise::{DETAILS_MAX, PromiseId};
 use replication::run::Run;
 use scene::quantity::moment;
 use yew::prelude::*;
@@ -19,11 +19,12 @@ pub fn violation_card(desk: &AppContext) -> Html {
         return Html::default();
     };
     let (violation, at) =
-        desk.with(|run, _| (run.violations()[told].clone(), moment_of(run, told)));
+        desk.with(|run, _| (run.all_violations()[told].clone(), moment_of(run, told)));
     let (also, so_far) =
         desk.with(|run, _| (others_at(run, told), violations_until(run, run.now())));
-    let all = Promise::ALL.map(|promise| desk.with(|run, _| run.verdict(promise).violations));
-    let all: u32 = all.iter().sum();
+    let all =
+        PromiseId::all().map(|promise| desk.with(|run, _| run.verdict_of(promise).violations));
+    let all: u32 = all.sum();
     let show = |number: usize| desk.does(move |desk| desk.show_violation(number));
     let lit = desk.focus() == Some(told);
     let listed = so_far.min(LISTED_MAX);
@@ -48,7 +49,11 @@ pub fn violation_card(desk: &AppContext) -> Html {
             }
             <div class="row">
                 if !lit { <button type="button" onclick={show(told)}>{ "Show me" }</button> }
-                <Fixes key={violation.promise.name()} desk={desk.clone()} promise={violation.promise}/>
+                if let Some(promise) = violation.promise.standard() {
+                    <Fixes key={promise.name()} desk={desk.clone()} {promise}/>
+                } else {
+                    <p>{ "The search for fixes does not know this promise." }</p>
+                }
             </div>
             if so_far < all as usize {
                 <p>{ format!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>
@@ -73,7 +78,7 @@ fn list(
     show: &impl Fn(usize) -> Callback<MouseEvent>,
 ) -> Vec<Html> {
     let row = |number: usize| {
-        let violation = &run.violations()[number];
+        let violation = &run.all_violations()[number];
         html! {
             <li key={number}>
                 <button type="button" aria-current={(told == number).then_some("true")} onclick={show(number)}>

@@ -91,7 +91,7 @@ pub fn Stage(props: &Turning) -> Html {
                 run,
                 index,
                 size,
-                chosen.and_then(|it| run.violations().get(it)),
+                chosen.and_then(|it| run.all_violations().get(it)),
             ),
             false => scene::stage(run, index, size.0, size.1, focus),
         });
@@ -112,7 +112,7 @@ pub fn Stage(props: &Turning) -> Html {
             below.desk.with(|run, index| {
                 if let Some(painter) = painter.borrow_mut().as_mut() {
                     let focus = below.focus;
-                    let violation = focus.and_then(|number| run.violations().get(number));
+                    let violation = focus.and_then(|number| run.all_violations().get(number));
                     painter.focus = violation.cloned();
                     painter.stage = below.stage.clone();
                     painter.around = below.around;

@@ -6,7 +6,7 @@
 //! holds for everything that happened before what the session had seen. This is session order and reads-from,
 //! never real time.
 //!
-//! `past.rs` defines it exactly, also for writes whose outcome is unknown.
+//! `happens_before.rs` defines it exactly, also for writes whose outcome is unknown.
 //!
 //! The store's order may contradict what happened before. For example, if a clock is behind, a correction gets an
 //! earlier timestamp than the value that it corrects. If a view shows a write made after the correction and, beside
@@ -22,6 +22,9 @@
 use std::fmt::{Display, from_fn};
 
 use crate::primitives::ids::{Held, KeyId, WriteId, covers};
+use crate::promise::declaration::{
+    Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry, WRONG_ANSWER,
+};
 use crate::promise::explain::answer::Lacking;
 use crate::promise::explain::cause::{Missing, Since};
 use crate::promise::explain::evidence::in_order;
@@ -32,6 +35,53 @@ use crate::promise::sessions::Sessions;
 use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
+
+#[rustfmt::skip]
+impl Declared for ConsistentPrefix {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "Consistent prefix",
+        meaning: "No read shows a change without the changes before it.",
+        term: GlossaryEntry {
+            id: "consistent-prefix", name: "consistent prefix", also: &[],
+            means: "A reader sees the data as it was at some moment: never a reply without its comment, even if the two are in different partitions with their own logs.",
+        },
+        tested_by: "One read of several keys shows a write together with a key that this write depends on.",
+        details: &[
+            "“Before” is as for `causal`: what the writer had written or seen. It is never real time.",
+            "If a read shows a write and, beside it, a value that an earlier write had corrected, the promise is broken, even if the store counts that value as the newer one.",
+        ],
+        source: None,
+        story: "answer-before-question",
+        harm: WRONG_ANSWER,
+        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
+        counted: ["read", "reads"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("one_partition", "One log has one order, and each copy shows the log from its start up to some point."),
+            ("together", "One partition has one log, and each copy shows this log from its start up to some point."),
+            ("leader_reads", "A leader shows each write as soon as it may be “done”. So the cause can be read before the effect begins."),
+            ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
+            ("session_token", "A token knows only what the session itself has seen. It may still see an effect without its cause."),
+            ("sticky", "A copy has a log for each partition, and each log lags separately."),
+            ("lag_budget", "The less the copies lag, the less often an effect arrives long before its cause."),
+            ("sync_applied", "Every copy shows a cause before its client hears “done”."),
+            ("quorum", "A majority has the cause before its client hears “done”. But another copy may answer the read."),
+            ("linearizable_leader", "A confirmed leader shows everything that was “done” before."),
+            ("home_region", "The same leader takes all writes of a key. But two keys can have two leaders."),
+            ("home_reads", "Each key is read where it is written."),
+            ("all_to_all", "Each leader sends its writes itself. But they still arrive at different times."),
+            ("higher_r", "With W + R > N, a read finds every cause that was “done”."),
+            ("higher_w", "With W + R > N, a read finds every cause that was “done”."),
+            ("majorities", "With W + R > N, a read finds every cause that was “done”."),
+            ("majorities_and_write_back", "A majority has what was read before anybody can answer to it."),
+            ("strict_quorum", "W + R > N helps only if writes and reads go to the key’s own copies."),
+            ("anti_entropy", "Copies compare their data and get what is missing, even if nobody reads it. But this takes time."),
+        ],
+        search: None,
+    };
+}
 
 /// The monitor.
 #[derive(Clone, Debug)]

@@ -5,12 +5,14 @@
 //!
 //! A session may have seen several siblings. Each of them must still be there later, or something that
 //! supersedes it. A merged value must later still contain everything that was merged.
-//!
-//! Terry et al., "Session guarantees for weakly consistent replicated data" (1994).
 
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{Held, Version};
+use crate::promise::declaration::SearchRequest::{Read, Write};
+use crate::promise::declaration::{
+    Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
+};
 use crate::promise::explain::answer::Answer;
 use crate::promise::explain::cause::Missing;
 use crate::promise::explain::evidence::in_order;
@@ -20,6 +22,65 @@ use crate::promise::sessions::Sessions;
 use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record, Seq};
+
+#[rustfmt::skip]
+impl Declared for MonotonicReads {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "Monotonic reads",
+        meaning: "You never see an older value than before.",
+        term: GlossaryEntry {
+            id: "monotonic-reads", name: "monotonic reads", also: &[],
+            means: "After a reader has seen a value, the same reader never sees an older one.",
+        },
+        tested_by: "A read of a key in which the client has already seen a write.",
+        details: &[
+            "What the client wrote itself does not count here.",
+            "If the client has seen siblings, each of them must still be there later, or something newer. A merged value must still contain everything that was merged.",
+        ],
+        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
+        story: "vanishing-comment",
+        harm: WRONG_ANSWER,
+        harm_to_reader: Some("{who} had already seen {newer} in “{key}”. Then {copy} answered with the old value: {value}."),
+        counted: ["read", "reads"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("leader_reads", "A leader’s data only goes forward in time, until another leader takes its place."),
+            ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
+            ("confirmed_reads", "A replaced leader can’t answer with old data: no majority confirms it."),
+            ("session_token", "The session remembers what it has seen. Only a copy that has this may answer."),
+            ("sticky", "A copy applies its log in order. A client that always reads from the same copy never goes back in time, as long as this copy works."),
+            ("leader_after_write", "This helps only after a client’s own write. A client that only reads still goes from copy to copy."),
+            ("lag_budget", "The copies that are left differ by less than the budget. But they may still differ."),
+            ("smaller_budget", "The copies that are left differ by less."),
+            ("majority_promotion", "The next leader has everything that a majority had."),
+            ("quorum", "A majority has the write before “done”. But two copies may still show different data."),
+            ("sync_applied", "Every copy shows a write before “done”. But before that, one copy may show it and another may not."),
+            ("visible_on_ack", "The leader does not show a write before its client hears “done”. But a follower may show it sooner, and a failover can still lose it."),
+            ("visible_on_commit", "A majority has everything that is shown, so the next leader has it too."),
+            ("fencing", "The old leader stops by itself, so it does not answer beside the new one."),
+            ("quorum_and_fencing", "A majority has everything that is shown, and only one leader answers."),
+            ("linearizable_leader", "A majority has everything that is shown, and a leader may answer only if a majority confirms it."),
+            ("logical_rows", "A follower with a newer version can apply rows too, so it does not fall behind."),
+            ("point_in_time", "With the log, you can restore any moment, and not only the moments of the backups."),
+            ("home_reads", "The same leader takes all writes and answers all reads of a key."),
+            ("siblings", "A value that somebody has seen is never dropped for another one."),
+            ("higher_r", "With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not."),
+            ("higher_w", "With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not."),
+            ("majorities", "With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not."),
+            ("repair_contacted", "A read first gives what it found to the copies that answered. But the next read may ask others."),
+            ("write_back", "Before a read answers, W copies have what it returns. With W + R > N, the next read finds it too."),
+            ("majorities_and_write_back", "Before a read answers, a majority has what it returns. The next read asks at least one of these copies."),
+            ("strict_quorum", "W + R > N helps only if writes and reads go to the key’s own copies."),
+            ("anti_entropy", "Copies compare their data and get what is missing, even if nobody reads it. But this takes time."),
+            ("longer_hints", "A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works."),
+            ("tombstones_stay", "The replicas remember that a value was deleted. So an old copy of it can’t come back."),
+            ("certified_reads", "A node answers only once it shows every write that was “done” before the read. So the next read can’t show less."),
+        ],
+        search: Some(SearchNeeds { system: SystemClass::Any, clients: [&[Write(1)], &[Read, Read]] }),
+    };
+}
 
 /// The monitor.
 #[derive(Clone, Debug)]

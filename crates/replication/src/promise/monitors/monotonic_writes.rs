@@ -17,11 +17,10 @@
 //! breaks the promise once, when its version first shows, and not again at the replicas that it reaches. With
 //! version vectors, a later write that had not seen the earlier one does not replace it: both stay. If a value is
 //! made of all writes to its key, none replaces another.
-//!
-//! Terry et al., "Session guarantees for weakly consistent replicated data" (1994).
 
 use std::fmt::{Display, from_fn};
 
+use crate::promise::declaration::{Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
 use crate::promise::monitors::write_order::{Arrivals, Earlier, Finding, Wrong};
@@ -29,6 +28,50 @@ use crate::promise::sessions::Again;
 use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation, read_value};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record};
+
+#[rustfmt::skip]
+impl Declared for MonotonicWrites {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "Monotonic writes",
+        meaning: "No replica has your second write without your first.",
+        term: GlossaryEntry {
+            id: "monotonic-writes", name: "monotonic writes", also: &[],
+            means: "The writes of one client take effect on every replica in the order in which the client made them.",
+        },
+        tested_by: "A write reaches a replica, and its client had made an earlier write to a key that this replica stores.",
+        details: &[
+            "It can break in two ways. Either a replica holds a write without an earlier one, or the store’s own order has the two the wrong way round, for example because of a slow clock.",
+            "A hint that a replica keeps for another does not count as its own.",
+            "A write counts as earlier if its client had heard “done” for it, or had seen it.",
+        ],
+        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
+        story: "still-on-the-list",
+        harm: "A copy has somebody’s later change, but not the earlier one.",
+        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
+        counted: ["arrival", "arrivals"],
+        tally: "{share} out of order",
+        fixes: &[
+            ("one_partition", "One log has one order, and each copy follows it."),
+            ("together", "One partition has one log, and a log has one order."),
+            ("logical_rows", "Each copy gets the finished rows from the leader."),
+            ("majority_promotion", "The next leader has everything that a majority had."),
+            ("quorum", "A majority has the earlier write before the later one begins. No failover loses it if the next leader comes from that majority."),
+            ("quorum_and_fencing", "A majority has every write that was “done”, and only one leader says “done”."),
+            ("point_in_time", "With the log, a restore gives the data exactly as it was at one moment."),
+            ("home_region", "The same leader takes all writes of a key, in their order."),
+            ("all_to_all", "Each leader sends its writes itself, in its own order."),
+            ("higher_w", "More copies have the earlier write before the later one begins."),
+            ("majorities", "A majority has the earlier write before the later one begins. But the other copies may still miss it."),
+            ("strict_quorum", "The key’s own copies have a write before the next one begins, and not only a node that stands in for them."),
+            ("anti_entropy", "Copies compare their data and get what is missing. Until then, it is missing."),
+            ("write_back", "This repairs the data that somebody reads. Other data stays as it is."),
+            ("dotted", "A later write says which versions it had seen, and replaces only those."),
+        ],
+        search: None,
+    };
+}
 
 /// The monitor.
 #[derive(Clone, Debug)]

@@ -5,11 +5,49 @@
 //! stays silent. If a system has several leaders or none, the promise stays unknown.
 
 use crate::primitives::ids::PartitionId;
+use crate::promise::declaration::SearchRequest::Write;
+use crate::promise::declaration::{Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
 use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::{ProtocolKind, Scenario};
 use crate::trace::{Kind, Record, Seq};
+
+#[rustfmt::skip]
+impl Declared for OneLeaderAtATime {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "One leader at a time",
+        meaning: "Only one leader says “done”.",
+        term: GlossaryEntry {
+            id: "one-leader-at-a-time", name: "one leader at a time", also: &[],
+            means: "After a leader of a later epoch has said “done”, no leader of an earlier epoch says it any more. Two replicas may both believe that they lead: that alone does not break the promise.",
+        },
+        tested_by: "A leader says “done”, in a system with a single leader.",
+        details: &[
+            "It is judged for each partition.",
+            "If only the old leader takes writes, it is kept, although these writes will be lost.",
+        ],
+        source: None,
+        story: "split-brain",
+        harm: "An old leader still said “done”, although a new one had taken its place.",
+        harm_to_reader: None,
+        counted: ["“done”", "“done”s"],
+        tally: "{share} by a replaced leader",
+        fixes: &[
+            ("fencing", "A leader stops by itself if no majority answers it. The new leader waits until then."),
+            ("majority_promotion", "A majority can’t choose two leaders for one epoch. But the old leader still does not know that it was replaced."),
+            ("quorum", "A leader that reaches no majority can’t say “done”."),
+            ("quorum_and_fencing", "A leader that reaches no majority can’t say “done”, and stops by itself."),
+            ("sync", "A leader that can’t reach every follower can’t say “done”."),
+            ("semi_sync", "A leader that reaches no follower waits. But after a while it stops waiting."),
+            ("more_managers", "A leader keeps its place if only one manager can’t reach it. But if most can’t, there may still be two leaders."),
+            ("patience", "A leader that is only slow keeps its place."),
+        ],
+        search: Some(SearchNeeds { system: SystemClass::SingleLeader, clients: [&[Write(1)], &[Write(2)]] }),
+    };
+}
 
 /// The monitor.
 #[derive(Clone, Debug)]

@@ -15,15 +15,56 @@
 //! or later, when the replica loses what the session had read. A write in the wrong place of the store's order breaks
 //! the promise once, when its version first shows, and not again at the replicas that it reaches. If a read returned
 //! siblings, the session has read each of them. If it returned a merged value, the session has read all writes in it.
-//!
-//! Terry et al., "Session guarantees for weakly consistent replicated data" (1994).
 
+use crate::promise::declaration::{Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
 use crate::promise::monitors::write_order::{Arrivals, Earlier, Finding, Wrong};
 use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation, read_value};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record};
+
+#[rustfmt::skip]
+impl Declared for WritesFollowReads {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "Writes follow reads",
+        meaning: "A change always comes after what its writer had read.",
+        term: GlossaryEntry {
+            id: "writes-follow-reads", name: "writes follow reads", also: &[],
+            means: "No replica has a write without what its writer had read before it.",
+        },
+        tested_by: "A write reaches a replica, and its client had read a write to a key that this replica stores.",
+        details: &[
+            "It can break in two ways. Either a replica holds a write without an earlier one, or the store’s own order has the two the wrong way round, for example because of a slow clock.",
+            "A hint that a replica keeps for another does not count as its own.",
+            "Only what the client itself had read counts, not what happened before that.",
+        ],
+        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
+        story: "the-answer-overtakes",
+        harm: "A copy has a change, but not what its writer had seen before.",
+        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
+        counted: ["arrival", "arrivals"],
+        tally: "{share} out of order",
+        fixes: &[
+            ("one_partition", "One log has one order, so on every copy an answer comes after its question."),
+            ("together", "One partition has one log. In it, an answer comes after its question."),
+            ("quorum", "A majority has every write that was “done”. No failover loses the question if the next leader comes from that majority."),
+            ("quorum_and_fencing", "A majority has everything that was read, and only one leader answers."),
+            ("visible_on_commit", "Nobody can read a write, or answer it, while a failover could still lose it."),
+            ("visible_on_ack", "At the leader, nobody can read a write, or answer it, before its client hears “done”. But a follower may show it sooner."),
+            ("session_token", "A token changes what a session reads. But this promise is about the order on each copy, and that comes from the log."),
+            ("all_to_all", "Each leader sends its writes itself. But an answer can still be faster than a question that another leader took."),
+            ("home_region", "All writes of a key go through the same leader. But another key may have another leader."),
+            ("higher_w", "More copies have a write before its client hears “done”."),
+            ("write_back", "W copies have what a read returns before anybody can answer to it. But the other copies may still miss it."),
+            ("majorities_and_write_back", "A majority has what a read returns before anybody can answer to it."),
+            ("anti_entropy", "Copies compare their data and get what is missing. Until then, it is missing."),
+        ],
+        search: None,
+    };
+}
 
 /// The monitor.
 #[derive(Clone, Debug)]

@@ -2,6 +2,7 @@
 
 pub(crate) mod brute_force;
 pub(crate) mod brute_force_disks;
+mod declarations;
 pub(crate) mod defects;
 pub(crate) mod histories;
 pub(crate) mod real_runs;

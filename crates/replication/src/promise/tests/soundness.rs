@@ -1,16 +1,21 @@
 //! For the tests of the monitors: what every violation must satisfy.
 
-use crate::primitives::ids::{Change, KeyId, NodeId, OpId, Place, WriteId};
+use crate::primitives::ids::{Change, KeyId, NodeId, OpId, Place, Value, WriteId};
 use crate::promise::explain::words;
-use crate::promise::{Promise, Violation, Watch};
+use crate::promise::{AnyViolation, Promise, Watch};
 use crate::scenario::{Intervention, Scenario};
 use crate::trace::{Action, Kind, Record};
 
 /// Checks that the evidence of each violation is exact. A monitor that gets only the evidence must find the
 /// same violation, including its cause. If any one record is missing, it must not. And the sentence may say
 /// only what the evidence shows.
-pub fn assert_sound(violations: &[Violation], trace: &[Record], scenario: &Scenario) {
+pub fn assert_sound(
+    violations: &[impl Clone + Into<AnyViolation>],
+    trace: &[Record],
+    scenario: &Scenario,
+) {
     for violation in violations {
+        let violation: &AnyViolation = &violation.clone().into();
         let evidence: Vec<Record> = violation
             .evidence
             .iter()
@@ -28,7 +33,12 @@ pub fn assert_sound(violations: &[Violation], trace: &[Record], scenario: &Scena
 }
 
 /// Why evidence is not exact, or `None` if it is.
-pub fn flaw(evidence: &[Record], violation: &Violation, scenario: &Scenario) -> Option<String> {
+pub fn flaw(
+    evidence: &[Record],
+    violation: &(impl Clone + Into<AnyViolation>),
+    scenario: &Scenario,
+) -> Option<String> {
+    let violation: &AnyViolation = &violation.clone().into();
     if evidence.iter().any(|record| record.seq > violation.at) {
         return Some("something came later".to_owned());
     }
@@ -60,12 +70,12 @@ fn without(place: usize, evidence: &[Record]) -> Vec<Record> {
 /// What a new monitor finds at the same record if it gets only these records.
 fn found_again(
     records: &[Record],
-    violation: &Violation,
+    violation: &AnyViolation,
     scenario: &Scenario,
-) -> Option<Violation> {
+) -> Option<AnyViolation> {
     let mut watch = Watch::new(scenario);
     watch.observe(records, scenario);
-    let mut found = watch.violations().iter();
+    let mut found = watch.all_violations().iter();
     found
         .find(|found| (found.promise, found.at) == (violation.promise, violation.at))
         .cloned()
@@ -79,7 +89,7 @@ pub fn is_one_answer(one: &Record, other: &Record) -> bool {
 
 /// Checks that every name and number in the title and the sentence occurs in the evidence. A time may also be
 /// the difference of two times.
-fn assert_told_from(evidence: &[Record], violation: &Violation, scenario: &Scenario) {
+fn assert_told_from(evidence: &[Record], violation: &AnyViolation, scenario: &Scenario) {
     let mut known = Known::of(evidence, scenario);
     if violation.promise == Promise::BoundedStaleness {
         known.budgets(scenario);
@@ -147,9 +157,7 @@ impl Known {
                             known.chip(write);
                             known.key(key, scenario);
                             match change {
-                                Change::Set(value) => {
-                                    known.numbers.push(scenario.names.value(value))
-                                }
+                                Change::Set(value) => known.value(value, scenario),
                                 Change::Add(by) => {
                                     known.numbers.push(by.unsigned_abs().to_string())
                                 }
@@ -176,7 +184,7 @@ impl Known {
                     known.client(op, scenario);
                     known.node(node, scenario);
                     known.key(key, scenario);
-                    known.numbers.push(scenario.names.value(held.value));
+                    known.value(held.value, scenario);
                     held.write.into_iter().for_each(|write| known.chip(write));
                 }
                 Kind::Ended { op, .. } => known.client(op, scenario),
@@ -301,6 +309,15 @@ impl Known {
         self.names.push(scenario.names.key(key).to_owned());
     }
 
+    fn value(&mut self, value: Value, scenario: &Scenario) {
+        let words = scenario.names.value(value);
+        // A text may have numbers in it, as "7 Oak Lane" has.
+        match words.contains(' ') {
+            true => self.names.push(words),
+            false => self.numbers.push(words),
+        }
+    }
+
     fn chip(&mut self, write: WriteId) {
         self.chips.push(words::chip(write).to_string());
     }
@@ -323,7 +340,7 @@ mod tests {
         let violation = history.violation(Promise::ReadYourWrites);
         let flaw_of = |seqs: &[crate::trace::Seq]| {
             let evidence: Vec<Record> = seqs.iter().map(|seq| history.trace[seq.index()]).collect();
-            let violation = Violation {
+            let violation = AnyViolation {
                 evidence: seqs.to_vec(),
                 ..violation.clone()
             };

@@ -13,6 +13,7 @@ pub(crate) mod network;
 pub(crate) mod numbered;
 pub(crate) mod options;
 pub(crate) mod places;
+mod promises;
 pub(crate) mod reader;
 pub(crate) mod reads;
 pub(crate) mod script;
@@ -172,6 +173,7 @@ fn read(document: Json) -> Read<Scenario> {
         "limits",
         "knobs",
         "narration",
+        "watch",
         "expect",
         "goal",
     ])?;
@@ -226,7 +228,7 @@ fn read(document: Json) -> Read<Scenario> {
     let limits = limits(&root, &structure)?;
     let knobs = knobs(&root)?;
     let narration = narration(&root)?;
-    let expect = expect(&root)?;
+    let expect = promises::expect(&root)?;
     let about = about(&narration, &expect);
     let goal = root.unless_null("goal").map(|at| goal(&at)).transpose()?;
     Ok(Scenario {
@@ -368,41 +370,9 @@ fn narration_event(at: &At<'_>) -> Read<NarrationEvent> {
         .ok_or_else(|| at.refuse(reader::listed(&names)))
 }
 
-fn expect(root: &Object<'_>) -> Read<Expect> {
-    let Some(at) = root.optional("expect") else {
-        return Ok(Expect::default());
-    };
-    let object = at.object(&["broken", "kept"])?;
-    let mut named = Vec::new();
-    Ok(Expect {
-        broken: promises(&object, "broken", &mut named)?,
-        kept: promises(&object, "kept", &mut named)?,
-    })
-}
-
-/// A list of promises, none of which was named already.
-fn promises(object: &Object<'_>, name: &str, named: &mut Vec<Promise>) -> Read<Vec<Promise>> {
-    let Some(at) = object.optional(name) else {
-        return Ok(Vec::new());
-    };
-    let choices = Promise::ALL.map(|promise| (promise.name(), promise));
-    let one = |at: &At<'_>| {
-        let promise = at.one_of(&choices)?;
-        if named.contains(&promise) {
-            return Err(at.refuse("each promise only once, as broken or as kept"));
-        }
-        named.push(promise);
-        Ok(promise)
-    };
-    at.list(0..=choices.len(), "promises")?
-        .iter()
-        .map(one)
-        .collect()
-}
-
 fn goal(at: &At<'_>) -> Read<Goal> {
     let object = at.object(&["keep", "stale_reads", "seeds", "least", "answer"])?;
-    let keep = promises(&object, "keep", &mut Vec::new())?;
+    let keep = promises::list(&object, "keep", &[], &mut Vec::new())?;
     let stale_reads = object.unless_null("stale_reads");
     let stale_reads = stale_reads
         .map(|at| at.whole(0..=u32::MAX.into()))

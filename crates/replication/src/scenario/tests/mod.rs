@@ -416,7 +416,7 @@ fn a_refusal_names_the_field_the_value_and_what_is_allowed() {
 /seed = 0.5
     /seed: 0.5 is not allowed: a whole number from 0 to 9007199254740991
 /sead = 1
-    /sead: unknown field; allowed: version, title, story, chapter, seed, preset, regions, protocol, network, reads, writes, backups, shown_as, clients, script, deliveries, limits, knobs, narration, expect, goal
+    /sead: unknown field; allowed: version, title, story, chapter, seed, preset, regions, protocol, network, reads, writes, backups, shown_as, clients, script, deliveries, limits, knobs, narration, watch, expect, goal
 /shown_as = {"likes": "coins"}
     /shown_as/likes: "coins" is not allowed: text, money, photo, thread, cart, title, counter, document
 /shown_as = {"credit": "money"}
@@ -638,7 +638,7 @@ fn a_file_that_is_no_document_is_refused() {
         (b"{} {}", "line 1, column 4: not JSON (trailing characters)"),
         (
             b"[]",
-            "[] is not allowed: an object with version, title, story, chapter, seed, preset, regions, protocol, network, reads, writes, backups, shown_as, clients, script, deliveries, limits, knobs, narration, expect, goal",
+            "[] is not allowed: an object with version, title, story, chapter, seed, preset, regions, protocol, network, reads, writes, backups, shown_as, clients, script, deliveries, limits, knobs, narration, watch, expect, goal",
         ),
         (
             deep.as_bytes(),

@@ -18,13 +18,12 @@
 //!
 //! An answer counts as tested if it could have broken the promise: there was an acknowledged write older than
 //! the path allows, or more of them than it allows.
-//!
-//! Terry, "Replicated data consistency explained through baseball" (2013).
 
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{ClientId, Held, KeyId, NodeId, OpId, Vector, Version, WriteId};
 use crate::primitives::time::SimTime;
+use crate::promise::declaration::{Declaration, Declared, GlossaryEntry, WRONG_ANSWER};
 use crate::promise::explain::answer::Lacking;
 use crate::promise::explain::cause::{Missing, Since};
 use crate::promise::explain::evidence::{Look, in_order};
@@ -38,6 +37,53 @@ use crate::trace::{Action, Kind, Record, Seq};
 mod budgets;
 #[cfg(test)]
 mod tests;
+
+#[rustfmt::skip]
+impl Declared for BoundedStaleness {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "Bounded staleness",
+        meaning: "No read is older than allowed.",
+        term: GlossaryEntry {
+            id: "bounded-staleness", name: "bounded staleness", also: &["lag budget", "lag budgets"],
+            means: "Reads may return old data, but only up to a fixed age or number of writes. Nobody reads from a replica that lags further, until it lags less.",
+        },
+        tested_by: "A read of a key that has an acknowledged write older than the budget, or more such writes than the budget allows.",
+        details: &[
+            "It is promised if a scenario has read paths, or if its policy is `lag_budget`. Otherwise it is unknown.",
+            "A write counts from the moment when its leader or coordinator says “done”, even if a failover loses it later.",
+        ],
+        source: Some("Terry, “Replicated data consistency explained through baseball” (2013)"),
+        story: "the-reported-lag",
+        harm: WRONG_ANSWER,
+        harm_to_reader: Some("{copy} answered with the old value: {value}. That is older than this read may be."),
+        counted: ["read", "reads"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("leader_reads", "The leader has every write that it said “done” to."),
+            ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
+            ("confirmed_reads", "A replaced leader can’t answer with old data: no majority confirms it."),
+            ("lag_budget", "Nobody reads from copies that say they lag too much. But they say so a little late."),
+            ("faster_reports", "The router knows only the last reported lag. With newer reports, it misses less."),
+            ("session_token", "A token knows only what the session has seen. The writes of others may still be missing."),
+            ("sync_applied", "Every copy shows a write before “done”, so no copy misses it."),
+            ("majority_promotion", "The next leader has everything that a majority had."),
+            ("quorum", "A majority has the write before “done”. But another copy may answer the read."),
+            ("fencing", "The old leader stops by itself. Otherwise its answers would get older and older."),
+            ("logical_rows", "A follower with a newer version can apply rows too, so it does not fall behind."),
+            ("home_reads", "Each key is read where it is written."),
+            ("all_to_all", "If one leader is down, the others still get each other’s writes."),
+            ("higher_r", "With W + R > N, a read finds every write that was “done”."),
+            ("higher_w", "With W + R > N, a read finds every write that was “done”."),
+            ("each_region", "A read in any region finds every write that was “done”."),
+            ("majorities", "With W + R > N, a read finds every write that was “done”."),
+            ("strict_quorum", "W + R > N helps only if writes and reads go to the key’s own copies."),
+            ("anti_entropy", "No copy misses a write for much longer than the interval, as long as it can be reached."),
+        ],
+        search: None,
+    };
+}
 
 /// How many missing writes a sentence names at most.
 const NAMED_MAX: usize = 3;

@@ -3,7 +3,7 @@
 //! This is causal convergence, which the judge of histories calls `causal_convergent`. Its `causal` is causal memory, where
 //! each session may have its own order of concurrent writes. This promise is broken if a session knows of a write, its own or one that it saw, and a
 //! later read returns nothing that equals or supersedes another write to the read's key that happened before
-//! that write. "Before" means session order and reads-from (`past.rs`), never real time. Concurrent writes
+//! that write. "Before" means session order and reads-from (`happens_before.rs`), never real time. Concurrent writes
 //! may take effect in any order, as long as the protocol defines it.
 //!
 //! In the smallest cases, the missing write is the session's own (read your writes), or one that it saw
@@ -20,13 +20,13 @@
 //! For a merged value, only the write that names it counts as something that another session knew. So every
 //! reported violation is real, but some go unseen. Everything that the session itself was shown must still be
 //! there later.
-//!
-//! Ahamad et al., "Causal memory" (1995); convergence: Bouajjani et al., "On verifying causal consistency"
-//! (2017).
 
 use std::fmt::{Display, from_fn};
 
 use crate::primitives::ids::{Held, KeyId, Version, covers};
+use crate::promise::declaration::{
+    Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry, WRONG_ANSWER,
+};
 use crate::promise::explain::answer::Answer;
 use crate::promise::explain::cause::Missing;
 use crate::promise::explain::evidence::in_order;
@@ -38,6 +38,64 @@ use crate::promise::sessions::{Again, Sessions};
 use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
+
+#[cfg(test)]
+mod tests;
+#[rustfmt::skip]
+impl Declared for Causal {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "Causal convergent",
+        meaning: "If you see a change, you also see all that came before it.",
+        term: GlossaryEntry {
+            id: "causal-convergent", name: "causal convergent", also: &["causal convergence"],
+            means: "Causes come before their effects, and all clients agree which of two concurrent writes wins (causal+). A run is judged by this.",
+        },
+        tested_by: "A read of a key, if the client knew of a write to that key.",
+        details: &[
+            "It includes a client’s own writes and what it saw. So whatever breaks `read_your_writes` or `monotonic_reads` breaks this promise too.",
+            "The store’s own order can contradict what happened before. Then a client may know of a correction and read the value that it corrects. This breaks `causal`, but not the other two, which only ask for a write or a newer one.",
+            "The command `history` calls this promise `causal_convergent`.",
+        ],
+        source: Some("Ahamad et al., “Causal memory” (1995); for convergence, Bouajjani et al., “On verifying causal consistency” (2017)"),
+        story: "the-answer-overtakes",
+        harm: WRONG_ANSWER,
+        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
+        counted: ["read", "reads"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("session_token", "The session remembers what it has seen. Everything that happened before is earlier in the log."),
+            ("leader_reads", "The leader has every write that it said “done” to, and everything that happened before."),
+            ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
+            ("confirmed_reads", "A replaced leader can’t answer with old data: no majority confirms it."),
+            ("sticky", "One copy never goes back in time. But it can have two partitions, and each of them lags separately."),
+            ("one_partition", "One log has one order, so a copy that has an effect also has its cause."),
+            ("together", "One partition has one log, so a copy that has an effect also has its cause."),
+            ("lag_budget", "The less a copy lags, the less can be missing there."),
+            ("quorum", "A majority has the write before “done”. But another copy may answer the read."),
+            ("sync_applied", "Every copy shows a write before “done”, so every later read finds it."),
+            ("visible_on_commit", "Nobody sees a write that a failover could still lose."),
+            ("quorum_and_fencing", "A majority has every write that was “done”, and only one leader answers."),
+            ("linearizable_leader", "A confirmed leader shows everything that was “done” before."),
+            ("home_reads", "Each key is read where it is written."),
+            ("all_to_all", "Each leader sends its writes itself. But an effect can still be faster than a cause that another leader took."),
+            ("siblings", "No write is dropped for another one whose writer had not seen it."),
+            ("merge", "No change is dropped for another one whose writer had not seen it."),
+            ("higher_r", "With W + R > N, a read finds every write that was “done”."),
+            ("higher_w", "With W + R > N, a read finds every write that was “done”."),
+            ("majorities", "With W + R > N, a read finds every write that was “done”."),
+            ("write_back", "Before a read answers, W copies have what it returns. With W + R > N, the next read finds it too."),
+            ("majorities_and_write_back", "Before a read answers, a majority has what it returns. The next read asks at least one of these copies."),
+            ("strict_quorum", "W + R > N helps only if writes and reads go to the key’s own copies."),
+            ("anti_entropy", "Copies compare their data and get what is missing, even if nobody reads it. But this takes time."),
+            ("dotted", "A write replaces only the versions that its writer had seen."),
+            ("flush_at_once", "A write is on disk before “done”. So a crash does not lose it."),
+            ("tombstones_stay", "The replicas remember that a value was deleted. So an old copy of it can’t come back."),
+        ],
+        search: None,
+    };
+}
 
 /// The monitor.
 #[derive(Clone, Debug)]
@@ -315,6 +373,3 @@ fn told(steps: &[Step], case: &Case<'_>) -> impl Display {
         Ok(())
     })
 }
-
-#[cfg(test)]
-mod tests;

@@ -31,6 +31,7 @@
 
 use crate::faults::Faults;
 use crate::primitives::ids::{Change, NodeId, Place, Position, WriteId};
+use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
 use crate::promise::explain::answer::Lacking;
 use crate::promise::explain::cause::{Cause, Missing, Since};
 use crate::promise::explain::evidence::{Look, in_order};
@@ -45,6 +46,47 @@ use crate::trace::{Kind, Record, Seq};
 mod disks;
 #[cfg(test)]
 mod tests;
+
+#[rustfmt::skip]
+impl Declared for Convergence {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "Convergence",
+        meaning: "When nothing new happens, all copies become equal.",
+        term: GlossaryEntry {
+            id: "convergence", name: "convergence", also: &["converge", "converges"],
+            means: "If nobody writes any more and nothing is broken, all replicas end up with the same data. The promise says neither when, nor which data.",
+        },
+        tested_by: "The cluster comes to rest after a write, while all replicas are up and can reach each other.",
+        details: &[
+            "The cluster rests when no data is on its way, and no disk has changed for as long as a resend, an election, a hint or a round of anti-entropy may take.",
+            "If replicas evaluate functions in statements by themselves, or if there is no repair at all, nothing is promised.",
+            "With read repair alone it is promised, and broken for keys that nobody reads.",
+        ],
+        source: Some("Vogels, “Eventually consistent” (2009)"),
+        story: "repaired-only-where-read",
+        harm: "Nothing happens any more, but the copies are still different.",
+        harm_to_reader: None,
+        counted: ["time", "times"],
+        tally: "still different {share} when all was quiet",
+        fixes: &[
+            ("logical_rows", "Each copy gets the finished rows from the leader, and calculates nothing itself."),
+            ("anti_entropy", "Copies compare their data until they all have the same."),
+            ("write_back", "A read repairs all copies of what it returns. Data that nobody reads stays as it is."),
+            ("repair_contacted", "A read repairs only the copies that answered. Data that nobody reads stays as it is."),
+            ("higher_w", "W copies have a write that is “done”. The others may miss it for ever."),
+            ("strict_quorum", "No copy depends on a hint, which may be deleted too early."),
+            ("longer_hints", "A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works."),
+            ("all_to_all", "Each leader sends its writes directly to every other leader."),
+            ("merge", "The same writes give the same value, in any order."),
+            ("highest_version", "The versions decide, and not the order in which the writes arrive."),
+            ("home_region", "The same leader takes all writes of a key, so there is only one order."),
+            ("dotted", "Copies that have the same versions show the same siblings."),
+        ],
+        search: None,
+    };
+}
 
 /// The monitor.
 #[derive(Clone, Debug)]

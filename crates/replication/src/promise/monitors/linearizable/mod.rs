@@ -26,9 +26,74 @@
 pub(in crate::promise) use monitor::Linearizable;
 
 use crate::primitives::ids::{Held, KeyId, Version};
+use crate::promise::Violation;
+use crate::promise::declaration::SearchRequest::{Read, Write};
+use crate::promise::declaration::{
+    Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
+};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::watch::together;
 use crate::trace::{Action, Kind, Record, Seq};
+
+mod monitor;
+#[cfg(test)]
+mod tests;
+#[cfg(test)]
+mod zones;
+#[rustfmt::skip]
+impl Declared for Linearizable {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "Linearizable",
+        meaning: "All copies together act like one copy.",
+        term: GlossaryEntry {
+            id: "linearizable", name: "linearizable", also: &["linearizability"],
+            means: "The store behaves as if there were one copy, and each operation happened at one moment between its call and its answer. After a write is done, or after anyone has seen it, every later read returns it or something newer.",
+        },
+        tested_by: "A read of a key, if some write to it had been acknowledged or seen before the read began.",
+        details: &[
+            "The monitor knows which write each read returned, so it can decide at once, by zones.",
+            "A write whose outcome is unknown may take effect at any later time, or never.",
+            "With siblings or merged values a key is no register, and the monitor stops judging it.",
+        ],
+        source: Some("Gibbons and Korach, “Testing shared memories” (1997), for the method"),
+        story: "trap-read-during-write",
+        harm: WRONG_ANSWER,
+        harm_to_reader: Some("{who} sees {value}. But there is a newer value, and this read should have found it."),
+        counted: ["answer", "answers"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("leader_reads", "A single leader always shows the newest data, until another one takes its place."),
+            ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
+            ("confirmed_reads", "A replaced leader can’t answer with old data: no majority confirms it."),
+            ("lease_reads", "A leader answers only while nobody else can lead. This is as reliable as the clocks are."),
+            ("majority_promotion", "The next leader has everything that a majority had."),
+            ("quorum", "A majority has the write before “done”. But another copy may answer the read."),
+            ("linearizable_leader", "A majority has everything that is shown, and a leader may answer only if a majority confirms it."),
+            ("fencing", "The old leader stops by itself, so it does not answer beside the new one."),
+            ("quorum_and_fencing", "A majority has every write that was “done”, and only one leader says “done”."),
+            ("session_token", "Each session sees its own order. But two sessions may see two different orders."),
+            ("sync_applied", "Every copy shows a write before “done”. But before that, one copy may show it and another may not."),
+            ("visible_on_ack", "The leader does not show a write before its client hears “done”."),
+            ("visible_on_commit", "A majority has everything that is shown, so the next leader has it too."),
+            ("home_reads", "The same leader takes all writes and answers all reads of a key, as long as it works."),
+            ("higher_r", "With W + R > N, a read finds every write that was “done”. But of a write that is not “done” yet, one read may see the new value, and the next read the old one."),
+            ("higher_w", "With W + R > N, a read finds every write that was “done”. But of a write that is not “done” yet, one read may see the new value, and the next read the old one."),
+            ("each_region", "A read in any region finds every write that was “done”. But of a write that is not “done” yet, one read may see the new value, and the next read the old one."),
+            ("majorities", "With W + R > N, a read finds every write that was “done”. But of a write that is not “done” yet, one read may see the new value, and the next read the old one."),
+            ("repair_contacted", "A read first gives what it found to the copies that answered. This is enough only if R is a majority, too."),
+            ("write_back", "Before a read answers, W copies have what it returns. This is linearizable if W + R > N and the clocks agree."),
+            ("majorities_and_write_back", "Before a read answers, a majority has what it returns. This is linearizable if the clocks agree."),
+            ("strict_quorum", "W + R > N helps only if writes and reads go to the key’s own copies."),
+            ("idempotency_key", "Reads don’t get fresher. But a write that is sent twice is done only once, and perhaps that is all you need."),
+            ("flush_at_once", "A write is on disk before “done”. So a crash does not lose it."),
+            ("tombstones_stay", "The replicas remember that a value was deleted. So an old copy of it can’t come back."),
+            ("certified_reads", "All leaders agree on one order of writes, and a read waits for its place in it."),
+        ],
+        search: Some(SearchNeeds { system: SystemClass::Registers, clients: [&[Write(1)], &[Read, Read]] }),
+    };
+}
 
 /// The result for a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -85,9 +150,3 @@ pub fn linearizable(trace: &[Record], key: KeyId) -> Judgement {
 fn is_merged(held: Held) -> bool {
     matches!(held.version, Some(Version::Dotted { dot, seen }) if seen.covers(dot))
 }
-
-mod monitor;
-#[cfg(test)]
-mod tests;
-#[cfg(test)]
-mod zones;

@@ -18,13 +18,11 @@
 //! The monitor judges two writes where they meet: one is there when the other arrives. Each write is dropped
 //! at most once. A write tests the promise if it met another one that it did not know of, and could have been
 //! dropped. With a single leader, or until two such writes meet, the promise stays unknown.
-//!
-//! Kleppmann, "Designing Data-Intensive Applications" (2017), chapter 5: last write wins, and detecting
-//! concurrent writes.
 
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{ClientId, KeyId, NodeId, Vector, Version, WriteId};
+use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
 use crate::promise::read_value;
 use crate::promise::sessions::Sessions;
 use crate::promise::{Case, Monitor, RecordFilter, Violation};
@@ -34,6 +32,42 @@ use crate::trace::{Action, Kept, Kind, Outcome, Record, Seq};
 mod explain;
 #[cfg(test)]
 mod tests;
+
+#[rustfmt::skip]
+impl Declared for NoSilentOverwrite {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "Conflicting writes survive",
+        meaning: "No change is dropped without a message.",
+        term: GlossaryEntry {
+            id: "no-silent-overwrite", name: "conflicting writes survive", also: &[],
+            means: "If neither writer knew of the other’s write, no write is dropped silently: both are kept, or merged, or a client is told.",
+        },
+        tested_by: "A write meets another one that its writer did not know of.",
+        details: &[
+            "Both clients must have heard “done”. The writes overlapped at different leaders or coordinators, or a clock reversed their order.",
+            "Siblings and merged values drop no write. With a single leader, the promise is unknown.",
+        ],
+        source: Some("Kleppmann, “Designing Data-Intensive Applications” (2017), chapter 5"),
+        story: "two-titles",
+        harm: "Two people changed the same thing. One change was dropped, and nobody was told.",
+        harm_to_reader: None,
+        counted: ["write", "writes"],
+        tally: "{count} dropped, and nobody was told",
+        fixes: &[
+            ("home_region", "The same leader takes all writes of a key and puts them in order, as long as it works."),
+            ("siblings", "Both values stay, and every reader sees both."),
+            ("merge", "Counters and sets keep all changes. For other values, the clock still decides."),
+            ("refuse", "The first write stands. The client of the other one hears that it was refused, and can try again."),
+            ("highest_version", "The value that was edited more often wins, whatever the clocks say. The other one is still dropped."),
+            ("dotted", "Each write says which versions its writer had seen. If neither writer had seen the other’s write, both stay."),
+            ("majorities", "A read finds both writes. But that does not put them in order."),
+            ("higher_w", "More copies have a write before “done”. But that does not put two writes in order."),
+        ],
+        search: None,
+    };
+}
 
 /// The monitor.
 #[derive(Clone, Debug)]

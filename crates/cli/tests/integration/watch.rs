@@ -1,0 +1,54 @@
+//! Promises that are judged only if the scenario's `watch` names them.
+
+use replication::promise::{PromiseId, single_runs_only};
+use replication::scenario::Scenario;
+use serde_json::{Value as Json, json};
+
+use crate::common::replicascope;
+
+/// Each such promise, with its story, which watches it and expects this verdict.
+fn stories(verdict: &str) -> impl Iterator<Item = (PromiseId, Scenario)> {
+    let extra = PromiseId::all().filter(|promise| promise.standard().is_none());
+    extra.map(move |promise| {
+        let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+        let bytes = std::fs::read(format!("{root}/scenarios/{}.json", promise.story()));
+        let story = Scenario::from_bytes(&bytes.expect("shipped")).expect("valid");
+        let changes = [
+            ("/watch", json!([promise])),
+            ("/expect", json!({ verdict: [promise] })),
+        ];
+        (promise, story.with_all(changes).expect("valid"))
+    })
+}
+
+#[test]
+fn a_run_reports_it_and_compares_it_with_what_is_expected() {
+    for (verdict, exit) in [("broken", 0), ("kept", 1)] {
+        for (promise, story) in stories(verdict) {
+            let text = story.to_text();
+            let given = replicascope(&["run", "-", "--json"], text.as_bytes());
+            assert_eq!(given.exit, Some(exit), "{given:?}");
+            let report: Json = serde_json::from_str(&given.stdout).expect("JSON");
+            assert_eq!(report["promises"][promise.name()]["state"], "broken");
+            let checked = replicascope(&["check", "-"], text.as_bytes());
+            assert_eq!(checked.exit, Some(exit), "{checked:?}");
+        }
+    }
+}
+
+#[test]
+fn commands_that_leave_it_out_say_so() {
+    for (_, story) in stories("broken") {
+        let note = single_runs_only(&story).expect("a note");
+        for arguments in [
+            &["run", "-", "--seeds", "0..2"][..],
+            &["survey", "-", "--seeds", "0..2"],
+            &["fixes", "-", "--promise", "one_leader_at_a_time"],
+            &["explore", "-", "--promise", "convergence"],
+        ] {
+            let given = replicascope(arguments, story.to_text().as_bytes());
+            let said = Vec::from_iter(given.stderr.split_whitespace()).join(" ");
+            assert!(said.contains(&note), "{arguments:?}: {given:?}");
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! What each promise declares beside its monitor.
+//!
+//! The declarations exist only at compile time. Each field becomes a table of its own and a method of [`PromiseId`]. So
+//! a part of the page contains only the texts that it asks for.
+
+use crate::primitives::promise_id::{PromiseId, with_promises};
+use crate::promise::{AnyViolation, Monitor, Promise, monitors};
+use crate::scenario::Scenario;
+
+/// A monitor of [the list](with_promises). It also has `fn new(&Scenario) -> Self`.
+pub(crate) trait Declared: Monitor<<Self as Declared>::Violation> {
+    /// [`AnyViolation`]. The monitors of a [`Promise`] may give a [`Violation`](super::Violation).
+    type Violation: Into<AnyViolation>;
+
+    const PROMISE: Declaration;
+}
+
+macro_rules! declaration {
+    ($($(#[$doc:meta])* $field:ident: $Type:ty,)*) => {
+        pub(crate) struct Declaration {
+            $($(#[$doc])* pub $field: $Type,)*
+        }
+
+        impl PromiseId {
+            $($(#[$doc])* pub const fn $field(self) -> $Type {
+                const TABLE: &[$Type; PromiseId::COUNT] = &{
+                    let mut table = [DECLARATIONS[0].$field; PromiseId::COUNT];
+                    let mut number = 0;
+                    while number < table.len() {
+                        table[number] = DECLARATIONS[number].$field;
+                        number += 1;
+                    }
+                    table
+                };
+                TABLE[self.number()]
+            })*
+        }
+    };
+}
+
+declaration! {
+    /// Its name on the screen.
+    title: &'static str,
+    /// What it means, in a few plain words.
+    meaning: &'static str,
+    /// Its entry in the glossary, with its definition.
+    term: GlossaryEntry,
+    /// What tests it. Until that happens, it is unknown.
+    tested_by: &'static str,
+    /// What the definition leaves open, and how the monitor decides.
+    details: &'static [&'static str],
+    /// Its source in the literature.
+    source: Option<&'static str>,
+    /// A story in `scenarios/` that breaks it.
+    story: &'static str,
+    /// What a violation means, for somebody who sees one for the first time.
+    harm: &'static str,
+    /// The same if a read shows the violation. `{who}` read `{value}` of `{key}` from `{copy}`, and had seen `{newer}`.
+    harm_to_reader: Option<&'static str>,
+    /// What its monitor counts: the word for one, and for many.
+    counted: [&'static str; 2],
+    /// How often it was broken. `{count}` is like "2 reads", and `{share}` like "2 of 9 reads".
+    tally: &'static str,
+    /// The changes that theory suggests, the most likely first: the `id` in `fixes.json`, and why it may help.
+    fixes: &'static [(&'static str, &'static str)],
+    /// What a search through every order of events needs. `None` if there is no search for it.
+    search: Option<SearchNeeds>,
+}
+
+macro_rules! declarations {
+    ($($name:ident: $Monitor:ident,)*) => {
+        const DECLARATIONS: [Declaration; PromiseId::COUNT] = [$(monitors::$name::$Monitor::PROMISE,)*];
+    };
+}
+with_promises!(declarations);
+
+/// The [`harm`](PromiseId::harm) of a promise that only reads can break.
+pub(crate) const WRONG_ANSWER: &str = "Somebody got an answer that can’t be right.";
+/// The [`harm_to_reader`](PromiseId::harm_to_reader) of a promise about the order of writes.
+pub(crate) const EFFECT_BEFORE_CAUSE: &str =
+    "{who} sees something new, but not what came before it.";
+
+/// A promise as a term of the glossary.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct GlossaryEntry {
+    /// Its address in the glossary.
+    pub id: &'static str,
+    /// Its name there.
+    pub name: &'static str,
+    /// Other words for it.
+    pub also: &'static [&'static str],
+    /// Its definition, in a few sentences.
+    pub means: &'static str,
+}
+
+/// What a search for a violation needs.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct SearchNeeds {
+    pub(crate) system: SystemClass,
+    /// The few requests to one key with which two clients can break the promise.
+    pub clients: [&'static [SearchRequest]; 2],
+}
+
+/// A request in a search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum SearchRequest {
+    /// Writes this number.
+    Write(u32),
+    /// Reads.
+    Read,
+}
+
+/// Classes of systems. Each is a part of the one before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum SystemClass {
+    Any,
+    /// A key never returns siblings or merged values.
+    Registers,
+    SingleLeader,
+}
+
+impl Promise {
+    /// Its name on the screen.
+    pub fn title(self) -> &'static str {
+        PromiseId::from(self).title()
+    }
+}
+
+/// A sentence if the scenario watches promises that only a single run can judge.
+pub fn single_runs_only(scenario: &Scenario) -> Option<String> {
+    let extra = scenario.promises().filter(|it| it.standard().is_none());
+    let titles: Vec<String> = extra.map(|it| format!("“{}”", it.title())).collect();
+    let titles = titles.join(", ");
+    (!titles.is_empty())
+        .then(|| format!("Only a single run judges {titles}. Surveys, searches and fixes do not."))
+}

@@ -1,0 +1,175 @@
+//! What holds for every declared promise, and the reference that is written from the declarations.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use expect_test::expect_file;
+use serde_json::{Value as Json, json};
+
+use crate::fixes::candidates_for;
+use crate::primitives::time::SimTime;
+use crate::promise::tests::soundness::assert_sound;
+use crate::promise::{Promise, PromiseId, State, Verdict, single_runs_only};
+use crate::run::{self, Run};
+use crate::scenario::Scenario;
+use crate::trace::fingerprint;
+
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+
+fn story(promise: PromiseId) -> Scenario {
+    let file = format!("{ROOT}/scenarios/{}.json", promise.story());
+    Scenario::from_bytes(&std::fs::read(file).expect("a shipped story")).expect("valid")
+}
+
+fn watching(promise: PromiseId) -> Scenario {
+    story(promise)
+        .with("/watch", json!([promise]))
+        .expect("valid")
+}
+
+fn ended(scenario: &Scenario) -> Box<dyn Run> {
+    let mut run = run::open(Arc::new(scenario.clone()), scenario.seed);
+    run.seek(SimTime(u64::MAX));
+    run
+}
+
+fn extra() -> impl Iterator<Item = PromiseId> {
+    PromiseId::all().filter(|promise| promise.standard().is_none())
+}
+
+#[test]
+fn its_story_breaks_it_with_exact_evidence_and_a_fix_keeps_it() {
+    for promise in PromiseId::all() {
+        let scenario = watching(promise);
+        let run = ended(&scenario);
+        assert_eq!(run.verdict_of(promise).state, State::Broken, "{promise:?}");
+        let mut own = run.all_violations().iter();
+        let first = own.find(|violation| violation.promise == promise);
+        assert_sound(
+            &[first.expect("explained").clone()],
+            run.records(),
+            &scenario,
+        );
+        let mut fixes = candidates_for(&scenario, promise).into_iter();
+        let is_kept = fixes.any(|fix| {
+            let fixed = ended(&fix.applied_to(&scenario).expect("it fits"));
+            fixed.verdict_of(promise).state == State::Kept
+        });
+        assert!(is_kept, "{promise:?}");
+    }
+}
+
+#[test]
+fn an_extra_promise_is_off_until_it_is_watched_and_changes_nothing_else() {
+    for promise in extra() {
+        let off = story(promise).with_all([("/watch", json!([])), ("/expect", json!({}))]);
+        let (off, on) = (ended(&off.expect("valid")), ended(&watching(promise)));
+        assert_eq!(off.verdict_of(promise), Verdict::UNKNOWN);
+        assert_eq!(off.scenario().promises().count(), Promise::ALL.len());
+        assert_eq!(off.all_violations().len(), off.violations().len());
+        assert_eq!(fingerprint(off.records()), fingerprint(on.records()));
+        assert_eq!(off.violations(), on.violations());
+        assert!(single_runs_only(off.scenario()).is_none());
+        assert!(single_runs_only(on.scenario()).is_some());
+    }
+}
+
+#[test]
+fn a_scenario_can_expect_only_what_it_watches() {
+    for promise in PromiseId::all() {
+        let expecting = |watch: Json| {
+            story(promise).with_all([
+                ("/watch", watch),
+                ("/expect", json!({ "broken": [promise] })),
+            ])
+        };
+        let scenario = expecting(json!([promise])).expect("valid");
+        assert_eq!(Vec::from_iter(scenario.expected_broken()), [promise]);
+        assert_eq!(scenario.expected_kept().count(), 0);
+        assert_eq!(scenario.expect.broken, promise.standard().as_slice());
+        assert_eq!(expecting(json!([])).is_ok(), promise.standard().is_some());
+        assert!(expecting(json!([promise, promise])).is_err());
+        assert!(expecting(json!([promise, "no_such_promise"])).is_err());
+        assert!(expecting(json!(promise)).is_err());
+    }
+}
+
+#[test]
+fn each_declared_fix_exists() {
+    let data: Json = serde_json::from_str(include_str!("../../../fixes.json")).expect("JSON");
+    let known = data["fixes"].as_array().expect("a list");
+    for (id, _) in PromiseId::all().flat_map(PromiseId::fixes) {
+        assert!(known.iter().any(|fix| fix["id"] == *id), "{id}");
+    }
+}
+
+#[test]
+fn there_is_no_search_for_an_extra_promise() {
+    assert!(extra().all(|promise| promise.search().is_none()));
+}
+
+#[test]
+fn the_reference_is_written_from_the_declarations() {
+    let mut page = INTRODUCTION.to_owned();
+    for promise in PromiseId::all() {
+        let (name, title, meaning) = (promise.name(), promise.title(), promise.meaning());
+        let anchor = title.to_lowercase().replace(' ', "-");
+        let judged = promise.standard().map_or("if in `watch`", |_| "always");
+        page += &format!("| `{name}` | [{title}](#{anchor}) | {meaning} | {judged} |\n");
+    }
+    page += RULES;
+    page.extend(PromiseId::all().map(section));
+    expect_file![Path::new(ROOT).join("docs/reference/promises.md")].assert_eq(&page);
+}
+
+fn section(promise: PromiseId) -> String {
+    let mut text = format!("\n## {}\n\n{}\n\n", promise.title(), promise.term().means);
+    text.extend(promise.details().iter().map(|it| format!("- {it}\n")));
+    text += &format!("\n**What tests it:** {}\n", promise.tested_by());
+    let story = promise.story();
+    text += &format!("\n**A story that breaks it:** [`{story}`](../../scenarios/{story}.json)");
+    text += promise
+        .standard()
+        .map_or(", if you add the promise to `watch`\n", |_| "\n");
+    text.extend(promise.source().map(|it| format!("\n**Source:** {it}\n")));
+    text
+}
+
+const INTRODUCTION: &str = "\
+# Promises
+<!-- Generated from crates/replication/src/promise/tests/declarations.rs. -->
+
+A promise is a guarantee that a replicated store may give. A monitor judges it while the run goes on.
+
+| Name in files | On the page | Meaning | Judged |
+|---|---|---|---|
+";
+
+const RULES: &str = r#"
+## Verdicts
+
+| Verdict | Meaning |
+|---|---|
+| unknown | Nothing has tested the promise. This is not the same as kept. |
+| kept | It was tested, and nothing has broken it so far. |
+| at risk | It is kept so far, but one more crash could break it. |
+| broken | It was broken at least once. |
+
+- Promises are about single keys, unless their section says otherwise.
+- “Newer” follows the store’s own order: its log, clocks or version numbers. It is never the order of real time.
+- If the outcome of a write is unknown, it stays open until the end of the run.
+- If several promises break at one moment, the page shows the first of the table and names the others.
+- All violations are counted, and the first 1,000 of each promise are explained. After that, the first of each second is.
+
+## Watching more promises
+
+Every run judges the twelve standard promises. It judges another one only if the scenario lists its name in `watch`. Then
+`expect` can name it too. Watching a promise does not change the run.
+
+Such a promise has its verdict and its violations on the page, and in the commands `run` and `check`. These know only the
+standard promises:
+
+- surveys and other runs of many seeds, searches, and fixes. They say so;
+- the table that compares two runs, and the messages that a figure sends to the page around it;
+- the `goal` of an exercise, and `broken:` in `narration`.
+"#;
