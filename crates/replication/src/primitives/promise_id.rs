@@ -22,6 +22,7 @@ macro_rules! with_promises {
             no_silent_overwrite: NoSilentOverwrite,
             one_leader_at_a_time: OneLeaderAtATime,
             convergence: Convergence,
+            at_most_once: AtMostOnce,
         }
     };
 }

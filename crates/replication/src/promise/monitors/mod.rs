@@ -1,5 +1,6 @@
 //! One monitor for each promise.
 
+pub(crate) mod at_most_once;
 pub(crate) mod bounded_staleness;
 pub(crate) mod causal;
 pub(crate) mod consistent_prefix;

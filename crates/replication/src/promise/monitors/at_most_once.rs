@@ -1,0 +1,430 @@
+//! At most once: a write that a client has sent again stands in a log only once.
+//!
+//! A request is a write and its retries. The promise is broken when a leader appends one of them to a log that already has
+//! another. The monitor keeps no logs: a leader's log is what it has appended, after the log that it was promoted with.
+
+use crate::primitives::ids::{Change, KeyId, OpId, PartitionId, Position, WriteId};
+use crate::primitives::ordered::Ordered;
+use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
+use crate::promise::explain::evidence::in_order;
+use crate::promise::explain::words;
+use crate::promise::{AnyViolation, Case, Monitor, PromiseId, RecordFilter};
+use crate::scenario::{ProtocolKind, Scenario};
+use crate::trace::{Action, Kind, Outcome, Record, Seq};
+
+#[rustfmt::skip]
+impl Declared for AtMostOnce {
+    type Violation = AnyViolation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "At most once",
+        meaning: "A write that is sent again is done only once.",
+        term: GlossaryEntry {
+            id: "at-most-once", name: "at most once", also: &["at-most-once"],
+            means: "If a client gets no answer to a write and sends it again, the store does not do it twice.",
+        },
+        tested_by: "A client sends a write again, in a system with a single leader.",
+        details: &[
+            "A write counts as sent again if the client got no answer, and its next write is the same change to the same key. The monitor can’t know whether the client meant to do it twice.",
+            "It is broken as soon as a leader has both writes in its log, even if that leader is replaced later.",
+            "If a failover has lost the first write, the second one is the only one, and the promise is kept.",
+        ],
+        source: None,
+        story: "the-lost-done",
+        harm: "Somebody got no answer, and sent a change again. Now it is done twice.",
+        harm_to_reader: None,
+        counted: ["retry", "retries"],
+        tally: "{share} done twice",
+        fixes: &[
+            ("idempotency_key", "The leader finds the key in its log, and does not do the write again."),
+        ],
+        search: None,
+    };
+}
+
+/// The monitor.
+#[derive(Clone, Debug)]
+pub(crate) struct AtMostOnce {
+    one_leads: bool,
+    requests: Vec<Request>,
+    request_of: Ordered<WriteId, usize>,
+    /// By client: its last request, until it hears "done".
+    open: Vec<Option<usize>>,
+    epochs: Ordered<(PartitionId, u32), Epoch>,
+    checked: u32,
+}
+
+#[derive(Clone, Debug)]
+struct Request {
+    does: (KeyId, Change),
+    tries: Vec<Try>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Try {
+    op: OpId,
+    write: WriteId,
+    invoked: Seq,
+    gave_up: Option<Seq>,
+    /// Where a leader has put it, and the record of that.
+    appended: Option<(Position, Seq)>,
+}
+
+/// What the leader of an epoch has in its log.
+#[derive(Clone, Debug, Default)]
+struct Epoch {
+    /// The last entry that it was promoted with, and the record of that.
+    promoted: Option<(Position, Seq)>,
+    /// The writes that it has appended, by index.
+    writes: Vec<(u32, WriteId)>,
+}
+
+/// Two tries of one request are in one log.
+#[derive(Clone, Debug)]
+pub(crate) struct Finding {
+    /// In the order in which they were sent.
+    tries: [Try; 2],
+    /// The promotions that carried the one to the leader of the other.
+    promotions: Vec<Seq>,
+    at: Seq,
+}
+
+impl AtMostOnce {
+    /// A monitor that has seen nothing yet.
+    pub fn new(scenario: &Scenario) -> Self {
+        AtMostOnce {
+            one_leads: scenario.structure.kind == ProtocolKind::SingleLeader,
+            requests: Vec::new(),
+            request_of: Ordered::default(),
+            open: vec![None; scenario.clients.len()],
+            epochs: Ordered::default(),
+            checked: 0,
+        }
+    }
+
+    fn send(&mut self, does: (KeyId, Change), sent: Try) {
+        let open = &mut self.open[usize::from(sent.op.client.0)];
+        let again = open.filter(|number| {
+            let request = &self.requests[*number];
+            request.does == does && request.tries.iter().any(|it| it.gave_up.is_some())
+        });
+        self.checked += u32::from(again.is_some());
+        let number = again.unwrap_or_else(|| {
+            let tries = Vec::new();
+            self.requests.push(Request { does, tries });
+            self.requests.len() - 1
+        });
+        *open = Some(number);
+        self.requests[number].tries.push(sent);
+        self.request_of.insert(sent.write, number);
+    }
+
+    fn end(&mut self, op: OpId, outcome: Outcome, seq: Seq) {
+        let open = &mut self.open[usize::from(op.client.0)];
+        let last = open.and_then(|number| self.requests[number].tries.last_mut());
+        match (last.filter(|last| last.op == op), outcome) {
+            (Some(last), Outcome::Unknown) => last.gave_up = Some(seq),
+            (Some(_), Outcome::Written { .. }) => *open = None,
+            _ => {}
+        }
+    }
+
+    /// Only the first record of a write counts: that is its leader's.
+    fn append(
+        &mut self,
+        partition: PartitionId,
+        position: Position,
+        write: WriteId,
+        at: Seq,
+    ) -> Option<Finding> {
+        let number = *self.request_of.get(write)?;
+        let mut tries = self.requests[number].tries.iter_mut();
+        let new = tries.find(|it| it.write == write && it.appended.is_none())?;
+        new.appended = Some((position, at));
+        let new = *new;
+        let epoch = self
+            .epochs
+            .or_insert((partition, position.epoch), Epoch::default());
+        // A leader that restarts in its epoch writes over the entries that its disk did not keep.
+        let kept = epoch
+            .writes
+            .partition_point(|(index, _)| *index < position.index);
+        epoch.writes.truncate(kept);
+        epoch.writes.push((position.index, write));
+        let others = self.requests[number].tries.iter();
+        others.filter(|old| old.write != write).find_map(|old| {
+            let tries = if old.invoked < new.invoked {
+                [*old, new]
+            } else {
+                [new, *old]
+            };
+            tries[0].gave_up?;
+            let promotions = self.carried(partition, old, position)?;
+            Some(Finding {
+                tries,
+                promotions,
+                at,
+            })
+        })
+    }
+
+    /// If the log that ends at `last` has this try: the promotions since it was appended.
+    fn carried(&self, partition: PartitionId, old: &Try, mut last: Position) -> Option<Vec<Seq>> {
+        let (position, _) = old.appended?;
+        let mut promotions = Vec::new();
+        while last.epoch > position.epoch {
+            let (before, promoted) = self.epochs.get((partition, last.epoch))?.promoted?;
+            promotions.push(promoted);
+            last = Some(before).filter(|before| before.epoch < last.epoch)?;
+        }
+        let writes = &self.epochs.get((partition, last.epoch))?.writes;
+        let is_there = writes.binary_search(&(position.index, old.write)).is_ok();
+        (is_there && position.index <= last.index).then_some(promotions)
+    }
+}
+
+impl Monitor<AnyViolation> for AtMostOnce {
+    type Finding = Finding;
+    const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
+
+    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+        let seq = what[0].seq;
+        match what[0].kind {
+            _ if !self.one_leads => {}
+            Kind::Invoked {
+                op,
+                action: Action::Write { write, key, change },
+            } => {
+                let sent = Try {
+                    op,
+                    write,
+                    invoked: seq,
+                    gave_up: None,
+                    appended: None,
+                };
+                self.send((key, change), sent);
+            }
+            Kind::Ended { op, outcome } => self.end(op, outcome, seq),
+            Kind::Promoted {
+                partition,
+                epoch,
+                last,
+                ..
+            } => {
+                self.epochs
+                    .or_insert((partition, epoch), Epoch::default())
+                    .promoted = Some((last, seq));
+            }
+            Kind::Appended {
+                partition,
+                position,
+                write: Some(write),
+                ..
+            } => {
+                found.extend(self.append(partition, position, write, seq));
+            }
+            _ => {}
+        }
+    }
+
+    fn checked(&self) -> u32 {
+        self.checked
+    }
+
+    fn explain(&self, finding: &Finding, case: &Case<'_>) -> AnyViolation {
+        let [first, again] = finding.tries;
+        let mut evidence = finding.promotions.clone();
+        evidence.extend([first.invoked, again.invoked]);
+        evidence.extend(first.gave_up);
+        evidence.extend(finding.tries.iter().filter_map(|it| Some(it.appended?.1)));
+        let who = case.names().client(first.op.client);
+        let leader = match case.record(finding.at).map(|record| record.kind) {
+            Some(Kind::Appended { node, .. }) => case.names().node(node),
+            _ => "the leader",
+        };
+        AnyViolation {
+            promise: PromiseId::AtMostOnce,
+            at: finding.at,
+            evidence: in_order(evidence),
+            title: format!("{who}’s change was done twice"),
+            sentence: format!(
+                "{who} wrote {}, got no answer, and sent it again as {} at {}. At {} {leader} had both in its log.",
+                case.write_in_words(first.write, first.invoked),
+                words::chip(again.write),
+                words::moment(case.at(again.invoked)),
+                words::moment(case.at(finding.at)),
+            ),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use serde_json::{Value as Json, json};
+
+    use super::*;
+    use crate::fixes::Trial;
+    use crate::primitives::ids::{ClientId, NodeId};
+    use crate::primitives::time::SimTime;
+    use crate::promise::State;
+    use crate::promise::tests::histories::*;
+    use crate::run::{self, Run};
+
+    const PROMISE: PromiseId = PromiseId::AtMostOnce;
+    const PARTITION: PartitionId = PartitionId(0);
+
+    fn watching(scenario: Scenario) -> HistoryBuilder {
+        HistoryBuilder::of(scenario.with("/watch", json!([PROMISE])).expect("valid"))
+    }
+
+    /// A client adds to the balance, in the write with this number.
+    fn adds(history: &mut HistoryBuilder, client: ClientId, number: u32, by: i64) -> OpId {
+        let (op, write) = (OpId { client, number }, WriteId(number));
+        let action = Action::Write {
+            write,
+            key: BALANCE,
+            change: Change::Add(by),
+        };
+        history.push(None, Kind::Invoked { op, action });
+        op
+    }
+
+    fn appended(history: &mut HistoryBuilder, node: NodeId, number: u32, epoch: u32, index: u32) {
+        let (position, write) = (Position { epoch, index }, Some(WriteId(number)));
+        history.push(
+            None,
+            Kind::Appended {
+                node,
+                partition: PARTITION,
+                position,
+                write,
+            },
+        );
+    }
+
+    /// Alice pays with #1, gets no answer, and pays again with #2.
+    fn retried(scenario: Scenario) -> HistoryBuilder {
+        let mut history = watching(scenario);
+        let first = adds(history.at(10), ALICE, 1, -60);
+        history.at(500).told(first, Outcome::Unknown);
+        adds(history.at(600), ALICE, 2, -60);
+        history
+    }
+
+    #[test]
+    fn both_tries_in_one_log_break_it_once_in_either_order() {
+        for [early, late] in [[1, 2], [2, 1]] {
+            let mut history = retried(one_leader(3));
+            for node in [L, F1] {
+                appended(&mut history, node, early, 1, 1);
+                appended(&mut history, node, late, 1, 2);
+            }
+            assert_eq!(history.violation(PROMISE).evidence.len(), 5);
+        }
+    }
+
+    #[test]
+    fn after_a_failover_it_depends_on_the_log_of_the_new_leader() {
+        for (index, state) in [(0, State::Kept), (1, State::Broken)] {
+            let mut history = retried(one_leader(3));
+            appended(&mut history, L, 1, 1, 1);
+            let last = Position { epoch: 1, index };
+            history.push(
+                None,
+                Kind::Promoted {
+                    node: F1,
+                    partition: PARTITION,
+                    epoch: 2,
+                    last,
+                },
+            );
+            appended(&mut history, F1, 2, 2, index + 2);
+            assert_eq!(history.verdict(PROMISE).state, state);
+        }
+    }
+
+    #[test]
+    fn a_try_that_was_written_over_does_not_count() {
+        let mut history = retried(one_leader(3));
+        appended(&mut history, L, 1, 1, 1);
+        adds(&mut history, BOB, 3, 5);
+        appended(&mut history, L, 3, 1, 1);
+        appended(&mut history, L, 2, 1, 2);
+        assert_eq!(history.verdict(PROMISE).state, State::Kept);
+    }
+
+    #[test]
+    fn only_the_same_change_by_the_same_client_without_an_answer_is_a_retry() {
+        let version = crate::primitives::ids::Version::Log(Position { epoch: 1, index: 1 });
+        for (outcome, client, by) in [
+            (Outcome::Written { version }, ALICE, -60),
+            (Outcome::Refused, ALICE, -60),
+            (Outcome::Unknown, BOB, -60),
+            (Outcome::Unknown, ALICE, -50),
+        ] {
+            let mut history = watching(one_leader(3));
+            let first = adds(&mut history, ALICE, 1, -60);
+            history.told(first, outcome);
+            adds(&mut history, client, 2, by);
+            assert_eq!(history.verdict(PROMISE).state, State::Unknown);
+        }
+        assert_eq!(
+            retried(leaderless(1, 1)).verdict(PROMISE).state,
+            State::Unknown
+        );
+    }
+
+    /// Payment n adds 10 to the power of n, so each digit of the sum says how often a payment was done.
+    fn payments(has_keys: bool, seed: u64) -> Box<dyn Run> {
+        let steps = (0..8).flat_map(|payment| {
+            let mut step = json!({ "wait_ms": 150, "add": { "sum": 10u64.pow(payment) } });
+            if has_keys {
+                step["idempotency_key"] = json!(format!("payment {payment}"));
+            }
+            let mut again = step.clone();
+            again["when"] = json!({ "unanswered": true });
+            again["wait_ms"] = json!(500);
+            [step, again]
+        });
+        let document = json!({ "version": 1, "title": "Payments", "watch": [PROMISE],
+            "protocol": { "kind": "single_leader", "nodes": 3, "ack": { "mode": "quorum" },
+                "heartbeat_ms": 80, "failure_timeout_ms": 350, "resend_ms": 200 },
+            "network": { "replication_lag_ms": 60, "jitter": 4, "client_ms": 10, "loss_percent": 6, "client_timeout_ms": 250 },
+            "clients": [{ "name": "Alice", "does": steps.collect::<Vec<Json>>() }],
+            "script": [{ "at_ms": 700, "crash": "leader" }, { "at_ms": 1500, "restart": "L" }],
+            "limits": { "time_ms": 12000 } });
+        let mut run = run::open(
+            Arc::new(Scenario::from_document(document).expect("valid")),
+            seed,
+        );
+        run.seek(SimTime(u64::MAX));
+        run
+    }
+
+    #[test]
+    fn in_real_runs_it_finds_each_payment_that_is_done_twice_and_none_with_keys() {
+        let (mut twice_in_all, mut retries_with_keys) = (0, 0);
+        for seed in 0..40 {
+            let run = payments(false, seed);
+            let sum = &Trial::of_run(run.as_ref()).truth[0].values[0];
+            let twice = sum.matches('2').count() as u32;
+            assert_eq!(
+                run.verdict_of(PROMISE).violations,
+                twice,
+                "seed {seed}: {sum}"
+            );
+            let own = run
+                .all_violations()
+                .iter()
+                .filter(|it| it.promise == PROMISE);
+            assert_sound(&Vec::from_iter(own.cloned()), run.records(), run.scenario());
+            twice_in_all += twice;
+            let keyed = payments(true, seed).verdict_of(PROMISE);
+            assert_eq!(keyed.violations, 0, "seed {seed}");
+            retries_with_keys += keyed.checked;
+        }
+        assert!(twice_in_all > 0 && retries_with_keys > 0);
+    }
+}
