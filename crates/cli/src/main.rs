@@ -21,7 +21,6 @@ use std::io::{self, Read};
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use ::history::{NoText, alike, no_text};
 use exports::Format;
 use replication::fixes::{Attempt, AttemptOutcome as Attempted};
 use replication::primitives::time::SimTime;
@@ -29,6 +28,8 @@ use replication::run::{self, Run};
 use replication::scenario::limits::FILE_BYTES;
 use replication::scenario::{Scenario, text_of, thousands};
 use serde_json::Value as Json;
+use text::confusables::alike;
+use text::file_kind::{NoText, no_text};
 
 use crate::arguments::{Command, FixesArguments, RunArguments, Seeds};
 use crate::fixes::Fixes;

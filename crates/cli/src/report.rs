@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use replication::measure::stranded::writes_away;
+use replication::facts::stranded::writes_away;
 use replication::measure::{Latency, Metrics, measure_run};
 use replication::promise::{Promise, State};
 use replication::run::{End, Run};

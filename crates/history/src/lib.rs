@@ -1,20 +1,23 @@
 //! Judges a history of operations from another system.
 //!
-//! A history is a text with one JSON object a line: what each session asked for, what it was told, and when. The
-//! reader also takes the histories and logs of Jepsen, and a table with a header.
-//!
 //! ```
-//! let text = br#"
-//! {"initial": {"x": 0}}
+//! use history::{Budget, Consistency, Verdict};
+//!
+//! // B reads the old value after A's write has returned.
+//! let text = br#"{"initial": {"x": 0}}
 //! {"session": "A", "op": "write", "key": "x", "value": 1, "invoke": 0, "return": 1}
 //! {"session": "B", "op": "read", "key": "x", "value": 0, "invoke": 2, "return": 3}
 //! "#;
-//! let history = history::read(text).unwrap();
-//! let report = history::judge(&history, history::Budget::default());
-//! assert_eq!(report.linearizable, history::Verdict::No(vec![3, 4]));
-//! assert_eq!(report.sequential, history::Verdict::Yes);
+//! let report = history::judge(&history::read(text)?, Budget::default());
+//! assert_eq!(report.linearizable, Verdict::No(vec![2, 3]));
+//! assert_eq!(report.sequential, Verdict::Yes);
+//! assert!(report.on(Consistency::MonotonicReads).is_untested());
 //! println!("{}", report.to_json());
+//! # Ok::<(), history::ParseError>(())
 //! ```
+//!
+//! A history is a text with one JSON object a line: what each session asked for, what it was told, and when. The
+//! reader also takes the histories and logs of Jepsen, and a table with a header.
 //!
 //! # What the lines say
 //!
@@ -69,22 +72,21 @@
 //!
 //! Each `no` comes with the lines that prove it. A file with only these lines and the first one is judged `no` too.
 //! The lines include every write that could have given a value that they saw, or one that replaced it. With a lock,
-//! these would be all lines, so a proof may begin at a later moment. Then [`Report::note`] says what the operations
+//! these would be all lines, so a proof may begin at a later moment. Then [`Assessment::note`] says what the operations
 //! before it had left, and which operation fits nowhere, or that the lines prove it whatever was before. If these lines
-//! need another `initial` than that of the first line, [`Report::initial`] has it.
+//! need another `initial` than that of the first line, [`Assessment::initial`] has it.
 //!
 //! `sequential` and `causal` ignore real time. If many lines write the same value, an operation may have seen any of
-//! them. The proof has the latest that it can have seen, and [`Report::note`] says that no other choice explains the
-//! history either. The proof may also leave out who wrote what a `cas` found. Then [`Report::initial`] has that, too.
+//! them. The proof has the latest that it can have seen, and [`Assessment::note`] says that no other choice explains the
+//! history either. The proof may also leave out who wrote what a `cas` found. Then [`Assessment::initial`] has that, too.
 //!
 //! Some histories need more than ten lines: for example, if each of many sessions missed what the next one wrote. Of
-//! those, [`Report::shown`] has the last ten.
+//! those, [`Assessment::shown`] has the last ten.
 //!
 //! The same file and budget give the same report on every machine.
 
 #![forbid(unsafe_code)]
 
-mod bidi;
 mod check;
 mod compat;
 mod json;
@@ -95,16 +97,15 @@ mod report;
 mod tests;
 mod warnings;
 
-pub use bidi::has_rtl;
 pub use compat::*;
 pub use json::{Decimal, Scalar};
-pub use proof::picture::{Bar, Picture, cut, picture, short_picture};
+pub use proof::picture::{Bar, Picture, picture, short_picture};
 pub use read::{
-    FILE_BYTES_MAX, KEYS_MAX, LINES_MAX, NoText, ParseError, SESSIONS_MAX, Unused, lines, no_text,
-    read, read_owned,
+    FILE_BYTES_MAX, KEYS_MAX, LINES_MAX, ParseError, SESSIONS_MAX, Unused, lines, read, read_owned,
 };
-pub use report::{Budget, PROMISES, Report, Verdict, judge, judge_one_primary};
-pub use warnings::confusables::alike;
+pub use report::{
+    Assessment, Budget, Consistency, PROMISES, Report, Verdict, judge, judge_one_primary,
+};
 
 /// A session, by its place in [`History::sessions`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -220,10 +221,8 @@ impl History {
 
     /// What is judged, and which fields are not: "3 operations of 2 sessions on 1 key judged."
     pub fn summary(&self) -> String {
-        let count = |number: usize, one: &str| match number {
-            1 => format!("1 {one}"),
-            _ => format!("{number} {one}s"),
-        };
+        let count =
+            |number: usize, one| text::number::count(number as u64, one, &format!("{one}s"));
         let open = self.operations.iter().filter(|one| one.ends.is_none());
         let open = match open.count() {
             0 => String::new(),

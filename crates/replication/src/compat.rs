@@ -37,6 +37,10 @@ pub(crate) mod fixes {
     pub use crate::fixes::{AttemptOutcome as Outcome, FixEffect as Effect, FixSearch as Search};
 }
 
+pub(crate) mod measure {
+    pub use crate::facts::stranded;
+}
+
 pub(crate) mod promise {
     pub use crate::promise::RecordFilter as Heard;
     pub use crate::promise::explain::words;

@@ -11,6 +11,7 @@
 //! 1. [`ground`]: names and numbers, time, chance.
 //! 2. [`trace`]: what can happen in a run. [`view`]: the state at one moment.
 //! 3. [`scenario`]: the description of a run. [`faults`]: links that are cut or slow.
+//!    [`facts`]: what disks hold, what was acknowledged and what is lost.
 //! 4. [`protocol`]: the replicas. [`promise`]: the monitors. These two do not know each other.
 //! 5. [`engine`]: the world around the replicas.
 //! 6. [`run`]: a world with a cursor that moves in time, watched by the monitors.
@@ -23,6 +24,7 @@
 mod compat;
 pub mod engine;
 pub mod explore;
+pub mod facts;
 pub mod faults;
 pub mod fixes;
 pub mod history;

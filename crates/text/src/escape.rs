@@ -35,6 +35,28 @@ pub fn lines(text: &str) -> Cow<'_, str> {
     except(text, &['\n'], as_code)
 }
 
+/// How many characters of a foreign text a message repeats.
+const QUOTED_CHARS_MAX: usize = 40;
+
+/// A text in quotes that fits into one line. It is cut short, and control characters and invisible ones appear as
+/// codes.
+pub fn quoted(text: &str) -> String {
+    let mut quoted = String::from("\"");
+    for (place, character) in text.chars().enumerate() {
+        if place == QUOTED_CHARS_MAX {
+            quoted.push('…');
+            break;
+        }
+        match character {
+            '"' | '\\' => quoted.extend(['\\', character]),
+            _ if hides(character) => quoted.extend(character.escape_unicode()),
+            _ => quoted.push(character),
+        }
+    }
+    quoted.push('"');
+    quoted
+}
+
 /// JSON or EDN that means exactly the same, and is safe on a terminal. Their writers escape only the first 32 characters.
 /// Tabs and line ends stay.
 pub fn json(text: &str) -> Cow<'_, str> {
@@ -121,6 +143,12 @@ mod tests {
         let is_allowed = |character| matches!(character, ' '..='\u{fffd}' | '\u{10000}'..);
         assert!(line(&all).chars().all(is_allowed));
         assert!(all.chars().filter(|one| acts(*one)).all(hides));
+    }
+
+    #[test]
+    fn a_quoted_text_is_one_line() {
+        assert_eq!(quoted("a\n\"b\u{7}"), "\"a\\u{a}\\\"b\\u{7}\"");
+        assert_eq!(quoted(&"x".repeat(50)).chars().count(), 43);
     }
 
     #[test]

@@ -1,5 +1,14 @@
 //! Rules for text that every other crate shares. It knows nothing about replication.
+//!
+//! Numbers are printed from integers, so that they read the same on every machine and the page needs no code for floats.
 
 #![forbid(unsafe_code)]
 
+pub mod bidi;
+pub mod confusables;
+pub mod encoding;
 pub mod escape;
+pub mod file_kind;
+pub mod number;
+pub mod phrase;
+pub mod time;

@@ -16,7 +16,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("text", &[]),
     ("replication", &["text"]),
     ("scene", &["text", "replication"]),
-    ("controls", &["replication", "scene", "history"]),
+    ("controls", &["text", "replication", "scene", "history"]),
     ("history", &["text"]),
     ("exports", &["text", "replication", "scene"]),
     (

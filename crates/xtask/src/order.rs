@@ -26,6 +26,7 @@ const ORDERS: &[Order] = &[
             &["primitives"],
             &["trace", "view", "scenario::types"],
             &["scenario", "faults"],
+            &["facts"],
             // A monitor can't look into a replica, and no replica knows about the promises.
             &["protocol", "promise"],
             &["engine"],

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use history::alike;
 use replication::run;
 use replication::scenario::{Scenario, thousands};
+use text::confusables::alike;
 
 /// The page waits for this many events of a run at most. A longer run is not searched for entries without effect.
 const EVENTS_MAX: u32 = 30_000;

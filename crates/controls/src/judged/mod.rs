@@ -4,8 +4,9 @@
 
 pub mod sent;
 
-use history::{Budget, History, Report, Verdict, no_text};
+use history::{Budget, History, Report, Verdict};
 use replication::scenario::text_of;
+use text::file_kind::no_text;
 
 /// The largest file that the page takes, in bytes. The command line takes more.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
@@ -307,7 +308,7 @@ fn drawing(history: &History, proof: &[u32], title: &str) -> Drawing {
         width,
         height: picture.lanes.len() * LANE + 8,
         lanes: lanes
-            .map(|(number, name)| (history::cut(name, NAME_CHARS), number * LANE))
+            .map(|(number, name)| (text::phrase::cut(name, NAME_CHARS), number * LANE))
             .collect(),
         bars: bars.collect(),
     }

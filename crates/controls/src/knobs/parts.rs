@@ -429,5 +429,5 @@ pub(super) fn ms(ms: u64) -> String {
 
 /// Parts in a million, written as a percentage.
 pub(super) fn percent(ppm: u64) -> String {
-    format!("{} %", scene::quantity::decimal(ppm, 10_000))
+    scene::quantity::percent(ppm)
 }

@@ -6,9 +6,9 @@
 
 use std::sync::{Arc, OnceLock};
 
-use history::has_rtl;
 use replication::scenario::Scenario;
 use serde_json::Value as Json;
+use text::bidi::has_rtl;
 
 /// The text up to [`END`] has a direction of its own.
 const BEGIN: char = '\u{2068}';

@@ -9,7 +9,8 @@ use std::ops::Range;
 
 pub use decimal::Decimal;
 
-use crate::warnings::confusables::is_blank;
+use text::confusables::is_blank;
+pub use text::escape::quoted;
 
 mod decimal;
 
@@ -399,28 +400,6 @@ pub fn text(text: &str) -> String {
     json
 }
 
-/// How many characters of a foreign text a message repeats.
-const QUOTED_CHARS_MAX: usize = 40;
-
-/// A text in quotes that fits into one line. It is cut short, and control characters and invisible ones appear as
-/// codes.
-pub fn quoted(text: &str) -> String {
-    let mut quoted = String::from("\"");
-    for (place, character) in text.chars().enumerate() {
-        if place == QUOTED_CHARS_MAX {
-            quoted.push('…');
-            break;
-        }
-        match character {
-            '"' | '\\' => quoted.extend(['\\', character]),
-            _ if text::escape::hides(character) => quoted.extend(character.escape_unicode()),
-            _ => quoted.push(character),
-        }
-    }
-    quoted.push('"');
-    quoted
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -550,11 +529,5 @@ mod tests {
         assert!(parse("{,}").is_err() && parse("[1,,]").is_err());
         assert!(parse("[[[[[1]]]]]").is_err());
         assert!(parse("1e1000001").is_err());
-    }
-
-    #[test]
-    fn a_quoted_text_is_one_line() {
-        assert_eq!(quoted("a\n\"b\u{7}"), "\"a\\u{a}\\\"b\\u{7}\"");
-        assert_eq!(quoted(&"x".repeat(50)).chars().count(), 43);
     }
 }

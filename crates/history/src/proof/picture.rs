@@ -3,7 +3,9 @@
 //! Between two neighbouring times of these operations there is always one column, however much time that was. This is
 //! enough, because a verdict depends only on which bars overlap.
 
-use crate::bidi::in_line;
+use text::bidi::in_line;
+use text::phrase::cut;
+
 use crate::{Action, History, Operation, ValueId};
 
 /// The operations of some lines, side by side in time.
@@ -131,18 +133,6 @@ fn fit(names: &mut [String], mut chars: usize) {
     }
 }
 
-/// The text, without its middle if it is longer than this.
-pub fn cut(text: &str, chars: usize) -> String {
-    let count = text.chars().count();
-    let chars = chars.max(3);
-    if count <= chars {
-        return text.to_owned();
-    }
-    let start = text.chars().take(chars / 2);
-    let end = text.chars().skip(count - (chars - 1) / 2);
-    start.chain(['…']).chain(end).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -186,7 +176,6 @@ mod tests {
             words(60)[0],
             "customer:1001:balance = \"pending payment 17\""
         );
-        assert_eq!(cut("connection-1", 11), "conne…ion-1");
     }
 
     #[test]

@@ -12,12 +12,14 @@ mod unused;
 use std::borrow::Cow;
 use std::fmt::{self, Write as _};
 
+use text::confusables::is_blank;
+use text::file_kind::{NoText, no_text};
+use text::number::grouped;
+
 use crate::json::{self, Decimal, Fields, Json, Scalar, quoted};
-use crate::warnings::confusables::is_blank;
 use crate::warnings::rounded;
 use crate::{Action, History, KeyId, Operation, SessionId, ValueId};
 
-pub use bytes::{NoText, no_text};
 use bytes::{decoded, mend, not_utf_8, two_encodings, without_fence};
 pub use unused::Unused;
 
@@ -47,7 +49,7 @@ pub struct ParseError {
 const NOTHING: &str = "nothing";
 /// The field if Jepsen has tested something that is not judged.
 const WORKLOAD: &str = "the workload";
-/// The doubt if the numbers of lines would not tell operations apart.
+/// The warning if the numbers of lines would not tell operations apart.
 const COUNTED: &str =
     "Several entries share a line. So each line number here is the number of an entry.";
 /// A scenario is smaller than this, in bytes.
@@ -88,7 +90,7 @@ pub fn read(bytes: &[u8]) -> Result<History, ParseError> {
 /// The same as [`read()`], with less memory for a large file: it never needs a second copy.
 ///
 /// # Errors
-/// The same.
+/// As [`read()`].
 pub fn read_owned(bytes: Vec<u8>) -> Result<History, ParseError> {
     read_bytes(Cow::Owned(bytes))
 }
@@ -116,7 +118,7 @@ fn read_bytes(bytes: Cow<'_, [u8]>) -> Result<History, ParseError> {
         });
     }
     let mut bytes = without_fence(decoded(bytes));
-    read_text(&mut bytes).map_err(|trouble| match bytes.len() < SCENARIO_BYTES_MAX && is_scenario(&bytes) {
+    read_text(&mut bytes).map_err(|error| match bytes.len() < SCENARIO_BYTES_MAX && is_scenario(&bytes) {
         true => ParseError {
             line: None,
             field: "the file".to_owned(),
@@ -124,7 +126,7 @@ fn read_bytes(bytes: Cow<'_, [u8]>) -> Result<History, ParseError> {
             allowed: "a history. `replicascope run` runs a scenario, and so does “Open or edit…” on the page"
                 .to_owned(),
         },
-        false => trouble,
+        false => error,
     })
 }
 
@@ -179,20 +181,20 @@ fn read_lines(text: &str, mut file: File) -> Result<History, ParseError> {
     if let Some(line) = yaml(text) {
         let allowed =
             "one JSON object a line, Jepsen’s history.edn or a table. This looks like YAML";
-        return Err(trouble(1, "the line", quoted(line), allowed));
+        return Err(error_at(1, "the line", quoted(line), allowed));
     }
     objects::count(text)?;
     if objects::is_spread(text) {
         let objects = objects::objects(text).map_err(|(line, at)| {
-            trouble(
+            error_at(
                 line,
                 "the line",
                 quoted(&text[at..]),
                 "one JSON object after the other",
             )
         })?;
-        if let Some(trouble) = cut_off(text) {
-            return Err(trouble);
+        if let Some(error) = cut_off(text) {
+            return Err(error);
         }
         limit(None, "the file", objects.len(), LINES_MAX, "objects")?;
         let are_counted = share_a_line(&objects);
@@ -204,13 +206,13 @@ fn read_lines(text: &str, mut file: File) -> Result<History, ParseError> {
             let number = if are_counted { entry } else { line };
             let read =
                 fields(number, text).and_then(|fields| file.line(place == 0, number, fields));
-            read.map_err(|trouble| match are_counted {
+            read.map_err(|error| match are_counted {
                 true => ParseError {
                     line: Some(line),
-                    field: format!("entry {entry}, {}", trouble.field),
-                    ..trouble
+                    field: format!("entry {entry}, {}", error.field),
+                    ..error
                 },
-                false => trouble,
+                false => error,
             })?;
         }
         return file.history();
@@ -293,7 +295,7 @@ fn fields(line: usize, text: &str) -> Result<Fields, ParseError> {
     let allowed = "one JSON object a line";
     match json::parse(text) {
         Ok(Json::Object(fields)) => Ok(fields),
-        Ok(other) => Err(trouble(line, "the line", other.to_string(), allowed)),
+        Ok(other) => Err(error_at(line, "the line", other.to_string(), allowed)),
         Err(malformed) => {
             let rest = text.get(malformed.at..).unwrap_or("");
             let value = match rest.is_empty() {
@@ -301,7 +303,7 @@ fn fields(line: usize, text: &str) -> Result<Fields, ParseError> {
                 false => quoted(rest),
             };
             let field = format!("the line, at character {}", count(text, malformed.at) + 1);
-            Err(trouble(line, &field, value, malformed.allowed))
+            Err(error_at(line, &field, value, malformed.allowed))
         }
     }
 }
@@ -381,7 +383,7 @@ impl File {
         for (name, json) in fields {
             let Json::Object(entries) = json else {
                 let allowed = "an object of keys";
-                return Err(trouble(line, &name, json.to_string(), allowed));
+                return Err(error_at(line, &name, json.to_string(), allowed));
             };
             for (key, json) in entries {
                 let field = format!("{name}.{}", shown(&key));
@@ -393,7 +395,7 @@ impl File {
                 };
                 if is_given {
                     let allowed = "one for each key, and an earlier line has it. If these are two histories, judge each alone";
-                    return Err(trouble(line, &field, json.to_string(), allowed));
+                    return Err(error_at(line, &field, json.to_string(), allowed));
                 }
                 match json {
                     Json::Scalar(value) if name == "initial" => {
@@ -412,7 +414,7 @@ impl File {
                             "initial" => "a string, a number, true, false or null",
                             _ => "an array of values",
                         };
-                        return Err(trouble(line, &field, other.to_string(), allowed));
+                        return Err(error_at(line, &field, other.to_string(), allowed));
                     }
                 }
             }
@@ -444,7 +446,7 @@ impl File {
         limit(number, "key", self.keys.len(), KEYS_MAX, "keys")?;
         let invoke = line.time("invoke", "a number", &mut self.forms)?;
         let Some(invoke) = invoke else {
-            return Err(line.trouble("invoke", "null".to_owned(), "a number"));
+            return Err(line.error_at("invoke", "null".to_owned(), "a number"));
         };
         let allowed = "a number, or null where the outcome is unknown";
         let returns = line.time("return", allowed, &mut self.forms)?;
@@ -452,7 +454,7 @@ impl File {
             && *returns < invoke
         {
             let allowed = format!("null, or a number that is at least invoke, {invoke}");
-            return Err(line.trouble("return", returns.to_string(), &allowed));
+            return Err(line.error_at("return", returns.to_string(), &allowed));
         }
         // After an error, it is not known whether a write happened.
         let has_failed = op != "cas" && line.has_failed()?;
@@ -489,7 +491,7 @@ impl File {
                     given => {
                         let value = given.map_or(NOTHING.to_owned(), |json| json.to_string());
                         let allowed = "true or false; where return is null also null or nothing";
-                        return Err(line.trouble("ok", value, allowed));
+                        return Err(line.error_at("ok", value, allowed));
                     }
                 }
             }
@@ -520,14 +522,14 @@ impl File {
     fn field(&mut self, line: &mut Line, name: &str) -> Result<usize, ParseError> {
         match line.take(name) {
             Some(json) => self.scalar(line.line, name, json),
-            None => Err(line.trouble(name, NOTHING.to_owned(), SCALAR)),
+            None => Err(line.error_at(name, NOTHING.to_owned(), SCALAR)),
         }
     }
 
     fn scalar(&mut self, line: usize, field: &str, json: Json) -> Result<usize, ParseError> {
         match json {
             Json::Scalar(value) => Ok(self.value(value)),
-            other => Err(trouble(line, field, other.to_string(), SCALAR)),
+            other => Err(error_at(line, field, other.to_string(), SCALAR)),
         }
     }
 
@@ -647,15 +649,15 @@ const FAILURES: [&str; 15] = [
     "http_status",
     "http_code",
 ];
-/// The ones whose other texts say nothing about that, and what they have if it has failed.
-const MANIFOLD: [&str; 4] = ["state", "result", "type", "code"];
+/// Those with other meanings too. They report a failure only with one of the words in [`FAILED`].
+const AMBIGUOUS_FIELDS: [&str; 4] = ["state", "result", "type", "code"];
 const FAILED: [&str; 8] = [
     "fail", "failed", "failure", "error", "timeout", "aborted", "info", "unknown",
 ];
 /// The status codes of HTTP that say so. Only fields with "status" or "code" in their names have them.
 const HTTP_FAILED: std::ops::Range<u64> = 400..600;
-/// What such fields have if it has not.
-const WELL: [&str; 12] = [
+/// The words with which one of the [`FAILURES`] says that the operation has succeeded.
+const SUCCEEDED: [&str; 12] = [
     "", "-", "0", "false", "no", "none", "null", "nil", "ok", "success", "done", "true",
 ];
 
@@ -667,9 +669,12 @@ fn failure(line: usize, fields: &Fields) -> Option<String> {
             && match value {
                 Json::Scalar(Scalar::Text(text)) => {
                     let text = text.trim().to_lowercase();
-                    match MANIFOLD.iter().any(|one| name.eq_ignore_ascii_case(one)) {
+                    match AMBIGUOUS_FIELDS
+                        .iter()
+                        .any(|one| name.eq_ignore_ascii_case(one))
+                    {
                         true => FAILED.contains(&&*text),
-                        false => !WELL.contains(&&*text),
+                        false => !SUCCEEDED.contains(&&*text),
                     }
                 }
                 Json::Scalar(number @ Scalar::Number(_)) => {
@@ -680,7 +685,9 @@ fn failure(line: usize, fields: &Fields) -> Option<String> {
                 }
                 Json::Scalar(Scalar::Bool(is_true)) => {
                     // `failed` and `error` say it with true, `success` and `outcome` with false.
-                    let is_manifold = MANIFOLD.iter().any(|one| name.eq_ignore_ascii_case(one));
+                    let is_manifold = AMBIGUOUS_FIELDS
+                        .iter()
+                        .any(|one| name.eq_ignore_ascii_case(one));
                     *is_true == name.starts_with(['f', 'e', 'F', 'E']) && !is_manifold
                 }
                 Json::Object(_) => true,
@@ -728,8 +735,8 @@ struct Line {
 }
 
 impl Line {
-    fn trouble(&self, field: &str, value: String, allowed: &str) -> ParseError {
-        trouble(self.line, field, value, allowed)
+    fn error_at(&self, field: &str, value: String, allowed: &str) -> ParseError {
+        error_at(self.line, field, value, allowed)
     }
 
     fn take(&mut self, name: &str) -> Option<Json> {
@@ -745,7 +752,7 @@ impl Line {
             None | Some(Json::Scalar(Scalar::Null)) => Ok(false),
             Some(ok) => match yes_or_no(&ok) {
                 Some(ok) => Ok(!ok),
-                None => Err(self.trouble("ok", ok.to_string(), "true or false")),
+                None => Err(self.error_at("ok", ok.to_string(), "true or false")),
             },
         }
     }
@@ -760,8 +767,8 @@ impl Line {
     /// The kind of operation. It may have one of the names that stores use.
     fn op(&mut self) -> Result<&'static str, ParseError> {
         const OPS: &str = "\"write\", \"read\" or \"cas\"";
-        let op = self.text("op").map_err(|trouble| ParseError {
-            allowed: match (trouble.value.as_str(), self.list()) {
+        let op = self.text("op").map_err(|error| ParseError {
+            allowed: match (error.value.as_str(), self.list()) {
                 (NOTHING, Some(list)) => {
                     format!("{OPS}. If {list} is the list of operations, keep that list alone")
                 }
@@ -770,7 +777,7 @@ impl Line {
                 }
                 _ => OPS.to_owned(),
             },
-            ..trouble
+            ..error
         })?;
         match op.trim().to_lowercase().as_str() {
             _ if is_write(&op) => Ok("write"),
@@ -778,9 +785,9 @@ impl Line {
             "cas" => Ok("cas"),
             "op" | "operation" => {
                 let allowed = format!("{OPS}. If this line repeats the header, delete it");
-                Err(self.trouble("op", quoted(&op), &allowed))
+                Err(self.error_at("op", quoted(&op), &allowed))
             }
-            _ => Err(self.trouble("op", quoted(&op), OPS)),
+            _ => Err(self.error_at("op", quoted(&op), OPS)),
         }
     }
 
@@ -789,7 +796,7 @@ impl Line {
             Some(Json::Scalar(Scalar::Text(text))) => Ok(text),
             given => {
                 let value = given.map_or(NOTHING.to_owned(), |json| json.to_string());
-                Err(self.trouble(name, value, "a string"))
+                Err(self.error_at(name, value, "a string"))
             }
         }
     }
@@ -801,7 +808,7 @@ impl Line {
             Some(Json::Scalar(number @ Scalar::Number(_))) => Ok(number.to_string()),
             given => {
                 let value = given.map_or(NOTHING.to_owned(), |json| json.to_string());
-                Err(self.trouble(field, value, "a string or a number"))
+                Err(self.error_at(field, value, "a string or a number"))
             }
         }
     }
@@ -832,7 +839,7 @@ impl Line {
                 } else {
                     ""
                 };
-                Err(self.trouble(name, value, &[allowed, date].concat()))
+                Err(self.error_at(name, value, &[allowed, date].concat()))
             }
         }
     }
@@ -909,25 +916,12 @@ fn limit(
     Err(ParseError {
         line,
         field: field.to_owned(),
-        value: format!("{} {unit}", grouped(count)),
-        allowed: format!("at most {} {unit}", grouped(max)),
+        value: format!("{} {unit}", grouped(count as u64)),
+        allowed: format!("at most {} {unit}", grouped(max as u64)),
     })
 }
 
-/// A number as people write it: 2,000,000.
-fn grouped(number: usize) -> String {
-    let digits = number.to_string();
-    let mut grouped = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            grouped.push(',');
-        }
-        grouped.push(digit);
-    }
-    grouped
-}
-
-fn trouble(line: usize, field: &str, value: String, allowed: &str) -> ParseError {
+fn error_at(line: usize, field: &str, value: String, allowed: &str) -> ParseError {
     ParseError {
         line: Some(line),
         field: field.to_owned(),

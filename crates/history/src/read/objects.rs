@@ -1,10 +1,11 @@
 //! The JSON objects of a file: their [census](super::census), and those that are not one on each line. They may be in an array, or
 //! spread over several lines.
 
+use text::confusables::is_blank;
+
 use super::census::Census;
 use super::scan::{Notation, Scanner, newlines};
 use super::{ParseError, csv, is_of_header};
-use crate::warnings::confusables::is_blank;
 
 /// Whether a text is of this kind: an array, or an object that continues after its first line.
 pub fn is_spread(text: &str) -> bool {

@@ -3,9 +3,10 @@
 //! It only needs the brackets and quotes of a value to be whole. So a field that does not count may have anything that Clojure
 //! prints, and passing it takes no memory.
 
-use super::{ParseError, count, trouble};
+use text::confusables::is_blank;
+
+use super::{ParseError, count, error_at};
 use crate::json::quoted;
-use crate::warnings::confusables::is_blank;
 
 /// How many tags or other marks may stand before a value.
 const MARKS_MAX: u32 = 32;
@@ -68,7 +69,7 @@ impl<'a> Scanner<'a> {
     }
 
     /// The error for this place.
-    pub fn trouble(&self, allowed: Expected) -> ParseError {
+    pub fn error_at(&self, allowed: Expected) -> ParseError {
         let before = &self.text[..self.at];
         let begin = before.rfind('\n').map_or(0, |at| at + 1);
         let character = count(&self.text[begin..], self.at - begin) + 1;
@@ -77,7 +78,7 @@ impl<'a> Scanner<'a> {
             rest => quoted(rest),
         };
         let field = format!("the line, at character {character}");
-        trouble(newlines(before) + 1, &field, value, allowed)
+        error_at(newlines(before) + 1, &field, value, allowed)
     }
 
     /// Skips spaces, commas, comments, and values after `#_`.

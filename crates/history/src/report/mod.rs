@@ -12,26 +12,18 @@ use crate::report::fewer::fewer_lines;
 use crate::report::said::Said;
 use crate::{History, KeyId, Operation, Steps, ValueId};
 
+mod assessment;
+mod by_name;
+mod consistency;
 mod fewer;
 mod said;
 
+pub use assessment::Assessment;
+pub use by_name::PROMISES;
+pub use consistency::Consistency;
+
 /// With more operations than this, the searches may run out of steps before a proof is short.
 const LONG: usize = 2_000;
-
-/// The names of the promises, in the order of a report.
-pub const PROMISES: &[&str] = &[
-    "linearizable",
-    "sequential",
-    "causal",
-    "causal_convergent",
-    "read_your_writes",
-    "monotonic_reads",
-    "monotonic_writes",
-    "writes_follow_reads",
-];
-
-/// The promises that ask for an order of all operations.
-const OF_ALL: [&str; 4] = ["linearizable", "sequential", "causal", "causal_convergent"];
 
 /// The verdict on one promise.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +33,7 @@ pub enum Verdict {
     /// It is broken. These lines of the file prove it, in order.
     No(Vec<u32>),
     /// The history doesn't show it, or nothing in the history tests it, or the budget was too small.
-    /// [`Report::reason`] says which.
+    /// [`Assessment::reason`] says which.
     Unknown,
 }
 
@@ -79,21 +71,21 @@ pub struct Report {
     /// A version that a session writes is newer than those that it had read before. Whoever sees that write sees
     /// those versions, too.
     pub writes_follow_reads: Verdict,
-    /// For broken promises, by name: two lines of the proof whose operations overlap in one session.
-    overlaps: Vec<(&'static str, (u32, u32))>,
+    /// For broken promises: two lines of the proof whose operations overlap in one session.
+    overlaps: Vec<(Consistency, (u32, u32))>,
     /// The first line that returned a value which nobody wrote and which is not the initial one, and a sentence or two
     /// about it.
     unwritten: Option<(u32, String)>,
-    /// For broken promises, by name: what was true before the lines that prove it.
-    proved: Vec<(&'static str, Said)>,
-    /// For broken promises, by name: what the reads of the proof returned, if their lines don't show it.
-    returned: Vec<(&'static str, String)>,
+    /// For broken promises: what was true before the lines that prove it.
+    proved: Vec<(Consistency, Said)>,
+    /// For broken promises: what the reads of the proof returned, if their lines don't show it.
+    returned: Vec<(Consistency, String)>,
     /// Whether the store is said to have one primary.
     has_one_primary: bool,
     /// Whether some order explains everything, but not the `version_order` of the file.
     is_by_another_order: bool,
-    /// The names of the promises that nothing in the history tests.
-    untested: Vec<&'static str>,
+    /// The promises that nothing in the history tests.
+    untested: Vec<Consistency>,
     /// Whether there is anything to judge in the history.
     content: Content,
 }
@@ -146,9 +138,9 @@ fn report(history: &History, of_primary: Option<&History>, budget: Budget) -> Re
         convergent = Verdict::No(lines);
     }
     let in_time = proof.and_then(|proof| said::linearizable(history, &proof));
-    let in_time = in_time.map(|said| ("linearizable", said));
-    let surplus = said::surplus(history, &sequential).map(|said| ("sequential", said));
-    let mut proved: Vec<(&'static str, Said)> = in_time.into_iter().chain(surplus).collect();
+    let in_time = in_time.map(|said| (Consistency::Linearizable, said));
+    let surplus = said::surplus(history, &sequential).map(|said| (Consistency::Sequential, said));
+    let mut proved: Vec<(Consistency, Said)> = in_time.into_iter().chain(surplus).collect();
     let as_given = of_primary.unwrap_or(history);
     let by_some_order = if has_one_primary {
         &linearizable
@@ -177,9 +169,13 @@ fn report(history: &History, of_primary: Option<&History>, budget: Budget) -> Re
         ] {
             *verdict = Verdict::Unknown;
         }
-        untested.extend(OF_ALL);
+        untested.extend(
+            Consistency::ALL
+                .iter()
+                .filter(|it| !it.is_session_guarantee()),
+        );
     }
-    let mut of_sessions = |guarantee, name| {
+    let mut of_sessions = |guarantee, promise| {
         let verdict = sessions::judge(as_given, guarantee, &explained, &mut steps());
         let mut verdict = sessions::complete(as_given, guarantee, verdict, context, &mut steps());
         if has_one_primary && matches!(verdict, None | Some(Verdict::Unknown)) {
@@ -193,14 +189,16 @@ fn report(history: &History, of_primary: Option<&History>, budget: Budget) -> Re
             };
         }
         verdict.unwrap_or_else(|| {
-            untested.push(name);
+            untested.push(promise);
             Verdict::Unknown
         })
     };
-    let mut read_your_writes = of_sessions(Guarantee::ReadYourWrites, "read_your_writes");
-    let mut monotonic_reads = of_sessions(Guarantee::MonotonicReads, "monotonic_reads");
-    let mut monotonic_writes = of_sessions(Guarantee::MonotonicWrites, "monotonic_writes");
-    let mut writes_follow_reads = of_sessions(Guarantee::WritesFollowReads, "writes_follow_reads");
+    let mut read_your_writes = of_sessions(Guarantee::ReadYourWrites, Consistency::ReadYourWrites);
+    let mut monotonic_reads = of_sessions(Guarantee::MonotonicReads, Consistency::MonotonicReads);
+    let mut monotonic_writes =
+        of_sessions(Guarantee::MonotonicWrites, Consistency::MonotonicWrites);
+    let mut writes_follow_reads =
+        of_sessions(Guarantee::WritesFollowReads, Consistency::WritesFollowReads);
     if convergent.lines().is_none() {
         // By the store's own order, a session that went back did not see everything that had happened before.
         let own = [
@@ -257,10 +255,14 @@ fn report(history: &History, of_primary: Option<&History>, budget: Budget) -> Re
             sequential::without_order,
         ),
     };
-    for (name, verdict, (shorter, is_least)) in [
-        ("sequential", &mut sequential, of_sequential),
-        ("causal", &mut causal, of_causal),
-        ("causal_convergent", &mut convergent, of_convergent),
+    for (promise, verdict, (shorter, is_least)) in [
+        (Consistency::Sequential, &mut sequential, of_sequential),
+        (Consistency::Causal, &mut causal, of_causal),
+        (
+            Consistency::CausalConvergent,
+            &mut convergent,
+            of_convergent,
+        ),
     ] {
         let said = shorter.and_then(|shorter| {
             *verdict = Verdict::No(shorter.lines.clone());
@@ -270,45 +272,45 @@ fn report(history: &History, of_primary: Option<&History>, budget: Budget) -> Re
             (Some(said), Some(many)) => Some(said.and(many)),
             (said, many) => said.or(many),
         };
-        proved.extend(said.map(|said| (name, said)));
+        proved.extend(said.map(|said| (promise, said)));
     }
-    for (name, verdict) in [
-        ("linearizable", &linearizable),
-        ("read_your_writes", &read_your_writes),
-        ("monotonic_reads", &monotonic_reads),
-        ("monotonic_writes", &monotonic_writes),
-        ("writes_follow_reads", &writes_follow_reads),
+    for (promise, verdict) in [
+        (Consistency::Linearizable, &linearizable),
+        (Consistency::ReadYourWrites, &read_your_writes),
+        (Consistency::MonotonicReads, &monotonic_reads),
+        (Consistency::MonotonicWrites, &monotonic_writes),
+        (Consistency::WritesFollowReads, &writes_follow_reads),
     ] {
         let said = verdict.lines().and_then(|lines| said::long(lines));
-        proved.extend(said.map(|said| (name, said)));
+        proved.extend(said.map(|said| (promise, said)));
     }
     let guarantees = [
-        ("read_your_writes", &mut read_your_writes),
-        ("monotonic_reads", &mut monotonic_reads),
-        ("monotonic_writes", &mut monotonic_writes),
-        ("writes_follow_reads", &mut writes_follow_reads),
+        (Consistency::ReadYourWrites, &mut read_your_writes),
+        (Consistency::MonotonicReads, &mut monotonic_reads),
+        (Consistency::MonotonicWrites, &mut monotonic_writes),
+        (Consistency::WritesFollowReads, &mut writes_follow_reads),
     ];
     if sequential == Verdict::Yes && overlap.is_none() && !has_one_primary {
-        for (name, verdict) in guarantees {
+        for (promise, verdict) in guarantees {
             // The order that explains everything also keeps this guarantee.
-            if *verdict == Verdict::Unknown && !untested.contains(&name) {
+            if *verdict == Verdict::Unknown && !untested.contains(&promise) {
                 *verdict = Verdict::Yes;
             }
         }
     }
-    let in_proof = |(name, verdict): (&'static str, &Verdict)| {
+    let in_proof = |(promise, verdict): (Consistency, &Verdict)| {
         let Verdict::No(lines) = verdict else {
             return None;
         };
         let mut proof = history.operations.clone();
         proof.retain(|operation| lines.binary_search(&operation.line).is_ok());
         let (first, second) = overlapping(&proof)?;
-        Some((name, (first.line, second.line)))
+        Some((promise, (first.line, second.line)))
     };
     let by_invoke = [
-        ("sequential", &sequential),
-        ("causal", &causal),
-        ("causal_convergent", &convergent),
+        (Consistency::Sequential, &sequential),
+        (Consistency::Causal, &causal),
+        (Consistency::CausalConvergent, &convergent),
     ];
     let mut report = Report {
         unwritten: unwritten(history).map(|one| (one.line, said::unwritten(history, one))),
@@ -334,11 +336,11 @@ fn report(history: &History, of_primary: Option<&History>, budget: Budget) -> Re
         },
     };
     if history.unused.has_answer_lines {
-        let returned = PROMISES.iter().filter_map(|name| {
-            let is_in_time = *name == "linearizable";
+        let returned = report.assessments().filter_map(|one| {
+            let is_in_time = one.promise == Consistency::Linearizable;
             Some((
-                *name,
-                said::returned(history, report.shown(name), is_in_time)?,
+                one.promise,
+                said::returned(history, one.shown(), is_in_time)?,
             ))
         });
         report.returned = returned.collect();
@@ -403,132 +405,17 @@ fn without_time(history: &History, has_transactions: bool, budget: Budget) -> [V
 }
 
 impl Report {
-    /// All verdicts and their names, in the order of the report.
-    pub fn verdicts(&self) -> impl Iterator<Item = (&'static str, &Verdict)> {
-        let verdicts = [
-            &self.linearizable,
-            &self.sequential,
-            &self.causal,
-            &self.causal_convergent,
-            &self.read_your_writes,
-            &self.monotonic_reads,
-            &self.monotonic_writes,
-            &self.writes_follow_reads,
-        ];
-        PROMISES.iter().copied().zip(verdicts)
-    }
-
-    /// The verdict on one of the [`PROMISES`].
-    pub fn verdict(&self, name: &str) -> Option<&Verdict> {
-        let (_, verdict) = self.verdicts().find(|entry| entry.0 == name)?;
-        Some(verdict)
-    }
-
-    /// The same as [`Report::verdicts`], without `causal_convergent`.
-    pub fn entries(&self) -> [(&'static str, &Verdict); 7] {
-        [
-            ("linearizable", &self.linearizable),
-            ("sequential", &self.sequential),
-            ("causal", &self.causal),
-            ("read_your_writes", &self.read_your_writes),
-            ("monotonic_reads", &self.monotonic_reads),
-            ("monotonic_writes", &self.monotonic_writes),
-            ("writes_follow_reads", &self.writes_follow_reads),
-        ]
-    }
-
-    /// Whether nothing in the history tests a promise, so that it is unknown.
-    pub fn is_untested(&self, name: &str) -> bool {
-        self.untested.contains(&name)
-    }
-
-    /// The lines to show of a proof: the last ten. There it shows that nothing fits.
-    pub fn shown(&self, name: &str) -> &[u32] {
-        let lines = self.verdict(name).and_then(Verdict::lines);
-        lines.map_or(&[], |lines| &lines[lines.len().saturating_sub(PROOF_MAX)..])
-    }
-
-    /// Why a promise is unknown, in a sentence or two; `None` if it is kept or broken.
-    pub fn reason(&self, name: &str) -> Option<&'static str> {
-        match self.verdict(name)? {
-            Verdict::Yes | Verdict::No(_) => None,
-            Verdict::Unknown if !self.is_untested(name) => Some(match name {
-                _ if OF_ALL.contains(&name) => {
-                    "This took too much work: the search was given up before it had an answer."
-                }
-                _ if self.has_one_primary => {
-                    "Even the times of the writes do not settle this. Often a read does not show which write it saw: give each write a value of its own."
-                }
-                _ => {
-                    "The history does not settle this. Often it does not say which of two writes is newer: add a version_order in its first line. That needs JSON Lines. If one primary takes all writes, the command’s --one-primary can help too."
-                }
-            }),
-            Verdict::Unknown => Some(match (self.content, name) {
-                (Content::Nothing, _) => "The history has no operations.",
-                (Content::OnlyFailures, _) => "All operations failed and were left out.",
-                (Content::OnlyUnansweredReads, _) => {
-                    "The history has only reads of unknown outcome, and they say nothing."
-                }
-                _ if OF_ALL.contains(&name) => "Nothing tested this: no read and no cas returned.",
-                (_, "read_your_writes") => {
-                    "Nothing tested this: no session read a key after its own write to it had returned."
-                }
-                (_, "monotonic_reads") => "Nothing tested this: no session read a key twice.",
-                (_, "monotonic_writes") => {
-                    "Nothing tested this: no session wrote a key twice where a read or a version_order shows the order, and nobody looked for its earlier write after seeing a later one."
-                }
-                _ => {
-                    "Nothing tested this: no session wrote a key after it had read it, and nobody looked for what a writer had read after seeing its write."
-                }
-            }),
+    /// What it says about one promise.
+    pub fn on(&self, promise: Consistency) -> Assessment<'_> {
+        Assessment {
+            report: self,
+            promise,
         }
     }
 
-    /// The `initial` that a file needs if it has only the lines that prove a verdict, as JSON. `None` if the first
-    /// line of the whole file is right for them, too.
-    pub fn initial(&self, name: &str) -> Option<&str> {
-        let (_, said) = self.proved.iter().find(|(of, _)| *of == name)?;
-        said.initial.as_deref()
-    }
-
-    /// What may explain a verdict: a value that nobody wrote, a session that overlaps with itself, or what was true
-    /// before the lines that prove it.
-    pub fn note(&self, name: &str) -> Option<String> {
-        let returned = self.returned.iter().find(|(of, _)| *of == name);
-        let returned = returned.map(|(_, sentences)| sentences.clone());
-        let all: Vec<String> = self.explanation(name).into_iter().chain(returned).collect();
-        (!all.is_empty()).then(|| all.join(" "))
-    }
-
-    fn explanation(&self, name: &str) -> Option<String> {
-        let verdict = self.verdict(name)?;
-        if let (Some((line, sentences)), Verdict::No(lines)) = (&self.unwritten, verdict)
-            && lines.contains(line)
-        {
-            return Some(sentences.clone());
-        }
-        if let Some((_, said)) = self.proved.iter().find(|(of, _)| *of == name) {
-            return Some(said.sentences.clone());
-        }
-        if self.is_by_another_order
-            && self.sequential == Verdict::Yes
-            && *verdict == Verdict::Yes
-            && OF_ALL.contains(&name)
-        {
-            if self.has_one_primary {
-                return Some("The order that explains what was returned is not that of the primary. By that one, a session read something older than what it knew.".to_owned());
-            }
-            return Some(
-                "The order that explains what was returned is not the version_order of the first line. By that one, a session read something older than what it knew.".to_owned(),
-            );
-        }
-        if self.causal == Verdict::Yes && verdict.lines().is_some() && !OF_ALL.contains(&name) {
-            return Some("This promise takes one order of the writes for all sessions. Causal lets each session have an order of its own.".to_owned());
-        }
-        let (_, (first, second)) = self.overlaps.iter().find(|(of, _)| *of == name)?;
-        Some(format!(
-            "Line {second} was invoked before line {first} of the same session had returned. This verdict still takes a session's operations in the order of invoke. Linearizable lets those that overlap take effect in either order. If the session is a pool of connections, give each connection a session of its own."
-        ))
+    /// What it says about each promise, in the order of [`Consistency::ALL`].
+    pub fn assessments(&self) -> impl Iterator<Item = Assessment<'_>> {
+        Consistency::ALL.iter().map(|promise| self.on(*promise))
     }
 
     /// As one JSON object: `{"linearizable":{"verdict":"no","operations":[3,7]},...}`. An `unknown` has a `reason`. A
@@ -536,7 +423,8 @@ impl Report {
     /// than the whole file has, the verdict has its `initial`.
     pub fn to_json(&self) -> String {
         let mut json = String::from("{");
-        for (place, (name, verdict)) in self.verdicts().enumerate() {
+        for (place, one) in self.assessments().enumerate() {
+            let (name, verdict) = (one.promise.name(), one.verdict());
             if place > 0 {
                 json.push(',');
             }
@@ -544,14 +432,14 @@ impl Report {
             if let Verdict::No(lines) = verdict {
                 json += &[",\"operations\":[", &joined(lines, ","), "]"].concat();
             }
-            if let Some(initial) = self.initial(name) {
+            if let Some(initial) = one.initial() {
                 json += &[",\"initial\":", initial].concat();
             }
             // The reasons have no characters that JSON has to escape.
-            if let Some(reason) = self.reason(name) {
+            if let Some(reason) = one.reason() {
                 json += &[",\"reason\":\"", reason, "\""].concat();
             }
-            if let Some(note) = self.note(name) {
+            if let Some(note) = one.note() {
                 json += &[",\"note\":", &text(&note)].concat();
             }
             json.push('}');

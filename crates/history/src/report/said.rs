@@ -1,10 +1,12 @@
 //! Sentences about a proof, such as what was true before its lines.
 
+use text::confusables::spelt;
+
 use crate::check::linearizable::{Before, PROOF_MAX, Proof};
 use crate::check::sequential;
 use crate::json::{quoted, text};
 use crate::proof::minimize::Shorter;
-use crate::warnings::confusables::{looks, spelt};
+use crate::warnings::confusables::looks;
 use crate::{Action, History, KeyId, Operation, Scalar, ValueId, Verdict};
 
 /// How many values a sentence may name.

@@ -83,7 +83,7 @@ fn a_value_that_only_looks_like_a_written_one_is_named() {
             r#"{{"session":"A","op":"write","key":"x","value":{written},"invoke":0,"return":1}}
 {{"session":"B","op":"read","key":"x","value":{returned},"invoke":2,"return":3}}"#
         ));
-        let note = report.note("linearizable").unwrap();
+        let note = report.on(Consistency::Linearizable).note().unwrap();
         assert!(note.contains(said), "{note}");
     }
 }
@@ -101,7 +101,7 @@ fn a_session_that_overlaps_with_itself_is_named_with_how_it_was_judged() {
         assert!(note.contains("in the order of invoke"), "{note}");
         assert!(report.to_json().contains(&note));
     }
-    assert_eq!(report.note("linearizable"), None);
+    assert_eq!(report.on(Consistency::Linearizable).note(), None);
     // If the proof has no overlap, there is no note.
     let report = report_on(
         r#"{"session":"A","op":"write","key":"x","value":1,"invoke":0,"return":1}
@@ -109,7 +109,7 @@ fn a_session_that_overlaps_with_itself_is_named_with_how_it_was_judged() {
 {"session":"A","op":"read","key":"y","value":null,"invoke":2,"return":3}"#,
     );
     assert_eq!(report.sequential, Verdict::No(vec![1, 2]));
-    assert_eq!(report.note("sequential"), None);
+    assert_eq!(report.on(Consistency::Sequential).note(), None);
 }
 
 /// The store's own order of writes says which of two values is the older one.
@@ -128,7 +128,8 @@ fn what_breaks_a_session_guarantee_by_the_version_order_does_not_converge() {
     assert_eq!(report.linearizable, Verdict::Yes);
     assert!(
         report
-            .note("linearizable")
+            .on(Consistency::Linearizable)
+            .note()
             .unwrap()
             .contains("version_order")
     );
@@ -182,4 +183,15 @@ fn no_random_history_with_an_order_converges_if_a_session_went_back() {
         }
     });
     assert!(broken > 1_000, "{broken}");
+}
+
+#[test]
+fn each_name_is_that_of_its_promise() {
+    for promise in Consistency::ALL {
+        let name = promise.name();
+        assert_eq!(name.replace('_', ""), format!("{promise:?}").to_lowercase());
+        assert_eq!(Consistency::named(name), Some(*promise));
+    }
+    assert_eq!(Consistency::ALL.len(), PROMISES.len());
+    assert_eq!(Consistency::named("linearisable"), None);
 }

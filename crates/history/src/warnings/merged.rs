@@ -3,7 +3,8 @@
 //! A program that doesn't know a letter writes `?`, and one that can't print a value writes the name of its type. Then two
 //! keys become one, or an old value looks like the new one.
 
-use crate::warnings::confusables::spelt;
+use text::confusables::spelt;
+
 use crate::{Action, History, Operation, Scalar, ValueId};
 
 impl History {

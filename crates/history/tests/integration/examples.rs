@@ -101,7 +101,11 @@ fn the_guarantees_about_writes_reach_across_keys() {
     assert_eq!(kept.monotonic_writes, Verdict::Yes);
     let broken = report(table("A w x 1, B r x 1, B w y 1, C r y 1, C r x "));
     assert_eq!(broken.writes_follow_reads, Verdict::No(vec![2, 3, 4, 5, 6]));
-    assert!(broken.is_untested("monotonic_writes"));
+    assert!(
+        broken
+            .on(history::Consistency::MonotonicWrites)
+            .is_untested()
+    );
     let kept = report(table("A w x 1, B r x 1, B w y 1, C r y 1, C r x 1"));
     assert_eq!(kept.writes_follow_reads, Verdict::Yes);
 }
@@ -293,7 +297,8 @@ fn a_workload_that_is_not_judged_is_named() {
 #[test]
 fn an_answer_says_what_a_read_returned_and_what_failed() {
     let note = report(file("nil-read.edn"))
-        .note("linearizable")
+        .on(history::Consistency::Linearizable)
+        .note()
         .expect("a note");
     assert!(
         note.starts_with("The read of line 3 returned nil.") && note.contains("Knossos"),
@@ -301,7 +306,7 @@ fn an_answer_says_what_a_read_returned_and_what_failed() {
     );
     let failed = report(file("all-failed.edn"));
     assert_eq!(
-        failed.reason("linearizable"),
+        failed.on(history::Consistency::Linearizable).reason(),
         Some("All operations failed and were left out.")
     );
 }

@@ -1,5 +1,8 @@
 //! Puts the answer into words.
 
+use text::number::grouped;
+use text::phrase::listed;
+
 use super::draws::has_one_seed;
 use super::{Answer, Bounds, FaultBounds, Found, Limit, Progress};
 use crate::scenario::{ClientOperation, Does, Scenario};
@@ -94,29 +97,17 @@ fn within(scenario: &Scenario, bounds: &Bounds) -> String {
     if bounds.time_us > 0 {
         parts.push(format!("timers up to {} ms", bounds.time_us / 1000));
     }
-    let last = parts.pop().unwrap_or_default();
-    match parts.is_empty() {
-        true => last,
-        false => format!("{} and {last}", parts.join(", ")),
-    }
+    listed(&parts)
 }
 
 /// A number with its noun: "1 crash", "48,210 states".
 fn counted(count: u64, what: &str) -> String {
-    let digits = count.to_string();
-    let mut number = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            number.push(',');
-        }
-        number.push(digit);
-    }
     let ending = match count {
         1 => "",
         _ if what.ends_with("sh") => "es",
         _ => "s",
     };
-    format!("{number} {what}{ending}")
+    format!("{} {what}{ending}", grouped(count))
 }
 
 #[cfg(test)]

@@ -4,6 +4,8 @@
 //! another one, the comparison says so.
 
 use serde::{Deserialize, Serialize};
+use text::number::count;
+use text::time::duration;
 
 use super::trial::{Price, Standing, Trial};
 use crate::measure::{Latency, Operations};
@@ -112,8 +114,8 @@ fn kept(standing: &Standing) -> String {
     }
 }
 
-fn times(count: u32) -> String {
-    format!("{count} {}", if count == 1 { "time" } else { "times" })
+fn times(times: u32) -> String {
+    count(times.into(), "time", "times")
 }
 
 fn why_untested(price: &Price) -> &'static str {
@@ -184,8 +186,9 @@ fn latency(what: &str, was: Option<Latency>, is: Option<Latency>, phrases: &mut 
         return;
     };
     let mut say = |which: &str, was: u64, is: u64| {
-        if was.abs_diff(is) * PART_OF_A_TIME >= was.max(1) {
-            let (was, is) = (ms(was), ms(is));
+        let has_changed = was.abs_diff(is) * PART_OF_A_TIME >= was.max(1);
+        let (was, is) = (duration(was), duration(is));
+        if has_changed && was != is {
             phrases.push(format!("{which} {what} took up to {is} (before: {was})"));
         }
     };
@@ -200,14 +203,14 @@ fn latency(what: &str, was: Option<Latency>, is: Option<Latency>, phrases: &mut 
 fn counts(what: &str, was: &Operations, is: &Operations, phrases: &mut Vec<String>) {
     let all = begun(is);
     let s = if all == 1 { "" } else { "s" };
-    let mut count = |is: u32, was: u32, how: &str| {
+    let mut say = |is: u32, was: u32, how: &str| {
         if is != was && is.abs_diff(was) >= all / PART_OF_ALL {
             phrases.push(format!("{is} of {all} {what}{s} {how} (before: {was})"));
         }
     };
-    count(is.refused, was.refused, "refused");
-    count(is.unknown, was.unknown, "without an answer in time");
-    count(is.pending, was.pending, "still waiting at the end");
+    say(is.refused, was.refused, "refused");
+    say(is.unknown, was.unknown, "without an answer in time");
+    say(is.pending, was.pending, "still waiting at the end");
 }
 
 fn truth(before: &Trial, after: &Trial) -> Vec<String> {
@@ -224,17 +227,18 @@ fn truth(before: &Trial, after: &Trial) -> Vec<String> {
         .collect()
 }
 
-/// Microseconds as milliseconds, with about three digits.
-fn ms(us: u64) -> String {
-    match us {
-        100_000.. => format!("{} ms", (us + 500) / 1000),
-        10_000.. => {
-            let tenths = (us + 50) / 100;
-            format!("{}.{} ms", tenths / 10, tenths % 10)
-        }
-        _ => {
-            let hundredths = (us + 5) / 10;
-            format!("{}.{:02} ms", hundredths / 100, hundredths % 100)
-        }
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn two_latencies_that_read_the_same_are_no_change() {
+        let changes = |was: u64, is: u64| {
+            let [was, is] = [was, is].map(|us| Some(Latency { p50: us, p99: us }));
+            let mut phrases = Vec::new();
+            latency("writes", was, is, &mut phrases);
+            phrases.len()
+        };
+        assert_eq!([changes(10_500, 11_400), changes(10_400, 11_400)], [0, 1]);
     }
 }

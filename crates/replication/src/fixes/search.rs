@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 use serde_json::Value as Json;
+use text::number::grouped;
 
 use super::pairs::{self, PAIRS_OFFERED};
 use super::retimed::Retimed;
@@ -166,7 +167,7 @@ pub struct Tried<'a> {
 impl Seeds {
     /// A number of seeds in words: "163 of 1,000 runs", "44 of the 495 runs that test it".
     pub fn share(&self, count: u32) -> String {
-        let (count, counted) = (thousands(count), thousands(self.counted));
+        let (count, counted) = (grouped(count.into()), grouped(self.counted.into()));
         match self.counted == self.tried {
             true => format!("{count} of {counted} runs"),
             false => format!("{count} of the {counted} runs that test it"),
@@ -195,16 +196,8 @@ impl Tried<'_> {
             }
             _ if kept == 0 => "kept in this run".to_owned(),
             _ if kept == 1 => "kept in this run and in one other".to_owned(),
-            _ => format!("kept in this run and in {} others", thousands(kept)),
+            _ => format!("kept in this run and in {} others", grouped(kept.into())),
         }
-    }
-}
-
-/// A number as people write it: "1,000".
-fn thousands(number: u32) -> String {
-    match number {
-        0..1000 => number.to_string(),
-        _ => format!("{},{:03}", number / 1000, number % 1000),
     }
 }
 

@@ -5,18 +5,19 @@
 //! Only outages are measured even if nobody writes: see [`outage`].
 
 use serde::{Deserialize, Serialize};
-use smallvec::SmallVec;
 
-use crate::primitives::ids::{KeyId, OpId, Version};
+pub use crate::compat::measure::*;
+pub use crate::facts::Loss;
+use crate::facts::acknowledged::Acknowledged;
+use crate::primitives::ids::{KeyId, OpId};
 use crate::primitives::ordered::{Ordered, sort_by_key};
 use crate::primitives::time::SimTime;
-use crate::promise::{Promise, Violation, read_value, together};
+use crate::promise::{Promise, Violation, together};
 use crate::run::Run;
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 pub mod outage;
-pub mod stranded;
 
 use outage::Outages;
 
@@ -150,8 +151,7 @@ pub struct Meter {
     open: Ordered<OpId, Open>,
     writes_us: Vec<u64>,
     reads_us: Vec<u64>,
-    /// By key: the versions that clients heard "done" for, without those that others supersede.
-    newest: Ordered<KeyId, Versions>,
+    acknowledged: Acknowledged,
     /// How many writes to each key are in flight.
     writing: Ordered<KeyId, u32>,
     /// How many writes are in flight.
@@ -166,12 +166,7 @@ pub struct Meter {
 struct Open {
     since: SimTime,
     action: Action,
-    /// For a read: each of its keys, with the newest versions that were acknowledged when the read began.
-    newest: Vec<(KeyId, Versions)>,
 }
-
-/// One version, or several siblings with version vectors.
-type Versions = SmallVec<[Version; 1]>;
 
 impl Meter {
     /// Takes the next records, and calls `tell` for each thing that it learns. A piece must contain all
@@ -195,14 +190,8 @@ impl Meter {
                 None
             }
             Kind::Saw { op, key, .. } => {
-                let mut newest = self.open.get(op).into_iter().flat_map(|open| &open.newest);
-                let stale = newest
-                    .find(|(other, _)| *other == key)
-                    .is_some_and(|(_, newest)| {
-                        !newest
-                            .iter()
-                            .all(|version| read_value::covers(what, *version))
-                    });
+                let newest = self.acknowledged.before_read(op.client, key);
+                let stale = newest.is_some_and(|newest| newest.is_missed_by(what));
                 self.metrics.reads += 1;
                 self.metrics.stale_reads += u32::from(stale);
                 Some(Metered::Saw { stale })
@@ -213,29 +202,19 @@ impl Meter {
     }
 
     fn invoked(&mut self, op: OpId, action: Action, at: SimTime) {
-        let newest = match action {
+        match action {
             Action::Write { key, .. } => {
                 *self.writing.or_insert(key, 0) += 1;
                 self.writes += 1;
                 self.wanted.get_or_insert(at);
-                Vec::new()
             }
             Action::Read { keys } => {
                 let writing = |key| self.writing.get(key).is_some_and(|writes| *writes > 0);
                 self.metrics.reads_during_writes += u32::from(keys.iter().any(writing));
-                let newest = |key| Some((key, self.newest.get(key)?.clone()));
-                keys.iter().filter_map(newest).collect()
+                self.acknowledged.begin_read(op.client, keys);
             }
-        };
-        let since = at;
-        self.open.insert(
-            op,
-            Open {
-                since,
-                action,
-                newest,
-            },
-        );
+        }
+        self.open.insert(op, Open { since: at, action });
     }
 
     fn ended(&mut self, op: OpId, outcome: Outcome, at: SimTime) -> Metered {
@@ -245,11 +224,7 @@ impl Meter {
             *self.writing.or_insert(key, 0) -= 1;
             self.writes -= 1;
             if let Outcome::Written { version } = outcome {
-                let newest = self.newest.or_insert(key, Versions::new());
-                if !newest.iter().any(|other| other.covers(&version)) {
-                    newest.retain(|other| !version.covers(other));
-                    newest.push(version);
-                }
+                self.acknowledged.insert(key, version, at);
                 let waited_us = self.wanted.map_or(0, |since| at.since_us(since));
                 self.waited_us = self.waited_us.max(waited_us);
                 self.wanted = (self.writes > 0).then_some(at);
@@ -297,16 +272,6 @@ pub fn latency(mut us: Vec<u64>) -> Option<Latency> {
     })
 }
 
-/// The lost writes of a run.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Loss {
-    /// How many acknowledged writes were lost.
-    pub writes: u32,
-    first_acked: Option<SimTime>,
-    last_acked: Option<SimTime>,
-    last_crash: Option<SimTime>,
-}
-
 impl Loss {
     /// The losses that these violations of [`Promise::NoAckedWriteLost`] prove. `crashes` are the
     /// crashes among the records.
@@ -315,37 +280,17 @@ impl Loss {
         crashes: &[Seq],
         lost: impl Iterator<Item = &'a Violation>,
     ) -> Loss {
+        let crashes: Vec<_> = crashes
+            .iter()
+            .map(|seq| (*seq, records[seq.index()].at))
+            .collect();
         let mut loss = Loss::default();
         for violation in lost {
-            loss.writes += 1;
-            let acked = violation.evidence.iter().map(|seq| &records[seq.index()]);
-            let acked = acked
-                .filter(|record| is_acknowledgement(record))
-                .map(|record| record.at);
-            let Some(acked) = acked.min() else { continue };
-            loss.first_acked = Some(loss.first_acked.map_or(acked, |first| first.min(acked)));
-            loss.last_acked = loss.last_acked.max(Some(acked));
-            // If a crash destroys the last disk with the write, that crash is the loss itself.
-            let before = crashes.partition_point(|crash| *crash <= violation.at);
-            let crash = before.checked_sub(1);
-            let crash = crash.map(|last| records[crashes[last].index()].at);
-            loss.last_crash = loss.last_crash.max(crash);
+            let evidence = violation.evidence.iter().map(|seq| &records[seq.index()]);
+            let acked = evidence.filter(|record| is_acknowledgement(record));
+            loss.add(acked.map(|record| record.at).min(), violation.at, &crashes);
         }
         loss
-    }
-
-    /// Whether the loss is counted back from a crash, not from the acknowledgement of the last lost write.
-    pub fn is_from_a_crash(&self) -> bool {
-        self.last_crash >= self.last_acked
-    }
-
-    /// How far back the losses go, in microseconds, as in [`Metrics::rpo_ms`].
-    pub fn goes_back_us(&self) -> u64 {
-        let last = self.last_acked.max(self.last_crash);
-        match (self.first_acked, last) {
-            (Some(first), Some(last)) => last.since_us(first),
-            _ => 0,
-        }
     }
 }
 
@@ -364,7 +309,8 @@ fn is_acknowledgement(record: &Record) -> bool {
 mod tests {
     use super::*;
     use crate::primitives::ids::{
-        Change, ClientId, Dot, Held, KeySet, NodeId, PartitionId, Position, Value, Vector, WriteId,
+        Change, ClientId, Dot, Held, KeySet, NodeId, PartitionId, Position, Value, Vector, Version,
+        WriteId,
     };
 
     /// A handwritten history. Each call adds a record at a time in milliseconds.

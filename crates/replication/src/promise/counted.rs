@@ -1,7 +1,8 @@
 //! One monitor that only counts, and the types of its results.
 
+pub use crate::facts::LostWrite;
 use crate::promise::{Monitor, Promise};
-use crate::trace::{Record, Seq};
+use crate::trace::Record;
 
 /// A set of promises, as bits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -35,15 +36,6 @@ pub(crate) struct Count {
     pub tested: u32,
     /// How often it was broken.
     pub broken: u32,
-}
-
-/// An acknowledged write that was lost.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LostWrite {
-    /// The record in which its client heard "done".
-    pub told: Seq,
-    /// The record from which it is lost.
-    pub at: Seq,
 }
 
 /// A monitor, and what it has counted.

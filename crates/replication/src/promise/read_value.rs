@@ -1,5 +1,6 @@
 //! What a read returned for one key: a value, nothing, or siblings.
 
+pub(crate) use crate::facts::acknowledged::covers;
 use crate::primitives::ids::{Held, Vector, Version};
 use crate::trace::{Kind, Record, Seq};
 
@@ -42,11 +43,6 @@ pub(crate) fn held_in(record: &Record) -> Option<Held> {
         Kind::Saw { held, .. } => Some(held),
         _ => None,
     }
-}
-
-/// Whether one of the values that these records show equals or supersedes a version.
-pub(crate) fn covers(saws: &[Record], version: Version) -> bool {
-    held(saws).any(|held| held.version.is_some_and(|shown| shown.covers(&version)))
 }
 
 /// The version of a write that `shown` is named after, given what is known of it so far. If the value is

@@ -3,20 +3,20 @@
 use std::slice;
 use std::sync::Arc;
 
-use smallvec::SmallVec;
-
 use super::coordinated_omission::{Absents, Ask, Fate, Waited};
 use super::periods::{Value, Values};
 use super::regions::{Took, with_clients};
 use super::waits::Waits;
 use super::{Asked, Outcomes, Period, Premises, Rate, Timed};
+use crate::facts::acknowledged::{Acknowledged, covers};
+use crate::facts::stranded::Stranded;
+use crate::facts::{Loss, grown};
 use crate::measure::outage::Outages;
-use crate::measure::stranded::Stranded;
 use crate::primitives::ids::{KeyId, OpId, Version, WriteId};
 use crate::primitives::time::SimTime;
 use crate::promise::counted::Count;
 use crate::promise::counters::Counters;
-use crate::promise::{Promise, belongs, read_value};
+use crate::promise::{Promise, belongs};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq, Sink};
 
@@ -39,14 +39,11 @@ pub(super) struct Gauge {
     has_failed: bool,
     /// By client: its open operation.
     open: Vec<Option<Open>>,
-    /// By client: for the keys of its open read, what had been acknowledged when the read began.
-    known: Vec<Vec<Newest>>,
     /// When a client first heard "done".
     first_done: Option<SimTime>,
-    /// Reads do not count for so long after that, in microseconds: see [`Settling`](super::WarmUp).
-    settling_us: u64,
-    /// By key.
-    newest: Vec<Newest>,
+    /// Reads do not count for so long after that, in microseconds: see [`WarmUp`](super::WarmUp).
+    warm_up_us: u64,
+    newest: Acknowledged,
     /// By key: its acknowledged writes, in order.
     acked: Vec<Vec<Acked>>,
     /// By client and key: its latest acknowledged write.
@@ -101,17 +98,6 @@ struct Open {
     again: Option<WriteId>,
 }
 
-/// The acknowledged versions of a key that no other acknowledged version supersedes.
-#[derive(Clone, Debug)]
-struct Newest {
-    key: KeyId,
-    versions: SmallVec<[Version; 1]>,
-    /// When the last of them was acknowledged.
-    since: SimTime,
-    /// How many writes to the key had been acknowledged by then.
-    writes: usize,
-}
-
 /// An acknowledged write.
 #[derive(Clone, Copy, Debug)]
 struct Acked {
@@ -138,7 +124,7 @@ impl Gauge {
             region: by_client.collect(),
             has_failed: false,
             first_done: None,
-            settling_us: settling.filter(|it| it.is_left_out).map_or(0, |it| it.us),
+            warm_up_us: settling.filter(|it| it.is_left_out).map_or(0, |it| it.us),
             scenario: Arc::clone(scenario),
             asked: asked.clone(),
             group: Vec::new(),
@@ -147,8 +133,7 @@ impl Gauge {
             outages: Outages::default(),
             stranded: None,
             open: Vec::new(),
-            known: vec![Vec::new(); scenario.clients.len()],
-            newest: Vec::new(),
+            newest: Acknowledged::default(),
             acked: Vec::new(),
             own: Vec::new(),
             done: Vec::new(),
@@ -185,12 +170,6 @@ impl Gauge {
         self.open.clear();
         self.open.resize(clients, None);
         self.newest.clear();
-        self.newest.extend((0..keys).map(|key| Newest {
-            key: KeyId(key as u8),
-            versions: SmallVec::new(),
-            since: SimTime::ZERO,
-            writes: 0,
-        }));
         self.acked.iter_mut().for_each(Vec::clear);
         self.acked.resize(keys, Vec::new());
         self.own.clear();
@@ -278,41 +257,22 @@ impl Gauge {
         counters.map_or(Count::default(), |counters| counters.count(promise))
     }
 
-    /// Does the same as [`Loss`](crate::measure::Loss), but without the records. Writes that are
-    /// away count too: a system that promotes another leader has lost such writes, and designs must be comparable.
     fn measure_losses(&mut self) {
         let Some(counters) = self.counters.as_ref().filter(|_| self.asked.losses) else {
             return;
         };
-        let mut stranded = self
-            .stranded
-            .as_ref()
-            .map_or_else(Vec::new, Stranded::writes);
-        stranded.retain(|(write, _)| counters.lost().iter().all(|lost| lost.told != write.told));
-        let away = stranded
-            .iter()
-            .filter(|(_, may_return)| *may_return)
-            .count();
         let mut lost = counters.lost().to_vec();
-        lost.extend(stranded.iter().map(|(write, _)| *write));
-        let (mut first, mut last) = (None, None);
+        if let Some(stranded) = &self.stranded {
+            self.run.writes_away = stranded.add_to(&mut lost) as u64;
+        }
+        let mut loss = Loss::default();
         for lost in &lost {
-            let done = self
-                .done
-                .binary_search_by_key(&lost.told, |done| done.told)
-                .map(|place| self.done[place].since);
-            let Ok(since) = done else { continue };
-            first = Some(first.map_or(since, |first: SimTime| first.min(since)));
-            // If a crash destroys the last disk with the write, that crash is the loss itself.
-            let before = self.crashes.partition_point(|(crash, _)| *crash <= lost.at);
-            let crash = before.checked_sub(1).map(|crash| self.crashes[crash].1);
-            last = last.max(Some(since)).max(crash);
+            let done = self.done.binary_search_by_key(&lost.told, |done| done.told);
+            let acked = done.ok().map(|place| self.done[place].since);
+            loss.add(acked, lost.at, &self.crashes);
         }
-        self.run.lost_writes = lost.len() as u64;
-        self.run.writes_away = away as u64;
-        if let (Some(first), Some(last)) = (first, last) {
-            self.run.lost_us = last.since_us(first);
-        }
+        self.run.lost_writes = loss.writes.into();
+        self.run.lost_us = loss.goes_back_us();
     }
 
     fn take_group(&mut self) {
@@ -357,11 +317,7 @@ impl Gauge {
                 }
             }
             Kind::Acknowledged { write, .. } if self.asked.losses => {
-                let place = write.0 as usize;
-                if place >= self.acknowledged.len() {
-                    self.acknowledged.resize(place + 1, None);
-                }
-                self.acknowledged[place].get_or_insert(record.at);
+                grown(&mut self.acknowledged, write.0 as usize).get_or_insert(record.at);
             }
             Kind::Crashed { .. } => self.crashes.push((record.seq, record.at)),
             _ => {}
@@ -389,11 +345,7 @@ impl Gauge {
             again: None,
         });
         if let (Action::Read { keys }, true) = (action, self.asked.staleness) {
-            let known = &mut self.known[client];
-            known.clear();
-            let newest = self.newest.iter();
-            let asked = newest.filter(|of| keys.contains(of.key) && !of.versions.is_empty());
-            known.extend(asked.cloned());
+            self.newest.begin_read(op.client, keys);
         }
     }
 
@@ -410,25 +362,19 @@ impl Gauge {
                 .map_or(0, |first| open.since.0.saturating_sub(first.0)),
             ..Value::default()
         };
-        if value.most_age_us < self.settling_us {
+        if value.most_age_us < self.warm_up_us {
             return;
         }
-        if let Some(newest) = self.known[client].iter().find(|newest| newest.key == key) {
-            let mut versions = newest.versions.iter();
-            let missed = !versions.all(|version| read_value::covers(what, *version));
+        if let Some(newest) = self.newest.before_read(op.client, key) {
+            let missed = newest.is_missed_by(what);
             value.any = Some((open.since.since_us(newest.since), missed));
             let acked = &self.acked[usize::from(key.0)][..newest.writes];
             if missed {
                 value.age_us = open.since.since_us(oldest_missed(acked, what));
             }
         }
-        let own = self.own[client * self.newest.len() + usize::from(key.0)];
-        value.own = own.map(|own| {
-            (
-                open.since.since_us(own.since),
-                !read_value::covers(what, own.version),
-            )
-        });
+        let own = self.own[client * self.acked.len() + usize::from(key.0)];
+        value.own = own.map(|own| (open.since.since_us(own.since), !covers(what, own.version)));
         self.values[Period::Whole as usize].add(value);
         // Without a script, nothing fails.
         if !self.scenario.script.is_empty() {
@@ -524,8 +470,8 @@ impl Gauge {
         since: SimTime,
     ) {
         self.first_done.get_or_insert(since);
-        let keys = self.newest.len();
-        let newest = &mut self.newest[usize::from(key.0)];
+        let keys = self.acked.len();
+        self.newest.insert(key, version, since);
         let acked = &mut self.acked[usize::from(key.0)];
         // If versions have one order, each entry has the newest version so far. So the first missing one is
         // found quickly.
@@ -535,12 +481,6 @@ impl Gauge {
             version: all.unwrap_or(version),
             since,
         });
-        newest.writes = acked.len();
-        if !newest.versions.iter().any(|other| other.covers(&version)) {
-            newest.versions.retain(|other| !version.covers(other));
-            newest.versions.push(version);
-            newest.since = since;
-        }
         let own = &mut self.own[client * keys + usize::from(key.0)];
         // A repeated request does not make its write newer.
         if open.again.is_none() || own.is_none_or(|own| !own.version.covers(&version)) {
@@ -563,7 +503,7 @@ fn is_in_order(version: &Version) -> bool {
 
 /// When the first write that a read misses was acknowledged. The read must miss one of these.
 fn oldest_missed(acked: &[Acked], read: &[Record]) -> SimTime {
-    let has = |acked: &Acked| read_value::covers(read, acked.version);
+    let has = |acked: &Acked| covers(read, acked.version);
     let first = match acked.last() {
         Some(last) if is_in_order(&last.version) => acked.partition_point(has),
         _ => acked.iter().take_while(|acked| has(acked)).count(),

@@ -3,6 +3,7 @@
 //! A replica is behind by the entries of the leader's log that it does not show yet. Its lag in time is the age of
 //! the oldest of them. The leader is the replica that was promoted last. Its log still counts after it is gone.
 
+use replication::facts::{Log, Logs};
 use replication::primitives::ids::{NodeId, PartitionId, Position};
 use replication::primitives::ordered::Ordered;
 use replication::scenario::{Structure, Visible};
@@ -10,92 +11,73 @@ use replication::trace::{Kind, Record};
 
 use super::lag::Behind;
 
-/// All logs of all replicas.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Logs {
-    partitions: Vec<Logged>,
+/// The lag of all replicas.
+#[derive(Clone, Debug)]
+pub(super) struct LogLag {
+    pub logs: Logs,
+    partitions: Vec<Partition>,
     /// Whether a replica that restarts waits for the commit index before it shows what is on its disk.
     waits: bool,
 }
 
-/// One partition's logs.
 #[derive(Clone, Debug, Default)]
-struct Logged {
+struct Partition {
     leader: Option<usize>,
     epoch: u32,
-    logs: Vec<Log>,
+    /// By replica.
+    progress: Vec<Progress>,
     /// When each entry was first added to a log.
     first_us: Ordered<Position, u64>,
 }
 
-/// One replica's log.
-#[derive(Clone, Debug, Default)]
-struct Log {
-    entries: Vec<Position>,
-    persisted: usize,
-    applied: usize,
-    /// Up to which index it is known to be the same as the leader's log.
-    common: usize,
+#[derive(Clone, Copy, Debug, Default)]
+struct Progress {
+    /// Up to which index reads show the log.
+    applied: u32,
+    /// Up to which index the log is known to be the same as the leader's.
+    common: u32,
 }
 
-impl Logs {
-    /// Empty logs.
+impl LogLag {
     pub fn new(structure: &Structure, visible: Visible) -> Self {
-        let of_partition = || Logged {
-            logs: vec![Log::default(); usize::from(structure.nodes)],
-            ..Logged::default()
+        let partition = Partition {
+            progress: vec![Progress::default(); structure.nodes.into()],
+            ..Partition::default()
         };
-        let partitions = 0..structure.partitions.max(1);
-        Logs {
-            partitions: partitions.map(|_| of_partition()).collect(),
+        LogLag {
+            logs: Logs::new(structure),
+            partitions: vec![partition; structure.partitions.into()],
             waits: visible == Visible::OnCommit,
         }
     }
 
     /// Takes in a record. Returns whether the lag of any replica may have changed.
     pub fn take(&mut self, record: &Record) -> bool {
+        self.logs.take(record);
         match record.kind {
             Kind::Appended {
                 node,
                 partition,
                 position,
                 ..
-            } => {
-                let of = self.of(partition);
-                of.truncate(node, position.index.saturating_sub(1) as usize);
-                of.first_us.or_insert(position, record.at.0);
-                of.logs[usize::from(node.0)].entries.push(position);
             }
-            Kind::Persisted {
+            | Kind::Discarded {
                 node,
                 partition,
                 position,
                 ..
             } => {
-                let log = &mut self.of(partition).logs[usize::from(node.0)];
-                let upto = position.index as usize;
-                // The entries of a restored disk were never appended to the log.
-                if log.entries.len() + 1 == upto {
-                    log.entries.push(position);
-                }
-                log.persisted = log.persisted.max(upto.min(log.entries.len()));
+                let of = self.of(partition);
+                of.truncate(node, position.index.saturating_sub(1));
+                of.first_us.or_insert(position, record.at.0);
             }
+            Kind::Persisted { .. } => {}
             Kind::Applied {
                 node,
                 partition,
                 position,
             } => {
-                let log = &mut self.of(partition).logs[usize::from(node.0)];
-                log.applied = position.index as usize;
-            }
-            Kind::Discarded {
-                node,
-                partition,
-                position,
-                ..
-            } => {
-                let keep = position.index.saturating_sub(1) as usize;
-                self.of(partition).truncate(node, keep);
+                self.of(partition).progress[usize::from(node.0)].applied = position.index;
             }
             Kind::Promoted {
                 node,
@@ -106,17 +88,11 @@ impl Logs {
                 let of = self.of(partition);
                 if epoch >= of.epoch {
                     (of.leader, of.epoch) = (Some(usize::from(node.0)), epoch);
-                    of.logs.iter_mut().for_each(|log| log.common = 0);
+                    of.progress.iter_mut().for_each(|one| one.common = 0);
                 }
             }
-            Kind::Crashed { node, disk_lost } => self.stopped(node, disk_lost),
-            Kind::Restored { node, .. } => self.stopped(node, true),
-            Kind::Restarted { node } => {
-                let waits = self.waits;
-                for of in &mut self.partitions {
-                    let log = &mut of.logs[usize::from(node.0)];
-                    log.applied = log.shown_from_disk(waits);
-                }
+            Kind::Crashed { node, .. } | Kind::Restored { node, .. } | Kind::Restarted { node } => {
+                self.show_disk(node)
             }
             _ => return false,
         }
@@ -126,68 +102,64 @@ impl Logs {
     /// How far a replica is behind, over all partitions.
     pub fn behind(&mut self, node: usize) -> Behind {
         let mut total = Behind::default();
-        for of in &mut self.partitions {
-            if let Some(behind) = of.behind(node) {
+        for (of, partition) in self.partitions.iter_mut().zip(0..) {
+            if let Some(behind) = of.behind(node, self.logs.of(PartitionId(partition))) {
                 total.add(behind);
             }
         }
         total
     }
 
-    /// A replica stops. It loses its memory, and its disk if `disk_lost` is set.
-    fn stopped(&mut self, node: NodeId, disk_lost: bool) {
-        let waits = self.waits;
-        for of in &mut self.partitions {
-            let at = usize::from(node.0);
-            if at >= of.logs.len() {
-                continue;
+    /// A replica has only what is on its disk.
+    fn show_disk(&mut self, node: NodeId) {
+        for (of, partition) in self.partitions.iter_mut().zip(0..) {
+            // A manager has no log.
+            if let Some(log) = self
+                .logs
+                .of(PartitionId(partition))
+                .get(usize::from(node.0))
+            {
+                of.truncate(node, log.last_index());
+                if !self.waits {
+                    of.progress[usize::from(node.0)].applied = log.last_index();
+                }
             }
-            let keep = if disk_lost { 0 } else { of.logs[at].persisted };
-            of.truncate(node, keep);
-            let log = &mut of.logs[at];
-            log.applied = log.shown_from_disk(waits);
         }
     }
 
-    fn of(&mut self, partition: PartitionId) -> &mut Logged {
+    fn of(&mut self, partition: PartitionId) -> &mut Partition {
         &mut self.partitions[usize::from(partition.0)]
     }
 }
 
-impl Logged {
-    fn truncate(&mut self, node: NodeId, keep: usize) {
-        let at = usize::from(node.0);
-        let log = &mut self.logs[at];
-        log.entries.truncate(keep);
-        log.persisted = log.persisted.min(keep);
-        log.applied = log.applied.min(keep);
-        log.common = log.common.min(keep);
-        if self.leader == Some(at) {
-            for other in &mut self.logs {
-                other.common = other.common.min(keep);
+impl Partition {
+    /// A replica's log has changed after this index.
+    fn truncate(&mut self, node: NodeId, keep: u32) {
+        let node = usize::from(node.0);
+        self.progress[node].applied = self.progress[node].applied.min(keep);
+        for (other, progress) in self.progress.iter_mut().enumerate() {
+            if other == node || self.leader == Some(node) {
+                progress.common = progress.common.min(keep);
             }
         }
     }
 
-    fn behind(&mut self, node: usize) -> Option<Behind> {
-        let leader = self.leader.filter(|leader| *leader != node)?;
-        let [theirs, mine] = self.logs.get_disjoint_mut([leader, node]).ok()?;
-        let upto = theirs.entries.len().min(mine.entries.len());
-        while mine.common < upto && theirs.entries[mine.common] == mine.entries[mine.common] {
-            mine.common += 1;
+    fn behind(&mut self, node: usize, logs: &[Log]) -> Option<Behind> {
+        let leader = &logs[self.leader.filter(|leader| *leader != node)?];
+        let Progress { applied, common } = &mut self.progress[node];
+        let is_same = |index| {
+            leader
+                .position(index)
+                .is_some_and(|it| logs[node].position(index) == Some(it))
+        };
+        while is_same(*common + 1) {
+            *common += 1;
         }
-        let shown = mine.common.min(mine.applied);
-        let oldest = theirs.entries.get(shown)?;
+        let shown = (*common).min(*applied);
+        let oldest = leader.position(shown + 1)?;
         Some(Behind {
-            entries: (theirs.entries.len() - shown) as u32,
-            since_us: self.first_us.get(*oldest).copied(),
+            entries: leader.last_index() - shown,
+            since_us: self.first_us.get(oldest).copied(),
         })
-    }
-}
-
-impl Log {
-    /// How many of the entries on its disk it shows when it starts.
-    fn shown_from_disk(&self, waits: bool) -> usize {
-        if waits { self.applied } else { self.persisted }
     }
 }

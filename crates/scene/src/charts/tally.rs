@@ -1,16 +1,16 @@
 //! The numbers for the charts. They are updated as the trace grows, so each record is read only once.
 
+use replication::facts::{Frontier, grown};
 use replication::faults::Faults;
 use replication::measure::outage::Outages;
 use replication::measure::{Meter, Metered};
 use replication::primitives::ids::{KeyId, NodeId, Place, Version, WriteId};
 use replication::run::Run;
-use replication::scenario::ProtocolKind;
 use replication::trace::{Action, Kind, Outcome, Record, Seq};
 
 use super::lag::{Behind, Steps};
-use super::logs::Logs;
-use super::registers::Registers;
+use super::logs::LogLag;
+use super::registers::RegisterLag;
 use crate::records::Message;
 
 /// The numbers of one run, for any cursor in the known part of it.
@@ -38,11 +38,9 @@ pub struct ChartData {
     paused: u16,
     newest: Option<Newest>,
     /// By key, the acknowledged versions that no other one supersedes.
-    fronts: Vec<Vec<Version>>,
-    /// With one leader: by write, the disks that have it, as bits.
-    on_disk: Vec<u16>,
+    fronts: Vec<Frontier<Version>>,
     /// By write, its key.
-    keys: Vec<KeyId>,
+    keys: Vec<u8>,
 }
 
 /// An operation that is over.
@@ -107,8 +105,8 @@ struct Newest {
 /// What each replica has on its disk.
 #[derive(Clone, Debug)]
 enum Disks {
-    Logs(Logs),
-    Registers(Registers),
+    Logs(LogLag),
+    Registers(RegisterLag),
 }
 
 impl ChartData {
@@ -123,23 +121,14 @@ impl ChartData {
         }
         let structure = &run.scenario().structure;
         if self.disks.is_none() {
-            self.disks = Some(match structure.kind {
-                _ if structure.has_one_log() => {
-                    Disks::Logs(Logs::new(structure, run.scenario().settings.visible))
-                }
-                ProtocolKind::SingleLeader | ProtocolKind::MultiLeader => {
-                    let all = |_| structure.replicas().collect();
-                    Disks::Registers(Registers::new(structure, all))
-                }
-                ProtocolKind::Leaderless => {
-                    let copies = |key| structure.copies_of(key).collect();
-                    Disks::Registers(Registers::new(structure, copies))
-                }
+            self.disks = Some(match structure.has_one_log() {
+                true => Disks::Logs(LogLag::new(structure, run.scenario().settings.visible)),
+                false => Disks::Registers(RegisterLag::new(structure)),
             });
             let nodes = usize::from(structure.nodes);
             self.lag = vec![Steps::default(); nodes];
             self.reached = vec![Vec::new(); nodes + structure.extras().count()];
-            self.fronts = vec![Vec::new(); usize::from(structure.keys)];
+            self.fronts = vec![Frontier::default(); usize::from(structure.keys)];
         }
         let new = &records[self.known..];
         for record in new {
@@ -240,39 +229,10 @@ impl ChartData {
             Kind::Invoked {
                 action: Action::Write { write, key, .. },
                 ..
-            } => {
-                let at = write.0 as usize;
-                if self.on_disk.len() <= at {
-                    self.on_disk.resize(at + 1, 0);
-                    self.keys.resize(at + 1, KeyId(0));
-                }
-                self.keys[at] = key;
-            }
-            Kind::Persisted {
-                node,
-                write: Some(write),
-                ..
-            } => self.on_disk[write.0 as usize] |= 1 << node.0,
-            Kind::Discarded {
-                node,
-                write: Some(write),
-                ..
-            } => self.on_disk[write.0 as usize] &= !(1 << node.0),
-            Kind::Crashed {
-                node,
-                disk_lost: true,
-            }
-            | Kind::Restored { node, .. } => {
-                for bits in &mut self.on_disk {
-                    *bits &= !(1 << node.0);
-                }
-            }
+            } => *grown(&mut self.keys, write.0 as usize) = key.0,
             Kind::Acknowledged { write, version, .. } => {
-                let key = self.keys[write.0 as usize];
-                let front = &mut self.fronts[usize::from(key.0)];
-                if front.iter().all(|known| !known.covers(&version)) {
-                    front.retain(|known| !version.covers(known));
-                    front.push(version);
+                let key = KeyId(self.keys[write.0 as usize]);
+                if self.fronts[usize::from(key.0)].insert(version) {
                     self.newest = Some(Newest {
                         write,
                         key,
@@ -292,16 +252,14 @@ impl ChartData {
             return;
         };
         let structure = &run.scenario().structure;
-        let (have, of) = match &self.disks {
-            Some(Disks::Registers(registers)) => {
-                (registers.holders(key, version), structure.copies)
+        let have = match (&self.disks, version) {
+            (Some(Disks::Registers(lag)), _) => lag.holders(key, version),
+            (Some(Disks::Logs(lag)), Version::Log(position)) => {
+                lag.logs.holders(structure.partition_of(key), position)
             }
-            _ => (
-                self.on_disk[write.0 as usize].count_ones() as usize,
-                structure.nodes,
-            ),
+            _ => 0,
         };
-        let have = have as u8;
+        let (have, of) = (have as u8, structure.copies);
         let copies = Copies { write, have, of };
         self.copies.push(record.seq, record.at.0, copies);
     }

@@ -49,7 +49,8 @@ const LED: [&str; 9] = [
     "slow-replica",
     "lag-budget",
 ];
-const OTHERS: [&str; 7] = [
+const OTHERS: [&str; 8] = [
+    "deleted-and-back",
     "two-titles",
     "the-cart-merges",
     "ring-with-a-gap",
@@ -202,6 +203,14 @@ fn stored(records: &[Record], node: NodeId, key: KeyId) -> Vec<(Version, u32)> {
             {
                 stored.clear()
             }
+            Kind::TombstoneGone {
+                node: n,
+                key: k,
+                version,
+                ..
+            } if (n, k) == (node, key) => {
+                stored.retain(|(held, _)| !version.covers(held));
+            }
             _ => {}
         }
     }
@@ -227,6 +236,8 @@ fn behind_without_a_log_is_what_other_disks_have() {
                     for (version, write) in &theirs {
                         let replaced = theirs.iter().any(|(by, _)| by.supersedes(version));
                         let has = mine.iter().any(|(held, _)| held.covers(version));
+                        let is_forgotten = |record: &Record| matches!(record.kind, Kind::TombstoneGone { version: gone, .. } if gone == *version);
+                        let has = has || mine.is_empty() && records.iter().any(is_forgotten);
                         if !replaced && !has && !lacked.contains(write) {
                             lacked.push(*write);
                         }
@@ -238,6 +249,40 @@ fn behind_without_a_log_is_what_other_disks_have() {
             assert_eq!(is.entries, lacking, "{name} at {} us", run.now().0);
         }
     });
+}
+
+#[test]
+fn a_dropped_tombstone_is_on_no_disk() {
+    let mut seen = [false; 2];
+    at_moments(&["deleted-and-back"], |_, run, _, tally| {
+        let records = run.records()[..run.happened()].iter();
+        let dropped = records.filter(|record| matches!(record.kind, Kind::TombstoneGone { .. }));
+        let behind = |node: usize| {
+            tally.lag[node]
+                .at(run.happened())
+                .unwrap_or_default()
+                .entries
+        };
+        let is = || {
+            (
+                [0, 1, 2].map(behind),
+                tally.copies.at(run.happened()).unwrap().have,
+            )
+        };
+        // C is down from before the deletion until 6 s, and has the old value.
+        match (run.now().0, dropped.count()) {
+            (3_000_000..6_000_000, 0) => {
+                assert_eq!(is(), ([0, 0, 1], 2));
+                seen[0] = true;
+            }
+            (..6_000_000, 2) => {
+                assert_eq!(is(), ([1, 1, 0], 0));
+                seen[1] = true;
+            }
+            _ => {}
+        }
+    });
+    assert_eq!(seen, [true; 2]);
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::phrases::places::skew;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label;
 use crate::picture::label::Face;
-use crate::quantity::{decimal, duration};
+use crate::quantity::{duration, percent};
 use crate::query::moment::Moment;
 
 /// The labels' font size.
@@ -235,10 +235,7 @@ fn losses(now: &Moment<'_>, plan: &Plan<'_>, known_us: u64) -> Vec<Band> {
     let band = |(i, (at_us, seq, loss_ppm)): (usize, &(u64, Option<Seq>, u32))| {
         let over = (strip.y + 1.0, strip.h - 3.0);
         let rect: Rect = plan.stretch(*at_us, until(i), over)?;
-        let label = format!(
-            "{} % of all messages are lost",
-            decimal((*loss_ppm).into(), 10_000)
-        );
+        let label = format!("{} of all messages are lost", percent((*loss_ppm).into()));
         Some(Band {
             seq: *seq,
             at_us: *at_us,

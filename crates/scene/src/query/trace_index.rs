@@ -3,6 +3,7 @@
 //! Everything in it is in the order of [`Seq`]. So a question about the cursor is a binary search, even if the cursor
 //! is in the past.
 
+use replication::facts::{Frontier, Versioned, grown};
 use replication::primitives::ids::{
     Change, ClientId, Held, ItemId, ItemSet, KeyId, NodeId, OpId, PartitionId, Position, Value,
     Version, WriteId,
@@ -87,12 +88,18 @@ pub(crate) struct Acked {
     pub by: NodeId,
 }
 
+impl Versioned for Acked {
+    fn version(&self) -> &Version {
+        &self.version
+    }
+}
+
 /// The acknowledged writes to a key that no other acknowledged one supersedes, from a moment on.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Front {
     pub seq: Seq,
     /// Usually one. With version vectors, there may be several.
-    pub acked: Vec<Acked>,
+    pub acked: Frontier<Acked>,
     /// What the key should hold, if all acknowledged writes merge.
     pub merged: Option<Value>,
 }
@@ -287,7 +294,8 @@ impl TraceIndex {
                 if outcome == Outcome::PositionLost || (outcome == Outcome::Unknown && is_write) {
                     self.turns.push(record.seq);
                 }
-                if let Some(facts) = at(&mut self.ops, usize::from(op.client.0)).get_mut(op.number)
+                if let Some(facts) =
+                    grown(&mut self.ops, usize::from(op.client.0)).get_mut(op.number)
                 {
                     facts.ended = Some((record.seq, outcome));
                 }
@@ -434,8 +442,8 @@ impl TraceIndex {
             action,
             ended: None,
         };
-        at(&mut self.ops, usize::from(op.client.0)).insert(op.number, facts);
-        at(&mut self.by_client, usize::from(op.client.0)).push((seq, op));
+        grown(&mut self.ops, usize::from(op.client.0)).insert(op.number, facts);
+        grown(&mut self.by_client, usize::from(op.client.0)).push((seq, op));
         if let Action::Write { write, key, change } = action {
             // With a leader, the value depends on what the leader has.
             let value = match (kind, change) {
@@ -443,7 +451,7 @@ impl TraceIndex {
                 (ProtocolKind::Leaderless, change) => Some(change.applied_to(Value::Absent)),
                 _ => None,
             };
-            *at(&mut self.writes, write.0 as usize) = Some(WriteFacts {
+            *grown(&mut self.writes, write.0 as usize) = Some(WriteFacts {
                 op,
                 key,
                 change,
@@ -486,7 +494,7 @@ impl TraceIndex {
             at_us: record.at.0,
             write,
         };
-        at(&mut self.appended, usize::from(partition.0)).or_insert(position, known);
+        grown(&mut self.appended, usize::from(partition.0)).or_insert(position, known);
 
         let known = |before: WriteId| {
             self.write(before)
@@ -507,7 +515,7 @@ impl TraceIndex {
     }
 
     fn spreads(&mut self, seq: Seq, write: WriteId) {
-        let known = at(&mut self.is_spread, write.0 as usize);
+        let known = grown(&mut self.is_spread, write.0 as usize);
         if !std::mem::replace(known, true) {
             self.spread.push((seq, write));
         }
@@ -529,24 +537,22 @@ impl TraceIndex {
             .merges
             .then(|| self.merged(key, change, version))
             .flatten();
-        let of_key = at(&mut self.fronts, place);
+        let of_key = grown(&mut self.fronts, place);
         let mut acked = of_key
             .last()
-            .map_or(Vec::new(), |front| front.acked.clone());
+            .map_or_else(Frontier::default, |front| front.acked.clone());
         let seq = record.seq;
-        if acked.iter().all(|known| !known.version.covers(&version)) {
-            acked.retain(|known| !version.supersedes(&known.version));
-            acked.push(Acked {
-                seq,
-                at_us: record.at.0,
-                version,
-                write,
-                by,
-            });
-        } else if merged.is_none() {
-            return;
+        let at_us = record.at.0;
+        if acked.insert(Acked {
+            seq,
+            at_us,
+            version,
+            write,
+            by,
+        }) || merged.is_some()
+        {
+            of_key.push(Front { seq, acked, merged });
         }
-        of_key.push(Front { seq, acked, merged });
     }
 
     /// What all acknowledged writes to a key merge to, with this one; `None` for plain values.
@@ -556,7 +562,7 @@ impl TraceIndex {
             .fronts
             .get(place)
             .and_then(|fronts| fronts.last()?.merged);
-        let inserted = at(&mut self.inserted, place);
+        let inserted = grown(&mut self.inserted, place);
         match change {
             Change::Add(_) => return Some(change.applied_to(before.unwrap_or_default())),
             Change::Insert(item) => inserted.push((item, version)),
@@ -618,12 +624,4 @@ fn narrated(kind: &Kind) -> Option<NarrationEvent> {
         Kind::Discarded { .. } => Some(NarrationEvent::Discarded),
         _ => None,
     }
-}
-
-/// The item at place `i` of a list, which grows if needed.
-fn at<T: Default>(list: &mut Vec<T>, i: usize) -> &mut T {
-    if list.len() <= i {
-        list.resize_with(i + 1, T::default);
-    }
-    &mut list[i]
 }

@@ -1,10 +1,11 @@
 //! The [census](crate::read::census) of a table.
 
+use text::confusables::is_blank;
+
 use super::{ABOVE_MAX, COLUMNS_MAX, cleaned, columns};
 use crate::read::census::Census;
 use crate::read::scan::newlines;
 use crate::read::{ParseError, is_comment, limit};
-use crate::warnings::confusables::is_blank;
 
 /// Refuses a table that exceeds a limit, or whose first rows are wrong.
 pub(super) fn count(text: &str, separator: char) -> Result<(), ParseError> {

@@ -2,9 +2,10 @@
 
 use std::borrow::Cow;
 
-use super::{FAILURES, ParseError, Unused, is_comment, start, trouble};
+use text::confusables::is_blank;
+
+use super::{FAILURES, ParseError, Unused, error_at, is_comment, start};
 use crate::json::{self, Fields, Json, Scalar, quoted};
-use crate::warnings::confusables::is_blank;
 use crate::warnings::rounded::{all_cut_off, has_power, has_zeros};
 
 mod count;
@@ -130,7 +131,7 @@ pub fn table(
         && let Some((_, other)) = units.find(|(other, _)| *other != unit)
     {
         let allowed = format!("the same unit as in {}", quoted(first));
-        return Err(trouble(line, "a column", quoted(other), &allowed));
+        return Err(error_at(line, "a column", quoted(other), &allowed));
     }
     let mut notes = Vec::from_iter(doubts::doubled(&names, &columns));
     if !are_quoted {
@@ -140,7 +141,7 @@ pub fn table(
         let allowed = format!(
             "a column with the name key, for what was read or written. Is it {others}? If all lines are about one key, add a column with its name"
         );
-        return Err(trouble(line, "key", super::NOTHING.to_owned(), &allowed));
+        return Err(error_at(line, "key", super::NOTHING.to_owned(), &allowed));
     }
     let is_longer = |row: &&(usize, Vec<Cell>)| {
         let mut others = row.1.iter().skip(columns.len());
@@ -156,7 +157,7 @@ pub fn table(
             |cell: &Cell| matches!(json::parse(&cell.text), Ok(Json::Scalar(Scalar::Number(_))));
         // A comma inside a number may have parted it. Only a remark after the last column does no harm.
         if cells.iter().skip(columns.len()).any(is_number) {
-            return Err(trouble(*line, "the line", value, &allowed));
+            return Err(error_at(*line, "the line", value, &allowed));
         }
         notes.push(format!(
             "Line {line} has more cells than the table has columns. The extra cells don't count."
@@ -184,7 +185,7 @@ pub fn table(
             false => ("point", '.'),
         };
         let allowed = format!("all times with a point before the decimals, and nothing after the thousands. Here the {name} may be either. If decimals follow it, give whole numbers some too: 13{mark}0");
-        trouble(line, "a time", quoted(time), &allowed)
+        error_at(line, "a time", quoted(time), &allowed)
     })?;
     notes.extend(marks::guessed(separator, mark, cells(&TIMES)));
     if separator == ',' && !are_quoted {
@@ -295,7 +296,7 @@ fn columns(line: usize, names: &[Cell]) -> Result<Vec<Option<&'static str>>, Par
                 "a column with the name {needed}, beside {}",
                 named.join(", ")
             );
-            return Err(trouble(line, needed, super::NOTHING.to_owned(), &allowed));
+            return Err(error_at(line, needed, super::NOTHING.to_owned(), &allowed));
         }
     }
     Ok(columns)
@@ -538,14 +539,14 @@ fn rows(text: &str, separator: char) -> Result<Vec<(usize, Vec<Cell>)>, ParseErr
                 let allowed = "a separator or the end of the line after a closing quote. Write a quote inside a value twice";
                 let rest = characters.take_while(|next| !matches!(next, '\n' | '\r'));
                 let value: String = [next].into_iter().chain(rest).collect();
-                return Err(trouble(line, "the line", quoted(&value), allowed));
+                return Err(error_at(line, "the line", quoted(&value), allowed));
             }
             _ => cell.text.push(next),
         }
     }
     if is_open {
         let last = row.pop().unwrap_or_default();
-        return Err(trouble(
+        return Err(error_at(
             begin,
             "the line",
             quoted(&last.text),

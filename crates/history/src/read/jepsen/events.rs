@@ -3,10 +3,11 @@
 //! Jepsen writes two events for each operation: one when it is invoked, and one when it ends. `history.edn` has a map for each,
 //! and other tools save the same maps as JSON. `history.txt` has a line for each, and so has `jepsen.log`, among other lines.
 
+use text::confusables::is_blank;
+
 use crate::json::{self, Json, Scalar, quoted};
 use crate::read::scan::{Notation, Scanner, newlines};
-use crate::read::{ParseError, csv, start, trouble};
-use crate::warnings::confusables::is_blank;
+use crate::read::{ParseError, csv, error_at, start};
 
 /// The ways in which an operation begins and ends.
 pub(super) const TYPES: [&str; 4] = ["invoke", "ok", "fail", "info"];
@@ -134,7 +135,7 @@ pub(super) fn of_lines<'a>(text: &'a str, take: &mut Take<'a, '_>) -> Result<(),
             }
             Err(_) => {
                 let allowed = "a whole value of EDN";
-                return Err(trouble(
+                return Err(error_at(
                     line as usize,
                     "value",
                     quoted(rest.trim()),
@@ -198,12 +199,12 @@ pub(super) fn of_maps<'a>(
     loop {
         scanner
             .space()
-            .map_err(|allowed| scanner.trouble(allowed))?;
+            .map_err(|allowed| scanner.error_at(allowed))?;
         match (scanner.peek(), is_in_list) {
             (None, false) => return Ok(()),
             (None, true) => {
                 return Err(scanner
-                    .trouble("a map, or the end of the list. The file may have been cut off"));
+                    .error_at("a map, or the end of the list. The file may have been cut off"));
             }
             (Some(b'[' | b'('), false) | (Some(b']' | b')'), true) => {
                 scanner.at += 1;
@@ -230,6 +231,6 @@ pub(super) fn of_maps<'a>(
             _ => {}
         });
         let whole = whole.and_then(|whole| whole.ok_or("a map"));
-        take(&event, whole.map_err(|allowed| scanner.trouble(allowed))?)?;
+        take(&event, whole.map_err(|allowed| scanner.error_at(allowed))?)?;
     }
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use super::bytes::NO_TEXT;
 use super::census::Census;
 use super::scan::Notation;
-use super::{File, NOTHING, ParseError, SESSIONS_MAX, WORKLOAD, limit, trouble};
+use super::{File, NOTHING, ParseError, SESSIONS_MAX, WORKLOAD, error_at, limit};
 use crate::json::{self, Fields, Json, Scalar};
 use events::{Event, TYPES, Take, word};
 use workload::{Function, Part, shown};
@@ -162,14 +162,14 @@ impl<'a> Source<'a> {
                 }
             });
             match parts {
-                Err(trouble)
-                    if trouble.field == WORKLOAD
+                Err(error)
+                    if error.field == WORKLOAD
                         && (event.value.starts_with('[') || word(event.f) != "txn") =>
                 {
-                    Err(trouble)
+                    Err(error)
                 }
                 // The end of an operation need not repeat its value.
-                Err(trouble) if [WORKLOAD, "value", "f"].contains(&&*trouble.field) => {
+                Err(error) if [WORKLOAD, "value", "f"].contains(&&*error.field) => {
                     census.operation(line)
                 }
                 counted => counted,
@@ -186,7 +186,7 @@ fn is_of_client(event: &Event) -> Result<bool, ParseError> {
     let line = event.line as usize;
     let process = word(event.process);
     if process.is_empty() {
-        return Err(trouble(
+        return Err(error_at(
             line,
             "process",
             NOTHING.to_owned(),
@@ -205,7 +205,7 @@ fn is_of_client(event: &Event) -> Result<bool, ParseError> {
             "" => NOTHING.to_owned(),
             kind => shown(kind),
         };
-        return Err(trouble(line, "type", kind, ":invoke, :ok, :fail or :info"));
+        return Err(error_at(line, "type", kind, ":invoke, :ok, :fail or :info"));
     }
     Ok(true)
 }
@@ -216,7 +216,7 @@ fn operations(events: &[Event]) -> Result<Vec<(usize, Option<usize>)>, ParseErro
     let mut open: BTreeMap<&str, usize> = BTreeMap::new();
     for (at, event) in events.iter().enumerate() {
         let refuse = |allowed| {
-            trouble(
+            error_at(
                 event.line as usize,
                 "process",
                 shown(event.process),
@@ -283,7 +283,7 @@ fn fields(
     let mut texts = part.key.iter().chain(&part.values);
     if let Some(text) = texts.find(|text| text.as_bytes().contains(&NO_TEXT)) {
         let value = shown(&text.replace(char::from(NO_TEXT), "\u{fffd}"));
-        return Err(trouble(
+        return Err(error_at(
             event.line as usize,
             "value",
             value,

@@ -3,7 +3,7 @@
 use super::events::{Event, word};
 use super::values::{exactly, is_nil, items};
 use crate::read::scan::{Notation, Scanner};
-use crate::read::{NOTHING, ParseError, WORKLOAD, start, trouble};
+use crate::read::{NOTHING, ParseError, WORKLOAD, error_at, start};
 
 /// What the operations of a register or a lock do.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -64,12 +64,13 @@ pub(super) fn parts<'a>(
     if let Some((key, steps)) = transaction(event, notation) {
         return parts_of_transaction(event, key, steps, notation, take);
     }
-    let refuse = |allowed: &str| trouble(event.line as usize, "value", shown(event.value), allowed);
+    let refuse =
+        |allowed: &str| error_at(event.line as usize, "value", shown(event.value), allowed);
     let function = match Function::named(event.f) {
         Some(function) => function,
         None if is_nil(event.f) => {
             let allowed = "the name of the operation, such as :read";
-            return Err(trouble(
+            return Err(error_at(
                 event.line as usize,
                 "f",
                 NOTHING.to_owned(),
@@ -187,7 +188,7 @@ pub(super) fn collection(event: &Event) -> ParseError {
 
 fn unsupported(event: &Event, what: &str) -> ParseError {
     let allowed = "registers and locks: :read, :write, :cas, :acquire, :release, and a :txn with one write or only reads";
-    trouble(event.line as usize, WORKLOAD, format!("it {what}"), allowed)
+    error_at(event.line as usize, WORKLOAD, format!("it {what}"), allowed)
 }
 
 /// The beginning of a value, for a message.

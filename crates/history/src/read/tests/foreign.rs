@@ -55,10 +55,10 @@ fn transactions_may_leave_out_that_they_are_some() {
 ";
     assert_eq!(linearizable(text), Verdict::Yes);
     let appended = text.replace("[[:w 4 1]]", "[[:append 4 1]]");
-    assert!(trouble_of(&appended).contains(":append"));
+    assert!(error_of(&appended).contains(":append"));
     let nobody = text.replace(":process 1, ", "");
     assert_eq!(
-        trouble_of(&nobody),
+        error_of(&nobody),
         "line 2: process is missing: the number of the client"
     );
 }
@@ -108,12 +108,12 @@ fn columns_with_times_may_name_their_unit() {
         assert_eq!(linearizable(&text), Verdict::No(vec![2, 3]), "{text}");
     }
     assert_eq!(
-        trouble_of(&table("invoke (ms)", "return (s)")),
+        error_of(&table("invoke (ms)", "return (s)")),
         "line 1: a column: \"return (s)\" is not allowed: the same unit as in \"invoke (ms)\""
     );
     let line = r#"{"session":"A","op":"write","key":"x","value":1,"invoke_ms":0,"return_ms":1}"#;
     assert_eq!(read(line.as_bytes()).unwrap().operations.len(), 1);
-    assert!(trouble_of(&line.replace("return_ms", "return_s")).contains("missing"));
+    assert!(error_of(&line.replace("return_ms", "return_s")).contains("missing"));
 }
 
 #[test]
@@ -158,8 +158,8 @@ fn yaml_is_refused_as_yaml() {
         "---\n- session: A\n",
         "operations:\n  - op: read\n",
     ] {
-        let trouble = read(yaml.as_bytes()).unwrap_err().to_string();
-        assert!(trouble.ends_with("This looks like YAML"), "{trouble}");
+        let error = read(yaml.as_bytes()).unwrap_err().to_string();
+        assert!(error.ends_with("This looks like YAML"), "{error}");
     }
 }
 
@@ -199,7 +199,7 @@ fn the_dashes_and_the_count_that_sqlcmd_adds_are_skipped() {
 fn lines_in_utf_16_after_lines_in_utf_8_are_refused_with_that_reason() {
     let line = r#"{"session":"A","op":"write","key":"x","value":1,"invoke":0,"return":1}"#;
     let wide: String = line.chars().flat_map(|letter| [letter, '\0']).collect();
-    let said = trouble_of(&format!("{line}\n{wide}"));
+    let said = error_of(&format!("{line}\n{wide}"));
     assert!(
         said.starts_with("line 2") && said.contains("UTF-16"),
         "{said}"

@@ -66,7 +66,7 @@ fn an_empty_text_may_mean_that_there_is_no_value() {
 #[test]
 fn joined_tables_are_told_that_their_header_comes_twice() {
     let table = "session,op,key,value,invoke,return\nA,write,x,1,0,1\n";
-    assert!(trouble_of(&table.repeat(2)).ends_with("repeats the header, delete it"));
+    assert!(error_of(&table.repeat(2)).ends_with("repeats the header, delete it"));
 }
 
 #[test]

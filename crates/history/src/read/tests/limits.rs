@@ -46,8 +46,8 @@ fn each_format_is_counted_before_it_is_read() {
         (files(KEYS_MAX + 1, |place| (0, place)), "10,001 keys"),
     ] {
         for file in files {
-            let trouble = trouble_of(&file);
-            assert!(trouble.contains(said), "{}: {trouble}", &file[..80]);
+            let error = error_of(&file);
+            assert!(error.contains(said), "{}: {error}", &file[..80]);
         }
     }
 }
@@ -55,8 +55,8 @@ fn each_format_is_counted_before_it_is_read() {
 #[test]
 fn a_file_at_a_limit_is_not_refused_for_that() {
     for file in files(SESSIONS_MAX, |place| (place, place)) {
-        let trouble = trouble_of(&file);
-        assert!(!trouble.contains("10,001"), "{}: {trouble}", &file[..80]);
+        let error = error_of(&file);
+        assert!(!error.contains("10,001"), "{}: {error}", &file[..80]);
     }
 }
 
@@ -73,7 +73,7 @@ fn a_single_line_has_limits_too() {
         ),
         (",".repeat(30_000), "20,001 cells"),
     ] {
-        let trouble = trouble_of(&file);
-        assert!(trouble.contains(said), "{trouble}");
+        let error = error_of(&file);
+        assert!(error.contains(said), "{error}");
     }
 }

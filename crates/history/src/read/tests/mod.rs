@@ -9,10 +9,10 @@ mod limits;
 
 const WRITE: &str = r#"{"session":"A","op":"write","key":"x","value":1,"invoke":0,"return":1}"#;
 
-fn trouble_of(text: &str) -> String {
+fn error_of(text: &str) -> String {
     match read(text.as_bytes()) {
         Ok(history) => panic!("{text} is taken: {history:#?}"),
-        Err(trouble) => trouble.to_string(),
+        Err(error) => error.to_string(),
     }
 }
 
@@ -108,11 +108,11 @@ fn bad_input_names_line_field_value_and_what_is_allowed() {
         ),
     ];
     for (text, expected) in cases {
-        let trouble = trouble_of(&text);
-        assert!(trouble.contains(expected), "{text}\n{trouble}\n{expected}");
+        let error = error_of(&text);
+        assert!(error.contains(expected), "{text}\n{error}\n{expected}");
         assert!(
-            trouble.starts_with("line ") && trouble.lines().count() == 1,
-            "{trouble}"
+            error.starts_with("line ") && error.lines().count() == 1,
+            "{error}"
         );
     }
 }
@@ -124,26 +124,26 @@ fn everything_has_a_limit() {
     };
     let lines = many(LINES_MAX + 1, &|_| WRITE.to_owned());
     assert_eq!(
-        trouble_of(&lines),
+        error_of(&lines),
         "line 2000001: the file: 2,000,001 operations is not allowed: at most 2,000,000 operations"
     );
     let sessions = many(SESSIONS_MAX + 1, &|number| {
         WRITE.replace("\"A\"", &format!("\"{number}\""))
     });
     assert_eq!(
-        trouble_of(&sessions),
+        error_of(&sessions),
         "line 10001: session: 10,001 sessions is not allowed: at most 10,000 sessions"
     );
     let keys = many(KEYS_MAX + 1, &|number| {
         WRITE.replace("\"x\"", &format!("\"{number}\""))
     });
     assert_eq!(
-        trouble_of(&keys),
+        error_of(&keys),
         "line 10001: key: 10,001 keys is not allowed: at most 10,000 keys"
     );
     let bytes = " ".repeat(FILE_BYTES_MAX + 1);
     assert_eq!(
-        trouble_of(&bytes),
+        error_of(&bytes),
         "the file: more than 256 MB is not allowed: at most 256 MB"
     );
 }
@@ -158,7 +158,7 @@ fn blank_lines_count_and_marks_of_other_systems_are_tolerated() {
         "0"
     );
     assert!(read(b"").unwrap().operations.is_empty());
-    assert!(trouble_of("\n\u{1}").starts_with("line 2: "));
+    assert!(error_of("\n\u{1}").starts_with("line 2: "));
     let latin = [WRITE.as_bytes(), b"\n{\"session\":\"\xe9\"}"].concat();
     assert_eq!(
         read(&latin).unwrap_err().to_string(),
@@ -244,9 +244,9 @@ fn no_bytes_make_it_panic() {
                     assert!(!matches!(verdict, Verdict::No(lines) if lines.is_empty()));
                 }
             }
-            Err(trouble) => {
+            Err(error) => {
                 refused += 1;
-                assert_eq!(trouble.to_string().lines().count(), 1, "{trouble}");
+                assert_eq!(error.to_string().lines().count(), 1, "{error}");
             }
         }
     });
@@ -255,7 +255,7 @@ fn no_bytes_make_it_panic() {
 
 /// Whether a text is linearizable, and if not, the lines that prove it.
 fn linearizable(text: &str) -> Verdict {
-    let history = read(text.as_bytes()).unwrap_or_else(|trouble| panic!("{trouble}"));
+    let history = read(text.as_bytes()).unwrap_or_else(|error| panic!("{error}"));
     judge(&history, Budget::default()).linearizable
 }
 
@@ -310,13 +310,13 @@ fn jepsen_has_independent_keys_swaps_and_locks() {
     );
     assert_eq!(linearizable(&released), Verdict::Yes);
     assert_eq!(
-        trouble_of("{:type :invoke, :f :append, :value [1 2], :process 0}"),
+        error_of("{:type :invoke, :f :append, :value [1 2], :process 0}"),
         "line 1: this workload is not supported: it has the operation :append. Replicascope judges registers and locks: :read, :write, :cas, :acquire, :release, and a :txn with one write or only reads"
     );
-    assert!(trouble_of("{:type :ok, :f :read, :value 1, :process 0}").contains("process: 0"));
-    assert!(trouble_of("{:type :invoke, :f :read").contains("its end is not allowed"));
+    assert!(error_of("{:type :ok, :f :read, :value 1, :process 0}").contains("process: 0"));
+    assert!(error_of("{:type :invoke, :f :read").contains("its end is not allowed"));
     let deep = format!("{{:type {}", "#_".repeat(1_000_000));
-    assert!(trouble_of(&deep).contains("at most 32 deep"));
+    assert!(error_of(&deep).contains("at most 32 deep"));
 }
 
 #[test]
@@ -335,7 +335,7 @@ fn a_table_is_read_by_its_header() {
     assert_eq!(read(&wide).unwrap().operations.len(), 3);
     assert_eq!(read(&wide[2..]).unwrap().operations.len(), 3);
     assert_eq!(
-        trouble_of("client,op,key,value,start\n1,w,x,0,1"),
+        error_of("client,op,key,value,start\n1,w,x,0,1"),
         "line 1: return is missing: a column with the name return, beside client, op, key, value, start"
     );
 }
@@ -353,14 +353,14 @@ fn objects_may_be_in_an_array_and_over_several_lines() {
     ] {
         assert_eq!(read(text.as_bytes()).unwrap().operations.len(), 2, "{text}");
     }
-    assert!(trouble_of("[{\"session\": \"A\"").starts_with("line 1: the line"));
+    assert!(error_of("[{\"session\": \"A\"").starts_with("line 1: the line"));
     // On one line, the entries are counted.
     let read_nothing = WRITE.replace("write", "read").replace('1', "2");
     let array = format!("[{WRITE},{read_nothing}]");
     assert_eq!(linearizable(&array), Verdict::No(vec![2]));
     assert!(doubts_of(&array)[0].contains("number of an entry"));
     assert_eq!(
-        trouble_of(&array.replace("read", "look")),
+        error_of(&array.replace("read", "look")),
         "line 1: entry 2, op: \"look\" is not allowed: \"write\", \"read\" or \"cas\""
     );
 }
@@ -426,7 +426,7 @@ fn blanks_and_quotes_in_a_table_say_nothing() {
 fn a_scenario_is_no_history() {
     let scenario = include_str!("../../../../../scenarios/double-transfer.json");
     assert_eq!(
-        trouble_of(scenario),
+        error_of(scenario),
         "the file: a scenario is not allowed: a history. `replicascope run` runs a scenario, and so does “Open or edit…” on the page"
     );
 }
@@ -444,7 +444,7 @@ fn what_stands_above_a_table_or_around_a_text_says_nothing() {
         (format!("{line}\n{line}"), 2),
     ] {
         let history = read(text.as_bytes());
-        let history = history.unwrap_or_else(|trouble| panic!("{text}: {trouble}"));
+        let history = history.unwrap_or_else(|error| panic!("{text}: {error}"));
         assert_eq!(history.operations.len(), operations, "{text}");
         let first = text.lines().position(|line| line.contains("write"));
         assert_eq!(
@@ -469,7 +469,7 @@ fn fields_and_operations_can_have_the_names_that_stores_give_them() {
 
 /// The doubts about a history that can be read.
 fn doubts_of(text: &str) -> Vec<String> {
-    let history = read(text.as_bytes()).unwrap_or_else(|trouble| panic!("{text}: {trouble}"));
+    let history = read(text.as_bytes()).unwrap_or_else(|error| panic!("{text}: {error}"));
     history.doubts()
 }
 
@@ -505,7 +505,7 @@ fn an_operation_that_has_failed_has_an_unknown_outcome() {
     assert_eq!(linearizable(table), Verdict::Yes);
     for odd in ["timeout", "FALSCH", ""] {
         let expected = format!("line 1: ok: \"{odd}\" is not allowed: true or false");
-        assert_eq!(trouble_of(&write(&format!("\"ok\":\"{odd}\","))), expected);
+        assert_eq!(error_of(&write(&format!("\"ok\":\"{odd}\","))), expected);
     }
 }
 
@@ -543,7 +543,7 @@ fn a_failure_in_another_field_is_no_secret() {
 #[test]
 fn what_may_be_missing_is_said() {
     let cut_off = format!("[\n{WRITE},\n{WRITE},\n");
-    assert!(trouble_of(&cut_off).contains("an array without its end is not allowed"));
+    assert!(error_of(&cut_off).contains("an array without its end is not allowed"));
     let merged =
         "session,op,key,value,invoke,return\nA,write,x,2,0,1\nB,write,x,,2,3\nC,read,x,,4,5";
     assert_eq!(
@@ -643,7 +643,7 @@ fn a_table_has_its_times_as_its_country_writes_them() {
     assert_eq!(linearizable(&table("990,5 999 1.001 1.002")), Verdict::Yes);
     assert_eq!(linearizable(&table("990 999 1001 1002")), Verdict::Yes);
     assert_eq!(
-        trouble_of(&table("990 999 1.001 1.002")),
+        error_of(&table("990 999 1.001 1.002")),
         "line 3: a time: \"1.001\" is not allowed: all times with a point before the decimals, and nothing after the thousands. Here the point may be either. If decimals follow it, give whole numbers some too: 13.0"
     );
 }
@@ -661,7 +661,7 @@ fn a_comma_in_a_time_is_read_only_if_its_meaning_is_sure() {
         )
     };
     assert_eq!(
-        trouble_of(&table(["1", "1,125", "2", "3", "4", "5"])),
+        error_of(&table(["1", "1,125", "2", "3", "4", "5"])),
         "line 2: a time: \"1,125\" is not allowed: all times with a point before the decimals, and nothing after the thousands. Here the comma may be either. If decimals follow it, give whole numbers some too: 13,0"
     );
     for times in [
@@ -678,7 +678,7 @@ fn a_comma_in_a_time_is_read_only_if_its_meaning_is_sure() {
     // Without quotes, the comma parts the number.
     let parted = "session,op,key,value,invoke,return\nA,write,x,1,0,5,1,5\nB,read,x,1,6,5,7,5";
     assert_eq!(
-        trouble_of(parted),
+        error_of(parted),
         "line 2: the line: 8 cells is not allowed: 6, as many as the table has columns. If a number has a comma, write a point, as 0.5"
     );
 }
@@ -692,11 +692,8 @@ fn times_in_several_forms_are_doubted() {
     };
     // This may be the first of May, or of the fifth month of the year 1.
     let short = read(table("01-05-26 12:00:00", "01-05-26 12:00:01").as_bytes());
-    let trouble = short.unwrap_err().to_string();
-    assert!(
-        trouble.contains("such as 2026-05-01T12:00:00Z"),
-        "{trouble}"
-    );
+    let error = short.unwrap_err().to_string();
+    assert!(error.contains("such as 2026-05-01T12:00:00Z"), "{error}");
     let (zone, none) = ("2026-05-13T12:00:00Z", "2026-05-13 14:00:02");
     let other = "2026-05-13T14:00:02+02:00";
     for (first, second, expected) in [
@@ -752,8 +749,8 @@ fn a_message_about_a_text_names_the_cause() {
             "line 1: type: :invok is not allowed: :invoke, :ok, :fail or :info",
         ),
     ] {
-        let trouble = trouble_of(&text);
-        assert!(trouble.ends_with(expected), "{trouble}");
+        let error = error_of(&text);
+        assert!(error.ends_with(expected), "{error}");
     }
 }
 
@@ -770,7 +767,7 @@ fn a_table_says_which_of_its_cells_count() {
     assert!(doubts_of(remark)[0].starts_with("Line 2 has more cells"));
     // This may be 0.5 and 0.6, so that the other cells are in the wrong columns.
     let parted = "session,op,key,value,invoke,return\nA,write,x,1,0,5,0,6";
-    assert!(trouble_of(parted).starts_with("line 2: the line: 8 cells is not allowed: 6"));
+    assert!(error_of(parted).starts_with("line 2: the line: 8 cells is not allowed: 6"));
     let null = "session,op,key,value,invoke,return\nA,write,x,NULL,0,NULL\nB,read,x,,2,3";
     assert_eq!(linearizable(null), Verdict::Yes);
     assert_eq!(read(null.as_bytes()).unwrap().operations[0].ends, None);
@@ -831,7 +828,7 @@ fn initial_values_may_come_later_but_only_once() {
     assert_eq!(linearizable(&text), Verdict::Yes);
     assert_eq!(linearizable(read_7), Verdict::No(vec![1]));
     let twice = [initial, read_7, initial].join("\n");
-    let refused = trouble_of(&twice);
+    let refused = error_of(&twice);
     assert!(
         refused.starts_with("line 3: initial.x: 7 is not allowed: one for each key"),
         "{refused}"
@@ -896,7 +893,7 @@ fn a_transaction_of_jepsen_may_read_several_keys() {
     assert_eq!(linearizable(&seen), Verdict::Yes);
     assert!(doubts_of(text).is_empty());
     let many = text.replace(r#"[[:w "x" 1]]"#, r#"[[:w "x" 1] [:w "y" 1]]"#);
-    assert!(trouble_of(&many).contains("a transaction with several writes"));
+    assert!(error_of(&many).contains("a transaction with several writes"));
 }
 
 #[test]
@@ -918,7 +915,7 @@ fn words_for_a_missing_value_are_doubted() {
 fn a_row_that_is_no_operation_is_named() {
     let table = "session,op,key,value,invoke,return\nA,write,x,1,0,1\nTotal,,,1,,1";
     assert_eq!(
-        trouble_of(table),
+        error_of(table),
         "line 3: op is missing: \"write\", \"read\" or \"cas\". If this is no operation but a total, for example, delete it"
     );
 }
@@ -961,7 +958,7 @@ fn values_have_the_decimal_mark_of_their_table() {
 fn a_quote_that_swallows_lines_is_refused_or_named() {
     let table = |rows: &str| format!("session,op,key,value,invoke,return\n{rows}");
     assert_eq!(
-        trouble_of(&table(
+        error_of(&table(
             "A,write,y,\"a,2,3\nB,read,x,1,4,5\nB,write,y,\"b,6,7"
         )),
         "line 4: the line: \"b,6,7\" is not allowed: a separator or the end of the line after a closing quote. Write a quote inside a value twice"
@@ -1024,7 +1021,7 @@ fn a_swap_may_find_or_leave_nothing() {
 fn a_list_of_operations_inside_an_object_is_named() {
     let list = r#"{"operations":[{"session":"A","op":"write","key":"x","value":1,"invoke":0}]}"#;
     assert_eq!(
-        trouble_of(list),
+        error_of(list),
         "line 1: op is missing: \"write\", \"read\" or \"cas\". If operations is the list of operations, keep that list alone"
     );
 }
@@ -1121,14 +1118,14 @@ fn a_table_whose_key_column_has_another_name_is_not_taken_for_one_key() {
         format!("session,op,{key},value,invoke,return{rest}\nA,write,x,1,0,1\nB,read,y,1,2,3\n")
     };
     assert!(read(table("Key", "").as_bytes()).is_ok());
-    let trouble = read(table("account", "").as_bytes())
+    let error = read(table("account", "").as_bytes())
         .unwrap_err()
         .to_string();
     assert!(
-        trouble.starts_with("line 1: key is missing: a column with the name key"),
-        "{trouble}"
+        error.starts_with("line 1: key is missing: a column with the name key"),
+        "{error}"
     );
-    assert!(trouble.contains("Is it \"account\"?"), "{trouble}");
+    assert!(error.contains("Is it \"account\"?"), "{error}");
     // A column that is mostly empty has remarks.
     let remarks = "session,op,value,invoke,return,remark\nA,write,1,0,1,first\nB,read,1,2,3,\n";
     assert!(read(remarks.as_bytes()).is_ok());

@@ -11,18 +11,8 @@ use crate::promise::Case;
 use crate::scenario::Names;
 use crate::trace::{Kind, Record, Seq};
 
-/// A span of time: "0.35 ms", "3.2 ms", "256 ms", "1.446 s".
-pub fn span(us: u64) -> impl Display {
-    from_fn(move |f| match us {
-        0..1_000 => write!(f, "{} ms", decimal(us, 3)),
-        1_000..9_950 => write!(f, "{} ms", decimal((us + 50) / 100, 1)),
-        9_950..999_500 => write!(f, "{} ms", (us + 500) / 1_000),
-        _ => {
-            let ms = (us + 500) / 1_000;
-            write!(f, "{}.{:03} s", ms / 1_000, ms % 1_000)
-        }
-    })
-}
+pub use text::phrase::listed;
+pub use text::time::moment as span;
 
 /// A moment of the run, as the span from its start.
 pub(crate) fn moment(at: SimTime) -> impl Display {
@@ -121,58 +111,4 @@ fn value(names: &Names, value: Value) -> impl Display {
         Value::Text(_) => write!(f, "“{}”", names.value(value)),
         other => f.write_str(&names.value(other)),
     })
-}
-
-/// "A", "A and B", "A, B and C".
-pub fn listed<T: AsRef<str>>(items: &[T]) -> String {
-    match items {
-        [] => String::new(),
-        [only] => only.as_ref().to_owned(),
-        [most @ .., last] => {
-            let most: Vec<&str> = most.iter().map(AsRef::as_ref).collect();
-            format!("{} and {}", most.join(", "), last.as_ref())
-        }
-    }
-}
-
-/// A number that counts units of 10^-`places`, without the zeros at its end.
-fn decimal(mut number: u64, mut places: usize) -> impl Display {
-    while places > 0 && number.is_multiple_of(10) {
-        number /= 10;
-        places -= 1;
-    }
-    let one = 10_u64.pow(places as u32);
-    from_fn(move |f| match places {
-        0 => write!(f, "{number}"),
-        _ => write!(f, "{}.{:0places$}", number / one, number % one),
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn spans_read_as_people_say_them() {
-        let said = |us| span(us).to_string();
-        assert_eq!(said(0), "0 ms");
-        assert_eq!(said(1), "0.001 ms");
-        assert_eq!(said(350), "0.35 ms");
-        assert_eq!(said(3_000), "3 ms");
-        assert_eq!(said(3_249), "3.2 ms");
-        assert_eq!(said(9_949), "9.9 ms");
-        assert_eq!(said(9_950), "10 ms");
-        assert_eq!(said(256_400), "256 ms");
-        assert_eq!(said(999_499), "999 ms");
-        assert_eq!(said(999_500), "1.000 s");
-        assert_eq!(said(1_446_000), "1.446 s");
-    }
-
-    #[test]
-    fn lists_end_with_and() {
-        let items = ["A", "B", "C"];
-        assert_eq!(listed(&items[..1]), "A");
-        assert_eq!(listed(&items[..2]), "A and B");
-        assert_eq!(listed(&items), "A, B and C");
-    }
 }

@@ -11,10 +11,7 @@ pub(crate) use text::escape::hides;
 
 /// The text, or its code points if it can't be seen.
 pub(crate) fn visible(text: String) -> String {
-    let text = match text.contains(['\u{202d}', '\u{202e}']) {
-        true => text.replace('\u{202d}', "⇒").replace('\u{202e}', "⇐"),
-        false => text,
-    };
+    let text = text::bidi::without_overrides(text);
     if text.is_empty() || text.chars().any(is_visible) {
         return text;
     }

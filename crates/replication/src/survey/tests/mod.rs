@@ -9,8 +9,8 @@ use trials::{Random, try_all};
 
 use super::proportion::wilson;
 use super::*;
+use crate::facts::stranded::writes_away;
 use crate::measure::measure_run;
-use crate::measure::stranded::writes_away;
 use crate::primitives::time::SimTime;
 use crate::run;
 use crate::trace::{Kind, Record};

@@ -95,7 +95,7 @@ const WIDEST: usize = 256;
 const STRIDE: usize = 32;
 /// How many of these states it remembers, at most.
 const STATES_MAX: usize = 256;
-/// A larger state is remembered after as many moments more as it has this many values and slots.
+/// Large states are remembered less often: the moments between two are their values and slots, divided by this.
 const STRIDE_SIZE: usize = 256;
 /// How many values and slots the remembered states may have together.
 const STATES_SIZE: usize = 16 << 20;
@@ -636,7 +636,7 @@ struct Wanted {
     pending: Vec<(usize, Does)>,
     /// The values that they need to see, or that swaps could turn into those.
     values: Vec<u32>,
-    /// The same values.
+    /// The same values as a set.
     is_wanted: Marks,
     /// The values that the pending operations write.
     written: Marks,
@@ -646,7 +646,7 @@ struct Wanted {
 }
 
 impl Wanted {
-    /// Nothing yet, for this many values.
+    /// Empty sets, for a key with this many different values.
     fn of(values: usize) -> Self {
         Wanted {
             is_wanted: Marks::of(values),

@@ -2,6 +2,7 @@
 
 use smallvec::SmallVec;
 
+use crate::facts::wiped;
 use crate::primitives::ids::NodeId;
 use crate::promise::Case;
 use crate::promise::explain::cause::Missing;
@@ -98,14 +99,7 @@ impl Holding {
 
 /// Whether a record shows that a disk lost everything.
 fn is_wipe(record: &Record) -> bool {
-    matches!(
-        record.kind,
-        Kind::Restored { .. }
-            | Kind::Crashed {
-                disk_lost: true,
-                ..
-            }
-    )
+    wiped(&record.kind).is_some()
 }
 
 /// The fewest such times that together cover a span without a gap. `first` is one of them. `last` is the node

@@ -30,10 +30,10 @@
 //! the disks that held it from then on lost it, the last one now. It does not prove that no other disk held
 //! it: only the monitor knows that.
 
+use crate::facts::LostWrite;
 use crate::primitives::ids::{KeyId, NodeId, Position, Version, WriteId};
-use crate::promise::counted::LostWrite;
-use crate::promise::monitors::no_acked_write_lost::logs::Logs;
-use crate::promise::monitors::no_acked_write_lost::registers::Registers;
+use crate::promise::monitors::no_acked_write_lost::logs::InLogs;
+use crate::promise::monitors::no_acked_write_lost::registers::InRegisters;
 use crate::promise::sessions::{Again, Sessions};
 use crate::promise::{Case, Monitor, RecordFilter, Violation};
 use crate::scenario::Scenario;
@@ -54,11 +54,11 @@ pub(crate) struct NoAckedWriteLost {
     checked: u32,
 }
 
-/// What the replicas hold.
+/// The acknowledged writes, and what the replicas hold.
 #[derive(Clone, Debug)]
 enum Disks {
-    Logs(Logs),
-    Registers(Registers),
+    Logs(InLogs),
+    Registers(InRegisters),
 }
 
 /// An acknowledged write.
@@ -93,6 +93,18 @@ pub(crate) struct Finding {
     older: Option<(NodeId, Version)>,
 }
 
+impl Finding {
+    /// No disk holds the write from this record on.
+    fn on_no_disk(acked: Acked, at: Seq) -> Self {
+        Finding {
+            acked,
+            at,
+            promoted: None,
+            older: None,
+        }
+    }
+}
+
 impl NoAckedWriteLost {
     /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
@@ -100,8 +112,8 @@ impl NoAckedWriteLost {
         NoAckedWriteLost {
             sessions: Sessions::new(scenario.clients.len()),
             disks: match structure.has_one_log() {
-                true => Disks::Logs(Logs::new(structure)),
-                false => Disks::Registers(Registers::new(structure)),
+                true => Disks::Logs(InLogs::new(structure)),
+                false => Disks::Registers(InRegisters::new(structure)),
             },
             checked: 0,
         }
@@ -155,7 +167,7 @@ impl Monitor for NoAckedWriteLost {
     fn at_risk(&self) -> bool {
         match &self.disks {
             Disks::Logs(logs) => logs.at_risk > 0,
-            Disks::Registers(registers) => registers.at_risk > 0,
+            Disks::Registers(registers) => !registers.at_risk.is_empty(),
         }
     }
 

@@ -471,3 +471,20 @@ fn what_was_told_only_when_it_was_sent_again_is_lost_too() {
     let start = "Alice heard “done” for balance = 20 (#2), which is #1 sent again, at 4.060 s";
     assert!(violation.sentence.starts_with(start), "{violation:?}");
 }
+
+#[test]
+fn a_merged_write_survives_on_a_disk_that_gets_an_earlier_one_after_it() {
+    let merges = many_leaders().with("/protocol/conflicts", serde_json::json!("merge"));
+    let mut history = HistoryBuilder::of(merges.unwrap());
+    let first = history.at(10).writes(BOB, BALANCE);
+    let second = history.at(20).writes(ALICE, BALANCE);
+    let version = second.dotted(&[first]);
+    history.stored_as(L, second, version, true);
+    history.at(30).told(second.op, Outcome::Written { version });
+    history.at(40).stored_as(F1, second, version, true);
+    history.at(50).stored_as(F1, first, first.dotted(&[]), true);
+    history.at(60).lost_its_disk(L);
+    assert_eq!(history.verdict(PROMISE).violations, 0);
+    history.at(70).lost_its_disk(F1);
+    assert_eq!(history.verdict(PROMISE).violations, 1);
+}

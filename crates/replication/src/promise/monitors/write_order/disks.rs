@@ -1,14 +1,13 @@
-//! Tracks what each replica's disk holds for each key.
+//! Answers whether a replica misses a write.
 //!
-//! A replica has a write once the write is on the replica's own disk. A write in memory, on the wire or in
-//! another replica's hint does not count. After a crash, the disk still has its content. If a log was trimmed
-//! or came as a snapshot, it counts as holding its whole beginning.
+//! A replica has a write once the write is on the replica's own disk. A write in memory, on the wire or in another
+//! replica's hint does not count. A replica that drops a tombstone still counts as having the deletion.
 
-use smallvec::SmallVec;
-
+use crate::facts::Registers;
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Position, Version, WriteId};
 use crate::promise::read_value;
-use crate::scenario::{Conflicts, ProtocolKind, Structure};
+use crate::scenario::Structure;
+use crate::trace::{Kind, Record};
 
 /// The disks of all replicas.
 #[derive(Clone, Debug)]
@@ -17,25 +16,17 @@ pub(super) struct Disks {
     /// By node: the keys that it stores.
     stores: Vec<KeySet>,
     content: Content,
-    /// Whether values may be merged from all writes to their key.
-    merges: bool,
-    /// By key: the last deletion that some replica has forgotten. Since then, a disk without the key misses
-    /// nothing.
-    forgotten: Vec<Option<Version>>,
-    /// If values may be merged: the keys that were stored with a timestamp, and those with a version vector.
+    /// The keys that were stored with a timestamp, and those with a version vector.
     kinds: [KeySet; 2],
 }
 
-/// By node and key.
 #[derive(Clone, Debug)]
 enum Content {
-    /// The entries of its log for the key, in the log's order.
-    Logs(Vec<Vec<Position>>),
-    /// The current version, or all siblings.
-    Registers(Vec<Register>),
+    /// By node and key: the positions of its writes on the disk, in order. The question here is always the last write to
+    /// one key, for which [`Logs`](crate::facts::Logs) would have to be searched.
+    Positions(Vec<Vec<Position>>),
+    Registers(Registers),
 }
-
-type Register = SmallVec<[(Version, WriteId); 1]>;
 
 impl Disks {
     /// Empty disks.
@@ -51,12 +42,9 @@ impl Disks {
             keys,
             stores,
             content: match structure.has_one_log() {
-                true => Content::Logs(vec![Vec::new(); nodes * keys]),
-                false => Content::Registers(vec![Register::new(); nodes * keys]),
+                true => Content::Positions(vec![Vec::new(); nodes * keys]),
+                false => Content::Registers(Registers::new(structure)),
             },
-            merges: structure.kind == ProtocolKind::MultiLeader
-                && structure.conflicts == Conflicts::Merge,
-            forgotten: vec![None; keys],
             kinds: [KeySet::default(); 2],
         }
     }
@@ -68,7 +56,7 @@ impl Disks {
 
     /// Whether values may be merged from all writes to their key.
     pub fn merge(&self) -> bool {
-        self.merges
+        matches!(&self.content, Content::Registers(registers) if registers.merges())
     }
 
     /// Whether a replica stores a copy of one of these keys.
@@ -84,27 +72,37 @@ impl Disks {
         {
             return false;
         }
-        let place = self.place(node, key);
-        match (&self.content, version) {
-            (Content::Logs(logs), Version::Log(position)) => {
-                logs[place].last().is_none_or(|last| last < position)
+        let registers = match &self.content {
+            Content::Positions(all) => {
+                let last = all[self.place(node, key)].last();
+                return !last.is_some_and(|last| Version::Log(*last).covers(version));
             }
-            (Content::Logs(_), _) => true,
-            (Content::Registers(registers), _) => {
-                let (mut held, forgotten) =
-                    (registers[place].iter(), self.forgotten[key.0 as usize]);
-                let is_deleted = forgotten.is_some_and(|last| last.covers(version));
-                let lacks_nothing = is_deleted && held.len() == 0;
-                !lacks_nothing && !held.any(|(held, _)| read_value::includes(held, version))
-            }
+            Content::Registers(registers) => registers,
+        };
+        match (
+            registers.merged(node, key),
+            version,
+            registers.held(node, key),
+        ) {
+            (Some(merged), Version::Dotted { dot, seen }, _) => match seen.covers(*dot) {
+                true => !merged.dots.covers_all(seen),
+                false => !merged.dots.covers(*dot),
+            },
+            // Once a deletion is forgotten, a disk without the key misses nothing up to it.
+            (_, _, []) => !registers
+                .last_forgotten(key)
+                .is_some_and(|last| last.covers(version)),
+            (_, _, held) => !held
+                .iter()
+                .any(|held| read_value::includes(&held.version, version)),
         }
     }
 
     /// An entry is on a disk.
     pub fn append(&mut self, node: NodeId, key: KeyId, position: Position) {
         let place = self.place(node, key);
-        if let Content::Logs(logs) = &mut self.content {
-            let log = &mut logs[place];
+        if let Content::Positions(all) = &mut self.content {
+            let log = &mut all[place];
             if log.last().is_none_or(|last| *last < position) {
                 log.push(position);
             } else if let Err(at) = log.binary_search(&position) {
@@ -116,99 +114,46 @@ impl Disks {
     /// An entry is no longer on a disk. Returns whether it was the last entry of its key there.
     pub fn discard(&mut self, node: NodeId, key: KeyId, position: Position) -> bool {
         let place = self.place(node, key);
-        let Content::Logs(logs) = &mut self.content else {
+        let Content::Positions(all) = &mut self.content else {
             return false;
         };
-        let log = &mut logs[place];
-        match log.binary_search(&position) {
-            Ok(at) => {
-                log.remove(at);
-                at == log.len()
-            }
-            Err(_) => false,
-        }
+        let log = &mut all[place];
+        log.binary_search(&position).is_ok_and(|at| {
+            log.remove(at);
+            at == log.len()
+        })
     }
 
-    /// A version is on a disk. Calls `gone` for each write that it replaces. Returns whether the disk may now
-    /// miss something that it had, because it went back to an older version.
-    pub fn put(
-        &mut self,
-        node: NodeId,
-        key: KeyId,
-        version: Version,
-        write: WriteId,
-        mut gone: impl FnMut(WriteId),
-    ) -> bool {
-        let place = self.place(node, key);
-        let Content::Registers(registers) = &mut self.content else {
+    /// Takes a [`Kind::Stored`], as [`Registers::take_and_tell`] does.
+    pub fn store(&mut self, record: &Record, replaced: &mut dyn FnMut(WriteId)) -> bool {
+        let (Content::Registers(registers), Kind::Stored { key, version, .. }) =
+            (&mut self.content, &record.kind)
+        else {
             return false;
         };
-        let register = &mut registers[place];
-        if self.merges {
-            let is_dotted = matches!(version, Version::Dotted { .. });
-            self.kinds[usize::from(is_dotted)].insert(key);
-            if let Version::Dotted { dot, .. } = version {
-                // All writes stay, in one value that has seen them all.
-                let merged = register.iter_mut().find_map(|(held, last)| match held {
-                    Version::Dotted { dot, seen } => Some((dot, seen, last)),
-                    _ => None,
-                });
-                if let Some((last_dot, seen, last)) = merged {
-                    (*last_dot, *last) = (dot, write);
-                    seen.cover(dot);
-                } else {
-                    let mut seen = crate::primitives::ids::Vector::default();
-                    seen.cover(dot);
-                    register.push((Version::Dotted { dot, seen }, write));
-                }
-                return false;
-            }
+        if registers.merges() {
+            self.kinds[usize::from(matches!(version, Version::Dotted { .. }))].insert(*key);
         }
-        let mut went_back = false;
-        register.retain(|(held, write)| {
-            let (is_newer, is_older) = (version.covers(held), held.covers(&version));
-            if is_newer || is_older {
-                went_back |= !is_newer || forgets(&version, held);
-                gone(*write);
-            }
-            !is_newer && !is_older
-        });
-        register.push((version, write));
-        went_back
+        registers.take_and_tell(record, replaced)
     }
 
-    /// A replica has forgotten a deletion. From now on a missing key counts as deleted, until the replica
-    /// stores a value again.
+    /// A replica has dropped the tombstone of a deletion.
     pub fn forget(&mut self, key: KeyId, deletion: Version) {
-        let last = &mut self.forgotten[usize::from(key.0)];
-        *last = last
-            .filter(|last| last.covers(&deletion))
-            .or(Some(deletion));
+        if let Content::Registers(registers) = &mut self.content {
+            registers.note_forgotten(key, deletion);
+        }
     }
 
-    /// A disk loses everything.
-    pub fn wipe(&mut self, node: NodeId) {
+    /// A replica's disk loses everything with this record.
+    pub fn wipe(&mut self, node: NodeId, record: &Record) {
         let first = self.place(node, KeyId(0));
         match &mut self.content {
-            Content::Logs(logs) => logs[first..first + self.keys].fill(Vec::new()),
-            Content::Registers(registers) => {
-                registers[first..first + self.keys].fill(Register::new());
-            }
+            Content::Positions(all) => all[first..first + self.keys].fill(Vec::new()),
+            Content::Registers(registers) => drop(registers.take(record)),
         }
     }
 
     fn place(&self, node: NodeId, key: KeyId) -> usize {
         usize::from(node.0) * self.keys + usize::from(key.0)
-    }
-}
-
-/// Whether a newer version has not seen everything that the older one had seen. Real replicas never make such
-/// versions.
-fn forgets(newer: &Version, older: &Version) -> bool {
-    match (newer, older) {
-        (Version::Dotted { seen, .. }, Version::Dotted { seen: theirs, .. }) => {
-            newer != older && !seen.covers_all(theirs)
-        }
-        _ => false,
     }
 }

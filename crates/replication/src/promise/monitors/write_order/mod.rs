@@ -360,9 +360,9 @@ impl Arrivals {
             Kind::Crashed {
                 node,
                 disk_lost: true,
-            } => self.wipe(node),
+            } => self.wipe(node, &what[0]),
             Kind::Restored { node, .. } => {
-                self.wipe(node);
+                self.wipe(node, &what[0]);
                 let mut tested = false;
                 for record in &what[1..] {
                     tested |= self.rank_stored(record);
@@ -466,17 +466,17 @@ impl Arrivals {
             Kind::Stored {
                 node,
                 key,
-                version,
                 write,
                 newest: true,
+                ..
             } if self.disks.is_replica(node) => {
                 let writes = &mut self.writes;
-                let gone = |write: WriteId| {
+                let mut gone = |write: WriteId| {
                     if let Some(write) = writes.get_mut(place(write)) {
                         write.held_by &= !bit(node);
                     }
                 };
-                if self.disks.put(node, key, version, write, gone) {
+                if self.disks.store(record, &mut gone) {
                     let at = record.seq;
                     self.goes_back(Unsettled::WentBack { node, key, at });
                 }
@@ -598,11 +598,11 @@ impl Arrivals {
         }
     }
 
-    fn wipe(&mut self, node: NodeId) {
+    fn wipe(&mut self, node: NodeId, record: &Record) {
         if !self.disks.is_replica(node) {
             return;
         }
-        self.disks.wipe(node);
+        self.disks.wipe(node, record);
         self.writes
             .iter_mut()
             .for_each(|write| write.held_by &= !bit(node));

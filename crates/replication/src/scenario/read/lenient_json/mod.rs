@@ -12,35 +12,7 @@ const SHOWN_CHARS: usize = 30;
 
 /// The text of a file in UTF-8, UTF-16 or UTF-32. `None` if it is none of them.
 pub fn text_of(bytes: &[u8]) -> Option<String> {
-    let (number, text): (fn([u8; 4]) -> u32, _) = match bytes {
-        [0xff, 0xfe, 0, 0, text @ ..] => (u32::from_le_bytes, text),
-        [0, 0, 0xfe, 0xff, text @ ..] => (u32::from_be_bytes, text),
-        // Without a mark: a scenario begins with a plain character, and the rest of its number is zero.
-        [1..=255, 0, 0, 0, ..] => (u32::from_le_bytes, bytes),
-        [0, 0, 0, 1..=255, ..] => (u32::from_be_bytes, bytes),
-        _ => return in_shorter_units(bytes),
-    };
-    let (units, rest) = text.as_chunks();
-    let text = units.iter().map(|unit| char::from_u32(number(*unit)));
-    text.collect::<Option<_>>().filter(|_| rest.is_empty())
-}
-
-fn in_shorter_units(bytes: &[u8]) -> Option<String> {
-    let (unit, text): (fn([u8; 2]) -> u16, _) = match bytes {
-        [0xff, 0xfe, text @ ..] => (u16::from_le_bytes, text),
-        [0xfe, 0xff, text @ ..] => (u16::from_be_bytes, text),
-        // Likewise, but here each plain character has a single zero beside it.
-        [1..=255, 0, 1..=255, 0, ..] => (u16::from_le_bytes, bytes),
-        [0, 1..=255, 0, 1..=255, ..] => (u16::from_be_bytes, bytes),
-        _ => {
-            let text = std::str::from_utf8(bytes).ok()?;
-            return Some(text.trim_start_matches('\u{feff}').to_owned());
-        }
-    };
-    let (pairs, rest) = text.as_chunks();
-    let units = pairs.iter().map(|pair| unit(*pair));
-    let text: Option<String> = char::decode_utf16(units).map(Result::ok).collect();
-    text.filter(|_| rest.is_empty())
+    text::encoding::decode(bytes)
 }
 
 /// The same text as JSON. Everything stays on its line.

@@ -24,13 +24,7 @@ impl HistoryBuilder {
         self.at(ms).push(None, Kind::Rested { since })
     }
 
-    pub(super) fn stored_as(
-        &mut self,
-        node: NodeId,
-        written: Written,
-        version: Version,
-        newest: bool,
-    ) {
+    pub fn stored_as(&mut self, node: NodeId, written: Written, version: Version, newest: bool) {
         let (key, write) = (written.key, written.write);
         self.push(
             None,

@@ -4,8 +4,8 @@
 //! write has replaced them: otherwise the two kinds of system could not be compared. "Acknowledged writes survive" asks for
 //! less. It is about the newest value of each key, and a disk that is down still has that.
 
+use super::{LostWrite, grown};
 use crate::primitives::ids::{KeyId, NodeId, Place, WriteId};
-use crate::promise::LostWrite;
 use crate::scenario::{ProtocolKind, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -123,6 +123,17 @@ impl Stranded {
         stranded
     }
 
+    /// Adds the writes that are not among the lost ones yet. Returns how many of those may come back.
+    pub(crate) fn add_to(&self, lost: &mut Vec<LostWrite>) -> usize {
+        let mut stranded = self.writes();
+        stranded.retain(|(write, _)| lost.iter().all(|lost| lost.told != write.told));
+        lost.extend(stranded.iter().map(|(write, _)| *write));
+        stranded
+            .iter()
+            .filter(|(_, may_return)| *may_return)
+            .count()
+    }
+
     fn fail(&mut self, node: NodeId, seq: Seq, loses_disk: bool) {
         let leader = self.leaders[usize::from(node.0)];
         self.failed[usize::from(leader.0)] = seq;
@@ -136,11 +147,7 @@ impl Stranded {
     }
 
     fn write(&mut self, write: WriteId) -> &mut Write {
-        let place = write.0 as usize;
-        if place >= self.writes.len() {
-            self.writes.resize(place + 1, Write::default());
-        }
-        &mut self.writes[place]
+        grown(&mut self.writes, write.0 as usize)
     }
 }
 

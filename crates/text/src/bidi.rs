@@ -20,19 +20,24 @@ pub fn has_rtl(text: &str) -> bool {
     })
 }
 
+/// The text with an arrow for each of the two characters that turn all letters after them round.
+pub fn without_overrides(text: String) -> String {
+    match text.contains(['\u{202d}', '\u{202e}']) {
+        true => text.replace('\u{202d}', "⇒").replace('\u{202e}', "⇐"),
+        false => text,
+    }
+}
+
 /// The name for a line from left to right. It does not turn round what stands next to it: `x: 1 → 7` would otherwise say
-/// "from 7 to 1". The two characters that turn all letters after them become arrows, as in scenarios.
-pub(crate) fn in_line(name: &str) -> String {
+/// "from 7 to 1".
+pub fn in_line(name: &str) -> String {
     if !has_rtl(name) {
         return name.to_owned();
     }
-    let letters = name.chars().filter_map(|letter| match letter {
-        '\u{202d}' => Some('⇒'),
-        '\u{202e}' => Some('⇐'),
-        '\u{202a}'..='\u{202c}' | '\u{2066}'..='\u{2069}' => None,
-        _ => Some(letter),
-    });
-    letters.chain([LEFT_TO_RIGHT]).collect()
+    let mut name = without_overrides(name.to_owned());
+    name.retain(|letter| !matches!(letter, '\u{202a}'..='\u{202c}' | '\u{2066}'..='\u{2069}'));
+    name.push(LEFT_TO_RIGHT);
+    name
 }
 
 #[cfg(test)]

@@ -1,0 +1,188 @@
+//! What each replica's log holds, in systems with one log for each partition.
+//!
+//! A crash keeps the disk and loses the memory. A log that was trimmed, or came as a snapshot, counts as holding its whole
+//! beginning.
+
+use super::{grown, wiped};
+use crate::primitives::ids::{NodeId, PartitionId, Position, WriteId};
+use crate::scenario::Structure;
+use crate::trace::{Kind, Record, Seq};
+
+/// The logs of all replicas.
+#[derive(Clone, Debug)]
+pub struct Logs {
+    nodes: usize,
+    /// By partition and node.
+    logs: Vec<Log>,
+}
+
+/// One replica's log of one partition.
+#[derive(Clone, Debug, Default)]
+pub struct Log {
+    /// By index, from 1. The last one is never `None`.
+    entries: Vec<Option<Entry>>,
+    /// Writes that were on the disk and were discarded. They may still be there: a disk works in order, so only its next
+    /// record shows that they are gone. If the replica crashes before that, they may come back.
+    discarded: Vec<(Position, WriteId)>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Entry {
+    epoch: u32,
+    /// `None` for a no-op.
+    write: Option<WriteId>,
+    /// The record that put it on the disk; `None` while it is only in memory.
+    persisted: Option<Seq>,
+}
+
+impl Logs {
+    /// Empty logs.
+    pub fn new(structure: &Structure) -> Self {
+        let nodes = usize::from(structure.nodes);
+        let logs = vec![Log::default(); nodes * usize::from(structure.partitions)];
+        Logs { nodes, logs }
+    }
+
+    /// Takes the next record.
+    pub fn take(&mut self, record: &Record) {
+        match record.kind {
+            Kind::Appended {
+                node,
+                partition,
+                position,
+                write,
+            } => {
+                let log = self.log_mut(node, partition);
+                // An entry that is already on the disk stays there.
+                if !log.has(position) {
+                    log.put(position, write, None);
+                }
+            }
+            Kind::Persisted {
+                node,
+                partition,
+                position,
+                write,
+            } => {
+                let log = self.log_mut(node, partition);
+                log.discarded.clear();
+                log.put(position, write, Some(record.seq));
+            }
+            Kind::Discarded {
+                node,
+                partition,
+                position,
+                ..
+            } => self.log_mut(node, partition).discard(position),
+            Kind::Crashed { node, .. } | Kind::Restored { node, .. } => {
+                // A manager has no log.
+                let of_each = self.logs.chunks_mut(self.nodes);
+                for log in of_each.filter_map(|logs| logs.get_mut(usize::from(node.0))) {
+                    match wiped(&record.kind) {
+                        Some(_) => *log = Log::default(),
+                        None => log.lose_memory(),
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// The logs of a partition, by replica.
+    pub fn of(&self, partition: PartitionId) -> &[Log] {
+        &self.logs[usize::from(partition.0) * self.nodes..][..self.nodes]
+    }
+
+    /// The logs of each partition, by replica.
+    pub(crate) fn partitions(&self) -> impl Iterator<Item = &[Log]> {
+        self.logs.chunks(self.nodes)
+    }
+
+    /// How many disks hold an entry.
+    pub fn holders(&self, partition: PartitionId, position: Position) -> usize {
+        self.of(partition)
+            .iter()
+            .filter(|log| log.has_on_disk(position))
+            .count()
+    }
+
+    fn log_mut(&mut self, node: NodeId, partition: PartitionId) -> &mut Log {
+        &mut self.logs[usize::from(partition.0) * self.nodes + usize::from(node.0)]
+    }
+}
+
+impl Log {
+    /// The index of its last entry, in memory or on disk; 0 if it has none.
+    pub fn last_index(&self) -> u32 {
+        self.entries.len() as u32
+    }
+
+    /// The entry that it has at an index, in memory or on disk.
+    pub fn position(&self, index: u32) -> Option<Position> {
+        let epoch = self.at(index)?.epoch;
+        Some(Position { epoch, index })
+    }
+
+    /// Whether it has an entry, in memory or on disk.
+    pub(crate) fn has(&self, position: Position) -> bool {
+        self.position(position.index) == Some(position)
+    }
+
+    pub(crate) fn has_on_disk(&self, position: Position) -> bool {
+        let entry = self.at(position.index);
+        entry.is_some_and(|entry| entry.epoch == position.epoch && entry.persisted.is_some())
+    }
+
+    /// The write that its disk holds at an index, and the record that put it there.
+    pub(crate) fn write_on_disk(&self, index: u32) -> Option<((Position, WriteId), Seq)> {
+        let Entry {
+            epoch,
+            write,
+            persisted,
+        } = self.at(index)?;
+        Some(((Position { epoch, index }, write?), persisted?))
+    }
+
+    /// The discarded writes that its disk may still hold.
+    pub(crate) fn discarded(&self) -> &[(Position, WriteId)] {
+        &self.discarded
+    }
+
+    /// Drops the entries that are not on the disk, as a crash does.
+    pub(crate) fn lose_memory(&mut self) {
+        for entry in &mut self.entries {
+            entry.take_if(|entry| entry.persisted.is_none());
+        }
+        self.drop_gaps_at_end();
+    }
+
+    fn at(&self, index: u32) -> Option<Entry> {
+        *self.entries.get((index as usize).checked_sub(1)?)?
+    }
+
+    fn put(
+        &mut self,
+        Position { epoch, index }: Position,
+        write: Option<WriteId>,
+        persisted: Option<Seq>,
+    ) {
+        *grown(&mut self.entries, index as usize - 1) = Some(Entry {
+            epoch,
+            write,
+            persisted,
+        });
+    }
+
+    fn discard(&mut self, position: Position) {
+        if self.has(position) {
+            let on_disk = self.write_on_disk(position.index);
+            self.discarded.extend(on_disk.map(|(write, _)| write));
+            self.entries[position.index as usize - 1] = None;
+            self.drop_gaps_at_end();
+        }
+    }
+
+    fn drop_gaps_at_end(&mut self) {
+        while self.entries.pop_if(|last| last.is_none()).is_some() {}
+    }
+}

@@ -1,0 +1,268 @@
+//! What each replica's disk holds for each key, in systems without one log.
+//!
+//! A replica holds a version once it is on the replica's own disk, and keeps it through a crash.
+
+use smallvec::SmallVec;
+
+use super::wiped;
+use crate::primitives::ids::{KeyId, NodeId, Vector, Version, WriteId};
+use crate::scenario::{Conflicts, ProtocolKind, Structure};
+use crate::trace::{Kind, Record, Seq};
+
+/// The disks of all replicas.
+#[derive(Clone, Debug)]
+pub struct Registers {
+    /// By node and key: one version or all siblings, in the order of their writes.
+    held: Vec<SmallVec<[Stored; 1]>>,
+    /// By node and key. Empty unless values may be merged.
+    merged: Vec<Merged>,
+    keys: Vec<Key>,
+    hints: Vec<Hint>,
+}
+
+/// A version on a disk.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Stored {
+    /// The version.
+    pub version: Version,
+    /// The write that made it.
+    pub write: WriteId,
+    /// The record that put it there.
+    pub seq: Seq,
+}
+
+/// A value that is merged from all writes to its key. None of them replaces another.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Merged {
+    /// In the order of their writes.
+    pub parts: Vec<Stored>,
+    /// The dots of all parts.
+    pub dots: Vector,
+}
+
+#[derive(Clone, Debug)]
+struct Key {
+    /// The replicas that store it, as bits.
+    copies: u16,
+    /// The deletions whose tombstone some replica has dropped. The newest is the last.
+    forgotten: Vec<Version>,
+}
+
+/// A write that a replica keeps for another one, its home.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Hint {
+    node: NodeId,
+    home: NodeId,
+    write: WriteId,
+}
+
+impl Registers {
+    /// Empty disks.
+    pub fn new(structure: &Structure) -> Self {
+        let all = usize::from(structure.nodes) * usize::from(structure.keys);
+        let merges =
+            structure.kind == ProtocolKind::MultiLeader && structure.conflicts == Conflicts::Merge;
+        let key = |key| Key {
+            copies: structure
+                .copies_of(KeyId(key))
+                .fold(0, |bits, node| bits | 1 << node.0),
+            forgotten: Vec::new(),
+        };
+        Registers {
+            held: vec![SmallVec::new(); all],
+            merged: vec![Merged::default(); if merges { all } else { 0 }],
+            keys: (0..structure.keys).map(key).collect(),
+            hints: Vec::new(),
+        }
+    }
+
+    /// Takes the next record. Returns whether it put an older version in the place of a newer one.
+    pub fn take(&mut self, record: &Record) -> bool {
+        self.take_and_tell(record, &mut |_| ())
+    }
+
+    /// The same, and calls `replaced` for each write that a new version replaces.
+    pub(crate) fn take_and_tell(
+        &mut self,
+        record: &Record,
+        replaced: &mut dyn FnMut(WriteId),
+    ) -> bool {
+        match record.kind {
+            Kind::Stored {
+                node,
+                key,
+                version,
+                write,
+                newest: true,
+            } => {
+                let seq = record.seq;
+                return self.store(
+                    self.place(node, key),
+                    Stored {
+                        version,
+                        write,
+                        seq,
+                    },
+                    replaced,
+                );
+            }
+            Kind::TombstoneGone {
+                node, key, version, ..
+            } => {
+                let place = self.place(node, key);
+                self.held[place].retain(|held| held.version != version);
+                self.note_forgotten(key, version);
+            }
+            Kind::HintKept {
+                node, home, write, ..
+            } => self.hints.push(Hint { node, home, write }),
+            Kind::HintGone {
+                node, home, write, ..
+            } => self
+                .hints
+                .retain(|hint| *hint != Hint { node, home, write }),
+            _ => wiped(&record.kind)
+                .into_iter()
+                .for_each(|node| self.wipe(node)),
+        }
+        false
+    }
+
+    /// Notes that some replica has dropped the tombstone of a deletion, and changes no disk.
+    pub(crate) fn note_forgotten(&mut self, key: KeyId, deletion: Version) {
+        let forgotten = &mut self.keys[usize::from(key.0)].forgotten;
+        let newer = forgotten
+            .iter()
+            .rev()
+            .take_while(|other| other.covers(&deletion))
+            .count();
+        let place = forgotten.len() - newer;
+        if forgotten.get(place) != Some(&deletion) {
+            forgotten.insert(place, deletion);
+        }
+    }
+
+    /// All keys.
+    pub fn keys(&self) -> impl Iterator<Item = KeyId> + use<> {
+        (0..self.keys.len() as u8).map(KeyId)
+    }
+
+    /// The replicas that store a key, in order.
+    pub fn copies(&self, key: KeyId) -> impl Iterator<Item = NodeId> + Clone + use<> {
+        let copies = self.keys[usize::from(key.0)].copies;
+        let nodes = 0..(u16::BITS - copies.leading_zeros()) as u8;
+        nodes
+            .filter(move |node| copies >> node & 1 == 1)
+            .map(NodeId)
+    }
+
+    /// The versions of a key on a disk that no other one there supersedes.
+    pub fn held(&self, node: NodeId, key: KeyId) -> &[Stored] {
+        &self.held[self.place(node, key)]
+    }
+
+    /// Whether a disk holds a version, or one that supersedes it.
+    pub fn holds(&self, node: NodeId, key: KeyId, version: &Version) -> bool {
+        self.held(node, key)
+            .iter()
+            .any(|held| held.version.covers(version))
+    }
+
+    /// Whether the version is a deletion that some replica has forgotten, and this disk has nothing of the key. Then the key
+    /// is deleted here, whether or not the disk ever had the tombstone.
+    pub fn is_deleted(&self, node: NodeId, key: KeyId, version: &Version) -> bool {
+        self.held(node, key).is_empty() && self.keys[usize::from(key.0)].forgotten.contains(version)
+    }
+
+    /// The newest deletion of a key that some replica has forgotten.
+    pub(crate) fn last_forgotten(&self, key: KeyId) -> Option<&Version> {
+        self.keys[usize::from(key.0)].forgotten.last()
+    }
+
+    /// The merged value on a disk; `None` in a system that merges nothing.
+    pub(crate) fn merged(&self, node: NodeId, key: KeyId) -> Option<&Merged> {
+        self.merged.get(self.place(node, key))
+    }
+
+    /// Whether values may be merged from all writes to their key.
+    pub(crate) fn merges(&self) -> bool {
+        !self.merged.is_empty()
+    }
+
+    /// Whether a disk keeps a write for another replica.
+    pub(crate) fn has_hint(&self, node: NodeId, write: WriteId) -> bool {
+        self.hints
+            .iter()
+            .any(|hint| (hint.node, hint.write) == (node, write))
+    }
+
+    /// Whether no disk holds a version.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.held.iter().all(SmallVec::is_empty)
+    }
+
+    fn store(&mut self, place: usize, new: Stored, replaced: &mut dyn FnMut(WriteId)) -> bool {
+        let held = &mut self.held[place];
+        let mut went_back = false;
+        if let (Some(merged), Version::Dotted { dot, .. }) =
+            (self.merged.get_mut(place), new.version)
+        {
+            merged.dots.cover(dot);
+            // Parts mostly come in order.
+            let later = merged
+                .parts
+                .iter()
+                .rev()
+                .take_while(|part| part.write >= new.write);
+            merged.parts.insert(merged.parts.len() - later.count(), new);
+            // A part may arrive after one whose writer had seen it.
+            if held.iter().any(|old| old.version.covers(&new.version)) {
+                return false;
+            }
+            held.retain(|old| !new.version.covers(&old.version));
+        } else {
+            held.retain(|old| {
+                let is_newer = new.version.covers(&old.version);
+                let is_replaced = is_newer || old.version.covers(&new.version);
+                if is_replaced {
+                    went_back |= !is_newer || forgets(&new.version, &old.version);
+                    replaced(old.write);
+                }
+                !is_replaced
+            });
+        }
+        held.insert(held.partition_point(|old| old.write < new.write), new);
+        went_back
+    }
+
+    fn wipe(&mut self, node: NodeId) {
+        let first = self.place(node, KeyId(0));
+        let places = first..first + self.keys.len();
+        // A proxy has no disk.
+        self.held
+            .get_mut(places.clone())
+            .unwrap_or_default()
+            .fill(SmallVec::new());
+        self.merged
+            .get_mut(places)
+            .unwrap_or_default()
+            .fill(Merged::default());
+        self.hints.retain(|hint| hint.node != node);
+    }
+
+    fn place(&self, node: NodeId, key: KeyId) -> usize {
+        usize::from(node.0) * self.keys.len() + usize::from(key.0)
+    }
+}
+
+/// Whether a newer version has not seen everything that the older one had seen. Real replicas never make such
+/// versions.
+fn forgets(newer: &Version, older: &Version) -> bool {
+    match (newer, older) {
+        (Version::Dotted { seen, .. }, Version::Dotted { seen: theirs, .. }) => {
+            newer != older && !seen.covers_all(theirs)
+        }
+        _ => false,
+    }
+}

@@ -1,0 +1,52 @@
+//! Files that are no text, recognised by their first bytes.
+
+/// A kind of file that is no text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NoText {
+    /// What it is, as "a ZIP file".
+    pub kind: &'static str,
+    /// Whether it is packed: there may be a text in it.
+    pub is_packed: bool,
+}
+
+/// Such kinds, by their first bytes.
+const KINDS: [(&[u8], &str, bool); 16] = [
+    (b"PK\x03\x04", "a ZIP file", true),
+    (b"\x1f\x8b", "a gzip file", true),
+    (b"\x28\xb5\x2f\xfd", "a zstd file", true),
+    (b"BZh", "a bzip2 file", true),
+    (b"\xfd7zXZ", "an xz file", true),
+    (b"7z\xbc\xaf", "a 7z file", true),
+    (b"Rar!", "a RAR file", true),
+    (b"\xd0\xcf\x11\xe0", WORKBOOK, false),
+    (b"{\\rtf", "a rich text (RTF)", false),
+    (b"%PDF", "a PDF", false),
+    (b"\x89PNG", "a picture", false),
+    (b"\xff\xd8\xff", "a picture", false),
+    (b"GIF8", "a picture", false),
+    (b"RIFF", "a picture or a recording", false),
+    (b"SQLite format 3", "an SQLite database", false),
+    (b"PAR1", "a Parquet file", false),
+];
+
+const WORKBOOK: &str = "an Excel workbook or another office document";
+
+/// Names that are near the beginning of a ZIP file if it is an office document.
+const OFFICE: [&[u8]; 4] = [b"[Content_Types]", b"mimetype", b"docProps/", b"_rels/"];
+
+/// The kind of a file that is no text; `None` if it may be a text.
+pub fn no_text(bytes: &[u8]) -> Option<NoText> {
+    let (first, kind, is_packed) = KINDS.iter().find(|(first, ..)| bytes.starts_with(first))?;
+    let start = &bytes[..bytes.len().min(100)];
+    let has = |name: &&[u8]| start.windows(name.len()).any(|part| part == *name);
+    Some(match first.starts_with(b"PK") && OFFICE.iter().any(has) {
+        true => NoText {
+            kind: WORKBOOK,
+            is_packed: false,
+        },
+        false => NoText {
+            kind,
+            is_packed: *is_packed,
+        },
+    })
+}
