@@ -55,9 +55,9 @@ impl RegisterLag {
         total
     }
 
-    /// How many disks have a version, or one that supersedes it.
+    /// How many replicas have a version.
     pub fn holders(&self, key: KeyId, version: Version) -> usize {
-        let has = |node: &NodeId| self.disks.holds(*node, key, &version);
+        let has = |node: &NodeId| has(&self.disks, *node, key, &version);
         self.disks.copies(key).filter(has).count()
     }
 
@@ -67,9 +67,7 @@ impl RegisterLag {
         for node in disks.copies(key) {
             let mut lacking: Vec<WriteId> = Vec::new();
             for theirs in disks.copies(key).flat_map(|other| disks.held(other, key)) {
-                let has = disks.holds(node, key, &theirs.version)
-                    || disks.is_deleted(node, key, &theirs.version);
-                if !has && !lacking.contains(&theirs.write) {
+                if !has(disks, node, key, &theirs.version) && !lacking.contains(&theirs.write) {
                     lacking.push(theirs.write);
                 }
             }
@@ -80,4 +78,9 @@ impl RegisterLag {
             };
         }
     }
+}
+
+/// Whether a replica has a version or one that supersedes it. It has a forgotten deletion as long as it has no value.
+fn has(disks: &Registers, node: NodeId, key: KeyId, version: &Version) -> bool {
+    disks.holds(node, key, version) || disks.is_deleted(node, key, version)
 }

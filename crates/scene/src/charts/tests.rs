@@ -252,8 +252,8 @@ fn behind_without_a_log_is_what_other_disks_have() {
 }
 
 #[test]
-fn a_dropped_tombstone_is_on_no_disk() {
-    let mut seen = [false; 2];
+fn a_dropped_tombstone_no_longer_hides_the_old_value() {
+    let mut seen = [false; 3];
     at_moments(&["deleted-and-back"], |_, run, _, tally| {
         let records = run.records()[..run.happened()].iter();
         let dropped = records.filter(|record| matches!(record.kind, Kind::TombstoneGone { .. }));
@@ -276,13 +276,17 @@ fn a_dropped_tombstone_is_on_no_disk() {
                 seen[0] = true;
             }
             (..6_000_000, 2) => {
-                assert_eq!(is(), ([1, 1, 0], 0));
+                assert_eq!(is(), ([1, 1, 0], 2));
                 seen[1] = true;
+            }
+            (8_500_000.., _) => {
+                assert_eq!(is(), ([0, 0, 0], 0));
+                seen[2] = true;
             }
             _ => {}
         }
     });
-    assert_eq!(seen, [true; 2]);
+    assert_eq!(seen, [true; 3]);
 }
 
 #[test]
