@@ -2,10 +2,9 @@
 
 use std::fmt;
 use std::sync::Arc;
-use std::thread;
 
 use replication::fixes::{
-    self, Comparison, Finding, Fix, FixSearch, Given, Sample, Seeds, Task, Trial, price_changes,
+    self, Comparison, Finding, Fix, FixSearch, Given, Seeds, Task, Trial, price_changes,
 };
 use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
@@ -13,6 +12,7 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use crate::report::{ByPromise, state_name};
+use crate::runner::Runner;
 
 /// What would fix a run.
 #[derive(Debug, Serialize)]
@@ -100,21 +100,12 @@ impl Fixes {
     }
 }
 
-/// Makes the runs of a task, half of them on another thread.
+/// Makes the runs of a task, on all cores.
 fn run(task: &Task) -> Given {
     if task.seeds < 2 {
         return task.run();
     }
-    let seeds = task.range();
-    let middle = seeds.start + u64::from(task.seeds / 2);
-    let sample = |seeds| fixes::sample(&task.scenario, seeds);
-    let halves = thread::scope(|scope| {
-        let later = scope.spawn(|| sample(middle..seeds.end));
-        let mut all: Sample = sample(seeds.start..middle);
-        all.append(later.join().expect("a run never panics"));
-        all
-    });
-    Given::Sample(halves)
+    Given::Sample(Runner::default().sample(&task.scenario, task.range()))
 }
 
 fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<Tried> {

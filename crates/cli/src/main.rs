@@ -12,6 +12,7 @@ mod no_effect;
 mod output;
 mod presets;
 mod report;
+mod runner;
 mod seeds;
 mod survey;
 
@@ -27,7 +28,8 @@ use replication::fixes::{Attempt, AttemptOutcome as Attempted};
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::limits::FILE_BYTES;
-use replication::scenario::{Scenario, text_of, thousands};
+use replication::scenario::{Scenario, text_of};
+use replication::warning;
 use serde_json::Value as Json;
 
 use crate::arguments::{Command, FixesArguments, RunArguments, Seeds};
@@ -84,11 +86,9 @@ fn main() -> ExitCode {
 
 /// Says what may be wrong with a scenario. Call it before the runs, which can take long.
 fn warn(file: &str, scenario: &Scenario, seeds: &Seeds) {
-    let names = &scenario.names;
-    let alike = alike("clients", &names.clients).or_else(|| alike("keys", &names.keys));
-    let names = alike.or_else(|| scenario.unwritten());
-    warn_of(file, scenario.slips().into_iter().chain(names));
-    warn_of(file, no_effect::of_entries(scenario, seeds));
+    let warnings =
+        warning::of_scenario(scenario, no_effect::range(scenario, seeds), u32::MAX, alike);
+    warn_of(file, warnings.iter().map(ToString::to_string));
 }
 
 fn warn_of(file: &str, doubts: impl IntoIterator<Item = String>) {
@@ -284,7 +284,7 @@ fn load(file: &OsStr) -> Result<Scenario, String> {
     }
     let scenario =
         Scenario::from_typed(&bytes).map_err(|error| format!("{}: {error}", shown(file)))?;
-    if let Some(doubt) = text_of(&bytes).and_then(|text| thousands(&text)) {
+    if let Some(doubt) = text_of(&bytes).and_then(|text| warning::of_text(&text)) {
         complain(&format!("{}: {doubt}", shown(file)));
     }
     Ok(scenario)

@@ -1,4 +1,4 @@
-//! Warnings about what has no effect: a `--set`, an `--also`, or an entry of the scenario.
+//! Warnings about what has no effect: a `--set` or an `--also`.
 //!
 //! There is no list of such changes. A change has no effect if the runs are the same without it, so this makes the runs
 //! and compares them. Most changes show in the first few events, and then that costs almost nothing.
@@ -14,7 +14,6 @@ use replication::scenario::Scenario;
 use serde_json::Value as Json;
 
 use crate::arguments::Seeds;
-use crate::run_to_the_end;
 
 /// A JSON pointer, and the value to put there.
 type Change = (String, Json);
@@ -41,34 +40,6 @@ const RECORDS_MAX: usize = 500_000;
 const EVENTS_AT_ONCE: u32 = 1_000;
 /// How many of the changes are tried.
 const CHANGES_MAX: usize = 64;
-/// How many entries of a scenario are named.
-const NAMED_MAX: usize = 5;
-
-/// Sentences about the entries of `script` and `deliveries` that no run obeys.
-pub fn of_entries(scenario: &Scenario, seeds: &Seeds) -> Vec<String> {
-    if !scenario.may_be_ignored() {
-        return Vec::new();
-    }
-    let scenario = Arc::new(scenario.clone());
-    let (mut always, mut records) = (None::<Vec<_>>, 0);
-    for seed in range(&scenario, seeds) {
-        let run = run_to_the_end(&scenario, seed);
-        let (_, end) = run.ended().expect("the run has been to its end");
-        let now = scenario.ignored(run.records(), end);
-        let always = always.get_or_insert_with(|| now.clone());
-        always.retain(|(pointer, _)| now.iter().any(|(other, _)| other == pointer));
-        records += run.records().len();
-        if always.is_empty() || records >= RECORDS_MAX {
-            break;
-        }
-    }
-    let always = always.unwrap_or_default();
-    let named = always.iter().take(NAMED_MAX);
-    let named = named.map(|(pointer, says)| format!("{pointer} {says}"));
-    let more = always.len().saturating_sub(NAMED_MAX);
-    let more = (more > 0).then(|| format!("Like these, {more} more did not take effect."));
-    named.chain(more).collect()
-}
 
 /// Sentences about the changes to a file that have no effect. Each of `also` is made alone, after all of `set`.
 pub fn of_changes(file: &Scenario, set: &[Change], also: &[Change], seeds: &Seeds) -> Vec<String> {
@@ -222,7 +193,8 @@ fn are_equal(one: &mut dyn Run, other: &mut dyn Run) -> bool {
     one.records().len() == other.records().len() && verdicts(one) == verdicts(other)
 }
 
-fn range(scenario: &Scenario, seeds: &Seeds) -> Range<u64> {
+/// The seeds to run.
+pub fn range(scenario: &Scenario, seeds: &Seeds) -> Range<u64> {
     match seeds {
         Seeds::Own => scenario.seed..scenario.seed + 1,
         Seeds::One(seed) => *seed..seed + 1,

@@ -1,24 +1,20 @@
 //! One scenario under many seeds: how often each promise was kept.
-//!
-//! Each thread takes the next seed when it is free. The sums don't depend on which thread ran what.
 
 use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::thread;
 
-use replication::measure::{Operations, measure_run};
+use replication::measure::measure_run;
+use replication::measure::stranded::Stranded;
 use replication::promise::{Promise, State};
 use replication::run::{End, Run};
 use replication::scenario::Scenario;
+use replication::survey::{Asked, Surveyor};
 use serde::Serialize;
 
 use crate::report::{ByPromise, limit, state_name};
 use crate::run_to_the_end;
-
-/// How many threads run.
-const THREADS: usize = 2;
+use crate::runner::Runner;
 
 /// The results of many runs, each with another seed.
 #[derive(Debug, PartialEq, Serialize)]
@@ -29,7 +25,7 @@ pub struct ManySeeds {
     pub seeds: Seeds,
     /// How the runs ended.
     pub ended: Ends,
-    /// How each promise fared.
+    /// The verdicts on each promise.
     pub promises: ByPromise<Tally>,
     /// What was measured, added up.
     pub metrics: Sums,
@@ -48,7 +44,7 @@ pub struct Seeds {
 
 /// How many runs ended in each way. The last three are limits: these runs stopped early, so their numbers
 /// cover less time.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Debug, PartialEq, Serialize)]
 pub struct Ends {
     /// Runs that used all of their time.
     pub time: u64,
@@ -64,39 +60,8 @@ pub struct Ends {
     pub first_stopped_seed: Option<u64>,
 }
 
-impl Ends {
-    fn of(end: End, seed: u64) -> Self {
-        let mut ends = Ends {
-            first_stopped_seed: limit(end).map(|_| seed),
-            ..Ends::default()
-        };
-        *ends.count(end) = 1;
-        ends
-    }
-
-    fn count(&mut self, end: End) -> &mut u64 {
-        match end {
-            End::Time => &mut self.time,
-            End::Quiet => &mut self.quiet,
-            End::Records => &mut self.records,
-            End::Operations => &mut self.operations,
-            End::InFlight => &mut self.in_flight,
-        }
-    }
-
-    fn add(&mut self, other: &Ends) {
-        self.time += other.time;
-        self.quiet += other.quiet;
-        self.records += other.records;
-        self.operations += other.operations;
-        self.in_flight += other.in_flight;
-        let firsts = [self.first_stopped_seed, other.first_stopped_seed];
-        self.first_stopped_seed = firsts.into_iter().flatten().min();
-    }
-}
-
 /// The verdicts on a promise, counted.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Debug, PartialEq, Serialize)]
 pub struct Tally {
     /// In how many runs it was kept.
     pub kept: u64,
@@ -117,7 +82,7 @@ pub struct Tally {
 }
 
 /// The measurements of all runs, added up.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Debug, PartialEq, Serialize)]
 pub struct Sums {
     /// How operations ended.
     pub operations: OperationSums,
@@ -135,10 +100,14 @@ pub struct Sums {
     pub rto_ms_max: u64,
     /// How far back losses go in the worst seed (recovery point), in milliseconds.
     pub rpo_ms_max: u64,
+    /// With many leaders: further acknowledged writes that only a failed region had. A survey counts them as lost.
+    pub acked_writes_stranded: u64,
+    /// The same as `rpo_ms_max`, with these writes.
+    pub rpo_with_stranded_ms_max: u64,
 }
 
 /// How operations ended.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Debug, PartialEq, Serialize)]
 pub struct OperationSums {
     /// Acknowledged writes and answered reads.
     pub ok: u64,
@@ -153,77 +122,63 @@ pub struct OperationSums {
 impl ManySeeds {
     /// Runs every seed to its end.
     pub fn of(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Self {
-        Self::on_threads(THREADS, scenario, seeds)
+        Self::with(&Runner::default(), scenario, seeds)
     }
 
-    fn on_threads(threads: usize, scenario: &Arc<Scenario>, seeds: Range<u64>) -> Self {
-        let next = AtomicU64::new(seeds.start);
-        let work = || {
-            let mut part = Part::default();
-            loop {
-                let seed = next.fetch_add(1, Ordering::Relaxed);
-                if seed >= seeds.end {
-                    return part;
-                }
-                part.add(run_to_the_end(scenario, seed).as_ref());
-            }
-        };
-        let parts = thread::scope(|scope| {
-            let workers: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
-            let joined = workers
-                .into_iter()
-                .map(|worker| worker.join().expect("a run never panics"));
-            joined.reduce(Part::merge)
+    fn with(runner: &Runner, scenario: &Arc<Scenario>, seeds: Range<u64>) -> Self {
+        let parts = runner.run(seeds, drop, |batches| {
+            let runs = batches.flatten().map(|seed| run_to_the_end(scenario, seed));
+            runs.map(|run| Self::of_run(run.as_ref()))
+                .reduce(Self::merge)
         });
-        let Part {
-            ends,
-            tallies,
-            sums,
-            ..
-        } = parts.expect("there is at least one thread");
-        Self {
-            scenario: scenario.title.clone(),
-            ended: ends,
-            promises: ByPromise(Promise::ALL.into_iter().zip(tallies).collect()),
-            metrics: sums,
-            seeds: Seeds {
-                from: seeds.start,
-                to: seeds.end,
-                count: seeds.end - seeds.start,
-            },
-        }
+        let all = parts.into_iter().flatten().reduce(Self::merge);
+        all.expect("`--seeds` has at least one seed")
     }
-}
 
-/// The results of some of the seeds.
-#[derive(Default)]
-struct Part {
-    runs: u64,
-    ends: Ends,
-    tallies: [Tally; Promise::ALL.len()],
-    sums: Sums,
-}
-
-impl Part {
-    fn add(&mut self, run: &dyn Run) {
-        let (end, _) = run.ended().expect("the run has been to its end");
+    fn of_run(run: &dyn Run) -> Self {
+        let ((end, _), seed) = (
+            run.ended().expect("the run has been to its end"),
+            run.seed(),
+        );
         let metrics = measure_run(run);
-        let Operations {
-            ok,
-            refused,
-            unknown,
-            pending,
-        } = metrics.operations;
-        let mut one = Part {
-            runs: 1,
-            ends: Ends::of(end, run.seed()),
-            tallies: Default::default(),
-            sums: Sums {
+        let (lost, lost_ms) = lost_as_surveyed(run).unwrap_or_default();
+        let tally = |promise| {
+            let verdict = run.verdict(promise);
+            let is = |state| u64::from(verdict.state == state);
+            let tally = Tally {
+                kept: is(State::Kept),
+                at_risk: is(State::AtRisk),
+                broken: is(State::Broken),
+                unknown: is(State::Unknown),
+                violations: verdict.violations.into(),
+                checked: verdict.checked.into(),
+                checked_min: verdict.checked,
+                first_broken_seed: (verdict.state == State::Broken).then_some(seed),
+            };
+            (promise, tally)
+        };
+        ManySeeds {
+            scenario: run.scenario().title.clone(),
+            seeds: Seeds {
+                from: seed,
+                to: seed + 1,
+                count: 1,
+            },
+            ended: Ends {
+                time: (end == End::Time).into(),
+                quiet: (end == End::Quiet).into(),
+                records: (end == End::Records).into(),
+                operations: (end == End::Operations).into(),
+                in_flight: (end == End::InFlight).into(),
+                first_stopped_seed: limit(end).map(|_| seed),
+            },
+            promises: ByPromise(Promise::ALL.map(tally).into()),
+            metrics: Sums {
                 operations: OperationSums {
-                    ok: ok.into(),
-                    refused: refused.into(),
-                    unknown: unknown.into(),
-                    pending: pending.into(),
+                    ok: metrics.operations.ok.into(),
+                    refused: metrics.operations.refused.into(),
+                    unknown: metrics.operations.unknown.into(),
+                    pending: metrics.operations.pending.into(),
                 },
                 acked_writes_lost: metrics.acked_writes_lost.into(),
                 reads: metrics.reads.into(),
@@ -232,67 +187,85 @@ impl Part {
                 reads_during_writes_min: metrics.reads_during_writes,
                 rto_ms_max: metrics.rto_ms,
                 rpo_ms_max: metrics.rpo_ms,
+                acked_writes_stranded: lost.saturating_sub(metrics.acked_writes_lost.into()),
+                rpo_with_stranded_ms_max: lost_ms.max(metrics.rpo_ms),
             },
-        };
-        for (promise, tally) in Promise::ALL.into_iter().zip(&mut one.tallies) {
-            let verdict = run.verdict(promise);
-            *match verdict.state {
-                State::Kept => &mut tally.kept,
-                State::AtRisk => &mut tally.at_risk,
-                State::Broken => &mut tally.broken,
-                State::Unknown => &mut tally.unknown,
-            } += 1;
-            tally.violations = verdict.violations.into();
-            tally.checked = verdict.checked.into();
-            tally.checked_min = verdict.checked;
-            tally.first_broken_seed = (verdict.state == State::Broken).then(|| run.seed());
         }
-        *self = std::mem::take(self).merge(one);
     }
 
-    /// Adds up two parts. Their order does not matter.
-    fn merge(mut self, other: Part) -> Part {
-        if self.runs == 0 || other.runs == 0 {
-            return if self.runs == 0 { other } else { self };
+    /// Adds the runs of other seeds. The order does not matter.
+    fn merge(mut self, other: Self) -> Self {
+        let first = |one: Option<u64>, other| one.into_iter().chain(other).min();
+        self.seeds.from = self.seeds.from.min(other.seeds.from);
+        self.seeds.to = self.seeds.to.max(other.seeds.to);
+        self.seeds.count += other.seeds.count;
+        let (ends, more) = (&mut self.ended, other.ended);
+        ends.time += more.time;
+        ends.quiet += more.quiet;
+        ends.records += more.records;
+        ends.operations += more.operations;
+        ends.in_flight += more.in_flight;
+        ends.first_stopped_seed = first(ends.first_stopped_seed, more.first_stopped_seed);
+        for ((_, tally), (_, more)) in self.promises.0.iter_mut().zip(other.promises.0) {
+            tally.kept += more.kept;
+            tally.at_risk += more.at_risk;
+            tally.broken += more.broken;
+            tally.unknown += more.unknown;
+            tally.violations += more.violations;
+            tally.checked += more.checked;
+            tally.checked_min = tally.checked_min.min(more.checked_min);
+            tally.first_broken_seed = first(tally.first_broken_seed, more.first_broken_seed);
         }
-        self.runs += other.runs;
-        self.ends.add(&other.ends);
-        for (tally, other) in self.tallies.iter_mut().zip(other.tallies) {
-            tally.kept += other.kept;
-            tally.at_risk += other.at_risk;
-            tally.broken += other.broken;
-            tally.unknown += other.unknown;
-            tally.violations += other.violations;
-            tally.checked += other.checked;
-            tally.checked_min = tally.checked_min.min(other.checked_min);
-            let firsts = [tally.first_broken_seed, other.first_broken_seed];
-            tally.first_broken_seed = firsts.into_iter().flatten().min();
-        }
-        let (sums, other) = (&mut self.sums, other.sums);
-        sums.operations.ok += other.operations.ok;
-        sums.operations.refused += other.operations.refused;
-        sums.operations.unknown += other.operations.unknown;
-        sums.operations.pending += other.operations.pending;
-        sums.acked_writes_lost += other.acked_writes_lost;
-        sums.reads += other.reads;
-        sums.stale_reads += other.stale_reads;
-        sums.seeds_with_stale_reads += other.seeds_with_stale_reads;
+        let (sums, more) = (&mut self.metrics, other.metrics);
+        sums.operations.ok += more.operations.ok;
+        sums.operations.refused += more.operations.refused;
+        sums.operations.unknown += more.operations.unknown;
+        sums.operations.pending += more.operations.pending;
+        sums.acked_writes_lost += more.acked_writes_lost;
+        sums.acked_writes_stranded += more.acked_writes_stranded;
+        sums.reads += more.reads;
+        sums.stale_reads += more.stale_reads;
+        sums.seeds_with_stale_reads += more.seeds_with_stale_reads;
         sums.reads_during_writes_min = sums
             .reads_during_writes_min
-            .min(other.reads_during_writes_min);
-        sums.rto_ms_max = sums.rto_ms_max.max(other.rto_ms_max);
-        sums.rpo_ms_max = sums.rpo_ms_max.max(other.rpo_ms_max);
+            .min(more.reads_during_writes_min);
+        sums.rto_ms_max = sums.rto_ms_max.max(more.rto_ms_max);
+        sums.rpo_ms_max = sums.rpo_ms_max.max(more.rpo_ms_max);
+        sums.rpo_with_stranded_ms_max = sums
+            .rpo_with_stranded_ms_max
+            .max(more.rpo_with_stranded_ms_max);
         self
     }
+}
+
+/// If writes are stranded in a failed region: how many writes a survey counts as lost, and how many milliseconds that goes back.
+fn lost_as_surveyed(run: &dyn Run) -> Option<(u64, u64)> {
+    let mut stranded = Stranded::new(run.scenario())?;
+    run.records().iter().for_each(|it| stranded.take(it));
+    stranded.writes().first()?;
+    let only_losses = Asked {
+        losses: true,
+        staleness: false,
+        ..Asked::staleness()
+    };
+    let mut surveyor = Surveyor::new(run.scenario(), only_losses);
+    surveyor.add(run.seed()..run.seed() + 1);
+    let survey = surveyor.survey();
+    let lost_us = survey.lost_us.worst.map_or(0, |worst| worst.value);
+    Some((survey.lost_writes.worst?.value, lost_us.div_ceil(1000)))
 }
 
 impl fmt::Display for ManySeeds {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Seeds { from, to, count } = self.seeds;
         writeln!(f, "{}\n{count} seeds, {from} to {}", self.scenario, to - 1)?;
-        let mut ends = self.ended.clone();
-        for end in [End::Records, End::Operations, End::InFlight] {
-            if let (stopped @ 1.., Some(limit)) = (*ends.count(end), limit(end)) {
+        let ends = &self.ended;
+        for (stopped, end) in [
+            (ends.records, End::Records),
+            (ends.operations, End::Operations),
+            (ends.in_flight, End::InFlight),
+        ] {
+            if let (1.., Some(limit)) = (stopped, limit(end)) {
                 writeln!(
                     f,
                     "{stopped} of them stopped early, at {limit}: their numbers cover less time"
@@ -335,55 +308,83 @@ impl fmt::Display for ManySeeds {
                 None => writeln!(f)?,
             }
         }
-        let Sums { operations, .. } = &self.metrics;
+        let sums = &self.metrics;
         let OperationSums {
             ok,
             refused,
             unknown,
             pending,
-        } = operations;
+        } = sums.operations;
+        let lost = sums.acked_writes_lost + sums.acked_writes_stranded;
+        let stranded = match sums.acked_writes_stranded {
+            0 => String::new(),
+            stranded => format!(", of which {stranded} never left a region that failed"),
+        };
+        let (rpo_ms, rto_ms) = (sums.rpo_with_stranded_ms_max, sums.rto_ms_max);
+        let (stale, reads, seeds) = (sums.stale_reads, sums.reads, sums.seeds_with_stale_reads);
+        let during = sums.reads_during_writes_min;
         writeln!(
             f,
-            "\noperations           {ok} ok, {refused} refused, {unknown} unknown, {pending} pending"
-        )?;
-        writeln!(f, "acked writes lost    {}", self.metrics.acked_writes_lost)?;
-        writeln!(
-            f,
-            "recovery point       {} ms in the worst seed",
-            self.metrics.rpo_ms_max
-        )?;
-        writeln!(
-            f,
-            "recovery time        {} ms in the worst seed",
-            self.metrics.rto_ms_max
-        )?;
-        let Sums {
-            reads,
-            stale_reads,
-            seeds_with_stale_reads,
-            ..
-        } = self.metrics;
-        writeln!(
-            f,
-            "stale reads          {stale_reads} of {reads}, in {seeds_with_stale_reads} seeds"
-        )?;
-        writeln!(
-            f,
-            "reads during writes  at least {} a seed",
-            self.metrics.reads_during_writes_min
+            "\noperations           {ok} ok, {refused} refused, {unknown} unknown, {pending} pending\n\
+             acked writes lost    {lost}{stranded}\n\
+             recovery point       {rpo_ms} ms in the worst seed\n\
+             recovery time        {rto_ms} ms in the worst seed\n\
+             stale reads          {stale} of {reads}, in {seeds} seeds\n\
+             reads during writes  at least {during} a seed"
         )
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
+    use crate::runner::tests::{on, story};
+
+    #[test]
+    fn losses_are_those_of_a_survey() {
+        for (kind, disk_lost) in [
+            ("single_leader", false),
+            ("multi_leader", false),
+            ("multi_leader", true),
+        ] {
+            let leader = if kind == "multi_leader" {
+                "us"
+            } else {
+                "leader"
+            };
+            let scenario = Scenario::from_document(json!({
+                "version": 1, "title": "T", "protocol": { "kind": kind },
+                "regions": [{ "name": "us", "nodes": 1 }, { "name": "eu", "nodes": 2 }],
+                "network": { "replication_lag_ms": 1000 },
+                "clients": [{ "name": "Ann", "region": "us", "random": { "writes_per_s": 10, "keys": ["x"] } }],
+                "script": [{ "at_ms": 2000, "crash": leader, "lose_disk": disk_lost }], "limits": { "time_ms": 6000 }
+            }));
+            let scenario = Arc::new(scenario.unwrap());
+            let mut surveyor = Surveyor::new(&scenario, Asked::all());
+            let surveys = [0, 1, 2].map(|seed| {
+                surveyor.add(seed..seed + 1);
+                surveyor.take()
+            });
+            let lost = surveys.iter().map(|it| it.lost_writes.worst.unwrap().value);
+            let lost_us = surveys.iter().map(|it| it.lost_us.worst.unwrap().value);
+            let sums = ManySeeds::of(&scenario, 0..3).metrics;
+            assert_eq!(
+                sums.acked_writes_lost + sums.acked_writes_stranded,
+                lost.sum::<u64>()
+            );
+            assert_eq!(
+                sums.rpo_with_stranded_ms_max,
+                lost_us.max().unwrap().div_ceil(1000)
+            );
+            assert_eq!(sums.acked_writes_stranded > 0, kind == "multi_leader");
+        }
+    }
 
     #[test]
     fn the_number_of_threads_changes_nothing() {
-        let bytes = include_bytes!("../../../scenarios/double-transfer.json");
-        let scenario = Arc::new(Scenario::from_bytes(bytes).unwrap());
-        let on = |threads| ManySeeds::on_threads(threads, &scenario, 10..50);
+        let on = |threads| ManySeeds::with(&on(threads), &story(), 10..50);
         let alone = on(1);
         assert_eq!(alone.seeds.count, 40);
         assert!(alone.promises.0[0].1.broken > 0);

@@ -61,6 +61,11 @@ pub(crate) mod protocol_single_leader {
 
 pub(crate) mod scenario {
     pub use crate::scenario::{ClientOperation as Deed, QuorumScope as Among};
+
+    /// The message of [`warning::of_text`](crate::warning::of_text).
+    pub fn thousands(text: &str) -> Option<String> {
+        crate::warning::of_text(text).map(|warning| warning.message)
+    }
 }
 
 pub(crate) mod survey {

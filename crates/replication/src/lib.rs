@@ -35,5 +35,6 @@ pub mod scenario;
 pub mod survey;
 pub mod trace;
 pub mod view;
+pub mod warning;
 
 pub use compat::root::*;

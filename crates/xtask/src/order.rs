@@ -30,7 +30,7 @@ const ORDERS: &[Order] = &[
             &["protocol", "promise"],
             &["engine"],
             &["run"],
-            &["measure", "history"],
+            &["measure", "history", "warning"],
             &["fixes", "survey", "explore"],
         ],
     },

@@ -6,7 +6,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
 use super::OfFile;
-use super::figures::{Figure, figures};
+use super::records::{FigureRecord, records};
 
 /// The most bytes that `merge` reads of a file.
 pub const BYTES: usize = 64 << 20;
@@ -44,7 +44,7 @@ struct Written<'a> {
 #[derive(Serialize)]
 struct WrittenEntry<'a> {
     file: &'a str,
-    figures: Vec<Figure>,
+    figures: Vec<FigureRecord>,
     counts: &'a Survey,
 }
 
@@ -113,7 +113,7 @@ impl Document {
     pub fn to_text(&self) -> String {
         let surveys = self.surveys.iter().map(|entry| WrittenEntry {
             file: &entry.file,
-            figures: figures(&entry.counts),
+            figures: records(&entry.counts),
             counts: &entry.counts,
         });
         crate::json(&Written {

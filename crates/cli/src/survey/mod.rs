@@ -1,37 +1,28 @@
 //! `replicascope survey` and `replicascope merge`: how often things happen, over many seeds.
-//!
-//! Each thread has its own surveyor and takes the next seeds when it is free. The results can be added in any order.
 
-mod beside;
+mod csv;
 mod document;
-mod figures;
 mod lengths;
 pub mod progress;
-mod quantities;
-mod table;
-mod words;
+mod records;
+mod report;
 
 use std::ffi::OsString;
-use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::process;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, mpsc};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use replication::scenario::Scenario;
 use replication::survey::{Asked, Survey, Surveyor};
 
 use crate::arguments::{MergeArguments, Seeds, Shape, SurveyArguments};
+use crate::runner::Runner;
 use crate::{
     INTERRUPTED, Outcome, bytes_of, changed, load, name, no_effect, output, shown, warn, warn_of,
 };
 use document::Document;
 use progress::Progress;
-
-/// A thread takes as many seeds at once as it can run in about this time. It can be stopped between two such batches.
-const TAKE: Duration = Duration::from_millis(20);
 
 /// The survey of a file.
 #[derive(Debug)]
@@ -83,18 +74,20 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
         let (set, also) = (&arguments.changes, &arguments.also);
         warn_of(file, no_effect::of_changes(loaded, set, also, &each));
     }
-    let is_stopped = stop_with_ctrl_c();
-    let threads = thread::available_parallelism().map_or(1, NonZeroUsize::get);
+    let runner = Runner {
+        is_stopped: stop_with_ctrl_c(),
+        ..Runner::default()
+    };
     let all = seeds.end.saturating_sub(seeds.start) * scenarios.len() as u64;
     let mut progress = Progress::new(all);
     let mut surveys = Vec::new();
     for (file, scenario) in scenarios {
-        let survey = run(&scenario, &seeds, threads, &is_stopped, &mut progress);
+        let survey = run(&runner, &scenario, seeds.clone(), &mut progress);
         surveys.push(OfFile { file, survey });
     }
     progress.clear();
     let mut outcome = Outcome::fine(print(surveys, arguments.shape));
-    if is_stopped.load(Ordering::Relaxed) {
+    if runner.is_stopped.load(Ordering::Relaxed) {
         outcome.exit = INTERRUPTED;
         outcome.complaints = vec!["interrupted: these are the runs that were over".to_owned()];
     }
@@ -134,10 +127,10 @@ fn print(surveys: Vec<OfFile>, shape: Shape) -> String {
                 file: output::line(&file),
                 survey: output::marked_survey(survey),
             };
-            words::text(&Vec::from_iter(surveys.into_iter().map(marked)))
+            report::text(&Vec::from_iter(surveys.into_iter().map(marked)))
         }
         Shape::Json => Document::of(surveys).to_text(),
-        Shape::Csv => table::csv(&surveys),
+        Shape::Csv => csv::csv(&surveys),
     }
 }
 
@@ -156,70 +149,33 @@ pub fn stop_with_ctrl_c() -> Arc<AtomicBool> {
 
 /// Runs a scenario under each seed until the user stops it.
 fn run(
+    runner: &Runner,
     scenario: &Arc<Scenario>,
-    seeds: &Range<u64>,
-    threads: usize,
-    is_stopped: &AtomicBool,
+    seeds: Range<u64>,
     progress: &mut Progress,
 ) -> Survey {
-    let next = AtomicU64::new(seeds.start);
-    let (tell, told) = mpsc::channel();
-    thread::scope(|scope| {
-        let work = |tell: mpsc::Sender<u64>| {
-            let mut surveyor = Surveyor::new(scenario, Asked::all());
-            let mut most = 1;
-            while !is_stopped.load(Ordering::Relaxed) {
-                let from = next.fetch_add(most, Ordering::Relaxed);
-                if from >= seeds.end {
-                    break;
-                }
-                let to = from.saturating_add(most).min(seeds.end);
-                let began = Instant::now();
-                surveyor.add(from..to);
-                // If nobody receives the count any more, the work still goes on.
-                let _ = tell.send(to - from);
-                most = match began.elapsed() {
-                    took if took < TAKE / 2 => most * 2,
-                    took if took > TAKE => (most / 2).max(1),
-                    _ => most,
-                };
-            }
-            surveyor.take()
-        };
-        let workers: Vec<_> = (0..threads)
-            .map(|_| {
-                let tell = tell.clone();
-                scope.spawn(move || work(tell))
-            })
-            .collect();
-        drop(tell);
-        // The loop ends when the last worker has finished.
-        told.iter().for_each(|runs| progress.add(runs));
-        let parts = workers
-            .into_iter()
-            .map(|worker| worker.join().expect("a run never panics"));
-        let joined = parts.reduce(|mut all, part| {
-            all.merge(&part)
-                .expect("the parts have one scenario and different seeds");
-            all
-        });
-        joined.expect("there is at least one thread")
-    })
+    let progress = |runs| progress.add(runs);
+    let parts = runner.run(seeds, progress, |batches| {
+        let mut surveyor = Surveyor::new(scenario, Asked::all());
+        batches.for_each(|seeds| surveyor.add(seeds));
+        surveyor.take()
+    });
+    let all = parts.into_iter().reduce(|mut all, part| {
+        all.merge(&part)
+            .expect("the parts have one scenario and different seeds");
+        all
+    });
+    all.expect("there is at least one thread")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::runner::tests::{on, story};
 
     #[test]
     fn the_number_of_threads_changes_nothing() {
-        let bytes = include_bytes!("../../../../scenarios/double-transfer.json");
-        let scenario = Arc::new(Scenario::from_bytes(bytes).unwrap());
-        let on = |threads| {
-            let is_stopped = AtomicBool::new(false);
-            let progress = &mut Progress::new(300);
-            run(&scenario, &(10..310), threads, &is_stopped, progress)
-        };
+        let on = |threads| run(&on(threads), &story(), 10..310, &mut Progress::new(300));
         let alone = on(1);
         assert_eq!(alone.seeds.len(), 300);
         assert!(alone.stale.hits > 0);
@@ -229,16 +185,9 @@ mod tests {
 
     #[test]
     fn who_stops_it_gets_what_is_known() {
-        let bytes = include_bytes!("../../../../scenarios/double-transfer.json");
-        let scenario = Arc::new(Scenario::from_bytes(bytes).unwrap());
-        let is_stopped = AtomicBool::new(true);
-        let survey = run(
-            &scenario,
-            &(0..300),
-            2,
-            &is_stopped,
-            &mut Progress::new(300),
-        );
+        let runner = on(2);
+        runner.is_stopped.store(true, Ordering::Relaxed);
+        let survey = run(&runner, &story(), 0..300, &mut Progress::new(300));
         assert!(survey.seeds.is_empty());
     }
 }

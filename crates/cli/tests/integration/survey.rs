@@ -3,6 +3,7 @@
 use std::{env, fs};
 
 use crate::common::replicascope;
+use expect_test::expect_file;
 use serde_json::{Value as Json, json};
 
 const STORY: &str = "scenarios/double-transfer.json";
@@ -69,7 +70,7 @@ fn shards_merged_in_any_order_give_what_one_command_gives() {
 /// A leader crashes soon after a write. A follower takes over, which may not have the write yet.
 const SCENARIO: &str = include_str!("../survey-scenario.json");
 
-/// The format is documented in `docs/survey.md`. To write the file again: `UPDATE_EXPECT=1`.
+/// The format is documented in `docs/reference/figures.md`. To write the file again: `UPDATE_EXPECT=1`.
 #[test]
 fn the_json_is_as_it_was() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/survey.json");
@@ -154,40 +155,37 @@ fn a_percentile_has_no_upper_end_until_there_are_enough_values() {
 }
 
 /// A leader crashes, no successor takes over before the run ends, and clients keep trying.
-const CUT_OFF: &str = include_str!("../cut-off.json");
+const CUT_OFF: &str = "crates/cli/tests/cut-off.json";
+/// In Cassandra with LOCAL_QUORUM, a replica crashes. The other one in its region is no majority.
+const NO_QUORUM: &str = "crates/cli/tests/no-quorum.json";
 
 #[test]
-fn what_an_outage_hides_is_said() {
-    let given = replicascope(&["survey", "-", "--seeds", "0..60"], CUT_OFF.as_bytes());
-    let text = given.stdout;
-    for said in [
-        "at least 3 s typically, and at least 3 s at worst",
-        "In 60 of these 60 runs, that lasts until the run ends.",
-        " % of writes and ",
-        "Writes without an answer  ",
-        "Newest write missed at worst, after 250 ms or more  ",
-        "mostly during outages",
-    ] {
-        assert!(text.contains(said), "{said}: {text}");
-    }
+fn outages_refusals_assumptions_and_warnings_are_shown() {
+    let text = printed(&["survey", CUT_OFF, NO_QUORUM, "--seeds", "0..20"]);
+    expect_file!["../survey-beside.txt"].assert_eq(&text);
 }
 
-/// In Cassandra with LOCAL_QUORUM, a replica crashes. The other one in its region is no majority.
-const NO_QUORUM: &str = include_str!("../no-quorum.json");
+#[test]
+fn it_answers_in_sentences_and_a_table() {
+    let text = printed(&["survey", STORY, "--seeds", "0..400"]);
+    expect_file!["../survey-alone.txt"].assert_eq(&text);
+}
 
 #[test]
-fn requests_that_are_refused_are_shown() {
-    let given = replicascope(&["survey", "-", "--seeds", "0..20"], NO_QUORUM.as_bytes());
-    let text = given.stdout;
-    for said in [
-        " % of reads were refused.",
-        "Writes that were refused  ",
-        "At least one region can’t write for a time in 100 % of runs",
-        "In 20 of these 20 runs, that lasts until the run ends.",
-        "until something fails, p50  ",
-        "after that, p50  ",
-    ] {
-        assert!(text.contains(said), "{said}: {text}");
+fn the_table_is_that_of_the_page() {
+    let arguments = ["survey", NO_QUORUM, "--seeds", "0..5"];
+    let document = printed(&[&arguments[..], &["--json"]].concat());
+    let mut document: Json = serde_json::from_str(&document).expect("JSON");
+    let survey = serde_json::from_value(document["surveys"][0]["counts"].take()).unwrap();
+    let (text, groups) = (printed(&arguments), scene::survey::table(&[&survey], true));
+    let mut lines = text.lines().skip_while(|line| *line != groups[0].title);
+    for group in &groups {
+        assert_eq!(lines.next(), Some(group.title));
+        for (row, line) in group.rows.iter().zip(&mut lines) {
+            let cell = line.trim().strip_prefix(&row.name).expect(line).trim();
+            assert!(cell.starts_with(&row.cells[0].value), "{line}");
+            assert!(cell.contains(&row.cells[0].range), "{line}");
+        }
     }
 }
 
@@ -220,32 +218,13 @@ fn one_file_can_stand_beside_itself_with_other_settings() {
 #[test]
 fn latencies_without_the_replication_lag_are_said_to_be_so() {
     const LEADER_DIES: &str = "crates/cli/tests/survey-scenario.json";
-    let said = "assume that “done” does not wait for the usual replication lag";
+    let said = "(/network/lag_split)";
     for (ack, is_said) in [("sync", true), ("async", false)] {
         let set = format!("/protocol/ack/mode={ack}");
-        let text = printed(&["survey", LEADER_DIES, "--seeds", "0..5", "--set", &set]);
+        let changes = ["--set", &set, "--set", "/script=[]"];
+        let text = printed(&[&["survey", LEADER_DIES, "--seeds", "0..5"][..], &changes].concat());
         assert_eq!(text.contains(said), is_said, "{ack}: {text}");
     }
-}
-
-#[test]
-fn it_answers_in_sentences() {
-    let text = printed(&["survey", STORY, "--seeds", "0..400"]);
-    assert!(
-        text.contains("400 runs, with the seeds 0 to 399."),
-        "{text}"
-    );
-    assert!(
-        text.contains("A read 150 ms after the newest write misses it in "),
-        "{text}"
-    );
-    assert!(text.contains("No acknowledged write was lost."), "{text}");
-    let beside = printed(&["survey", STORY, CRASH, "--seeds", "0..50"]);
-    let mut lines = beside.lines();
-    assert!(
-        lines.any(|line| line.split_whitespace().eq(["[1]", "[2]"])),
-        "{beside}"
-    );
 }
 
 #[test]
@@ -258,10 +237,13 @@ fn runs_that_stop_early_are_named_and_left_out() {
         "--set",
         "/limits/records=30",
     ]);
-    let expected =
-        "9 of them stopped early, at the limit of events, and are left out (seeds 0, 1 and 2).";
-    assert!(text.contains(expected), "{text}");
-    assert!(!text.contains("misses"), "{text}");
+    let warning = text.lines().last().expect("it says something");
+    assert!(warning.starts_with("Warning: 9 "), "{text}");
+    assert!(warning.contains("/limits/records"), "{text}");
+    assert!(
+        !text.contains('%') && !text.contains("No promise"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -4,8 +4,9 @@
 //! does not make the runs itself: the caller asks for a [`SeedBatch`] and brings the result.
 
 mod conditions;
+mod control_names;
 mod link;
-mod premises;
+mod settings;
 
 use std::iter;
 use std::mem::{discriminant, take};
@@ -24,7 +25,8 @@ use serde_json::{Value as Json, json};
 use crate::editing::presets::holds;
 use crate::store::PageState;
 
-pub use premises::premises;
+pub use control_names::control_name;
+pub use settings::{Note, settings};
 
 /// How many settings can be compared.
 pub const LINES_MAX: usize = 4;
@@ -493,8 +495,8 @@ impl Line {
     /// How often these runs break a promise, in words, and the seed of one that does. `None` if none does.
     pub fn breaks(&self, promise: Promise) -> Option<(String, u64)> {
         let mut promises = self.survey.promises.iter();
-        let fared = promises.find(|fared| fared.promise == promise)?;
-        let broken = scene::survey::share(&fared.runs);
+        let stats = promises.find(|stats| stats.promise == promise)?;
+        let broken = scene::survey::share(&stats.runs);
         Some((broken.value, broken.seed?))
     }
 }

@@ -11,7 +11,6 @@ use crate::primitives::names::Promise;
 use crate::primitives::time::SimTime;
 
 pub mod limits;
-mod lints;
 mod pointer;
 pub mod presets;
 pub(crate) mod read;
@@ -20,7 +19,6 @@ mod tests;
 mod types;
 
 pub use crate::compat::scenario::*;
-pub use lints::thousands::thousands;
 pub use read::lenient_json::text_of;
 pub use read::network::PEER_MS;
 pub use read::reader::ScenarioError;
@@ -146,11 +144,6 @@ impl Scenario {
     /// The parts of the document that decide the settings, after every `set` of the script up to `at`.
     pub fn in_force(&self, at: SimTime) -> Json {
         read::in_force(self, at)
-    }
-
-    /// A sentence if clients read a key that nobody writes: often somebody has spelled one name in two ways.
-    pub fn unwritten(&self) -> Option<String> {
-        lints::unwritten::unwritten(self)
     }
 
     /// The document as text, as it would be in a file.

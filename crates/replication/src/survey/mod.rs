@@ -44,6 +44,7 @@ use crate::promise::counted::Promises;
 use crate::scenario::Scenario;
 use crate::view::End;
 
+mod assumptions;
 mod coordinated_omission;
 mod engine_version;
 mod gauge;
@@ -53,7 +54,6 @@ mod premises;
 mod proportion;
 mod rate;
 mod regions;
-mod remarks;
 mod seeds;
 mod staleness;
 mod surveyor;
@@ -61,8 +61,10 @@ mod surveyor;
 mod tests;
 mod waits;
 mod warm_up;
+mod warnings;
 
 pub use crate::compat::survey::*;
+pub use assumptions::Assumption;
 use gauge::Gauge;
 use histogram::bucket;
 pub use histogram::{Histogram, Latencies, PerRun, Worst};
@@ -375,7 +377,7 @@ impl Survey {
             return Err(MergeError::Scenario);
         }
         let promises = |survey: &Survey| -> Vec<Promise> {
-            survey.promises.iter().map(|fared| fared.promise).collect()
+            survey.promises.iter().map(|stats| stats.promise).collect()
         };
         if self.asked != other.asked || promises(self) != promises(other) {
             return Err(MergeError::Asked);
@@ -407,10 +409,10 @@ impl Survey {
         self.outage_us.merge(&other.outage_us);
         self.longest_outage_us.merge(&other.longest_outage_us);
         self.unended_outages.merge(&other.unended_outages);
-        for (fared, other) in self.promises.iter_mut().zip(&other.promises) {
-            fared.runs.merge(&other.runs);
-            fared.tested = fared.tested.saturating_add(other.tested);
-            fared.violations = fared.violations.saturating_add(other.violations);
+        for (stats, other) in self.promises.iter_mut().zip(&other.promises) {
+            stats.runs.merge(&other.runs);
+            stats.tested = stats.tested.saturating_add(other.tested);
+            stats.violations = stats.violations.saturating_add(other.violations);
         }
         Ok(())
     }
@@ -493,20 +495,20 @@ impl Survey {
                 false => self.longest_wait_us.add_run(seed, waits.longest_us),
             }
         }
-        for fared in &mut self.promises {
-            let count = gauge.count(fared.promise);
-            if fared.promise == Promise::NoSilentOverwrite {
+        for stats in &mut self.promises {
+            let count = gauge.count(stats.promise);
+            if stats.promise == Promise::NoSilentOverwrite {
                 let whole = [run.writes.ok, count.broken.into()];
                 let usual = run.before_fault.unwrap_or(whole);
                 self.dropped.add_run(seed, whole[0], whole[1]);
                 self.usually_dropped.add_run(seed, usual[0], usual[1]);
             }
             let (was_tested, was_broken) = (count.tested > 0, count.broken > 0);
-            fared
+            stats
                 .runs
                 .add_run(seed, (was_tested || was_broken).into(), was_broken.into());
-            fared.tested += u64::from(count.tested);
-            fared.violations += u64::from(count.broken);
+            stats.tested += u64::from(count.tested);
+            stats.violations += u64::from(count.broken);
         }
     }
 }

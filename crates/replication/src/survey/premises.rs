@@ -12,6 +12,7 @@ use crate::scenario::{
     Ack, AckWhen, Act, ClientOperation, Does, Intervention, Promotion, ProtocolKind, QuorumScope,
     ReadPolicy, Scenario, Token, Visible,
 };
+use crate::warning::too_late;
 
 /// Facts about a scenario that are the same under every seed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,7 +122,7 @@ impl Premises {
         let written = keys.iter().flat_map(|(_, written)| written.iter());
         written.for_each(|key| written_keys.insert(key));
         Premises {
-            too_late: scenario.too_late(),
+            too_late: too_late(scenario).map(|warning| warning.message),
             clients: scenario.clients.len(),
             client_regions: with_clients(scenario).len(),
             reads: reach(scenario, &keys, |(read, _)| read),

@@ -40,27 +40,6 @@ impl Survey {
         let round = if per_s < 10.0 { 10.0 } else { 1.0 };
         (planned >= PLANNED_MIN && made < ENOUGH * planned).then(|| (per_s * round).round() / round)
     }
-
-    /// Sentences about what depends on the rate of writes.
-    pub(super) fn of_the_rate(&self) -> impl Iterator<Item = String> {
-        let planned = self.premises.writes_per_1000_s;
-        let slowed = self.slowed_writes_per_s().zip(planned);
-        let slowed = slowed.map(|(made, planned)| {
-            let near = match self.has_faults() && !self.regions.is_empty() {
-                true => " Quick answers also count more often, so latencies after a failure look too short.",
-                false => "",
-            };
-            format!(
-                "Clients make only {made} of the {} writes a second that are planned, because each waits for its answer. So fewer writes are lost or in conflict than at the planned rate.{near}",
-                planned as f64 / 1e3
-            )
-        });
-        let loses = planned.is_some() && self.lost_writes.some.hits > 0;
-        let loses = loses.then(|| {
-            "If clients write more often, more crashes lose writes, and each crash loses more. For your own system, multiply its writes a second by how far back the losses go.".to_owned()
-        });
-        slowed.into_iter().chain(loses)
-    }
 }
 
 #[cfg(test)]
@@ -70,7 +49,9 @@ mod tests {
     use serde_json::json;
 
     use crate::scenario::Scenario;
+    use crate::survey::tests::warnings::kinds;
     use crate::survey::{Asked, Survey, Surveyor};
+    use crate::warning::WarningKind;
 
     /// One client, whose writes take 20 ms, and a crash after 5 s.
     fn survey(writes_per_s: u32) -> Survey {
@@ -91,18 +72,10 @@ mod tests {
         let busy = survey(100);
         let made = busy.slowed_writes_per_s().unwrap();
         assert!((45.0..=50.0).contains(&made), "{made}");
-        let said = busy.remarks(&[]).join(" ");
-        assert!(
-            said.contains(&format!("only {made} of the 100 writes")),
-            "{said}"
-        );
+        assert_eq!(kinds(&busy), [WarningKind::SlowClients]);
 
         let calm = survey(4);
         assert_eq!(calm.slowed_writes_per_s(), None);
-        assert!(
-            calm.remarks(&[])
-                .join(" ")
-                .contains("If clients write more often")
-        );
+        assert_eq!(kinds(&calm), []);
     }
 }

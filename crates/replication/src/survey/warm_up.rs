@@ -56,7 +56,9 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::survey::tests::warnings::kinds;
     use crate::survey::{Asked, Survey, Surveyor};
+    use crate::warning::WarningKind;
 
     /// Runs that last 10,000 s together.
     fn survey(time_s: u64) -> Survey {
@@ -80,7 +82,6 @@ mod tests {
 
     #[test]
     fn runs_that_are_too_short_for_that_say_so() {
-        let said = survey(1).remarks(&[]).join(" ");
-        assert!(said.contains("too short for this budget"), "{said}");
+        assert!(kinds(&survey(1)).contains(&WarningKind::NoWarmUp));
     }
 }

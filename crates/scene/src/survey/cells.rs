@@ -7,12 +7,22 @@ use crate::quantity::{decimal, duration};
 /// One result of one of the settings.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Cell {
-    /// "3.1 %", or "–" if that is not known.
+    /// "3.1 %". Empty if that is not known.
     pub value: String,
     /// The range of the true value, with 95 % confidence: "2.9 to 3.3 %".
     pub range: String,
     /// The seed of a run that shows it.
     pub seed: Option<u64>,
+}
+
+impl Cell {
+    /// A value without a range or an example.
+    pub(super) fn plain(value: String) -> Self {
+        Cell {
+            value,
+            ..Cell::default()
+        }
+    }
 }
 
 /// How long after the write: "200 ms", "200 to 250 ms".
@@ -54,10 +64,7 @@ pub(super) fn part((count, all): (u64, u64)) -> Cell {
     let value = count as f64 / all as f64;
     // Two significant digits.
     let (low, high) = (value, value + value / 10.0);
-    Cell {
-        value: percent(Some(Estimate { value, low, high })).0,
-        ..Cell::default()
-    }
+    Cell::plain(percent(Some(Estimate { value, low, high })).0)
 }
 
 /// How long an outage or a wait was: "at least 2 s" if some run ended too soon to tell.
@@ -81,34 +88,12 @@ pub fn share(share: &Proportion) -> Cell {
     }
 }
 
-/// The median of the runs in which it was not zero.
-pub(super) fn typical(runs: &PerRun, written: &dyn Fn(u64) -> String) -> Cell {
-    runs.typical().map_or_else(Cell::default, |typical| Cell {
-        value: written(typical),
-        ..Cell::default()
-    })
-}
-
-pub(super) fn worst(runs: &PerRun, written: &dyn Fn(u64) -> String) -> Cell {
-    let Some(worst) = runs.worst else {
-        return Cell::default();
-    };
-    Cell {
-        value: written(worst.value),
-        range: String::new(),
-        seed: (worst.value > 0).then_some(worst.seed),
-    }
-}
-
 /// A time that was estimated in microseconds: "over 2 s" if clients had given up by then.
 pub(super) fn time(survey: &Survey, estimate: Option<Estimate>) -> Cell {
     let patience_us = survey.premises.patience_us.unwrap_or_default();
     estimate.map_or_else(Cell::default, |estimate| {
         match survey.is_given_up(estimate.value as u64) {
-            true => Cell {
-                value: format!("over {}", duration(patience_us)),
-                ..Cell::default()
-            },
+            true => Cell::plain(format!("over {}", duration(patience_us))),
             false => Cell {
                 value: duration(estimate.value as u64),
                 range: time_range(estimate),

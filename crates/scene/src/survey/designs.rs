@@ -26,10 +26,9 @@ const ROWS: [(&str, Words); 6] = [
 /// The rows for these designs, each with its survey.
 pub fn designs(designs: &[(&Scenario, &Survey)]) -> RowGroup {
     let rows = ROWS.iter().map(|(name, words)| {
-        let cells = designs.iter().map(|(scenario, survey)| Cell {
-            value: words(scenario, survey).join(", "),
-            ..Cell::default()
-        });
+        let cells = designs
+            .iter()
+            .map(|(scenario, survey)| Cell::plain(words(scenario, survey).join(", ")));
         SurveyRow::new(name, cells.collect())
     });
     RowGroup {

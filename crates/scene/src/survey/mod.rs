@@ -1,9 +1,11 @@
 //! How often things happen: the results of many runs of one to four settings, as sentences, a table and a chart.
 
 mod against;
+mod caveats;
 mod cells;
 mod curves;
 mod designs;
+pub mod figures;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -14,6 +16,7 @@ use replication::survey::{Period, Survey};
 use crate::quantity::{count, listed};
 
 pub use against::against;
+pub use caveats::{assumptions, warnings};
 pub use cells::{Cell, share};
 use cells::{after, lasted, percent};
 pub use curves::{Curves, curves};
@@ -21,24 +24,24 @@ pub use designs::{DESIGNS, designs};
 pub use table::{RowGroup, SurveyRow, table};
 
 /// What the runs say about these settings, in a few sentences. If there are several settings, all sentences are about
-/// the same moment. Empty before the first run.
+/// the same moment. Empty until a run has come to its end.
 pub fn sentences(survey: &Survey, all: &[&Survey]) -> Vec<String> {
-    let runs = survey.seeds.len();
+    let runs = survey.ended.whole;
     if runs == 0 {
         return Vec::new();
     }
-    let worst = survey.promises.iter().filter(|fared| fared.runs.hits > 0);
+    let worst = survey.promises.iter().filter(|stats| stats.runs.hits > 0);
     // These two break together with most others, which say more. Of several, the first one counts.
     let is_wide = |promise| matches!(promise, Promise::Linearizable | Promise::Causal);
     let worst = worst
         .rev()
-        .max_by_key(|fared| (!is_wide(fared.promise), fared.runs.hits));
+        .max_by_key(|stats| (!is_wide(stats.promise), stats.runs.hits));
     let promise = match worst {
-        Some(fared) => {
-            let (broken, range) = percent(fared.runs.estimate());
+        Some(stats) => {
+            let (broken, range) = percent(stats.runs.estimate());
             format!(
                 "“{}” is broken in {broken} of the runs ({range}).",
-                fared.promise.title()
+                stats.promise.title()
             )
         }
         None => format!("No promise is broken in {}.", count(runs, "run", "runs")),
@@ -58,9 +61,7 @@ pub fn sentences(survey: &Survey, all: &[&Survey]) -> Vec<String> {
         format!("{failed} fail: they are refused or get no answer.{length}")
     });
     let sentences = [Some(promise)].into_iter().chain(of_reads(survey, all));
-    let sentences = sentences.chain([failed]).flatten();
-    let alone = (all.len() < 2).then(|| remarks(survey, all));
-    sentences.chain(alone.into_iter().flatten()).collect()
+    sentences.chain([failed]).flatten().collect()
 }
 
 /// Sentences about stale reads.
@@ -106,45 +107,4 @@ fn of_reads(survey: &Survey, all: &[&Survey]) -> [Option<String>; 3] {
             format!("That holds until something fails. After that, {missed} of reads miss a write.")
         });
     [stale, later, failed]
-}
-
-/// Something that has to be said beside the results of some settings.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Note {
-    /// What it is about: "“PostgreSQL” and “MySQL”". `None` if that is all settings.
-    pub about: Option<String>,
-    /// What is said.
-    pub words: String,
-}
-
-/// What has to be said beside the results of several settings, each thing once. Beside one alone, it is among its
-/// [`sentences`].
-pub fn notes(surveys: &[&Survey], names: &[&str]) -> Vec<Note> {
-    let mut said: Vec<(String, Vec<String>)> = Vec::new();
-    let whole = surveys
-        .iter()
-        .zip(names)
-        .filter(|(survey, _)| surveys.len() > 1 && !survey.seeds.is_empty());
-    for (survey, name) in whole {
-        for remark in remarks(survey, surveys) {
-            match said.iter_mut().find(|(words, _)| *words == remark) {
-                Some((_, about)) => about.push(format!("“{name}”")),
-                None => said.push((remark, vec![format!("“{name}”")])),
-            }
-        }
-    }
-    let note = |(words, about): (String, Vec<String>)| Note {
-        about: (about.len() < surveys.len()).then(|| listed(&about)),
-        words,
-    };
-    said.into_iter().map(note).collect()
-}
-
-/// What has to be said beside the results of one of the settings.
-fn remarks(survey: &Survey, all: &[&Survey]) -> Vec<String> {
-    let stopped = (survey.ended.stopped() > 0).then(|| {
-        let runs = count(survey.ended.stopped(), "run", "runs");
-        format!("{runs} stopped early, at a limit, and did not count.")
-    });
-    stopped.into_iter().chain(survey.remarks(all)).collect()
 }

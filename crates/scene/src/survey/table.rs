@@ -1,12 +1,12 @@
-//! The results of one to four settings, side by side.
+//! The results of several settings, side by side: the one table of the page and the command line.
 
 use replication::promise::Promise;
 use replication::survey::{
-    AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, Outcomes, Period, Proportion, StaleReads, Staleness,
-    Survey, Timed,
+    AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, PerRun, Period, Survey, Timed,
 };
 
-use super::cells::{Cell, after, between, lasted, missed, part, share, time, typical, worst};
+use super::cells::{Cell, after, between, lasted, missed, part, share, time};
+use super::figures::{self, Figure, PERCENTILES, Shown, Source, stats};
 use crate::quantity::duration;
 
 /// Rows that belong together.
@@ -27,6 +27,8 @@ pub struct SurveyRow {
     pub cells: Vec<Cell>,
     /// The promise that it is about. A run that shows the result breaks it. Without one, the row is about a failure.
     pub promise: Option<Promise>,
+    /// If it is an assumption: the place in the scenario that changes it, as a JSON pointer.
+    pub pointer: Option<&'static str>,
     /// Whether it is only for readers who ask for all numbers.
     pub is_detail: bool,
 }
@@ -44,18 +46,26 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<RowGroup> {
         ],
         false => ["Reads that miss a write", "How long it takes"],
     };
-    table.reads(misses, Period::Usual);
-    table.latencies(takes, Period::Usual);
-    table.failures();
-    table.reads(
-        "After a failure: reads that miss a write",
-        Period::AfterFault,
-    );
-    table.latencies(
-        "After a failure: how long it takes, if an answer comes",
-        Period::AfterFault,
-    );
-    table.whole_runs();
+    let [any_after, own_after, any, own, ages] = figures::READS;
+    let reads = [own, own_after, any, any_after, ages];
+    let latencies = Vec::from_iter(figures::LATENCIES);
+    table.group(misses, &reads, Period::Usual);
+    table.group(takes, &latencies, Period::Usual);
+    // If nothing fails, "0 %" would look like a promise.
+    if table
+        .any(&|it| it.has_faults() || it.lost_writes.some.hits > 0 || it.outage_us.some.hits > 0)
+    {
+        table.of_whole_runs("When something fails", figures::FAILURES);
+    }
+    let misses = "After a failure: reads that miss a write";
+    let takes = "After a failure: how long it takes, if an answer comes";
+    table.group(misses, &reads, Period::AfterFault);
+    table.group(takes, &latencies, Period::AfterFault);
+    table.of_whole_runs("In whole runs", figures::OPERATIONS);
+    if table.any(&|survey| survey.dropped.hits > 0) {
+        table.of_whole_runs("“Done” writes that a conflict drops", figures::CONFLICTS);
+    }
+    table.of_whole_runs("Runs that break a promise at least once", figures::PROMISES);
     let is_shown = |row: &SurveyRow| (with_details || !row.is_detail) && row.has_values();
     table.groups.retain_mut(|group| {
         group.rows.retain(is_shown);
@@ -70,21 +80,13 @@ impl SurveyRow {
             name: name.to_owned(),
             cells,
             promise: None,
+            pointer: None,
             is_detail: false,
         }
     }
 
     pub(super) fn has_values(&self) -> bool {
         self.cells.iter().any(|cell| !cell.value.is_empty())
-    }
-
-    fn about(&mut self, promise: Promise) -> &mut Self {
-        self.promise = Some(promise);
-        self
-    }
-
-    fn detail_if(&mut self, is_detail: bool) {
-        self.is_detail = is_detail;
     }
 }
 
@@ -94,217 +96,136 @@ struct Table<'a> {
     groups: Vec<RowGroup>,
 }
 
-/// The reads that miss some kind of write: all of them, and by the time since.
-type Misses = for<'a> fn(StaleReads<'a>) -> (&'a Proportion, &'a Staleness);
-/// How writes or reads ended.
-type Operations = fn(&Survey) -> &Outcomes;
-/// How many of them ended in some way.
-type Ended = fn(&Outcomes) -> u64;
-
 impl Table<'_> {
-    fn group(&mut self, title: &'static str) {
-        self.groups.push(RowGroup {
-            title,
-            rows: Vec::new(),
-        });
-    }
-
-    fn row(&mut self, name: &str, cell: &dyn Fn(&Survey) -> Cell) -> &mut SurveyRow {
-        let cells = self.surveys.iter().map(|survey| cell(survey)).collect();
-        let group = self.groups.last_mut().expect("a title comes first");
-        group.rows.push_mut(SurveyRow::new(name, cells))
-    }
-
     fn any(&self, holds: &dyn Fn(&Survey) -> bool) -> bool {
         self.surveys.iter().any(|survey| holds(survey))
     }
 
-    fn reads(&mut self, title: &'static str, period: Period) {
-        self.group(title);
-        let is_usual = period == Period::Usual;
-        let kinds: [(&str, Misses, Promise); 2] = [
-            (
-                "the reader’s own write",
-                |seen| (seen.missed_own, seen.own_reads),
-                Promise::ReadYourWrites,
-            ),
-            (
-                "anybody’s write",
-                |seen| (seen.stale, seen.any_reads),
-                Promise::Linearizable,
-            ),
-        ];
-        for (write, of, promise) in kinds {
-            self.row(&format!("{write}, at any time"), &|survey| {
-                share(of(survey.seen(period)).0)
-            })
-            .about(promise);
-            let buckets = AFTER_US.windows(2);
-            for bucket in buckets.filter(|bucket| MOMENTS_US.contains(&bucket[0])) {
-                let us = bucket[0];
-                let is_main = is_usual
-                    && promise == Promise::ReadYourWrites
-                    && (50_000..=1_000_000).contains(&us);
-                let name = format!("{write}, after {}", between(us, bucket[1]));
-                let cell = |survey: &Survey| missed(of(survey.seen(period)).1.at(us), "");
-                self.row(&name, &cell).about(promise).detail_if(!is_main);
-            }
-            let name = format!("{write}, at worst after {} or more", duration(LATE_US));
-            let cell = |survey: &Survey| {
-                let worst = of(survey.seen(period)).1.worst_from(LATE_US);
-                let when = worst.as_ref().map(after).unwrap_or_default();
-                missed(worst, &when)
-            };
-            self.row(&name, &cell).about(promise).detail_if(true);
-        }
-        for (place, us) in BUDGETS_US.into_iter().enumerate() {
-            if self.any(&|survey| survey.seen(period).old[place].hits > 0) {
-                let name = format!("a write that is more than {} old", duration(us));
-                self.row(&name, &|survey| share(&survey.seen(period).old[place]))
-                    .about(Promise::Linearizable)
-                    .detail_if(!is_usual);
-            }
-        }
+    fn of_whole_runs(&mut self, title: &'static str, figures: &[Figure]) {
+        self.group(title, &Vec::from_iter(figures), Period::Whole);
     }
 
-    fn latencies(&mut self, title: &'static str, period: Period) {
-        self.group(title);
-        let ranks = [
-            ("median", 0.5),
-            ("99th percentile", 0.99),
-            ("99.9th percentile", 0.999),
-        ];
-        let is_usual = period == Period::Usual;
-        let kinds = match is_usual {
-            true => [Timed::Writes, Timed::Reads],
-            false => [Timed::WritesAfterFault, Timed::ReadsAfterFault],
-        };
-        for (what, timed) in ["writes", "reads"].into_iter().zip(kinds) {
-            for region in Survey::regions_of(self.surveys) {
-                let from = region.map_or_else(String::new, |region| format!(" from {region}"));
-                for (rank, share) in ranks {
-                    let is_main = match is_usual {
-                        true => share != 0.99,
-                        false => share == 0.5 && timed == Timed::WritesAfterFault,
-                    };
-                    let cell = |survey: &Survey| {
-                        time(survey, survey.latency(timed, region).quantile(share))
-                    };
-                    self.row(&format!("{what}{from}, {rank}"), &cell)
-                        .detail_if(!is_main);
-                }
-            }
-        }
+    fn group(&mut self, title: &'static str, figures: &[&Figure], period: Period) {
+        let rows = Vec::new();
+        self.groups.push(RowGroup { title, rows });
+        figures.iter().for_each(|figure| self.add(figure, period));
     }
 
-    fn failures(&mut self) {
-        // If nothing fails, "0 %" would look like a promise.
-        let has_failed = |survey: &Survey| {
-            survey.has_faults() || survey.lost_writes.some.hits + survey.outage_us.some.hits > 0
-        };
-        if !self.any(&has_failed) {
-            return;
-        }
-        self.group("When something fails");
-        self.row("Runs that lose an acknowledged write", &|survey| {
-            share(&survey.lost_writes.some)
+    fn row(
+        &mut self,
+        figure: &Figure,
+        name: &str,
+        cell: &dyn Fn(&Survey) -> Cell,
+    ) -> &mut SurveyRow {
+        let cells = self.surveys.iter().map(|survey| cell(survey)).collect();
+        let group = self.groups.last_mut().expect("a title comes first");
+        group.rows.push_mut(SurveyRow {
+            promise: figure.promise,
+            is_detail: figure.shown == Shown::Detail,
+            ..SurveyRow::new(name, cells)
         })
-        .about(Promise::NoAckedWriteLost);
-        if self.any(&|survey| survey.may_return.hits > 0) {
-            self.row("Of these: it returns if its leader does", &|survey| {
-                share(&survey.may_return)
-            });
-        }
-        let writes = |writes: u64| writes.to_string();
-        self.row("Writes lost in such a run: median", &|survey| {
-            typical(&survey.lost_writes, &writes)
-        });
-        self.row("Writes lost in such a run: most so far", &|survey| {
-            worst(&survey.lost_writes, &writes)
-        })
-        .about(Promise::NoAckedWriteLost);
-        self.row("How far back the losses go: median", &|survey| {
-            typical(&survey.lost_us, &duration)
-        });
-        self.row("How far back the losses go: most so far", &|survey| {
-            worst(&survey.lost_us, &duration)
-        })
-        .about(Promise::NoAckedWriteLost);
+    }
+
+    /// Adds the rows of a figure.
+    fn add(&mut self, figure: &Figure, period: Period) {
         // One region may still write while another can't.
-        let who = match self.any(&|survey| survey.premises.client_regions > 1) {
-            true => "a region can’t",
-            false => "nobody can",
+        let label = &match self.any(&|survey| survey.premises.client_regions > 1) {
+            true => figure.label.replace("nobody can", "a region can’t"),
+            false => figure.label.to_owned(),
         };
-        self.row(
-            &format!("Time in which {who} write: median"),
-            &|survey| match survey.longest_outage_us.some.hits {
-                0 => Cell {
-                    value: "none".to_owned(),
-                    ..Cell::default()
-                },
-                _ => typical(&survey.longest_outage_us, &|us| {
-                    lasted(&survey.longest_outage_us, us)
-                }),
-            },
-        );
-        self.row(&format!("Time in which {who} write: most"), &|survey| {
-            worst(&survey.longest_outage_us, &|us| {
-                lasted(&survey.longest_outage_us, us)
-            })
-        });
-        self.row("Longest wait of a client: median", &|survey| {
-            typical(&survey.longest_wait_us, &|us| {
-                lasted(&survey.longest_wait_us, us)
-            })
-        });
-    }
-
-    fn whole_runs(&mut self) {
-        self.group("In whole runs");
-        let kinds: [(&str, Operations); 2] = [
-            ("writes", |survey| &survey.writes),
-            ("reads", |survey| &survey.reads),
-        ];
-        let ends: [(&str, Ended); 2] = [
-            ("that are refused", |outcomes| outcomes.refused),
-            ("without an answer", Outcomes::unanswered),
-        ];
-        for (what, of) in kinds {
-            for (how, ended) in ends {
-                if self.any(&|survey| ended(of(survey)) > 0) {
-                    self.row(&format!("{what} {how}"), &|survey| {
-                        part((ended(of(survey)), of(survey).all()))
-                    });
+        let is_always = figure.shown == Shown::Always;
+        let amount = |runs: &PerRun, value: u64| match figure.is_time() {
+            true => lasted(runs, value),
+            false => value.to_string(),
+        };
+        match figure.source {
+            Source::Curve(of) => {
+                let buckets = AFTER_US.windows(2);
+                for bucket in buckets.filter(|bucket| MOMENTS_US.contains(&bucket[0])) {
+                    let us = bucket[0];
+                    let is_main = period == Period::Usual
+                        && figure.promise == Some(Promise::ReadYourWrites)
+                        && (50_000..=1_000_000).contains(&us);
+                    let name = format!("{label}, after {}", between(us, bucket[1]));
+                    let cell = |survey: &Survey| missed(of(survey.seen(period)).at(us), "");
+                    self.row(figure, &name, &cell).is_detail = !is_main;
+                }
+                let name = format!("{label}, at worst after {} or more", duration(LATE_US));
+                let cell = |survey: &Survey| {
+                    let worst = of(survey.seen(period)).worst_from(LATE_US);
+                    let when = worst.as_ref().map(after).unwrap_or_default();
+                    missed(worst, &when)
+                };
+                self.row(figure, &name, &cell).is_detail = true;
+            }
+            Source::Reads(of) => _ = self.row(figure, label, &|it| share(of(it.seen(period)))),
+            Source::Ages => {
+                for (place, us) in BUDGETS_US.into_iter().enumerate() {
+                    if self.any(&|survey| survey.seen(period).old[place].hits > 0) {
+                        let name = label.replace("{}", &duration(us));
+                        let cell = |survey: &Survey| share(&survey.seen(period).old[place]);
+                        self.row(figure, &name, &cell).is_detail = period != Period::Usual;
+                    }
                 }
             }
-        }
-        self.row("reads that are older than their budget", &|survey| {
-            let mut promises = survey.promises.iter();
-            let bounded =
-                promises.find(|it| it.promise == Promise::BoundedStaleness && it.tested > 0);
-            bounded.map_or_else(Cell::default, |it| part((it.violations, it.tested)))
-        });
-        if self.any(&|survey| survey.dropped.hits > 0) {
-            self.group("“Done” writes that a conflict drops");
-            if self.any(&Survey::has_faults) {
-                self.row("until something fails", &|survey| {
-                    share(&survey.usually_dropped)
-                })
-                .about(Promise::NoSilentOverwrite);
+            Source::Latency([usual, _]) if period == Period::Usual => self.latency(figure, usual),
+            Source::Latency([_, after_fault]) => self.latency(figure, after_fault),
+            Source::Share(of) => {
+                if is_always || self.any(&|it| of(it).is_some_and(|share| share.hits > 0)) {
+                    self.row(figure, label, &|it| of(it).map(share).unwrap_or_default());
+                }
             }
-            self.row("in whole runs", &|survey| share(&survey.dropped))
-                .about(Promise::NoSilentOverwrite);
+            Source::Part(of) => {
+                if is_always || self.any(&|survey| of(survey).0 > 0) {
+                    self.row(figure, label, &|survey| part(of(survey)));
+                }
+            }
+            Source::Median(of) => {
+                self.row(figure, label, &|survey| match of(survey).typical() {
+                    Some(median) => Cell::plain(amount(of(survey), median)),
+                    None if is_always => Cell::plain("none".to_owned()),
+                    None => Cell::default(),
+                });
+            }
+            Source::Worst(of) => {
+                self.row(figure, label, &|survey| match of(survey).worst {
+                    Some(worst) => Cell {
+                        seed: Some(worst.seed),
+                        ..Cell::plain(amount(of(survey), worst.value))
+                    },
+                    None => Cell::default(),
+                });
+            }
+            Source::Promises => Promise::ALL
+                .into_iter()
+                .for_each(|it| self.promise(figure, it)),
         }
-        self.group("Runs that break a promise at least once");
-        let first = self.surveys.first().into_iter();
-        for (place, fared) in first.flat_map(|survey| &survey.promises).enumerate() {
-            let is_broken = self.any(&|survey| survey.promises[place].runs.hits > 0);
-            // The rows about failures say this, and count the writes that may return too.
-            let is_said = fared.promise == Promise::NoAckedWriteLost;
-            let name = format!("{}: broken in", fared.promise.title());
-            self.row(&name, &|survey| share(&survey.promises[place].runs))
-                .about(fared.promise)
-                .detail_if(is_said || !is_broken && fared.promise != Promise::ReadYourWrites);
+    }
+
+    fn latency(&mut self, figure: &Figure, timed: Timed) {
+        for region in Survey::regions_of(self.surveys) {
+            let from = region.map_or_else(String::new, |region| format!(" from {region}"));
+            for (_, rank, share) in PERCENTILES {
+                let is_main = match timed {
+                    Timed::Writes | Timed::Reads => share != 0.99,
+                    Timed::WritesAfterFault => share == 0.5,
+                    Timed::ReadsAfterFault => false,
+                };
+                let name = format!("{}{from}, {rank}", figure.label);
+                let cell = |it: &Survey| time(it, it.latency(timed, region).quantile(share));
+                self.row(figure, &name, &cell).is_detail = !is_main;
+            }
         }
+    }
+
+    fn promise(&mut self, figure: &Figure, promise: Promise) {
+        let is_broken = self.any(&|it| stats(it, promise).is_some_and(|stats| stats.runs.hits > 0));
+        // The rows about failures say this, and count the writes that may return too.
+        let is_said = promise == Promise::NoAckedWriteLost;
+        let cell =
+            |it: &Survey| stats(it, promise).map_or_else(Cell::default, |stats| share(&stats.runs));
+        let row = self.row(figure, &figure.label.replace("{}", promise.title()), &cell);
+        row.promise = Some(promise);
+        row.is_detail = is_said || !is_broken && promise != Promise::ReadYourWrites;
     }
 }

@@ -173,7 +173,10 @@ thread_local! {
 
 /// What may be wrong with a scenario, unless the visitor has just read that.
 fn new_doubt(scenario: &Scenario, text: &str) -> Option<String> {
-    let doubt = lints::doubt(scenario, text);
+    let warnings = lints::warnings(scenario, text).into_iter();
+    let doubt = warnings
+        .map(|warning| warning.to_string())
+        .reduce(|one, other| one + " " + &other);
     let said = SAID.replace(doubt.clone());
     doubt.filter(|doubt| said.as_ref() != Some(doubt))
 }

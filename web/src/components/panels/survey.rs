@@ -4,11 +4,13 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use controls::edits::NEW_RUN;
-use controls::survey::{LINES_MAX, Lab, Line, name_of, premises};
+use controls::survey::{LINES_MAX, Lab, Line, Note, control_name, name_of, settings};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::survey::Survey;
-use scene::survey::{DESIGNS, Note, RowGroup, against, curves, designs, notes, sentences, table};
+use scene::survey::{
+    DESIGNS, RowGroup, against, assumptions, curves, designs, sentences, table, warnings,
+};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, OfDesk};
@@ -75,12 +77,13 @@ pub fn Often(props: &OfDesk) -> Html {
     with_lab(|lab| {
         let lines = lab.lines();
         let surveys: Vec<&Survey> = lines.iter().map(|line| &line.survey).collect();
-        let names: Vec<&str> = lines.iter().map(|line| line.name.as_str()).collect();
-        let notes = notes(&surveys, &names);
+        let names = lines.iter().map(|line| format!("“{}”", line.name));
+        let warnings = warnings(&surveys, &Vec::from_iter(names));
         let chart = curves(&surveys, (width, HEIGHT));
         let scenarios = lines.iter().map(|line| (&*line.scenario, &line.survey));
         let groups = (lines.len() > 1).then(|| designs(&scenarios.collect::<Vec<_>>()));
         let groups = groups.into_iter().chain(table(&surveys, *has_details));
+        let groups = groups.chain(assumptions(&surveys));
         let shown = Shown {
             has_curve: chart.is_some(),
             is_going: *work == Work::Going,
@@ -120,15 +123,19 @@ pub fn Often(props: &OfDesk) -> Html {
                     // In a fragment of its own, each group keeps its buttons when others appear.
                     <>{ for groups.map(|group| body(&group, lines, desk)) }</>
                 </table>
-                if !notes.is_empty() {
+                if !warnings.is_empty() {
                     <h3>{ "What to know about these numbers" }</h3>
-                    { listed(notes, "notes") }
+                    <ul class="notes">
+                        for warning in &warnings {
+                            <li>{ &warning.message }{ control(&warning.pointer) }</li>
+                        }
+                    </ul>
                 }
                 // The answers of a search only hold for these settings. The key removes them when the settings change.
                 <Ever key={lines.iter().map(|line| format!("{} ", line.id)).collect::<String>()} desk={desk.clone()}/>
                 if *has_details {
                     <h3>{ "Settings of these runs" }</h3>
-                    { listed(premises(lines), "notes quiet-words") }
+                    { listed(settings(lines)) }
                 }
                 <p class="quiet-words">{ "The small numbers are the 95 % confidence interval: the true value is likely in that range. The address of this page leads to the same settings. Once the runs have stopped, it leads to the same numbers too." }</p>
             </section>
@@ -160,21 +167,21 @@ fn use_address(desk: &AppContext, scenario: &Arc<Scenario>, is_going: bool) -> S
 /// Has workers make the runs while the work goes on. It goes on again after each change of a setting.
 #[hook]
 fn use_runs(scenario: &Arc<Scenario>, work: &UseStateHandle<Work>, redraw: &UseForceUpdateHandle) {
-    let crew = use_mut_ref(|| None::<Rc<WorkerPool>>);
+    let pool = use_mut_ref(|| None::<Rc<WorkerPool>>);
     {
         let (work, redraw) = (work.clone(), redraw.clone());
         let (is_going, document) = (*work == Work::Going, scenario.document.clone());
         use_effect_with((is_going, document), move |(is_going, _)| {
             if !is_going {
-                crew.take();
+                pool.take();
                 return;
             }
             let (made, of) = with_lab(|lab| lab.progress());
             if made == of {
                 return work.set(Work::Done);
             }
-            if let Some(crew) = &*crew.borrow() {
-                return crew.wake();
+            if let Some(pool) = &*pool.borrow() {
+                return pool.wake();
             }
             let state = work.setter();
             let tell = Callback::from(move |goes_on| {
@@ -187,7 +194,7 @@ fn use_runs(scenario: &Arc<Scenario>, work: &UseStateHandle<Work>, redraw: &UseF
                 redraw.force_update();
             });
             match WorkerPool::hire(tell) {
-                Some(hired) => _ = crew.replace(Some(hired)),
+                Some(hired) => _ = pool.replace(Some(hired)),
                 None => work.set(Work::Failed),
             }
         });
@@ -197,9 +204,16 @@ fn use_runs(scenario: &Arc<Scenario>, work: &UseStateHandle<Work>, redraw: &UseF
     use_effect_with(document, move |_| work.set(Work::Going));
 }
 
-fn listed(notes: Vec<Note>, class: &'static str) -> Html {
+/// Names the control that sets a place in the scenario.
+fn control(pointer: &str) -> Html {
     html! {
-        <ul {class}>
+        if let Some(name) = control_name(pointer) { { " " }<small>{ format!("see “{name}”") }</small> }
+    }
+}
+
+fn listed(notes: Vec<Note>) -> Html {
+    html! {
+        <ul class="notes quiet-words">
             for note in notes {
                 <li>if let Some(about) = note.about { <b>{ about }{ ": " }</b> }{ note.words }</li>
             }
@@ -377,7 +391,7 @@ fn body(group: &RowGroup, lines: &[Line], desk: &AppContext) -> Html {
             <tr key=""><th scope="rowgroup" colspan={(lines.len() + 1).to_string()}>{ group.title }</th></tr>
             for row in &group.rows {
                 <tr key={row.name.clone()}>
-                    <th scope="row">{ &row.name }</th>
+                    <th scope="row">{ &row.name }{ row.pointer.map(control) }</th>
                     for (cell, line) in row.cells.iter().zip(lines) {
                         <td>
                             <span>{ if line.survey.seeds.is_empty() && group.title != DESIGNS { "…" } else if cell.value.is_empty() { "–" } else { &cell.value } }</span>

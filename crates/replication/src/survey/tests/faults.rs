@@ -1,6 +1,7 @@
 //! What a crash does must not show in the usual figures, and what clients leave out meanwhile must not distort the others.
 
 use super::*;
+use crate::warning::WarningKind;
 
 /// PostgreSQL in two regions. If `crashes`, its primary dies after 5 s, and nobody leads for 30 of 40 s.
 fn postgresql(preset: &str, policy: &str, crashes: bool) -> Survey {
@@ -68,19 +69,13 @@ fn a_percentile_is_certain_if_many_operations_take_the_longest_time() {
 }
 
 #[test]
-fn the_conditions_of_a_result_are_named() {
-    let [plain, token, budget] = [
-        ("postgresql", "any"),
-        ("postgresql-on", "session_token"),
-        ("postgresql", "lag_budget"),
-    ]
-    .map(|(preset, policy)| postgresql(preset, policy, true).remarks(&[]).concat());
-    for (said, words) in [
-        (&token, "the failover reaches a follower that has it"),
-        (&budget, "So reads fail too"),
-    ] {
-        assert!(said.contains(words) && !plain.contains(words), "{said}");
-    }
+fn a_failover_that_loses_nothing_may_have_been_lucky() {
+    let warns = |preset, policy| {
+        super::warnings::kinds(&postgresql(preset, policy, true))
+            .contains(&WarningKind::LuckyFailover)
+    };
+    assert!(warns("postgresql-on", "session_token"));
+    assert!(!warns("postgresql", "any"));
 }
 
 #[test]

@@ -16,6 +16,7 @@ use crate::run;
 use crate::trace::{Kind, Record};
 
 mod faults;
+pub(super) mod warnings;
 
 /// Every shipped scenario.
 fn shipped() -> Vec<Arc<Scenario>> {
@@ -565,10 +566,10 @@ fn a_survey_says_what_it_assumes_about_the_lag() {
     let said = |ack: &str| {
         let protocol =
             json!({ "kind": "single_leader", "ack": { "mode": ack }, "failure_timeout_ms": 500 });
-        a_crash_in_the_larger_region(protocol).remarks(&[]).concat()
+        let survey = a_crash_in_the_larger_region(protocol);
+        warnings::assumed(&survey, "/network/lag_split").expect("where the lag is matters")
     };
-    assert!(said("quorum").contains("“done” does not wait for the usual replication lag"));
-    assert!(said("async").contains("half of the replication lag is at the leader"));
+    assert_ne!(said("quorum"), said("async"));
 }
 
 /// The leader is in the larger region, so the clients of the other one wait longer.

@@ -1,53 +1,87 @@
 //! Entries of `script` and `deliveries` that did not do what they say. Only the records of a run can show that.
 
+use std::ops::Range;
+use std::sync::Arc;
+
+use super::{Warning, WarningKind};
 use crate::primitives::ids::{NodeId, Place};
 use crate::primitives::ordered::Ordered;
 use crate::primitives::time::SimTime;
+use crate::run;
 use crate::scenario::{Intervention, Promotion, Scenario, Scripted};
 use crate::trace::{Kind, Record};
 
 /// How many failure timeouts a change of leader may take. What happens later has another cause.
 const TIMEOUTS: u64 = 4;
+/// No further seed is tried once the runs have had this many records.
+const RECORDS_MAX: usize = 500_000;
+/// How many entries are named.
+const NAMED_MAX: usize = 5;
 
-impl Scenario {
-    /// Whether it has entries whose effect depends on the run. If not, [`Scenario::ignored`] never finds any.
-    pub fn may_be_ignored(&self) -> bool {
-        let depends = |entry: &Scripted| {
-            use Intervention::{Delay, Drop, Promote};
-            matches!(entry.does, Promote { .. } | Drop(_) | Delay { .. })
-        };
-        !self.deliveries.is_empty() || self.script.iter().any(depends)
+/// The entries that none of these runs obeys. None if a run has more events than `events_max`.
+pub(super) fn in_all_runs(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
+    let depends_on_the_run = |entry: &Scripted| {
+        use Intervention::{Delay, Drop, Promote};
+        matches!(entry.does, Promote { .. } | Drop(_) | Delay { .. })
+    };
+    if scenario.deliveries.is_empty() && !scenario.script.iter().any(depends_on_the_run) {
+        return Vec::new();
     }
+    let scenario = Arc::new(scenario.clone());
+    let (mut always, mut records) = (None::<Vec<Warning>>, 0);
+    for seed in seeds {
+        let mut run = run::open(Arc::clone(&scenario), seed);
+        run.look_ahead(events_max);
+        let Some((_, end)) = run.ended() else {
+            return Vec::new();
+        };
+        let now = in_run(&scenario, run.records(), end);
+        let always = always.get_or_insert_with(|| now.clone());
+        always.retain(|one| now.iter().any(|other| other.pointer == one.pointer));
+        records += run.records().len();
+        if always.is_empty() || records >= RECORDS_MAX {
+            break;
+        }
+    }
+    let mut always = always.unwrap_or_default();
+    if always.len() > NAMED_MAX {
+        let more = always.len() - NAMED_MAX;
+        let said = format!("Like these, {more} more did not take effect.");
+        always.truncate(NAMED_MAX);
+        always.push(Warning::new(WarningKind::NoEffect, "", said));
+    }
+    always
+}
 
-    /// The entries that did not do what they say in the run that has these records, and has ended at `end`. Each is a
-    /// JSON pointer, and the rest of a sentence that begins with it.
-    pub fn ignored(&self, records: &[Record], end: SimTime) -> Vec<(String, String)> {
-        let mut ignored = Vec::new();
-        let mut add = |list: &str, number: usize, says: Option<String>| {
-            ignored.extend(says.map(|says| (format!("/{list}/{number}"), says)));
+fn in_run(scenario: &Scenario, records: &[Record], end: SimTime) -> Vec<Warning> {
+    let mut ignored = Vec::new();
+    let mut add = |list: &str, number: usize, says: Option<String>| {
+        ignored.extend(says.map(|says| {
+            let pointer = format!("/{list}/{number}");
+            Warning::new(WarningKind::NoEffect, &pointer, format!("{pointer} {says}"))
+        }));
+    };
+    let mut changes: Vec<&Record> = Vec::new();
+    changes.extend(records.iter().filter(|record| is_about_roles(record.kind)));
+    let mut orders =
+        (0..changes.len()).filter(|at| matches!(changes[*at].kind, Kind::Ordered { .. }));
+    for entry in scenario.script.iter().take_while(|entry| entry.at < end) {
+        let says = match entry.does {
+            Intervention::Promote { node, forced } => orders.next().and_then(|order| {
+                let (before, after) = changes.split_at(order + 1);
+                let why = not_promoted(scenario, entry.at, node, forced, before, after)?;
+                let node = scenario.names.node(node);
+                Some(format!("does not make {node} the leader: {why}."))
+            }),
+            Intervention::Drop(_) | Intervention::Delay { .. } => no_message(entry, records),
+            _ => None,
         };
-        let mut changes: Vec<&Record> = Vec::new();
-        changes.extend(records.iter().filter(|record| is_about_roles(record.kind)));
-        let mut orders =
-            (0..changes.len()).filter(|at| matches!(changes[*at].kind, Kind::Ordered { .. }));
-        for entry in self.script.iter().take_while(|entry| entry.at < end) {
-            let says = match entry.does {
-                Intervention::Promote { node, forced } => orders.next().and_then(|order| {
-                    let (before, after) = changes.split_at(order + 1);
-                    let why = not_promoted(self, entry.at, node, forced, before, after)?;
-                    let node = self.names.node(node);
-                    Some(format!("does not make {node} the leader: {why}."))
-                }),
-                Intervention::Drop(_) | Intervention::Delay { .. } => no_message(entry, records),
-                _ => None,
-            };
-            add("script", entry.entry.into(), says);
-        }
-        for (number, says) in undelivered(self, records).into_iter().enumerate() {
-            add("deliveries", number, says);
-        }
-        ignored
+        add("script", entry.entry.into(), says);
     }
+    for (number, says) in undelivered(scenario, records).into_iter().enumerate() {
+        add("deliveries", number, says);
+    }
+    ignored
 }
 
 /// Whether a record changes who leads, or who could.
@@ -206,12 +240,9 @@ fn undelivered(scenario: &Scenario, records: &[Record]) -> Vec<Option<String>> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use serde_json::{Value as Json, json};
 
     use super::*;
-    use crate::run;
 
     fn said(promotion: &str, script: Json, deliveries: Json) -> Vec<String> {
         let scenario = Scenario::from_document(json!({
@@ -219,13 +250,8 @@ mod tests {
             "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }, { "wait_ms": 1500, "write": { "x": 2 } }] }],
             "script": script, "deliveries": deliveries,
         }));
-        let scenario = Arc::new(scenario.unwrap());
-        assert!(scenario.may_be_ignored());
-        let mut run = run::open(Arc::clone(&scenario), 1);
-        run.seek(SimTime(u64::MAX));
-        let ignored = scenario.ignored(run.records(), run.ended().unwrap().1);
-        let said = |(pointer, says)| format!("{pointer} {says}");
-        ignored.into_iter().map(said).collect()
+        let ignored = in_all_runs(&scenario.unwrap(), 1..2, u32::MAX);
+        ignored.iter().map(Warning::to_string).collect()
     }
 
     fn order(at_ms: u32, node: &str, forced: bool) -> Json {

@@ -1,6 +1,5 @@
 //! The settings behind the results, for readers who want to check or repeat them.
 
-use scene::survey::Note;
 use serde_json::Value as Json;
 
 use super::Line;
@@ -14,12 +13,21 @@ const FIELDS_MAX: usize = 60;
 /// The longest value that is shown whole, in characters.
 const VALUE_CHARS: usize = 60;
 
+/// Some settings, in words.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Note {
+    /// Which columns have them. `None` if there is only one.
+    pub about: Option<String>,
+    /// The places and their values.
+    pub words: String,
+}
+
 /// A field, as a JSON pointer, and its value.
 type Field = (String, String);
 
 /// The settings of these lines, by their places in a scenario: first those that all have, then those of each line. A star
 /// stands for all clients.
-pub fn premises(lines: &[Line]) -> Vec<Note> {
+pub fn settings(lines: &[Line]) -> Vec<Note> {
     let all = lines.iter().map(|line| fields(&line.scenario.document));
     let mut all: Vec<Vec<Field>> = all.collect();
     let Some((last, others)) = all.split_last_mut() else {
@@ -124,14 +132,14 @@ mod tests {
             ("/clients/1/random/reads_per_s", 8.into()),
         ]);
         let mut lab = Lab::default();
-        assert_eq!(premises(lab.lines()), []);
+        assert_eq!(settings(lab.lines()), []);
         lab.follow(&story, "any");
-        let notes = premises(lab.lines());
+        let notes = settings(lab.lines());
         assert_eq!((notes.len(), &notes[0].about), (1, &None));
         assert!(notes[0].words.contains("/reads/policy=any"));
         lab.keeps = true;
         lab.follow(&Arc::new(other.expect("it may be set")), "leader");
-        let notes = premises(lab.lines());
+        let notes = settings(lab.lines());
         let own = |about: &str, words: &str| Note {
             about: Some(about.to_owned()),
             words: words.to_owned(),

@@ -3,14 +3,14 @@
 use text::escape::quoted_cell;
 
 use super::OfFile;
-use super::figures::figures;
+use super::records::records;
 
 /// The table as CSV, with a header.
 pub fn csv(surveys: &[OfFile]) -> String {
     let mut text =
         "file,title,figure,after_from_us,after_to_us,value,low,high,of,seeds,region\n".to_owned();
     for OfFile { file, survey } in surveys {
-        for figure in figures(survey) {
+        for figure in records(survey) {
             let number = |number: Option<f64>| number.map_or(String::new(), |it| it.to_string());
             let [from, to] = match figure.after_us {
                 Some(after) => after.map(|us| us.to_string()),

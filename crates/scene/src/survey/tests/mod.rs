@@ -1,7 +1,10 @@
+mod reference;
+
 use std::sync::Arc;
 
 use replication::scenario::Scenario;
 use replication::survey::{Asked, Surveyor};
+use replication::warning::WarningKind;
 
 use super::*;
 
@@ -57,7 +60,6 @@ fn runs_without_anything_wrong_say_so() {
         [
             "No promise is broken in 20 runs.",
             "No read missed a write that was “done” before it began.",
-            "No client reads what another one wrote, so these runs can’t show whether such reads are stale."
         ]
     );
     assert_eq!(sentences(&self::survey(&reads_after(1), 0), &[]), [""; 0]);
@@ -139,7 +141,7 @@ fn a_lag_budget_counts_the_reads_that_exceed_it() {
 
 /// A leader crashes while people read and write all the time. The run ends before another one leads.
 fn cut_off() -> Survey {
-    let document = include_str!("../../../cli/tests/cut-off.json");
+    let document = include_str!("../../../../cli/tests/cut-off.json");
     let scenario = Scenario::from_bytes(document.as_bytes());
     let scenario = scenario.unwrap_or_else(|error| panic!("{error}"));
     let mut surveyor = Surveyor::new(&Arc::new(scenario), Asked::all());
@@ -292,23 +294,43 @@ fn what_is_true_of_several_settings_is_said_once() {
         surveyor.take()
     };
     let (one, other) = (shared(40), shared(60));
-    let leaderless = self::survey(&reads_after(1), 5);
-    let said = notes(&[&one, &other, &leaderless], &["A", "B", "C"]);
-    let guess = |note: &&Note| note.words.contains("That is a guess");
-    let guesses: Vec<&Note> = said.iter().filter(guess).collect();
-    assert_eq!(guesses.len(), 1, "{said:?}");
-    assert_eq!(guesses[0].about.as_deref(), Some("“A” and “B”"));
-    assert!(
-        sentences(&one, &[&one])
-            .concat()
-            .contains("That is a guess")
+    let without_spikes = self::survey(&reads_after(1), 5);
+    let all = [&one, &other, &without_spikes];
+    let guesses = |surveys: &[&Survey]| {
+        let all = warnings(surveys, &["[1]", "[2]", "[3]"].map(String::from)).into_iter();
+        let guesses = all.filter(|warning| warning.kind == WarningKind::GuessedSpikes);
+        Vec::from_iter(guesses.map(|warning| warning.message))
+    };
+    let alone = guesses(&all[..1]);
+    assert_eq!(alone.len(), 1);
+    assert_eq!(guesses(&all[..2]), alone);
+    assert_eq!(guesses(&all), [format!("[1] and [2]: {}", alone[0])]);
+    let rows = assumptions(&all).expect("the lag rises").rows;
+    assert_eq!(rows.len(), 1);
+    let is_assumed = rows[0].cells.iter().map(|cell| !cell.value.is_empty());
+    assert_eq!(Vec::from_iter(is_assumed), [true, true, false]);
+    assert_eq!(assumptions(&[&without_spikes]), None);
+}
+
+#[test]
+fn only_the_three_most_important_warnings_are_shown() {
+    use WarningKind::*;
+    let calm = survey(&reads_after(5000), 5);
+    let (mut one, mut other) = (calm.clone(), calm);
+    one.premises.guesses_spikes = true;
+    one.premises.too_late = Some("/script/0 never happens.".to_owned());
+    other.premises.too_late = Some("/script/1 never happens.".to_owned());
+    other.ended.records = 1;
+    other.ended.stopped_seeds.add(5);
+    let kinds = |surveys: &[&Survey]| {
+        let shown = warnings(surveys, &["[1]", "[2]"].map(String::from));
+        Vec::from_iter(shown.iter().map(|warning| warning.kind))
+    };
+    assert_eq!(kinds(&[&one]), [TooLate, NoSharedReads, GuessedSpikes]);
+    assert_eq!(
+        kinds(&[&one, &other]),
+        [StoppedEarly, TooLate, NoSharedReads]
     );
-    assert!(
-        !sentences(&one, &[&one, &other])
-            .concat()
-            .contains("That is a guess")
-    );
-    assert!(notes(&[&one], &["A"]).is_empty());
 }
 
 #[test]
@@ -334,7 +356,8 @@ fn how_long_writes_take_that_clients_give_up_on_is_not_known() {
 
 #[test]
 fn the_table_says_what_is_compared() {
-    let scenario = Scenario::from_bytes(include_bytes!("../../../cli/tests/cut-off.json")).unwrap();
+    let scenario =
+        Scenario::from_bytes(include_bytes!("../../../../cli/tests/cut-off.json")).unwrap();
     let scenario = scenario
         .with("/network/lag_split/unapplied", 1.into())
         .unwrap();

@@ -1,0 +1,138 @@
+//! Runs many seeds on all cores. Each thread takes the next seeds when it is free.
+
+use std::num::NonZeroUsize;
+use std::ops::Range;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, mpsc};
+use std::time::{Duration, Instant};
+use std::{iter, thread};
+
+use replication::fixes::{self, Sample};
+use replication::scenario::Scenario;
+
+/// A thread takes as many seeds at once as it can run in about this time. It can be stopped between two such batches.
+const BATCH: Duration = Duration::from_millis(20);
+
+/// The seeds that one thread runs, in rising order.
+pub type Batches<'a> = &'a mut dyn Iterator<Item = Range<u64>>;
+
+/// Shares seeds among threads.
+#[derive(Debug)]
+pub struct Runner {
+    /// How many threads there are, at most.
+    pub threads: usize,
+    /// Once this is set, no further batch begins.
+    pub is_stopped: Arc<AtomicBool>,
+}
+
+impl Default for Runner {
+    fn default() -> Self {
+        Runner {
+            threads: thread::available_parallelism().map_or(1, NonZeroUsize::get),
+            is_stopped: Arc::default(),
+        }
+    }
+}
+
+impl Runner {
+    /// Calls `work` once on each thread, and returns the results: at least one. Which thread gets which seeds differs from
+    /// call to call. `progress` hears how many more runs are over.
+    pub fn run<T: Send>(
+        &self,
+        seeds: Range<u64>,
+        progress: impl FnMut(u64),
+        work: impl Fn(Batches<'_>) -> T + Sync,
+    ) -> Vec<T> {
+        let threads = seeds.end.saturating_sub(seeds.start);
+        let threads = threads.clamp(1, self.threads as u64);
+        let next = AtomicU64::new(seeds.start);
+        let on_thread = |done: mpsc::Sender<u64>| {
+            let (mut size, mut began) = (0, Instant::now());
+            work(&mut iter::from_fn(|| {
+                // If nobody receives the count any more, the work still goes on.
+                let _ = done.send(size);
+                if self.is_stopped.load(Ordering::Relaxed) {
+                    return None;
+                }
+                let fits = match began.elapsed() {
+                    took if took < BATCH / 2 => size * 2,
+                    took if took > BATCH => size / 2,
+                    _ => size,
+                };
+                // The last batches are small, so that all threads end together.
+                let left = seeds.end.saturating_sub(next.load(Ordering::Relaxed));
+                let wanted = fits.min(left / (2 * threads)).max(1);
+                let from = next.fetch_add(wanted, Ordering::Relaxed);
+                (size, began) = (wanted.min(seeds.end.saturating_sub(from)), Instant::now());
+                (size > 0).then(|| from..from + size)
+            }))
+        };
+        let (done, counts) = mpsc::channel();
+        thread::scope(|scope| {
+            let senders = iter::repeat_n(done, threads as usize);
+            let workers = Vec::from_iter(senders.map(|done| scope.spawn(|| on_thread(done))));
+            // This ends when the last thread has finished.
+            counts.iter().for_each(progress);
+            let results = workers.into_iter().map(|worker| worker.join());
+            results.map(|it| it.expect("a run never panics")).collect()
+        })
+    }
+
+    /// The same as [`fixes::sample`].
+    pub fn sample(&self, scenario: &Arc<Scenario>, seeds: Range<u64>) -> Sample {
+        let part = |seeds: Range<u64>| (seeds.start, fixes::sample(scenario, seeds));
+        let parts = self.run(seeds, drop, |batches| Vec::from_iter(batches.map(part)));
+        let mut parts = Vec::from_iter(parts.into_iter().flatten());
+        parts.sort_by_key(|(first_seed, _)| *first_seed);
+        let mut all = Sample::default();
+        parts.into_iter().for_each(|(_, part)| all.append(part));
+        all
+    }
+}
+
+#[cfg(test)]
+pub mod tests {
+    use super::*;
+
+    pub fn on(threads: usize) -> Runner {
+        Runner {
+            threads,
+            ..Runner::default()
+        }
+    }
+
+    pub fn story() -> Arc<Scenario> {
+        let bytes = include_bytes!("../../../scenarios/double-transfer.json");
+        Arc::new(Scenario::from_bytes(bytes).unwrap())
+    }
+
+    #[test]
+    fn each_seed_is_run_and_counted_once() {
+        for (threads, seeds, parts) in [(1, 3..900, 1), (5, 3..900, 5), (5, 3..5, 2), (5, 3..3, 1)]
+        {
+            let mut counted = 0;
+            let count = |runs| counted += runs;
+            let given = on(threads).run(seeds.clone(), count, |it| Vec::from_iter(it.flatten()));
+            assert_eq!(given.len(), parts);
+            let mut all = given.concat();
+            all.sort_unstable();
+            assert_eq!(counted, all.len() as u64);
+            assert_eq!(all, Vec::from_iter(seeds));
+        }
+    }
+
+    #[test]
+    fn no_batch_begins_after_a_stop() {
+        let runner = on(1);
+        let stop = |_: &Range<u64>| runner.is_stopped.store(true, Ordering::Relaxed);
+        assert_eq!(runner.run(0..300, drop, |it| it.inspect(stop).count()), [1]);
+    }
+
+    #[test]
+    fn a_sample_is_the_same_as_that_of_one_thread() {
+        assert_eq!(
+            on(3).sample(&story(), 5..65),
+            fixes::sample(&story(), 5..65)
+        );
+    }
+}

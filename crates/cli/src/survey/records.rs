@@ -1,0 +1,140 @@
+//! The figures of a survey as records, for JSON and CSV.
+
+use replication::survey::{BUDGETS_US, Estimate, Period, Proportion, Survey};
+use scene::survey::figures::{self, Figure, PERCENTILES, Source};
+use serde::Serialize;
+
+/// One value of a figure.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct FigureRecord {
+    /// Its name.
+    pub figure: String,
+    /// For reads after a write: the shortest and the longest time since that write, in microseconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub after_us: Option<[u64; 2]>,
+    /// If it is about the clients of one region: the name of the region.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub region: Option<String>,
+    /// Its value: a share from 0 to 1, microseconds, or a count.
+    pub value: f64,
+    /// The lower end of the confidence interval (95 %), if the figure has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub low: Option<f64>,
+    /// The upper end of that interval, unless there are too few values to know one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub high: Option<f64>,
+    /// How many reads, operations or runs the figure is based on.
+    pub of: u64,
+    /// The smallest known seeds of runs that show it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub seeds: Vec<u64>,
+}
+
+/// All figures of a survey. If something was not measured or never happened, it has no record.
+pub fn records(survey: &Survey) -> Vec<FigureRecord> {
+    let mut all = Vec::new();
+    let mut add = |figures: &[Figure], periods: &[Period], region| {
+        for figure in figures.iter().filter(|figure| !figure.name.is_empty()) {
+            let periods = periods.iter();
+            all.extend(periods.flat_map(|period| of_figure(figure, survey, *period, region)));
+        }
+    };
+    let whole = &[Period::Whole];
+    add(figures::READS, whole, None);
+    if survey.reads_after_faults() {
+        add(figures::READS, &[Period::Usual], None);
+        add(figures::READS, &[Period::AfterFault], None);
+    }
+    let regions = survey.regions.iter().map(|it| Some(it.region.as_str()));
+    for region in [None].into_iter().chain(regions) {
+        add(figures::LATENCIES, whole, region);
+        if survey.has_faults() {
+            add(
+                figures::LATENCIES,
+                &[Period::Usual, Period::AfterFault],
+                region,
+            );
+        }
+    }
+    add(figures::OPERATIONS, whole, None);
+    add(figures::CONFLICTS, whole, None);
+    add(figures::FAILURES, whole, None);
+    add(figures::PROMISES, whole, None);
+    all
+}
+
+fn of_figure(
+    figure: &Figure,
+    survey: &Survey,
+    period: Period,
+    region: Option<&str>,
+) -> Vec<FigureRecord> {
+    let when = match period {
+        Period::Whole => "",
+        Period::Usual => "_before_fault",
+        Period::AfterFault => "_after_fault",
+    };
+    let whose = if region.is_some() { "region_" } else { "" };
+    let name = format!("{whose}{}{when}", figure.name);
+    let exact = |name: &str, value: f64, of, seeds: &[u64]| FigureRecord {
+        figure: name.to_owned(),
+        region: region.map(str::to_owned),
+        value,
+        of,
+        seeds: seeds.to_vec(),
+        ..FigureRecord::default()
+    };
+    let estimated = |name: &str, estimate: Estimate, of, seeds: &[u64]| FigureRecord {
+        low: Some(estimate.low),
+        high: Some(estimate.high).filter(|high| high.is_finite()),
+        ..exact(name, estimate.value, of, seeds)
+    };
+    let share = |name: &str, it: &Proportion| {
+        Some(estimated(name, it.estimate()?, it.tests, it.seeds.seeds()))
+    };
+    let reads = survey.seen(period);
+    match figure.source {
+        Source::Curve(of) => Vec::from_iter(of(reads).curve().iter().map(|point| FigureRecord {
+            after_us: Some([point.from_us, point.to_us]),
+            ..estimated(&name, point.share, point.reads, &point.seeds)
+        })),
+        Source::Reads(of) => Vec::from_iter(share(&name, of(reads))),
+        Source::Ages => {
+            let names = BUDGETS_US.map(|us| name.replace("{}", &(us / 1000).to_string()));
+            let ages = names.iter().zip(reads.old);
+            ages.filter_map(|(name, old)| share(name, old)).collect()
+        }
+        Source::Latency(timed) => {
+            let [mut latencies, after] = timed.map(|it| survey.latency(it, region));
+            match period {
+                Period::Whole => latencies.to_mut().merge(&after),
+                Period::Usual => {}
+                Period::AfterFault => latencies = after,
+            }
+            let count = latencies.all().len();
+            Vec::from_iter(PERCENTILES.iter().filter_map(|(rank, _, share)| {
+                let name = format!("{name}_{rank}_us");
+                Some(estimated(&name, latencies.quantile(*share)?, count, &[]))
+            }))
+        }
+        Source::Share(of) => Vec::from_iter(of(survey).and_then(|it| share(&name, it))),
+        Source::Part(of) => match of(survey) {
+            (_, 0) => Vec::new(),
+            (count, all) => vec![exact(&name, count as f64 / all as f64, all, &[])],
+        },
+        Source::Median(of) => {
+            let (median, runs) = (of(survey).typical(), of(survey).some.hits);
+            Vec::from_iter(median.map(|it| exact(&name, it as f64, runs, &[])))
+        }
+        Source::Worst(of) => {
+            let (worst, runs) = (of(survey).worst, of(survey).some.hits);
+            Vec::from_iter(worst.map(|it| exact(&name, it.value as f64, runs, &[it.seed])))
+        }
+        Source::Promises => {
+            let promises = survey.promises.iter();
+            Vec::from_iter(
+                promises.filter_map(|it| share(&name.replace("{}", it.promise.name()), &it.runs)),
+            )
+        }
+    }
+}

@@ -1,0 +1,76 @@
+//! Surveys for people: the sentences, the table and the warnings of the page, as lines of text.
+
+use replication::survey::Survey;
+use scene::quantity::count;
+use scene::survey::{Cell, RowGroup, assumptions, sentences, table, warnings};
+
+use super::OfFile;
+use crate::output;
+
+/// The text for all surveys.
+pub fn text(files: &[OfFile]) -> String {
+    let surveys = Vec::from_iter(files.iter().map(|file| &file.survey));
+    let numbers = Vec::from_iter((1..=files.len()).map(|number| format!("[{number}]")));
+    let mut blocks: Vec<Vec<String>> = Vec::new();
+    for (OfFile { file, survey }, number) in files.iter().zip(&numbers) {
+        let title = match files.len() {
+            1 => survey.title.clone(),
+            _ => format!("{number} {} ({file})", survey.title),
+        };
+        blocks.push([vec![title, runs(survey)], sentences(survey, &surveys)].concat());
+    }
+    let groups = table(&surveys, true).into_iter();
+    let groups = Vec::from_iter(groups.chain(assumptions(&surveys)));
+    blocks.push(aligned(&groups, &numbers));
+    let warnings = warnings(&surveys, &numbers).into_iter();
+    blocks.push(warnings.map(|it| format!("Warning: {it}")).collect());
+    blocks.retain(|lines| !lines.is_empty());
+    Vec::from_iter(blocks.iter().map(|lines| lines.join("\n") + "\n")).join("\n")
+}
+
+fn runs(Survey { seeds, .. }: &Survey) -> String {
+    let (Some(first), Some(last)) = (seeds.ranges().next(), seeds.ranges().last()) else {
+        return "No run.".to_owned();
+    };
+    let gaps = if first == last { "" } else { ", with gaps" };
+    let (runs, from, to) = (count(seeds.len(), "run", "runs"), first.start, last.end - 1);
+    format!("{runs}, with the seeds {from} to {to}{gaps}.")
+}
+
+/// The lines of the table. If it has several columns, their `heads` are above them.
+fn aligned(groups: &[RowGroup], heads: &[String]) -> Vec<String> {
+    let mut rows: Vec<Vec<String>> = Vec::new();
+    if heads.len() > 1 && !groups.is_empty() {
+        rows.push([&[String::new()], heads].concat());
+    }
+    for group in groups {
+        rows.push(vec![group.title.to_owned()]);
+        for row in &group.rows {
+            let place = row.pointer.map(|pointer| format!(" ({pointer})"));
+            let name = format!("  {}{}", row.name, place.unwrap_or_default());
+            let texts = [name].into_iter().chain(row.cells.iter().map(cell));
+            // The name of a region is measured as it is printed.
+            rows.push(texts.map(|text| output::line(&text)).collect());
+        }
+    }
+    let width = |column: usize| {
+        // A title may reach into the columns.
+        let rows = rows.iter().filter(|row| row.len() > 1);
+        rows.map(|row| row[column].chars().count()).max()
+    };
+    let widths = Vec::from_iter((0..=heads.len()).filter_map(width));
+    let line = |row: &Vec<String>| {
+        let cells = row.iter().zip(&widths);
+        let line = String::from_iter(cells.map(|(cell, width)| format!("{cell:width$}  ")));
+        line.trim_end().to_owned()
+    };
+    rows.iter().map(line).collect()
+}
+
+/// "3.1 % (2.9 to 3.3 %), seed 4". The page has a button for that seed.
+fn cell(Cell { value, range, seed }: &Cell) -> String {
+    let value = if value.is_empty() { "–" } else { value };
+    let range = (!range.is_empty()).then(|| format!(" ({range})"));
+    let seed = seed.map(|seed| format!(", seed {seed}"));
+    String::from_iter([Some(value.to_owned()), range, seed].into_iter().flatten())
+}

@@ -1,0 +1,53 @@
+//! What the page calls the places in a scenario that a survey's warnings and assumptions point to.
+
+const NAMES: [(&str, &str); 6] = [
+    ("/limits/time_ms", "A run ends after"),
+    ("/network/client_timeout_ms", "Clients give up after"),
+    ("/network/lag_split", "Where the lag is"),
+    ("/network/lag_spikes/to_ms", "At times the lag rises to"),
+    ("/network/lag_spikes/every_ms", "That happens about every"),
+    ("/network/lag_spikes/together", "For all followers at once"),
+];
+
+/// The name of the control that sets this place, if a single one does.
+pub fn control_name(pointer: &str) -> Option<&'static str> {
+    let found = NAMES.iter().find(|(place, _)| *place == pointer);
+    found.map(|(_, name)| *name)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replication::run;
+    use serde_json::json;
+
+    use super::*;
+    use crate::knobs::{Board, Knob, others};
+    use crate::tests::shipped;
+
+    fn has(knob: &Knob, pointer: &str, wanted: &str) -> bool {
+        let name = match knob {
+            Knob::Group(_, knobs) | Knob::Fold { knobs, .. } | Knob::Folds(knobs) => {
+                return knobs.iter().any(|knob| has(knob, pointer, wanted));
+            }
+            Knob::Slider(slider) => &slider.name,
+            Knob::Switch(switch) => &switch.name,
+            Knob::List(list) => &list.name,
+            _ => return false,
+        };
+        name == wanted && format!("{knob:?}").contains(pointer)
+    }
+
+    #[test]
+    fn each_name_is_that_of_the_knob_that_sets_its_place() {
+        let story = shipped::one("everyone-reads-and-writes");
+        let story = story.with("/network/lag_spikes", json!({ "to_ms": 5000 }));
+        let story = Arc::new(story.unwrap());
+        let run = run::open(Arc::clone(&story), 0);
+        let all = Knob::Folds(others(&Board::of(&story, run.as_ref())));
+        for (pointer, name) in NAMES {
+            assert!(has(&all, pointer, name), "{pointer}");
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! What the figures of a survey take for granted, if that matters for them.
+
+use super::Survey;
+use crate::promise::explain::words::span as duration;
+
+/// Something that the figures depend on, and that may be different in the reader's own system.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Assumption {
+    /// What it is about: "Where the lag is". No two assumptions of a survey have the same subject.
+    pub subject: &'static str,
+    /// The place in the scenario that changes it, as a JSON pointer.
+    pub pointer: &'static str,
+    /// What is assumed, in a few words.
+    pub value: String,
+}
+
+/// What is assumed about a subject, if it matters for a survey.
+type Assumed = fn(&Survey) -> Option<String>;
+
+const SUBJECTS: [(&str, &str, Assumed); 6] = [
+    ("Lag not sent yet", "/network/lag_split", |survey| {
+        let premises = &survey.premises;
+        let loses = survey.lost_writes.some.hits > 0;
+        let has_many_leaders = premises.lag_us.is_some() && premises.silence_us.is_none();
+        let skips = premises.skips_lag && !survey.write_latency.is_empty();
+        let value = match (skips, premises.halves_lag && loses) {
+            _ if has_many_leaders && loses => "all that is not on the way",
+            (true, true) => "half in a crash, none while “done” waits",
+            (true, false) if premises.spikes_us.is_some() => "only half of each rise",
+            (true, false) => "none while “done” waits",
+            (false, true) => "half",
+            (false, false) => return None,
+        };
+        Some(value.to_owned())
+    }),
+    ("The lag rises", "/network/lag_spikes/together", |survey| {
+        let [to_us, every_us] = survey.premises.spikes_us?;
+        let whom = match survey.premises.spikes_together {
+            true => "all followers at once",
+            false => "each follower alone",
+        };
+        let (to, every) = (duration(to_us), duration(every_us));
+        Some(format!("to {to} about every {every}, for {whom}"))
+    }),
+    ("Lag with the distance", "/network/distance_ms", |survey| {
+        let far_us = survey.premises.far_lag_us?;
+        (survey.stale.hits > 0).then(|| format!("up to {}", duration(far_us)))
+    }),
+    ("Time to another copy", "/protocol/legs", |survey| {
+        let [there_us, _] = survey.premises.copy_us?;
+        Some(format!("{}, and no replication lag", duration(there_us)))
+    }),
+    ("“Done” usually waits for", "/protocol/ack", |survey| {
+        survey.premises.waits_for.clone()
+    }),
+    ("Keys that can conflict", "/clients", |survey| {
+        (survey.dropped.hits > 0).then(|| survey.premises.written_keys.to_string())
+    }),
+];
+
+impl Survey {
+    /// What these figures assume.
+    pub fn assumptions(&self) -> Vec<Assumption> {
+        let all = SUBJECTS.into_iter().filter_map(|(subject, pointer, of)| {
+            of(self).map(|value| Assumption {
+                subject,
+                pointer,
+                value,
+            })
+        });
+        all.collect()
+    }
+}

@@ -1,0 +1,169 @@
+//! Results of a survey that say less than they seem to.
+
+use super::{Reach, Survey};
+use crate::promise::Promise;
+use crate::promise::explain::words::span as duration;
+use crate::warning::{Warning, WarningKind};
+
+impl Survey {
+    /// The warnings about these results, the most important first. `all` are the surveys that this one is compared with.
+    pub fn warnings(&self, all: &[&Survey]) -> Vec<Warning> {
+        use WarningKind::*;
+        let mut warnings = Vec::from_iter(self.stopped_early());
+        // The sentence is part of the saved survey. It begins with its place.
+        warnings.extend(self.premises.too_late.as_ref().map(|said| {
+            let pointer = said.split(' ').next().unwrap_or_default();
+            Warning::new(TooLate, pointer, said)
+        }));
+        if self.ended.whole == 0 {
+            return warnings;
+        }
+        let (length, spikes) = ("/limits/time_ms", "/network/lag_spikes/every_ms");
+        let (lag, timeout) = ("/network/replication_lag_ms", "/network/client_timeout_ms");
+        let found = [
+            (EndsAfterFailover, length, self.ends_after_failover()),
+            (NoWarmUp, length, self.no_warm_up()),
+            (LagWithoutLeader, lag, self.lag_without_leader(all)),
+            (SlowClients, "/clients", self.slow_clients()),
+            (NoSharedReads, "/clients", self.no_shared_reads()),
+            (NoSharedWrites, "/clients", self.no_shared_writes()),
+            (RareLoss, "/network/lag_spikes/to_ms", self.rare_loss()),
+            (LuckyFailover, "/protocol/promotion", self.lucky_failover()),
+            (GuessedSpikes, spikes, self.guessed_spikes()),
+            (FewLocalCopies, "/regions", self.few_local_copies()),
+            (ClientsGiveUp, timeout, self.clients_give_up()),
+        ];
+        for (kind, pointer, said) in found {
+            warnings.extend(said.map(|said| Warning::new(kind, pointer, said)));
+        }
+        warnings
+    }
+
+    /// The [warnings](Survey::warnings) and the [assumptions](Survey::assumptions), as sentences.
+    pub fn remarks(&self, all: &[&Survey]) -> Vec<String> {
+        let warnings = self.warnings(all).into_iter().map(|it| it.to_string());
+        let assumptions = self.assumptions().into_iter();
+        let assumptions = assumptions.map(|it| format!("{}: {}.", it.subject, it.value));
+        warnings.chain(assumptions).collect()
+    }
+
+    fn stopped_early(&self) -> Option<Warning> {
+        let ended = &self.ended;
+        let limits = [
+            (ended.records, "events", "/limits/records"),
+            (ended.operations, "operations", "/limits/operations"),
+            (ended.in_flight, "messages on the wire", "/limits/in_flight"),
+        ];
+        let (_, limit, pointer) = limits.into_iter().max_by_key(|(runs, ..)| *runs)?;
+        let (seed, stopped) = (ended.stopped_seeds.seeds().first()?, ended.stopped());
+        let said = format!(
+            "{stopped} of the runs stopped early, first that of seed {seed}, and no figure includes them. Raise the limit of {limit}, or make the runs shorter."
+        );
+        Some(Warning::new(WarningKind::StoppedEarly, pointer, said))
+    }
+
+    fn ends_after_failover(&self) -> Option<String> {
+        let [timeout_us, heartbeat_us] = self.premises.silence_us?;
+        let has_failover = self.unended_outages.hits > 0
+            || self.longest_outage_us.typical()? >= timeout_us.saturating_sub(heartbeat_us);
+        let end = match self.premises.rest_us.filter(|_| has_failover)? {
+            0 => "before the failover is over".to_owned(),
+            rest_us => format!("{} after the failover", duration(rest_us)),
+        };
+        Some(format!(
+            "The runs end {end}, which is too soon to show all that it breaks. Make them longer."
+        ))
+    }
+
+    fn no_warm_up(&self) -> Option<String> {
+        let said = "Stale reads look too frequent, because clients first have to notice which followers are late. Make the runs longer.";
+        (!self.premises.settling?.is_left_out).then(|| said.to_owned())
+    }
+
+    fn lag_without_leader(&self, all: &[&Survey]) -> Option<String> {
+        let [there_us, back_us] = self.premises.copy_us?;
+        let has_it_as_lag = |other: &&Survey| other.premises.lag_us == Some(there_us);
+        let is_meant_as_lag = self.premises.sets_lag || all.iter().any(has_it_as_lag);
+        (is_meant_as_lag && there_us > back_us.saturating_mul(2)).then(|| {
+            let (there, back) = (duration(there_us), duration(back_us));
+            format!(
+                "Without a leader, the replication lag is no lag: each write takes {there} to another copy, although the answer takes only {back}."
+            )
+        })
+    }
+
+    fn slow_clients(&self) -> Option<String> {
+        let made = self.slowed_writes_per_s()?;
+        let planned = self.premises.writes_per_1000_s? as f64 / 1e3;
+        Some(format!(
+            "Clients make only {made} of the {planned} planned writes a second, because each waits for its answer. So fewer writes are lost or in conflict."
+        ))
+    }
+
+    fn no_shared_reads(&self) -> Option<String> {
+        let what = match self.premises.reads {
+            Reach::Any => return None,
+            Reach::OwnRegion => "what was written in another region",
+            Reach::Own => "what another one wrote",
+        };
+        // A single client that misses its own writes has shown enough.
+        let is_open = self.stale.hits == 0 || self.premises.clients > 1;
+        (self.stale.tests > 0 && is_open).then(|| {
+            format!(
+                "No client reads {what}, so these runs can’t show whether such reads are stale."
+            )
+        })
+    }
+
+    fn no_shared_writes(&self) -> Option<String> {
+        let who = match self.premises.conflicts {
+            Reach::Any => return None,
+            Reach::OwnRegion => "regions",
+            Reach::Own => "clients",
+        };
+        let mut promises = self.promises.iter();
+        let conflicts = promises.find(|stats| stats.promise == Promise::NoSilentOverwrite)?;
+        (self.premises.clients > 1 && conflicts.runs.hits == 0)
+            .then(|| format!("No two {who} write the same key, so no conflict could happen."))
+    }
+
+    fn rare_loss(&self) -> Option<String> {
+        let most_us = self.premises.may_lose_us?;
+        let worst_us = self.lost_us.worst.map_or(0, |worst| worst.value);
+        (self.lost_writes.some.hits > 0 && worst_us < most_us - most_us / 10).then(|| {
+            let most = duration(most_us);
+            format!(
+                "No run has shown the worst loss yet: if the leader crashes while the lag to all followers is high, it loses the writes of up to {most}."
+            )
+        })
+    }
+
+    fn lucky_failover(&self) -> Option<String> {
+        let said = "No write is lost here, because the failover reaches a follower that has it. If that follower is down or cut off too, writes can be lost.";
+        let loses_none = self.asked.losses && self.lost_writes.some.hits == 0;
+        (self.premises.may_promote_others && self.outage_us.some.hits > 0 && loses_none)
+            .then(|| said.to_owned())
+    }
+
+    fn guessed_spikes(&self) -> Option<String> {
+        let said = "How often the lag rises is a guess, and many figures depend on it.";
+        self.premises.guesses_spikes.then(|| said.to_owned())
+    }
+
+    fn few_local_copies(&self) -> Option<String> {
+        let said = "One region has fewer than three copies of a key, so a single crash there stops its writes. Give each region three replicas and three copies.";
+        (self.premises.local_copies? < 3 && self.failed_writes.hits > 0).then(|| said.to_owned())
+    }
+
+    fn clients_give_up(&self) -> Option<String> {
+        // After a crash, this is no surprise.
+        let usual = [self.usual_write_latency(), self.usual_read_latency()];
+        let mut slowest = usual.iter().filter_map(|latency| latency.quantile(0.999));
+        let timeout = duration(self.premises.patience_us?);
+        slowest.any(|us| self.is_given_up(us.value as u64)).then(|| {
+            format!(
+                "Clients give up after {timeout}. To see how long the slowest answers take, let them wait longer."
+            )
+        })
+    }
+}

@@ -1,0 +1,284 @@
+//! The warnings that a scenario's document shows without a run.
+
+use std::fmt;
+
+use super::{Warning, WarningKind};
+use crate::primitives::ids::{Change, KeyId, KeySet, Value};
+use crate::scenario::read::network::KNOWN;
+use crate::scenario::{Act, ClientOperation, Does, Intervention, Scenario, Step};
+
+/// The first warning of each kind, except those about names.
+pub(super) fn all(scenario: &Scenario) -> Vec<Warning> {
+    let lints = [
+        too_late,
+        mixed_types,
+        never_seen,
+        nothing_to_end,
+        idle_client,
+        unknown_distance,
+    ];
+    lints.iter().filter_map(|lint| lint(scenario)).collect()
+}
+
+/// Where the document asks for something. It is displayed as a JSON pointer.
+#[derive(Clone, Copy)]
+enum Origin {
+    Step { client: usize, step: usize },
+    Script(usize),
+}
+
+impl fmt::Display for Origin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Origin::Step { client, step } => write!(f, "/clients/{client}/does/{step}"),
+            Origin::Script(entry) => write!(f, "/script/{entry}"),
+        }
+    }
+}
+
+fn steps(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Step)> {
+    let plans = scenario.clients.iter().enumerate();
+    plans.flat_map(|(client, plan)| {
+        let steps = match &plan.does {
+            Does::Steps(steps) => &steps[..],
+            Does::Random { .. } => &[],
+        };
+        let steps = steps.iter().enumerate();
+        steps.map(move |(step, it)| (Origin::Step { client, step }, it))
+    })
+}
+
+/// What steps and the script let clients do.
+fn acts(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Act)> {
+    let script = scenario.script.iter();
+    let scripted = script.filter_map(|entry| match &entry.does {
+        Intervention::Do { act, .. } => Some((Origin::Script(entry.entry.into()), act)),
+        _ => None,
+    });
+    let steps = steps(scenario).map(|(origin, step)| (origin, &step.act));
+    steps.chain(scripted)
+}
+
+fn changes(scenario: &Scenario, key: KeyId) -> Vec<(Origin, Change)> {
+    let changes = acts(scenario).filter_map(|(origin, act)| match act.deed {
+        ClientOperation::Write(written, change) if written == key => Some((origin, change)),
+        _ => None,
+    });
+    changes.collect()
+}
+
+/// What a key holds after a change. `None` if it is deleted.
+fn type_after(change: Change) -> Option<&'static str> {
+    match change {
+        Change::Set(Value::Absent) => None,
+        Change::Set(Value::Text(_)) => Some("a text"),
+        Change::Set(Value::Number(_)) | Change::Add(_) | Change::Call(_) => Some("a number"),
+        Change::Set(Value::Set(_)) | Change::Insert(_) | Change::Remove(_) => Some("a set"),
+    }
+}
+
+pub(crate) fn too_late(scenario: &Scenario) -> Option<Warning> {
+    let end_us = scenario.limits.time.0;
+    let script = scenario.script.iter();
+    let script = script.map(|entry| (Origin::Script(entry.entry.into()), entry.at.0));
+    let mut waited_us = 0;
+    let steps = steps(scenario).map(|(origin, step)| {
+        if matches!(origin, Origin::Step { step: 0, .. }) {
+            waited_us = 0;
+        }
+        waited_us += step.wait_us;
+        (origin, waited_us)
+    });
+    let (origin, at_us) = script.chain(steps).find(|(_, at_us)| *at_us > end_us)?;
+    let (at_ms, end_ms) = (at_us.div_ceil(1000), end_us / 1000);
+    let said = format!(
+        "{origin} never happens: it waits until {at_ms} ms, but the run ends at {end_ms} ms. Raise “time_ms” in “limits”."
+    );
+    Some(Warning::new(WarningKind::TooLate, origin.to_string(), said))
+}
+
+fn mixed_types(scenario: &Scenario) -> Option<Warning> {
+    let (key, origin, needed, other) = (0..scenario.structure.keys).map(KeyId).find_map(|key| {
+        let changes = changes(scenario, key);
+        let mut all = changes.iter();
+        let (origin, relative) =
+            all.find(|it| !matches!(it.1, Change::Set(_) | Change::Call(_)))?;
+        let needed = type_after(*relative)?;
+        let mut types = changes.iter().filter_map(|(_, change)| type_after(*change));
+        Some((key, *origin, needed, types.find(|other| *other != needed)?))
+    })?;
+    let (key, pointer) = (scenario.names.key(key), origin.to_string());
+    let said = format!(
+        "{key:?} holds {other}, but is also changed like {needed}. That throws its value away. Write numbers without quotes, and fill a set with “insert”."
+    );
+    Some(Warning::new(WarningKind::MixedTypes, pointer, said))
+}
+
+fn never_seen(scenario: &Scenario) -> Option<Warning> {
+    let is_random = |key: &KeyId| {
+        let mut plans = scenario.clients.iter();
+        plans.any(|plan| matches!(&plan.does, Does::Random { keys, .. } if keys.contains(key)))
+    };
+    let keys = (0..scenario.structure.keys).map(KeyId);
+    let (origin, key, value, wanted) = keys.filter(|key| !is_random(key)).find_map(|key| {
+        let changes = changes(scenario, key);
+        steps(scenario).find_map(|(origin, step)| {
+            let (_, value) = step.when.saw.iter().find(|(of, _)| *of == key)?;
+            let wanted = type_after(Change::Set(*value))?;
+            let can_give = |(_, change): &(Origin, Change)| match change {
+                Change::Set(written) => written == value,
+                _ => type_after(*change) == Some(wanted),
+            };
+            (!changes.iter().any(can_give)).then_some((origin, key, *value, wanted))
+        })
+    })?;
+    let (key, value) = (scenario.names.key(key), scenario.names.value(value));
+    let said = format!(
+        "{origin} is always skipped: its “saw” needs {value} as {wanted} in {key:?}, and nobody writes that."
+    );
+    let pointer = origin.to_string();
+    Some(Warning::new(WarningKind::NeverSeen, pointer, said))
+}
+
+fn nothing_to_end(scenario: &Scenario) -> Option<Warning> {
+    let (mut has_crashed, mut has_paused) = (false, false);
+    let entry = scenario.script.iter().find(|entry| {
+        has_crashed |= matches!(entry.does, Intervention::Crash { .. });
+        has_paused |= matches!(entry.does, Intervention::Pause(_));
+        match entry.does {
+            Intervention::Resume(_) => !has_paused,
+            Intervention::Restart(_) => !has_crashed,
+            _ => false,
+        }
+    })?;
+    let pointer = format!("/script/{}", entry.entry);
+    let said = format!(
+        "{pointer} has nothing to end: “restart” ends a “crash”, and “resume” ends a “pause”."
+    );
+    Some(Warning::new(WarningKind::NothingToEnd, pointer, said))
+}
+
+fn idle_client(scenario: &Scenario) -> Option<Warning> {
+    let script = scenario.script.iter();
+    let later = script.filter_map(|entry| match &entry.does {
+        Intervention::Set(settings) => Some(&**settings),
+        _ => None,
+    });
+    let all = later.chain([&scenario.settings]);
+    let (client, _) = scenario.clients.iter().enumerate().find(|(client, plan)| {
+        let mut rates = all.clone().map(|settings| settings.rates[*client]);
+        matches!(plan.does, Does::Random { .. })
+            && rates.all(|rates| rates.writes_per_s + rates.reads_per_s == 0.0)
+    })?;
+    let pointer = format!("/clients/{client}/random");
+    let said = format!("{pointer} does nothing: give it “writes_per_s” or “reads_per_s”.");
+    Some(Warning::new(WarningKind::IdleClient, pointer, said))
+}
+
+fn unknown_distance(scenario: &Scenario) -> Option<Warning> {
+    let network = &scenario.document["network"];
+    let regions = &scenario.names.regions;
+    let written = |known: &str| regions.iter().find(|name| name.eq_ignore_ascii_case(known));
+    let is_open = network["distance_ms"].is_null() && network["distances"].is_null();
+    let (one, other, _) = KNOWN.iter().filter(|_| is_open).find(|(one, other, _)| {
+        let both = written(one).zip(written(other));
+        both.is_some_and(|written| written.0 != one || written.1 != other)
+    })?;
+    let said = format!(
+        "These regions get the usual distance. For the real one, write \"{one}\" and \"{other}\" in small letters, or set “distance_ms”."
+    );
+    Some(Warning::new(WarningKind::UnknownDistance, "/regions", said))
+}
+
+/// Often somebody has spelled one name in two ways. So this also names the keys that nobody reads.
+pub(super) fn unwritten(scenario: &Scenario) -> Option<Warning> {
+    // A random client reads and writes all keys in its list.
+    let mut plans = scenario.clients.iter();
+    if plans.any(|plan| matches!(plan.does, Does::Random { .. })) {
+        return None;
+    }
+    let (mut read, mut written) = (KeySet::default(), KeySet::default());
+    acts(scenario).for_each(|(_, act)| match act.deed {
+        ClientOperation::Write(key, _) => written.insert(key),
+        ClientOperation::Read(keys) => keys.iter().for_each(|key| read.insert(key)),
+    });
+    let missing = read.iter().find(|key| !written.contains(*key))?;
+    let (origin, _) = acts(scenario).find(
+        |(_, act)| matches!(act.deed, ClientOperation::Read(keys) if keys.contains(missing)),
+    )?;
+    let name = |key| format!("{:?}", scenario.names.key(key));
+    let unread = written.iter().filter(|key| !read.contains(*key));
+    let unread: Vec<String> = unread.map(name).collect();
+    let mut said = format!("Clients read {}, but nobody writes it.", name(missing));
+    if !unread.is_empty() {
+        said += &format!(" Nobody reads {}. Is it the same key?", unread.join(", "));
+    }
+    let pointer = origin.to_string();
+    Some(Warning::new(WarningKind::UnwrittenKey, pointer, said))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::WarningKind::*;
+    use super::*;
+    use crate::warning::of_scenario;
+
+    fn right() -> Scenario {
+        let scenario = Scenario::from_document(json!({
+            "version": 1, "title": "T", "protocol": { "kind": "single_leader" },
+            "clients": [
+                { "name": "Ann", "does": [
+                    { "write": { "x": 100 } }, { "wait_ms": 3000, "read": ["x"] },
+                    { "when": { "saw": { "x": 40 } }, "add": { "x": -60 } }
+                ] },
+                { "name": "Bob", "does": [{ "wait_ms": 3000, "read": ["x"] }] }
+            ],
+            "script": [{ "at_ms": 1, "crash": "F1" }, { "at_ms": 2, "restart": "F1" }],
+            "limits": { "time_ms": 5000 }
+        }));
+        scenario.unwrap()
+    }
+
+    fn found(scenario: &Scenario) -> Vec<(WarningKind, String)> {
+        let all = of_scenario(scenario, 0..1, u32::MAX, |_, _| None).into_iter();
+        all.map(|warning| (warning.kind, warning.pointer)).collect()
+    }
+
+    #[test]
+    fn each_mistake_has_its_kind_and_its_place() {
+        assert_eq!(found(&right()), []);
+        let idle = json!({ "name": "Bob", "random": { "writes_per_s": 0, "keys": ["y"] } });
+        let regions = json!([{ "name": "London" }, { "name": "Frankfurt" }]);
+        let resume = json!({ "at_ms": 2, "resume": "F1" });
+        let insert = json!({ "insert": { "x": "eggs" } });
+        let (last, bob) = ("/clients/0/does/2", "/clients/1/does/0");
+        for (place, value, kind, pointer) in [
+            ("/script/1/at_ms", json!(6000), TooLate, "/script/1"),
+            ("/clients/0/does/2/wait_ms", json!(3000), TooLate, last),
+            ("/clients/0/does/0/write/x", json!("100"), MixedTypes, last),
+            (last, insert, MixedTypes, last),
+            ("/clients/0/does/2/when/saw/x", json!("1"), NeverSeen, last),
+            ("/script/1", resume, NothingToEnd, "/script/1"),
+            ("/regions", regions, UnknownDistance, "/regions"),
+            ("/clients/1", idle, IdleClient, "/clients/1/random"),
+            ("/clients/1/does/0/read/0", json!("y"), UnwrittenKey, bob),
+        ] {
+            let wrong = right().with(place, value).unwrap();
+            assert_eq!(found(&wrong), [(kind, pointer.to_owned())], "{place}");
+            assert_eq!(wrong.unwritten().is_some(), kind == UnwrittenKey);
+            assert_eq!(wrong.slips().is_empty(), kind == UnwrittenKey);
+        }
+    }
+
+    #[test]
+    fn the_most_important_warning_comes_first() {
+        let wrong = right().with_all([
+            ("/clients/0/does/0/write/x", json!("100")),
+            ("/script/1", json!({ "at_ms": 2, "promote": "F1" })),
+        ]);
+        let kinds = found(&wrong.unwrap()).into_iter().map(|(kind, _)| kind);
+        assert_eq!(Vec::from_iter(kinds), [NoEffect, MixedTypes]);
+    }
+}

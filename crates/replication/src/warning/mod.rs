@@ -1,0 +1,137 @@
+//! Warnings: what is allowed, but probably not what its author means, or says less than it seems to.
+//!
+//! [`of_text`] and [`of_scenario`] have all warnings about a scenario. Those about the results of many runs come from
+//! [`Survey::warnings`](crate::survey::Survey::warnings). A warning names its place in the scenario, and never a control
+//! of a screen: each screen knows which of its controls sets that place.
+
+mod ignored;
+mod lints;
+mod thousands;
+
+use std::fmt;
+use std::ops::Range;
+
+use crate::scenario::Scenario;
+
+pub(crate) use lints::too_late;
+pub use thousands::of_text;
+
+/// A warning about a scenario, or about the results of its runs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Warning {
+    /// What is wrong.
+    pub kind: WarningKind,
+    /// The place in the scenario to look at, as a JSON pointer. Empty for the whole scenario.
+    pub pointer: String,
+    /// One or two sentences for people. The wording may change.
+    pub message: String,
+}
+
+/// What a [`Warning`] is about. The more important kind is the smaller one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum WarningKind {
+    /// Runs of a survey stopped at a limit, and no figure includes them.
+    StoppedEarly,
+    /// The run ends before a step or an entry of the script. A crash that never happens makes any system look safe.
+    TooLate,
+    /// An entry of `script` or `deliveries` did not do what it says in any run.
+    NoEffect,
+    /// A time may have a point after its thousands.
+    Thousands,
+    /// A key is changed like a number or a set, but may hold something else.
+    MixedTypes,
+    /// A step waits for a value that its key can't have.
+    NeverSeen,
+    /// An entry of the script ends a kind of fault that has not begun.
+    NothingToEnd,
+    /// A random client never has a rate.
+    IdleClient,
+    /// The distance of two regions would be known if their names were in small letters.
+    UnknownDistance,
+    /// Two names of clients, or of keys, look alike.
+    ConfusableNames,
+    /// Clients read a key that nobody writes.
+    UnwrittenKey,
+    /// The runs of a survey end too soon after a failover to show what it breaks.
+    EndsAfterFailover,
+    /// The runs are too short to leave out the time in which clients notice late followers.
+    NoWarmUp,
+    /// Without a leader, the replication lag has become the delay of each write to a copy.
+    LagWithoutLeader,
+    /// Clients write clearly less often than planned.
+    SlowClients,
+    /// Nobody reads what others write, or what is written in another region.
+    NoSharedReads,
+    /// No key has two writers whose writes could conflict.
+    NoSharedWrites,
+    /// A crash during a spike of the lag can lose more than any run has shown.
+    RareLoss,
+    /// No write was lost, but only because each failover reached a follower that had it.
+    LuckyFailover,
+    /// The scenario does not say how often the lag rises.
+    GuessedSpikes,
+    /// A region has so few copies that one crash stops its writes.
+    FewLocalCopies,
+    /// Clients give up before the slowest answers come.
+    ClientsGiveUp,
+}
+
+impl Warning {
+    pub(crate) fn new(
+        kind: WarningKind,
+        pointer: impl Into<String>,
+        message: impl Into<String>,
+    ) -> Self {
+        Warning {
+            kind,
+            pointer: pointer.into(),
+            message: message.into(),
+        }
+    }
+}
+
+/// The message, and the place unless the message names it.
+impl fmt::Display for Warning {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.message.contains(&self.pointer) {
+            true => f.write_str(&self.message),
+            false => write!(f, "{} See {}.", self.message, self.pointer),
+        }
+    }
+}
+
+/// The warnings about a scenario, the most important first.
+///
+/// Only runs show whether an entry has an effect. They are made with `seeds`, and only if each ends within `events_max`
+/// events. `confusable` gets "clients" or "keys" and their names, and returns a sentence if two of them look alike.
+pub fn of_scenario(
+    scenario: &Scenario,
+    seeds: Range<u64>,
+    events_max: u32,
+    confusable: fn(&str, &[String]) -> Option<String>,
+) -> Vec<Warning> {
+    let names = &scenario.names;
+    let alike = confusable("clients", &names.clients).or_else(|| confusable("keys", &names.keys));
+    let alike = alike.map(|said| Warning::new(WarningKind::ConfusableNames, "/clients", said));
+    let mut all = lints::all(scenario);
+    all.extend(ignored::in_all_runs(scenario, seeds, events_max));
+    // Two spellings of one key also leave one of them unwritten.
+    all.extend(alike.or_else(|| lints::unwritten(scenario)));
+    all.sort_by_key(|warning| warning.kind);
+    all
+}
+
+impl Scenario {
+    /// Sentences about what never happens, has no effect, or throws a value away. [`of_scenario`] finds more.
+    pub fn slips(&self) -> Vec<String> {
+        let all = lints::all(self).into_iter();
+        all.map(|warning| warning.message).collect()
+    }
+
+    /// The message of [`WarningKind::UnwrittenKey`], if the scenario has that warning.
+    pub fn unwritten(&self) -> Option<String> {
+        lints::unwritten(self).map(|warning| warning.message)
+    }
+}
