@@ -1,213 +1,150 @@
-//! What the command line asks for.
+//! The commands and their options.
+//!
+//! The comments on them are for users: `--help`, the man page and `docs/reference/commands.md` are made from them.
+
+mod errors;
+#[cfg(test)]
+mod tests;
+mod values;
 
 use std::ffi::OsString;
 use std::ops::Range;
 
+use clap::{Args, CommandFactory, FromArgMatches, Parser, ValueHint::FilePath};
+use clap_complete::Shell;
 use exports::Format;
-use lexopt::prelude::*;
 use replication::explore::{Bounds, Sought};
 use replication::promise::Promise;
 use replication::scenario::limits::INTEGER_MAX;
 use serde_json::Value as Json;
 
-/// What `--help` says.
-pub const HELP: &str = "\
-replicascope: run a replication scenario and judge its promises
+pub use values::{ALL_PROMISES, Shape, Shard, TWO_LEADERS};
+use values::{Names, change, expected, seed_range, up_to};
 
-  replicascope run FILE [--seed S | --seeds A..B] [--set POINTER=VALUE]... [--json | --log | --as FORMAT]
-  replicascope check FILE...
-  replicascope survey FILE... [--seeds A..B] [--shard K/N] [--set POINTER=VALUE]... [--also POINTER=VALUE]...
-                      [--json | --csv]
-  replicascope merge FILE... [--json | --csv]
-  replicascope explore FILE [--promise NAME] [--crashes N] [--elections N] [--lost N] [--timers-ms T] [--seed S]
-                       [--max-states N] [--max-mb N] [--set POINTER=VALUE]... [--json] [--write FILE]
-  replicascope fixes FILE [--promise NAME] [--seed S] [--json]
-  replicascope history FILE [--one-primary] [--expect NAME,...] [--json]
-  replicascope presets [NAME]
-  replicascope --help | --version
+/// How many seeds `run` takes at most.
+const SEEDS_MAX: u64 = 1_000_000;
+/// How many seeds `survey` takes at most. With shards, this is the sum.
+const SURVEYED_MAX: u64 = 1_000_000_000;
+/// How many scenarios are surveyed side by side.
+const SURVEYS_MAX: usize = 20;
+/// How many faults of a kind a search can have.
+const FAULTS_MAX: u8 = 9;
 
-run      runs the scenario under its own seed, under S, or under each seed from A up to B - 1
-check    runs each scenario under its own seed and compares the verdicts with its `expect`
-survey   runs each scenario under many seeds, 0..1000 if none are given, and says how often reads are stale, how long
-         operations take, and what is lost. Ctrl-C prints what is known so far
-merge    adds up what several `survey --json` have printed
-explore  tries every order of events, and says whether one breaks NAME, or each promise that it can search for. See
-         docs/search.md for the bounds. Ctrl-C prints what is known so far
-fixes    for each promise that the run breaks, or for NAME alone, tries the known fixes
-history  judges a history from another system: is it linearizable, sequential, causal, ...
-presets  lists the settings of real systems, or prints those of NAME as fields of a scenario
+const FILE: &str = "A scenario in JSON, the name of a story, or - for standard input";
+const FILES: &str = "Scenarios in JSON, names of stories, or - for standard input";
+const SEED: &str = "Use this seed instead of the scenario's own";
+const SET: &str = "Change the scenario first, as in `/reads/policy=leader`. POINTER is a JSON pointer, and VALUE is JSON \
+    or text. `/preset=NAME` gives the scenario the settings of a real system. You can give this option several times";
 
-FILE is a scenario in JSON. For history, it is JSON Lines, a history or log of Jepsen, or CSV. - is standard input.
---set    changes the scenario first: POINTER is a JSON pointer, such as /reads/policy; VALUE is JSON or text.
-         /preset=NAME gives the scenario the settings of a real system
---also   surveys each file with this change too, beside the file itself
---one-primary
-         says that one primary takes all writes, so that their times show their order
---expect fails unless the history keeps each NAME: linearizable, sequential, causal, causal_convergent, read_your_writes,
-         monotonic_reads, monotonic_writes, writes_follow_reads, or all, which means those that the history tests
---write  keeps the shortest run that breaks NAME as a scenario, which opens on the page; - is standard output
---shard  runs only the Kth of N equal parts of the seeds, from 1/N to N/N
---json   prints one JSON object
---csv    prints a table, a row for each figure
---log    prints what happened, a line for each event: who asked whom, what was answered, who led, what broke
---as     prints the run for other programs. FORMAT is one of:
-           trace    all records, one JSON object on each line
-           csv      all records, as a table for a spreadsheet
-           history  what clients did and saw, as `history` reads it; --history is the same
-           edn      what clients did and saw, as Jepsen writes it
-           shiviz   what each replica and client did, with vector clocks, for ShiViz
-
-Exit code 0; 1 if an unchanged scenario does not give what it expects, or if --expect fails; 2 for bad input;
-130 after Ctrl-C.
-";
-
-/// What to do.
-#[derive(Debug, PartialEq)]
+/// Run a replication scenario and judge its promises
+///
+/// A scenario is a JSON file. The stories of the page are built in: `replicascope stories` lists them, and
+/// `replicascope run double-transfer` runs one. If a file has the name of a story, the file is used.
+///
+/// On a terminal, the output fits its width and has colours, and long jobs show their progress. Set `NO_COLOR=1` to turn
+/// the colours off. In a pipe or a file, lines are not wrapped and have no colours. Warnings and errors go to the
+/// standard error.
+///
+/// The exit code is 0 if all went well. It is 1 if an unchanged scenario does not give what its `expect` says, or if
+/// `--expect` fails. It is 2 for bad input, and 130 after Ctrl-C.
+#[derive(Debug, PartialEq, Parser)]
+#[command(name = "replicascope", bin_name = "replicascope", version)]
+#[command(after_help = "To begin, try `replicascope run double-transfer`.")]
 pub enum Command {
-    /// Say how to use it.
-    Help,
-    /// Say which version it is.
-    Version,
-    /// Run one scenario.
+    /// Run a scenario, and say which promises it keeps
+    ///
+    /// The same scenario and the same seed always give the same run. The exit code is 1 if the verdicts are not what the
+    /// scenario's `expect` says. That is not checked with `--seed`, `--seeds`, `--set`, `--log` or `--as`.
     Run(RunArguments),
-    /// Compare the verdicts of scenarios with what they expect.
-    Check(Vec<OsString>),
-    /// Say how often things happen, over many seeds.
+    /// Compare the verdicts of scenarios with what they expect
+    ///
+    /// Each scenario runs under its own seed. If it is an exercise, its answer must reach its goal. The exit code is 1 if
+    /// a scenario fails.
+    Check {
+        #[arg(value_name = "FILE", required = true, help = FILES, value_hint = FilePath)]
+        files: Vec<OsString>,
+    },
+    /// Say how often reads are stale and writes are lost, over many seeds
+    ///
+    /// It also measures latencies, outages and each promise. Several scenarios stand side by side, at most 20. It uses all
+    /// processor cores. Ctrl-C prints what is known so far.
     Survey(SurveyArguments),
-    /// Try every order of events.
-    Explore(ExploreArguments),
-    /// Add up surveys.
+    /// Add up the parts of a survey
+    ///
+    /// The result is exactly what one command would have given. All parts need the same version of Replicascope, the same
+    /// scenarios and different seeds.
     Merge(MergeArguments),
-    /// Try the known fixes for the promises that a run breaks.
+    /// Try every order of events, and say whether one breaks a promise
+    ///
+    /// Ctrl-C prints what is known so far. The exit code is 1 if a promise can be broken that the scenario's `expect` says
+    /// is kept, unless you used `--set`.
+    Explore(ExploreArguments),
+    /// Try the known fixes for the promises that a run breaks
+    ///
+    /// It tries each fix in this run, under other seeds and with other timings, and says what the fix costs. The exit code
+    /// is 0 even if no fix helps.
     Fixes(FixesArguments),
-    /// Judge a history.
+    /// Judge a history from another system: is it linearizable, sequential, causal?
+    ///
+    /// It also judges the four session guarantees. Each "no" names the lines that prove it. Without `--expect`, the exit
+    /// code is 0 whatever the verdicts are.
     History(HistoryArguments),
-    /// List the settings of real systems, or print those of one.
-    Presets(Option<String>),
+    /// List the built-in stories, or print one as a start for your own scenario
+    ///
+    /// `replicascope stories double-transfer > mine.json` gives you a file to edit. If your changes give other verdicts,
+    /// change its `expect` too.
+    Stories {
+        /// The story to print
+        name: Option<String>,
+    },
+    /// List the settings of real systems, or print those of one
+    ///
+    /// To run a story with them, add `--set /preset=NAME` to `run`.
+    Presets {
+        /// The system whose settings to print, as fields of a scenario
+        name: Option<String>,
+    },
+    /// Print a script that completes commands and options in your shell
+    ///
+    /// For bash, add `source <(replicascope completions bash)` to `~/.bashrc`.
+    Completions {
+        /// Your shell
+        shell: Shell,
+    },
+    /// Print the man page
+    ///
+    /// To read it, run `replicascope man > replicascope.1` and then `man ./replicascope.1`.
+    Man,
 }
 
-/// How to run one scenario.
-#[derive(Debug, PartialEq)]
+#[derive(Debug, PartialEq, Args)]
 pub struct RunArguments {
-    /// Where it is.
+    #[arg(help = FILE, value_hint = FilePath)]
     pub file: OsString,
-    /// Under which seeds.
-    pub seeds: Seeds,
-    /// What to change first: JSON pointers and values.
+    #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
+    seed: Option<u64>,
+    /// Run under each seed from A up to B - 1, and count the verdicts. At most 1,000,000 seeds
+    #[arg(long, value_name = "A..B", value_parser = seed_range(SEEDS_MAX), conflicts_with = "seed")]
+    seeds: Option<Range<u64>>,
+    #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
     pub changes: Vec<(String, Json)>,
-    /// Whether to print JSON.
+    /// Print one JSON object
+    #[arg(long, overrides_with = "json")]
     pub json: bool,
-    /// Whether to print what happened, a line for each event.
+    /// Print a line for each event: who asked whom, what was answered, who led, what broke. Not with `--seeds` or
+    /// another format
+    #[arg(long, overrides_with = "log", conflicts_with_all = ["json", "seeds"])]
     pub log: bool,
-    /// The format to print the run in, instead of a report.
-    pub export: Option<Format>,
+    /// Print the run for other programs. Not with `--seeds` or another format
+    #[arg(long = "as", value_name = "FORMAT", value_parser = values::format())]
+    #[arg(conflicts_with_all = ["json", "seeds", "log"])]
+    format: Option<Format>,
+    /// The same as `--as history`
+    #[arg(long, conflicts_with_all = ["json", "seeds", "log", "format"])]
+    history: bool,
 }
 
-/// What to survey.
-#[derive(Debug, PartialEq)]
-pub struct SurveyArguments {
-    /// Where the scenarios are.
-    pub files: Vec<OsString>,
-    /// Under which seeds.
-    pub seeds: Range<u64>,
-    /// Which part of them.
-    pub shard: Shard,
-    /// What to change first in each: JSON pointers and values.
-    pub changes: Vec<(String, Json)>,
-    /// Changes that are surveyed beside each file, one at a time.
-    pub also: Vec<(String, Json)>,
-    /// How to print it.
-    pub shape: Shape,
-}
-
-/// What to search for, and how far.
-#[derive(Debug, PartialEq)]
-pub struct ExploreArguments {
-    /// Where the scenario is.
-    pub file: OsString,
-    /// One thing to search for; `None` for all promises that a search supports.
-    pub sought: Option<Sought>,
-    /// How far.
-    pub bounds: Bounds,
-    /// Under which seed; `None` for the scenario's own.
-    pub seed: Option<u64>,
-    /// What to change first: JSON pointers and values.
-    pub changes: Vec<(String, Json)>,
-    /// Whether to print JSON.
-    pub json: bool,
-    /// Where to write the run that was found.
-    pub write: Option<OsString>,
-}
-
-/// Which surveys to add up.
-#[derive(Debug, PartialEq)]
-pub struct MergeArguments {
-    /// Where they are.
-    pub files: Vec<OsString>,
-    /// How to print the sum.
-    pub shape: Shape,
-}
-
-/// How a survey is printed.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Shape {
-    /// For people.
-    #[default]
-    Text,
-    /// As one JSON object.
-    Json,
-    /// As a table.
-    Csv,
-}
-
-/// One of several equal parts of the seeds, counted from 1.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Shard {
-    number: u64,
-    of: u64,
-}
-
-impl Shard {
-    const ALL: Shard = Shard { number: 1, of: 1 };
-
-    /// The seeds of this part.
-    pub fn of(self, seeds: &Range<u64>) -> Range<u64> {
-        let count = u128::from(seeds.end - seeds.start);
-        let end = |parts: u64| {
-            let before = count * u128::from(parts) / u128::from(self.of);
-            seeds.start + before as u64
-        };
-        end(self.number - 1)..end(self.number)
-    }
-}
-
-/// Which run to fix.
-#[derive(Debug, PartialEq)]
-pub struct FixesArguments {
-    /// Where the scenario is.
-    pub file: OsString,
-    /// One promise alone; `None` for all that are broken.
-    pub promise: Option<Promise>,
-    /// Under which seed; `None` for the scenario's own.
-    pub seed: Option<u64>,
-    /// Whether to print JSON.
-    pub json: bool,
-}
-
-/// Which history to judge.
-#[derive(Debug, PartialEq)]
-pub struct HistoryArguments {
-    /// Where it is.
-    pub file: OsString,
-    /// Whether one primary takes all writes.
-    pub one_primary: bool,
-    /// The promises that it has to keep, perhaps with [`ALL_PROMISES`].
-    pub expect: Vec<&'static str>,
-    /// Whether to print JSON.
-    pub json: bool,
-}
-
-/// Which seeds.
+/// Under which seeds a scenario runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Seeds {
     /// The scenario's own.
@@ -218,629 +155,212 @@ pub enum Seeds {
     Each(Range<u64>),
 }
 
-/// The name that `explore --promise` takes for two leaders at once, which is not a promise.
-pub const TWO_LEADERS: &str = "two_leaders";
+impl RunArguments {
+    pub fn seeds(&self) -> Seeds {
+        let each = self.seeds.clone().map(Seeds::Each);
+        each.or(self.seed.map(Seeds::One)).unwrap_or(Seeds::Own)
+    }
 
-/// The name that `history --expect` takes for all promises that a history tests.
-pub const ALL_PROMISES: &str = "all";
-
-/// How many seeds `run` takes at most.
-const SEEDS_MAX: u64 = 1_000_000;
-/// How many seeds `survey` takes at most. With shards, this is the sum.
-const SURVEYED_MAX: u64 = 1_000_000_000;
-/// How many seeds `survey` takes if none are given.
-const SURVEYED: u64 = 1_000;
-/// Into how many parts a survey can be divided.
-const SHARDS_MAX: u64 = 100_000;
-/// How many faults of a kind a search can have.
-const FAULTS_MAX: u64 = 9;
-/// The latest time at which timers can still fire in a search, in milliseconds.
-const TIMERS_MS_MAX: u64 = 60_000;
-/// How many states a search can visit.
-const STATES_MAX: u64 = 4_000_000_000;
-/// How much memory a search can take, in megabytes.
-const MB_MAX: u64 = 1_000_000;
-/// How many scenarios are surveyed side by side.
-const SURVEYS_MAX: usize = 20;
-
-/// Reads the arguments; the error is a sentence.
-pub fn read(mut parser: lexopt::Parser) -> Result<Command, String> {
-    let command = match next(&mut parser)? {
-        None => {
-            return Err(
-                "no command; allowed: run, check, survey, explore, merge, fixes, history, presets, --help, --version"
-                    .to_owned(),
-            );
-        }
-        Some(Long("help") | Short('h')) => return Ok(Command::Help),
-        Some(Long("version") | Short('V')) => return Ok(Command::Version),
-        Some(Value(command)) => command,
-        Some(other) => return Err(other.unexpected().to_string()),
-    };
-    match command.to_str() {
-        Some("run") => run(&mut parser),
-        Some("check") => check(&mut parser),
-        Some("history") => history(&mut parser),
-        Some("survey") => survey(&mut parser),
-        Some("explore") => explore(&mut parser),
-        Some("merge") => merge(&mut parser),
-        Some("fixes") => fixes(&mut parser),
-        Some("presets") => presets(&mut parser),
-        _ => Err(format!(
-            "{command:?} is not a command; allowed: run, check, survey, explore, merge, fixes, history, presets, --help, --version"
-        )),
+    /// The format to print the run in, instead of a report.
+    pub fn export(&self) -> Option<Format> {
+        self.format.or(self.history.then_some(Format::History))
     }
 }
 
-fn next(parser: &mut lexopt::Parser) -> Result<Option<lexopt::Arg<'_>>, String> {
-    parser.next().map_err(|error| error.to_string())
+#[derive(Debug, PartialEq, Args)]
+pub struct SurveyArguments {
+    #[arg(value_name = "FILE", required = true, help = FILES, value_hint = FilePath)]
+    pub files: Vec<OsString>,
+    /// Run under each seed from A up to B - 1. At most 1,000,000,000 seeds
+    #[arg(long, value_name = "A..B", default_value = "0..1000", value_parser = seed_range(SURVEYED_MAX))]
+    pub seeds: Range<u64>,
+    /// Run only the Kth of N equal parts of the seeds, from 1/N to N/N. `merge` adds up the parts
+    #[arg(long, value_name = "K/N", default_value = "1/1")]
+    pub shard: Shard,
+    #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
+    pub changes: Vec<(String, Json)>,
+    /// Survey each scenario with this change too, beside the scenario itself. You can give this option several times
+    #[arg(long, value_name = "POINTER=VALUE", value_parser = change)]
+    pub also: Vec<(String, Json)>,
+    #[command(flatten)]
+    pub shape: Shape,
 }
 
-fn run(parser: &mut lexopt::Parser) -> Result<Command, String> {
-    let (mut file, mut seeds, mut changes) = (None, Seeds::Own, Vec::new());
-    let (mut json, mut log, mut export) = (false, false, None);
-    while let Some(argument) = next(parser)? {
-        match argument {
-            Long("help") | Short('h') => return Ok(Command::Help),
-            Long("json") => json = true,
-            Long("log") => log = true,
-            Long("as" | "history") if export.is_some() => {
-                return Err("the format is given twice: one of --as and --history, once".to_owned());
-            }
-            Long("history") => export = Some(("--history", Format::History)),
-            Long("as") => export = Some(("--as", format_of(&text(parser)?)?)),
-            Long("set") => changes.push(change(&text(parser)?)?),
-            Long("seed" | "seeds") if seeds != Seeds::Own => {
-                return Err("the seeds are given twice: one of --seed and --seeds, once".to_owned());
-            }
-            Long("seed") => seeds = Seeds::One(seed(&text(parser)?, "--seed", INTEGER_MAX)?),
-            Long("seeds") => seeds = Seeds::Each(range(&text(parser)?, SEEDS_MAX)?),
-            Value(path) if file.is_none() => file = Some(path),
-            other => {
-                return Err(unexpected(
-                    other,
-                    &["seed", "seeds", "set", "json", "log", "as", "history"],
-                ));
-            }
-        }
-    }
-    let file = file.ok_or("run needs a FILE")?;
-    if let Some((option, _)) = export
-        && (json || matches!(seeds, Seeds::Each(_)))
-    {
-        return Err(format!(
-            "{option} is of one run, and printed alone: neither --json nor --seeds"
-        ));
-    }
-    if log && (json || export.is_some() || matches!(seeds, Seeds::Each(_))) {
-        return Err(
-            "--log is of one run, and printed alone: no --json, --as, --history or --seeds"
-                .to_owned(),
-        );
-    }
-    Ok(Command::Run(RunArguments {
-        file,
-        seeds,
-        changes,
-        json,
-        log,
-        export: export.map(|(_, format)| format),
-    }))
+#[derive(Debug, PartialEq, Args)]
+pub struct MergeArguments {
+    /// What `survey --json` has printed, or - for standard input
+    #[arg(value_name = "FILE", required = true, value_hint = FilePath)]
+    pub files: Vec<OsString>,
+    #[command(flatten)]
+    pub shape: Shape,
 }
 
-fn format_of(text: &str) -> Result<Format, String> {
-    Format::named(text).ok_or_else(|| {
-        let names = Format::ALL.map(Format::name).join(", ");
-        format!("--as: {text:?} is not allowed: {names}")
-    })
+#[derive(Debug, PartialEq, Args)]
+pub struct ExploreArguments {
+    #[arg(help = FILE, value_hint = FilePath)]
+    pub file: OsString,
+    /// Search only for a run that breaks this promise, or that has `two_leaders` at once. Without it, the search tries
+    /// each promise that it supports for this scenario
+    #[arg(long = "promise", value_name = "NAME", value_parser = values::sought(), hide_possible_values = true)]
+    pub sought: Option<Sought>,
+    /// How many crashes there can be. The replica can start again at any later time, with its disk
+    #[arg(long, value_name = "N", default_value_t = 0, value_parser = up_to(FAULTS_MAX), overrides_with = "crashes")]
+    crashes: u8,
+    /// How often a replica stands for election, at any time. Only for `single_leader` with promotion by `majority`
+    #[arg(long, value_name = "N", default_value_t = 0, value_parser = up_to(FAULTS_MAX), overrides_with = "elections")]
+    elections: u8,
+    /// How many log messages can be lost, so that a replica has a gap
+    #[arg(long, value_name = "N", default_value_t = 0, value_parser = up_to(FAULTS_MAX), overrides_with = "lost")]
+    lost: u8,
+    /// Timers go off until this time. With 0, none goes off. Not with `--elections`
+    #[arg(long, value_name = "T", default_value_t = 0, value_parser = up_to(60_000_u64), overrides_with = "timers_ms")]
+    timers_ms: u64,
+    #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
+    seed: Option<u64>,
+    /// Stop after this many states
+    #[arg(long, value_name = "N", default_value_t = Bounds::default().states)]
+    #[arg(value_parser = up_to(4_000_000_000_u32), overrides_with = "max_states")]
+    max_states: u32,
+    /// Stop at about this many megabytes, or earlier if the system refuses more, as under `ulimit -v`. Without it, the
+    /// limit is 1,074
+    #[arg(long, value_name = "N", value_parser = up_to(1_000_000_usize), overrides_with = "max_mb")]
+    max_mb: Option<usize>,
+    #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
+    pub changes: Vec<(String, Json)>,
+    /// Print JSON: a list with an object for each promise
+    #[arg(long, overrides_with = "json")]
+    pub json: bool,
+    /// Keep the shortest run that was found as a scenario, which opens on the page. It needs `--promise`. FILE can't be
+    /// the input. With -, the run goes to the standard output and the answer to the standard error
+    #[arg(long, value_name = "FILE", value_hint = FilePath)]
+    pub write: Option<OsString>,
 }
 
-fn check(parser: &mut lexopt::Parser) -> Result<Command, String> {
-    let mut files = Vec::new();
-    while let Some(argument) = next(parser)? {
-        match argument {
-            Long("help") | Short('h') => return Ok(Command::Help),
-            Value(path) => files.push(path),
-            other => return Err(unexpected(other, &[])),
-        }
-    }
-    if files.is_empty() {
-        return Err("check needs at least one FILE".to_owned());
-    }
-    Ok(Command::Check(files))
-}
-
-fn survey(parser: &mut lexopt::Parser) -> Result<Command, String> {
-    let (mut files, mut changes, mut also) = (Vec::new(), Vec::new(), Vec::new());
-    let (mut seeds, mut shard, mut shape) = (None, None, None);
-    while let Some(argument) = next(parser)? {
-        match argument {
-            Long("help") | Short('h') => return Ok(Command::Help),
-            Long("json" | "csv") if shape.is_some() => return Err(ONE_SHAPE.to_owned()),
-            Long("json") => shape = Some(Shape::Json),
-            Long("csv") => shape = Some(Shape::Csv),
-            Long("set") => changes.push(change(&text(parser)?)?),
-            Long("also") => also.push(change_of("--also", &text(parser)?)?),
-            Long("seeds") if seeds.is_none() => {
-                seeds = Some(range(&text(parser)?, SURVEYED_MAX)?);
-            }
-            Long("shard") if shard.is_none() => shard = Some(shard_of(&text(parser)?)?),
-            Value(path) => files.push(path),
-            other => {
-                let options = ["seeds", "shard", "set", "also", "json", "csv"];
-                return Err(unexpected(other, &options));
-            }
-        }
-    }
-    match files.len() * (1 + also.len()) {
-        0 => return Err("survey needs at least one FILE".to_owned()),
-        1..=SURVEYS_MAX => {}
-        count if also.is_empty() => {
-            return Err(format!(
-                "survey: {count} files are not allowed: at most {SURVEYS_MAX}"
-            ));
-        }
-        count => {
-            return Err(format!(
-                "survey: {count} files, with those of --also, are not allowed: at most {SURVEYS_MAX}"
-            ));
-        }
-    }
-    Ok(Command::Survey(SurveyArguments {
-        files,
-        seeds: seeds.unwrap_or(0..SURVEYED),
-        shard: shard.unwrap_or(Shard::ALL),
-        changes,
-        also,
-        shape: shape.unwrap_or_default(),
-    }))
-}
-
-fn explore(parser: &mut lexopt::Parser) -> Result<Command, String> {
-    let (mut file, mut sought, mut write, mut changes) = (None, None, None, Vec::new());
-    let (mut bounds, mut own_seed, mut json) = (Bounds::default(), None, false);
-    while let Some(argument) = next(parser)? {
+impl ExploreArguments {
+    /// How far to search in a scenario that has this seed.
+    pub fn bounds(&self, own_seed: u64) -> Bounds {
+        let mut bounds = Bounds {
+            time_us: self.timers_ms * 1000,
+            seed: self.seed.unwrap_or(own_seed),
+            states: self.max_states.max(1),
+            ..Bounds::default()
+        };
         let faults = &mut bounds.faults;
-        match argument {
-            Long("help") | Short('h') => return Ok(Command::Help),
-            Long("json") => json = true,
-            Long("set") => changes.push(change(&text(parser)?)?),
-            Long("promise") if sought.is_none() => {
-                let name = text(parser)?;
-                sought = Some(match name == TWO_LEADERS {
-                    true => Sought::TwoLeaders,
-                    false => Sought::Broken(promise_of(&name)?),
-                });
-            }
-            Long("seed") if own_seed.is_none() => {
-                own_seed = Some(seed(&text(parser)?, "--seed", INTEGER_MAX)?);
-            }
-            Long("crashes") => faults.crashes = count(parser, "--crashes", FAULTS_MAX)? as u8,
-            Long("elections") => faults.elections = count(parser, "--elections", FAULTS_MAX)? as u8,
-            Long("lost") => faults.lost = count(parser, "--lost", FAULTS_MAX)? as u8,
-            Long("timers-ms") => {
-                bounds.time_us = count(parser, "--timers-ms", TIMERS_MS_MAX)? * 1000;
-            }
-            Long("max-states") => {
-                bounds.states = count(parser, "--max-states", STATES_MAX)?.max(1) as u32;
-            }
-            Long("max-mb") => {
-                bounds.bytes = count(parser, "--max-mb", MB_MAX)?.max(1) as usize * 1_000_000;
-            }
-            Long("write") if write.is_none() => {
-                write = Some(parser.value().map_err(|error| error.to_string())?);
-            }
-            Value(path) if file.is_none() => file = Some(path),
-            other => {
-                let options = [
-                    "promise",
-                    "crashes",
-                    "elections",
-                    "lost",
-                    "timers-ms",
-                    "seed",
-                    "max-states",
-                    "max-mb",
-                    "set",
-                    "json",
-                    "write",
-                ];
-                return Err(unexpected(other, &options));
-            }
+        (faults.crashes, faults.elections, faults.lost) = (self.crashes, self.elections, self.lost);
+        if let Some(mb) = self.max_mb {
+            bounds.bytes = mb.max(1).saturating_mul(1_000_000);
         }
-    }
-    let file = file.ok_or("explore needs a FILE")?;
-    if write.is_some() && sought.is_none() {
-        return Err("--write keeps one run: it needs --promise".to_owned());
-    }
-    Ok(Command::Explore(ExploreArguments {
-        file,
-        sought,
-        bounds,
-        seed: own_seed,
-        changes,
-        json,
-        write,
-    }))
-}
-
-/// A number from 0 on.
-fn count(parser: &mut lexopt::Parser, option: &str, most: u64) -> Result<u64, String> {
-    seed(&text(parser)?, option, most)
-}
-
-const ONE_SHAPE: &str = "the format is given twice: one of --json and --csv, once";
-
-fn merge(parser: &mut lexopt::Parser) -> Result<Command, String> {
-    let (mut files, mut shape) = (Vec::new(), None);
-    while let Some(argument) = next(parser)? {
-        match argument {
-            Long("help") | Short('h') => return Ok(Command::Help),
-            Long("json" | "csv") if shape.is_some() => return Err(ONE_SHAPE.to_owned()),
-            Long("json") => shape = Some(Shape::Json),
-            Long("csv") => shape = Some(Shape::Csv),
-            Value(path) => files.push(path),
-            other => return Err(unexpected(other, &["json", "csv"])),
-        }
-    }
-    if files.is_empty() {
-        return Err("merge needs at least one FILE".to_owned());
-    }
-    Ok(Command::Merge(MergeArguments {
-        files,
-        shape: shape.unwrap_or_default(),
-    }))
-}
-
-/// Reads the value of `--shard`, such as `2/10`.
-fn shard_of(text: &str) -> Result<Shard, String> {
-    let numbers = text.split_once('/');
-    let numbers = numbers.and_then(|(number, of)| Some((number.parse().ok()?, of.parse().ok()?)));
-    match numbers {
-        Some((number, of)) if (1..=of).contains(&number) && of <= SHARDS_MAX => {
-            Ok(Shard { number, of })
-        }
-        _ => Err(format!(
-            "--shard: {text:?} is not allowed: K/N with K from 1 to N, and N up to {SHARDS_MAX}"
-        )),
+        bounds
     }
 }
 
-fn fixes(parser: &mut lexopt::Parser) -> Result<Command, String> {
-    let (mut file, mut promise, mut own_seed, mut json) = (None, None, None, false);
-    while let Some(argument) = next(parser)? {
-        match argument {
-            Long("help") | Short('h') => return Ok(Command::Help),
-            Long("json") => json = true,
-            Long("promise") if promise.is_none() => promise = Some(promise_of(&text(parser)?)?),
-            Long("seed") if own_seed.is_none() => {
-                own_seed = Some(seed(&text(parser)?, "--seed", INTEGER_MAX)?);
-            }
-            Value(path) if file.is_none() => file = Some(path),
-            other => return Err(unexpected(other, &["promise", "seed", "json"])),
-        }
-    }
-    let file = file.ok_or("fixes needs a FILE")?;
-    Ok(Command::Fixes(FixesArguments {
-        file,
-        promise,
-        seed: own_seed,
-        json,
-    }))
+#[derive(Debug, PartialEq, Args)]
+pub struct FixesArguments {
+    #[arg(help = FILE, value_hint = FilePath)]
+    pub file: OsString,
+    /// Fix only this promise
+    #[arg(long, value_name = "NAME", value_parser = values::promise())]
+    pub promise: Option<Promise>,
+    #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
+    pub seed: Option<u64>,
+    #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
+    pub changes: Vec<(String, Json)>,
+    /// Print one JSON object
+    #[arg(long, overrides_with = "json")]
+    pub json: bool,
 }
 
-fn promise_of(text: &str) -> Result<Promise, String> {
-    // The promise `causal` of a run is what `history` calls `causal_convergent`.
-    let convergent = (text == "causal_convergent").then_some(Promise::Causal);
-    Promise::named(text).or(convergent).ok_or_else(|| {
-        let names = Promise::ALL.map(Promise::name).join(", ");
-        format!("--promise: {text:?} is not allowed: {names}")
-    })
+#[derive(Debug, PartialEq, Args)]
+pub struct HistoryArguments {
+    /// JSON Lines, a history or a log of Jepsen, CSV, or - for standard input
+    #[arg(value_hint = FilePath)]
+    pub file: OsString,
+    /// Say that one primary takes all writes, so that their times show their order
+    #[arg(long, overrides_with = "one_primary")]
+    pub one_primary: bool,
+    #[arg(long, value_name = "NAME,...", value_parser = expected, help = format!(
+        "Fail with exit code 1 unless the history keeps each NAME: {}, or `{ALL_PROMISES}` for those that the history tests",
+        history::PROMISES.join(", "),
+    ))]
+    pub expect: Vec<Names>,
+    /// Print one JSON object
+    #[arg(long, overrides_with = "json")]
+    pub json: bool,
 }
 
-fn history(parser: &mut lexopt::Parser) -> Result<Command, String> {
-    let (mut file, mut one_primary, mut json) = (None, false, false);
-    let (mut expect, mut is_in_list) = (Vec::new(), false);
-    while let Some(argument) = next(parser)? {
-        // More names may follow the one of `--expect`.
-        if let (true, Value(word)) = (is_in_list, &argument) {
-            match expected(&word.to_string_lossy()) {
-                Ok(names) => {
-                    expect.extend(names);
-                    continue;
-                }
-                Err(error) if file.is_some() => return Err(error),
-                Err(_) => {}
-            }
-        }
-        is_in_list = argument == Long("expect");
-        match argument {
-            Long("help") | Short('h') => return Ok(Command::Help),
-            Long("one-primary") => one_primary = true,
-            Long("expect") => expect.extend(expected(&text(parser)?)?),
-            Long("json") => json = true,
-            Value(path) if file.is_none() => file = Some(path),
-            other => return Err(unexpected(other, &["one-primary", "expect", "json"])),
-        }
-    }
-    Ok(Command::History(HistoryArguments {
-        file: file.ok_or("history needs a FILE")?,
-        one_primary,
-        expect,
-        json,
-    }))
+/// Why there is no command to carry out.
+#[derive(Debug)]
+pub enum NoCommand {
+    /// The help or the version is to be printed.
+    Help(clap::Error),
+    /// The arguments are wrong, as this sentence says.
+    Refused(String),
 }
 
-/// Reads a value of `--expect`: names with commas between them.
-fn expected(text: &str) -> Result<Vec<&'static str>, String> {
-    let allowed = [::history::PROMISES, &[ALL_PROMISES]].concat();
-    let names = text.trim().trim_end_matches(',').split(',').map(|given| {
-        let name = given.trim().to_lowercase().replace('-', "_");
-        let known = allowed.iter().copied().find(|known| *known == name);
-        known.ok_or_else(|| format!("--expect: {given:?} is not allowed: {}", allowed.join(", ")))
-    });
-    names.collect()
-}
-
-fn presets(parser: &mut lexopt::Parser) -> Result<Command, String> {
-    let mut name = None;
-    while let Some(argument) = next(parser)? {
-        match argument {
-            Long("help") | Short('h') => return Ok(Command::Help),
-            Value(value) if name.is_none() => name = Some(value.to_string_lossy().into_owned()),
-            other => return Err(unexpected(other, &[])),
-        }
-    }
-    Ok(Command::Presets(name))
-}
-
-/// The error for a wrong argument. For an unknown option, it names the allowed ones.
-fn unexpected(argument: lexopt::Arg<'_>, options: &[&str]) -> String {
-    let allowed = match argument {
-        Long(name) if options.contains(&name) => return format!("--{name} is given twice"),
-        Long(_) | Short(_) => {
-            let options = options.iter().chain(&["help"]);
-            let options: Vec<String> = options.map(|name| format!("--{name}")).collect();
-            format!("; allowed: {}", options.join(", "))
-        }
-        Value(_) => String::new(),
+/// All commands and options.
+pub fn definition() -> clap::Command {
+    // The word after an option is its value. So `--seed -1` is refused as a seed, and not as an unknown option.
+    let any_value = |arg: clap::Arg| {
+        let has_value = !arg.is_positional() && arg.get_action().takes_values();
+        arg.allow_hyphen_values(has_value)
     };
-    argument.unexpected().to_string() + &allowed
+    Command::command().mut_subcommands(|command| command.mut_args(any_value))
 }
 
-/// The value of an option.
-fn text(parser: &mut lexopt::Parser) -> Result<String, String> {
-    let value = parser.value().map_err(|error| error.to_string())?;
-    value.string().map_err(|error| error.to_string())
+/// Reads the words that follow the program's name.
+pub fn read(mut words: Vec<OsString>) -> Result<Command, NoCommand> {
+    respell(&mut words);
+    let mut definition = definition().no_binary_name(true);
+    let matches = definition.try_get_matches_from_mut(&words);
+    let command = matches.and_then(|matches| Command::from_arg_matches(&matches));
+    let command = command.map_err(|error| errors::explain(error, &definition, words.first()))?;
+    check(&command).map_err(NoCommand::Refused)?;
+    Ok(command)
 }
 
-/// A whole number from 0 to `max`. The error names the option.
-fn seed(text: &str, option: &str, max: u64) -> Result<u64, String> {
-    let seed = text.parse().ok().filter(|seed| *seed <= max);
-    seed.ok_or_else(|| format!("{option}: {text:?} is not allowed: a whole number from 0 to {max}"))
-}
-
-/// A half-open range of seeds.
-fn range(text: &str, most: u64) -> Result<Range<u64>, String> {
-    let Some((from, to)) = text.split_once("..") else {
-        return Err(format!(
-            "--seeds: {text:?} is not allowed: A..B, as 0..1000"
-        ));
-    };
-    // The end is not a seed itself, so it may be one more than the largest seed.
-    let (from, to) = (
-        seed(from, "--seeds", INTEGER_MAX)?,
-        seed(to, "--seeds", INTEGER_MAX + 1)?,
-    );
-    match to.checked_sub(from) {
-        None | Some(0) => Err(format!(
-            "--seeds: {text:?} is not allowed: A..B with A less than B"
-        )),
-        Some(count) if count > most => Err(format!(
-            "--seeds: {text:?} is not allowed: at most {most} seeds, and not {count}"
-        )),
-        _ => Ok(from..to),
+/// Rewrites two spellings that clap does not know: `-- COMMAND`, and `history --expect NAME NAME`, which FILE may follow.
+fn respell(words: &mut [OsString]) {
+    if words.len() > 1 && words[0] == "--" {
+        words.swap(0, 1);
     }
-}
-
-/// A JSON pointer and a value.
-fn change(text: &str) -> Result<(String, Json), String> {
-    change_of("--set", text)
-}
-
-fn change_of(option: &str, text: &str) -> Result<(String, Json), String> {
-    let Some((pointer, value)) = text.split_once('=') else {
-        return Err(format!(
-            "{option}: {text:?} is not allowed: POINTER=VALUE, as /reads/policy=any"
-        ));
-    };
-    let json = serde_json::from_str(value).unwrap_or_else(|_| Json::String(value.to_owned()));
-    Ok((pointer.to_owned(), json))
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    fn parsed(arguments: &str) -> Result<Command, String> {
-        read(lexopt::Parser::from_args(
-            arguments.split(' ').filter(|word| !word.is_empty()),
-        ))
+    if words.first().is_none_or(|command| command != "history") {
+        return;
     }
-
-    fn run(arguments: &str) -> RunArguments {
-        match parsed(arguments) {
-            Ok(Command::Run(run)) => run,
-            other => panic!("{arguments} gave {other:?}"),
+    let (mut has_file, mut is_in_list) = (false, false);
+    let mut rest = words[1..].iter_mut().take_while(|word| *word != "--");
+    while let Some(word) = rest.next() {
+        let text = word.to_string_lossy().into_owned();
+        if text == "--expect" {
+            is_in_list = rest.next().is_some();
+        } else if text.starts_with('-') && text != "-" {
+            is_in_list = text.starts_with("--expect=");
+        } else if is_in_list && (has_file || expected(&text).is_ok()) {
+            *word = format!("--expect={text}").into();
+        } else {
+            (has_file, is_in_list) = (true, false);
         }
     }
+}
 
-    #[test]
-    fn a_change_splits_at_the_first_equals_sign_and_is_json_or_else_text() {
-        let run = run("run f --set /a=1 --set /b=any --set /c=\"x\" --set /d=e=f --set=/g=[1]");
-        let changes = [
-            ("/a", json!(1)),
-            ("/b", json!("any")),
-            ("/c", json!("x")),
-            ("/d", json!("e=f")),
-            ("/g", json!([1])),
-        ];
-        assert_eq!(
-            run.changes,
-            changes.map(|(pointer, value)| (pointer.to_owned(), value))
-        );
-    }
-
-    #[test]
-    fn a_run_is_printed_in_the_format_that_is_named() {
-        assert_eq!(run("run f").export, None);
-        assert_eq!(run("run f --as csv --seed 3").export, Some(Format::Csv));
-        assert_eq!(run("run f --history").export, Some(Format::History));
-    }
-
-    #[test]
-    fn seeds_reach_up_to_the_largest_integer_of_javascript() {
-        assert_eq!(run("run f").seeds, Seeds::Own);
-        assert_eq!(
-            run("run --seed 9007199254740991 f").seeds,
-            Seeds::One((1 << 53) - 1)
-        );
-        let last = ((1 << 53) - 1)..(1 << 53);
-        assert_eq!(
-            run("run f --seeds 9007199254740991..9007199254740992").seeds,
-            Seeds::Each(last)
-        );
-    }
-
-    #[test]
-    fn what_makes_no_sense_is_refused() {
-        for (arguments, error) in [
-            (
-                "",
-                "no command; allowed: run, check, survey, explore, merge, fixes, history, presets, --help, --version",
-            ),
-            (
-                "walk f",
-                "\"walk\" is not a command; allowed: run, check, survey, explore, merge, fixes, history, presets, --help, --version",
-            ),
-            ("--json", "invalid option '--json'"),
-            ("run", "run needs a FILE"),
-            ("fixes", "fixes needs a FILE"),
-            (
-                "fixes f --promise kept",
-                "--promise: \"kept\" is not allowed: read_your_writes, monotonic_reads, monotonic_writes, \
-                 writes_follow_reads, consistent_prefix, causal, linearizable, bounded_staleness, \
-                 no_acked_write_lost, no_silent_overwrite, one_leader_at_a_time, convergence",
-            ),
-            ("fixes f --seed 1 --seed 2", "--seed is given twice"),
-            (
-                "run f --sed 1",
-                "invalid option '--sed'; allowed: --seed, --seeds, --set, --json, --log, --as, --history, --help",
-            ),
-            ("run f g", "unexpected argument \"g\""),
-            ("history", "history needs a FILE"),
-            ("history f g", "unexpected argument \"g\""),
-            (
-                "run f --fast",
-                "invalid option '--fast'; allowed: --seed, --seeds, --set, --json, --log, --as, --history, --help",
-            ),
-            ("run f --seed", "missing argument for option '--seed'"),
-            (
-                "run f --seed -1",
-                "--seed: \"-1\" is not allowed: a whole number from 0 to 9007199254740991",
-            ),
-            (
-                "run f --seed 9007199254740992",
-                "--seed: \"9007199254740992\" is not allowed: a whole number from 0 to 9007199254740991",
-            ),
-            (
-                "run f --seed 1 --seeds 1..2",
-                "the seeds are given twice: one of --seed and --seeds, once",
-            ),
-            (
-                "run f --seeds 7",
-                "--seeds: \"7\" is not allowed: A..B, as 0..1000",
-            ),
-            (
-                "run f --seeds 7..7",
-                "--seeds: \"7..7\" is not allowed: A..B with A less than B",
-            ),
-            (
-                "run f --seeds 9..7",
-                "--seeds: \"9..7\" is not allowed: A..B with A less than B",
-            ),
-            (
-                "run f --seeds 0..1000001",
-                "--seeds: \"0..1000001\" is not allowed: at most 1000000 seeds, and not 1000001",
-            ),
-            (
-                "run f --set /a",
-                "--set: \"/a\" is not allowed: POINTER=VALUE, as /reads/policy=any",
-            ),
-            (
-                "run f --as json",
-                "--as: \"json\" is not allowed: trace, csv, history, edn, shiviz",
-            ),
-            ("run f --as", "missing argument for option '--as'"),
-            (
-                "run f --as csv --seeds 0..2",
-                "--as is of one run, and printed alone: neither --json nor --seeds",
-            ),
-            (
-                "run f --history --json",
-                "--history is of one run, and printed alone: neither --json nor --seeds",
-            ),
-            (
-                "run f --as csv --history",
-                "the format is given twice: one of --as and --history, once",
-            ),
-            (
-                "run f --log --json",
-                "--log is of one run, and printed alone: no --json, --as, --history or --seeds",
-            ),
-            ("survey", "survey needs at least one FILE"),
-            ("merge --json", "merge needs at least one FILE"),
-            (
-                "survey f --json --csv",
-                "the format is given twice: one of --json and --csv, once",
-            ),
-            (
-                "survey f --shard 0/3",
-                "--shard: \"0/3\" is not allowed: K/N with K from 1 to N, and N up to 100000",
-            ),
-            ("survey f --shard 1/2 --shard 2/2", "--shard is given twice"),
-            (
-                "survey f --seeds 0..1000000001",
-                "--seeds: \"0..1000000001\" is not allowed: at most 1000000000 seeds, and not 1000000001",
-            ),
-            ("presets a b", "unexpected argument \"b\""),
-            ("check", "check needs at least one FILE"),
-            ("check f --json", "invalid option '--json'; allowed: --help"),
-        ] {
-            assert_eq!(parsed(arguments), Err(error.to_owned()), "{arguments}");
+/// The rules across options that need a sentence of their own.
+fn check(command: &Command) -> Result<(), String> {
+    match command {
+        Command::Explore(explore) if explore.write.is_some() && explore.sought.is_none() => {
+            Err("--write keeps one run: it needs --promise".to_owned())
         }
-    }
-
-    #[test]
-    fn shards_cover_all_seeds_once() {
-        for (seeds, of) in [(0..10, 3), (5..1_000, 7), (3..5, 4)] {
-            let mut next = seeds.start;
-            for number in 1..=of {
-                let part = Shard { number, of }.of(&seeds);
-                assert_eq!(part.start, next);
-                next = part.end;
+        Command::Survey(SurveyArguments { files, also, .. }) => {
+            let count = files.len() * (1 + also.len());
+            let also = match also.is_empty() {
+                true => "",
+                false => ", with those of --also,",
+            };
+            match count <= SURVEYS_MAX {
+                true => Ok(()),
+                false => Err(format!(
+                    "survey: {count} files{also} are not allowed: at most {SURVEYS_MAX}"
+                )),
             }
-            assert_eq!(next, seeds.end);
         }
-    }
-
-    #[test]
-    fn help_and_version_are_known() {
-        for arguments in ["--help", "-h", "run --help", "check f -h"] {
-            assert_eq!(parsed(arguments), Ok(Command::Help), "{arguments}");
-        }
-        assert_eq!(parsed("--version"), Ok(Command::Version));
+        _ => Ok(()),
     }
 }

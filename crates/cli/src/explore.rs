@@ -1,10 +1,9 @@
 //! `replicascope explore`: tries every order of events, within bounds, to find out whether a promise can be broken.
 
 use std::ffi::OsStr;
-use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::sync::atomic::Ordering;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use std::{fs, hint, thread};
 
 use replication::explore::{Answer, Bounds, Limit, Progress, Search, Sought};
@@ -14,8 +13,8 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use crate::arguments::{ExploreArguments, TWO_LEADERS};
-use crate::output::{self, Audience};
-use crate::survey::{progress, stop_with_ctrl_c};
+use crate::output::{self, Audience, BAD, GOOD, Text, UNSURE};
+use crate::survey::{progress::spinner, stop_with_ctrl_c};
 use crate::{INTERRUPTED, Outcome, UNMET, changed, json, load, no_effect, shown, warn_of};
 
 mod one_more;
@@ -24,8 +23,6 @@ mod one_more;
 const SLICE: u32 = 16_384;
 /// About how much memory a slice and the answer need, in bytes.
 const SPARE_BYTES: usize = 64 << 20;
-/// The progress line is updated this often.
-const INTERVAL: Duration = Duration::from_millis(200);
 
 /// What a search has found out, for `--json`.
 #[derive(Debug, Serialize)]
@@ -74,24 +71,22 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
     let mut outcome = Outcome::fine(String::new());
     let mut entries = Vec::new();
     for sought in sought {
-        let mut bounds = arguments.bounds;
-        bounds.seed = arguments.seed.unwrap_or(scenario.seed);
+        let bounds = arguments.bounds(scenario.seed);
         let search = Search::new(&scenario, sought, bounds);
         let mut search = search.map_err(|error| format!("{}: {error}", shown(file)))?;
         let mut finish = |search: &mut Search| {
-            let mut shown = Shown::new();
+            let spinner = spinner("");
             while !search.advance_on(cores, on_threads, SLICE).is_over
                 && !is_stopped.load(Ordering::Relaxed)
             {
                 let progress = search.progress();
-                shown.show(&progress);
+                spinner.set_message(so_far(&progress, spinner.elapsed()));
                 // Its tables grow by doubling.
                 if !can_allocate(progress.bytes + SPARE_BYTES) {
                     search.stop_at(Limit::Memory);
                     break;
                 }
             }
-            shown.clear();
         };
         finish(&mut search);
         let one_more = match search.answer() {
@@ -109,7 +104,7 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
             }
             let run = || found.scenario.to_text() + "\n";
             match &arguments.write {
-                Some(path) if path == "-" => outcome.print = run(),
+                Some(path) if path == "-" => outcome.print = run().into(),
                 Some(path) => {
                     fs::write(path, run()).map_err(|error| format!("{}: {error}", shown(path)))?;
                 }
@@ -131,12 +126,18 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
             break;
         }
     }
-    let said = lines(&entries, &scenario, arguments.write.is_some());
+    let notes = notes(&entries, &scenario, arguments.write.is_some());
     match audience {
-        Audience::People => outcome.print = said.join("\n") + "\n",
-        Audience::Programs if arguments.json => outcome.print = json(&entries),
+        Audience::People => outcome.print = text(&entries, &notes),
+        Audience::Programs if arguments.json => outcome.print = json(&entries).into(),
         // The standard output has only the run.
-        Audience::Programs => drop(outcome.complaints.splice(..0, said)),
+        Audience::Programs => {
+            let answers = entries
+                .iter()
+                .map(|it| format!("{}: {}", it.sought, it.said()));
+            let said = answers.chain(notes.into_iter().map(str::to_owned));
+            outcome.complaints.splice(..0, said);
+        }
     }
     Ok(outcome)
 }
@@ -235,63 +236,48 @@ fn entry(search: &Search, sought: Sought) -> Entry {
     }
 }
 
-/// The answers for people. The search has the user's own names, because it may write them to a file.
-fn lines(entries: &[Entry], scenario: &Scenario, is_written: bool) -> Vec<String> {
-    let mut lines = Vec::new();
-    for entry in entries {
-        let mut line = format!("{}: {}", entry.sought, entry.sentence);
-        let more = entry.one_more.as_deref().into_iter().chain(entry.untried);
-        more.for_each(|more| line += &format!(" {more}"));
-        lines.push(output::line(&line));
+impl Entry {
+    /// The answer on one line. The search has the user's own names, because it may write them to a file.
+    fn said(&self) -> String {
+        let sentences = [&self.sentence].into_iter().chain(&self.one_more);
+        output::line(&sentences.cloned().collect::<Vec<_>>().join(" "))
     }
+}
+
+fn text(entries: &[Entry], notes: &[&str]) -> Text {
+    let mut text = Text::default();
+    for entry in entries {
+        let style = match entry.answer {
+            "broken" => BAD,
+            "never" => GOOD,
+            _ => UNSURE,
+        };
+        text.styled(style, entry.sought);
+        writeln!(text, ": {}", entry.said());
+    }
+    notes.iter().for_each(|note| writeln!(text, "{note}"));
+    text
+}
+
+/// What holds for all answers.
+fn notes(entries: &[Entry], scenario: &Scenario, is_written: bool) -> Vec<&'static str> {
+    let mut notes = Vec::from_iter(entries.iter().find_map(|entry| entry.untried));
     if !scenario.script.is_empty() {
-        lines.push(
-            "The script of the file is left out: the search chooses what happens.".to_owned(),
-        );
+        notes.push("The script of the file is left out: the search chooses what happens.");
     }
     if !is_written && entries.iter().any(|entry| entry.scenario.is_some()) {
-        lines.push(
-            "To watch a run, add --promise NAME --write FILE, and open FILE on the page."
-                .to_owned(),
-        );
+        notes.push("To watch a run, add --promise NAME --write FILE, and open FILE on the page.");
     }
-    lines
+    notes
 }
 
-/// Shows the progress in one line on the standard error, if that is a terminal.
-struct Shown {
-    is_terminal: bool,
-    began: Instant,
-    last: Option<Instant>,
-}
-
-impl Shown {
-    fn new() -> Self {
-        Shown {
-            is_terminal: io::stderr().is_terminal(),
-            began: Instant::now(),
-            last: None,
-        }
-    }
-
-    fn show(&mut self, progress: &Progress) {
-        if !self.is_terminal || self.last.is_some_and(|last| last.elapsed() < INTERVAL) {
-            return;
-        }
-        self.last = Some(Instant::now());
-        let per_s = f64::from(progress.states) / self.began.elapsed().as_secs_f64().max(0.001);
-        progress::write(&format!(
-            "{} states, {} still to go on from, {} steps deep, {per_s:.0} a second, {} MB",
-            progress.states,
-            progress.states - progress.visited,
-            progress.steps,
-            progress.bytes >> 20,
-        ));
-    }
-
-    fn clear(&mut self) {
-        if self.last.take().is_some() {
-            progress::write("");
-        }
-    }
+fn so_far(progress: &Progress, took: Duration) -> String {
+    let per_s = f64::from(progress.states) / took.as_secs_f64().max(0.001);
+    format!(
+        "{} states, {} open, {} steps deep, {} MB, {per_s:.0} a second",
+        progress.states,
+        progress.states - progress.visited,
+        progress.steps,
+        progress.bytes >> 20,
+    )
 }

@@ -1,6 +1,5 @@
 //! `replicascope fixes`: for each broken promise of a run, tries the known fixes on that run, under many seeds, and with other timings.
 
-use std::fmt;
 use std::sync::Arc;
 use std::thread;
 
@@ -9,10 +8,13 @@ use replication::fixes::{
 };
 use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
+use scene::{FixRow, fix_rows};
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use crate::report::{ByPromise, state_name};
+use crate::output::{BAD, FAINT, GOOD, TITLE, Text, UNSURE};
+use crate::report::{ByPromise, state_name, tested};
+use crate::survey::progress::spinner;
 
 /// What would fix a run.
 #[derive(Debug, Serialize)]
@@ -54,9 +56,9 @@ pub struct Tried {
     pub breaks: Vec<Promise>,
     /// What the fix costs over all seeds that were tried, with a phrase for each difference.
     pub price: Vec<String>,
-    /// What happened to the promise.
+    /// The result in the words of the page.
     #[serde(skip)]
-    verdict: String,
+    row: FixRow,
 }
 
 /// A run that breaks the promise in spite of a fix.
@@ -80,10 +82,13 @@ impl Fixes {
         });
         let (mut before_seeds, mut tried) = (Vec::new(), Vec::new());
         let mut search: Option<FixSearch> = None;
+        let progress = spinner("");
         for promise in broken {
             let search = search.get_or_insert_with(|| FixSearch::new(scenario, seed, promise));
             search.turn_to(promise);
             while let Some(task) = search.next_task() {
+                let (title, settled, of) = (promise.title(), search.settled(), search.of());
+                progress.set_message(format!("{title}: {settled} of {of} fixes are judged"));
                 search.take(run(&task));
             }
             before_seeds.push((promise, search.before_seeds()));
@@ -118,12 +123,9 @@ fn run(task: &Task) -> Given {
 }
 
 fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<Tried> {
-    let tried = search.tried().into_iter().map(|tried| {
+    let tried = search.tried().into_iter().zip(fix_rows(search));
+    let tried = tried.map(|(tried, row)| {
         let comparison = fixes::compare(before, tried.after, search.promise());
-        let verdict = match tried.finding {
-            Finding::Broken | Finding::Untested => comparison.verdict.clone(),
-            _ => search.verdict(&tried) + &also_broken(&comparison, &tried.breaks),
-        };
         let [now, then] = &tried.prices;
         let other_timing = search.other_timing(tried.number);
         let other_timing = other_timing.zip(tried.fix.applied_to(scenario).ok());
@@ -141,101 +143,74 @@ fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<Tried> 
             seeds: tried.seeds,
             breaks: tried.breaks,
             comparison,
-            verdict,
+            row,
         }
     });
     tried.collect()
 }
 
-/// Names the other promises that a change breaks, either often or only in this run.
-fn also_broken(comparison: &Comparison, often: &[Promise]) -> String {
-    let here = comparison.now_broken.iter().copied();
-    let here: Vec<Promise> = here.filter(|promise| !often.contains(promise)).collect();
-    let mut words = String::new();
-    for (promises, start) in [
-        (often, ", but it breaks "),
-        (&here, "; in this run it breaks "),
-    ] {
-        let titles: Vec<String> = promises
-            .iter()
-            .map(|promise| format!("“{}”", promise.title()))
-            .collect();
-        if !titles.is_empty() {
-            words += start;
-            words += &titles.join(" and ");
+impl Fixes {
+    /// The report for people.
+    pub fn text(&self) -> Text {
+        let mut text = Text::default();
+        text.styled(TITLE, &self.scenario);
+        writeln!(text, "\nseed {}", self.seed);
+        match self.asked {
+            _ if !self.tried.0.is_empty() => {}
+            None => writeln!(text, "\nno promise is broken: there is nothing to fix"),
+            Some(promise) => writeln!(
+                text,
+                "\n{} is not broken but {}: there is nothing to fix",
+                promise.title(),
+                state_name(self.before.of(promise).state)
+            ),
         }
-    }
-    words
-}
-
-impl fmt::Display for Fixes {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}\nseed {}", self.scenario, self.seed)?;
-        if self.tried.0.is_empty() {
-            return match self.asked {
-                None => writeln!(f, "\nno promise is broken: there is nothing to fix"),
-                Some(promise) => writeln!(
-                    f,
-                    "\n{} is not broken but {}: there is nothing to fix",
-                    promise.title(),
-                    state_name(self.before.of(promise).state)
-                ),
-            };
-        }
+        let mut explained: Vec<(&str, &String)> = Vec::new();
         for ((promise, tried), (_, seeds)) in self.tried.0.iter().zip(&self.before_seeds.0) {
             let standing = self.before.of(*promise);
-            writeln!(
-                f,
-                "\n{}: tested {}, broken {}",
-                promise.title(),
-                times(standing.checked),
-                times(standing.violations)
-            )?;
+            writeln!(text);
+            text.styled(TITLE, promise.title());
+            let tested = tested(standing.checked.into(), standing.violations.into());
+            writeln!(text, ": {tested}");
             if let Some(first) = &standing.first {
-                writeln!(f, "{first}")?;
+                match explained.iter().find(|(_, other)| *other == first) {
+                    Some((title, _)) => writeln!(text, "For what happened, see “{title}”."),
+                    None => writeln!(text, "{first}"),
+                }
+                explained.push((promise.title(), first));
             }
-            write!(f, "as it is: broken in {}", seeds.share(seeds.broken))?;
+            write!(text, "as it is: broken in {}", seeds.share(seeds.broken));
             match (seeds.tried as usize) < fixes::SEEDS {
-                true => writeln!(f, "; the runs are too large to try more")?,
-                false => writeln!(f)?,
+                true => writeln!(text, "; the runs are too large to try more"),
+                false => writeln!(text),
             }
             if tried.is_empty() {
-                writeln!(f, "  theory has nothing to offer here")?;
+                writeln!(text, "  theory has nothing to offer here");
             }
-            for tried in tried {
-                tried.fmt(f)?;
-            }
+            tried.iter().for_each(|tried| tried.write(&mut text));
         }
-        Ok(())
+        text
     }
 }
 
-fn times(count: u32) -> String {
-    match count {
-        1 => "once".to_owned(),
-        count => format!("{count} times"),
-    }
-}
-
-impl fmt::Display for Tried {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let word = match self.finding {
-            Finding::Holds => "holds",
-            Finding::HoldsBut => "but",
-            Finding::Unproven => "unproven",
-            Finding::Luck => "luck",
-            Finding::Broken => "BROKEN",
-            Finding::Untested => "untested",
+impl Tried {
+    fn write(&self, text: &mut Text) {
+        let row = &self.row;
+        let (style, word) = match row.finding {
+            Finding::Holds => (GOOD, "holds"),
+            Finding::HoldsBut => (UNSURE, "but"),
+            Finding::Unproven => (UNSURE, "unproven"),
+            Finding::Luck => (UNSURE, "luck"),
+            Finding::Broken => (BAD, "BROKEN"),
+            Finding::Untested => (FAINT, "untested"),
         };
-        let verdict = self.verdict.trim_start_matches("luck: ");
-        write!(f, "  {word:9} {}: {verdict}", self.fix.name)?;
-        match &self.not_in {
-            Some(system) => writeln!(f, " (not available in {system})")?,
-            None => writeln!(f)?,
+        write!(text, "  ");
+        text.label(style, word, 10);
+        writeln!(text, "{}", row.name);
+        let result = [&row.verdict, &row.breaks, &row.not_in].into_iter();
+        let details = result.chain(&self.price).chain(&row.truth);
+        for detail in details.filter(|detail| !detail.is_empty()) {
+            writeln!(text, "            {detail}");
         }
-        for phrase in self.price.iter().chain(&self.comparison.truth) {
-            writeln!(f, "            {phrase}")?;
-        }
-        Ok(())
     }
 }

@@ -1,11 +1,10 @@
 //! Judges a history from another system.
 
-use std::io::{self, IsTerminal};
-
 use history::{Budget, FILE_BYTES_MAX, PROMISES, Report, Verdict};
 
 use crate::arguments::{ALL_PROMISES, HistoryArguments};
-use crate::survey::progress;
+use crate::output::{BAD, FAINT, GOOD, Text};
+use crate::survey::progress::spinner;
 use crate::{Outcome, UNMET, bytes_of, shown};
 
 /// From this many operations on, the judge says on a terminal that it is at work.
@@ -17,31 +16,27 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
     let bytes = bytes_of(file, FILE_BYTES_MAX)?;
     let history =
         history::read_owned(bytes).map_err(|error| format!("{}: {error}", shown(file)))?;
-    let is_long = history.operations.len() > LONG && io::stderr().is_terminal();
-    if is_long {
-        progress::write("Judging a long history. This can take some minutes.");
-    }
+    let progress = (history.operations.len() > LONG)
+        .then(|| spinner("Judging a long history. This can take some minutes."));
     let report = match arguments.one_primary {
         true => history::judge_one_primary(&history, Budget::default()),
         false => history::judge(&history, Budget::default()),
     };
-    if is_long {
-        progress::write("");
-    }
-    // Doubts are printed as complaints. So the format of the verdicts stays the same.
+    drop(progress);
+    // Warnings go to the standard error. So the format of the verdicts stays the same.
     let mut complaints = history.doubts();
-    let unmet = unmet(&report, &arguments.expect);
+    let unmet = unmet(&report, &arguments.expect.concat());
     let exit = if unmet.is_empty() { 0 } else { UNMET };
     complaints.extend(unmet);
-    let judged = |print| Outcome {
+    let judged = |print: Text| Outcome {
         complaints,
         exit,
         ..Outcome::fine(print)
     };
     if arguments.json {
-        return Ok(judged(report.to_json() + "\n"));
+        return Ok(judged((report.to_json() + "\n").into()));
     }
-    let mut print = String::new();
+    let mut print = Text::default();
     for (name, verdict) in report.verdicts() {
         let lines = match verdict {
             Verdict::No(lines) if lines.len() == 1 => format!(" (line {})", lines[0]),
@@ -59,17 +54,26 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
         let meaning = report
             .reason(name)
             .unwrap_or_else(|| meaning(name, verdict));
-        print += &format!("{name}: {}{lines}\n  {meaning}\n", verdict.word());
+        let style = match verdict {
+            Verdict::Yes => GOOD,
+            Verdict::No(_) => BAD,
+            _ => FAINT,
+        };
+        write!(print, "{name}: ");
+        print.styled(style, verdict.word());
+        writeln!(print, "{lines}\n  {meaning}");
         if let Some(note) = report.note(name) {
-            print += &format!("  {note}\n");
+            writeln!(print, "  {note}");
         }
         if let Some(initial) = report.initial(name) {
-            print +=
-                &format!("  To judge these lines alone, begin with {{\"initial\":{initial}}}.\n");
+            writeln!(
+                print,
+                "  To judge these lines alone, begin with {{\"initial\":{initial}}}."
+            );
         }
     }
     if !history.operations.is_empty() || history.unused.failed() > 0 {
-        print += &format!("{}\n", history.summary());
+        writeln!(print, "{}", history.summary());
     }
     Ok(judged(print))
 }

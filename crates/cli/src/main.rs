@@ -5,14 +5,18 @@
 #![forbid(unsafe_code)]
 
 mod arguments;
+mod excerpt;
 mod explore;
 mod fixes;
 mod history;
+mod manual;
 mod no_effect;
 mod output;
 mod presets;
 mod report;
 mod seeds;
+mod stories;
+mod suggestion;
 mod survey;
 
 use std::ffi::{OsStr, OsString};
@@ -30,23 +34,23 @@ use replication::scenario::limits::FILE_BYTES;
 use replication::scenario::{Scenario, text_of, thousands};
 use serde_json::Value as Json;
 
-use crate::arguments::{Command, FixesArguments, RunArguments, Seeds};
+use crate::arguments::{Command, FixesArguments, NoCommand, RunArguments, Seeds};
 use crate::fixes::Fixes;
-use crate::output::{Audience, complain};
+use crate::output::{Audience, BAD, GOOD, Text, complain};
 use crate::report::{Report, unmet};
 use crate::seeds::ManySeeds;
 
 /// What a command prints, its complaints and its exit code.
 struct Outcome {
-    print: String,
+    print: Text,
     complaints: Vec<String>,
     exit: u8,
 }
 
 impl Outcome {
-    fn fine(print: String) -> Self {
+    fn fine(print: impl Into<Text>) -> Self {
         Self {
-            print,
+            print: print.into(),
             complaints: Vec::new(),
             exit: 0,
         }
@@ -61,25 +65,26 @@ const BAD_INPUT: u8 = 2;
 const INTERRUPTED: u8 = 130;
 
 fn main() -> ExitCode {
-    let command = arguments::read(lexopt::Parser::from_env());
-    let audience = command.as_ref().map_or(Audience::People, Audience::of);
-    let outcome = command
-        .map_err(|error| vec![error])
-        .and_then(|command| carry_out(command, audience));
-    let outcome = outcome.unwrap_or_else(|complaints| Outcome {
-        print: String::new(),
-        complaints,
-        exit: BAD_INPUT,
-    });
-    let printed = output::print(&outcome.print, audience);
-    let complaints = outcome.complaints.iter().cloned();
-    let complaints: Vec<String> = complaints.chain(printed.as_ref().err().cloned()).collect();
-    complaints.iter().for_each(|complaint| complain(complaint));
-    ExitCode::from(if printed.is_ok() {
-        outcome.exit
-    } else {
+    let exit = match arguments::read(std::env::args_os().skip(1).collect()) {
+        Ok(command) => carry_out_and_print(command),
+        Err(NoCommand::Help(help)) => output::written(help.print())
+            .map(|()| if help.use_stderr() { BAD_INPUT } else { 0 })
+            .map_err(|error| vec![error]),
+        Err(NoCommand::Refused(error)) => Err(vec![error]),
+    };
+    ExitCode::from(exit.unwrap_or_else(|errors| {
+        errors.iter().for_each(|error| output::fail(error));
         BAD_INPUT
-    })
+    }))
+}
+
+/// Returns the exit code.
+fn carry_out_and_print(command: Command) -> Result<u8, Vec<String>> {
+    let audience = Audience::of(&command);
+    let outcome = carry_out(command, audience)?;
+    let printed = output::print(&outcome.print, audience);
+    outcome.complaints.iter().for_each(|it| complain(it));
+    printed.map(|()| outcome.exit).map_err(|error| vec![error])
 }
 
 /// Says what may be wrong with a scenario. Call it before the runs, which can take long.
@@ -98,26 +103,24 @@ fn warn_of(file: &str, doubts: impl IntoIterator<Item = String>) {
 }
 
 fn carry_out(command: Command, audience: Audience) -> Result<Outcome, Vec<String>> {
-    match command {
-        Command::Help => Ok(Outcome::fine(arguments::HELP.to_owned())),
-        Command::Version => Ok(Outcome::fine(format!(
-            "replicascope {}\n",
-            env!("CARGO_PKG_VERSION")
-        ))),
-        Command::Run(arguments) => run_one(&arguments, audience).map_err(|error| vec![error]),
-        Command::Check(files) => check(&files),
-        Command::History(arguments) => history::judge(&arguments).map_err(|error| vec![error]),
-        Command::Fixes(arguments) => fix(&arguments, audience).map_err(|error| vec![error]),
-        Command::Survey(arguments) => survey::survey(&arguments),
-        Command::Explore(arguments) => {
-            explore::explore(&arguments, audience).map_err(|error| vec![error])
+    let outcome = match command {
+        Command::Run(arguments) => run_one(&arguments, audience),
+        Command::Check { files } => return check(&files),
+        Command::Survey(arguments) => return survey::survey(&arguments),
+        Command::Merge(arguments) => survey::merge(&arguments),
+        Command::Explore(arguments) => explore::explore(&arguments, audience),
+        Command::Fixes(arguments) => fix(&arguments, audience),
+        Command::History(arguments) => history::judge(&arguments),
+        Command::Stories { name: None } => Ok(Outcome::fine(stories::list())),
+        Command::Stories { name: Some(name) } => {
+            stories::text(&name).map(|text| Outcome::fine(text.to_owned()))
         }
-        Command::Merge(arguments) => survey::merge(&arguments).map_err(|error| vec![error]),
-        Command::Presets(None) => Ok(Outcome::fine(presets::list())),
-        Command::Presets(Some(name)) => presets::fields(&name)
-            .map(Outcome::fine)
-            .map_err(|error| vec![error]),
-    }
+        Command::Presets { name: None } => Ok(Outcome::fine(presets::list())),
+        Command::Presets { name: Some(name) } => presets::fields(&name).map(Outcome::fine),
+        Command::Completions { shell } => Ok(Outcome::fine(manual::completions(shell))),
+        Command::Man => Ok(Outcome::fine(manual::man())),
+    };
+    outcome.map_err(|error| vec![error])
 }
 
 /// The run in a format for other programs, with complaints about what the format leaves out.
@@ -144,7 +147,7 @@ fn logged(run: &dyn Run) -> Outcome {
 
 fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, String> {
     let file = &arguments.file;
-    let (changes, seeds) = (&arguments.changes, &arguments.seeds);
+    let (changes, seeds) = (&arguments.changes, &arguments.seeds());
     let loaded = load(file)?;
     let scenario = changed(&loaded, changes)?;
     warn(&shown(file), &scenario, seeds);
@@ -166,7 +169,7 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
         Seeds::Own => scenario.seed,
     };
     let run = run_to_the_end(&scenario, seed);
-    if let Some(format) = arguments.export {
+    if let Some(format) = arguments.export() {
         return Ok(exported(run.as_ref(), format));
     }
     if arguments.log {
@@ -174,11 +177,11 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
     }
     let report = Report::of(run.as_ref());
     let mut outcome = Outcome::fine(if arguments.json {
-        json(&report)
+        json(&report).into()
     } else {
-        report.to_string()
+        report.text()
     });
-    if arguments.seeds == Seeds::Own && arguments.changes.is_empty() {
+    if *seeds == Seeds::Own && arguments.changes.is_empty() {
         let unmet = unmet(run.as_ref());
         outcome.exit = if unmet.is_empty() { 0 } else { UNMET };
         outcome.complaints = unmet
@@ -191,15 +194,18 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
 
 /// Tries the known fixes for the promises that a run breaks. The command succeeds even if no fix helps.
 fn fix(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String> {
-    let scenario = load(&arguments.file)?;
+    let loaded = load(&arguments.file)?;
+    let scenario = changed(&loaded, &arguments.changes)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
     warn(&shown(&arguments.file), &scenario, &Seeds::One(seed));
+    let idle = no_effect::of_changes(&loaded, &arguments.changes, &[], &Seeds::One(seed));
+    warn_of(&shown(&arguments.file), idle);
     let scenario = audience.scenario(scenario)?;
     let fixes = Fixes::of(&scenario, seed, arguments.promise);
     Ok(Outcome::fine(if arguments.json {
-        json(&fixes)
+        json(&fixes).into()
     } else {
-        fixes.to_string()
+        fixes.text()
     }))
 }
 
@@ -227,13 +233,16 @@ fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
             format!(" (stopped early at {limit})")
         });
         if unmet.is_empty() {
-            outcome.print += &format!("passed {file}{stopped}\n");
+            outcome.print.styled(GOOD, "passed");
+            writeln!(outcome.print, " {file}{stopped}");
         } else {
             failed += 1;
-            outcome.print += &format!("FAILED {file}{stopped}: {}\n", unmet.join("; "));
+            outcome.print.styled(BAD, "FAILED");
+            writeln!(outcome.print, " {file}{stopped}: {}", unmet.join("; "));
         }
     }
-    outcome.print += &format!("{} passed, {failed} failed\n", files.len() - failed);
+    let passed = files.len() - failed;
+    writeln!(outcome.print, "{passed} passed, {failed} failed");
     outcome.exit = if failed == 0 { 0 } else { UNMET };
     Ok(outcome)
 }
@@ -272,9 +281,12 @@ fn run_to_the_end(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {
     run
 }
 
-/// Reads a scenario, but no more bytes than a scenario may have.
+/// Reads a scenario from a file or a story, but no more bytes than a scenario may have.
 fn load(file: &OsStr) -> Result<Scenario, String> {
-    let bytes = bytes_of(file, FILE_BYTES)?;
+    let bytes = match stories::instead_of(file) {
+        Some(story) => story.into(),
+        None => bytes_of(file, FILE_BYTES).map_err(|error| error + &stories::advice(file))?,
+    };
     if let Some(NoText { kind, is_packed }) = no_text(&bytes) {
         let unpack = if is_packed { ". Unpack it first" } else { "" };
         let file = shown(file);
@@ -282,8 +294,8 @@ fn load(file: &OsStr) -> Result<Scenario, String> {
             "{file}: the file is {kind}: a scenario is a text in JSON{unpack}"
         ));
     }
-    let scenario =
-        Scenario::from_typed(&bytes).map_err(|error| format!("{}: {error}", shown(file)))?;
+    let scenario = Scenario::from_typed(&bytes)
+        .map_err(|error| format!("{}: {}", shown(file), excerpt::located(&error, &bytes)))?;
     if let Some(doubt) = text_of(&bytes).and_then(|text| thousands(&text)) {
         complain(&format!("{}: {doubt}", shown(file)));
     }

@@ -1,22 +1,79 @@
-//! Everything that the command prints leaves through this file, by the rule of [`escape`].
+//! Everything that the command prints leaves through this file, by the rule of [`text::escape`].
 //!
 //! Whoever writes a report needs no care for most characters: [`print()`] escapes the whole text. But in a finished text, a
 //! line break of a name looks like one of ours. So a report for people is written from a copy of the user's input in which
 //! a mark stands for each line break. [`print()`] shows that mark as `\n`.
+//!
+//! On a terminal, text for people fits the width and has colours. A pipe gets neither line breaks nor colours added.
+
+mod layout;
 
 use std::io::{self, Write};
-use std::mem;
 use std::sync::Arc;
+use std::{fmt, mem};
 
+use anstream::AutoStream;
+use anstyle::{AnsiColor, Style};
 use replication::scenario::Scenario;
 use replication::survey::Survey;
 use serde_json::Value as Json;
+use terminal_size::terminal_size_of;
 
 use crate::arguments::{Command, Shape};
 
 /// Stands for a line break in a user's text. Unicode reserves this character for use inside programs. It is a single one,
 /// so a name stays within its limit, and the run stays the same.
 const MARK: &str = "\u{fdd0}";
+
+/// In an error, this begins each line of an excerpt from a file. It is reserved like [`MARK`].
+pub const EXCERPT: char = '\u{fdd1}';
+
+// Colour only repeats what a word says.
+pub const GOOD: Style = AnsiColor::Green.on_default();
+pub const BAD: Style = AnsiColor::Red.on_default().bold();
+pub const UNSURE: Style = AnsiColor::Yellow.on_default();
+pub const FAINT: Style = Style::new().dimmed();
+pub const TITLE: Style = Style::new().bold();
+
+/// What a command prints: pieces of text that are not escaped yet, each with its style. `write!` adds a plain piece.
+#[derive(Debug, Default)]
+pub struct Text(Vec<(Style, String)>);
+
+impl Text {
+    pub fn styled(&mut self, style: Style, text: &str) {
+        self.0.push((style, text.to_owned()));
+    }
+
+    /// Adds a word, and spaces up to `width`.
+    pub fn label(&mut self, style: Style, word: &str, width: usize) {
+        self.styled(style, word);
+        write!(self, "{:1$}", "", width.saturating_sub(word.len()));
+    }
+
+    pub fn write_fmt(&mut self, text: fmt::Arguments) {
+        self.0.push((Style::new(), text.to_string()));
+    }
+
+    /// A list under headings. Each row has its heading, a name and a description.
+    pub fn listing(rows: &[[&str; 3]]) -> Self {
+        let widest = rows.iter().map(|[_, name, _]| name.len()).max();
+        let (mut text, width) = (Text::default(), widest.unwrap_or_default());
+        for group in rows.chunk_by(|one, next| one[0] == next[0]) {
+            text.styled(TITLE, group[0][0]);
+            writeln!(text);
+            for [_, name, description] in group {
+                writeln!(text, "  {name:width$}  {description}");
+            }
+        }
+        text
+    }
+}
+
+impl From<String> for Text {
+    fn from(text: String) -> Self {
+        Text(vec![(Style::new(), text)])
+    }
+}
 
 /// Who reads the standard output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +88,7 @@ impl Audience {
     /// Who reads what this command prints. It is people, unless an option says otherwise.
     pub fn of(command: &Command) -> Self {
         let is_data = match command {
-            Command::Run(run) => run.json || run.export.is_some(),
+            Command::Run(run) => run.json || run.export().is_some(),
             Command::Survey(survey) => survey.shape != Shape::Text,
             Command::Merge(merge) => merge.shape != Shape::Text,
             Command::Explore(explore) => {
@@ -39,7 +96,9 @@ impl Audience {
             }
             Command::Fixes(fixes) => fixes.json,
             Command::History(history) => history.json,
-            _ => false,
+            Command::Stories { name } | Command::Presets { name } => name.is_some(),
+            Command::Completions { .. } | Command::Man => true,
+            Command::Check { .. } => false,
         };
         match is_data {
             true => Audience::Programs,
@@ -97,19 +156,34 @@ fn mark_all(json: &mut Json) -> bool {
 
 /// The text on one line, as people will see it.
 pub fn line(text: &str) -> String {
-    text::escape::line(&text.replace(MARK, "\n")).into_owned()
+    let text = text.replace(MARK, "\n");
+    text::escape::line(&text).replace(EXCERPT, "\\u{fdd1}")
 }
 
-/// Prints everything at once. It is no error if the reader has closed the pipe, as `head` does.
-pub fn print(text: &str, audience: Audience) -> Result<(), String> {
-    let text = match audience {
-        Audience::People => text::escape::lines(text).replace(MARK, &line(MARK)).into(),
-        Audience::Programs => text::escape::json(text),
-    };
+/// Prints everything at once.
+pub fn print(Text(pieces): &Text, audience: Audience) -> Result<(), String> {
     let mut stdout = io::stdout().lock();
-    let printed = stdout
-        .write_all(text.as_bytes())
-        .and_then(|()| stdout.flush());
+    let printed = match audience {
+        Audience::Programs => pieces
+            .iter()
+            .try_for_each(|(_, piece)| stdout.write_all(text::escape::json(piece).as_bytes())),
+        Audience::People => {
+            let mut all = String::new();
+            for (style, piece) in pieces {
+                let piece = text::escape::lines(piece).replace(MARK, &line(MARK));
+                all += &format!("{style}{piece}{style:#}");
+            }
+            if let Some((width, _)) = terminal_size_of(&stdout) {
+                all = layout::fit(&all, width.0.into());
+            }
+            AutoStream::auto(&mut stdout).write_all(all.as_bytes())
+        }
+    };
+    written(printed.and_then(|()| stdout.flush()))
+}
+
+/// It is no error if the reader has closed the pipe, as `head` does.
+pub fn written(printed: io::Result<()>) -> Result<(), String> {
     match printed {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
             Err(format!("standard output: {error}"))
@@ -118,8 +192,38 @@ pub fn print(text: &str, audience: Audience) -> Result<(), String> {
     }
 }
 
-/// Writes one line to the standard error.
+/// Writes one sentence to the standard error.
 pub fn complain(complaint: &str) {
+    say(UNSURE, complaint, []);
+}
+
+/// Writes why the command failed to the standard error, with its excerpt if it has one.
+pub fn fail(error: &str) {
+    match error.split(EXCERPT).collect::<Vec<_>>()[..] {
+        [sentence, source, marks] if [source, marks].iter().all(|it| has_gutter(it)) => {
+            let (gutter, marks) = marks.split_at(marks.find('^').unwrap_or_default());
+            let marks = format!("{}{BAD}{}{BAD:#}", line(gutter), line(marks));
+            say(BAD, sentence, [line(source), marks]);
+        }
+        _ => say(BAD, error, []),
+    }
+}
+
+/// Whether a line begins as those of an excerpt do. So a user's [`EXCERPT`] can't begin a line with anything else.
+fn has_gutter(line: &str) -> bool {
+    let rest = line.trim_start_matches(|it: char| it == ' ' || it.is_ascii_digit());
+    rest.starts_with('|')
+}
+
+/// The width of the terminal that shows errors, if there is one.
+pub fn error_width() -> Option<usize> {
+    terminal_size_of(io::stderr()).map(|(width, _)| width.0.into())
+}
+
+fn say<const N: usize>(style: Style, sentence: &str, below: [String; N]) {
+    let sentence = format!("{style}replicascope:{style:#} {}", line(sentence));
+    let sentence = layout::sentence(&sentence, error_width().unwrap_or(usize::MAX));
+    let all = [&[sentence], &below[..]].concat().join("\n") + "\n";
     // If this fails too, there is no way left to report it.
-    let _ = writeln!(io::stderr(), "replicascope: {}", line(complaint));
+    let _ = anstream::stderr().write_all(all.as_bytes());
 }

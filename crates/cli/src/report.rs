@@ -2,12 +2,15 @@
 
 use std::fmt;
 
+use anstyle::Style;
 use replication::measure::stranded::writes_away;
-use replication::measure::{Latency, Metrics, measure_run};
+use replication::measure::{Latency, Metrics, Operations, measure_run};
 use replication::promise::{Promise, State};
 use replication::run::{End, Run};
-use replication::trace::fingerprint;
+use replication::trace::{Seq, fingerprint};
 use serde::{Serialize, Serializer};
+
+use crate::output::{BAD, FAINT, GOOD, TITLE, Text, UNSURE};
 
 /// The report on one run.
 #[derive(Debug, Serialize)]
@@ -50,6 +53,19 @@ pub struct First {
     pub sentence: String,
     /// When, in simulated time.
     pub at_us: u64,
+    /// The records that prove it.
+    #[serde(skip)]
+    evidence: Vec<Seq>,
+}
+
+impl First {
+    /// Whether both are about the same events, so that one sentence explains both.
+    fn is_like(&self, other: &First) -> bool {
+        let has_all =
+            |one: &First, of: &First| of.evidence.iter().all(|it| one.evidence.contains(it));
+        let is_nested = has_all(self, other) || has_all(other, self);
+        self.at_us == other.at_us && (self.sentence == other.sentence || is_nested)
+    }
 }
 
 /// A value for each promise, in the order of the page.
@@ -100,6 +116,7 @@ fn judged(run: &dyn Run, promise: Promise) -> Judged {
         first: first.map(|violation| First {
             sentence: violation.sentence.clone(),
             at_us: run.records()[violation.at.index()].at.0,
+            evidence: violation.evidence.clone(),
         }),
     }
 }
@@ -122,82 +139,85 @@ pub fn unmet(run: &dyn Run) -> Vec<String> {
     broken.chain(kept).filter_map(unmet).collect()
 }
 
-impl fmt::Display for Report {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}", self.scenario)?;
+impl Report {
+    /// The report for people.
+    pub fn text(&self) -> Text {
+        let mut text = Text::default();
+        text.styled(TITLE, &self.scenario);
         let ended = Ms(self.ended_at_us);
         let why = match (self.ended, limit(self.ended)) {
             (_, Some(limit)) => format!("stopped early at {limit}"),
             (End::Quiet, _) => "nothing was left to happen".to_owned(),
             _ => "its time was up".to_owned(),
         };
+        let (seed, fingerprint) = (self.seed, &self.fingerprint);
         writeln!(
-            f,
-            "seed {}, fingerprint {}, ended at {ended}: {why}\n",
-            self.seed, self.fingerprint
-        )?;
+            text,
+            "\nseed {seed}, fingerprint {fingerprint}, ended at {ended}: {why}\n"
+        );
+        self.verdicts(&mut text);
+        writeln!(text);
+        for (name, value) in self.measurements() {
+            writeln!(text, "{name:19}  {value}");
+        }
+        text
+    }
+
+    fn verdicts(&self, text: &mut Text) {
+        let mut explained: Vec<(&str, &First)> = Vec::new();
         for (promise, judged) in &self.promises.0 {
-            let (state, title) = (state_name(judged.state), promise.title());
+            let title = promise.title();
+            text.label(state_style(judged.state), state_name(judged.state), 9);
             let tested = tested(judged.checked.into(), judged.violations.into());
-            writeln!(f, "{state:8} {title:27} {tested}")?;
-            if let Some(first) = &judged.first {
-                writeln!(
-                    f,
-                    "         first at {}: {}",
-                    Ms(first.at_us),
-                    first.sentence
-                )?;
+            writeln!(text, "{title:27}  {tested}");
+            let Some(first) = &judged.first else { continue };
+            write!(text, "         first at {}: ", Ms(first.at_us));
+            match explained.iter().find(|(_, other)| first.is_like(other)) {
+                Some((title, _)) => writeln!(text, "see “{title}”"),
+                None => {
+                    writeln!(text, "{}", first.sentence);
+                    explained.push((title, first));
+                }
             }
         }
+    }
+
+    fn measurements(&self) -> [(&'static str, String); 9] {
         let metrics = &self.metrics;
-        let operations = metrics.operations;
-        writeln!(
-            f,
-            "\noperations           {} ok, {} refused, {} unknown, {} pending",
-            operations.ok, operations.refused, operations.unknown, operations.pending
-        )?;
-        writeln!(
-            f,
-            "write latency        {}",
-            in_words(metrics.write_latency_us)
-        )?;
-        writeln!(
-            f,
-            "read latency         {}",
-            in_words(metrics.read_latency_us)
-        )?;
-        let away = match self.acked_writes_away {
-            0 => String::new(),
-            away => format!(", and {away} more unless a region’s leader comes back"),
+        let Operations {
+            ok,
+            refused,
+            unknown,
+            pending,
+        } = metrics.operations;
+        let operations =
+            format!("{ok} ok, {refused} refused, {unknown} unknown, {pending} pending");
+        let lost = match (metrics.acked_writes_lost, self.acked_writes_away) {
+            (lost, 0) => lost.to_string(),
+            (lost, away) => format!("{lost}, and {away} more unless a region’s leader comes back"),
         };
-        writeln!(
-            f,
-            "acked writes lost    {}{away}",
-            metrics.acked_writes_lost
-        )?;
-        writeln!(f, "recovery point       {} ms", metrics.rpo_ms)?;
-        match metrics.outage_began_ms {
-            None => writeln!(
-                f,
-                "recovery time        0 ms: a write was possible all the time"
-            )?,
-            Some(began_ms) => writeln!(
-                f,
-                "recovery time        {} ms without service from {began_ms} ms on, {} ms in all",
+        let outage = match metrics.outage_began_ms {
+            None => "0 ms: a write was possible all the time".to_owned(),
+            Some(began_ms) => format!(
+                "{} ms without service from {began_ms} ms on, {} ms in all",
                 metrics.rto_ms, metrics.without_service_ms
-            )?,
-        }
-        writeln!(
-            f,
-            "writers waited       {} ms at the most for the next \"done\"",
-            metrics.writers_waited_ms
-        )?;
-        writeln!(
-            f,
-            "stale reads          {} of {}",
-            metrics.stale_reads, metrics.reads
-        )?;
-        writeln!(f, "reads during writes  {}", metrics.reads_during_writes)
+            ),
+        };
+        let waited_ms = metrics.writers_waited_ms;
+        let waited = format!("{waited_ms} ms at the most for the next \"done\"");
+        let stale = format!("{} of {}", metrics.stale_reads, metrics.reads);
+        let during_writes = metrics.reads_during_writes.to_string();
+        [
+            ("operations", operations),
+            ("write latency", in_words(metrics.write_latency_us)),
+            ("read latency", in_words(metrics.read_latency_us)),
+            ("acked writes lost", lost),
+            ("recovery point", format!("{} ms", metrics.rpo_ms)),
+            ("recovery time", outage),
+            ("writers waited", waited),
+            ("stale reads", stale),
+            ("reads during writes", during_writes),
+        ]
     }
 }
 
@@ -214,11 +234,29 @@ pub fn limit(end: End) -> Option<&'static str> {
 /// How often a promise was tested and broken. One test can find several violations. For example, one
 /// write can silently overwrite two others.
 pub fn tested(checked: u64, violations: u64) -> String {
-    match violations > checked {
-        false => format!("tested {checked} times, broken {violations}"),
-        true => {
-            format!("tested {checked} times, {violations} violations (a test can find several)")
+    let times = |count| match count {
+        1 => "once".to_owned(),
+        count => format!("{count} times"),
+    };
+    match (checked, violations) {
+        (0, 0) => "not tested".to_owned(),
+        (_, 0) => format!("tested {}", times(checked)),
+        _ if violations <= checked => {
+            format!("tested {}, broken {}", times(checked), times(violations))
         }
+        _ => format!(
+            "tested {}, {violations} violations (a test can find several)",
+            times(checked)
+        ),
+    }
+}
+
+fn state_style(state: State) -> Style {
+    match state {
+        State::Unknown => FAINT,
+        State::Kept => GOOD,
+        State::AtRisk => UNSURE,
+        State::Broken => BAD,
     }
 }
 
@@ -234,11 +272,7 @@ pub fn state_name(state: State) -> &'static str {
 
 fn in_words(latency: Option<Latency>) -> String {
     match latency {
-        Some(Latency { p50, p99 }) => format!(
-            "{} in the middle, {} at the 99th percentile",
-            Ms(p50),
-            Ms(p99)
-        ),
+        Some(Latency { p50, p99 }) => format!("median {}, p99 {}", Ms(p50), Ms(p99)),
         None => "none".to_owned(),
     }
 }

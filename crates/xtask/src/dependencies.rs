@@ -21,7 +21,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("exports", &["text", "replication", "scene"]),
     (
         "replicascope",
-        &["text", "replication", "history", "exports"],
+        &["text", "replication", "history", "scene", "exports"],
     ),
     ("web", &["replication", "scene", "controls", "exports"]),
     ("xtask", &["replication"]),

@@ -105,7 +105,7 @@ fn bad_input_gives_a_sentence_and_exit_code_2() {
                 "{given:?}"
             );
             assert!(given.stderr.contains(refusal), "{refusal}: {given:?}");
-            assert_eq!(given.stderr.lines().count(), 1, "{given:?}");
+            assert_eq!(given.complaints().len(), 1, "{given:?}");
             assert!(started.elapsed() < Duration::from_secs(10));
         }
     }
@@ -131,7 +131,7 @@ fn a_file_that_can_not_be_read_is_bad_input() {
 fn bad_arguments_are_bad_input() {
     let document = document().to_string();
     for (arguments, refusal) in [
-        (&[][..], "no command"),
+        (&[][..], "Usage: replicascope <COMMAND>"),
         (&["run"], "run needs a FILE"),
         (
             &["run", "-", "--seed", "9007199254740992"],
@@ -161,12 +161,69 @@ fn bad_arguments_are_bad_input() {
 }
 
 #[test]
+fn an_error_in_a_scenario_shows_its_line() {
+    let with =
+        |line: &str| format!("{{ // mine\r\n\tversion: 1, 'title': \"Zoë\",\r\n{line}\r\n}}");
+    for (line, column, marks) in [
+        (
+            r#"  "protocol": { "kind": "single_leader", "nodes": 0 }"#,
+            42,
+            10,
+        ),
+        (r#"  "protocol": { "nodes": 3 }"#, 3, 26),
+        (r#"  "sead": 2"#, 3, 9),
+        (r#"  "title": "again""#, 3, 16),
+        (r#"  "é": async"#, 8, 1),
+    ] {
+        let given = replicascope(&["run", "-"], with(line).as_bytes());
+        let lines: Vec<&str> = given.stderr.lines().collect();
+        let place = format!("replicascope: standard input: line 3, column {column}: ");
+        assert!(lines[0].starts_with(&place), "{given:?}");
+        let marks = format!("     |{}{}", " ".repeat(column), "^".repeat(marks));
+        assert_eq!(lines[1..], [format!("   3 | {line}"), marks]);
+    }
+}
+
+#[test]
+fn a_violation_that_breaks_several_promises_is_explained_once() {
+    let report = replicascope(&["run", "double-transfer", "--json"], b"").stdout;
+    let report: Json = serde_json::from_str(&report).expect("one object");
+    let text = replicascope(&["run", "double-transfer"], b"").stdout;
+    let sentence = |promise: &str| report["promises"][promise]["first"]["sentence"].as_str();
+    assert_eq!(sentence("causal"), sentence("read_your_writes"));
+    assert_eq!(text.matches(sentence("causal").unwrap()).count(), 1);
+    assert!(!text.contains(sentence("linearizable").unwrap()), "{text}");
+}
+
+#[test]
+fn the_man_page_and_the_completions_have_the_options() {
+    for line in [
+        "man",
+        "completions bash",
+        "completions zsh",
+        "completions fish",
+    ] {
+        let given = replicascope(&Vec::from_iter(line.split(' ')), b"");
+        assert_eq!((given.exit, &*given.stderr), (Some(0), ""), "{line}");
+        assert!(given.stdout.contains("elections"), "{line}");
+    }
+    let script = replicascope(&["completions", "bash"], b"").stdout;
+    assert!(script.contains("double-transfer") && script.contains("postgresql"));
+}
+
+#[test]
 fn help_and_version_are_printed() {
-    assert!(
-        replicascope(&["--help"], b"")
-            .stdout
-            .contains("replicascope run FILE")
-    );
+    for (line, usage) in [
+        ("--help", "replicascope <COMMAND>"),
+        ("help", "replicascope <COMMAND>"),
+        ("run --help", "replicascope run "),
+        ("check f -h", "replicascope check "),
+        ("help survey", "replicascope survey "),
+    ] {
+        let given = replicascope(&Vec::from_iter(line.split(' ')), b"");
+        assert_eq!((given.exit, &*given.stderr), (Some(0), ""), "{line}");
+        assert!(given.stdout.contains(usage), "{given:?}");
+    }
     let version = format!("replicascope {}\n", env!("CARGO_PKG_VERSION"));
     assert_eq!(replicascope(&["--version"], b"").stdout, version);
 }

@@ -27,19 +27,20 @@ fn the_double_transfer_is_fixed_from_the_leader_and_its_money_by_a_key() {
     assert!(lines[5].ends_with(" of 1,000 runs"), "{}", lines[5]);
     assert!(lines[6].starts_with("  holds     "), "{}", lines[6]);
     for line in [
-        "  holds     Read from the leader: kept in 1,000 of 1,000 runs",
-        "  BROKEN    Always read from the same copy: still broken (1 of 1 time)",
-        "  BROKEN    Give each write an idempotency key: still broken (1 of 1 time)",
-        "            In the end, balance is 40. Without the change, it is -20.",
+        "  holds     Read from the leader\n            The promise is kept in 1,000 of 1,000 runs\n",
+        "  BROKEN    Always read from the same copy\n            Still broken in this run: 1 of 1 checks failed\n",
     ] {
-        assert!(lines.contains(&line), "{line}\n{}", given.stdout);
+        assert!(given.stdout.contains(line), "{line}\n{}", given.stdout);
     }
     // The idempotency key alone changes only the final balance.
     let key = lines.iter().position(|line| line.contains("idempotency"));
     let after = &lines[key.expect("it is there") + 1..];
     assert_eq!(
         after,
-        ["            In the end, balance is 40. Without the change, it is -20."]
+        [
+            "            Still broken in this run: 1 of 1 checks failed",
+            "            In the end, balance is 40. Without the change, it is -20."
+        ]
     );
 }
 
@@ -107,7 +108,7 @@ fn what_helps_by_luck_is_called_luck_and_counted_as_run_counts_it() {
     let broken = &quorum["seeds"]["broken"];
     let given = fixes(&[TRANSFER, "--promise", promise]);
     let line = format!(
-        "  luck      Wait for a majority: kept in this run, broken in {broken} of 1,000 runs\n"
+        "  luck      Wait for a majority\n            Luck: kept in this run, broken in {broken} of 1,000 runs\n"
     );
     assert!(given.stdout.contains(&line), "{line}{}", given.stdout);
 }
@@ -120,6 +121,13 @@ fn a_promise_that_is_not_broken_needs_no_fix() {
     let given = fixes(&["scenarios/leader-crash-quorum.json"]);
     let end = "\n\nno promise is broken: there is nothing to fix\n";
     assert!(given.stdout.ends_with(end), "{}", given.stdout);
+}
+
+#[test]
+fn the_scenario_can_be_changed_first() {
+    let promise = "--promise=read_your_writes";
+    let given = json(&["fixes", TRANSFER, promise, "--set", "/reads/policy=leader"]);
+    assert_eq!(given["tried"], serde_json::json!({}));
 }
 
 #[test]

@@ -9,5 +9,7 @@ mod judged_history;
 mod merge_limits;
 mod no_effect;
 mod round_trip;
+mod stories;
 mod survey;
+mod terminal;
 mod users_text;

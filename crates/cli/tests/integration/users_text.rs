@@ -90,7 +90,10 @@ impl Files {
         let given = replicascope(&Vec::from_iter(words.iter().map(String::as_str)), b"");
         assert_is_lines(&given.stderr, command);
         let is_ours = |line: &str| line.starts_with("replicascope: ");
-        assert!(given.stderr.lines().all(is_ours), "{command}: {given:?}");
+        assert!(
+            given.complaints().into_iter().all(is_ours),
+            "{command}: {given:?}"
+        );
         given
     }
 
@@ -139,8 +142,11 @@ fn cells(csv: &str) -> Vec<String> {
 #[test]
 fn each_command_is_tried_here() {
     let help = replicascope(&["--help"], b"").stdout;
-    let usage = help.lines().filter(|line| line.contains(" FILE"));
-    let commands = usage.filter_map(|line| line.strip_prefix("  replicascope ")?.split(' ').next());
+    let names = help
+        .lines()
+        .filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
+    let commands =
+        names.filter(|name| replicascope(&["help", name], b"").stdout.contains("<FILE>"));
     let mut tried = FOR_PEOPLE.map(|command| command.split(' ').next()).to_vec();
     tried.dedup();
     assert_eq!(Vec::from_iter(commands.map(Some)), tried);
@@ -178,14 +184,28 @@ fn no_name_splits_an_error() {
             "history SCENARIO".to_owned(),
             "merge SCENARIO".to_owned(),
             format!("run SCENARIO --{typed}"),
+            format!("run SCENARIO --as {typed}"),
+            format!("run SCENARIO --seed {typed}"),
+            format!("run SCENARIO {typed}"),
+            format!("stories {typed}"),
+            typed.clone(),
             format!("run SCENARIO --set /clients/0/region={typed}"),
             format!("survey SCENARIO --also /{typed}=1"),
         ] {
             let given = files.try_to(&command);
-            let lines = given.stderr.lines().count();
+            let lines = given.complaints().len();
             assert_eq!((given.exit, lines), (Some(2), 1), "{command}: {given:?}");
         }
     }
+}
+
+#[test]
+fn the_line_that_an_error_shows_stays_text() {
+    let line = "{ \"version\": 1, /* \u{1b}[2J\u{fdd1}\r\u{202e} */ \"\u{9b}\u{fdd1}FORGED\": 1 }";
+    let given = replicascope(&["run", "-"], line.as_bytes());
+    assert_is_lines(&given.stderr, line);
+    assert_eq!(given.stderr.lines().count(), 3, "{given:?}");
+    assert_eq!(given.complaints().len(), 1, "{given:?}");
 }
 
 #[test]

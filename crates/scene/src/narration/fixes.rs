@@ -1,7 +1,7 @@
 //! Possible fixes for a broken promise: a row for each change that was tried, with its effect and its cost.
 //!
 //! Every row comes from real runs. Changes that keep the promise under other seeds and timings too come first, the
-//! cheapest at the top. Changes that helped only by luck come later, and say so.
+//! cheapest at the top. Changes that helped only by luck come later, and say so. The page and the command show these rows.
 
 use replication::fixes::{Finding, FixSearch, Price, Standing, Tried, compare};
 use replication::measure::Latency;
@@ -103,18 +103,10 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
     };
     let verdict = match finding {
         Finding::Broken => broken(standing),
-        Finding::Untested => "No longer put to the test: neither kept nor broken".to_owned(),
+        // Compared with itself, a run has only the reason, and no other promises.
+        Finding::Untested => capital(&compare(tried.after, tried.after, promise).verdict),
         Finding::Luck => capital(&search.verdict(&tried)),
         _ => format!("The promise is {}", tried.verdict()),
-    };
-    let titles = |promises: &[Promise]| {
-        let titles: Vec<&str> = promises.iter().map(|promise| promise.title()).collect();
-        listed(&titles)
-    };
-    let breaks = match (tried.breaks.as_slice(), comparison.now_broken.as_slice()) {
-        ([], []) => String::new(),
-        ([], here) => format!("On this run it breaks {}", titles(here)),
-        (often, _) => format!("It breaks {}", titles(often)),
     };
     let [now, then] = &tried.prices;
     Some(FixRow {
@@ -127,13 +119,31 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
         not_in: search
             .not_in(tried.number)
             .map_or_else(String::new, |system| format!("Not available in {system}")),
-        breaks,
+        breaks: breaks(&tried.breaks, &comparison.now_broken),
         also_keeps: titles(&comparison.also_kept),
         still: standing.first.clone(),
         price: price(now, then),
         measured: measured(now, then),
         truth: comparison.truth,
     })
+}
+
+/// Names every promise that a change newly breaks: `often` under other seeds, or `here` in this run.
+fn breaks(often: &[Promise], here: &[Promise]) -> String {
+    let mut only_here = here.to_vec();
+    only_here.retain(|promise| !often.contains(promise));
+    let (often, here) = (titles(often), titles(&only_here));
+    match (often.is_empty(), here.is_empty()) {
+        (true, true) => String::new(),
+        (true, false) => format!("In this run it breaks {here}"),
+        (false, true) => format!("It breaks {often}"),
+        (false, false) => format!("It breaks {often}. In this run it also breaks {here}"),
+    }
+}
+
+fn titles(promises: &[Promise]) -> String {
+    let titles: Vec<&str> = promises.iter().map(|promise| promise.title()).collect();
+    listed(&titles)
 }
 
 /// The same with a capital letter.
@@ -306,6 +316,20 @@ mod tests {
         assert!(rows[luck].verdict.starts_with(said), "{:?}", rows[luck]);
         assert!(rows[..luck].iter().all(|row| row.finding < Finding::Luck));
         assert!(rows[..luck].iter().any(|row| row.mark == "✓"));
+    }
+
+    #[test]
+    fn each_newly_broken_promise_is_named_once() {
+        let (one, other) = (Promise::MonotonicReads, Promise::Convergence);
+        let sets: [&[Promise]; 4] = [&[], &[one], &[other], &[one, other]];
+        for (often, here) in sets.iter().flat_map(|often| sets.map(|here| (often, here))) {
+            let said = breaks(often, here);
+            for promise in [one, other] {
+                let is_broken = often.contains(&promise) || here.contains(&promise);
+                let named = said.matches(promise.title()).count();
+                assert_eq!(named, usize::from(is_broken), "{said}");
+            }
+        }
     }
 
     #[test]

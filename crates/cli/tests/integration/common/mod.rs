@@ -11,11 +11,24 @@ pub struct Given {
     pub stderr: String,
 }
 
+impl Given {
+    /// The lines of the standard error, without those of an excerpt from a file.
+    pub fn complaints(&self) -> Vec<&str> {
+        let is_excerpt = |line: &str| line.get(4..6) == Some(" |");
+        self.stderr.lines().filter(|it| !is_excerpt(it)).collect()
+    }
+}
+
 /// Runs the command at the root of the project, with these bytes as its standard input.
 pub fn replicascope(arguments: &[&str], input: &[u8]) -> Given {
-    let mut child = Command::new(env!("CARGO_BIN_EXE_replicascope"))
-        .args(arguments)
-        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
+    let mut command = Command::new(env!("CARGO_BIN_EXE_replicascope"));
+    command.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
+    given_by(command.args(arguments), input)
+}
+
+pub fn given_by(command: &mut Command, input: &[u8]) -> Given {
+    let mut child = command
+        .env_remove("CLICOLOR_FORCE")
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())

@@ -1,0 +1,79 @@
+//! Wrong arguments, in the form of all our errors: one sentence with the place, the value and what is allowed.
+//!
+//! clap's own messages have several lines, and print what the user typed without escaping it.
+
+use std::error::Error;
+use std::ffi::OsString;
+
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+
+use super::NoCommand;
+use crate::suggestion::did_you_mean;
+
+/// `first` is the first word on the command line.
+pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString>) -> NoCommand {
+    let texts = |kind| match error.get(kind) {
+        Some(ContextValue::String(text)) => vec![text.clone()],
+        Some(ContextValue::Strings(texts)) => texts.clone(),
+        _ => Vec::new(),
+    };
+    let text = |kind| texts(kind).into_iter().next().unwrap_or_default();
+    // clap writes `--seed <S>` and `<FILE>...`.
+    let name = |kind| {
+        let usage = text(kind);
+        let name = usage.split(' ').next().unwrap_or_default();
+        name.trim_matches(['<', '>', '.']).to_owned()
+    };
+    let command = first.and_then(|name| root.find_subcommand(name));
+    let place = command.unwrap_or(root).get_name();
+    let (option, value) = (
+        name(ContextKind::InvalidArg),
+        text(ContextKind::InvalidValue),
+    );
+    NoCommand::Refused(match error.kind() {
+        ErrorKind::DisplayHelp
+        | ErrorKind::DisplayVersion
+        | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => return NoCommand::Help(error),
+        ErrorKind::InvalidSubcommand => {
+            let given = text(ContextKind::InvalidSubcommand);
+            let commands: Vec<&str> = root.get_subcommands().map(|it| it.get_name()).collect();
+            let allowed = one_of(&given, &commands);
+            format!("{given:?} is not a command; allowed: {allowed}")
+        }
+        ErrorKind::UnknownArgument => match text(ContextKind::InvalidArg) {
+            given if given.starts_with('-') && given != "-" => {
+                let options = command.unwrap_or(root).get_arguments();
+                let options = options.filter_map(|arg| Some(format!("--{}", arg.get_long()?)));
+                let allowed = one_of(&given, &options.collect::<Vec<_>>());
+                format!("{given:?} is not an option of {place}; allowed: {allowed}")
+            }
+            given => format!("{place}: {given:?} is one argument too many"),
+        },
+        ErrorKind::InvalidValue => match texts(ContextKind::ValidValue) {
+            names if names.is_empty() => format!("{option} needs a value"),
+            names if value.is_empty() => format!("{option} needs a value: {}", names.join(", ")),
+            names => format!(
+                "{option}: {value:?} is not allowed: {}",
+                one_of(&value, &names)
+            ),
+        },
+        ErrorKind::ValueValidation => {
+            let allowed = error.source().map(ToString::to_string).unwrap_or_default();
+            format!("{option}: {value:?} is not allowed: {allowed}")
+        }
+        ErrorKind::TooManyValues => {
+            format!("{option}: {value:?} is not allowed: it takes no value")
+        }
+        ErrorKind::MissingRequiredArgument => format!("{place} needs a {option}"),
+        ErrorKind::ArgumentConflict => match name(ContextKind::PriorArg) {
+            other if other == option => format!("{option} is given twice"),
+            other => format!("{option} can't be used with {other}: leave out one of the two"),
+        },
+        other => format!("{place}: {other}"),
+    })
+}
+
+fn one_of(given: &str, allowed: &[impl AsRef<str>]) -> String {
+    let names: Vec<&str> = allowed.iter().map(AsRef::as_ref).collect();
+    names.join(", ") + &did_you_mean(given, &names)
+}

@@ -1,0 +1,231 @@
+use clap::builder::StyledStr;
+use expect_test::expect_file;
+use serde_json::json;
+
+use super::*;
+
+fn parsed(line: &str) -> Result<Command, NoCommand> {
+    read(line.split_whitespace().map(OsString::from).collect())
+}
+
+fn run(line: &str) -> RunArguments {
+    match parsed(line) {
+        Ok(Command::Run(run)) => run,
+        other => panic!("{line} gave {other:?}"),
+    }
+}
+
+#[test]
+fn the_definition_is_consistent() {
+    definition().debug_assert();
+}
+
+#[test]
+fn a_change_splits_at_the_first_equals_sign_and_is_json_or_else_text() {
+    let run = run("run f --set /a=1 --set /b=any --set /c=\"x\" --set /d=e=f --set=/g=[1]");
+    let changes = [
+        ("/a", json!(1)),
+        ("/b", json!("any")),
+        ("/c", json!("x")),
+        ("/d", json!("e=f")),
+        ("/g", json!([1])),
+    ];
+    assert_eq!(
+        run.changes,
+        changes.map(|(pointer, value)| (pointer.to_owned(), value))
+    );
+}
+
+#[test]
+fn a_run_is_printed_in_the_format_that_is_named() {
+    assert_eq!(run("run f").export(), None);
+    assert_eq!(run("run f --as csv --seed 3").export(), Some(Format::Csv));
+    assert_eq!(run("run f --history").export(), Some(Format::History));
+}
+
+#[test]
+fn seeds_reach_up_to_the_largest_integer_of_javascript() {
+    assert_eq!(run("run f").seeds(), Seeds::Own);
+    assert_eq!(
+        run("run --seed 9007199254740991 f").seeds(),
+        Seeds::One((1 << 53) - 1)
+    );
+    assert_eq!(
+        run("run f --seeds 9007199254740991..9007199254740992").seeds(),
+        Seeds::Each(((1 << 53) - 1)..(1 << 53))
+    );
+}
+
+#[test]
+fn all_spellings_mean_the_same() {
+    for (one, other) in [
+        ("run --seed=3 --json -", "run - --json --seed 3"),
+        ("run f --json --json", "run f --json"),
+        ("run f --log --log", "run f --log"),
+        ("-- run -f", "run -- -f"),
+        ("survey a --csv b", "survey a b --seeds 0..1000 --csv"),
+        ("explore f --lost 1 --lost 2", "explore f --lost 2"),
+        ("explore f --max-mb 1 --max-mb 2", "explore f --max-mb 2"),
+        (
+            "explore f --promise causal --write -x",
+            "explore f --promise causal_convergent --write=-x",
+        ),
+        (
+            "history --expect causal Read-Your-Writes, f --one-primary",
+            "history f --one-primary --expect=causal --expect read_your_writes",
+        ),
+        (
+            "history causal --expect=all causal",
+            "history --expect all --expect causal -- causal",
+        ),
+    ] {
+        assert_eq!(parsed(one).unwrap(), parsed(other).unwrap(), "{one}");
+    }
+}
+
+#[test]
+fn a_search_has_the_bounds_that_are_given() {
+    let bounds = |line| match parsed(line) {
+        Ok(Command::Explore(explore)) => explore.bounds(Bounds::default().seed),
+        other => panic!("{line} gave {other:?}"),
+    };
+    assert_eq!(bounds("explore f"), Bounds::default());
+    let all = bounds(
+        "explore f --crashes 1 --elections 2 --lost 3 --timers-ms 4 --seed 5 --max-states 0 --max-mb 7",
+    );
+    let faults = all.faults;
+    assert_eq!((faults.crashes, faults.elections, faults.lost), (1, 2, 3));
+    assert_eq!(
+        (all.time_us, all.seed, all.states, all.bytes),
+        (4_000, 5, 1, 7_000_000)
+    );
+}
+
+#[test]
+fn what_makes_no_sense_is_refused() {
+    let lines = [
+        "walk f",
+        "surve f",
+        "--json",
+        "run",
+        "run f g",
+        "run f --sed 1",
+        "run f --fast",
+        "run f --json=1",
+        "run f --seed",
+        "run f --seed -1",
+        "run f --seed 9007199254740992",
+        "run f --seed 1 --seeds 1..2",
+        "run f --seeds 7",
+        "run f --seeds 0..x",
+        "run f --seeds 7..7",
+        "run f --seeds 9..7",
+        "run f --seeds 0..1000001",
+        "run f --set /a",
+        "run f --as",
+        "run f --as json",
+        "run f --as csv --seeds 0..2",
+        "run f --as csv --history",
+        "run f --history --json",
+        "run f --log --json",
+        "check",
+        "check f --json",
+        "survey",
+        "survey f --json --csv",
+        "survey f --shard 0/3",
+        "survey f --shard 1/2 --shard 2/2",
+        "survey f --seeds 0..1000000001",
+        "survey a b c d e f g --also /a=1 --also /a=2",
+        "merge --json",
+        "explore f --write g",
+        "fixes",
+        "fixes f --promise linearisable",
+        "fixes f --seed 1 --seed 2",
+        "history",
+        "history f g",
+        "history f --expect causal linear",
+        "presets a b",
+        "completions sh",
+    ];
+    let refusals = lines.map(|line| match parsed(line) {
+        Err(NoCommand::Refused(error)) => format!("{line}\n  {error}\n"),
+        other => panic!("{line} gave {other:?}"),
+    });
+    expect_file!["refusals.txt"].assert_eq(&refusals.concat());
+}
+
+#[test]
+fn shards_cover_all_seeds_once() {
+    for (seeds, of) in [(0..10, 3), (5..1_000, 7), (3..5, 4)] {
+        let mut next = seeds.start;
+        for number in 1..=of {
+            let shard: Shard = format!("{number}/{of}").parse().unwrap();
+            assert_eq!(shard.of(&seeds).start, next);
+            next = shard.of(&seeds).end;
+        }
+        assert_eq!(next, seeds.end);
+    }
+}
+
+#[test]
+fn the_reference_describes_the_commands_as_they_are() {
+    let mut root = definition().disable_help_subcommand(true);
+    root.build();
+    let mut page = "# Commands\n<!-- Generated from crates/cli/src/arguments.rs. -->\n".to_owned();
+    page += &format!(
+        "\n{}\n\n| Command | What it does |\n|---|---|\n",
+        about(&root)
+    );
+    for command in root.get_subcommands() {
+        let (name, about) = (command.get_name(), plain(command.get_about()));
+        page += &format!("| [`{name}`](#{name}) | {about} |\n");
+    }
+    page += "\n`replicascope COMMAND --help` describes a command. `replicascope --version` prints the version.\n";
+    for command in root.get_subcommands_mut() {
+        let usage = command.render_usage().to_string().replace("Usage: ", "");
+        page += &format!(
+            "\n## {}\n\n    {usage}\n\n{}\n",
+            command.get_name(),
+            about(command)
+        );
+        let arguments = command.get_arguments().filter(|arg| arg.get_id() != "help");
+        let rows: String = arguments.map(row).collect();
+        if !rows.is_empty() {
+            page += &format!("\n| Argument | Meaning |\n|---|---|\n{rows}");
+        }
+    }
+    let file = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../docs/reference/commands.md"
+    );
+    expect_file![file].assert_eq(&page);
+}
+
+fn plain(text: Option<&StyledStr>) -> String {
+    text.expect("everything has its help").to_string()
+}
+
+/// The first line of a help has no full stop.
+fn about(command: &clap::Command) -> String {
+    let about = plain(command.get_long_about()).replacen("\n\n", ".\n\n", 1);
+    about.replace("?.", "?")
+}
+
+fn row(arg: &clap::Arg) -> String {
+    let name = arg.to_string().replace(['<', '>'], "");
+    let mut meaning = plain(arg.get_help()) + ".";
+    if arg.get_action().takes_values() {
+        let values = arg.get_possible_values().into_iter().map(|value| {
+            let help = value.get_help().map(|help| format!(" ({help})"));
+            format!("`{}`{}", value.get_name(), help.unwrap_or_default())
+        });
+        let values: Vec<String> = values.collect();
+        if !values.is_empty() && !arg.is_hide_possible_values_set() {
+            meaning += &format!(" One of: {}.", values.join(", "));
+        }
+        if let [default] = arg.get_default_values() {
+            meaning += &format!(" Default: `{}`.", default.display());
+        }
+    }
+    format!("| `{name}` | {meaning} |\n")
+}

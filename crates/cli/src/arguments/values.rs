@@ -1,0 +1,180 @@
+//! The values of options. An error here says what is allowed, and [`super::errors`] adds the option and the value.
+
+use std::fmt::Display;
+use std::ops::Range;
+use std::str::FromStr;
+
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::{ArgMatches, Args, FromArgMatches, arg};
+use exports::Format;
+use replication::explore::Sought;
+use replication::promise::Promise;
+use replication::scenario::limits::INTEGER_MAX;
+use serde_json::Value as Json;
+
+use crate::suggestion::did_you_mean;
+
+/// The name that `explore --promise` takes for two leaders at once, which is not a promise.
+pub const TWO_LEADERS: &str = "two_leaders";
+/// The name that `history --expect` takes for all promises that a history tests.
+pub const ALL_PROMISES: &str = "all";
+/// Into how many parts a survey can be divided.
+const SHARDS_MAX: u64 = 100_000;
+
+/// The names in one `--expect`.
+pub type Names = Vec<&'static str>;
+
+/// How a survey is printed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Shape {
+    #[default]
+    Text,
+    Json,
+    Csv,
+}
+
+impl Args for Shape {
+    fn augment_args(command: clap::Command) -> clap::Command {
+        let json = arg!(--json "Print one JSON object, which `merge` can read");
+        let csv = arg!(--csv "Print a table with a row for each figure");
+        command.args([json, csv.conflicts_with("json")])
+    }
+
+    fn augment_args_for_update(command: clap::Command) -> clap::Command {
+        Self::augment_args(command)
+    }
+}
+
+impl FromArgMatches for Shape {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        Ok(match (matches.get_flag("json"), matches.get_flag("csv")) {
+            (true, _) => Shape::Json,
+            (_, true) => Shape::Csv,
+            _ => Shape::Text,
+        })
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        Self::from_arg_matches(matches).map(|shape| *self = shape)
+    }
+}
+
+/// One of several equal parts of the seeds, counted from 1.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Shard {
+    number: u64,
+    of: u64,
+}
+
+impl Shard {
+    /// The seeds of this part.
+    pub fn of(self, seeds: &Range<u64>) -> Range<u64> {
+        let count = u128::from(seeds.end - seeds.start);
+        let end = |parts: u64| {
+            let before = count * u128::from(parts) / u128::from(self.of);
+            seeds.start + before as u64
+        };
+        end(self.number - 1)..end(self.number)
+    }
+}
+
+impl FromStr for Shard {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let (number, of) = text.split_once('/').unwrap_or_default();
+        match (number.parse(), of.parse()) {
+            (Ok(number), Ok(of)) if (1..=of).contains(&number) && of <= SHARDS_MAX => {
+                Ok(Shard { number, of })
+            }
+            _ => Err(format!("K/N with K from 1 to N, and N up to {SHARDS_MAX}")),
+        }
+    }
+}
+
+/// A whole number from 0 to `max`.
+pub fn up_to<T>(max: T) -> impl Fn(&str) -> Result<T, String> + Clone
+where
+    T: FromStr + PartialOrd + Display + Clone,
+{
+    move |text| {
+        let number = text.parse().ok().filter(|number| *number <= max);
+        number.ok_or_else(|| format!("a whole number from 0 to {max}"))
+    }
+}
+
+/// A half-open range of at most `count_max` seeds.
+pub fn seed_range(count_max: u64) -> impl Fn(&str) -> Result<Range<u64>, String> + Clone {
+    move |text| {
+        let (from, to) = text.split_once("..").ok_or("A..B, as 0..1000")?;
+        // The end is not a seed itself, so it may be one more than the largest seed.
+        let from = up_to(INTEGER_MAX)(from).map_err(|what| format!("A..B where A is {what}"))?;
+        let to = up_to(INTEGER_MAX + 1)(to).map_err(|what| format!("A..B where B is {what}"))?;
+        match to.saturating_sub(from) {
+            0 => Err("A..B with A less than B".to_owned()),
+            count if count > count_max => {
+                Err(format!("at most {count_max} seeds, and not {count}"))
+            }
+            _ => Ok(from..to),
+        }
+    }
+}
+
+/// A JSON pointer and a value.
+pub fn change(text: &str) -> Result<(String, Json), &'static str> {
+    let parts = text.split_once('=');
+    let (pointer, value) = parts.ok_or("POINTER=VALUE, as /reads/policy=any")?;
+    let json = serde_json::from_str(value).unwrap_or_else(|_| Json::String(value.to_owned()));
+    Ok((pointer.to_owned(), json))
+}
+
+/// Names of a history's promises, with commas between them.
+pub fn expected(text: &str) -> Result<Names, String> {
+    let allowed = [history::PROMISES, &[ALL_PROMISES]].concat();
+    let names = text.trim().trim_end_matches(',').split(',').map(|given| {
+        let name = given.trim().to_lowercase().replace('-', "_");
+        let known = allowed.iter().copied().find(|known| *known == name);
+        known.ok_or_else(|| allowed.join(", ") + &did_you_mean(&name, &allowed))
+    });
+    names.collect()
+}
+
+pub fn format() -> impl TypedValueParser<Value = Format> {
+    let described = Format::ALL.map(|format| {
+        PossibleValue::new(format.name()).help(match format {
+            Format::Trace => "All records, one JSON object on each line",
+            Format::Csv => "All records, as a table for a spreadsheet",
+            Format::History => "What clients did and saw, as `history` reads it",
+            Format::Edn => "What clients did and saw, as Jepsen writes it",
+            Format::Shiviz => "What each replica and client did, with vector clocks, for ShiViz",
+        })
+    });
+    PossibleValuesParser::new(described).map(|name| Format::named(&name).expect("it is listed"))
+}
+
+pub fn promise() -> impl TypedValueParser<Value = Promise> {
+    PossibleValuesParser::new(promises()).map(|name| promise_of(&name))
+}
+
+pub fn sought() -> impl TypedValueParser<Value = Sought> {
+    let names = promises().chain([PossibleValue::new(TWO_LEADERS)]);
+    PossibleValuesParser::new(names).map(|name| match name == TWO_LEADERS {
+        true => Sought::TwoLeaders,
+        false => Sought::Broken(promise_of(&name)),
+    })
+}
+
+/// What `history` calls the promise `causal` of a run.
+const CAUSAL_CONVERGENT: &str = "causal_convergent";
+
+fn promises() -> impl Iterator<Item = PossibleValue> {
+    Promise::ALL.into_iter().map(|promise| {
+        let alias = (promise == Promise::Causal).then_some(CAUSAL_CONVERGENT);
+        PossibleValue::new(promise.name()).aliases(alias)
+    })
+}
+
+fn promise_of(name: &str) -> Promise {
+    let convergent = (name == CAUSAL_CONVERGENT).then_some(Promise::Causal);
+    Promise::named(name).or(convergent).expect("it is listed")
+}

@@ -1,0 +1,143 @@
+//! Where an error is in a scenario's file: the line and the column, and the line itself with a mark under it.
+
+use std::ops::Range;
+
+use jsonc_parser::ast::Value;
+use jsonc_parser::common::Ranged;
+use replication::scenario::{ScenarioError, text_of};
+use textwrap::core::display_width;
+
+use crate::output::{self, EXCERPT};
+
+/// Of a longer line, only the part around the error is shown.
+const WIDTH_MAX: usize = 100;
+
+/// The error with its place in the file, if it has one.
+pub fn located(error: &ScenarioError, bytes: &[u8]) -> String {
+    let text = text_of(bytes).unwrap_or_default();
+    let span = match error.pointer.is_empty() {
+        true => named_in(&error.message, &text),
+        false => field(&error.pointer, &text),
+    };
+    let Some(span) = span else {
+        return error.to_string();
+    };
+    let (above, before) = text[..span.start].split_at(line_start(&text, span.start));
+    let (line, column) = (above.matches('\n').count() + 1, before.chars().count() + 1);
+    let place = match error.pointer.is_empty() {
+        true => String::new(),
+        false => format!("line {line}, column {column}: "),
+    };
+    let rest = text[span.start..].lines().next().unwrap_or_default();
+    let (wrong, after) = rest.split_at(span.len().min(rest.len()));
+    let width = output::error_width().map_or(WIDTH_MAX, |width| width.min(WIDTH_MAX));
+    let [source, marks] = excerpt(line, [before, wrong, after], width);
+    let sentence = output::line(&error.to_string());
+    format!("{place}{sentence}{EXCERPT}{source}{EXCERPT}{marks}")
+}
+
+fn line_start(text: &str, at: usize) -> usize {
+    text[..at].rfind('\n').map_or(0, |end| end + 1)
+}
+
+/// The field that a JSON pointer names. If it is missing, the object or the list that should have it.
+fn field(pointer: &str, text: &str) -> Option<Range<usize>> {
+    let parsed = jsonc_parser::parse_to_ast(text, &Default::default(), &Default::default());
+    let root = parsed.ok()?.value?;
+    let (mut value, mut span) = (&root, root.range());
+    for step in pointer.split('/').skip(1) {
+        let step = step.replace("~1", "/").replace("~0", "~");
+        let inner = match value {
+            // If a field is there twice, the second one is the mistake.
+            Value::Object(object) => (object.properties.iter())
+                .rfind(|field| field.name.as_str() == step)
+                .map(|field| (&field.value, field.range)),
+            Value::Array(list) => (step.parse().ok())
+                .and_then(|index: usize| list.elements.get(index))
+                .map(|entry| (entry, entry.range())),
+            _ => None,
+        };
+        let Some(inner) = inner else { break };
+        (value, span) = inner;
+    }
+    Some(span.start..span.end)
+}
+
+/// The place with which an error about the text begins: "line 2, column 10: …".
+fn named_in(message: &str, text: &str) -> Option<Range<usize>> {
+    let (place, _) = message.strip_prefix("line ")?.split_once(':')?;
+    let (line, column) = place.split_once(", column ")?;
+    let (line, column): (usize, usize) = (line.parse().ok()?, column.parse().ok()?);
+    let above = text.split_inclusive('\n').take(line.checked_sub(1)?);
+    let start: usize = above.map(str::len).sum();
+    let before = text[start..].chars().take(column.checked_sub(1)?);
+    let at = start + before.map(char::len_utf8).sum::<usize>();
+    Some(at..at)
+}
+
+/// The line and the marks under its wrong part, each at most `width` wide.
+fn excerpt(number: usize, parts: [&str; 3], width: usize) -> [String; 2] {
+    let [before, wrong, after] = parts.map(|part| output::line(&part.replace('\t', " ")));
+    let number = format!("{number:>4}");
+    let room = width.saturating_sub(number.len() + " | ".len());
+    let rest = format!("{wrong}{after}");
+    // The wrong part and what follows it get at least half of the room.
+    let room_before = room - display_width(&rest).clamp(1, (room / 2).max(1)).min(room);
+    let backwards = shortened(before.chars().rev(), room_before);
+    let before: String = backwards.chars().rev().collect();
+    let indent = display_width(&before);
+    let rest = shortened(rest.chars(), room.saturating_sub(indent));
+    let marks = "^".repeat(display_width(&wrong).min(display_width(&rest)).max(1));
+    let gutter = number.len();
+    [
+        format!("{number} | {before}{rest}"),
+        format!("{:gutter$} | {:indent$}{marks}", "", ""),
+    ]
+}
+
+/// As many of these characters as fit. An ellipsis stands for the others.
+fn shortened(characters: impl Iterator<Item = char>, width: usize) -> String {
+    let mut text = String::new();
+    let mut left = width;
+    for character in characters {
+        match left.checked_sub(display_width(character.encode_utf8(&mut [0; 4]))) {
+            Some(rest) => left = rest,
+            None => {
+                text.pop();
+                return text + "…";
+            }
+        }
+        text.push(character);
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pointer_leads_to_its_field_or_to_the_nearest_one_around_it() {
+        let text = "{ // \"b\": 0\n a: [1, { 'é/~': 2, b: 3, },], \"b\": 4 }";
+        let at = |pointer| &text[field(pointer, text).unwrap()];
+        assert_eq!(at("/b"), "\"b\": 4");
+        assert_eq!(at("/a/0"), "1");
+        assert_eq!(at("/a/1/é~1~0"), "'é/~': 2");
+        assert_eq!(at("/a/1/missing/b"), "{ 'é/~': 2, b: 3, }");
+        assert_eq!(at("/missing"), text);
+    }
+
+    #[test]
+    fn the_marks_stand_under_the_wrong_part_at_any_width() {
+        let long = "東京\t\u{1b}".repeat(40);
+        for width in 20..=100 {
+            for (before, after) in [("", ""), (&*long, ""), ("", &*long), (&long, &long)] {
+                let [source, marks] = excerpt(7, [before, "WRONG", after], width);
+                assert!(display_width(&source) <= width, "{width}: {source}");
+                let column = source.find("WRONG").map(|at| display_width(&source[..at]));
+                assert_eq!(column, marks.find("^^^^^"), "{source}\n{marks}");
+                assert!(column.is_some() && !source.contains('\u{1b}'), "{source}");
+            }
+        }
+    }
+}

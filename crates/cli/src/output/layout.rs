@@ -1,0 +1,221 @@
+//! Makes a report fit the width of a terminal.
+//!
+//! Reports are written without a width. Blank lines divide them into blocks. In a block, the lines that have a gap of two
+//! or more spaces are the rows of a table, and the others are sentences. A table that is too wide gets narrower columns.
+//! If that is not enough, it is shown in parts, each with the first column. Colours take no room.
+
+use std::ops::Range;
+
+use textwrap::core::display_width;
+use textwrap::{Options, WordSplitter};
+
+const GAP: &str = "  ";
+/// A table is divided before its columns get narrower than this.
+const COLUMN_MIN: usize = 17;
+
+/// The same text with no line wider than `width`.
+pub fn fit(text: &str, width: usize) -> String {
+    let blocks = text.split("\n\n").map(|block| {
+        let lines: Vec<&str> = block.split('\n').collect();
+        match lines.iter().all(|line| display_width(line) <= width) {
+            true => block.to_owned(),
+            false => fit_block(block, width),
+        }
+    });
+    blocks.collect::<Vec<_>>().join("\n\n")
+}
+
+/// Wraps a sentence. Its further lines are indented, so that a user's text can't begin a line.
+pub fn sentence(text: &str, width: usize) -> String {
+    wrapped(text, width, GAP.len()).join("\n")
+}
+
+fn fit_block(block: &str, width: usize) -> String {
+    let body = block.trim_end_matches('\n');
+    let columns = columns(body);
+    let rows: Vec<(&str, Option<Vec<&str>>)> = body
+        .split('\n')
+        .map(|line| (line, cells(line, &columns)))
+        .collect();
+    let least = |column: usize| {
+        let cells = rows.iter().filter_map(|(_, cells)| cells.as_ref());
+        let longest = cells.map(|cells| longest_word(cells[column])).max();
+        let least = longest.unwrap_or_default().max(COLUMN_MIN);
+        least.min(columns[column].len())
+    };
+    let least: Vec<usize> = (0..columns.len()).map(least).collect();
+    let parts = parts(&least, width).into_iter().map(|part| {
+        let wishes = part.iter().map(|at| least[*at]..columns[*at].len());
+        let widths = widths(wishes.collect(), width);
+        let lines = rows.iter().map(|(line, cells)| match cells {
+            Some(cells) => row(part.iter().map(|at| cells[*at]), &widths),
+            None => sentence(line, width),
+        });
+        lines.collect::<Vec<_>>().join("\n")
+    });
+    parts.collect::<Vec<_>>().join("\n\n") + &block[body.len()..]
+}
+
+/// The pieces of a line between its gaps: their bytes, and where they are on the screen.
+fn pieces(line: &str) -> Vec<(Range<usize>, Range<usize>)> {
+    let (mut pieces, mut byte, mut screen) = (Vec::new(), 0, 0);
+    for piece in line.split(GAP) {
+        let (end, screen_end) = (byte + piece.len(), screen + display_width(piece));
+        let indent = indent(piece);
+        if indent < piece.len() {
+            pieces.push((byte + indent..end, screen + indent..screen_end));
+        }
+        (byte, screen) = (end + GAP.len(), screen_end + GAP.len());
+    }
+    pieces
+}
+
+/// Where the columns of a block are on the screen. No row has text in the gaps between them.
+fn columns(block: &str) -> Vec<Range<usize>> {
+    let rows = block.split('\n').map(pieces).filter(|row| row.len() > 1);
+    let mut spans: Vec<Range<usize>> = rows.flatten().map(|(_, screen)| screen).collect();
+    spans.sort_by_key(|span| span.start);
+    let mut columns: Vec<Range<usize>> = Vec::new();
+    for span in spans {
+        match columns.last_mut() {
+            None => columns.push(0..span.end),
+            Some(last) if span.start < last.end + GAP.len() => last.end = last.end.max(span.end),
+            Some(last) => {
+                last.end = span.start - GAP.len();
+                columns.push(span);
+            }
+        }
+    }
+    columns
+}
+
+/// What a row has in each column, with the spaces that align it there. `None` for a sentence.
+fn cells<'a>(line: &'a str, columns: &[Range<usize>]) -> Option<Vec<&'a str>> {
+    let pieces = pieces(line);
+    let cell = |column: &Range<usize>| {
+        let mut inside = pieces.iter().filter(|it| column.contains(&it.1.start));
+        let (first, screen) = inside.next()?;
+        let last = inside.next_back().map_or(first, |(bytes, _)| bytes);
+        line.get(first.start - (screen.start - column.start)..last.end)
+    };
+    let cells = columns.iter().map(|it| cell(it).unwrap_or_default());
+    (pieces.len() > 1 && columns.len() > 1).then(|| cells.collect())
+}
+
+/// The columns of each part of a table, if they need at least these widths.
+fn parts(least: &[usize], width: usize) -> Vec<Vec<usize>> {
+    let mut parts: Vec<Vec<usize>> = Vec::new();
+    for column in 1..least.len() {
+        let used = |part: &[usize]| part.iter().map(|at| least[*at] + GAP.len()).sum::<usize>();
+        match parts.last_mut() {
+            Some(part) if used(part) + least[column] <= width => part.push(column),
+            _ => parts.push(vec![0, column]),
+        }
+    }
+    if parts.is_empty() {
+        parts.push(Vec::new());
+    }
+    parts
+}
+
+/// Narrows the widest column until all fit. Each range goes from the width that a column needs to the one that it has.
+fn widths(mut columns: Vec<Range<usize>>, width: usize) -> Vec<usize> {
+    let room = width.saturating_sub(GAP.len() * columns.len().saturating_sub(1));
+    while columns.iter().map(|column| column.end).sum::<usize>() > room {
+        let widest = columns
+            .iter_mut()
+            .max_by_key(|it| (it.start < it.end, it.end));
+        widest.expect("only columns take room").end -= 1;
+    }
+    columns.into_iter().map(|column| column.end).collect()
+}
+
+fn row<'a>(cells: impl Iterator<Item = &'a str>, widths: &[usize]) -> String {
+    let cells = cells.zip(widths).map(|(text, width)| cell(text, *width));
+    let cells: Vec<Vec<String>> = cells.collect();
+    let height = cells.iter().map(Vec::len).max().unwrap_or_default();
+    let line = |number: usize| {
+        let mut line = String::new();
+        for (cell, width) in cells.iter().zip(widths) {
+            let text = cell.get(number).map_or("", String::as_str);
+            let padding = (width + GAP.len()).saturating_sub(display_width(text));
+            line += &format!("{text}{:padding$}", "");
+        }
+        line.trim_end().to_owned()
+    };
+    (0..height).map(line).collect::<Vec<_>>().join("\n")
+}
+
+/// The lines of a cell. If it can, it keeps together what is in brackets at its end.
+fn cell(text: &str, width: usize) -> Vec<String> {
+    let fits = |text: &str| display_width(text) <= width;
+    match text.rfind(" (").map(|at| (&text[..at], &text[at + 1..])) {
+        Some((value, note)) if !fits(text) && fits(value) && fits(note) => {
+            vec![value.to_owned(), note.to_owned()]
+        }
+        _ => wrapped(text, width, 0),
+    }
+}
+
+/// Further lines are indented like the first one, but at least by `hang`.
+fn wrapped(text: &str, width: usize, hang: usize) -> Vec<String> {
+    if display_width(text) <= width {
+        return vec![text.to_owned()];
+    }
+    let [first, further] =
+        [0, hang].map(|least| " ".repeat(indent(text).max(least).min(width / 2)));
+    let options = Options::new(width)
+        .initial_indent(&first)
+        .subsequent_indent(&further)
+        .word_splitter(WordSplitter::NoHyphenation);
+    let lines = textwrap::wrap(&text[indent(text)..], options);
+    lines.into_iter().map(String::from).collect()
+}
+
+fn indent(text: &str) -> usize {
+    text.len() - text.trim_start_matches(' ').len()
+}
+
+fn longest_word(text: &str) -> usize {
+    indent(text) + text.split(' ').map(display_width).max().unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use expect_test::expect;
+
+    use super::*;
+
+    const REPORT: &str = "\
+A sentence about 東京 that is too long for the narrow terminal.
+
+                               [1]                        [2]
+Write latency, p50             52.9 ms (48.8 to 55.4 ms)  52.4 ms (47.2 to 55.4 ms)
+Runs that break: Linearizable                             0 % (0 to 7.5)
+
+\u{1b}[31mBROKEN\u{1b}[0m   tested once, broken once
+         Alice wrote the balance, and then she did not see it.
+";
+
+    #[test]
+    fn a_wide_table_gets_narrow_columns_and_then_parts() {
+        let plain = REPORT.replace("\u{1b}[31m", "").replace("\u{1b}[0m", "");
+        expect![[]].assert_eq(&fit(&plain, 60));
+        expect![[]].assert_eq(&fit(&plain, 45));
+    }
+
+    #[test]
+    fn at_every_width_all_lines_fit_and_no_character_is_lost() {
+        let count = |text: &str, character| text.matches(character).count();
+        for width in 8..=90 {
+            let fitted = fit(REPORT, width);
+            let fits = fitted.lines().all(|line| display_width(line) <= width);
+            assert!(fits && fitted.ends_with(".\n"), "{width}:\n{fitted}");
+            for character in REPORT.chars().filter(|it| !it.is_whitespace()) {
+                let is_there = count(&fitted, character) >= count(REPORT, character);
+                assert!(is_there, "{width}, {character}:\n{fitted}");
+            }
+        }
+        assert_eq!(fit(REPORT, 90), REPORT);
+    }
+}

@@ -1,0 +1,84 @@
+//! The stories of the page, built into the command.
+
+use std::ffi::OsStr;
+use std::path::Path;
+
+use include_dir::{Dir, include_dir};
+use serde::Deserialize;
+
+use crate::output::Text;
+use crate::suggestion::nearest;
+
+static SCENARIOS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
+/// A new story gets a line in this file, so Cargo notices it.
+const INDEX: &str = include_str!("../../../web/stories/index.json");
+
+#[derive(Deserialize)]
+struct Index {
+    chapters: Vec<Chapter>,
+}
+
+#[derive(Deserialize)]
+struct Chapter {
+    chapter: String,
+    stories: Vec<Story>,
+}
+
+#[derive(Deserialize)]
+struct Story {
+    file: String,
+    title: String,
+}
+
+pub fn names() -> Vec<&'static str> {
+    let files = SCENARIOS.files();
+    let names = files.filter_map(|file| file.path().to_str()?.strip_suffix(".json"));
+    names.collect()
+}
+
+/// All stories by chapter, a line for each.
+pub fn list() -> Text {
+    let index: Index = serde_json::from_str(INDEX).expect("the index of the stories is valid");
+    let rows = index.chapters.iter().flat_map(|chapter| {
+        let stories = chapter.stories.iter();
+        stories.map(|story| [&*chapter.chapter, &story.file, &story.title])
+    });
+    let mut text = Text::listing(&rows.collect::<Vec<_>>());
+    writeln!(text, "\nTo run one: replicascope run NAME");
+    writeln!(text, "To change one: replicascope stories NAME > mine.json");
+    text
+}
+
+/// The scenario of a story, as it was written.
+pub fn text(name: &str) -> Result<&'static str, String> {
+    find(name).ok_or_else(|| format!("{name:?} is not a story. {}", hint(name)))
+}
+
+/// The story that a FILE on the command line stands for. Anything that can be read under this name comes first.
+pub fn instead_of(file: &OsStr) -> Option<&'static str> {
+    let path = Path::new(file);
+    find(file.to_str()?).filter(|_| !path.exists() || path.is_dir())
+}
+
+/// What to add to the error for a FILE that can't be read, if it may have been meant as a story.
+pub fn advice(file: &OsStr) -> String {
+    let path = Path::new(file);
+    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
+    let is_bare_word = *stem == *file.to_string_lossy();
+    match file != "-" && !path.exists() && (is_bare_word || find(&stem).is_some()) {
+        true => format!(". {}", hint(&stem)),
+        false => String::new(),
+    }
+}
+
+fn find(name: &str) -> Option<&'static str> {
+    let file = SCENARIOS.get_file(format!("{name}.json"));
+    file?.contents_utf8()
+}
+
+fn hint(name: &str) -> String {
+    match nearest(name, &names()) {
+        Some(story) => format!("Did you mean the story {story}?"),
+        None => "For the names of the stories, run: replicascope stories".to_owned(),
+    }
+}

@@ -1,0 +1,87 @@
+//! The built-in stories. The command runs in an empty folder here, as it does after `cargo install`.
+
+use std::fs;
+use std::process::{self, Command};
+
+use crate::common::{Given, given_by, replicascope};
+
+struct Folder(String);
+
+impl Folder {
+    fn new(test: &str) -> Self {
+        let path = format!("{}/{test}-{}", env!("CARGO_TARGET_TMPDIR"), process::id());
+        fs::create_dir_all(&path).expect("a folder");
+        Folder(path)
+    }
+
+    fn run(&self, line: &str) -> Given {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_replicascope"));
+        given_by(command.args(line.split(' ')).current_dir(&self.0), b"")
+    }
+}
+
+impl Drop for Folder {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+#[test]
+fn each_shipped_scenario_is_listed_and_printed_as_it_is() {
+    let folder = Folder::new("listed");
+    let list = folder.run("stories").stdout;
+    let rows = list.lines().filter_map(|line| line.strip_prefix("  "));
+    let names: Vec<&str> = rows.filter_map(|row| row.split(' ').next()).collect();
+    let shipped = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
+    assert_eq!(names.len(), fs::read_dir(shipped).unwrap().count());
+    for name in names {
+        let file = fs::read_to_string(format!("{shipped}/{name}.json")).unwrap();
+        assert_eq!(folder.run(&format!("stories {name}")).stdout, file);
+    }
+}
+
+#[test]
+fn each_command_takes_a_story_as_it_takes_its_file() {
+    let (folder, file) = (Folder::new("named"), "scenarios/double-transfer.json");
+    for line in [
+        "run double-transfer --json",
+        "check double-transfer",
+        "survey double-transfer --seeds 0..3 --json",
+        "explore double-transfer --promise read_your_writes --json",
+        "fixes double-transfer --promise convergence --json",
+    ] {
+        let with_file = line.replace("double-transfer", file);
+        let expected = replicascope(&Vec::from_iter(with_file.split(' ')), b"").stdout;
+        let given = folder.run(line);
+        assert_eq!(given.exit, Some(0), "{line}: {given:?}");
+        assert_eq!(given.stdout, expected.replace(file, "double-transfer"));
+    }
+}
+
+#[test]
+fn a_file_wins_over_a_story_and_a_folder_does_not() {
+    let folder = Folder::new("wins");
+    let story = folder.run("run baseball --json").stdout;
+    let mine = folder.run("stories baseball").stdout;
+    fs::write(format!("{}/split-brain", folder.0), mine).unwrap();
+    fs::create_dir(format!("{}/baseball", folder.0)).unwrap();
+    assert!(story.starts_with('{'));
+    assert_eq!(folder.run("run split-brain --json").stdout, story);
+    assert_eq!(folder.run("run baseball --json").stdout, story);
+}
+
+#[test]
+fn a_near_miss_is_refused_with_the_name_of_the_story() {
+    let folder = Folder::new("near");
+    for line in [
+        "run double-tranfser",
+        "check double_transfer",
+        "survey double-transfer.json",
+        "fixes scenarios/double-transfer.json",
+        "stories double",
+    ] {
+        let given = folder.run(line);
+        assert_eq!((given.exit, &*given.stdout), (Some(2), ""), "{given:?}");
+        assert!(given.stderr.ends_with(" double-transfer?\n"), "{given:?}");
+    }
+}
