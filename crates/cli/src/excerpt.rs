@@ -1,5 +1,6 @@
 //! Where an error is in a scenario's file: the line and the column, and the line itself with a mark under it.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use jsonc_parser::ast::Value;
@@ -15,42 +16,61 @@ const WIDTH_MAX: usize = 100;
 /// The error with its place in the file, if it has one.
 pub fn located(error: &ScenarioError, bytes: &[u8]) -> String {
     let text = text_of(bytes).unwrap_or_default();
-    let span = match error.pointer.is_empty() {
-        true => named_in(&error.message, &text),
-        false => field(&error.pointer, &text),
+    let said = error.to_string();
+    let (span, said) = match place_in(&said, &text) {
+        // The reader notices this only after the field's value, which may be lines later.
+        Some((span, rest)) if rest.ends_with(" is there twice") => {
+            let repeated = parsed(&text).and_then(|root| repeated(&root));
+            (repeated.or(Some(span)), rest)
+        }
+        Some((span, rest)) => (Some(span), rest),
+        None if error.pointer.is_empty() => (None, &*said),
+        None => (field(&error.pointer, &text), &*said),
     };
     let Some(span) = span else {
-        return error.to_string();
+        return said.to_owned();
     };
     let (above, before) = text[..span.start].split_at(line_start(&text, span.start));
     let (line, column) = (above.matches('\n').count() + 1, before.chars().count() + 1);
-    let place = match error.pointer.is_empty() {
-        true => String::new(),
-        false => format!("line {line}, column {column}: "),
-    };
     let rest = text[span.start..].lines().next().unwrap_or_default();
     let (wrong, after) = rest.split_at(span.len().min(rest.len()));
     let width = output::error_width().map_or(WIDTH_MAX, |width| width.min(WIDTH_MAX));
     let [source, marks] = excerpt(line, [before, wrong, after], width);
-    let sentence = output::line(&error.to_string());
-    format!("{place}{sentence}{EXCERPT}{source}{EXCERPT}{marks}")
+    let sentence = output::line(said);
+    format!("line {line}, column {column}: {sentence}{EXCERPT}{source}{EXCERPT}{marks}")
 }
 
 fn line_start(text: &str, at: usize) -> usize {
     text[..at].rfind('\n').map_or(0, |end| end + 1)
 }
 
+fn parsed(text: &str) -> Option<Value<'_>> {
+    let parsed = jsonc_parser::parse_to_ast(text, &Default::default(), &Default::default());
+    parsed.ok()?.value
+}
+
+/// The first field that its object already has. Like the reader, it looks at a field's value before its name.
+fn repeated(value: &Value) -> Option<Range<usize>> {
+    let mut names = BTreeSet::new();
+    match value {
+        Value::Array(list) => list.elements.iter().find_map(repeated),
+        Value::Object(object) => object.properties.iter().find_map(|field| {
+            let is_repeated = !names.insert(field.name.as_str());
+            repeated(&field.value).or(is_repeated.then_some(field.range.start..field.range.end))
+        }),
+        _ => None,
+    }
+}
+
 /// The field that a JSON pointer names. If it is missing, the object or the list that should have it.
 fn field(pointer: &str, text: &str) -> Option<Range<usize>> {
-    let parsed = jsonc_parser::parse_to_ast(text, &Default::default(), &Default::default());
-    let root = parsed.ok()?.value?;
+    let root = parsed(text)?;
     let (mut value, mut span) = (&root, root.range());
     for step in pointer.split('/').skip(1) {
         let step = step.replace("~1", "/").replace("~0", "~");
         let inner = match value {
-            // If a field is there twice, the second one is the mistake.
             Value::Object(object) => (object.properties.iter())
-                .rfind(|field| field.name.as_str() == step)
+                .find(|field| field.name.as_str() == step)
                 .map(|field| (&field.value, field.range)),
             Value::Array(list) => (step.parse().ok())
                 .and_then(|index: usize| list.elements.get(index))
@@ -63,16 +83,17 @@ fn field(pointer: &str, text: &str) -> Option<Range<usize>> {
     Some(span.start..span.end)
 }
 
-/// The place with which an error about the text begins: "line 2, column 10: …".
-fn named_in(message: &str, text: &str) -> Option<Range<usize>> {
-    let (place, _) = message.strip_prefix("line ")?.split_once(':')?;
+/// The place with which an error about the text begins, as in "line 2, column 10: …", and the rest of the error.
+fn place_in<'a>(error: &'a str, text: &str) -> Option<(Range<usize>, &'a str)> {
+    let (place, rest) = error.strip_prefix("line ")?.split_once(": ")?;
     let (line, column) = place.split_once(", column ")?;
     let (line, column): (usize, usize) = (line.parse().ok()?, column.parse().ok()?);
     let above = text.split_inclusive('\n').take(line.checked_sub(1)?);
     let start: usize = above.map(str::len).sum();
-    let before = text[start..].chars().take(column.checked_sub(1)?);
+    let characters = text[start..].lines().next().unwrap_or_default().chars();
+    let before = characters.take(column.checked_sub(1)?);
     let at = start + before.map(char::len_utf8).sum::<usize>();
-    Some(at..at)
+    Some((at..at, rest))
 }
 
 /// The line and the marks under its wrong part, each at most `width` wide.
@@ -103,7 +124,7 @@ fn shortened(characters: impl Iterator<Item = char>, width: usize) -> String {
         match left.checked_sub(display_width(character.encode_utf8(&mut [0; 4]))) {
             Some(rest) => left = rest,
             None => {
-                text.pop();
+                while display_width(&text) >= width && text.pop().is_some() {}
                 return text + "…";
             }
         }

@@ -314,7 +314,7 @@ impl fmt::Display for ManySeeds {
             let states: Vec<String> = states
                 .map(|(seeds, state)| format!("{} in {seeds}", state_name(state)))
                 .collect();
-            write!(f, "{:27} {}; ", promise.title(), states.join(", "))?;
+            write!(f, "{:27}  {}; ", promise.title(), states.join(", "))?;
             write!(
                 f,
                 "tested {} times, at least {} a seed",

@@ -182,7 +182,7 @@ fn longest_word(text: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use expect_test::expect;
+    use expect_test::expect_file;
 
     use super::*;
 
@@ -200,8 +200,8 @@ Runs that break: Linearizable                             0 % (0 to 7.5)
     #[test]
     fn a_wide_table_gets_narrow_columns_and_then_parts() {
         let plain = REPORT.replace("\u{1b}[31m", "").replace("\u{1b}[0m", "");
-        expect![[]].assert_eq(&fit(&plain, 60));
-        expect![[]].assert_eq(&fit(&plain, 45));
+        let fitted = [60, 45].map(|width| fit(&plain, width));
+        expect_file!["layout.txt"].assert_eq(&fitted.join("\n----\n\n"));
     }
 
     #[test]
