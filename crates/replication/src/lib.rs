@@ -1,14 +1,41 @@
-//! The replication core: it simulates replicas, clients and the network between them.
+//! Simulates replicas, clients and the network between them, and judges which promises hold.
 //!
-//! It is pure: no screen, no wall clock, no threads, no I/O. The same scenario and the same seed give the
-//! same records, bit for bit, on every machine and in wasm.
+//! Alice writes to the leader, hears "done", and reads from a follower that lags:
 //!
-//! To use it, start with [`scenario::Scenario`] (describes a run), [`run::open`] (starts it) and
-//! [`trace::Record`] (what happened).
+//! ```
+//! use std::sync::Arc;
+//!
+//! use replication::promise::{Promise, State};
+//! use replication::run;
+//! use replication::scenario::Scenario;
+//!
+//! let scenario = Arc::new(Scenario::from_bytes(br#"{
+//!     "version": 1, "title": "Where is my write?",
+//!     "protocol": { "kind": "single_leader", "nodes": 3, "ack": { "mode": "async" } },
+//!     "network": { "replication_lag_ms": 500 },
+//!     "reads": { "policy": "any" },
+//!     "clients": [{ "name": "Alice", "does": [{ "write": { "x": 1 } }, { "read": ["x"] }] }]
+//! }"#)?);
+//!
+//! let seed = 1;
+//! let mut run = run::open(scenario.clone(), seed);
+//! run.seek(scenario.limits.time);
+//!
+//! assert_eq!(run.verdict(Promise::ReadYourWrites).state, State::Broken);
+//! for violation in run.violations() {
+//!     println!("{}", violation.sentence);
+//! }
+//! # Ok::<(), replication::scenario::ScenarioError>(())
+//! ```
+//!
+//! A [`scenario::Scenario`] describes a run, [`run::open`] starts it, and each [`trace::Record`] says what happened.
+//!
+//! The crate is pure: no screen, no wall clock, no threads, no I/O. The same scenario and the same seed give the same
+//! records, bit for bit, on every machine and in wasm.
 //!
 //! To read the code, follow this list. Each module uses only modules above it:
 //!
-//! 1. [`ground`]: names and numbers, time, chance.
+//! 1. [`primitives`]: names and numbers, time, random draws.
 //! 2. [`trace`]: what can happen in a run. [`view`]: the state at one moment.
 //! 3. [`scenario`]: the description of a run. [`faults`]: links that are cut or slow.
 //! 4. [`protocol`]: the replicas. [`promise`]: the monitors. These two do not know each other.

@@ -3,9 +3,10 @@
 use std::cell::RefCell;
 use std::mem;
 use std::rc::Rc;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use replication::fixes::{Attempt, SEEDS, Sample};
+use replication::primitives::late::Late;
 use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State};
 use replication::run::{End, Run};
@@ -18,11 +19,11 @@ use scene::{RunSummary, SceneIndex};
 /// code is loaded.
 type Retell = fn(&mut SceneIndex, &dyn Run, (&dyn Run, &SceneIndex), ChangedBy, Option<&Sample>);
 
-static RETELL: OnceLock<Retell> = OnceLock::new();
+static RETELL: Late<Retell> = Late::new();
 
 /// Call this once all code is loaded. The page's first part can't describe changes, because nobody can make any yet.
 pub fn arrive() {
-    RETELL.get_or_init(|| scene::narration::retold::retell);
+    RETELL.set(scene::narration::retold::retell);
 }
 
 /// The page looks ahead in pieces of this many events. It looks at the clock after each piece.
@@ -127,10 +128,8 @@ impl CachedRun {
     }
 
     fn retell(&mut self) {
-        #[cfg(not(target_family = "wasm"))]
-        arrive();
         let known = self.known();
-        if let (Some(before), Some(retell)) = (&mut self.before, RETELL.get()) {
+        if let (Some(before), Some(retell)) = (&mut self.before, RETELL.get(arrive)) {
             let reel = before.reel.borrow();
             let both = Some((known, reel.known()));
             if before.compared != both {

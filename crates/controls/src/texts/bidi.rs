@@ -4,9 +4,10 @@
 //! of the scenario in which each such name stands between two invisible characters, which keep it to itself. All
 //! sentences and labels take the names from there. The scenario's document has the names as they were written.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use history::has_rtl;
+use replication::primitives::late::Late;
 use replication::scenario::Scenario;
 use serde_json::Value as Json;
 
@@ -14,16 +15,16 @@ use serde_json::Value as Json;
 const BEGIN: char = '\u{2068}';
 const END: char = '\u{2069}';
 
-static ISOLATE: OnceLock<fn(Arc<Scenario>) -> Arc<Scenario>> = OnceLock::new();
+static ISOLATE: Late<fn(Arc<Scenario>) -> Arc<Scenario>> = Late::new();
 
 /// Call this once all code is loaded. The page's first part has only the opening story, which does not need this.
 pub fn arrive() {
-    ISOLATE.get_or_init(|| isolated);
+    ISOLATE.set(isolated);
 }
 
 /// The scenario for a run on the screen. If nothing in it is written from right to left, it is the same.
 pub fn for_screen(scenario: Arc<Scenario>) -> Arc<Scenario> {
-    match ISOLATE.get() {
+    match ISOLATE.get(arrive) {
         Some(isolate) => isolate(scenario),
         None => scenario,
     }
@@ -93,7 +94,7 @@ mod tests {
             "clients": [{ "name": "Bob", "does": [{ "write": { "تعليق": "مرحبا 42!" } }] }],
         });
         let scenario = Arc::new(Scenario::from_document(document).unwrap());
-        let mut run = run::open(isolated(scenario.clone()), 1);
+        let mut run = run::open(for_screen(scenario.clone()), 1);
         run.seek(SimTime(u64::MAX));
         let mut index = SceneIndex::new();
         index.update(run.as_ref());
@@ -111,7 +112,7 @@ mod tests {
     #[test]
     fn other_scenarios_are_not_touched() {
         let scenario = shipped::one("double-transfer");
-        assert!(Arc::ptr_eq(&isolated(scenario.clone()), &scenario));
+        assert!(Arc::ptr_eq(&for_screen(scenario.clone()), &scenario));
     }
 
     #[test]

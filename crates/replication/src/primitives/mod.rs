@@ -4,6 +4,7 @@ mod chacha;
 pub mod delay;
 pub mod ids;
 pub mod jitter;
+pub mod late;
 pub mod names;
 pub mod ordered;
 pub mod rng;

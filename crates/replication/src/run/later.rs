@@ -1,12 +1,11 @@
-//! Code that may be loaded later than the rest: the monitors, and two of the three protocols.
+//! What the first part of the page does not have: the monitors, and two of the three protocols.
 //!
-//! The page loads its program in parts. The first part has neither the monitors nor these two protocols. The
-//! next part calls [`arrive`] when it is loaded. Until then no promise is judged, and only scenarios with one
-//! leader can be opened. Everywhere else, all code is there from the start.
+//! Other programs need nothing from here: see [`primitives::late`](crate::primitives::late).
 
 use std::fmt::Debug;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
+use crate::primitives::late::Late;
 use crate::promise::{Promise, Verdict, Violation, Watch};
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
@@ -29,12 +28,12 @@ pub(crate) struct Later {
     pub watch: fn(&Scenario) -> Box<dyn Watching>,
 }
 
-static LATER: OnceLock<Later> = OnceLock::new();
+static LATER: Late<Later> = Late::new();
 
-/// Call this once all code is there.
+/// The page calls this once all code is there. Without the feature `parts`, it makes no difference.
 pub fn arrive() {
     systems::arrive();
-    LATER.get_or_init(|| Later {
+    LATER.set(Later {
         multi_leader: open_as::<MultiLeader>,
         leaderless: open_as::<Leaderless>,
         watch: |scenario| Box::new(Watch::new(scenario)),
@@ -43,9 +42,7 @@ pub fn arrive() {
 
 /// The later parts, if they have arrived.
 pub(crate) fn later() -> Option<&'static Later> {
-    #[cfg(not(target_family = "wasm"))]
-    arrive();
-    LATER.get()
+    LATER.get(arrive)
 }
 
 /// Opens a run at its start.

@@ -22,9 +22,31 @@ pub const ENGINE: u32 = 3;
 
 /// Opens a run at its start.
 ///
+/// ```
+/// use std::sync::Arc;
+///
+/// use replication::primitives::time::SimTime;
+/// use replication::run;
+/// use replication::scenario::Scenario;
+///
+/// let scenario = Scenario::from_bytes(br#"{
+///     "version": 1, "title": "One write",
+///     "protocol": { "kind": "leaderless", "nodes": 3, "copies": 3, "w": 2, "r": 2 },
+///     "clients": [{ "name": "Alice", "does": [{ "write": { "x": 1 } }] }]
+/// }"#)?;
+/// let mut run = run::open(Arc::new(scenario), 7);
+/// run.seek(SimTime(1_000_000));
+/// let after_a_second = run.happened();
+///
+/// // The cursor can go back, too.
+/// run.seek(SimTime::ZERO);
+/// assert!(run.happened() < after_a_second);
+/// # Ok::<(), replication::scenario::ScenarioError>(())
+/// ```
+///
 /// # Panics
-/// If the page loads its program in parts, the scenario has many leaders or none, and the later parts have
-/// not [arrived](later::arrive) yet.
+/// Only with the page's feature `parts`: if the scenario has many leaders or none, and the later parts have not
+/// [arrived](later::arrive) yet.
 pub fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
     let later = || later().expect("the page waits for the other protocols");
     let open = match scenario.structure.kind {

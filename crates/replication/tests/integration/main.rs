@@ -15,4 +15,5 @@ mod interactions;
 mod lag;
 mod quorum_staleness;
 mod regressions;
+mod targets;
 mod time_travel;

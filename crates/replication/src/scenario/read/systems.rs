@@ -3,12 +3,11 @@
 //! The settings are data, in `presets.json`. The texts about them are in another file, since the page only needs
 //! those later: see `presets`.
 
-use std::sync::OnceLock;
-
 use serde_json::{Value as Json, json};
 
 use super::network::PEER_MS;
 use super::reader::{self, At, Read, ScenarioError};
+use crate::primitives::late::Late;
 use crate::scenario::pointer;
 
 /// The code that `preset` needs. The first part of the page does not have it: see `run::later`.
@@ -18,20 +17,14 @@ pub(crate) struct Later {
     put: fn(&mut Json, &str, Json) -> Read<()>,
 }
 
-static LATER: OnceLock<Later> = OnceLock::new();
+static LATER: Late<Later> = Late::new();
 
 /// Call this once all code is there. Before that, a file's `preset` has no effect.
 pub(crate) fn arrive() {
-    LATER.get_or_init(|| Later {
+    LATER.set(Later {
         spelled_out: with_its_settings,
         put: put_system,
     });
-}
-
-fn later() -> Option<&'static Later> {
-    #[cfg(not(target_family = "wasm"))]
-    arrive();
-    LATER.get()
 }
 
 /// Where a document says how many replicas there are, unless it has regions.
@@ -69,7 +62,7 @@ pub(crate) fn systems() -> Vec<System> {
 
 /// The document with the settings that its `preset` names. If the document has a field itself, that field stays.
 pub(crate) fn spelled_out(document: Json) -> Read<Json> {
-    match later() {
+    match LATER.get(arrive) {
         Some(later) if document.get("preset").is_some() => (later.spelled_out)(document),
         _ => Ok(document),
     }
@@ -105,7 +98,7 @@ fn with_its_settings(mut document: Json) -> Read<Json> {
 
 /// Puts a value into a document. At `/preset`, the value is the name of a system, and all its settings are put there.
 pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
-    match later() {
+    match LATER.get(arrive) {
         Some(later) if pointer == "/preset" => (later.put)(document, pointer, value),
         _ => pointer::put(document, pointer, value),
     }

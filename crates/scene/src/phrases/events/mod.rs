@@ -1,7 +1,6 @@
 //! One plain sentence for a record: for stepping, the live region and the event log.
 
-use std::sync::OnceLock;
-
+use replication::primitives::late::Late;
 use replication::run::Run;
 use replication::trace::{Kind, Seq};
 
@@ -22,12 +21,12 @@ mod requests;
 pub(crate) use messages::{kind_words, what};
 
 /// The function that says which settings an entry of the script has changed. [`arrive`] sets it.
-static CHANGED: OnceLock<fn(&Moment<'_>, u16) -> String> = OnceLock::new();
+static CHANGED: Late<fn(&Moment<'_>, u16) -> String> = Late::new();
 
 /// Call this when all code is loaded. The page's first part has no words for settings, because nothing can change
 /// them yet.
 pub fn arrive() {
-    CHANGED.get_or_init(|| changed);
+    CHANGED.set(changed);
 }
 
 /// What happened, in one sentence. `None` if the sentence of a later record covers it.
@@ -169,11 +168,7 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         | Kind::Restored { .. }
         | Kind::NothingToRestore { .. }
         | Kind::Ordered { .. } => faults::words(moment, kind),
-        Kind::Changed { script } => {
-            #[cfg(not(target_family = "wasm"))]
-            arrive();
-            CHANGED.get().map(|changed| changed(moment, *script))
-        }
+        Kind::Changed { script } => CHANGED.get(arrive).map(|changed| changed(moment, *script)),
         Kind::Rested { since } => {
             let quiet = duration(record.at.since_us(*since));
             Some(format!("Nothing has changed for {quiet}."))
