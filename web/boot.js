@@ -22,7 +22,7 @@
   const [visit] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
   /** @param {string} name */
   const key = (name) => `${name}:${location.pathname.replace(/[^/]*$/, '')}`;
-  // For the program: see `web/src/platform.rs` and `web/part.js`.
+  // For the program: see `web/src/platform/mod.rs` and `web/part.js`.
   globalThis.replicascopeSite = { read, key, renew };
   // The browser has taken the page from its cache, without asking the server.
   if (visit?.transferSize === 0) renew();

@@ -1,6 +1,6 @@
 // Does long work outside the page's thread, with the page's own code: the script that Trunk built, and the WebAssembly
-// that the page has compiled. Each message names one of the page's functions and its arguments. The answer is the
-// function's result, or `null` if something went wrong. Answers come in the order of the messages.
+// that the page has compiled. Each message has a request and its name: see `web/src/workers/requests.rs`. The answer is
+// its response, or `null` if something went wrong. Answers come in the order of the messages.
 let core;
 // The messages are handled one after the other. Otherwise all answers would come after the last piece of work.
 let last = Promise.resolve();
@@ -9,10 +9,10 @@ addEventListener('message', ({ data }) => {
   last = last.then(() => answer(data));
 });
 
-async function answer({ js, module, function: name, arguments: given }) {
+async function answer({ js, module, name, request }) {
   core ??= load(js, module);
   try {
-    postMessage(await (await core)[name](...given));
+    postMessage(await (await core).answer(name, request));
   } catch (error) {
     console.warn(error);
     postMessage(null);

@@ -172,7 +172,7 @@ export async function fingerprints(page, document, seeds) {
   return page.evaluate(async ({ text, seeds }) => {
     const script = globalThis.document.querySelector('script[data-js]').getAttribute('data-js');
     const core = await import(new URL(script, globalThis.document.baseURI).href);
-    return Promise.all(seeds.map((seed) => core.fingerprint(text, seed)));
+    return Promise.all(seeds.map((seed) => core.answer('fingerprint', { run: { document: text, seed } })));
   }, { text: JSON.stringify(document), seeds });
 }
 

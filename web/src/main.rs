@@ -1,6 +1,6 @@
 //! The page.
 //!
-//! The same binary serves a worker and the tests: see [`exports`].
+//! The same binary serves a worker and the tests: see [`workers::exports`].
 
 mod app;
 mod components;

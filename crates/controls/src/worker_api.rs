@@ -1,124 +1,151 @@
-//! Answers questions about the core from outside the page: from its worker, the tests and the benchmarks.
+//! Answers questions about a scenario from outside the page: from its worker, the tests and the benchmarks.
 
 use std::sync::Arc;
 
-use replication::fixes;
+use replication::fixes::{self, Given};
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::{Scenario, limits};
 use replication::trace::{self, Kind};
-use serde_json::json;
+use serde::{Deserialize, Serialize};
 
-/// A question about a scenario under a seed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Question {
+/// A scenario and a seed, as they travel to a worker. All methods fail if one of the two is refused, and say why.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct RunSpec {
+    /// The scenario's text.
+    pub document: String,
+    /// The seed.
+    pub seed: u64,
+}
+
+/// How fast a run is made, with tracing on.
+#[derive(Debug, Serialize)]
+pub struct Throughput {
+    /// Delivered messages in a second.
+    pub per_s: f64,
+}
+
+/// How long a seek takes.
+#[derive(Debug, Serialize)]
+pub struct SeekTimes {
+    /// The median.
+    pub p50_ms: f64,
+    /// The 99th percentile.
+    pub p99_ms: f64,
+    /// How many records the run has.
+    pub records: u32,
+    /// How much memory its checkpoints take.
+    pub checkpoint_bytes: u32,
+}
+
+impl RunSpec {
+    /// The run of this scenario under this seed.
+    pub fn new(scenario: &Scenario, seed: u64) -> Self {
+        // With line breaks, a long scenario would be larger than a file may be.
+        let document = scenario.document.to_string();
+        RunSpec { document, seed }
+    }
+
+    /// Reads the scenario.
+    pub fn scenario(&self) -> Result<Arc<Scenario>, String> {
+        if self.seed > limits::INTEGER_MAX {
+            let most = limits::INTEGER_MAX;
+            return Err(format!("a seed is a whole number from 0 to {most}"));
+        }
+        let scenario = Scenario::from_bytes(self.document.as_bytes());
+        scenario.map(Arc::new).map_err(|error| error.to_string())
+    }
+
     /// The fingerprint of the whole run.
-    Fingerprint,
+    pub fn fingerprint(&self) -> Result<String, String> {
+        let run = to_its_end(self.scenario()?, self.seed);
+        Ok(trace::fingerprint(run.records()))
+    }
+
     /// With 0, the full result of the run. Otherwise a summary of the runs under this many seeds, from this one on.
-    Trial(u32),
-    /// How many messages a second are delivered, with tracing on.
-    Messages,
-    /// How long a seek takes, measured at this many moments spread over the whole run.
-    Seeks(u32),
-}
-
-/// Runs a scenario and returns the answer: plain text for the fingerprint, JSON for all others. `now_ms` is the clock.
-///
-/// # Errors
-/// If the scenario or the seed is refused. The text says why.
-pub fn answer(
-    question: Question,
-    document: &str,
-    seed: f64,
-    now_ms: &dyn Fn() -> f64,
-) -> Result<String, String> {
-    let scenario = Scenario::from_bytes(document.as_bytes()).map_err(|error| error.to_string())?;
-    if seed.fract() != 0.0 || !(0.0..=limits::INTEGER_MAX as f64).contains(&seed) {
-        let most = limits::INTEGER_MAX;
-        return Err(format!("a seed is a whole number from 0 to {most}"));
+    pub fn trial(&self, seeds: u32) -> Result<Given, String> {
+        let (scenario, seed) = (self.scenario()?, self.seed);
+        Ok(match seeds {
+            0 => Given::Trial(fixes::trial(&scenario, seed)),
+            _ => Given::Sample(fixes::sample(&scenario, seed..seed + u64::from(seeds))),
+        })
     }
-    let (scenario, seed) = (Arc::new(scenario), seed as u64);
-    let to_its_end = || {
-        let mut run = run::open(scenario.clone(), seed);
-        run.seek(scenario.limits.time);
-        run
-    };
-    let answer = match question {
-        Question::Fingerprint => return Ok(trace::fingerprint(to_its_end().records())),
-        Question::Trial(0) => serde_json::to_string(&fixes::trial(&scenario, seed)),
-        Question::Trial(seeds) => {
-            let seeds = seed..seed + u64::from(seeds);
-            serde_json::to_string(&fixes::sample(&scenario, seeds))
-        }
-        Question::Messages => {
-            let began_ms = now_ms();
-            let run = to_its_end();
-            let ms = now_ms() - began_ms;
-            let records = run.records().iter();
-            let delivered = records.filter(|record| record.kind == Kind::Delivered);
-            let delivered = delivered.count();
-            let per_s = delivered as f64 * 1000.0 / ms.max(0.001);
-            Ok(json!({ "delivered": delivered, "ms": ms, "per_s": per_s }).to_string())
-        }
-        Question::Seeks(seeks) => Ok(seeks_in(to_its_end().as_mut(), seeks, now_ms)),
-    };
-    Ok(answer.expect("plain data can be written"))
-}
 
-fn seeks_in(run: &mut dyn Run, seeks: u32, now_ms: &dyn Fn() -> f64) -> String {
-    let end = run.now().0;
-    let mut times_ms: Vec<f64> = Vec::new();
-    for number in 0..seeks.max(1) {
-        // Multiples of the golden ratio are spread evenly but not in order, and are the same each time.
-        let share = (f64::from(number) * 0.618_033_988_749_895).fract();
+    /// Measures the whole run. `now_ms` is the clock.
+    pub fn throughput(&self, now_ms: &dyn Fn() -> f64) -> Result<Throughput, String> {
+        let scenario = self.scenario()?;
         let began_ms = now_ms();
-        run.seek(SimTime((end as f64 * share) as u64));
-        times_ms.push(now_ms() - began_ms);
+        let run = to_its_end(scenario, self.seed);
+        let ms = now_ms() - began_ms;
+        let records = run.records().iter();
+        let delivered = records.filter(|record| record.kind == Kind::Delivered);
+        let per_s = delivered.count() as f64 * 1000.0 / ms.max(0.001);
+        Ok(Throughput { per_s })
     }
-    // No time is negative, so the bits of the floats sort like their values.
-    sort_by_key(&mut times_ms, |ms| (0, ms.to_bits()));
-    let rank =
-        |percent: usize| times_ms[(times_ms.len() * percent).div_ceil(100).saturating_sub(1)];
-    let answer = json!({
-        "p50_ms": rank(50),
-        "p99_ms": rank(99),
-        "records": run.records().len(),
-        "checkpoint_bytes": run.checkpoint_bytes(),
-    });
-    answer.to_string()
+
+    /// Measures this many seeks, to moments that are spread over the whole run.
+    pub fn seek_times(&self, seeks: u32, now_ms: &dyn Fn() -> f64) -> Result<SeekTimes, String> {
+        let mut run = to_its_end(self.scenario()?, self.seed);
+        let end = run.now().0;
+        let mut times_ms: Vec<f64> = Vec::new();
+        for number in 0..seeks.max(1) {
+            // Multiples of the golden ratio are spread evenly but not in order, and are the same each time.
+            let share = (f64::from(number) * 0.618_033_988_749_895).fract();
+            let began_ms = now_ms();
+            run.seek(SimTime((end as f64 * share) as u64));
+            times_ms.push(now_ms() - began_ms);
+        }
+        // No time is negative, so the bits of the floats sort like their values.
+        sort_by_key(&mut times_ms, |ms| (0, ms.to_bits()));
+        let rank =
+            |percent: usize| times_ms[(times_ms.len() * percent).div_ceil(100).saturating_sub(1)];
+        Ok(SeekTimes {
+            p50_ms: rank(50),
+            p99_ms: rank(99),
+            records: run.records().len() as u32,
+            checkpoint_bytes: run.checkpoint_bytes() as u32,
+        })
+    }
+}
+
+fn to_its_end(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+    let end = scenario.limits.time;
+    let mut run = run::open(scenario, seed);
+    run.seek(end);
+    run
 }
 
 #[cfg(test)]
 mod tests {
+    use std::cell::Cell;
+
     use super::*;
     use crate::tests::shipped;
 
-    fn ask(question: Question, seed: f64) -> Result<String, String> {
-        let document = shipped::one("double-transfer").document.to_string();
-        answer(question, &document, seed, &|| 0.0)
+    fn under(seed: u64) -> RunSpec {
+        RunSpec::new(&shipped::one("double-transfer"), seed)
     }
 
     #[test]
     fn a_run_has_a_fingerprint_that_depends_on_its_seed() {
-        let of = |seed| ask(Question::Fingerprint, seed).unwrap();
-        assert_eq!(of(1.0), of(1.0));
-        assert_ne!(of(1.0), of(2.0));
+        let of = |seed| under(seed).fingerprint().unwrap();
+        assert_eq!(of(1), of(1));
+        assert_ne!(of(1), of(2));
     }
 
     #[test]
-    fn what_is_no_seed_is_refused() {
-        for seed in [-1.0, 0.5, f64::NAN, 1e300] {
-            assert!(ask(Question::Fingerprint, seed).is_err(), "{seed}");
-        }
+    fn a_seed_that_no_file_could_name_is_refused() {
+        assert!(under(limits::INTEGER_MAX).fingerprint().is_ok());
+        assert!(under(limits::INTEGER_MAX + 1).fingerprint().is_err());
     }
 
     #[test]
-    fn what_is_measured_can_be_read() {
-        for question in [Question::Messages, Question::Seeks(3), Question::Trial(0)] {
-            let answer = ask(question, 1.0).unwrap();
-            let read: serde_json::Value = serde_json::from_str(&answer).unwrap();
-            assert!(read.is_object(), "{answer}");
-        }
+    fn times_come_from_the_clock() {
+        let now_ms = Cell::new(0.0);
+        let clock = || now_ms.replace(now_ms.get() + 2.0);
+        let seeks = under(1).seek_times(3, &clock).unwrap();
+        assert_eq!((seeks.p50_ms, seeks.p99_ms), (2.0, 2.0));
+        assert!(under(1).throughput(&clock).unwrap().per_s >= 500.0);
     }
 }

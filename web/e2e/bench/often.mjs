@@ -36,12 +36,12 @@ async function runsPerSecond(document_) {
   const { js } = /** @type {HTMLElement} */ (document.querySelector('script[data-js]')).dataset;
   const core = await import(new URL(js, document.baseURI).href);
   // The first call compiles.
-  await core.survey(document_, 0, 10);
+  await core.answer('survey', { document: document_, seeds: { start: 0, end: 10 } });
   let [seeds, took_ms] = [10, 0];
   while (took_ms < 1000) {
     seeds *= 2;
     const began = performance.now();
-    await core.survey(document_, 0, seeds);
+    await core.answer('survey', { document: document_, seeds: { start: 0, end: seeds } });
     took_ms = performance.now() - began;
   }
   return (1000 * seeds) / took_ms;
@@ -52,7 +52,7 @@ async function statesPerSecond(document_) {
   const { js } = /** @type {HTMLElement} */ (document.querySelector('script[data-js]')).dataset;
   const core = await import(new URL(js, document.baseURI).href);
   const began = performance.now();
-  let known = JSON.parse(await core.search(document_, 'linearizable'));
-  while (!known.over) known = JSON.parse(await core.search('', ''));
+  let known = await core.answer('search', { document: document_, promise: 'linearizable' });
+  while (!known.is_over) known = await core.answer('search', { document: '', promise: '' });
   return (1000 * known.states) / (performance.now() - began);
 }

@@ -243,7 +243,8 @@ test('the page counts the same as the command line', { tag: '@once' }, async ({ 
   const counted = await page.evaluate(async (scenario) => {
     const { js } = /** @type {HTMLElement} */ (document.querySelector('script[data-js]')).dataset;
     const core = await import(new URL(js, document.baseURI).href);
-    return core.survey(scenario, 0, 40);
+    const survey = await core.answer('survey', { document: scenario, seeds: { start: 0, end: 40 } });
+    return JSON.stringify(survey, (_, value) => (typeof value === 'bigint' ? Number(value) : (value ?? null)));
   }, read('survey-scenario.json'));
   expect(JSON.parse(counted)).toEqual(JSON.parse(read('survey.json')).surveys[0].counts);
 });

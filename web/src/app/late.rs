@@ -8,15 +8,13 @@
 //! contains only the code that no other part refers to. So the first part must never call a panel directly: it draws
 //! [`Late`]. `cargo xtask test --only size` shows what is in which part.
 //!
+//! Code in other crates that only later parts should contain is behind a [`replication::primitives::late::Late`].
+//!
 //! Without the feature `parts`, as in a plain `trunk serve`, the program is a single part.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use controls::judged::{self, sent};
-use controls::searches::explore::Searcher;
-use controls::survey;
-use controls::worker_api::{self, Question};
 use scene::picture::geometry::Rect;
 use wasm_bindgen::JsValue;
 #[cfg(feature = "parts")]
@@ -62,7 +60,7 @@ use crate::pages::history::HistoryPage;
 use crate::pages::limits::Limits;
 use crate::pages::{Page, watch};
 use crate::platform;
-use crate::platform::files;
+use crate::workers::requests::{self, ExportRun, JudgeHistory, Request, RunSurvey, SearchOrders};
 
 /// Why a part did not load. In a program with a single part, this can't happen.
 #[cfg(not(feature = "parts"))]
@@ -167,18 +165,8 @@ pub struct Offered {
     act: fn(&AppContext, &KeyboardEvent) -> bool,
     /// Changes a mode or a slider of the playground.
     pub grant: fn(&AppContext, ToolbarRequest),
-    /// Answers a question about a scenario and a seed.
-    pub answer: fn(Question, &str, f64) -> Result<String, String>,
-    /// Judges the bytes of a history, and returns the page's words about it as JSON.
-    pub judge: fn(&[u8], bool) -> String,
-    /// Runs a scenario under the seeds from the first number up to but not including the second. Returns the results as
-    /// JSON.
-    pub survey: fn(&str, f64, f64) -> Result<String, String>,
-    /// Searches through every order of events, or continues the last search. Returns what is known after a short time,
-    /// as JSON.
-    pub search: fn(&str, &str) -> Result<String, String>,
-    /// Writes a run for other programs. Returns a list: what is left out, and the file.
-    pub export: fn(&str, f64, &str) -> Result<JsValue, JsValue>,
+    /// Answers the [`Request`] of this name.
+    pub answer: fn(&str, JsValue) -> Result<JsValue, JsValue>,
     /// Opens the run in the address.
     pub open: fn(&AppContext),
     /// Writes the run into the address.
@@ -194,11 +182,7 @@ const NOTHING: Offered = Offered {
     draw: |_, _| Html::default(),
     act: |_, _| false,
     grant: |_, _| {},
-    answer: |_, _, _| Err(String::new()),
-    judge: |_, _| String::new(),
-    survey: |_, _, _| Err(String::new()),
-    search: |_, _| Err(String::new()),
-    export: |_, _, _| Err(JsValue::NULL),
+    answer: |_, _| Err(JsValue::NULL),
     open: |_| {},
     follow: |_| {},
     keep_runs: |_| {},
@@ -215,7 +199,7 @@ fn rest() -> Result<Offered, Failure> {
         draw,
         act: watch::act_more,
         grant: AppContext::grant,
-        answer: |question, text, seed| worker_api::answer(question, text, seed, &platform::now_ms),
+        answer: requests::serve_core,
         ..NOTHING
     })
 }
@@ -242,7 +226,7 @@ fn pages() -> Result<Offered, Failure> {
                 _ => Html::default(),
             }
         },
-        export: files::export,
+        answer: |_, request| ExportRun::serve(request),
         open: links::open,
         follow: links::follow,
         keep_runs: links::keep_runs,
@@ -277,7 +261,7 @@ fn judge() -> Result<Offered, Failure> {
             }
             _ => Html::default(),
         },
-        judge: |file, has_one_primary| sent::write(&judged::judge_file(file, has_one_primary)),
+        answer: |_, request| JudgeHistory::serve(request),
         ..NOTHING
     })
 }
@@ -289,17 +273,9 @@ fn surveys() -> Result<Offered, Failure> {
             LateView::Often => html! { <Often desk={desk.clone()}/> },
             _ => Html::default(),
         },
-        survey: |text, from, to| survey::run(text, from as u64..to as u64),
+        answer: |_, request| RunSurvey::serve(request),
         ..NOTHING
     })
-}
-
-/// How long a worker searches before it returns what is known, in milliseconds.
-const SEARCH_MS: f64 = 250.0;
-
-thread_local! {
-    /// Only workers use this.
-    static SEARCHER: RefCell<Searcher> = RefCell::default();
 }
 
 #[cfg_attr(feature = "parts", wasm_split(searches, fallible))]
@@ -307,12 +283,7 @@ fn searches() -> Result<Offered, Failure> {
     // The ordinary monitors check the runs that the search finds.
     replication::run::later::arrive();
     Ok(Offered {
-        search: |text, promise| {
-            let go_on = |searcher: &mut Searcher| {
-                searcher.go_on(text, promise, SEARCH_MS, &platform::now_ms)
-            };
-            SEARCHER.with_borrow_mut(go_on)
-        },
+        answer: |_, request| SearchOrders::serve(request),
         ..NOTHING
     })
 }
@@ -445,7 +416,7 @@ impl Later {
         });
     }
 
-    /// Waits for the part, and returns its functions. Only [`exports`](crate::workers::exports) need this.
+    /// Waits for the part, and returns its functions. Only [`exports`](crate::workers::exports) needs this.
     ///
     /// # Errors
     /// If the part does not load.

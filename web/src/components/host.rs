@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use controls::knobs::KnobChange;
 use controls::links::address::Address;
-use controls::links::host::{HostRequest, HostState, MAX, error, read, resize};
+use controls::links::host::{HostEvent, HostRequest, HostState, MAX, read};
 use controls::searches::fixes::Job;
 use gloo_timers::callback::Timeout;
 use js_sys::{JSON, Object};
 use replication::fixes::Attempt;
-use serde_json::Value as Json;
+use serde::Serialize;
+use serde_wasm_bindgen::Serializer;
 use wasm_bindgen::JsCast;
 use web_sys::MessageEvent;
 use yew::prelude::*;
@@ -28,7 +29,10 @@ use crate::workers::fixes::Runner;
 #[component]
 pub fn Host(props: &Turning) -> Html {
     let desk = &use_turns(&props.desk, props.part);
-    use_height(".app", |height| say(&resize(height)));
+    use_height(".app", |height| {
+        let height = height.ceil() as u32;
+        say(&HostEvent::Resize { height });
+    });
     let attempt = use_attempt();
     {
         let (desk, attempt) = (desk.clone(), attempt.clone());
@@ -72,8 +76,8 @@ pub fn Host(props: &Turning) -> Html {
 
 /// Does what a message asks for, or says why not.
 fn hear(desk: &AppContext, attempt: &Runner<Attempt>, event: &Event) {
-    if let Some(Err(why)) = heard(event).map(|wish| grant(desk, attempt, wish)) {
-        say(&error(&why));
+    if let Some(Err(text)) = heard(event).map(|request| grant(desk, attempt, request?)) {
+        say(&HostEvent::Error { text });
     }
 }
 
@@ -84,24 +88,23 @@ fn heard(event: &Event) -> Option<Result<HostRequest, String>> {
     if !Object::is(&event.source()?.into(), &around) {
         return None;
     }
-    let text = String::from(JSON::stringify(&event.data()).ok()?);
+    // Other scripts send anything, such as objects that contain themselves. Only text has a size that can be limited.
+    let text = JSON::stringify(&event.data()).ok()?.as_string()?;
     (text.len() <= MAX).then(|| read(&text))?
 }
 
-fn grant(
-    desk: &AppContext,
-    attempt: &Runner<Attempt>,
-    wish: Result<HostRequest, String>,
-) -> Result<(), String> {
-    match wish? {
+fn grant(desk: &AppContext, attempt: &Runner<Attempt>, request: HostRequest) -> Result<(), String> {
+    match request {
         HostRequest::Play => desk.play(),
         HostRequest::Pause => desk.pause(),
         HostRequest::Picture => {
             let desk = desk.clone();
             // By then the page shows what was asked for before.
             let drawn = move || match picture::draw(&desk, picture::RUN, true) {
-                Ok(svg) => say(&controls::links::host::picture(&svg)),
-                Err(_) => say(&error("there is no picture of this page")),
+                Ok(svg) => say(&HostEvent::Picture { svg }),
+                Err(_) => say(&HostEvent::Error {
+                    text: "there is no picture of this page".to_owned(),
+                }),
             };
             Timeout::new(0, drawn).forget();
         }
@@ -119,8 +122,9 @@ fn grant(
 }
 
 /// Tells the page around this one, if there is any.
-pub fn say(message: &Json) {
-    let message = JSON::parse(&message.to_string());
+pub fn say(event: &HostEvent) {
+    // Host pages get plain objects, numbers and `null`.
+    let message = event.message().serialize(&Serializer::json_compatible());
     if let Some((around, message)) = platform::around_the_page().zip(message.ok()) {
         // It says nothing that is secret, and can't know who is around it.
         let _ = around.post_message(&message, "*");

@@ -8,8 +8,6 @@ use ::exports::Format;
 use controls::storage::files::file_name;
 use gloo_events::EventListener;
 use js_sys::Array;
-use replication::primitives::time::SimTime;
-use replication::run;
 use replication::scenario::Scenario;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, HtmlAnchorElement, Url};
@@ -18,7 +16,8 @@ use yew::Callback;
 use crate::app::context::AppContext;
 use crate::paint::picture::{self, DIAGRAM, RUN};
 use crate::platform;
-use crate::workers::worker::{self, Away};
+use crate::workers::requests::ExportedRun;
+use crate::workers::worker::{self, Worker};
 
 thread_local! {
     /// What the runs do whose results are shown, if that is more than the settings say.
@@ -109,43 +108,27 @@ fn story(desk: &AppContext) -> String {
 /// Has the browser save the whole run. `told` hears how that went.
 fn save_run(desk: &AppContext, format: Format, name: String, told: Callback<String>) {
     told.emit("Saving…".to_owned());
-    let worker = Rc::new(RefCell::new(None::<Away>));
+    let worker = Rc::new(RefCell::new(None::<Worker>));
     let at_it = worker.clone();
-    let heard = Callback::from(move |written: JsValue| {
-        let saved = written.dyn_into::<Array>().ok().and_then(|written| {
-            let (gaps, file) = (written.get(0).as_string()?, written.get(1));
+    let heard = Callback::from(move |written: Option<ExportedRun>| {
+        let saved = written.and_then(|ExportedRun { gaps, file }| {
             let name = format!("{name}.{}", format.ending());
-            offer(file.dyn_ref()?, &name).ok()?;
+            offer(&file, &name).ok()?;
             Some(format!("Saved. {gaps}"))
         });
         told.emit(saved.unwrap_or_else(|| REFUSED.to_owned()));
         at_it.take();
     });
-    let hired = worker::write_run(desk.store(), format.name(), heard);
+    let hired = worker::write_run(desk.store(), format, heard);
     if hired.is_some() {
         worker.replace(hired);
     }
 }
 
-/// Writes a whole run. Returns a list: what is left out, and the file. The page never reads the file, which may be long.
-///
-/// # Errors
-/// If it is no scenario, or no format has this name.
-pub fn export(document: &str, seed: f64, format: &str) -> Result<JsValue, JsValue> {
-    let scenario = Scenario::from_bytes(document.as_bytes()).map_err(|error| error.to_string())?;
-    let format = Format::named(format).ok_or("no such format")?;
-    let mut run = run::open(Arc::new(scenario), seed as u64);
-    run.seek(SimTime(u64::MAX));
-    let export = ::exports::export(run.as_ref(), format);
-    let gaps = export.gaps(&run.scenario().names).join(". ");
-    let file = file_of(&export.text)?;
-    Ok(Array::of2(&gaps.into(), file.as_ref()).into())
-}
-
 const REFUSED: &str = "This file can’t be made here. Choose another one.";
 
 /// A file with this text.
-fn file_of(text: &str) -> Result<Blob, JsValue> {
+pub fn file_of(text: &str) -> Result<Blob, JsValue> {
     Blob::new_with_str_sequence(&Array::of1(&text.into()))
 }
 

@@ -8,16 +8,16 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use controls::searches::fixes::{Job, Work, WorkProgress};
+use controls::worker_api::RunSpec;
 use gloo_timers::callback::Timeout;
-use js_sys::Array;
-use replication::fixes::{self, Task};
+use replication::fixes::{self, Given};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
-use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 use crate::platform;
-use crate::workers::worker::Away;
+use crate::workers::requests::RunTrial;
+use crate::workers::worker::Worker;
 
 /// The longest time that a piece of work may hold up the page, in milliseconds.
 const PIECE_MS: f64 = 10.0;
@@ -34,7 +34,7 @@ impl<W> Clone for Runner<W> {
 struct Inner<W> {
     job: RefCell<Option<Job<W>>>,
     /// The worker that makes the runs, if there can be one.
-    worker: RefCell<Option<Away>>,
+    worker: RefCell<Option<Worker>>,
     /// The next piece of the work, if the page does it.
     piece: RefCell<Option<Timeout>>,
     listener: Callback<()>,
@@ -75,12 +75,12 @@ impl<W: Work + 'static> Runner<W> {
     pub fn start(&self, job: Job<W>) {
         self.put(Some(job));
         let weak = Rc::downgrade(&self.0);
-        let heard = Callback::from(move |given: Option<String>| {
+        let heard = Callback::from(move |given: Option<Given>| {
             if let Some(this) = weak.upgrade() {
                 Inner::hear(&this, given);
             }
         });
-        self.0.worker.replace(Away::hire(heard));
+        self.0.worker.replace(Worker::spawn::<RunTrial>(heard));
         Inner::go_on(&self.0);
         self.0.tell();
     }
@@ -138,10 +138,10 @@ impl<W: Work + 'static> Inner<W> {
     }
 
     /// The worker has made the runs, or has failed.
-    fn hear(this: &Rc<Self>, given: Option<String>) {
+    fn hear(this: &Rc<Self>, given: Option<Given>) {
         if let Some(job) = this.job.borrow_mut().as_mut() {
             let is_first = !job.has_begun();
-            if !given.is_some_and(|given| job.hear(&given)) {
+            if !given.is_some_and(|given| job.hear(given)) {
                 this.worker.take();
                 // If the worker has not made any run at all, workers do not work here. Then the page makes the runs.
                 if !is_first {
@@ -160,12 +160,12 @@ impl<W: Work + 'static> Inner<W> {
             this.worker.take();
             return;
         };
-        let worker = this.worker.borrow();
-        if worker
-            .as_ref()
-            .is_some_and(|worker| ask(worker, task).is_ok())
-        {
-            return;
+        if let Some(worker) = &*this.worker.borrow() {
+            let run = RunSpec::new(&task.scenario, task.seed);
+            let seeds = task.seeds;
+            if worker.send(&RunTrial { run, seeds }).is_ok() {
+                return;
+            }
         }
         let weak = Rc::downgrade(this);
         let piece = Timeout::new(0, move || {
@@ -182,15 +182,4 @@ impl<W: Work + 'static> Inner<W> {
         });
         this.piece.replace(Some(piece));
     }
-}
-
-/// Asks a worker for the runs of a task.
-fn ask(worker: &Away, task: &Task) -> Result<(), JsValue> {
-    let document = task.scenario.document.to_string();
-    // JavaScript numbers can hold every seed exactly.
-    let (seed, seeds) = (task.seed as f64, task.seeds);
-    worker.ask(
-        "trial",
-        &Array::of3(&document.into(), &seed.into(), &seeds.into()),
-    )
 }

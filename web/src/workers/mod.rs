@@ -3,4 +3,5 @@
 pub(crate) mod exports;
 pub(crate) mod fixes;
 pub(crate) mod pool;
+pub(crate) mod requests;
 pub(crate) mod worker;

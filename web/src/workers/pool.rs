@@ -4,11 +4,12 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use controls::survey::{Lab, SeedBatch};
-use js_sys::Array;
+use replication::survey::Survey;
 use yew::Callback;
 
 use crate::platform;
-use crate::workers::worker::Away;
+use crate::workers::requests::RunSurvey;
+use crate::workers::worker::Worker;
 
 /// More workers than this would use much memory and save little time.
 const WORKERS_MAX: usize = 6;
@@ -24,21 +25,21 @@ pub fn with_lab<T>(look: impl FnOnce(&mut Lab) -> T) -> T {
 }
 
 /// A worker, and the batch that it runs, with the time at which it started.
-struct Hand {
-    away: Away,
+struct Slot {
+    worker: Worker,
     runs: Option<(SeedBatch, f64)>,
 }
 
 /// All workers. If this is dropped, they stop at once.
 pub struct WorkerPool {
-    hands: RefCell<Vec<Hand>>,
+    slots: RefCell<Vec<Slot>>,
     /// Called after each result. The argument says whether the work goes on.
     tell: Callback<bool>,
 }
 
 impl Drop for WorkerPool {
     fn drop(&mut self) {
-        let runs = self.hands.take().into_iter().filter_map(|hand| hand.runs);
+        let runs = self.slots.take().into_iter().filter_map(|slot| slot.runs);
         runs.for_each(|(batch, _)| with_lab(|lab| lab.give_back(batch)));
     }
 }
@@ -46,29 +47,29 @@ impl Drop for WorkerPool {
 impl WorkerPool {
     /// Starts the workers. Returns `None` if this page may not have any.
     pub fn hire(tell: Callback<bool>) -> Option<Rc<WorkerPool>> {
-        let crew = Rc::new(WorkerPool {
-            hands: RefCell::default(),
+        let pool = Rc::new(WorkerPool {
+            slots: RefCell::default(),
             tell,
         });
         for place in 0..workers() {
-            let weak = Rc::downgrade(&crew);
-            let heard = Callback::from(move |given: Option<String>| {
-                if let Some(crew) = weak.upgrade() {
-                    crew.hear(place, given);
+            let weak = Rc::downgrade(&pool);
+            let heard = Callback::from(move |given: Option<Survey>| {
+                if let Some(pool) = weak.upgrade() {
+                    pool.hear(place, given);
                 }
             });
-            let away = Away::hire(heard)?;
-            crew.hands.borrow_mut().push(Hand { away, runs: None });
-            crew.go_on(place);
+            let worker = Worker::spawn::<RunSurvey>(heard)?;
+            pool.slots.borrow_mut().push(Slot { worker, runs: None });
+            pool.go_on(place);
         }
-        Some(crew)
+        Some(pool)
     }
 
     /// Gives work to idle workers. Call this when there may be more work.
     pub fn wake(&self) {
-        let idle = |(place, hand): (usize, &Hand)| hand.runs.is_none().then_some(place);
+        let idle = |(place, slot): (usize, &Slot)| slot.runs.is_none().then_some(place);
         let idle: Vec<usize> = self
-            .hands
+            .slots
             .borrow()
             .iter()
             .enumerate()
@@ -77,8 +78,8 @@ impl WorkerPool {
         idle.into_iter().for_each(|place| self.go_on(place));
     }
 
-    fn hear(&self, place: usize, given: Option<String>) {
-        let runs = self.hands.borrow_mut()[place].runs.take();
+    fn hear(&self, place: usize, given: Option<Survey>) {
+        let runs = self.slots.borrow_mut()[place].runs.take();
         let Some((batch, since_ms)) = runs else {
             return;
         };
@@ -92,20 +93,18 @@ impl WorkerPool {
             return self.tell.emit(false);
         }
         self.go_on(place);
-        let works = |hand: &Hand| hand.runs.is_some();
-        self.tell.emit(self.hands.borrow().iter().any(works));
+        let works = |slot: &Slot| slot.runs.is_some();
+        self.tell.emit(self.slots.borrow().iter().any(works));
     }
 
     fn go_on(&self, place: usize) {
         let Some(batch) = with_lab(Lab::next_batch) else {
             return;
         };
-        let hand = &mut self.hands.borrow_mut()[place];
-        // JavaScript numbers can hold every seed exactly.
-        let (from, to) = (batch.seeds.start as f64, batch.seeds.end as f64);
-        let arguments = Array::of3(&batch.document.as_str().into(), &from.into(), &to.into());
-        match hand.away.ask("survey", &arguments) {
-            Ok(()) => hand.runs = Some((batch, platform::now_ms())),
+        let slot = &mut self.slots.borrow_mut()[place];
+        let (document, seeds) = (batch.document.clone(), batch.seeds.clone());
+        match slot.worker.send(&RunSurvey { document, seeds }) {
+            Ok(()) => slot.runs = Some((batch, platform::now_ms())),
             Err(_) => with_lab(|lab| lab.give_back(batch)),
         }
     }

@@ -9,7 +9,8 @@ use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State};
 use replication::run::Run;
 use replication::scenario::limits;
-use serde_json::{Map, Value as Json, json};
+use serde::{Serialize, Serializer};
+use serde_json::Value as Json;
 
 /// The version of all messages. It goes up if an old host page would misunderstand a new figure.
 pub const VERSION: u32 = 1;
@@ -38,7 +39,8 @@ pub enum HostRequest {
     Run(Option<u32>),
 }
 
-/// Reads a message, as JSON; `None` if it is not for a figure.
+/// Reads a message, as JSON; `None` if it is not for a figure. It is not derived, because each error quotes the wrong
+/// value, whatever its type.
 ///
 /// # Errors
 /// If a field is wrong. The error names the field, its value and what is allowed.
@@ -51,16 +53,16 @@ pub fn read(text: &str) -> Option<Result<HostRequest, String>> {
         _ => {}
     }
     let version = message.get("replicascope")?;
-    let wish = match version.as_u64() {
-        Some(version) if version == u64::from(VERSION) => wish(&message),
+    let request = match version.as_u64() {
+        Some(version) if version == u64::from(VERSION) => request(&message),
         _ => Err(format!(
             "replicascope: {version} is not allowed. Write {VERSION}"
         )),
     };
-    Some(wish)
+    Some(request)
 }
 
-fn wish(message: &Json) -> Result<HostRequest, String> {
+fn request(message: &Json) -> Result<HostRequest, String> {
     let kind = &message["type"];
     Ok(match kind.as_str() {
         Some("play") => HostRequest::Play,
@@ -105,6 +107,101 @@ fn wish(message: &Json) -> Result<HostRequest, String> {
     })
 }
 
+/// What a figure tells the page around it. The names of variants and fields are released.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[serde(tag = "type", rename_all = "snake_case")]
+#[expect(missing_docs, reason = "`docs/embedding.md` describes each message")]
+pub enum HostEvent {
+    Ready {
+        address: String,
+        seed: u64,
+    },
+    Changed {
+        address: String,
+        seed: u64,
+    },
+    Resize {
+        height: u32,
+    },
+    Cursor {
+        at_ms: f64,
+    },
+    Broken {
+        promise: &'static str,
+        at_ms: f64,
+    },
+    Ended {
+        verdicts: ByPromise<&'static str>,
+    },
+    Result {
+        seeds: usize,
+        reached: Option<bool>,
+        promises: ByPromise<RunCounts>,
+    },
+    Picture {
+        svg: String,
+    },
+    Error {
+        text: String,
+    },
+}
+
+/// An object with a field for each promise, in the order of [`Promise::ALL`].
+#[derive(Clone, Debug, PartialEq)]
+pub struct ByPromise<T>(Vec<T>);
+
+impl<T> ByPromise<T> {
+    fn new(value: impl Fn(Promise) -> T) -> Self {
+        ByPromise(Promise::ALL.into_iter().map(value).collect())
+    }
+}
+
+impl<T: Serialize> Serialize for ByPromise<T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(Promise::ALL.into_iter().map(Promise::name).zip(&self.0))
+    }
+}
+
+/// How many runs tested a promise, and how many broke it.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct RunCounts {
+    tested: usize,
+    broken: usize,
+}
+
+impl HostEvent {
+    /// The result of many runs, and whether the goal is reached, if there is one.
+    pub fn result(attempt: &Attempt) -> Self {
+        let sample = attempt.sample();
+        let outcome = attempt.outcome();
+        HostEvent::Result {
+            seeds: sample.len(),
+            reached: outcome.map(|outcome| outcome == AttemptOutcome::Reached),
+            promises: ByPromise::new(|promise| RunCounts {
+                tested: sample
+                    .standings(promise)
+                    .filter(|(tested, _)| *tested)
+                    .count(),
+                broken: sample.broken(promise),
+            }),
+        }
+    }
+
+    /// The whole message, with its version.
+    pub fn message(&self) -> impl Serialize {
+        #[derive(Serialize)]
+        struct Message<'a> {
+            replicascope: u32,
+            #[serde(flatten)]
+            event: &'a HostEvent,
+        }
+        Message {
+            replicascope: VERSION,
+            event: self,
+        }
+    }
+}
+
 /// What the page around a figure knows already, so that the figure only sends what is new.
 #[derive(Default)]
 pub struct HostState {
@@ -115,101 +212,49 @@ pub struct HostState {
 }
 
 impl HostState {
-    /// The messages to send now. `address` leads to the run in its current state.
-    pub fn news(&mut self, run: &dyn Run, address: &str, has_ended: bool) -> Vec<Json> {
-        let now = run.now();
+    /// The events to send now. `address` leads to the run in its current state.
+    pub fn news(&mut self, run: &dyn Run, address: &str, has_ended: bool) -> Vec<HostEvent> {
+        let (now, seed) = (run.now(), run.seed());
+        let at_ms = now.0 as f64 / 1000.0;
         let mut news = Vec::new();
         if self.address.as_deref() != Some(address) {
-            let kind = if self.address.is_none() {
-                "ready"
-            } else {
-                "changed"
-            };
-            news.push(message(
-                kind,
-                json!({ "address": address, "seed": run.seed() }),
-            ));
-            *self = HostState {
-                address: Some(address.to_owned()),
-                ..HostState::default()
-            };
+            let address = address.to_owned();
+            let before = std::mem::take(self);
+            self.address = Some(address.clone());
+            news.push(match before.address {
+                None => HostEvent::Ready { address, seed },
+                Some(_) => HostEvent::Changed { address, seed },
+            });
         }
         if self.cursor.replace(now) != Some(now) {
-            news.push(message("cursor", json!({ "at_ms": in_ms(now) })));
+            news.push(HostEvent::Cursor { at_ms });
         }
         let broken = Promise::ALL
             .into_iter()
             .filter(|promise| run.verdict(*promise).state == State::Broken);
         let broken: BTreeSet<Promise> = broken.collect();
         for promise in broken.difference(&self.broken) {
-            let fields = json!({ "promise": promise.name(), "at_ms": in_ms(now) });
-            news.push(message("broken", fields));
+            let promise = promise.name();
+            news.push(HostEvent::Broken { promise, at_ms });
         }
         self.broken = broken;
         if has_ended && !self.has_ended {
-            let verdicts = Promise::ALL.iter().map(|promise| {
-                let state = match run.verdict(*promise).state {
-                    State::Broken => "broken",
-                    State::Unknown => "unknown",
-                    _ => "kept",
-                };
-                (promise.name().to_owned(), json!(state))
+            let verdicts = ByPromise::new(|promise| match run.verdict(promise).state {
+                State::Broken => "broken",
+                State::Unknown => "unknown",
+                _ => "kept",
             });
-            let verdicts: Map<String, Json> = verdicts.collect();
-            news.push(message("ended", json!({ "verdicts": verdicts })));
+            news.push(HostEvent::Ended { verdicts });
         }
         self.has_ended = has_ended;
         news
     }
 }
 
-/// The result of many runs: how many tested each promise, how many broke it, and whether the goal is reached, if there
-/// is one.
-pub fn result(attempt: &Attempt) -> Json {
-    let sample = attempt.sample();
-    let promises = Promise::ALL.map(|promise| {
-        let tested = sample.standings(promise).filter(|(tested, _)| *tested);
-        let counts = json!({ "tested": tested.count(), "broken": sample.broken(promise) });
-        (promise.name().to_owned(), counts)
-    });
-    let reached = attempt
-        .outcome()
-        .map(|outcome| outcome == AttemptOutcome::Reached);
-    let promises: Map<String, Json> = promises.into_iter().collect();
-    let fields = json!({ "seeds": sample.len(), "reached": reached, "promises": promises });
-    message("result", fields)
-}
-
-/// Tells the height of the figure, in pixels.
-pub fn resize(height: f64) -> Json {
-    message("resize", json!({ "height": height.ceil() as u32 }))
-}
-
-/// Sends a picture of the stage, as SVG.
-pub fn picture(svg: &str) -> Json {
-    message("picture", json!({ "svg": svg }))
-}
-
-/// Tells why a request failed.
-pub fn error(why: &str) -> Json {
-    message("error", json!({ "text": why }))
-}
-
-fn message(kind: &str, fields: Json) -> Json {
-    let mut message = json!({ "replicascope": VERSION, "type": kind });
-    if let (Json::Object(message), Json::Object(fields)) = (&mut message, fields) {
-        message.extend(fields);
-    }
-    message
-}
-
-fn in_ms(at: SimTime) -> f64 {
-    at.0 as f64 / 1000.0
-}
-
 #[cfg(test)]
 mod tests {
     use replication::run;
+    use serde_json::json;
 
     use super::*;
     use crate::tests::shipped;
@@ -222,9 +267,9 @@ mod tests {
     }
 
     #[test]
-    fn wishes_are_read_and_what_is_wrong_with_one_is_said() {
+    fn requests_are_read_and_what_is_wrong_with_one_is_said() {
         let set = HostRequest::Set(vec![("/reads/policy".to_owned(), json!("leader"))]);
-        for (message, wish) in [
+        for (message, request) in [
             (json!("slide:start"), Ok(HostRequest::Play)),
             (json!("slide:stop"), Ok(HostRequest::Pause)),
             (
@@ -282,7 +327,7 @@ mod tests {
         ] {
             assert_eq!(
                 read(&message.to_string()),
-                Some(wish.map_err(str::to_owned))
+                Some(request.map_err(str::to_owned))
             );
         }
     }
@@ -292,20 +337,24 @@ mod tests {
         let scenario = shipped::one("double-transfer");
         let mut run = run::open(scenario.clone(), scenario.seed);
         let mut told = HostState::default();
+        let mut news = |run: &dyn Run, address, has_ended| -> Vec<Json> {
+            let news = told.news(run, address, has_ended);
+            news.iter().map(|event| json!(event.message())).collect()
+        };
         let kinds = |news: Vec<Json>| -> Vec<String> {
             let kind = |message: &Json| message["type"].as_str().unwrap().to_owned();
             news.iter().map(kind).collect()
         };
-        assert_eq!(kinds(told.news(&*run, "a", false)), ["ready", "cursor"]);
-        assert_eq!(kinds(told.news(&*run, "a", false)), [""; 0]);
+        assert_eq!(kinds(news(&*run, "a", false)), ["ready", "cursor"]);
+        assert_eq!(kinds(news(&*run, "a", false)), [""; 0]);
         run.seek(scenario.limits.time);
-        let news = told.news(&*run, "a", true);
+        let last = news(&*run, "a", true);
         let broken = json!({"replicascope": 1, "type": "broken", "promise": "read_your_writes", "at_ms": 4000.0});
-        assert_eq!(news[1], broken);
-        let ended = news.last().unwrap();
+        assert_eq!(last[1], broken);
+        let ended = last.last().unwrap();
         assert_eq!(ended["verdicts"]["read_your_writes"], "broken");
-        assert_eq!(kinds(told.news(&*run, "b", true))[0], "changed");
+        assert_eq!(kinds(news(&*run, "b", true))[0], "changed");
         run.seek(SimTime::ZERO);
-        assert_eq!(kinds(told.news(&*run, "b", false)), ["cursor"]);
+        assert_eq!(kinds(news(&*run, "b", false)), ["cursor"]);
     }
 }

@@ -8,7 +8,8 @@ use std::sync::Arc;
 use replication::explore::{Answer, Bounds, FaultBounds, Search};
 use replication::promise::Promise;
 use replication::scenario::{Promotion, ProtocolKind, ReadPolicy, Scenario, Token};
-use serde_json::{Map, Value as Json, json};
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, json};
 
 /// The most states and bytes of one search: a phone has room for that.
 const STATES: u32 = 3_000_000;
@@ -94,21 +95,17 @@ impl Searches {
     /// Takes a searcher's answer.
     ///
     /// # Errors
-    /// If `given` is not a searcher's answer.
-    pub fn take(&mut self, given: &str) -> Result<(), String> {
-        let given: Json = serde_json::from_str(given).map_err(|error| error.to_string())?;
+    /// If no search has begun, or the run in the report is refused.
+    pub fn take(&mut self, report: SearchReport) -> Result<(), String> {
         let mut cases = self.cases.iter_mut();
         let case = cases.find(|case| case.state == State::Begun);
         let case = case.ok_or("nobody has asked")?;
-        given["says"]
-            .as_str()
-            .ok_or("it says nothing")?
-            .clone_into(&mut case.says);
-        if given["over"] == true {
+        case.says = report.says;
+        if report.is_over {
             case.state = State::Over;
         }
-        if !given["run"].is_null() {
-            let run = Scenario::from_document(given["run"].clone());
+        if let Some(run) = report.run {
+            let run = Scenario::from_bytes(run.as_bytes());
             case.run = Some(Arc::new(run.map_err(|error| error.to_string())?));
         }
         Ok(())
@@ -182,13 +179,23 @@ fn small(scenario: &Scenario, promise: Promise) -> Result<Scenario, String> {
     Scenario::from_document(document).map_err(|error| error.to_string())
 }
 
+/// What a search knows so far.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct SearchReport {
+    says: String,
+    is_over: bool,
+    /// How many states it has found. The benchmark reads this.
+    states: u32,
+    /// The text of the shortest scenario that breaks the promise.
+    run: Option<String>,
+}
+
 /// Searches in pieces.
 #[derive(Debug, Default)]
 pub struct Searcher(Option<Search>);
 
 impl Searcher {
-    /// Starts to search in a scenario, or continues if `document` is empty, for about `for_ms`. Returns what is known,
-    /// as JSON.
+    /// Starts to search in a scenario, or continues if `document` is empty, for about `for_ms`. Returns what is known.
     ///
     /// # Errors
     /// If there is no search to continue, or the scenario is refused. The text says why.
@@ -198,7 +205,7 @@ impl Searcher {
         promise: &str,
         for_ms: f64,
         now_ms: &dyn Fn() -> f64,
-    ) -> Result<String, String> {
+    ) -> Result<SearchReport, String> {
         if !document.is_empty() {
             self.0 = None;
             let scenario = Scenario::from_bytes(document.as_bytes());
@@ -209,21 +216,31 @@ impl Searcher {
             match Search::new(&scenario, promise, bounds(&scenario)) {
                 Ok(search) => self.0 = Some(search),
                 // If a case can't be searched, that is an answer too.
-                Err(why) => return Ok(json!({ "says": why.to_string(), "over": true }).to_string()),
+                Err(why) => {
+                    return Ok(SearchReport {
+                        says: why.to_string(),
+                        is_over: true,
+                        ..SearchReport::default()
+                    });
+                }
             }
         }
         let search = self.0.as_mut().ok_or("there is no search to go on with")?;
         let until = now_ms() + for_ms;
         while !search.advance(SLICE).is_over && now_ms() < until {}
         let run = match search.answer() {
-            Answer::Broken(found) if found.is_confirmed => Some(found.scenario.document.clone()),
+            Answer::Broken(found) if found.is_confirmed => {
+                Some(found.scenario.document.to_string())
+            }
             _ => None,
         };
         let progress = search.progress();
-        let known = json!({
-            "says": search.sentence(), "over": progress.is_over, "states": progress.states, "run": run,
-        });
-        Ok(known.to_string())
+        Ok(SearchReport {
+            says: search.sentence(),
+            is_over: progress.is_over,
+            states: progress.states,
+            run,
+        })
     }
 }
 
@@ -263,7 +280,7 @@ mod tests {
         while let Some((document, promise)) = searches.next_ask() {
             let given = searcher.go_on(&document, promise, for_ms, &|| 0.0);
             searches
-                .take(&given.expect("a valid scenario"))
+                .take(given.expect("a valid scenario"))
                 .expect("its own answer");
             pieces += 1;
         }
@@ -318,7 +335,7 @@ mod tests {
 
     #[test]
     fn what_nobody_asked_for_is_refused() {
-        assert!(Searches::default().take("{}").is_err());
+        assert!(Searches::default().take(SearchReport::default()).is_err());
         assert!(Searcher::default().go_on("", "", 1.0, &|| 0.0).is_err());
     }
 }

@@ -117,14 +117,16 @@ impl<W: Work> Job<W> {
         }
     }
 
-    /// Takes a worker's result for the task, as JSON. Returns `false` if it is something else.
-    pub fn hear(&mut self, given: &str) -> bool {
-        let given = match self.task().map(|task| task.seeds) {
-            None => return false,
-            Some(0) => serde_json::from_str(given).map(Given::Trial),
-            Some(_) => serde_json::from_str(given).map(Given::Sample),
-        };
-        given.map(|given| self.take(given)).is_ok()
+    /// Takes a worker's result for the task. Returns `false` if it is something else.
+    pub fn hear(&mut self, given: Given) -> bool {
+        let is_trial = matches!(given, Given::Trial(_));
+        let fits = self
+            .task()
+            .is_some_and(|task| is_trial == (task.seeds == 0));
+        if fits {
+            self.take(given);
+        }
+        fits
     }
 
     /// Makes runs of the task for `for_ms`. Returns whether there is a new result. `now_ms` is the clock.
@@ -249,8 +251,8 @@ mod tests {
         }
         assert!(pieces > 5, "{pieces}");
         let task = away.task().expect("a search begins with a run");
-        let given = serde_json::to_string(&fixes::trial(&task.scenario, task.seed));
-        assert!(away.hear(&given.expect("plain data can be written")));
+        let given = Given::Trial(fixes::trial(&task.scenario, task.seed));
+        assert!(away.hear(given));
         assert!(here.work().before().is_some());
         assert_eq!(here.work().before(), away.work().before());
     }
@@ -258,7 +260,7 @@ mod tests {
     #[test]
     fn what_is_no_answer_is_not_taken_for_one() {
         let mut job = job();
-        assert!(!job.hear("{}"));
+        assert!(!job.hear(Given::Sample(Sample::default())));
         assert!(job.task().is_some());
     }
 

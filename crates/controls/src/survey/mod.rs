@@ -357,13 +357,12 @@ impl Lab {
     ///
     /// # Errors
     /// If `given` is not the result of this batch.
-    pub fn take(&mut self, batch: &SeedBatch, given: &str, took_ms: f64) -> Result<(), String> {
+    pub fn take(&mut self, batch: &SeedBatch, given: &Survey, took_ms: f64) -> Result<(), String> {
         let Some(line) = self.lines.iter_mut().find(|line| line.id == batch.line) else {
             return Ok(());
         };
-        let given: Survey = serde_json::from_str(given).map_err(|error| error.to_string())?;
         line.survey
-            .merge(&given)
+            .merge(given)
             .map_err(|error| error.to_string())?;
         line.run_ms = Some(took_ms / count(&batch.seeds) as f64);
         Ok(())
@@ -544,15 +543,15 @@ fn with_crash(settings: &Arc<Scenario>) -> Arc<Scenario> {
     crashed.map_or_else(|_| Arc::clone(settings), Arc::new)
 }
 
-/// Makes the runs of a batch, and returns their survey as JSON.
+/// Makes the runs of a batch, and returns their survey.
 ///
 /// # Errors
 /// If the scenario is refused. The text says why.
-pub fn run(document: &str, seeds: Range<u64>) -> Result<String, String> {
+pub fn run(document: &str, seeds: Range<u64>) -> Result<Survey, String> {
     let scenario = Scenario::from_bytes(document.as_bytes()).map_err(|error| error.to_string())?;
     let mut surveyor = Surveyor::new(&Arc::new(scenario), Asked::all());
     surveyor.add(seeds);
-    Ok(serde_json::to_string(surveyor.survey()).expect("plain data can be written"))
+    Ok(surveyor.survey().clone())
 }
 
 #[cfg(test)]
@@ -595,7 +594,7 @@ mod tests {
         // The first batch has one run, and tells how long a run takes.
         assert_eq!(line.survey.seeds.len(), 1 + 10 + 10 + 10);
         let whole = run(&story().document.to_string(), 0..31).unwrap();
-        assert_eq!(serde_json::to_string(&line.survey).unwrap(), whole);
+        assert_eq!(line.survey, whole);
     }
 
     #[test]
@@ -897,6 +896,6 @@ mod tests {
         assert_eq!(lab.take(&batch, &given, 1.0), Ok(()));
         assert_eq!(lab.progress(), (0, RUNS));
         let batch = lab.next_batch().expect("runs to be made");
-        assert!(lab.take(&batch, "[]", 1.0).is_err());
+        assert!(lab.take(&batch, &given, 1.0).is_err());
     }
 }

@@ -87,7 +87,7 @@ pub struct Task {
 }
 
 /// The results of a task.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub enum Given {
     /// One run in detail.
     Trial(Trial),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use controls::knobs::Board;
-use controls::links::host::result;
+use controls::links::host::HostEvent;
 use controls::searches::exercise::{said, task};
 use controls::searches::fixes::{Job, WorkProgress};
 use replication::fixes::Attempt;
@@ -87,7 +87,7 @@ pub fn use_attempt() -> Runner<Attempt> {
     let (is_done, told) = (is_done == Some(true), attempt.clone());
     use_effect_with(is_done, move |is_done| {
         if *is_done {
-            told.look(|job| say(&result(job.work())));
+            told.look(|job| say(&HostEvent::result(job.work())));
         }
     });
     attempt

@@ -2,21 +2,21 @@
 
 use std::rc::Rc;
 
-use controls::searches::explore::{Question, Searches};
-use js_sys::Array;
+use controls::searches::explore::{Question, SearchReport, Searches};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, OfDesk};
 use crate::components::panels::survey::show;
 use crate::workers::pool::with_lab;
-use crate::workers::worker::Away;
+use crate::workers::requests::SearchOrders;
+use crate::workers::worker::Worker;
 
 /// The searches, and the worker that makes them.
 #[derive(Default)]
 struct Work {
     searches: Searches,
     /// If this is dropped, the worker stops at once.
-    away: Option<Away>,
+    worker: Option<Worker>,
     /// Whether the worker did not answer.
     has_failed: bool,
 }
@@ -24,19 +24,19 @@ struct Work {
 impl Work {
     /// Asks for the next piece, if there is any.
     fn go_on(&mut self) {
-        let Some(away) = &self.away else { return };
+        let Some(worker) = &self.worker else { return };
         let Some((document, promise)) = self.searches.next_ask() else {
-            self.away = None;
+            self.worker = None;
             return;
         };
-        let arguments = Array::of2(&document.into(), &promise.into());
-        if away.ask("search", &arguments).is_err() {
+        let promise = promise.to_owned();
+        if worker.send(&SearchOrders { document, promise }).is_err() {
             self.fail();
         }
     }
 
-    fn hear(&mut self, given: Option<String>) {
-        let is_taken = given.is_some_and(|given| self.searches.take(&given).is_ok());
+    fn hear(&mut self, given: Option<SearchReport>) {
+        let is_taken = given.is_some_and(|given| self.searches.take(given).is_ok());
         match is_taken {
             true => self.go_on(),
             false => self.fail(),
@@ -44,7 +44,7 @@ impl Work {
     }
 
     fn fail(&mut self) {
-        self.away = None;
+        self.worker = None;
         self.has_failed = true;
     }
 }
@@ -55,11 +55,11 @@ pub fn Ever(props: &OfDesk) -> Html {
     let desk = &props.desk;
     let redraw = use_force_update();
     let work = use_mut_ref(Work::default);
-    let is_searching = work.borrow().away.is_some();
+    let is_searching = work.borrow().worker.is_some();
     let onclick = {
         let (work, redraw) = (work.clone(), redraw.clone());
         Callback::from(move |_: MouseEvent| {
-            if work.borrow_mut().away.take().is_none() {
+            if work.borrow_mut().worker.take().is_none() {
                 let searches = with_lab(|lab| {
                     let lines = lab.lines().iter();
                     Searches::of(lines.map(|line| (line.name.as_str(), &*line.scenario)))
@@ -73,11 +73,11 @@ pub fn Ever(props: &OfDesk) -> Html {
                         }
                     })
                 };
-                let away = Away::hire(heard);
-                let has_failed = away.is_none();
+                let worker = Worker::spawn::<SearchOrders>(heard);
+                let has_failed = worker.is_none();
                 work.replace(Work {
                     searches,
-                    away,
+                    worker,
                     has_failed,
                 });
                 work.borrow_mut().go_on();

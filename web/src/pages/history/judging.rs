@@ -4,18 +4,18 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use ::exports::Format;
-use controls::judged::{self, Judged, SAVE_AS_CSV, sent, text_in};
+use controls::judged::{Judged, SAVE_AS_CSV, text_in};
 use controls::storage::drafts;
-use js_sys::{Array, Uint8Array};
+use js_sys::Uint8Array;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::Blob;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::app::drafts::HISTORY;
 use crate::components::widgets::text_file::FileError;
 use crate::platform;
-use crate::workers::worker::{self, Away};
+use crate::workers::requests::{ExportedRun, JudgeHistory, Request};
+use crate::workers::worker::{self, Worker};
 
 const FAILED: &str =
     "The judge stopped before it reached a verdict. Check your connection, then judge it again.";
@@ -42,7 +42,7 @@ pub struct Judging {
     /// Whether another text has taken the place of one that the visitor has typed.
     pub is_replaced: UseStateHandle<bool>,
     /// If the worker is dropped, it stops.
-    worker: Rc<RefCell<Option<Away>>>,
+    worker: Rc<RefCell<Option<Worker>>>,
     /// What it judges now. It is not in the box yet.
     at_hand: Rc<RefCell<Option<Given>>>,
 }
@@ -134,7 +134,7 @@ impl Judging {
         self.worker.take();
         self.is_judging.set(true);
         let hired = match file {
-            Ok(file) => start(&file, *self.has_one_primary, done),
+            Ok(file) => start(file, *self.has_one_primary, done),
             Err(why) => {
                 done.emit(Some(Err(why)));
                 None
@@ -195,33 +195,33 @@ fn shown(file: &Uint8Array) -> Option<String> {
 /// Lets a worker judge a history, so that the page stays responsive. If there can be no worker, the page judges the
 /// history itself.
 fn start(
-    file: &Uint8Array,
+    file: Uint8Array,
     has_one_primary: bool,
     done: Callback<Option<Result<Judged, String>>>,
-) -> Option<Away> {
-    let heard = done.reform(|answer: Option<String>| sent::read(&answer?));
-    let asked = Array::of2(file, &has_one_primary.into());
-    let worker = Away::hire(heard).filter(|worker| worker.ask("judge", &asked).is_ok());
+) -> Option<Worker> {
+    let request = JudgeHistory {
+        file,
+        has_one_primary,
+    };
+    let worker = Worker::spawn::<JudgeHistory>(done.clone());
+    let worker = worker.filter(|worker| worker.send(&request).is_ok());
     if worker.is_none() {
-        let judged = judged::judge_file(&file.to_vec(), has_one_primary);
-        done.emit(Some(judged));
+        done.emit(request.answer().ok());
     }
     worker
 }
 
 /// Has a worker write the history of the whole run. `done` gets a remark about it and the history, or `None` if something
 /// went wrong.
-fn of_the_run(desk: &AppContext, done: Callback<Option<(String, Uint8Array)>>) -> Option<Away> {
+fn of_the_run(desk: &AppContext, done: Callback<Option<(String, Uint8Array)>>) -> Option<Worker> {
     let title = desk.store().scenario.title.clone();
-    let heard = Callback::from(move |written: JsValue| {
-        let written = written.dyn_into::<Array>().unwrap_or_default();
-        let Ok(file) = written.get(1).dyn_into::<Blob>() else {
+    let heard = Callback::from(move |written| {
+        let Some(ExportedRun { gaps, file }) = written else {
             return done.emit(None);
         };
-        let gaps = written.get(0).as_string().unwrap_or_default();
         let said = format!("{title}, to its end. {gaps}");
         let done = done.clone();
         platform::read_bytes(&file, move |bytes| done.emit(Some((said, bytes))));
     });
-    worker::write_run(desk.store(), Format::History.name(), heard)
+    worker::write_run(desk.store(), Format::History, heard)
 }

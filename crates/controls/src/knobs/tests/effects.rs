@@ -11,7 +11,7 @@ use super::knobs_of;
 use crate::edits;
 use crate::knobs::{Knob, KnobChange};
 use crate::store::PageState;
-use crate::worker_api::{Question, answer};
+use crate::worker_api::RunSpec;
 
 const SEED: u64 = 5;
 
@@ -124,7 +124,8 @@ fn open(document: &Json) -> PageState {
 /// The scenario's text, and the fingerprint of its run.
 fn text_and_run(store: &PageState) -> (String, String) {
     let text = store.text();
-    let fingerprint = answer(Question::Fingerprint, &text, SEED as f64, &|| 0.0);
+    let (document, seed) = (text.clone(), SEED);
+    let fingerprint = RunSpec { document, seed }.fingerprint();
     (text, fingerprint.expect("its text is a scenario"))
 }
 

@@ -2,10 +2,9 @@
 //!
 //! It is plain data: a worker judges the history, and the page draws the result.
 
-pub mod sent;
-
 use history::{Budget, History, Report, Verdict, no_text};
 use replication::scenario::text_of;
+use serde::{Deserialize, Serialize};
 
 /// The largest file that the page takes, in bytes. The command line takes more.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
@@ -29,7 +28,7 @@ const NAME_CHARS: usize = 11;
 const CHARACTER: usize = 7;
 
 /// A history that was judged.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Judged {
     /// How much was judged, in a sentence or two. Each further line is a warning.
     pub said: String,
@@ -38,7 +37,7 @@ pub struct Judged {
 }
 
 /// The verdict on a promise.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct VerdictRow {
     /// `yes`, `no` or `unknown`.
     pub verdict: String,
@@ -57,7 +56,7 @@ pub struct VerdictRow {
 }
 
 /// The operations that together prove a verdict.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Proof {
     /// The numbers of their lines, in a sentence.
     pub said: String,
@@ -68,7 +67,7 @@ pub struct Proof {
 }
 
 /// Operations as bars over time, in pixels.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Drawing {
     /// The same in words.
     pub words: String,
@@ -83,7 +82,7 @@ pub struct Drawing {
 }
 
 /// An operation.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct JudgedOperation {
     /// The number of its line.
     pub line: usize,
@@ -374,14 +373,6 @@ mod tests {
         };
         assert_eq!(width("price"), width("x"));
         assert!(width("customer:1001:balance") > width("price"));
-    }
-
-    #[test]
-    fn a_worker_gives_the_page_what_the_page_would_have_found_itself() {
-        for text in [STALE, "", "{"] {
-            let judged = judge(text, false);
-            assert_eq!(sent::read(&sent::write(&judged)), Some(judged));
-        }
     }
 
     #[test]

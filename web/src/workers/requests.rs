@@ -1,0 +1,214 @@
+//! What a worker can be asked, and what it answers. Both cross as JavaScript values, by `serde-wasm-bindgen`.
+//!
+//! To add a request, implement [`Request`], and offer it in a part of the program (`app/late.rs`). If that part is not
+//! `rest`, name it in [`exports`](crate::workers::exports).
+
+use std::cell::RefCell;
+use std::ops::Range;
+
+use ::exports::Format;
+use controls::judged::{self, Judged};
+use controls::searches::explore::{SearchReport, Searcher};
+use controls::worker_api::{RunSpec, SeekTimes, Throughput};
+use js_sys::Uint8Array;
+use replication::fixes::Given;
+use replication::primitives::time::SimTime;
+use replication::run;
+use replication::survey::Survey;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_wasm_bindgen::{Serializer, from_value, preserve};
+use wasm_bindgen::JsValue;
+use web_sys::Blob;
+
+use crate::platform::{self, files};
+
+/// A message to a worker.
+pub trait Request: DeserializeOwned {
+    /// Its name in [`answer`](crate::workers::exports::answer).
+    const NAME: &str;
+
+    /// The message that comes back.
+    type Response: Serialize;
+
+    /// Does the work. The error is for the console.
+    fn answer(self) -> Result<Self::Response, String>;
+
+    /// The same, from and to JavaScript.
+    fn serve(request: JsValue) -> Result<JsValue, JsValue> {
+        to_js(&from_value::<Self>(request)?.answer()?)
+    }
+}
+
+/// A message for JavaScript. Integers of 64 bits and more become `BigInt`, so that they stay exact.
+pub fn to_js(message: &impl Serialize) -> Result<JsValue, JsValue> {
+    let serializer = Serializer::new().serialize_large_number_types_as_bigints(true);
+    Ok(message.serialize(&serializer)?)
+}
+
+/// Answers the requests that only need the core.
+pub fn serve_core(name: &str, request: JsValue) -> Result<JsValue, JsValue> {
+    match name {
+        RunTrial::NAME => RunTrial::serve(request),
+        Fingerprint::NAME => Fingerprint::serve(request),
+        BenchMessages::NAME => BenchMessages::serve(request),
+        BenchSeek::NAME => BenchSeek::serve(request),
+        _ => Err("there is no such request".into()),
+    }
+}
+
+/// Makes the runs of a [`Task`](replication::fixes::Task).
+#[derive(Serialize, Deserialize)]
+pub struct RunTrial {
+    pub run: RunSpec,
+    pub seeds: u32,
+}
+
+impl Request for RunTrial {
+    const NAME: &str = "trial";
+    type Response = Given;
+
+    fn answer(self) -> Result<Given, String> {
+        self.run.trial(self.seeds)
+    }
+}
+
+/// Runs a scenario under many seeds.
+#[derive(Serialize, Deserialize)]
+pub struct RunSurvey {
+    pub document: String,
+    pub seeds: Range<u64>,
+}
+
+impl Request for RunSurvey {
+    const NAME: &str = "survey";
+    type Response = Survey;
+
+    fn answer(self) -> Result<Survey, String> {
+        controls::survey::run(&self.document, self.seeds)
+    }
+}
+
+/// Searches through every order of events for a run that breaks the promise. If the document is empty, this continues
+/// the last search.
+#[derive(Serialize, Deserialize)]
+pub struct SearchOrders {
+    pub document: String,
+    pub promise: String,
+}
+
+impl Request for SearchOrders {
+    const NAME: &str = "search";
+    type Response = SearchReport;
+
+    fn answer(self) -> Result<SearchReport, String> {
+        /// How long a worker searches before it returns what is known.
+        const SEARCH_MS: f64 = 250.0;
+        thread_local! {
+            static SEARCHER: RefCell<Searcher> = RefCell::default();
+        }
+        SEARCHER.with_borrow_mut(|searcher| {
+            searcher.go_on(&self.document, &self.promise, SEARCH_MS, &platform::now_ms)
+        })
+    }
+}
+
+/// Judges a history. The page passes on its bytes without reading them, because it may be long.
+#[derive(Serialize, Deserialize)]
+pub struct JudgeHistory {
+    #[serde(with = "preserve")]
+    pub file: Uint8Array,
+    /// Whether the store has one primary, which applies writes in the order in which they are acknowledged.
+    pub has_one_primary: bool,
+}
+
+impl Request for JudgeHistory {
+    const NAME: &str = "judge";
+    /// The error is for the visitor: it says why the file is not a history.
+    type Response = Result<Judged, String>;
+
+    fn answer(self) -> Result<Self::Response, String> {
+        Ok(judged::judge_file(
+            &self.file.to_vec(),
+            self.has_one_primary,
+        ))
+    }
+}
+
+/// Writes a whole run for other programs, in the format of this name.
+#[derive(Serialize, Deserialize)]
+pub struct ExportRun {
+    pub run: RunSpec,
+    pub format: String,
+}
+
+/// A run that was written. The page never reads the file, which may be long.
+#[derive(Serialize, Deserialize)]
+pub struct ExportedRun {
+    /// What the format leaves out, in sentences.
+    pub gaps: String,
+    #[serde(with = "preserve")]
+    pub file: Blob,
+}
+
+impl Request for ExportRun {
+    const NAME: &str = "export";
+    type Response = ExportedRun;
+
+    fn answer(self) -> Result<ExportedRun, String> {
+        let format = Format::named(&self.format).ok_or("there is no such format")?;
+        let mut run = run::open(self.run.scenario()?, self.run.seed);
+        run.seek(SimTime(u64::MAX));
+        let export = ::exports::export(run.as_ref(), format);
+        Ok(ExportedRun {
+            gaps: export.gaps(&run.scenario().names).join(". "),
+            file: files::file_of(&export.text).map_err(|_| "the browser makes no file")?,
+        })
+    }
+}
+
+/// For tests: the fingerprint of a whole run.
+#[derive(Deserialize)]
+struct Fingerprint {
+    run: RunSpec,
+}
+
+impl Request for Fingerprint {
+    const NAME: &str = "fingerprint";
+    type Response = String;
+
+    fn answer(self) -> Result<String, String> {
+        self.run.fingerprint()
+    }
+}
+
+/// For benchmarks: how many messages a second are delivered.
+#[derive(Deserialize)]
+struct BenchMessages {
+    run: RunSpec,
+}
+
+impl Request for BenchMessages {
+    const NAME: &str = "bench_messages";
+    type Response = Throughput;
+
+    fn answer(self) -> Result<Throughput, String> {
+        self.run.throughput(&platform::now_ms)
+    }
+}
+
+/// For benchmarks: how long a seek takes.
+#[derive(Deserialize)]
+struct BenchSeek {
+    run: RunSpec,
+    seeks: u32,
+}
+
+impl Request for BenchSeek {
+    const NAME: &str = "bench_seek";
+    type Response = SeekTimes;
+
+    fn answer(self) -> Result<SeekTimes, String> {
+        self.run.seek_times(self.seeks, &platform::now_ms)
+    }
+}
