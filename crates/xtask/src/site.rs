@@ -145,6 +145,7 @@ fn until(path: &str, parts: &str) -> Until {
             "panels",
             "surveys",
             "searches",
+            "trials",
             "figure.css",
             "print.css",
         ]

@@ -248,6 +248,22 @@ test('calls before the figure is ready wait for it, in their order', { tag: '@on
   await host.close();
 });
 
+test('a figure ignores messages that are no JSON, and its own are plain data', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope story="double-transfer" seed="9007199254740991"></replica-scope>');
+  await page.goto(host.url);
+  await expect.poll(() => heard(page, 'ready')).toMatchObject([{ seed: Number.MAX_SAFE_INTEGER }]);
+  await page.evaluate(() => {
+    const endless = { replicascope: 1, type: 'set', set: {} };
+    endless.set = endless;
+    for (const message of [undefined, endless]) frames[0].postMessage(message, '*');
+  });
+  await ask(page, 'run', 2);
+  await expect.poll(() => heard(page, 'result')).toMatchObject([{ seeds: 2, reached: null, promises: { read_your_writes: { tested: 2 } } }]);
+  expect(await heard(page, 'error')).toEqual([]);
+  await host.close();
+});
+
 test('a changed attribute adds no step to the Back button', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const host = await course(baseURL, '<replica-scope story="double-transfer"></replica-scope>');

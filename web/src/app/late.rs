@@ -15,6 +15,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use replication::promise::Promise;
 use scene::picture::geometry::Rect;
 use wasm_bindgen::JsValue;
 #[cfg(feature = "parts")]
@@ -165,6 +166,8 @@ pub struct Offered {
     act: fn(&AppContext, &KeyboardEvent) -> bool,
     /// Changes a mode or a slider of the playground.
     pub grant: fn(&AppContext, ToolbarRequest),
+    /// Starts the search for changes that would keep a promise.
+    pub find_fixes: fn(&AppContext, Promise),
     /// Answers the [`Request`] of this name.
     pub answer: fn(&str, JsValue) -> Result<JsValue, JsValue>,
     /// Opens the run in the address.
@@ -182,6 +185,7 @@ const NOTHING: Offered = Offered {
     draw: |_, _| Html::default(),
     act: |_, _| false,
     grant: |_, _| {},
+    find_fixes: |_, _| {},
     answer: |_, _| Err(JsValue::NULL),
     open: |_| {},
     follow: |_| {},
@@ -199,7 +203,6 @@ fn rest() -> Result<Offered, Failure> {
         draw,
         act: watch::act_more,
         grant: AppContext::grant,
-        answer: requests::serve_core,
         ..NOTHING
     })
 }
@@ -278,6 +281,15 @@ fn surveys() -> Result<Offered, Failure> {
     })
 }
 
+#[cfg_attr(feature = "parts", wasm_split(trials, fallible))]
+fn trials() -> Result<Offered, Failure> {
+    Ok(Offered {
+        find_fixes: AppContext::find_fixes,
+        answer: requests::serve_core,
+        ..NOTHING
+    })
+}
+
 #[cfg_attr(feature = "parts", wasm_split(searches, fallible))]
 fn searches() -> Result<Offered, Failure> {
     // The ordinary monitors check the runs that the search finds.
@@ -337,6 +349,8 @@ pub enum Later {
     Surveys,
     /// The search through every order of events.
     Searches,
+    /// The search for fixes, and the runs that a worker makes for it.
+    Trials,
 }
 
 /// Whether a part is loaded.
@@ -364,7 +378,7 @@ impl Parcel {
 }
 
 thread_local! {
-    static PARCELS: [Parcel; 6] = const { [const { Parcel::new() }; 6] };
+    static PARCELS: [Parcel; 7] = const { [const { Parcel::new() }; 7] };
 }
 
 impl Later {
@@ -389,6 +403,7 @@ impl Later {
             Later::Judge => judge().await,
             Later::Surveys => surveys().await,
             Later::Searches => searches().await,
+            Later::Trials => trials().await,
         };
         #[cfg(not(feature = "parts"))]
         match self {
@@ -398,6 +413,7 @@ impl Later {
             Later::Judge => judge(),
             Later::Surveys => surveys(),
             Later::Searches => searches(),
+            Later::Trials => trials(),
         }
     }
 
@@ -555,6 +571,7 @@ pub fn Missing() -> Html {
         (Later::Pages, use_part(Later::Pages)),
         (Later::Judge, use_part(Later::Judge)),
         (Later::Surveys, use_part(Later::Surveys)),
+        (Later::Trials, use_part(Later::Trials)),
     ];
     let missing = parts
         .into_iter()

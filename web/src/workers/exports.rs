@@ -8,17 +8,16 @@ use crate::workers::requests::{ExportRun, JudgeHistory, Request, RunSurvey, Sear
 /// Answers the [`Request`] of this name. It fails if the request is refused, or if its part of the program does not load.
 #[wasm_bindgen]
 pub async fn answer(name: String, request: JsValue) -> Result<JsValue, JsValue> {
-    let parts: &[Later] = match name.as_str() {
-        JudgeHistory::NAME => &[Later::Judge],
-        RunSurvey::NAME => &[Later::Surveys],
-        SearchOrders::NAME => &[Later::Searches],
-        // The run may need any protocol and monitor.
-        ExportRun::NAME => &[Later::Rest, Later::Pages],
-        _ => &[Later::Rest],
+    let (part, needs_rest) = match name.as_str() {
+        JudgeHistory::NAME => (Later::Judge, false),
+        RunSurvey::NAME => (Later::Surveys, false),
+        SearchOrders::NAME => (Later::Searches, false),
+        // These open runs, which may need any protocol and monitor.
+        ExportRun::NAME => (Later::Pages, true),
+        _ => (Later::Trials, true),
     };
-    let mut last = None;
-    for part in parts {
-        last = Some(part.offered().await?);
+    if needs_rest {
+        Later::Rest.offered().await?;
     }
-    (last.ok_or(JsValue::NULL)?.answer)(&name, request)
+    (part.offered().await?.answer)(&name, request)
 }

@@ -1,7 +1,7 @@
 //! What a worker can be asked, and what it answers. Both cross as JavaScript values, by `serde-wasm-bindgen`.
 //!
 //! To add a request, implement [`Request`], and offer it in a part of the program (`app/late.rs`). If that part is not
-//! `rest`, name it in [`exports`](crate::workers::exports).
+//! `trials`, name it in [`exports`](crate::workers::exports).
 
 use std::cell::RefCell;
 use std::ops::Range;

@@ -22,6 +22,7 @@ use scene::SceneIndex;
 use serde_json::Value as Json;
 use yew::prelude::*;
 
+use crate::app::late::{self, Later};
 use crate::app::player::{Player, PlayerEvents};
 use crate::app::recording;
 use crate::app::store::{Intent, Open, PageState, SharedState, Stopped};
@@ -501,9 +502,15 @@ impl AppContext {
         self.edit(edits::rewrite(&self.store, self.player.now(), scenario));
     }
 
-    /// Starts the search for changes that would keep a promise in this run.
+    /// Starts the search for changes that would keep a promise in this run, as soon as its code is loaded.
     pub fn search(&self, promise: Promise) {
         self.pause();
+        let this = self.clone();
+        late::with(Later::Trials, move |part| (part.find_fixes)(&this, promise));
+    }
+
+    /// The same, for the part that has the code.
+    pub fn find_fixes(&self, promise: Promise) {
         let store = &self.store;
         let search = fixes::FixSearch::new(&store.scenario, store.seed, promise);
         self.search
