@@ -109,6 +109,7 @@ fn shrink(project: &Project, part: &Path) -> Result<(), String> {
     // the first part.
     small.args(["--low-memory-unused", "--flatten", "--rereloop"]);
     small.args(["-Oz", "-Oz", "--reorder-functions-by-name"]);
+    small.args(["--strip-producers", "--strip-target-features"]);
     small.arg(part).arg("-o").arg(part);
     run(small)
 }
