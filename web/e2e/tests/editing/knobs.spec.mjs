@@ -1,0 +1,136 @@
+// The knobs from the visitor's view. Tests in `crates/controls` check what each of them writes into the scenario.
+import { test, expect } from '../../fixtures.mjs';
+import { documentOf, fingerprints, load, now_us, open, scrub, stageInWords, unfoldAll } from '../../helpers.mjs';
+
+const SEED = 5;
+const busy = (name, keys, more = {}) => ({ name, random: { writes_per_s: 6, reads_per_s: 8, keys }, ...more });
+const scenario = (protocol, more = {}) => ({
+  version: 1,
+  title: 'Knobs',
+  seed: SEED,
+  protocol,
+  network: { replication_lag_ms: 120, jitter: 4 },
+  reads: { policy: 'any' },
+  clients: [busy('Ann', ['a', 'b']), busy('Bob', ['b', 'a']), { name: 'Cyd', does: [{ write: { a: 1 } }, { wait_ms: 300, add: { a: 2 } }, { wait_ms: 500, read: ['a', 'b'] }] }],
+  limits: { time_ms: 4000 },
+  ...more,
+});
+const REGIONS = [{ name: 'us-east', nodes: 2 }, { name: 'eu-west', nodes: 1 }];
+const CRASH = [{ at_ms: 1500, crash: 'leader' }, { at_ms: 2500, restart: 'leader' }];
+
+const one = scenario({ kind: 'single_leader', nodes: 3, partitions: 2 }, { script: CRASH });
+const one_placed = { ...one, regions: REGIONS, clients: [...one.clients.slice(0, 2), busy('Eve', ['a'], { region: 'eu-west' })] };
+const many = scenario({ kind: 'multi_leader' }, { regions: REGIONS, clients: [busy('Ann', ['a']), busy('Bob', ['a'], { region: 'eu-west' })], reads: {} });
+const none = scenario(
+  { kind: 'leaderless', nodes: 5, copies: 3, w: 2, r: 2 },
+  { script: [{ at_ms: 1000, crash: 'B' }, { at_ms: 2500, restart: 'B' }] },
+);
+
+const choose = (page, id, value) => page.locator(`#${id} input[value=${value}]`).check({ force: true });
+const slide = (page, id, place) => page.locator(`#${id}`).fill(String(place));
+
+test('a choice, a slider, a box and a list write into the scenario, and the run is another one', { tag: '@once' }, async ({ page }) => {
+  await open(page);
+  await load(page, one);
+  await unfoldAll(page);
+  await choose(page, 'done', 'quorum');
+  await slide(page, 'regions', 2);
+  await page.locator('#fencing').click();
+  await page.locator('#region-0').selectOption('eu-west');
+  await expect(page.getByRole('alert')).toHaveCount(0);
+  const changed = await documentOf(page);
+  expect(changed.protocol).toMatchObject({ ack: { mode: 'quorum' }, fencing: { lease_ms: 300 } });
+  expect(changed.regions).toHaveLength(2);
+  expect(changed.clients[0].region).toBe('eu-west');
+  const [before, after] = [await fingerprints(page, one, [SEED]), await fingerprints(page, changed, [SEED])];
+  expect(after).not.toEqual(before);
+});
+
+test('another kind of replication is another run, without what does not fit', { tag: '@once' }, async ({ page }) => {
+  await open(page);
+  await load(page, one);
+  await choose(page, 'entrance', 'multi_leader');
+  await expect(page.getByRole('alert')).toHaveCount(0);
+  const changed = await documentOf(page);
+  expect(changed.protocol.kind).toBe('multi_leader');
+  expect(changed.regions.length).toBeGreaterThan(1);
+  await scrub(page, 1);
+  expect(await now_us(page)).toBeGreaterThan(0);
+});
+
+test('the knobs of each kind are for everyone', async ({ page, axe }) => {
+  // Axe checks all knobs of three systems.
+  test.slow();
+  await open(page);
+  const fold = page.locator('.fold[aria-controls=knobs]');
+  for (const system of [one_placed, many, none]) {
+    await load(page, { ...system, backups: {} });
+    if (await fold.isVisible() && (await fold.getAttribute('aria-expanded')) === 'false') await fold.click();
+    await unfoldAll(page);
+    await axe();
+    expect(await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBe(0);
+  }
+  // Without a leader, the quorum decides when a write is acknowledged. The choice is still there, and says so.
+  await expect(page.locator('#done input').first()).toBeDisabled();
+});
+
+test.describe('real systems', { tag: '@once' }, () => {
+  test('one can be chosen, is then the one that is chosen, and links to what its makers say', async ({ page }) => {
+    await open(page);
+    const presets = page.getByLabel('Like a real system');
+    await expect(presets.locator('optgroup').first()).toHaveAttribute('label', 'PostgreSQL');
+    const claims = new Set();
+    // The last two have the same settings, but each has its own description.
+    for (const id of ['postgresql-on', 'dynamo', 'riak']) {
+      await presets.selectOption(id);
+      await expect(page.getByRole('alert')).toHaveCount(0);
+      await expect(presets).toHaveValue(id);
+      await now_us(page);
+      claims.add(await page.locator('fieldset', { has: presets }).locator('.means').innerText());
+      const link = page.getByRole('link', { name: 'What its makers say' });
+      expect(await link.getAttribute('href')).toMatch(/^https:\/\//);
+      expect(await link.getAttribute('rel')).toBe('noopener noreferrer');
+    }
+    expect(claims.size).toBe(3);
+  });
+
+  test('one of the same kind acts within the run, one of another applies to the whole run', async ({ page }) => {
+    await open(page);
+    await load(page, one);
+    const presets = page.getByLabel('Like a real system');
+    await presets.selectOption('mongodb-w1');
+    await scrub(page, 0.3);
+    const at_us = await now_us(page);
+    await presets.selectOption('mongodb-majority');
+    expect(await now_us(page)).toBe(at_us + 1);
+    expect((await documentOf(page)).script.at(-1).set['/protocol/ack'].mode).toBe('quorum');
+    await presets.selectOption('riak');
+    await expect(page.getByText('Your changes apply from the start.')).toBeVisible();
+    expect(await now_us(page)).toBeGreaterThan(0);
+    const document = await documentOf(page);
+    expect(document.protocol).toMatchObject({ kind: 'leaderless', versions: 'dotted', quorum: 'sloppy' });
+  });
+});
+
+test('a slider keeps the focus if other knobs come or go', { tag: '@once' }, async ({ page }) => {
+  await open(page);
+  await load(page, one);
+  await unfoldAll(page);
+  for (const [slider, comes] of [['lag-spikes', 'lag-spikes-every'], ['regions', 'region-0']]) {
+    await page.locator(`#${slider}`).focus();
+    await page.keyboard.press('ArrowRight');
+    await expect(page.locator(`#${comes}`)).toBeVisible();
+    await expect(page.locator(`#${slider}`)).toBeFocused();
+  }
+});
+
+test('backups begin when they are switched on', { tag: '@once' }, async ({ page }) => {
+  await open(page);
+  await load(page, { ...one, script: [] });
+  await scrub(page, 0.25);
+  await unfoldAll(page);
+  await slide(page, 'backup-every', 1);
+  await scrub(page, 1);
+  expect((await stageInWords(page)).join('\n')).toMatch(/backup/i);
+  await expect(page.locator('.backups li').first()).toContainText('✓');
+});

@@ -1,0 +1,99 @@
+// Links: the address says which run is open, and opens it again.
+import { test, expect } from '../../fixtures.mjs';
+import { choose, now_us, open, scrub } from '../../helpers.mjs';
+
+const policy = (page) => page.locator('input[name=reads]:checked');
+
+test('the address follows the visitor, and back, forward and reload lead to the same run', { tag: '@desk' }, async ({ page }) => {
+  await open(page);
+  await scrub(page, 0.5);
+  await expect(page).toHaveURL(/#double-transfer\?at=2000&made=/);
+  const first = await page.evaluate(() => history.length);
+  const story = page.getByRole('combobox', { name: 'Story' });
+  await story.selectOption('split-brain');
+  await expect(page).toHaveURL(/#split-brain$/);
+  await page.goBack();
+  await expect(story).toHaveValue('double-transfer');
+  await expect(page.locator('[data-now-us]')).toHaveAttribute('data-now-us', '2000000');
+  await page.reload();
+  await expect(page.locator('[data-now-us]')).toHaveAttribute('data-now-us', '2000000');
+  await page.goForward();
+  await expect(story).toHaveValue('split-brain');
+  expect(await page.evaluate(() => history.length)).toBe(first + 1);
+});
+
+test('a changed setting is in the link, and the story without it is told again when it is chosen', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#double-transfer?set=/reads/policy:leader&at=broken');
+  await expect(policy(page)).toHaveValue('leader');
+  // Nothing is broken there: it stands at the start.
+  expect(await now_us(page)).toBe(0);
+  await page.goto('./#double-transfer?at=broken');
+  await expect(policy(page)).toHaveValue('any');
+  await expect(page.locator('.lamp.lit')).toBeVisible();
+});
+
+test('two runs that are compared are compared again', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#leader-crash-async?beside=/protocol/ack:(mode:quorum)&at=1000');
+  await expect(page.locator('.compare')).toBeVisible();
+  await expect(page.locator('.compare .stage')).toHaveCount(2);
+});
+
+test('a damaged link says what is wrong, and the story opens', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#split-brain?seed=<b>x</b>');
+  const alert = page.getByRole('alert');
+  await expect(alert).toContainText('The problem: seed=');
+  await expect(alert.locator('b')).toHaveCount(0);
+  await expect(page.getByRole('combobox', { name: 'Story' })).toHaveValue('split-brain');
+});
+
+test('a full stop behind a link belongs to the sentence around it', { tag: '@once' }, async ({ page }) => {
+  for (const link of ['split-brain.', 'split-brain?seed=7.']) {
+    await page.goto('about:blank');
+    await page.goto(`./#${link}`);
+    await expect(page.getByRole('combobox', { name: 'Story' })).toHaveValue('split-brain');
+    await expect(page.getByRole('alert')).toHaveCount(0);
+  }
+});
+
+test('a run that comes out differently than when its link was made is not passed off as the same', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#double-transfer?at=1200&made=0.0000000a');
+  await expect(page.getByRole('alert')).toContainText('made with version 0 of the simulation');
+});
+
+test('a link opens at the moment that one sees, and a figure at its start, in the colours that one chooses', { tag: '@once' }, async ({ page }) => {
+  await open(page);
+  await page.locator('.play').click();
+  await expect.poll(() => now_us(page)).toBeGreaterThan(0);
+  await choose(page, 'Share');
+  const dialog = page.getByRole('dialog');
+  await expect(dialog.getByLabel('Link', { exact: true })).toHaveValue(/#double-transfer\?at=/);
+  await dialog.getByLabel('Colours').selectOption('Always light');
+  await expect(dialog.getByRole('textbox', { name: 'Figure for your page' })).toHaveValue(/#double-transfer\?view=figure&amp;theme=light" title/);
+  await dialog.getByLabel('The figures start at this moment').check();
+  await expect(dialog.getByRole('textbox', { name: 'Figure for your page' })).toHaveValue(/#double-transfer\?at=/);
+});
+
+test('what one shares leads back to the run', async ({ page, axe }) => {
+  await open(page);
+  await scrub(page, 0.3);
+  await choose(page, 'Share');
+  const dialog = page.getByRole('dialog');
+  await expect(dialog).toBeVisible();
+  await axe('dialog');
+  const link = dialog.getByLabel('Link', { exact: true });
+  // Within a story one means this moment.
+  await expect(link).toHaveValue(/#double-transfer\?at=1200&made=/);
+  await dialog.getByLabel('The link opens at this moment').uncheck();
+  await expect(link).toHaveValue(/#double-transfer$/);
+  await dialog.getByRole('button', { name: 'Copy: Link' }).click();
+  await expect(dialog.getByRole('button', { name: 'Copied: Link' })).toBeVisible();
+});
+
+test('at=broken goes to the story’s own promise, even if another one breaks earlier', async ({ page }) => {
+  for (const [story, promise] of [['two-titles', 'Conflicting writes survive'], ['quorum-no-overlap', 'Read your writes'], ['the-clock-decides', 'Conflicting writes survive']]) {
+    await page.goto('about:blank');
+    await page.goto(`./#${story}?at=broken`);
+    await expect(page.locator('.lamp.lit')).toContainText(promise);
+    await expect(page.locator('.lamp.lit')).toBeInViewport({ ratio: 0.95 });
+  }
+});

@@ -1,0 +1,207 @@
+// What can be taken away from the page: pictures, files for other programs, and paper.
+import { readFile } from 'node:fs/promises';
+import { test, expect } from '../../fixtures.mjs';
+import { choose, documentOf, fingerprints, open, scrub } from '../../helpers.mjs';
+
+/**
+ * Chooses a file in the dialog and saves it; a picture with what is said, if it is to have words.
+ * @param {import('@playwright/test').Page} page
+ * @param {string} name
+ */
+async function save(page, name, hasWords = false) {
+  const dialog = page.getByRole('dialog');
+  if (!(await dialog.isVisible())) await choose(page, 'Share');
+  await dialog.getByLabel('File').selectOption(name);
+  await dialog.getByLabel('Add title and explanation').setChecked(hasWords);
+  const saving = page.waitForEvent('download');
+  await dialog.getByRole('button', { name: 'Save', exact: true }).click();
+  const saved = await saving;
+  await expect(dialog.getByRole('status')).toContainText('Saved.');
+  return { name: saved.suggestedFilename(), content: await readFile(await saved.path()) };
+}
+
+/**
+ * Shows a picture alone in a page without any of the site's styles, as large as it says, or by another scale.
+ * @param {import('@playwright/test').Page} page
+ * @param {Buffer} picture
+ * @param {string} type
+ */
+async function alone(page, picture, type, scale = 1) {
+  await page.setContent(`<meta name="viewport" content="width=device-width"><body style="margin: 0"><img style="display: block; zoom: ${scale}" src="data:image/${type};base64,${picture.toString('base64')}">`);
+  await page.locator('img').evaluate((/** @type {HTMLImageElement} */ image) => image.decode());
+}
+
+/**
+ * How differently two screenshots show the same: the share of their pixels that differ clearly.
+ * @param {import('@playwright/test').Page} page
+ * @param {Buffer[]} pictures
+ */
+function difference(page, pictures) {
+  return page.evaluate(async (pictures) => {
+    const images = await Promise.all(pictures.map(async (picture) => {
+      const image = new Image();
+      image.src = `data:image/png;base64,${picture}`;
+      await image.decode();
+      return image;
+    }));
+    // A stage may end within a pixel, and that is in one of the screenshots only.
+    const [width, height] = [images.map((image) => image.width), images.map((image) => image.height)].map((lengths) => {
+      if (Math.max(...lengths) > Math.min(...lengths) + 2) throw new Error(`sizes: ${lengths}`);
+      return Math.min(...lengths);
+    });
+    const [one, other] = images.map((image) => {
+      const context = new OffscreenCanvas(width, height).getContext('2d');
+      context.drawImage(image, 0, 0);
+      return context.getImageData(0, 0, width, height);
+    });
+    let differs = 0;
+    for (let at = 0; at < one.data.length; at += 4) {
+      const apart = [0, 1, 2].map((part) => Math.abs(one.data[at + part] - other.data[at + part]));
+      if (Math.max(...apart) > 48) differs += 1;
+    }
+    return differs / (one.width * one.height);
+  }, pictures.map((picture) => picture.toString('base64')));
+}
+
+test('a saved picture looks like the stage, as SVG and as PNG', async ({ page, context, axe }) => {
+  await open(page);
+  await scrub(page, 0.02);
+  await expect(page.locator('.chips .chip').first()).toBeAttached();
+  const stage = await page.locator('.stage').screenshot();
+  const { width, height } = await page.locator('.stage').boundingBox();
+  const bare = (await save(page, 'Picture of the stage (SVG)')).content.toString();
+  const svg = await save(page, 'Picture of the stage (SVG)', true);
+  await axe('dialog');
+  const png = await save(page, 'Picture of the stage (PNG)', true);
+  expect([svg.name, png.name]).toEqual(['the-double-transfer.svg', 'the-double-transfer.png']);
+  const text = svg.content.toString();
+  expect(text).toContain('>The double transfer<');
+  expect(text).not.toMatch(/var\(|class=/);
+  // For an exam: only what is drawn, and no empty room around it.
+  expect(bare).toContain('>Alice<');
+  expect(bare).not.toContain('>The double transfer<');
+  const heightOf = (picture) => Number(/ height="([\d.]+)"/.exec(picture)[1]);
+  expect(heightOf(bare)).toBeLessThan(height + 32);
+
+  const viewer = await context.newPage();
+  await viewer.setViewportSize({ width: Math.ceil(width), height: Math.ceil(height) + 300 });
+  const y = Number(/<svg [^>]*y="([\d.]+)"/.exec(text.slice(5))[1]);
+  const clip = { x: 0, y, width, height };
+  await alone(viewer, svg.content, 'svg+xml');
+  const ofSvg = await viewer.screenshot({ clip });
+  expect(await difference(viewer, [stage, ofSvg])).toBeLessThan(0.01);
+  await alone(viewer, png.content, 'png', 0.5);
+  const ofPng = await viewer.screenshot({ clip });
+  expect(await difference(viewer, [ofSvg, ofPng])).toBeLessThan(0.01);
+});
+
+test('two runs, and the diagram below a run, are pictures too', { tag: '@desk' }, async ({ page }) => {
+  await page.goto('./#leader-crash-async?beside=/protocol/ack:(mode:quorum)&at=1000');
+  await expect(page.locator('.compare [data-stage-ready]')).toHaveCount(2);
+  const both = (await save(page, 'Picture of the stage (SVG)', true)).content.toString();
+  const bare = (await save(page, 'Picture of the stage (SVG)')).content.toString();
+  for (const name of await page.locator('.side option:checked').allTextContents()) for (const svg of [both, bare]) expect(svg).toContain(name);
+  await page.goto('./#leader-crash-async?at=1000&theme=dark');
+  await expect(page.locator('.lanes .scene')).toBeVisible();
+  const diagram = (await save(page, 'Space-time diagram (SVG)')).content.toString();
+  // Dark only because the address says so.
+  expect([both, diagram].map((svg) => /<rect fill="([^"]+)"/.exec(svg)[1])).toEqual(['rgb(255, 255, 255)', 'rgb(22, 27, 34)']);
+});
+
+test('a picture is well-formed, whatever characters the names have', { tag: '@once' }, async ({ page }) => {
+  const name = 'A\u001b\uffff<&';
+  const story = { version: 1, title: name, protocol: { kind: 'single_leader' }, clients: [{ name, does: [{ write: { [name]: 1 } }] }] };
+  await page.goto('./#double-transfer');
+  await choose(page, 'Open or edit…');
+  await page.getByLabel('Scenario, as JSON').fill(JSON.stringify(story));
+  await page.getByRole('button', { name: 'Run this' }).click();
+  await expect(page.locator('.stage')).toContainText('<&');
+  await expect(page.locator('.lanes .scene')).toBeVisible();
+  for (const picture of ['Picture of the stage (SVG)', 'Space-time diagram (SVG)']) {
+    const { content } = await save(page, picture, true);
+    expect(content.toString()).toContain('A\\u{1b}\\u{ffff}&lt;&amp;');
+    // A browser decodes no picture that is not well-formed.
+    const viewer = await page.context().newPage();
+    await alone(viewer, content, 'svg+xml');
+    await viewer.close();
+  }
+});
+
+test('a picture for an exam does not show what went wrong', { tag: '@once' }, async ({ page }) => {
+  const red = /"rgb\(178, 53, 18\)"/;
+  // A message to a dead replica ends in a red cross, which is a fact and stays. Only harm has a red ground.
+  const harm = /"rgb\(253, 233, 226\)"/;
+  for (const { address, picture, answer } of [
+    { address: 'double-transfer?at=broken', picture: 'Picture of the stage (SVG)', answer: red },
+    { address: 'double-transfer?at=3000', picture: 'Space-time diagram (SVG)', answer: red },
+    { address: 'leader-crash-async?at=broken', picture: 'Picture of the stage (SVG)', answer: harm },
+  ]) {
+    await page.goto(`./#${address}`);
+    await expect(page.locator('.lanes .bracket').first()).toBeAttached();
+    const marked = (await save(page, picture)).content.toString();
+    const choice = page.getByLabel('For an exam');
+    const wires = await page.locator('.stage .wire').count();
+    await choice.check();
+    await expect(page.locator('.stage :is(.bad, .hatch, .f-value.t-warn)')).toHaveCount(0);
+    await expect(page.locator('.stage .wire')).toHaveCount(wires);
+    const exam = (await save(page, picture)).content.toString();
+    expect([marked, exam].map((svg) => answer.test(svg)), address).toEqual([true, false]);
+    await page.getByRole('button', { name: 'Close' }).click();
+  }
+  await expect(page.locator('.stage .hatch').first()).toBeAttached();
+});
+
+test('a story is saved as a file that the page opens again', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#double-transfer?set=/reads/policy:leader');
+  await expect(page.locator('input[name=reads]:checked')).toHaveValue('leader');
+  const { name, content } = await save(page, 'The story, to open again (JSON)');
+  expect(name).toBe('the-double-transfer.json');
+  expect(JSON.parse(content.toString())).toMatchObject({ title: 'The double transfer', reads: { policy: 'leader' } });
+});
+
+test('the whole run is saved in each format for other programs', { tag: '@once' }, async ({ page }) => {
+  await open(page);
+  const document = await documentOf(page);
+  const [fingerprint] = await fingerprints(page, document, [document.seed]);
+  for (const [file, name, start] of [
+    ['All records: JSON Lines', 'the-double-transfer.jsonl', `{"replicascope":"trace","version":1,"title":"The double transfer","seed":${document.seed},"fingerprint":"${fingerprint}"}`],
+    ['All records: table (CSV)', 'the-double-transfer.csv', 'number,ms,cause,kind,'],
+    ['What clients saw: JSON Lines', 'the-double-transfer.jsonl', '{"version_order":'],
+    ['What clients saw: Jepsen (EDN)', 'the-double-transfer.edn', '{:type :invoke, :f :write,'],
+    ['Log for ShiViz', 'the-double-transfer.log', '^(?<host>'],
+  ]) {
+    const saved = await save(page, file);
+    expect(saved.name).toBe(name);
+    expect(saved.content.toString().slice(0, start.length)).toBe(start);
+  }
+});
+
+for (const [what, view] of [['the page', 'page'], ['a figure', 'figure']]) {
+  test(`${what} is one page of paper, with nothing to press and in light colours`, { tag: '@once' }, async ({ page }) => {
+    await page.goto(`./#double-transfer?at=broken&theme=dark&view=${view}`);
+    await expect(page.locator('.promise.broken').first()).toBeAttached();
+    for (const paper of [{ format: 'A4' }, { format: 'Letter', landscape: true }]) {
+      const pdf = (await page.pdf(paper)).toString('latin1');
+      expect(pdf.match(/\/Type\s*\/Page\b/g), JSON.stringify(paper)).toHaveLength(1);
+    }
+    await page.emulateMedia({ media: 'print' });
+    for (const seen of ['.caption h2', '.stage .node', '.promise.broken']) await expect(page.locator(seen).first()).toBeVisible();
+    for (const gone of ['.play', '.knobs', '.topbar', '.scrub']) await expect(page.locator(gone)).not.toBeVisible();
+    const title = await page.locator('main').evaluate((main) => getComputedStyle(main, '::before').content);
+    expect(title).toBe('"The double transfer"');
+    await expect(page.locator('body')).toHaveCSS('color', 'rgb(29, 36, 48)');
+  });
+}
+
+test('beside the results of many runs, the saved story does what these runs did', { tag: '@once' }, async ({ page }) => {
+  const story = 'The story, to open again (JSON)';
+  const script = async () => JSON.parse((await save(page, story)).content.toString()).script ?? [];
+  await page.goto('./#everyone-reads-and-writes?often=');
+  const crash = page.getByLabel('In each run, a replica crashes');
+  await crash.check();
+  const [last] = (await script()).slice(-1);
+  expect(last.crash).toBe('leader');
+  await page.keyboard.press('Escape');
+  await crash.uncheck();
+  expect((await script()).filter((entry) => entry.crash)).toEqual([]);
+});

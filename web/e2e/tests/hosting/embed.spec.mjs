@@ -1,0 +1,302 @@
+// Figures in other people's pages.
+import { test, expect } from '../../fixtures.mjs';
+import { choose } from '../../helpers.mjs';
+import { mkdtemp, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { serve } from '../../server.mjs';
+
+/**
+ * Serves a page of another site that shows figures, and the files beside it.
+ * @param {string} site
+ * @param {string} body
+ * @param {Record<string, string>} [files]
+ * @param {import('../../server.mjs').Habits} [habits]
+ */
+async function course(site, body, files = {}, habits = {}) {
+  const folder = await mkdtemp(join(tmpdir(), 'course-'));
+  const script = `globalThis.heard = []; for (const type of ['ready', 'cursor', 'broken', 'changed', 'ended', 'result', 'error', 'resize'])
+    addEventListener('replica-' + type, ({ detail }) => heard.push({ type, ...detail }));`;
+  const head = `<!doctype html><link rel="icon" href="data:,"><title>Week 3</title><script>${script}</script><script src="${site}replica-scope.js"></script>`;
+  await writeFile(join(folder, 'index.html'), `${head}<body style="margin: 0">${body}`);
+  for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
+  return serve({ folder, headers: {}, ...habits });
+}
+
+/** What the page has heard of one type. */
+const heard = (page, type) => page.evaluate((type) => globalThis.heard.filter((message) => message.type === type), type);
+
+/** Calls a method of the page's element. */
+const ask = (page, method, ...given) =>
+  page.locator('replica-scope').evaluate((element, [method, given]) => element[method](...given), [method, given]);
+
+test.use({ viewport: { width: 700, height: 900 } });
+
+test('a figure fits its page, plays there, and says what happens', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope story="double-transfer" title="Stale reads"></replica-scope>');
+  await page.goto(host.url);
+  const figure = page.frameLocator('iframe[title="Stale reads"]');
+  const play = figure.getByRole('button', { name: 'Play' });
+  await expect(play).toBeVisible();
+  await expect.poll(() => heard(page, 'ready')).toEqual([{ type: 'ready', address: 'double-transfer?view=figure', seed: 6 }]);
+  // All of it can be seen, and takes no more room than it needs.
+  await expect.poll(async () => (await heard(page, 'resize')).length).toBeGreaterThan(0);
+  const { height } = await page.locator('iframe').boundingBox();
+  expect(height).toBeLessThanOrEqual(480);
+  await expect.poll(() => figure.locator('html').evaluate((page) => page.scrollHeight - page.clientHeight)).toBe(0);
+  // It takes no focus.
+  expect(await page.evaluate(() => document.activeElement.tagName)).toBe('BODY');
+
+  await ask(page, 'seek', 'broken');
+  await expect.poll(async () => (await heard(page, 'broken'))[0]).toMatchObject({ promise: 'read_your_writes' });
+  // By then the figure's address has the moment. It still goes back to its beginning.
+  await expect.poll(() => page.frames()[1].url()).toContain('at=');
+  await ask(page, 'reset');
+  await expect.poll(async () => (await heard(page, 'cursor')).at(-1)).toMatchObject({ at_ms: 0 });
+  await ask(page, 'set', { '/reads/policy': 'leader' });
+  await expect.poll(() => heard(page, 'changed')).toMatchObject([{ address: 'double-transfer?set=/reads/policy:leader&view=figure' }]);
+  await ask(page, 'set', { '/reads/policy': 'nobody' });
+  await expect.poll(() => heard(page, 'error')).toHaveLength(1);
+  await ask(page, 'seek', 4000);
+  await expect.poll(async () => (await heard(page, 'ended')).at(-1)?.verdicts.read_your_writes).toBe('kept');
+  await ask(page, 'seek', 0);
+  await ask(page, 'play');
+  await expect(figure.getByRole('button', { name: 'Pause' })).toBeVisible();
+  await ask(page, 'pause');
+  await expect(play).toBeVisible();
+  await host.close();
+});
+
+test('a figure takes neither the focus nor the scroll position, whatever it shows', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const shown = ['double-transfer?beside=/reads/policy:leader&view=figure', 'double-transfer?at=broken&view=figure', 'glossary'];
+  const frames = shown.map((address) => `<iframe src="${baseURL}#${address}" width="700" height="480"></iframe>`);
+  const host = await course(baseURL, `<textarea></textarea><p style="height: 1200px">${frames.join('')}`);
+  await page.goto(host.url);
+  const [pair, broken, words] = shown.map((_, place) => page.frameLocator('iframe').nth(place));
+  await expect(pair.locator('.compare [data-stage-ready]')).toHaveCount(2);
+  await expect(broken.locator('.screen.harmed')).toBeVisible();
+  await expect(words.locator('#glossary')).toBeVisible();
+  await page.waitForTimeout(500);
+  expect(await page.evaluate(() => [document.activeElement.tagName, scrollY])).toEqual(['BODY', 0]);
+  await host.close();
+});
+
+for (const story of ['double-transfer', 'lag-budget', 'exercise-quorums', 'double-transfer?set=/reads/policy:leader&beside=/reads/policy:any']) {
+  const isPair = story.includes('beside');
+  test(`what is shared fits what the figure shows, in a column and on a phone: ${story}`, { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+    complaints.expect(/another host/);
+    await page.setViewportSize({ width: 1200, height: 900 });
+    await page.goto(`./#${story}`);
+    await expect(page.locator('[data-stage-ready]').first()).toBeVisible();
+    await choose(page, 'Share');
+    const [frame, element] = await Promise.all(['#share-frame', '#share-element'].map((text) => page.locator(text).inputValue()));
+    expect(element.includes(' beside="')).toBe(isPair);
+    // What is said where a promise is broken needs most room.
+    const broken = isPair ? frame : frame.replace('view=figure', 'at=broken&amp;view=figure');
+    const host = await course(baseURL, `<div style="max-width: 700px">${broken}<div style="display: flex"><div>${broken}</div><div>${broken}</div></div></div>`);
+    await page.goto(host.url);
+    for (const [width, frames] of [[1200, 2], [390, 1], [366, 1]]) {
+      await page.setViewportSize({ width, height: 900 });
+      for (let place = 0; place < frames; place += 1) {
+        const frame = page.locator('iframe').nth(place);
+        await frame.scrollIntoViewIfNeeded();
+        const figure = frame.contentFrame();
+        await expect(figure.locator(isPair ? '.parting-words' : '.knobs .knob').first()).toBeVisible();
+        // Two runs say that a promise is broken only to those who have played there.
+        const paused = figure.locator('.paused-note');
+        if (isPair && (await paused.count()) === 0) {
+          await figure.getByRole('button', { name: 'Play' }).click();
+          await expect(paused).toBeVisible({ timeout: 30_000 });
+        }
+        await page.waitForTimeout(300);
+        const [room, needed] = await Promise.all([frame, figure.locator('.app')].map(async (each) => (await each.boundingBox()).height));
+        expect(needed, `${story} at ${width}, frame ${place}`).toBeLessThanOrEqual(room);
+        expect(room - needed, `${story} at ${width}, frame ${place}`).toBeLessThan(130);
+      }
+    }
+    await host.close();
+  });
+}
+
+test('an element shows two runs, as wide as its page, even if that limits its frames', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  // reveal.js has this rule for its slides.
+  const host = await course(baseURL, '<style>iframe { max-width: 95%; max-height: 95% }</style><replica-scope story="double-transfer" beside="/reads/policy:leader /seed:7"></replica-scope>');
+  await page.goto(host.url);
+  await expect(page.frameLocator('iframe').locator('.compare [data-stage-ready]')).toHaveCount(2);
+  expect((await page.locator('iframe').boundingBox()).width).toBe(700);
+  await expect(page.frameLocator('iframe').locator('.says').first()).toContainText('Alice puts $100 into her account.');
+  // Nothing would lead to the two runs again.
+  await expect(page.frameLocator('iframe').getByRole('button', { name: 'Back to the run' })).toHaveCount(0);
+  await host.close();
+});
+
+test('a slide hears that an element has grown, so that it can centre it again', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<script>onresize = () => { document.title = document.querySelector("iframe").style.height }</script><replica-scope story="exercise-quorums"></replica-scope>');
+  await page.goto(host.url);
+  await expect(page).toHaveTitle(/^6\d\dpx$/);
+  await host.close();
+});
+
+test('a file is found beside the page of the figure, and else in the folder of the site', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  complaints.expect(/404/);
+  const files = ['mine.json', 'scenarios/split-brain.json', 'nowhere.json'];
+  const host = await course(baseURL, files.map((src) => `<replica-scope src="${src}"></replica-scope>`).join(''), {
+    'mine.json': JSON.stringify({ version: 1, title: 'Mine, “ü”', protocol: { kind: 'single_leader', nodes: 2 }, clients: [{ name: 'Zoë', does: [{ write: { a: 1 } }] }] }),
+  });
+  await page.goto(host.url);
+  const figure = (place) => page.locator('iframe').nth(place).contentFrame();
+  await expect(figure(0).locator('[data-run-title]')).toHaveAttribute('data-run-title', 'Mine, “ü”');
+  await expect(figure(1).locator('[data-run-title]')).toHaveAttribute('data-run-title', 'Split brain');
+  await page.locator('iframe').nth(2).scrollIntoViewIfNeeded();
+  await expect(figure(2).getByRole('alert')).toContainText('nowhere.json did not load, so you see another one');
+  await host.close();
+});
+
+test('an element has the colours of the page around it', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const figures = ['', ' theme="light"'].map((theme) => `<replica-scope story="double-transfer"${theme}></replica-scope>`);
+  const host = await course(baseURL, `<div style="background: #111; color: #eee">${figures.join('')}</div>`);
+  await page.goto(host.url);
+  const colour = (place) => page.locator('iframe').nth(place).contentFrame().locator('body');
+  await expect(colour(0)).toHaveCSS('color', 'rgb(232, 234, 238)');
+  await expect(colour(1)).toHaveCSS('color', 'rgb(29, 36, 48)');
+  await host.close();
+});
+
+test('a figure is run many times, and an exercise says when it is solved', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope story="exercise-balance"></replica-scope>');
+  await page.goto(host.url);
+  await expect.poll(async () => (await heard(page, 'ready')).length).toBe(1);
+  await ask(page, 'run', 3);
+  await expect.poll(async () => (await heard(page, 'result'))[0]).toMatchObject({ seeds: 3, promises: { read_your_writes: { tested: 3 } } });
+  const figure = page.frameLocator('iframe');
+  await figure.getByRole('combobox', { name: 'Reads go to' }).selectOption('leader');
+  await figure.getByRole('button', { name: 'Check my settings' }).click();
+  await expect.poll(async () => (await heard(page, 'result'))[1]).toMatchObject({ seeds: 50, reached: true });
+  await host.close();
+});
+
+test('figures are no higher than a course page expects, however many settings their story has', { tag: '@once' }, async ({ page }) => {
+  for (const story of ['double-transfer', 'lag-budget', 'duplicates-and-reordering', 'persisted-is-not-visible']) {
+    await page.goto('about:blank');
+    await page.goto(`./#${story}?view=figure`);
+    await expect(page.locator('[data-run-title]')).toBeVisible();
+    await expect(page.locator('.knobs .knob').first()).toBeVisible();
+    expect((await page.locator('.app').boundingBox()).height, story).toBeLessThanOrEqual(480);
+    await expect(page.locator('.play')).toBeInViewport({ ratio: 0.99 });
+  }
+});
+
+test('a figure gives its picture, also while it plays', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope story="double-transfer"></replica-scope>');
+  await page.goto(host.url);
+  await expect.poll(async () => (await heard(page, 'ready')).length).toBe(1);
+  const picture = () => page.locator('replica-scope').evaluate((element) => new Promise((done) => {
+    element.addEventListener('replica-picture', (event) => done(/** @type {CustomEvent} */ (event).detail.svg), { once: true });
+    /** @type {any} */ (element).picture();
+  }));
+  const still = await picture();
+  expect(still).toMatch(/^<svg /);
+  expect(still).toContain('>Alice<');
+  await ask(page, 'seek', 'broken');
+  expect(await picture()).not.toBe(still);
+  await host.close();
+});
+
+test('a figure that nobody sees stands still, and one that plays when it is seen begins then', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope story="double-transfer" play="seen" style="display: block; margin-top: 1200px"></replica-scope>');
+  await page.goto(host.url);
+  // It is near enough to be loaded.
+  await expect.poll(async () => (await heard(page, 'ready')).length).toBe(1);
+  await page.waitForTimeout(700);
+  expect((await heard(page, 'cursor')).at(-1).at_ms).toBe(0);
+  await page.locator('replica-scope').scrollIntoViewIfNeeded();
+  await expect.poll(async () => (await heard(page, 'cursor')).at(-1).at_ms).toBeGreaterThan(0);
+  await host.close();
+});
+
+test('what the page around a figure asks for too early is done later', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  // As reveal.js does when one comes to a slide.
+  const host = await course(baseURL, `<iframe src="${baseURL}#double-transfer?view=figure" onload="contentWindow.postMessage('slide:start', '*')"></iframe>`);
+  await page.goto(host.url);
+  await expect(page.frameLocator('iframe').locator('.play')).toHaveText('Pause');
+  await host.close();
+});
+
+test('calls before the figure is ready wait for it, in their order', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const calls = `const figure = document.createElement('replica-scope');
+    figure.setAttribute('story', 'double-transfer');
+    figure.set({ '/reads/policy': 'leader' });
+    document.body.append(figure);
+    figure.seek(100);
+    figure.seek(700);`;
+  const host = await course(baseURL, `<script>${calls}</script>`);
+  await page.goto(host.url);
+  const figure = page.frameLocator('iframe');
+  await expect(figure.locator('[data-now-us]')).toHaveAttribute('data-now-us', '700000');
+  await expect(figure.getByRole('combobox', { name: 'Reads go to' })).toHaveValue('leader');
+  await host.close();
+});
+
+test('a changed attribute adds no step to the Back button', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope story="double-transfer"></replica-scope>');
+  await page.goto(host.url);
+  await expect.poll(() => heard(page, 'ready')).toHaveLength(1);
+  const steps = await page.evaluate(() => history.length);
+  const figure = page.frameLocator('iframe');
+  await ask(page, 'setAttribute', 'story', 'split-brain');
+  await expect.poll(() => heard(page, 'changed')).toMatchObject([{ address: 'split-brain?view=figure' }]);
+  await ask(page, 'setAttribute', 'at', '300');
+  await expect(figure.locator('[data-now-us]')).toHaveAttribute('data-now-us', '300000');
+  await ask(page, 'setAttribute', 'site', `${baseURL}index.html`);
+  await expect.poll(() => heard(page, 'ready')).toHaveLength(2);
+  expect(await page.evaluate(() => history.length)).toBe(steps);
+  await host.close();
+});
+
+test('an element says when no figure answers, and its page does not show itself without end', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  // Development servers answer with the page itself if there is no such file.
+  const host = await course(baseURL, '<replica-scope site="nowhere/" story="double-transfer"></replica-scope>', {}, { fallback: 'index.html' });
+  await page.goto(host.url);
+  await expect(page.getByRole('alert')).toContainText(`No figure answers at ${host.url}nowhere/.`, { timeout: 20_000 });
+  expect(await heard(page, 'error')).toMatchObject([{ text: expect.stringContaining('“site”') }]);
+  expect(page.frames()).toHaveLength(2);
+  await ask(page, 'setAttribute', 'site', baseURL);
+  await expect(page.frameLocator('iframe').getByRole('button', { name: 'Play' })).toBeVisible();
+  await expect(page.getByRole('alert')).toHaveCount(0);
+  await host.close();
+});
+
+test('an element shows a corrected file, even if browsers may keep the old one', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope src="mine.json"></replica-scope>', {}, { maxAge: 3600 });
+  for (const title of ['Wrong', 'Right']) {
+    const story = { version: 1, title, protocol: { kind: 'single_leader', nodes: 2 }, clients: [{ name: 'Zoë', does: [{ write: { a: 1 } }] }] };
+    await writeFile(join(host.folder, 'mine.json'), JSON.stringify(story));
+    await page.goto(`${host.url}?${title}`, { waitUntil: 'networkidle' });
+    await expect(page.frameLocator('iframe').locator('[data-run-title]')).toHaveAttribute('data-run-title', title);
+  }
+  await host.close();
+});
+
+test('only the page around a figure is listened to', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#double-transfer?view=figure&at=500');
+  const time = page.locator('[data-now-us]');
+  await expect(time).toHaveAttribute('data-now-us', '500000');
+  // The page itself is no frame here, and its own scripts are not the page around it.
+  await page.evaluate(() => postMessage({ replicascope: 1, type: 'seek', at: 100 }, '*'));
+  await page.waitForTimeout(200);
+  await expect(time).toHaveAttribute('data-now-us', '500000');
+});

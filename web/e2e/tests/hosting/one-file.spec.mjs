@@ -1,0 +1,80 @@
+// The whole site in one file: from a disk, and in a frame that may do nothing but run scripts.
+import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { test, expect } from '../../fixtures.mjs';
+import { choose, scrub } from '../../helpers.mjs';
+import { SITE, serve } from '../../server.mjs';
+
+const FILE = join(SITE, 'replicascope.html');
+
+test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ page }) => {
+  // Alone in a folder, as somebody saved it.
+  const folder = await mkdtemp(join(tmpdir(), 'saved-'));
+  const saved = join(folder, 'lesson.html');
+  await writeFile(saved, await readFile(FILE));
+  await page.goto(`${pathToFileURL(saved)}#double-transfer?set=/reads/policy:leader`);
+  await expect(page.locator('input[name=reads]:checked')).toHaveValue('leader');
+  await scrub(page, 1);
+  await expect(page.locator('.promise.broken')).toHaveCount(0);
+  await page.getByRole('combobox', { name: 'Story' }).selectOption('quorum-no-overlap');
+  await expect(page.locator('[data-run-title]')).not.toHaveAttribute('data-run-title', 'The double transfer');
+  // The other pages are not there.
+  await choose(page, 'Share');
+  await expect(page.getByRole('dialog').getByRole('textbox').first()).toBeVisible();
+  await expect(page.locator('a[href$=".html"]:visible')).toHaveCount(0);
+  await expect(page.locator('#share-element')).toBeHidden();
+  await page.getByRole('dialog').getByLabel('File').selectOption('Picture of the stage (PNG)');
+  const saving = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Save', exact: true }).click();
+  expect((await readFile(await (await saving).path())).toString('latin1', 1, 4)).toBe('PNG');
+});
+
+test('it plays in a frame that may only run scripts', { tag: '@once' }, async ({ page, complaints }) => {
+  complaints.expect(/another host/);
+  const site = await serve({ folder: SITE, headers: {} });
+  const folder = await mkdtemp(join(tmpdir(), 'course-'));
+  await writeFile(join(folder, 'index.html'), `<!doctype html><link rel="icon" href="data:,"><title>Week 3</title>
+    <iframe sandbox="allow-scripts" width="700" height="480" src="${site.url}replicascope.html#double-transfer?view=figure"></iframe>`);
+  const course = await serve({ folder, headers: {} });
+  await page.goto(course.url);
+  const figure = page.frameLocator('iframe');
+  await figure.getByRole('button', { name: 'Play' }).click();
+  await expect(figure.getByRole('button', { name: 'Pause' })).toBeVisible();
+  await Promise.all([site, course].map((host) => host.close()));
+});
+
+test('under the site’s own policy it says what to do, and under the other one it starts', { tag: '@once' }, async ({ page, complaints }) => {
+  complaints.expect(/another host/);
+  complaints.expect(/^policy: .* blocked inline/);
+  complaints.expect(/violates the following Content Security Policy/);
+  const strict = await serve({ folder: SITE });
+  await page.goto(`${strict.url}replicascope.html`);
+  const policy = await page.locator('pre').textContent();
+  await expect(page.getByText('policy of this server forbids that')).toBeVisible();
+  await expect(page.locator('#app')).not.toBeVisible();
+  const [name, value] = policy.split(': ');
+  const other = await serve({ folder: SITE, headers: { [name]: value } });
+  await page.goto(`${other.url}replicascope.html`);
+  await expect(page.locator('[data-stage-ready]')).toBeVisible();
+  // The first story plays by itself, unless the address names it.
+  await page.goto(`${other.url}replicascope.html#double-transfer`);
+  await scrub(page, 1);
+  await expect(page.locator('.promise.broken').first()).toBeAttached();
+  await expect(page.locator('pre')).toHaveCount(0);
+  await Promise.all([strict, other].map((host) => host.close()));
+});
+
+test('where the site itself can’t start, it names the cause', { tag: '@once' }, async ({ page, complaints }) => {
+  complaints.expect(/another host/);
+  complaints.expect(/Failed to load resource/);
+  complaints.expect(/CORS/);
+  complaints.expect(/^failed: /);
+  complaints.expect(/dynamically imported module/);
+  const host = await serve({ folder: SITE, headers: {} });
+  await page.goto(`${host.url}worker.js`);
+  await page.setContent(`<iframe sandbox="allow-scripts" width="700" height="480" src="${host.url}"></iframe>`);
+  await expect(page.frameLocator('iframe').getByRole('alert')).toContainText('replicascope.html');
+  await host.close();
+});

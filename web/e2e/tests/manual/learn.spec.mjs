@@ -1,0 +1,106 @@
+// The learning path, which is made from `docs/learn/`.
+import { test, expect } from '../../fixtures.mjs';
+import { tabTo } from '../../helpers.mjs';
+
+/** @typedef {import('@playwright/test').Page} Page */
+
+/**
+ * The figures of a chapter, from the first to the last. Each is loaded when the reader comes near. This waits for all
+ * of them: if the test left the page while one is loading, that would count as a failed request.
+ * @param {Page} page
+ */
+async function figures(page) {
+  const loaded = [];
+  for (const place of await page.locator('.live').all()) {
+    await place.scrollIntoViewIfNeeded();
+    const figure = place.frameLocator('iframe');
+    await expect(figure.getByRole('button', { name: 'Play' })).toBeVisible();
+    loaded.push(figure);
+  }
+  return loaded;
+}
+
+test('a chapter is done when its question is answered and its challenge solved, and stays done', async ({ page, axe }) => {
+  await page.goto('./learn.html');
+  await expect(page.getByText('You have done 0 of 8 chapters.')).toBeVisible();
+  await axe();
+  await page.getByRole('link', { name: 'A copy is late' }).click();
+  await expect(page.getByText('Chapter 3 of 8')).toBeVisible();
+  // An answer only counts after the page's script has run.
+  await page.waitForLoadState();
+
+  // Answer the question, by keyboard.
+  const question = page.getByRole('group', { name: /What can she see\?$/ });
+  await expect(question.getByRole('status')).toBeEmpty();
+  await tabTo(page, 'button', 'Always $40');
+  await page.keyboard.press('Enter');
+  await expect(question.getByRole('status')).toContainText('Not quite. The right answer is “$40 or $100”.');
+  await expect(question.getByRole('status')).toContainText('A follower that does not have it yet answers $100.');
+  await expect(question.getByRole('button', { name: 'Always $40' })).toBeFocused();
+  // There is no second try.
+  await question.getByRole('button', { name: '$40 or $100' }).dispatchEvent('click');
+  await expect(question.getByRole('status')).toContainText('Not quite');
+  await axe();
+
+  // Play the first figure.
+  const [run, challenge] = await figures(page);
+  await run.getByRole('button', { name: 'Play' }).click();
+  await expect(run.getByRole('button', { name: 'Pause' })).toBeVisible();
+
+  // Read the explanation.
+  const why = page.getByText(/^A late follower answered/);
+  await expect(why).toBeHidden();
+  await page.getByText('What happened').click();
+  await expect(why).toBeVisible();
+
+  // Solve the challenge, after a wrong try.
+  const solved = page.getByText('You have solved this challenge.');
+  const check = challenge.getByRole('button', { name: 'Check my settings' });
+  await check.click();
+  await expect(challenge.getByText(/^Not yet/)).toBeVisible({ timeout: 30_000 });
+  await expect(solved).toBeHidden();
+  await challenge.getByRole('combobox', { name: 'Reads go to' }).selectOption('leader');
+  await check.click();
+  await expect(solved).toBeVisible({ timeout: 30_000 });
+
+  await page.reload();
+  await expect(solved).toBeVisible();
+  await expect(question.getByRole('status')).toContainText('Not quite');
+  await expect(question.getByRole('button', { name: 'Always $40' })).toHaveAttribute('aria-pressed', 'true');
+  await figures(page);
+  await page.getByRole('link', { name: 'Next chapter: Never back in time' }).click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Never back in time');
+  await figures(page);
+  await page.getByRole('link', { name: 'Learn', exact: true }).click();
+  await expect(page.getByRole('listitem').filter({ hasText: 'A copy is late' })).toContainText('✓ Done');
+  await expect(page.getByText('You have done 1 of 8 chapters.')).toBeVisible();
+  await page.getByRole('button', { name: 'Forget my progress' }).click();
+  await expect(page.getByText('You have done 1 of 8 chapters.')).toBeVisible();
+  await page.getByRole('button', { name: 'Really forget it? Press again' }).click();
+  await expect(page.getByText('You have done 0 of 8 chapters.')).toBeVisible();
+  await page.reload();
+  await expect(page.getByText('You have done 0 of 8 chapters.')).toBeVisible();
+});
+
+test('every chapter leads to the next, and its figures can be played', async ({ page, axe }) => {
+  test.slow();
+  await page.goto('./learn-why-copies.html');
+  for (let chapter = 1; chapter <= 8; chapter += 1) {
+    await expect(page.getByText(`Chapter ${chapter} of 8`)).toBeVisible();
+    const tooWide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+    expect(tooWide, 'nothing is wider than the page').toBe(0);
+    expect((await figures(page)).length, 'a run and a challenge').toBeGreaterThan(1);
+    await axe();
+    const next = page.getByRole('link', { name: 'Next chapter' });
+    if (chapter < 8) await next.click();
+    else await expect(next).toHaveCount(0);
+  }
+});
+
+test('a figure is loaded when the reader comes near', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./learn-choosing.html');
+  await expect(page.locator('.live')).toHaveCount(3);
+  await expect(page.locator('.live').last().locator('iframe')).toHaveCount(0);
+  await page.locator('.live').last().scrollIntoViewIfNeeded();
+  await expect(page.locator('.live').last().locator('iframe')).toHaveCount(1);
+});

@@ -1,0 +1,221 @@
+// A recording of the playground plays before the code is loaded, and the page continues from its moment.
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { test, expect } from '../../fixtures.mjs';
+import { now_us } from '../../helpers.mjs';
+
+const FILM = '.film:visible';
+/** Where the visitor joins the playground. */
+const START_US = 5_000_000;
+
+// These tests see the page as a first visitor does.
+test.use({ explores: false });
+
+/** Opens the page without its code. The code loads when the returned function is called. */
+async function openWithoutCode(page, address = './') {
+  let deliver;
+  const delivery = new Promise((resolve) => { deliver = resolve; });
+  await page.route('**/*.wasm', async (route) => {
+    await delivery;
+    await route.continue();
+  });
+  await page.goto(address, { waitUntil: 'domcontentloaded' });
+  await expect(page.locator('.still .loading')).toBeVisible();
+  return deliver;
+}
+
+/** Plays the recording from a moment, in seconds. */
+async function playFrom(page, seconds) {
+  await page.evaluate((seconds) => {
+    for (const film of document.querySelectorAll('svg')) film.setCurrentTime(seconds);
+  }, seconds);
+}
+
+/** Stops the recording at a moment, in seconds. */
+async function holdAt(page, seconds) {
+  await page.evaluate((seconds) => {
+    for (const film of document.querySelectorAll('svg')) {
+      film.pauseAnimations();
+      film.setCurrentTime(seconds);
+    }
+  }, seconds);
+}
+
+/** The centres of the cards and messages, in whole pixels of the window. */
+async function places(page, selector) {
+  return page.locator(selector).evaluateAll((all) => all
+    .map((each) => each.getBoundingClientRect())
+    .filter(({ width }) => width > 0)
+    .map(({ x, y, width, height }) => [x + width / 2, y + height / 2].map(Math.round)));
+}
+
+/** Expects an element at each place, at most `away` pixels from it, and no others. The order does not matter. */
+function expectSame(found, expected, away) {
+  expect(found).toHaveLength(expected.length);
+  const left = [...found];
+  for (const [x, y] of expected) {
+    const near = left.findIndex(([otherX, otherY]) => Math.abs(otherX - x) <= away && Math.abs(otherY - y) <= away);
+    expect(near, `${found} for ${expected}`).toBeGreaterThanOrEqual(0);
+    left.splice(near, 1);
+  }
+}
+
+test('moves while the code is on its way, and can be stopped', async ({ page, axe }) => {
+  await openWithoutCode(page);
+  const time = () => page.locator(FILM).evaluate((/** @type {SVGSVGElement} */ film) => film.getCurrentTime());
+
+  // The recording starts again, because on a slow machine it may already be over.
+  await playFrom(page, 0);
+  await expect.poll(time).toBeGreaterThan(0.1);
+  await page.getByRole('button', { name: 'Pause' }).press('Enter');
+  const stopped = await time();
+  await page.waitForTimeout(200);
+  expect(await time()).toBe(stopped);
+  await expect(page.getByRole('button', { name: 'Play' })).toBeFocused();
+  await axe();
+});
+
+test('can be seen again when it is over', { tag: '@once' }, async ({ page }) => {
+  await openWithoutCode(page);
+  await holdAt(page, 6);
+  await expect(page.getByRole('heading', { level: 2 }).first()).toContainText('Alice’s payment is missing');
+  await page.getByRole('button', { name: 'Play again' }).click();
+  await expect(page.getByRole('button', { name: 'Pause' })).toBeVisible();
+});
+
+test('the page goes on in the same place, and stays stopped if it was', async ({ page }) => {
+  const deliver = await openWithoutCode(page);
+  await holdAt(page, 1.2);
+  await page.getByRole('button', { name: 'Play' }).focus();
+  const selectors = ['.node .lid', '.chip .k-replicate .body', '.modes label', '.dial input', '.lamp:last-child', '.caption'];
+  const all = (within) => Promise.all(selectors.map((selector) => places(page, `${within} ${selector}:visible`)));
+  const before = await all('.still');
+  expect(before.map((found) => found.length)).toEqual([3, 2, 6, 4, 1, 1]);
+
+  deliver();
+  await expect(page.locator('.still')).toHaveCount(0);
+  await expect(page.locator('.play')).toHaveText('Play');
+  await expect(page.locator('.play')).toBeFocused();
+  expect(await now_us(page)).toBeGreaterThan(START_US);
+  // The recording knows hundredths of a second. In that time, a message moves up to four pixels.
+  for (const [place, found] of (await all('.app')).entries()) expectSame(found, before[place], selectors[place].includes('chip') ? 4 : 2);
+});
+
+test('the page plays on where nobody has stopped it, up to the broken promise', { tag: '@desk' }, async ({ page }) => {
+  const deliver = await openWithoutCode(page);
+  await playFrom(page, 1);
+
+  deliver();
+  await expect(page.locator('.still')).toHaveCount(0);
+  expect(await now_us(page)).toBeGreaterThan(START_US);
+  await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
+});
+
+/** Lets the first part of the code load. The rest loads when the returned function is called. */
+async function deliverFirst(page, deliver) {
+  let deliverRest;
+  const delivery = new Promise((resolve) => { deliverRest = resolve; });
+  await page.route(/\/(chunk|split)_\w+\.wasm$/, async (route) => {
+    await delivery;
+    await route.continue();
+  });
+  await playFrom(page, 1);
+  deliver();
+  return deliverRest;
+}
+
+test('whoever moves the time line before the later parts came stays there', { tag: '@once' }, async ({ page }) => {
+  const deliverRest = await deliverFirst(page, await openWithoutCode(page));
+  const scrubber = page.getByRole('slider', { name: 'Moment of the run' });
+  await expect(page.locator('.still')).toHaveCount(0);
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await scrubber.fill('1000');
+  await expect.poll(() => now_us(page)).toBe(18_000_000);
+  deliverRest();
+  await expect(page.getByRole('button', { name: /^Read your writes +broken/ })).toBeVisible();
+  expect(await now_us(page)).toBe(18_000_000);
+});
+
+test('a mode that is chosen before the later parts came is not lost', { tag: '@once' }, async ({ page }) => {
+  const deliverRest = await deliverFirst(page, await openWithoutCode(page));
+  await expect(page.locator('.still')).toHaveCount(0);
+  await page.getByRole('radio', { name: 'Leaderless' }).click();
+  deliverRest();
+  await expect(page.getByRole('slider', { name: 'Read R' })).toHaveValue('2');
+});
+
+test('a menu that was opened before the later parts came stays open', { tag: '@once' }, async ({ page }) => {
+  const deliver = await openWithoutCode(page);
+  const limit_us = Number(await page.locator(FILM).getAttribute('data-end-us')) - 1;
+  const deliverRest = await deliverFirst(page, deliver);
+  // The playground waits just before the broken promise, which only a later part can explain.
+  await expect(page.locator('.still')).toHaveCount(0);
+  await expect.poll(() => now_us(page)).toBe(limit_us);
+
+  const leader = page.locator('.stage [data-place="n0"] .hit');
+  await leader.click();
+  await expect(leader).toHaveAttribute('aria-expanded', 'true');
+  deliverRest();
+  await expect(page.locator('.strip')).toBeAttached();
+  await expect(page.locator('.menu')).toBeVisible();
+  await expect(page.locator('.lamp.lit')).toHaveCount(0);
+  expect(await now_us(page)).toBe(limit_us);
+});
+
+test.describe('where motion is reduced', () => {
+  test.use({ contextOptions: { reducedMotion: 'reduce' } });
+
+  test('nothing moves, and the page waits at the start', async ({ page }) => {
+    const deliver = await openWithoutCode(page);
+    await holdAt(page, 0);
+    const first = await page.screenshot();
+    for (const seconds of [0.5, 1.2, 5]) {
+      await holdAt(page, seconds);
+      await page.waitForTimeout(150);
+      expect((await page.screenshot()).equals(first), `the same after ${seconds} s`).toBe(true);
+    }
+    await expect(page.locator('.still .play')).toBeHidden();
+
+    deliver();
+    await expect(page.locator('.still')).toHaveCount(0);
+    expect(await now_us(page)).toBe(START_US);
+    await expect(page.locator('.play')).toHaveText('Play');
+  });
+});
+
+test('an address with a story shows nothing of the playground', async ({ page, axe }) => {
+  const deliver = await openWithoutCode(page, './#split-brain');
+  await expect(page.getByRole('img')).toHaveCount(0);
+  await expect(page.locator('.still .words:visible')).toHaveCount(0);
+  await axe();
+
+  deliver();
+  await expect(page.locator('.still')).toHaveCount(0);
+  await expect(page.locator('.play')).toHaveText('Play');
+});
+
+test('says how much of the code has come', { tag: '@once' }, async ({ page }) => {
+  await page.addInitScript(() => {
+    globalThis.said = [];
+    new MutationObserver(() => {
+      const text = document.querySelector('.still .loading')?.textContent;
+      if (text && text !== globalThis.said.at(-1)) globalThis.said.push(text);
+    }).observe(document, { childList: true, subtree: true });
+  });
+  await page.goto('./');
+  await expect(page.locator('.still')).toHaveCount(0);
+
+  const said = await page.evaluate(() => globalThis.said);
+  expect(said[0]).toBe('The simulation is still loading.');
+  expect(said.at(-1)).toMatch(/^The simulation is still loading: (100 %|\d+\.\d MB so far)\.$/);
+});
+
+test('little has to load before it moves', { tag: '@once' }, async ({ site }) => {
+  const files = (await readdir(site.folder)).filter((file) => file === 'index.html' || file.endsWith('.css'));
+  const sizes = await Promise.all(files.map(async (file) => ({ file, size: gzipSync(await readFile(join(site.folder, file))).length })));
+  const page = sizes.find(({ file }) => file === 'index.html').size;
+
+  expect(page, 'index.html, gzip').toBeLessThanOrEqual(5_000);
+  expect(sizes.reduce((sum, { size }) => sum + size, 0), 'with the style sheets').toBeLessThanOrEqual(60_000);
+});

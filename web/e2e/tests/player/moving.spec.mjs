@@ -1,0 +1,270 @@
+// While the cursor moves, a worker draws the messages on a canvas. At rest they are elements. Both must look the same.
+import { readFileSync } from 'node:fs';
+import { runInNewContext } from 'node:vm';
+import { test, expect } from '../../fixtures.mjs';
+import { load, now_us, open, scrub } from '../../helpers.mjs';
+
+/** These messages are so slow that they hardly move at a hundredth of real time. */
+const SLOW = {
+  version: 1,
+  title: 'Slow wires',
+  protocol: { kind: 'single_leader', nodes: 4, heartbeat_ms: 10_000, failure_timeout_ms: 120_000 },
+  network: { replication_lag_ms: 40_000, peer_ms: 8_000, jitter: 1, client_ms: 8_000 },
+  clients: ['Ann', 'Bob'].map((name) => ({ name, random: { writes_per_s: 0.5, reads_per_s: 0.5, keys: ['a', 'b'] } })),
+  script: [],
+  limits: { time_ms: 60_000 },
+};
+
+/** Goes to a moment with many messages on the wire. */
+async function busy(page) {
+  await open(page);
+  await load(page, SLOW);
+  await page.getByRole('slider', { name: 'Speed' }).fill('0');
+  await scrub(page, 0.53);
+  expect(await page.locator('.chip').count()).toBeGreaterThan(8);
+}
+
+/** How much each chip differs between two pictures of the stage: the mean over its pixels, from 0 to 255. */
+async function difference(page, one, other, boxes) {
+  return page.evaluate(async ([one, other, boxes]) => {
+    const pixels = async (base64) => {
+      const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
+      const image = await createImageBitmap(new Blob([bytes], { type: 'image/png' }));
+      const context = new OffscreenCanvas(image.width, image.height).getContext('2d', { willReadFrequently: true });
+      context.drawImage(image, 0, 0);
+      return (box) => {
+        const [x, y, width, height] = box.map((length) => Math.round(length * devicePixelRatio));
+        return context.getImageData(x, y, width, height).data;
+      };
+    };
+    const [ours, theirs] = await Promise.all([one, other].map(pixels));
+    return boxes.map(({ x, y, width, height }) => {
+      const [mine, yours] = [ours, theirs].map((of) => of([x, y, width, height]));
+      return mine.reduce((sum, value, place) => sum + Math.abs(value - yours[place]), 0) / mine.length;
+    });
+  }, [one.toString('base64'), other.toString('base64'), boxes]);
+}
+
+/**
+ * When time stops, the worker draws the final places, and clears its canvas once the elements are there. This keeps the
+ * canvas from being cleared. So both can be compared at the same moment, even on a slow machine.
+ */
+async function keepCanvas(page) {
+  await page.addInitScript(() => {
+    const post = Worker.prototype.postMessage;
+    Worker.prototype.postMessage = function (message, ...others) {
+      const clears = Array.isArray(message) && message[1].length === 0;
+      if (!clears) post.call(this, message, ...others);
+    };
+  });
+}
+
+/** Stops time, compares the worker's drawing with the elements, and returns how many messages there are. */
+async function looksAlike(page) {
+  const picture = async (...hidden) => {
+    for (const part of ['canvas.moving', '.chips']) {
+      const visibility = hidden.includes(part) ? 'hidden' : 'visible';
+      await page.locator(part).evaluate((element, value) => element.style.setProperty('visibility', value), visibility);
+    }
+    return page.locator('.stage').screenshot();
+  };
+  await expect(page.locator('.chip')).toHaveCount(0);
+  await page.locator('.play').click();
+  await expect(page.locator('.chip').first()).toBeAttached();
+  const stage = await page.locator('.stage').boundingBox();
+  const boxes = [];
+  // The box of a whole chip has its trail in it, and is mostly empty.
+  for (const chip of await page.locator('.chip .body:not(.more)').all()) {
+    const { x, y, width, height } = await chip.boundingBox();
+    boxes.push({ x: x - stage.x, y: y - stage.y, width, height });
+  }
+  const still = await picture('canvas.moving');
+  const bare = await picture('canvas.moving', '.chips');
+  const moving = await picture('.chips');
+
+  const seen = await difference(page, moving, still, boxes);
+  const unlike = await difference(page, moving, bare, boxes);
+  const unequal = boxes.filter((_, place) => seen[place] >= unlike[place] / 4);
+  // Where chips cover each other, either may be on top.
+  const meets = (one, other) => Math.abs(one.x - other.x) < one.width + 1 && Math.abs(one.y - other.y) < one.height + 1;
+  const alone = boxes.filter((box) => boxes.every((other) => other === box || !meets(box, other)));
+  expect(alone.length).toBeGreaterThan(5);
+  expect(unequal.filter((box) => alone.includes(box))).toEqual([]);
+  expect(unequal.length, JSON.stringify(unequal)).toBeLessThan(boxes.length / 4);
+  return boxes.length;
+}
+
+test('what moves looks as it does at rest', async ({ page, isMobile }) => {
+  // A phone is here for its small pixels. On its own narrow stage, too few of these messages lie alone.
+  if (isMobile) await page.setViewportSize({ width: 1000, height: 1000 });
+  await keepCanvas(page);
+  await busy(page);
+  await page.locator('.play').click();
+  expect(await looksAlike(page)).toBeGreaterThan(8);
+});
+
+test('no picture lacks what moves, when time begins to run or stops', { tag: '@once' }, async ({ page, context }) => {
+  test.slow();
+  await busy(page);
+  const boxes = [];
+  for (const chip of await page.locator('.chip').all()) boxes.push(await chip.boundingBox());
+  const seen = [];
+  const session = await context.newCDPSession(page);
+  session.on('Page.screencastFrame', ({ data, sessionId }) => {
+    seen.push(data);
+    session.send('Page.screencastFrameAck', { sessionId });
+  });
+  await session.send('Page.startScreencast', { format: 'jpeg', quality: 90 });
+  for (let time = 0; time < 5; time += 1) {
+    for (const word of ['Play', 'Pause']) {
+      await expect(page.locator('.play')).toHaveText(word);
+      await page.locator('.play').click();
+      await page.waitForTimeout(400);
+    }
+  }
+  await session.send('Page.stopScreencast');
+  await session.detach();
+  expect(seen.length).toBeGreaterThan(10);
+  const counts = [];
+  for (const picture of seen) {
+    counts.push(await page.evaluate(async ([picture, boxes]) => {
+      const bytes = Uint8Array.from(atob(picture), (char) => char.charCodeAt(0));
+      const image = await createImageBitmap(new Blob([bytes], { type: 'image/jpeg' }));
+      const context = new OffscreenCanvas(image.width, image.height).getContext('2d');
+      context.drawImage(image, 0, 0);
+      const ratio = image.width / innerWidth;
+      // A chip has dark pixels, which the background does not have.
+      return boxes.filter((box) => {
+        const [x, y, width, height] = [box.x, box.y, box.width, box.height].map((length) => Math.round(length * ratio));
+        const { data } = context.getImageData(x, y, width, height);
+        const dark = data.filter((value, place) => place % 4 !== 3 && value < 160).length;
+        return dark > data.length / 20;
+      }).length;
+    }, [picture, boxes]));
+  }
+  const most = Math.max(...counts);
+  expect(most).toBeGreaterThan(boxes.length / 2);
+  expect(counts.filter((count) => count < most / 2)).toEqual([]);
+});
+
+test('after hundreds of messages, too', { tag: '@once' }, async ({ page }) => {
+  test.slow();
+  const network = { replication_lag_ms: 6000, lag_split: { on_wire: 1 }, jitter: 2, client_ms: 6000 };
+  const many = { ...structuredClone(SLOW), network };
+  for (const client of many.clients) Object.assign(client.random, { writes_per_s: 5, reads_per_s: 5 });
+  many.limits.time_ms = 600_000;
+  await keepCanvas(page);
+  await open(page);
+  await load(page, many);
+  const speed = page.getByRole('slider', { name: 'Speed' });
+  await speed.fill('10');
+  await page.locator('.play').click();
+  // Each write has its own looks. When a broken promise stops time, the test plays on.
+  await expect.poll(async () => {
+    if ((await page.locator('.play').innerText()) !== 'Pause') await page.locator('.play').click();
+    return now_us(page);
+  }, { timeout: 60_000 }).toBeGreaterThan(120_000_000);
+  await speed.fill('0');
+  expect(await looksAlike(page)).toBeGreaterThan(20);
+});
+
+test('what a worker moves asks the page for no frame of its own', { tag: '@once' }, async ({ page }) => {
+  await page.addInitScript(() => {
+    const ask = globalThis.requestAnimationFrame;
+    globalThis.asked = 0;
+    globalThis.requestAnimationFrame = (draw) => {
+      globalThis.asked += 1;
+      return ask(draw);
+    };
+  });
+  await busy(page);
+  const asked = () => page.evaluate(() => [globalThis.asked, performance.now()]);
+  await page.locator('.play').click();
+  await expect(page.locator('.chip')).toHaveCount(0);
+  const from_us = await now_us(page);
+  const [before, from_ms] = await asked();
+  expect(before).toBeGreaterThan(0);
+  await page.waitForTimeout(1000);
+  const [after, until_ms] = await asked();
+  // There is one frame at each turn, for the rest of the page. If the page moved the messages, there would be one for
+  // each frame of the screen.
+  expect((after - before) / ((until_ms - from_ms) / 1000)).toBeLessThanOrEqual(8);
+  expect(await now_us(page)).toBeGreaterThan(from_us + 5000);
+});
+
+test('a worker goes on as it was told, and no further', { tag: '@once' }, () => {
+  const drawn = [];
+  let turn;
+  let heard;
+  const said = [];
+  let asked;
+  const nothing = () => {};
+  const context = {
+    setTransform: (...matrix) => ([, , , , ...turn] = matrix),
+    clearRect: () => drawn.splice(0),
+    fill: () => drawn.push(turn),
+    beginPath: nothing,
+  };
+  runInNewContext(readFileSync(new URL('../../../chips.js', import.meta.url), 'utf8'), {
+    addEventListener: (_, listener) => (heard = listener),
+    postMessage: (word) => said.push(word),
+    performance: { timeOrigin: 1_000_000 },
+    requestAnimationFrame: (draw) => {
+      asked = draw;
+      return 1;
+    },
+    Path2D: class {
+      roundRect() {}
+    },
+  });
+  const tell = (data) => heard({ data });
+  /** The drawing at a time of the worker's own clock, and whether the worker asks for another frame. */
+  const at = (frame_ms) => {
+    const draw = asked;
+    asked = undefined;
+    draw(frame_ms);
+    return [drawn.map(([x, y]) => [Math.round(x), Math.round(y)]), asked !== undefined];
+  };
+  tell({ canvas: { getContext: () => context, width: 0, height: 0 } });
+  tell({ size: [200, 200, 1] });
+  const style = ['red', 'none', '1px', 'butt', 'miter', '1', '400', 'serif'];
+  const look = [0, [['rect', [0, 0, 1, 1, 0]]]];
+  const straight = [1, 0, 0, 50, 0, 100, 0];
+  const bent = [0, 0, 0, 100, 0, 100, 100];
+  const noTrail = [0, 0];
+  const plan = (now_us, stop_us) => new Float64Array([
+    // At 1,000,500 ms since 1970, the moment is `now_us`. Ten microseconds pass in a millisecond.
+    1_000_500, now_us, 10, stop_us,
+    // The first moves from 1000 to 2000. The second waits half-way until 1600. The third is sent at 1200. The last has
+    // arrived, and waits until 1600.
+    ...straight, 0, 1000, 2000, 1000, 1000, ...noTrail, Infinity,
+    ...bent, 0.5, 1600, 2000, 1000, 400, ...noTrail, Infinity,
+    ...straight, 0, 1200, 2200, 1000, 1200, ...noTrail, Infinity,
+    ...straight, 0, 100, 1000, 900, 100, ...noTrail, 1600,
+  ]);
+  tell([JSON.stringify({ styles: [[style]], looks: [look] }), new Float64Array([])]);
+  tell([JSON.stringify({ styles: [], looks: [look] }), plan(1000, 1700)]);
+  expect(at(500)).toEqual([[[0, 0], [75, 25], [100, 0]], true]);
+  expect(at(510)).toEqual([[[10, 0], [75, 25], [100, 0]], true]);
+  expect(at(530)).toEqual([[[30, 0], [75, 25], [10, 0], [100, 0]], true]);
+  expect(at(565)).toEqual([[[65, 0], [80, 30], [45, 0]], true]);
+  // Time has stopped here.
+  expect(at(900)).toEqual([[[70, 0], [84, 36], [50, 0]], false]);
+  tell(['', plan(1700, 1700)]);
+  expect(at(910)).toEqual([[[70, 0], [84, 36], [50, 0]], false]);
+  expect(said).toEqual(['ready', 'drawn']);
+  tell(['', new Float64Array([])]);
+  expect(at(920)).toEqual([[], false]);
+});
+
+test('where there can be no worker, the elements move', { tag: '@once' }, async ({ page }) => {
+  await page.addInitScript(() => delete globalThis.Worker);
+  await busy(page);
+  const chip = page.locator('.chip').first();
+  const place = () => chip.evaluate((/** @type {SVGGElement} */ group) => group.transform.baseVal.getItem(0).matrix.e);
+  const before = await place();
+  await page.getByRole('slider', { name: 'Speed' }).fill('5');
+  await page.locator('.play').click();
+  await expect.poll(place).not.toBe(before);
+  await expect(page.locator('.play')).toHaveText('Pause');
+});

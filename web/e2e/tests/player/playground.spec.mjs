@@ -1,0 +1,237 @@
+// The home page: modes, sliders and lamps around one stage, which plays without end.
+import { census } from '../../census.mjs';
+import { test, expect } from '../../fixtures.mjs';
+import { choose, now_us, tabTo } from '../../helpers.mjs';
+
+/** @typedef {import('@playwright/test').Page} Page */
+
+test.use({ explores: false });
+
+const MODES = ['Async', 'Semi-sync', 'Sync', 'Majority', 'Leaderless', 'Multi-leader'];
+const SLIDERS = ['Copies N', 'Write W', 'Read R', 'Lag'];
+const PROMISES = { 'Read your writes': 'read_your_writes', 'Monotonic reads': 'monotonic_reads', 'Consistent prefix': 'consistent_prefix' };
+
+const mode = (/** @type {Page} */ page, name) => page.getByRole('radio', { name, exact: true });
+const slider = (/** @type {Page} */ page, name) => page.getByRole('slider', { name, exact: true });
+const lamp = (/** @type {Page} */ page, name) => page.getByRole('button', { name: new RegExp(`^${name} +(not tested|kept|broken)`) });
+const alice = (/** @type {Page} */ page) => page.locator('.stage [data-place=c0]');
+
+/** Opens the home page, and waits until it has played up to Alice's missing payment. */
+async function arrive(/** @type {Page} */ page) {
+  await page.goto('./');
+  await expect(page.locator('.still')).toHaveCount(0);
+  await expect(page.locator('.lamp.lit')).toBeVisible({ timeout: 30_000 });
+}
+
+/** The same, and pauses there. */
+async function pauseAtPayment(/** @type {Page} */ page) {
+  await arrive(page);
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
+}
+
+test('the modes, the sliders, the lamps and the stage are there without a click or scrolling', { tag: '@firefox' }, async ({ page, isMobile, axe }) => {
+  if (!isMobile) await page.setViewportSize({ width: 1366, height: 768 });
+  await arrive(page);
+  const all = [
+    ...MODES.map((name) => mode(page, name)),
+    ...SLIDERS.map((name) => slider(page, name)),
+    ...Object.keys(PROMISES).map((name) => lamp(page, name)),
+    page.locator('.stage'),
+    page.locator('.play'),
+  ];
+  for (const each of all) await expect(each).toBeInViewport({ ratio: 0.99 });
+  expect(await page.evaluate(() => [scrollX, scrollY])).toEqual([0, 0]);
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await axe();
+});
+
+test('the first screen is mostly stage, with few words and no small ones', { tag: '@once' }, async ({ page }) => {
+  await pauseAtPayment(page);
+  await expect(page.getByRole('button', { name: 'Other fixes' })).toBeVisible();
+  const { stage_percent, words, sizes } = await census(page);
+  expect(stage_percent).toBeGreaterThanOrEqual(55);
+  expect(words).toContain('payment');
+  expect(words.length, words.join(' ')).toBeLessThanOrEqual(90);
+  expect(sizes[0]).toBeGreaterThanOrEqual(12);
+});
+
+test('it goes on by itself after the missing payment, and into the next round', { tag: '@once' }, async ({ page }) => {
+  await arrive(page);
+  await expect(page.locator('.lamp.lit')).toHaveCount(0);
+  await expect(lamp(page, 'Read your writes')).toHaveAccessibleName(/broken once/);
+  await slider(page, 'Moment of the run').press('End');
+  // The count is that of the first round, although its violations are ahead of the cursor again.
+  await expect.poll(() => now_us(page)).toBeLessThan(6_000_000);
+  await expect(lamp(page, 'Monotonic reads')).toHaveAccessibleName(/broken/);
+  await expect(page.locator('.play')).toHaveText('Pause');
+  const before_us = await now_us(page);
+  await expect.poll(() => now_us(page)).toBeGreaterThan(before_us);
+});
+
+test('a switch of the mode keeps the people, the lag and N, and keeps playing', async ({ page }) => {
+  await arrive(page);
+  await slider(page, 'Copies N').fill('5');
+  await slider(page, 'Lag').fill('6');
+  for (const name of MODES.toReversed()) {
+    await mode(page, name).check();
+    await expect(slider(page, 'Copies N')).toHaveValue('5');
+    await expect(slider(page, 'Lag')).toHaveAttribute('aria-valuetext', '120 ms');
+    await expect(page.locator('.stage .person')).toHaveCount(2);
+    await expect(page.locator('.stage .node')).toHaveCount(5);
+    await expect(page.locator('.play')).toHaveText('Pause');
+  }
+  const before_us = await now_us(page);
+  await expect.poll(() => now_us(page)).not.toBe(before_us);
+});
+
+test('the mode follows W, the stage has a slot for each follower, and R leads to leaderless', async ({ page }) => {
+  await pauseAtPayment(page);
+  await slider(page, 'Copies N').fill('5');
+  for (const [w, name] of /** @type {const} */ ([[2, 'Semi-sync'], [3, 'Majority'], [5, 'Sync'], [1, 'Async']])) {
+    await slider(page, 'Write W').fill(String(w));
+    await expect(mode(page, name)).toBeChecked();
+    await expect(page.locator('.stage .slot')).toHaveCount(w - 1);
+  }
+  await slider(page, 'Read R').fill('2');
+  await expect(mode(page, 'Leaderless')).toBeChecked();
+});
+
+test('under the finger, less lag turns Alice’s $100 into $40', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
+  await pauseAtPayment(page);
+  await expect(alice(page)).toContainText(/wrote.*\$40.*saw.*\$100/);
+  const { x, y, width, height } = await slider(page, 'Lag').boundingBox();
+  const [lagging, quick] = [x + 0.64 * width, x + 2];
+  await page.mouse.move(lagging, y + height / 2);
+  await page.mouse.down();
+  await page.mouse.move(quick, y + height / 2, { steps: 8 });
+  await expect(alice(page)).toContainText(/sees.*\$40/);
+  await expect(lamp(page, 'Read your writes')).toHaveAccessibleName(/kept/);
+  await page.mouse.move(lagging, y + height / 2, { steps: 8 });
+  await expect(alice(page)).toContainText(/saw.*\$100/);
+  await page.mouse.up();
+  await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
+});
+
+test('when a slider rests, the time line and the words for screen readers follow it', { tag: '@desk' }, async ({ page }) => {
+  await pauseAtPayment(page);
+  await expect(page.locator('.track .op-broken')).not.toHaveCount(0);
+  await slider(page, 'Write W').fill('3');
+  await expect(page.locator('.track .op-broken')).toHaveCount(0);
+  await expect(page.locator('.stage > .unseen')).toHaveAttribute('data-at-us', String(await now_us(page)));
+});
+
+test('with a higher R, the read’s outline meets the write’s', async ({ page }) => {
+  await pauseAtPayment(page);
+  await mode(page, 'Leaderless').check();
+  await slider(page, 'Copies N').fill('5');
+  await expect(page.locator('.stage .quorum-name')).toHaveText(['W = 2', 'R = 2']);
+  await expect(alice(page)).toContainText(/saw.*\$100/);
+  await expect(page.locator('.stage .overlap')).toHaveCount(0);
+  await slider(page, 'Read R').fill('4');
+  await expect(page.locator('.stage .overlap')).toHaveCount(1);
+  await expect(alice(page)).toContainText(/sees.*\$40/);
+});
+
+test('each of the three violations is one click away from each mode', { tag: '@once' }, async ({ page }) => {
+  test.slow();
+  await pauseAtPayment(page);
+  for (const name of MODES) {
+    for (const [title, promise] of Object.entries(PROMISES)) {
+      await mode(page, name).check();
+      await lamp(page, title).click();
+      await expect(page.locator(`.stage .screen.${promise}`), `${name}: ${title}`).not.toHaveCount(0);
+      await expect(page.locator('.lamp.lit')).toContainText(title);
+    }
+  }
+});
+
+test('in a story, the lamp of a promise that it keeps leads to a case in the playground', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#double-transfer');
+  await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
+  await lamp(page, 'Consistent prefix').click();
+  await expect(page.locator('.caption h2')).toHaveText('Carol sees only the answer.');
+  await expect(page.locator('.caption p')).toContainText('This is the playground.');
+  await expect(page.locator('.lamp.lit')).toContainText('Consistent prefix');
+  await page.goBack();
+  await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
+});
+
+test('one button fixes the same read, and one takes the fix back', async ({ page }) => {
+  await pauseAtPayment(page);
+  await page.getByRole('button', { name: 'Try: Read from the leader' }).click();
+  await expect(alice(page)).toContainText(/sees.*\$40/);
+  await page.getByRole('button', { name: /^Take back: / }).click();
+  await expect(alice(page)).toContainText(/saw.*\$100/);
+  await page.getByRole('button', { name: 'Other fixes' }).click();
+  await expect(page.locator('.fix').first()).toBeVisible();
+  await expect(page.locator('.violation-card h3')).toBeInViewport();
+});
+
+test('one click crashes a copy, and it is still down in the next round', { tag: '@once' }, async ({ page }) => {
+  await pauseAtPayment(page);
+  await page.getByRole('button', { name: 'Crash F1' }).click();
+  await expect(page.locator('[data-place=n1].down')).toBeVisible();
+  await expect(page.locator('.play')).toHaveText('Pause');
+  await slider(page, 'Moment of the run').press('End');
+  await expect.poll(() => now_us(page)).toBeLessThan(6_000_000);
+  await page.getByRole('button', { name: 'Restart F1' }).click();
+  await expect(page.locator('[data-place=n1].down')).toHaveCount(0);
+});
+
+test('its address opens the same settings at the same moment', { tag: '@once' }, async ({ page, context }) => {
+  await pauseAtPayment(page);
+  await mode(page, 'Leaderless').check();
+  await slider(page, 'Copies N').fill('5');
+  await expect(alice(page)).toContainText(/saw.*\$100/);
+  const at_us = await now_us(page);
+  await expect(page).toHaveURL(new RegExp(`at=${at_us / 1000}&`));
+  const other = await context.newPage();
+  await other.goto(page.url());
+  await expect(mode(other, 'Leaderless')).toBeChecked();
+  await expect(slider(other, 'Copies N')).toHaveValue('5');
+  await expect(other.locator('.lamp.lit')).toBeVisible();
+  expect(await now_us(other)).toBe(at_us);
+  await expect(other.getByRole('alert')).toHaveCount(0);
+});
+
+test('an address with parts but without a name still opens the double transfer', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#?at=broken');
+  await expect(page.locator('.still')).toHaveCount(0);
+  await expect(page.locator('.caption h2')).toHaveText('Her payment is missing.');
+  expect(await now_us(page)).toBe(1_189_956);
+  await choose(page, 'Playground');
+  await expect(mode(page, 'Async')).toBeChecked();
+});
+
+test('the keyboard reaches modes, sliders, lamps and the buttons on the stage', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
+  await pauseAtPayment(page);
+  await page.getByRole('button', { name: 'Menu' }).focus();
+  await tabTo(page, '.modes input');
+  await page.keyboard.press('ArrowRight');
+  await expect(mode(page, 'Semi-sync')).toBeChecked();
+  await page.keyboard.press('Tab');
+  await page.keyboard.press('ArrowRight');
+  await expect(page.locator('.stage .node')).toHaveCount(4);
+  await expect(slider(page, 'Copies N')).toBeFocused();
+  await tabTo(page, '.lamp', 'Monotonic reads');
+  await page.keyboard.press('Enter');
+  await expect(page.locator('.lamp.lit')).toBeFocused();
+  await expect(page.locator('.figure > [role=status]')).toContainText('Bob');
+  await tabTo(page, '[aria-label="Let Bob write"]');
+  await page.keyboard.press('Enter');
+  await expect(page.locator('.stage [data-place=c1]')).toContainText('saved');
+});
+
+test.describe('where motion is reduced', () => {
+  test.use({ contextOptions: { reducedMotion: 'reduce' } });
+
+  test('it waits with full copies until it is asked', async ({ page }) => {
+    await page.goto('./');
+    await expect(lamp(page, 'Read your writes')).toBeVisible();
+    await expect(page.locator('.play')).toHaveText('Play');
+    await expect(page.locator('.stage .node')).toContainText(['$100', '$100', '$100']);
+    await lamp(page, 'Read your writes').click();
+    await expect(alice(page)).toContainText(/saw.*\$100/);
+  });
+});
