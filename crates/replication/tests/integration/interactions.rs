@@ -1,4 +1,4 @@
-//! Runs the scripts in `tests/interactions/`: commands, `----`, and what they must print.
+//! Runs the scripts in `tests/interactions/SUBJECT/`: commands, `----`, and what they must print.
 //!
 //! Each file begins with an explanation of what it shows. These are the commands:
 //! - `scenario` and a JSON document on the following lines: opens a run at its start
@@ -24,6 +24,9 @@ fn every_script_prints_what_it_says() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/interactions");
     let mut files: Vec<_> = std::fs::read_dir(folder)
         .expect("the scripts")
+        .flat_map(|entry| {
+            std::fs::read_dir(entry.expect("readable").path()).expect("a folder for each subject")
+        })
         .map(|entry| entry.expect("readable").path())
         .collect();
     files.sort();

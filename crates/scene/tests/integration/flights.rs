@@ -221,7 +221,7 @@ fn places(watched: &Watched) -> Vec<String> {
 #[test]
 fn what_is_dropped_leaves_a_cross_where_it_was() {
     // The “done” of 6 ms, due at 11 ms, is dropped at 8 ms.
-    let watched = interaction("ft_a_message_is_dropped_by_hand").at_ms(7);
+    let watched = interaction("a_message_is_dropped_by_hand").at_ms(7);
     assert_eq!(places(&watched), ["k-replicate at 5 %", "k-done at 20 %"]);
     let (_, flights) = look(&watched);
     let done = flights.last().expect("the “done”").clone();
@@ -252,7 +252,7 @@ fn what_is_dropped_leaves_a_cross_where_it_was() {
 #[test]
 fn what_is_held_up_stands_still_with_what_follows_it_in_its_stream() {
     // Two messages were sent at 5 and at 16 ms, and each takes 40 ms. At 20 ms, both are held up for 200 ms.
-    let file = "ft_a_message_is_held_up_by_hand";
+    let file = "a_message_is_held_up_by_hand";
     let watched = interaction(file).at_ms(20);
     let stood = ["k-replicate at 38 %", "k-replicate at 10 %"];
     assert_eq!(places(&watched)[..2], stood);

@@ -80,6 +80,7 @@ pub fn interactions() -> Vec<(String, Scenario)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../replication/tests/interactions");
     let mut files: Vec<_> = std::fs::read_dir(folder)
         .expect("the folder of interaction scripts")
+        .flat_map(|entry| std::fs::read_dir(entry.expect("a folder").path()).expect("a subject"))
         .map(|entry| entry.expect("a file").path())
         .filter(|path| path.extension().is_some_and(|extension| extension == "txt"))
         .collect();
