@@ -52,6 +52,17 @@ export async function now_us(page) {
 }
 
 /**
+ * Waits until the browser has drawn so many frames. This is only for checks that something does *not* happen: there is
+ * no state to wait for, but the page has had that many turns, however slow the machine is.
+ * @param {Page} page
+ */
+export async function drawFrames(page, count = 30) {
+  await page.evaluate(async (count) => {
+    for (let frame = 0; frame < count; frame += 1) await new Promise((done) => requestAnimationFrame(done));
+  }, count);
+}
+
+/**
  * Waits until the whole page shows the moment at the cursor. The parts that people read are drawn later than the stage.
  * @param {Page} page
  */
@@ -80,8 +91,8 @@ export async function scrub(page, share) {
 export async function untilItStops(page, start) {
   const before = await page.locator('[data-now-us]').getAttribute('data-now-us');
   await start();
-  await expect(page.locator('[data-now-us]')).not.toHaveAttribute('data-now-us', before, { timeout: 20_000 });
-  await expect(page.locator('.play')).not.toHaveText('Pause', { timeout: 20_000 });
+  await expect(page.locator('[data-now-us]')).not.toHaveAttribute('data-now-us', before);
+  await expect(page.locator('.play')).not.toHaveText('Pause');
 }
 
 /**

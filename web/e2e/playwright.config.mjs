@@ -17,13 +17,12 @@ export default defineConfig({
   testDir: 'tests',
   fullyParallel: true,
   forbidOnly: !!process.env.CI,
-  // On a busy machine, something may once come too late. `cargo xtask test` names the tests that needed a second run:
-  // they, or the page, should be made independent of time.
-  retries: 1,
+  // A test that needs a second try has found a race, in the page or in itself.
+  retries: 0,
   workers: 2,
-  // The machine may be busy with other things, so tests have much time. Their checks are as strict as ever.
-  timeout: 60_000,
-  expect: { timeout: 10_000 },
+  // Tests wait for states. These limits only end a test whose state never comes, so they allow for a very busy machine.
+  timeout: 180_000,
+  expect: { timeout: 30_000 },
   reporter: 'list',
   use: {
     browserName: 'chromium',

@@ -14,6 +14,9 @@ export const POLICY = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval';
 /** The folder of the built site: the value of SITE, or else the project's own. */
 export const SITE = process.env.SITE ?? fileURLToPath(new URL('../../dist', import.meta.url));
 
+/** The path of an empty page, from which tests reach the site's storage. */
+export const BLANK = '/blank';
+
 const TYPES = {
   '.css': 'text/css; charset=utf-8',
   '.html': 'text/html; charset=utf-8',
@@ -31,6 +34,7 @@ const TYPES = {
 /**
  * @typedef {object} Habits What some hosts do.
  * @property {number} [maxAge] Browsers may keep each file for so many seconds. Without it, they may keep nothing.
+ * @property {boolean} [keepsHashed] Browsers may keep the files that have a hash in their name or folder.
  * @property {boolean} [dropsHtml] It redirects `learn.html` to `learn`, and `index.html` to its folder.
  * @property {boolean} [hasNoIndex] It has no page for a folder.
  * @property {boolean} [knowsNoWasm] It sends `.wasm` as an unknown type.
@@ -50,6 +54,7 @@ export async function serve({ folder = SITE, base = '/some/folder/', headers = {
     if (line.is === 'cut') request.socket.destroy();
     if (line.is !== 'up') return;
     const path = new URL(request.url, 'http://localhost').pathname;
+    if (path === BLANK) return response.writeHead(200, { 'content-type': TYPES['.html'] }).end('<!doctype html><link rel="icon" href="data:,">');
     if (habits.hasNoIndex && path.endsWith('/')) return refuse(response);
     if (habits.dropsHtml && path.endsWith('.html')) {
       return response.writeHead(308, { location: path.replace(/((?<=\/)index)?\.html$/, '') }).end();
@@ -62,11 +67,12 @@ export async function serve({ folder = SITE, base = '/some/folder/', headers = {
       const etag = habits.maxAge && `"${createHash('sha1').update(body).digest('hex')}"`;
       const isUnchanged = etag && request.headers['if-none-match'] === etag;
       const isUnknown = habits.knowsNoWasm && file.endsWith('.wasm');
+      const isKept = habits.keepsHashed && /-[0-9a-f]{10,16}[./_]/.test(path);
       response.writeHead(isUnchanged ? 304 : 200, {
         ...headers,
         'content-type': isUnknown ? 'document/unknown' : (TYPES[extname(file)] ?? 'application/octet-stream'),
         'x-content-type-options': 'nosniff',
-        ...(etag ? { 'cache-control': `max-age=${habits.maxAge}`, etag } : { 'cache-control': 'no-store' }),
+        ...(etag ? { 'cache-control': `max-age=${habits.maxAge}`, etag } : { 'cache-control': isKept ? 'max-age=86400, immutable' : 'no-store' }),
       });
       return response.end(isUnchanged ? undefined : body);
     }

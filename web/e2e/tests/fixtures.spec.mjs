@@ -1,5 +1,6 @@
 // The fixtures themselves: they notice every kind of complaint, and make the test fail.
-import { test } from '../fixtures.mjs';
+import { test, expect } from '../fixtures.mjs';
+import { BLANK } from '../server.mjs';
 
 test.describe('the fixtures', { tag: '@once' }, () => {
   test.beforeEach(({ page }) => page.goto('./'));
@@ -11,10 +12,7 @@ test.describe('the fixtures', { tag: '@once' }, () => {
 
   test('hear an error that nobody caught', async ({ page, complaints }) => {
     complaints.expect(/^error: a complaint$/);
-    await page.evaluate(() => new Promise((resolve) => {
-      setTimeout(() => { throw new Error('a complaint'); });
-      setTimeout(resolve, 50);
-    }));
+    await page.evaluate(() => { setTimeout(() => { throw new Error('a complaint'); }); });
   });
 
   test('hear of a file that is not there', async ({ page, complaints }) => {
@@ -49,5 +47,29 @@ test.describe('the fixtures', { tag: '@once' }, () => {
     test.fail();
     await page.evaluate(() => document.body.append(new Image()));
     await axe();
+  });
+});
+
+test.describe('a tab that is used again', { tag: '@once' }, () => {
+  test.describe.configure({ mode: 'serial' });
+  test.beforeEach(({ page }) => page.goto(BLANK));
+  let used;
+
+  test('keeps things during one test', async ({ page }) => {
+    used = page;
+    await page.evaluate(() => {
+      for (const storage of [localStorage, sessionStorage]) storage.setItem('left', 'behind');
+      for (const step of [1, 2, 3]) history.pushState(step, '');
+    });
+  });
+
+  test('has none of them in the next', async ({ page }) => {
+    expect(page === used, 'the same tab').toBe(true);
+    expect(await page.evaluate(() => [localStorage.getItem('left'), sessionStorage.getItem('left'), history.length <= 2])).toEqual([null, null, true]);
+    await page.addInitScript(() => { globalThis.isChanged = true; });
+  });
+
+  test('is not used again after a change that would last', async ({ page }) => {
+    expect(await page.evaluate(() => globalThis.isChanged)).toBeUndefined();
   });
 });

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** How long anything may take that is waited for. */
-const PATIENCE_MS = 30_000;
+const PATIENCE_MS = 90_000;
 
 const ESCAPE = '\uE00C';
 

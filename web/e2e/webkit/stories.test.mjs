@@ -23,8 +23,12 @@ after(async () => {
 
 test('the playground starts by itself, and shows Alice’s missing payment on her screen', async () => {
   await page.open(site.url);
-  await page.until(() => document.querySelector('.lamp.lit'));
-  await page.click('.play');
+  // The page presses the button itself, because it plays on after five seconds.
+  await page.until(() => {
+    if (document.querySelector('.still') || !document.querySelector('.lamp.lit')) return false;
+    /** @type {HTMLElement} */ (document.querySelector('.play')).click();
+    return true;
+  });
   assert.match(await page.ask(() => document.querySelector('.stage [data-place=c0]')?.textContent ?? ''), /wrote.*\$40.*saw.*\$100/s);
 });
 
@@ -48,7 +52,7 @@ test('a worker finds what keeps the promise', async () => {
   await page.click('.offer button', 'Other fixes');
   await page.until(() => /Alice.*“done”/s.test(document.querySelector('.violation-card')?.textContent ?? ''));
   await page.until(() => [...document.querySelectorAll('.fix')].some((row) => /kept (in this run|in [\d,]+ of)/.test(row.textContent ?? '')));
-  await page.click('button', 'Cancel');
+  await page.until(() => document.querySelector('.fixes [role=status]')?.textContent?.includes('every time'));
 });
 
 test('a word with dots under it opens its card, and Escape closes the card', async () => {

@@ -1,7 +1,7 @@
 // Differences between browsers: older ones, small windows, Windows' high contrast, slow machines.
 import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, open, unfoldKnobs } from '../../helpers.mjs';
+import { choose, drawFrames, open, unfoldKnobs } from '../../helpers.mjs';
 
 /** Rewrites every style sheet before the page gets it. */
 async function restyle(page, change) {
@@ -16,7 +16,7 @@ const colour = (page, selector, property) => page.locator(selector).first().eval
 test.describe('lists name what runs', { tag: '@once' }, () => {
   const list = 'select.story';
   const chosen = (page) => page.locator(`${list} option:checked`);
-  const runs = (page, title) => expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', title, { timeout: 15_000 });
+  const runs = (page, title) => expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', title);
 
   test('the story, after each step back', async ({ page }) => {
     await page.goto('./');
@@ -25,7 +25,7 @@ test.describe('lists name what runs', { tag: '@once' }, () => {
     await page.locator(list).selectOption('leader-crash-async');
     await runs(page, 'The leader crashes: async');
     await page.locator(list).selectOption('split-brain');
-    await expect(page.locator('[data-run-title]')).not.toHaveAttribute('data-run-title', 'The leader crashes: async', { timeout: 15_000 });
+    await expect(page.locator('[data-run-title]')).not.toHaveAttribute('data-run-title', 'The leader crashes: async');
 
     await page.goBack();
     await runs(page, 'The leader crashes: async');
@@ -170,7 +170,8 @@ test('whoever listens hears the story, and then what happens in it', { tag: '@on
   });
   await open(page);
   await page.locator('.play').click();
-  await expect(page.locator('.play')).toHaveText('Go on', { timeout: 20_000 });
+  await expect(page.locator('.play')).toHaveText('Go on');
+  await expect.poll(() => page.evaluate(() => globalThis.told.at(-1))).toContain('Paused.');
   // If the story loads after the program, its arrival is announced too.
   const told = (await page.evaluate(() => globalThis.told)).filter((each) => !each.endsWith('the story as it was.'));
   expect(told[0]).toMatch(/^Alice puts \$100 into her account\. She pays \$60 from it, and then checks\./);
@@ -202,9 +203,8 @@ test.describe('on a first visit', { tag: '@once' }, () => {
     await page.getByRole('button', { name: 'More settings' }).scrollIntoViewIfNeeded();
     const before = await page.evaluate(() => scrollY);
     expect(before).toBeGreaterThan(250);
-    await expect(page.locator('.lamp.lit')).toBeAttached({ timeout: 20_000 });
-    // Longer than a scroll takes.
-    await page.waitForTimeout(500);
+    await expect(page.locator('.lamp.lit')).toBeAttached();
+    await drawFrames(page);
     // What stands above may have grown.
     expect(await page.evaluate(() => scrollY)).toBeGreaterThanOrEqual(before);
   });
@@ -219,7 +219,7 @@ test('the title of the page says which story or page is open', { tag: '@once' },
 
 test('the fix that a broken promise offers leaves the focus on the player', { tag: '@once' }, async ({ page }) => {
   await page.goto('./');
-  await page.getByRole('button', { name: /^Try: / }).press('Enter', { timeout: 30_000 });
+  await page.getByRole('button', { name: /^Try: / }).press('Enter');
   await expect(page.locator('.transport .play')).toBeFocused();
 });
 

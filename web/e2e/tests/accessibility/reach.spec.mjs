@@ -1,6 +1,6 @@
 // The page works by keyboard alone, in words, on any screen and in both themes.
 import { test, expect } from '../../fixtures.mjs';
-import { atTheTop, choose, now_us, open, scrub, stageInWords, tabTo, unfoldKnobs } from '../../helpers.mjs';
+import { atTheTop, choose, drawFrames, now_us, open, scrub, stageInWords, tabTo, unfoldKnobs } from '../../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
@@ -45,17 +45,17 @@ test('a whole story by keyboard alone: its violation, what would have fixed it, 
   await page.keyboard.press('Enter');
   await tabTo(page, '.speed input');
   await page.keyboard.press('End');
-  await expect(page.locator('.play')).toHaveText('Go on', { timeout: 20_000 });
+  await expect(page.locator('.play')).toHaveText('Go on');
   await expect(page.locator('.violation-card')).toBeVisible();
 
   await tabTo(page, '.violation-card button', 'What would fix it?');
   await page.keyboard.press('Enter');
-  await expect(page.getByRole('status').filter({ hasText: 'every time' })).toBeVisible({ timeout: 20_000 });
+  await expect(page.getByRole('status').filter({ hasText: 'every time' })).toBeVisible();
   await tabTo(page, '.fix.kept .run');
   await page.keyboard.press('Enter');
   await expect(page.locator('.play')).toBeFocused();
   await page.keyboard.press('Space');
-  await expect(page.locator('.play')).toHaveText('Play again', { timeout: 20_000 });
+  await expect(page.locator('.play')).toHaveText('Play again');
   await expect(page.locator('.promise', { hasText: 'Read your writes' })).toHaveClass(/kept/);
 });
 
@@ -138,8 +138,8 @@ test('the theme can be chosen, and is kept', { tag: '@once' }, async ({ page }) 
   const ground = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   const light = await ground();
   await choose(page, 'Dark');
+  await expect.poll(ground).not.toBe(light);
   const dark = await ground();
-  expect(dark).not.toBe(light);
   await page.reload();
   await expect(page.locator('[data-stage-ready]')).toBeVisible();
   expect(await ground()).toBe(dark);
@@ -151,6 +151,7 @@ test('nothing is wider than the screen, at 200 % too', async ({ page }) => {
   expect(await overflow_px()).toBe(0);
   const { width, height } = page.viewportSize();
   await page.setViewportSize({ width: Math.max(320, Math.round(width / 2)), height: Math.round(height / 2) });
+  await drawFrames(page, 3);
   expect(await overflow_px()).toBe(0);
 });
 

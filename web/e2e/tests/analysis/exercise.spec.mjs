@@ -9,7 +9,7 @@ test('a wrong try shows a run that went wrong, a costly one says so, and the sol
   const said = exercise.getByRole('status');
   await expect(exercise).toContainText('no read misses a write that was already “done”');
   await check.click();
-  await expect(said).toHaveText(/^Not yet: in 50 runs, \d+ reads missed a write that was already “done”\.$/, { timeout: 30_000 });
+  await expect(said).toHaveText(/^Not yet: in 50 runs, \d+ reads missed a write that was already “done”\.$/);
   await axe('.exercise');
   await exercise.getByRole('button', { name: 'Show me such a run' }).click();
   await expect(page.locator('.stage .screen.harmed').first()).toBeVisible();
@@ -18,10 +18,10 @@ test('a wrong try shows a run that went wrong, a costly one says so, and the sol
   for (const name of ['Copies for a write (W)', 'Copies for a read (R)']) await page.getByRole('slider', { name }).fill('3');
   await expect(said).toHaveText('');
   await check.click();
-  await expect(said).toContainText('one setting is higher than it has to be: Copies for a write (W)', { timeout: 30_000 });
+  await expect(said).toContainText('one setting is higher than it has to be: Copies for a write (W)');
   for (const name of ['Copies for a write (W)', 'Copies for a read (R)']) await page.getByRole('slider', { name }).fill('2');
   await check.click();
-  await expect(said).toContainText('Solved: it works in all 50 runs.', { timeout: 30_000 });
+  await expect(said).toContainText('Solved: it works in all 50 runs.');
 });
 
 test('a check right after an arrow key is about the new setting', { tag: '@once' }, async ({ page }) => {
@@ -33,6 +33,6 @@ test('a check right after an arrow key is about the new setting', { tag: '@once'
   for (const [key, verdict] of [['ArrowRight', 'Solved'], ['ArrowLeft', 'Not yet']]) {
     await reads.press(key);
     await check.press('Enter');
-    await expect(exercise.getByRole('status')).toContainText(verdict, { timeout: 30_000 });
+    await expect(exercise.getByRole('status')).toContainText(verdict);
   }
 });

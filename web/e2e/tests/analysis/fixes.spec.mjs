@@ -1,7 +1,7 @@
 // "What would fix it?": a worker tries each change that theory proposes, in this run and then with other seeds. A click
 // runs one.
 import { test, expect } from '../../fixtures.mjs';
-import { load, now_us, open, openAllPanels, playFast, scrub, search, unfoldKnobs } from '../../helpers.mjs';
+import { drawFrames, load, now_us, open, openAllPanels, playFast, scrub, search, unfoldKnobs } from '../../helpers.mjs';
 
 const READ_YOUR_WRITES = /Read your writes/;
 
@@ -157,14 +157,14 @@ test('a search goes on beside the page, and is cancelled at once', { tag: '@once
   await playFast(page);
   await page.getByRole('button', { name: 'What would fix it?' }).click();
   const status = page.locator('.fixes [role=status]');
-  await expect(page.locator('.fixes .tried')).toHaveText(/^[1-9]\d* of \d+ tried/, { timeout: 15_000 });
-  expect(searching(page)).toHaveLength(1);
+  await expect(page.locator('.fixes .tried')).toHaveText(/^[1-9]\d* of \d+ tried/);
+  await expect.poll(() => searching(page).length).toBe(1);
   await page.getByRole('button', { name: 'Cancel' }).click();
 
   await expect(status).toHaveText(/^Cancelled: \d+ of \d+ tried .*\.$/);
   await expect.poll(() => searching(page).length).toBe(0);
   const after = await status.innerText();
-  await page.waitForTimeout(300);
+  await drawFrames(page);
   expect(await status.innerText(), 'nothing goes on').toBe(after);
   await page.getByRole('button', { name: 'Close' }).click();
   await expect(page.getByRole('button', { name: 'What would fix it?' })).toBeFocused();
@@ -176,7 +176,7 @@ test('this run answers first, and gets no tick before other seeds agree', { tag:
   await playFast(page);
   await page.getByRole('button', { name: 'What would fix it?' }).click();
   const first = page.locator('.fix', { hasText: 'Read from the leader' }).first();
-  await expect(first).toContainText(/kept in this run/, { timeout: 15_000 });
+  await expect(first).toContainText(/kept in this run/);
   await expect(first).not.toContainText('✓');
   await page.getByRole('button', { name: 'Cancel' }).click();
   await expect(first).not.toContainText('✓');
@@ -215,7 +215,7 @@ test('where there are no workers, the page finds the same by itself', { tag: '@o
   await load(alone, LONG);
   await playFast(alone);
   await alone.getByRole('button', { name: 'What would fix it?' }).click();
-  await expect(alone.locator('.fixes .tried')).toHaveText(/^[1-9]\d* of \d+ tried/, { timeout: 15_000 });
+  await expect(alone.locator('.fixes .tried')).toHaveText(/^[1-9]\d* of \d+ tried/);
   await alone.getByRole('button', { name: 'Cancel' }).click();
   await expect(alone.locator('.fixes [role=status]')).toHaveText(/^Cancelled/);
   await context.close();

@@ -1,6 +1,6 @@
 // What each person sees next to the truth, and the measurements so far.
 import { test, expect } from '../../fixtures.mjs';
-import { open, playFast, scrub } from '../../helpers.mjs';
+import { open, playFast, scrub, settled } from '../../helpers.mjs';
 
 async function unfoldCharts(page) {
   await expect(page.locator('#measured')).toBeAttached();
@@ -45,8 +45,9 @@ test('the charts count what has happened up to the cursor, and no more', async (
   await open(page);
   await unfoldCharts(page);
   const none = { answered: '0', refused: '0', unknown: '0' };
-  expect(await numbers(page, 'answers')).toEqual(none);
+  await expect.poll(() => numbers(page, 'answers')).toEqual(none);
   await playFast(page);
+  await settled(page);
   const then = { answers: await numbers(page, 'answers'), reads: await numbers(page, 'reads') };
   expect(Number(then.answers.answered)).toBeGreaterThan(0);
   expect(then.reads.stale).toBe('1');

@@ -99,7 +99,6 @@ async function compare(page, name, document, seeds) {
 }
 
 test('wasm and native runs have the same fingerprints @once', async ({ page }) => {
-  test.setTimeout(120_000);
   await open(page);
   const all = documents();
   for (const [name, document] of all) await compare(page, name, document, SEEDS);
@@ -107,7 +106,6 @@ test('wasm and native runs have the same fingerprints @once', async ({ page }) =
 });
 
 test('so they have under every option, and under faults @once', async ({ page }) => {
-  test.setTimeout(120_000);
   await open(page);
   for (const [name, document] of options()) await compare(page, name, document, SEEDS.slice(0, 4));
 });

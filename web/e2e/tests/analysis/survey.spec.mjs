@@ -1,7 +1,7 @@
 // "How often?": many runs of the settings, next to others that the visitor has kept.
 import { readFileSync } from 'node:fs';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, now_us, open, unfoldAll } from '../../helpers.mjs';
+import { choose, drawFrames, now_us, open, unfoldAll } from '../../helpers.mjs';
 
 /** @param {import('@playwright/test').Page} page */
 async function ask(page) {
@@ -12,6 +12,12 @@ async function ask(page) {
 
 /** @param {import('@playwright/test').Page} page */
 const runs = async (page) => Number(/^\d+/.exec(await page.locator('.often > .row > span').innerText())?.[0]);
+
+/** @param {import('@playwright/test').Page} page */
+async function stop(page) {
+  await page.getByRole('button', { name: 'Stop', exact: true }).click();
+  await expect(page.locator('.often').getByRole('button', { name: 'Go on' })).toBeVisible();
+}
 
 /**
  * How many sheets of paper the page fills.
@@ -25,9 +31,9 @@ async function sheets(page) {
 test('runs are made until there are enough, and can be stopped', { tag: '@firefox' }, async ({ page, axe }) => {
   await ask(page);
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(10);
-  await page.getByRole('button', { name: 'Stop' }).click();
+  await stop(page);
   const made = await runs(page);
-  await page.waitForTimeout(500);
+  await drawFrames(page);
   expect(await runs(page)).toBe(made);
   await page.getByRole('button', { name: 'Go on' }).click();
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(made);
@@ -74,7 +80,7 @@ test('an example shows the promise that was asked for, and leads back to the sam
   await page.goto('./#everyone-reads-and-writes?often=');
   await page.getByLabel('In each run, a replica crashes: the leader, if there is one').check();
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(100);
-  await page.getByRole('button', { name: 'Stop', exact: true }).click();
+  await stop(page);
   const made = await runs(page);
   const heading = page.getByRole('heading', { name: 'How often does it happen?' });
 
@@ -140,7 +146,7 @@ test('the address leads to the same settings and numbers', { tag: '@once' }, asy
 test('a link stops first where its sender stopped', { tag: '@once' }, async ({ page }) => {
   await ask(page);
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(10);
-  await page.getByRole('button', { name: 'Stop', exact: true }).click();
+  await stop(page);
   const made = await runs(page);
   const said = await page.locator('.often .lines').innerText();
 

@@ -311,7 +311,7 @@ test('Back leads from an own story to the one before', { tag: '@once' }, async (
   const shipped = await text.inputValue();
   await text.fill(shipped.replace(title, 'My own story'));
   await page.getByRole('button', { name: 'Run this' }).click();
-  await expect(page).toHaveURL(/text=|story=/, { timeout: 30_000 });
+  await expect(page).toHaveURL(/text=|story=/);
   await page.goBack();
   await expect(page).toHaveURL(/#split-brain$/);
   await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', title);

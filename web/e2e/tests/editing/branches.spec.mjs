@@ -16,6 +16,7 @@ const runs = (page) => page.getByRole('region', { name: 'Runs of this story' });
 async function shown(page) {
   await page.getByRole('button', { name: 'Compare with the previous run' }).click();
   await page.locator('.outcome summary').click();
+  await expect(page.locator('[data-fingerprint]')).toHaveCount(2);
   const [left, right] = await page.locator('[data-fingerprint]').allTextContents();
   await page.getByRole('button', { name: 'Back to the run' }).click();
   return { left, right };
@@ -77,7 +78,7 @@ test('runs and their names come back after a reload, another story, and another 
   await page.getByLabel('Name of this run').fill('for class');
   await page.keyboard.press('Enter');
   // The address follows once time stands still.
-  await expect(page).toHaveURL(/double-transfer\?/, { timeout: 30_000 });
+  await expect(page).toHaveURL(/double-transfer\?/);
   const same = async () => {
     await expect(runs(page).getByRole('listitem')).toHaveCount(2);
     await expect(runs(page).locator('[aria-current]')).toHaveText('for class');
@@ -103,7 +104,7 @@ test('runs and their names come back after a reload, another story, and another 
 
 test('N goes from one broken promise to the next, and Shift+N back', { tag: '@desk' }, async ({ page }) => {
   await page.goto('./#leader-crash-async');
-  await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', 'The leader crashes: async', { timeout: 15_000 });
+  await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', 'The leader crashes: async');
   const next = page.getByRole('button', { name: 'Next broken promise' });
   const before = page.getByRole('button', { name: 'Previous broken promise' });
   await expect(before).toBeDisabled();

@@ -4,7 +4,7 @@ import { choose, documentOf, fingerprints, now_us, playFast, scrub, untilItStops
 
 test.beforeEach(async ({ page }) => {
   await page.goto('./#leader-crash-async');
-  await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', 'The leader crashes: async', { timeout: 15_000 });
+  await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', 'The leader crashes: async');
   await expect(page.locator('[data-stage-ready]')).toBeVisible();
 });
 
@@ -12,7 +12,7 @@ async function beside(page, name) {
   await choose(page, 'Compare');
   await page.getByRole('button', { name }).click();
   await expect(page.locator('[data-stage-ready]')).toHaveCount(2);
-  await expect(page.locator('.outcome table.different')).toBeVisible({ timeout: 15_000 });
+  await expect(page.locator('.outcome table.different')).toBeVisible();
 }
 
 const sides = (page, selector) => page.locator(`.side ${selector}`);
@@ -26,7 +26,7 @@ test('async beside semi-sync, under the same crash, in two clicks', { tag: '@fir
 
   await expect(page.locator('select.left option:checked')).toHaveText('Async: the leader alone');
   const lost = page.getByRole('row', { name: /^acknowledged writes lost/ });
-  await expect(lost.getByRole('cell')).toHaveText(['1', '0'], { timeout: 15_000 });
+  await expect(lost.getByRole('cell')).toHaveText(['1', '0']);
   await expect(page.getByRole('row', { name: /^time span of lost writes/ }).getByRole('cell')).toHaveText([/^\d+ ms$/, 'none']);
   await expect(page.locator('.parting-words')).toContainText(/The same until .*In the first run, L says “done” for #1; in the second, this happens at/);
   await page.getByRole('button', { name: 'Go there' }).click();
@@ -63,7 +63,7 @@ test('both are on one cursor: played, stepped and scrubbed', { tag: '@desk' }, a
   await page.locator('.play').click();
   await expect.poll(words).not.toEqual(at_first);
   // Time stops when the left run breaks its first promise, which the right one keeps.
-  await expect(page.getByText('Paused: a promise was broken.')).toBeVisible({ timeout: 20_000 });
+  await expect(page.getByText('Paused: a promise was broken.')).toBeVisible();
   await expect(page.getByText(/First run: “.+” was broken\. Second run: No promise was broken\./)).toBeVisible();
   await expect(sides(page, '.node.bad, .person.bad').first()).toBeVisible();
 });

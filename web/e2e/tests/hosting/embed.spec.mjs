@@ -1,6 +1,6 @@
 // Figures in other people's pages.
 import { test, expect } from '../../fixtures.mjs';
-import { choose } from '../../helpers.mjs';
+import { choose, drawFrames, now_us } from '../../helpers.mjs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,7 +30,18 @@ const heard = (page, type) => page.evaluate((type) => globalThis.heard.filter((m
 const ask = (page, method, ...given) =>
   page.locator('replica-scope').evaluate((element, [method, given]) => element[method](...given), [method, given]);
 
-test.use({ viewport: { width: 700, height: 900 } });
+/** The height of an element, once it has stayed the same for 18 frames. This function runs in the page. */
+async function heightAtRest(/** @type {Element} */ element) {
+  let height = 0;
+  for (let same = 0; same < 18; same += 1) {
+    await new Promise((done) => requestAnimationFrame(done));
+    const now = element.getBoundingClientRect().height;
+    if (now !== height) [height, same] = [now, 0];
+  }
+  return height;
+}
+
+test.use({ cold: true, viewport: { width: 700, height: 900 } });
 
 test('a figure fits its page, plays there, and says what happens', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
@@ -42,8 +53,7 @@ test('a figure fits its page, plays there, and says what happens', { tag: '@once
   await expect.poll(() => heard(page, 'ready')).toEqual([{ type: 'ready', address: 'double-transfer?view=figure', seed: 6 }]);
   // All of it can be seen, and takes no more room than it needs.
   await expect.poll(async () => (await heard(page, 'resize')).length).toBeGreaterThan(0);
-  const { height } = await page.locator('iframe').boundingBox();
-  expect(height).toBeLessThanOrEqual(480);
+  await expect.poll(async () => (await page.locator('iframe').boundingBox()).height).toBeLessThanOrEqual(480);
   await expect.poll(() => figure.locator('html').evaluate((page) => page.scrollHeight - page.clientHeight)).toBe(0);
   // It takes no focus.
   expect(await page.evaluate(() => document.activeElement.tagName)).toBe('BODY');
@@ -78,7 +88,7 @@ test('a figure takes neither the focus nor the scroll position, whatever it show
   await expect(pair.locator('.compare [data-stage-ready]')).toHaveCount(2);
   await expect(broken.locator('.screen.harmed')).toBeVisible();
   await expect(words.locator('#glossary')).toBeVisible();
-  await page.waitForTimeout(500);
+  await drawFrames(page);
   expect(await page.evaluate(() => [document.activeElement.tagName, scrollY])).toEqual(['BODY', 0]);
   await host.close();
 });
@@ -108,10 +118,9 @@ for (const story of ['double-transfer', 'lag-budget', 'exercise-quorums', 'doubl
         const paused = figure.locator('.paused-note');
         if (isPair && (await paused.count()) === 0) {
           await figure.getByRole('button', { name: 'Play' }).click();
-          await expect(paused).toBeVisible({ timeout: 30_000 });
+          await expect(paused).toBeVisible();
         }
-        await page.waitForTimeout(300);
-        const [room, needed] = await Promise.all([frame, figure.locator('.app')].map(async (each) => (await each.boundingBox()).height));
+        const [room, needed] = [(await frame.boundingBox()).height, await figure.locator('.app').evaluate(heightAtRest)];
         expect(needed, `${story} at ${width}, frame ${place}`).toBeLessThanOrEqual(room);
         expect(room - needed, `${story} at ${width}, frame ${place}`).toBeLessThan(130);
       }
@@ -216,7 +225,8 @@ test('a figure that nobody sees stands still, and one that plays when it is seen
   await page.goto(host.url);
   // It is near enough to be loaded.
   await expect.poll(async () => (await heard(page, 'ready')).length).toBe(1);
-  await page.waitForTimeout(700);
+  await expect.poll(() => heard(page, 'cursor')).not.toEqual([]);
+  await drawFrames(page, 42);
   expect((await heard(page, 'cursor')).at(-1).at_ms).toBe(0);
   await page.locator('replica-scope').scrollIntoViewIfNeeded();
   await expect.poll(async () => (await heard(page, 'cursor')).at(-1).at_ms).toBeGreaterThan(0);
@@ -270,7 +280,7 @@ test('an element says when no figure answers, and its page does not show itself 
   // Development servers answer with the page itself if there is no such file.
   const host = await course(baseURL, '<replica-scope site="nowhere/" story="double-transfer"></replica-scope>', {}, { fallback: 'index.html' });
   await page.goto(host.url);
-  await expect(page.getByRole('alert')).toContainText(`No figure answers at ${host.url}nowhere/.`, { timeout: 20_000 });
+  await expect(page.getByRole('alert')).toContainText(`No figure answers at ${host.url}nowhere/.`);
   expect(await heard(page, 'error')).toMatchObject([{ text: expect.stringContaining('“site”') }]);
   expect(page.frames()).toHaveLength(2);
   await ask(page, 'setAttribute', 'site', baseURL);
@@ -296,7 +306,9 @@ test('only the page around a figure is listened to', { tag: '@once' }, async ({ 
   const time = page.locator('[data-now-us]');
   await expect(time).toHaveAttribute('data-now-us', '500000');
   // The page itself is no frame here, and its own scripts are not the page around it.
-  await page.evaluate(() => postMessage({ replicascope: 1, type: 'seek', at: 100 }, '*'));
-  await page.waitForTimeout(200);
-  await expect(time).toHaveAttribute('data-now-us', '500000');
+  await page.evaluate(() => new Promise((heard) => {
+    addEventListener('message', () => heard(undefined));
+    postMessage({ replicascope: 1, type: 'seek', at: 100 }, '*');
+  }));
+  expect(await now_us(page)).toBe(500_000);
 });

@@ -35,7 +35,7 @@ const test = /** @type {typeof base.extend<{ hostWith: (habits: Habits) => Promi
   },
 });
 
-test.use({ serviceWorkers: 'allow' });
+test.use({ cold: true, serviceWorkers: 'allow' });
 
 /**
  * Replaces a site of the host by the built one, with another name for its program, as another build would have.
@@ -87,7 +87,7 @@ async function visit(page, address) {
 
 /** @param {Page} page */
 async function shows(page, title, program = FIRST) {
-  await expect(page.locator('script[data-js]')).toHaveAttribute('data-js', `./${program}.js`, { timeout: 20_000 });
+  await expect(page.locator('script[data-js]')).toHaveAttribute('data-js', `./${program}.js`);
   await expect(page.locator(`[data-run-title="${title}"] [data-stage-ready]`)).toBeVisible();
   await expect(page.locator('.strip')).toBeAttached();
   await expect(page.getByRole('alert')).toHaveCount(0);

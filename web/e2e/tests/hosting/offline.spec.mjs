@@ -2,7 +2,7 @@
 import { test, expect } from '../../fixtures.mjs';
 import { open } from '../../helpers.mjs';
 
-test.use({ serviceWorkers: 'allow' });
+test.use({ cold: true, serviceWorkers: 'allow' });
 
 test('after a moment, the site and its stories open without a network', { tag: '@once' }, async ({ page, context }) => {
   await open(page);

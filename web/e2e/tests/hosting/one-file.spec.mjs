@@ -9,6 +9,8 @@ import { SITE, serve } from '../../server.mjs';
 
 const FILE = join(SITE, 'replicascope.html');
 
+test.use({ cold: true });
+
 test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ page }) => {
   // Alone in a folder, as somebody saved it.
   const folder = await mkdtemp(join(tmpdir(), 'saved-'));

@@ -25,6 +25,8 @@ const test = /** @type {typeof base.extend<{ project: string }>} */ (base.extend
   },
 });
 
+test.use({ cold: true });
+
 /** Each defines `show(attributes)`, which draws the element, or draws it again. */
 const FRAMEWORKS = {
   React: `import { createElement } from 'react';

@@ -1,6 +1,8 @@
 // The page starts from a folder of a static host, under its policy, or says plainly why it can't.
 import { test, expect } from '../../fixtures.mjs';
 
+test.use({ cold: true });
+
 test('mounts under the policy, from a folder', { tag: '@firefox' }, async ({ page, axe }) => {
   const response = await page.goto('./');
 

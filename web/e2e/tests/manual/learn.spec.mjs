@@ -6,7 +6,7 @@ import { tabTo } from '../../helpers.mjs';
 
 /**
  * The figures of a chapter, from the first to the last. Each is loaded when the reader comes near. This waits for all
- * of them: if the test left the page while one is loading, that would count as a failed request.
+ * of them.
  * @param {Page} page
  */
 async function figures(page) {
@@ -57,11 +57,11 @@ test('a chapter is done when its question is answered and its challenge solved, 
   const solved = page.getByText('You have solved this challenge.');
   const check = challenge.getByRole('button', { name: 'Check my settings' });
   await check.click();
-  await expect(challenge.getByText(/^Not yet/)).toBeVisible({ timeout: 30_000 });
+  await expect(challenge.getByText(/^Not yet/)).toBeVisible();
   await expect(solved).toBeHidden();
   await challenge.getByRole('combobox', { name: 'Reads go to' }).selectOption('leader');
   await check.click();
-  await expect(solved).toBeVisible({ timeout: 30_000 });
+  await expect(solved).toBeVisible();
 
   await page.reload();
   await expect(solved).toBeVisible();

@@ -42,7 +42,7 @@ test('says of each what is left out, why it may matter, and what there is instea
 test('back from a page one is at the story that one left, with what was made of it', { tag: '@once' }, async ({ page }) => {
   await page.goto('./#split-brain');
   const stage = page.locator('[data-run-title="Split brain"]');
-  await expect(stage).toBeVisible({ timeout: 15_000 });
+  await expect(stage).toBeVisible();
   await scrub(page, 0.5);
   const at_us = await now_us(page);
   for (const [link, name] of [['Judge a history', 'history'], ['Words', 'glossary'], ['What is left out', 'limits']]) {

@@ -71,7 +71,7 @@ test('long quiet is folded, says how long it is, and unfolds', { tag: '@desk' },
   const folded = await apart();
   await button(page, 'Fold quiet').click();
   await expect(page.locator('.break')).toHaveCount(0);
-  expect(await apart()).not.toBe(folded);
+  await expect.poll(apart).not.toBe(folded);
 });
 
 test('by keyboard one goes from message to message, in words, and to its moment', { tag: '@desk' }, async ({ page, axe }) => {

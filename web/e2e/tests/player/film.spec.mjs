@@ -3,14 +3,14 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { test, expect } from '../../fixtures.mjs';
-import { now_us } from '../../helpers.mjs';
+import { drawFrames, now_us } from '../../helpers.mjs';
 
 const FILM = '.film:visible';
 /** Where the visitor joins the playground. */
 const START_US = 5_000_000;
 
 // These tests see the page as a first visitor does.
-test.use({ explores: false });
+test.use({ cold: true, explores: false });
 
 /** Opens the page without its code. The code loads when the returned function is called. */
 async function openWithoutCode(page, address = './') {
@@ -70,7 +70,7 @@ test('moves while the code is on its way, and can be stopped', async ({ page, ax
   await expect.poll(time).toBeGreaterThan(0.1);
   await page.getByRole('button', { name: 'Pause' }).press('Enter');
   const stopped = await time();
-  await page.waitForTimeout(200);
+  await drawFrames(page, 12);
   expect(await time()).toBe(stopped);
   await expect(page.getByRole('button', { name: 'Play' })).toBeFocused();
   await axe();
@@ -172,7 +172,7 @@ test.describe('where motion is reduced', () => {
     const first = await page.screenshot();
     for (const seconds of [0.5, 1.2, 5]) {
       await holdAt(page, seconds);
-      await page.waitForTimeout(150);
+      await drawFrames(page, 3);
       expect((await page.screenshot()).equals(first), `the same after ${seconds} s`).toBe(true);
     }
     await expect(page.locator('.still .play')).toBeHidden();

@@ -1,6 +1,6 @@
 // What a first visitor sees: few panels, a story that waits for its reader, and the way to the rest.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, open } from '../../helpers.mjs';
+import { choose, drawFrames, now_us, open } from '../../helpers.mjs';
 
 test.use({ explores: false });
 
@@ -19,13 +19,15 @@ test('a story stops at each new sentence until its reader goes on, and its last 
   const [headline, play] = [page.locator('.caption h2'), page.locator('.transport .play')];
   await expect(headline).toHaveText('All writes go to L, the leader.');
   await play.click();
-  await expect(play).toHaveText('Next', { timeout: 20_000 });
+  await expect(play).toHaveText('Next');
   await expect(headline).toHaveText('L crashes, and only its disk has Alice’s payment.');
   // The story waits.
-  await page.waitForTimeout(600);
+  const stopped_us = await now_us(page);
+  await drawFrames(page);
+  expect(await now_us(page)).toBe(stopped_us);
   await expect(play).toHaveText('Next');
   await play.click();
-  await expect(headline).toHaveText('F1 and F2 elect a new leader, but it does not have the payment.', { timeout: 20_000 });
+  await expect(headline).toHaveText('F1 and F2 elect a new leader, but it does not have the payment.');
   const scrubber = page.getByRole('slider', { name: 'Moment of the run' });
   await scrubber.fill(String(await scrubber.getAttribute('max')));
   await expect(headline).toHaveText('Alice heard “done”, but her payment is lost.');
@@ -44,8 +46,8 @@ test('whoever changes a setting stays at the same read, and hears what is differ
   await expect(page.locator('.caption')).toHaveText('Now Alice sees 40.Before your change, it was 100.');
   await axe();
   await play.click();
-  await expect(play).toHaveText('Play again', { timeout: 20_000 });
-  await expect(page.locator('.caption')).toContainText(/This run keeps “Read your writes”.* 1000 more times.*the same/, { timeout: 20_000 });
+  await expect(play).toHaveText('Play again');
+  await expect(page.locator('.caption')).toContainText(/This run keeps “Read your writes”.* 1000 more times.*the same/);
 });
 
 test('a change that helps only by luck is called luck', { tag: '@once' }, async ({ page }) => {
@@ -54,7 +56,7 @@ test('a change that helps only by luck is called luck', { tag: '@once' }, async 
   await lag.fill(String(Number(await lag.inputValue()) - 6));
   await expect(page.locator('.caption h2')).toHaveText('Now Alice sees 40.');
   await page.getByRole('slider', { name: 'Moment of the run' }).press('End');
-  await expect(page.locator('.caption')).toContainText(/that was luck.*“Read your writes” was broken in \d+ of them/, { timeout: 20_000 });
+  await expect(page.locator('.caption')).toContainText(/that was luck.*“Read your writes” was broken in \d+ of them/);
 });
 
 test('where a promise is broken, the page says why in simple words, and shows how it goes on', async ({ page }) => {
@@ -90,25 +92,28 @@ test.describe('with all panels', () => {
 
   test('a story can go on by itself, once each sentence could be read', { tag: '@once' }, async ({ page }) => {
     await page.goto('./#leader-crash-async');
-    const [headline, play] = [page.locator('.caption h2'), page.locator('.transport .play')];
     await page.getByRole('checkbox', { name: 'Wait at each sentence' }).uncheck();
-    await play.click();
-    await expect(headline).toHaveText('L crashes, and only its disk has Alice’s payment.', { timeout: 20_000 });
-    const from_ms = Date.now();
-    await expect(headline).not.toHaveText('L crashes, and only its disk has Alice’s payment.', { timeout: 20_000 });
+    // The page itself takes the time, because the test hears of each change later.
+    const shown = page.evaluate((sentence) => new Promise((done) => {
+      let from_ms;
+      new MutationObserver(() => {
+        if (document.querySelector('.caption h2')?.textContent === sentence) from_ms ??= performance.now();
+        else if (from_ms) done(performance.now() - from_ms);
+      }).observe(document, { childList: true, subtree: true, characterData: true });
+    }), 'L crashes, and only its disk has Alice’s payment.');
+    await page.locator('.transport .play').click();
     // The text has more than twenty words, and the page allows a second for three.
-    expect(Date.now() - from_ms).toBeGreaterThan(5500);
+    expect(await shown).toBeGreaterThan(5500);
   });
 
   test('a story that was played to its end has a mark', { tag: '@once' }, async ({ page }) => {
-    // The story takes about ten seconds, and longer on a busy machine.
-    test.slow();
     await open(page);
+    await page.getByRole('slider', { name: 'Speed' }).fill('10');
     const play = page.locator('.transport .play');
     await play.click();
-    await expect(play).toHaveText('Go on', { timeout: 60_000 });
+    await expect(play).toHaveText('Go on');
     await play.click();
-    await expect(play).toHaveText('Play again', { timeout: 60_000 });
+    await expect(play).toHaveText('Play again');
     await page.reload();
     await expect(page.getByRole('option', { name: '✓ The double transfer' })).toHaveCount(1);
   });
@@ -121,7 +126,7 @@ test('an engineer finds many runs of people who read and write all the time', { 
   await expect(page.getByRole('slider', { name: 'Everyone writes' })).toBeEnabled();
   for (const after of ['50 to 63 ms', '200 to 250 ms', '1 to 1.25 s']) {
     const row = page.getByRole('row', { name: `the reader’s own write, after ${after}` });
-    await expect(row.getByRole('cell')).toContainText('%', { timeout: 20_000 });
+    await expect(row.getByRole('cell')).toContainText('%');
   }
   await page.goBack();
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();

@@ -21,7 +21,7 @@ test('what is worth saying next may be further away than the page has looked', {
   await expect.poll(async () => {
     await page.keyboard.press('PageDown');
     return now_us(page);
-  }, { timeout: 30_000 }).toBe(at_ms * 1000);
+  }).toBe(at_ms * 1000);
   await expect(page.locator('.caption')).toContainText('Now F1 is gone.');
 });
 

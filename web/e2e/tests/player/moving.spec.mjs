@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
 import { test, expect } from '../../fixtures.mjs';
-import { load, now_us, open, scrub } from '../../helpers.mjs';
+import { drawFrames, load, now_us, open, scrub } from '../../helpers.mjs';
 
 /** These messages are so slow that they hardly move at a hundredth of real time. */
 const SLOW = {
@@ -112,35 +112,40 @@ test('no picture lacks what moves, when time begins to run or stops', { tag: '@o
   const session = await context.newCDPSession(page);
   session.on('Page.screencastFrame', ({ data, sessionId }) => {
     seen.push(data);
-    session.send('Page.screencastFrameAck', { sessionId });
+    // The last picture may come while the session ends.
+    session.send('Page.screencastFrameAck', { sessionId }).catch(() => {});
   });
   await session.send('Page.startScreencast', { format: 'jpeg', quality: 90 });
   for (let time = 0; time < 5; time += 1) {
     for (const word of ['Play', 'Pause']) {
       await expect(page.locator('.play')).toHaveText(word);
       await page.locator('.play').click();
-      await page.waitForTimeout(400);
+      // The canvas takes over from the elements, or they from the canvas.
+      await expect(page.locator('.chip').first()).toBeAttached({ attached: word === 'Pause' });
+      await drawFrames(page, 12);
     }
   }
   await session.send('Page.stopScreencast');
   await session.detach();
   expect(seen.length).toBeGreaterThan(10);
   const counts = [];
-  for (const picture of seen) {
-    counts.push(await page.evaluate(async ([picture, boxes]) => {
-      const bytes = Uint8Array.from(atob(picture), (char) => char.charCodeAt(0));
+  for (const picture of new Set(seen)) {
+    counts.push(await page.evaluate(async ([picture, places]) => {
+      const text = atob(picture);
+      const bytes = new Uint8Array(text.length).map((_, place) => text.charCodeAt(place));
       const image = await createImageBitmap(new Blob([bytes], { type: 'image/jpeg' }));
-      const context = new OffscreenCanvas(image.width, image.height).getContext('2d');
+      const context = new OffscreenCanvas(image.width, image.height).getContext('2d', { willReadFrequently: true });
       context.drawImage(image, 0, 0);
       const ratio = image.width / innerWidth;
       // A chip has dark pixels, which the background does not have.
-      return boxes.filter((box) => {
+      return JSON.parse(places).filter((box) => {
         const [x, y, width, height] = [box.x, box.y, box.width, box.height].map((length) => Math.round(length * ratio));
         const { data } = context.getImageData(x, y, width, height);
-        const dark = data.filter((value, place) => place % 4 !== 3 && value < 160).length;
+        let dark = 0;
+        for (let place = 0; place < data.length; place += 1) if (place % 4 !== 3 && data[place] < 160) dark += 1;
         return dark > data.length / 20;
       }).length;
-    }, [picture, boxes]));
+    }, [picture, JSON.stringify(boxes)]));
   }
   const most = Math.max(...counts);
   expect(most).toBeGreaterThan(boxes.length / 2);
@@ -184,12 +189,12 @@ test('what a worker moves asks the page for no frame of its own', { tag: '@once'
   const from_us = await now_us(page);
   const [before, from_ms] = await asked();
   expect(before).toBeGreaterThan(0);
-  await page.waitForTimeout(1000);
+  // At this speed, that is a second. `now_us` would ask for frames itself.
+  await expect.poll(async () => Number(await page.locator('[data-now-us]').getAttribute('data-now-us'))).toBeGreaterThan(from_us + 10_000);
   const [after, until_ms] = await asked();
   // There is one frame at each turn, for the rest of the page. If the page moved the messages, there would be one for
   // each frame of the screen.
   expect((after - before) / ((until_ms - from_ms) / 1000)).toBeLessThanOrEqual(8);
-  expect(await now_us(page)).toBeGreaterThan(from_us + 5000);
 });
 
 test('a worker goes on as it was told, and no further', { tag: '@once' }, () => {

@@ -20,19 +20,26 @@ const alice = (/** @type {Page} */ page) => page.locator('.stage [data-place=c0]
 async function arrive(/** @type {Page} */ page) {
   await page.goto('./');
   await expect(page.locator('.still')).toHaveCount(0);
-  await expect(page.locator('.lamp.lit')).toBeVisible({ timeout: 30_000 });
+  await expect(page.locator('.lamp.lit')).toBeVisible();
 }
 
-/** The same, and pauses there. */
+/** The same, and pauses there. The page presses the button itself, because it plays on after five seconds. */
 async function pauseAtPayment(/** @type {Page} */ page) {
-  await arrive(page);
-  await page.getByRole('button', { name: 'Pause' }).click();
+  await page.goto('./');
+  await page.waitForFunction(() => {
+    if (document.querySelector('.still') || !document.querySelector('.lamp.lit')) return false;
+    const play = /** @type {HTMLElement} */ (document.querySelector('.play'));
+    play.focus();
+    play.click();
+    return true;
+  }, undefined, { polling: 50 });
+  await expect(page.locator('.play')).not.toHaveText('Pause');
   await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
 }
 
 test('the modes, the sliders, the lamps and the stage are there without a click or scrolling', { tag: '@firefox' }, async ({ page, isMobile, axe }) => {
   if (!isMobile) await page.setViewportSize({ width: 1366, height: 768 });
-  await arrive(page);
+  await pauseAtPayment(page);
   const all = [
     ...MODES.map((name) => mode(page, name)),
     ...SLIDERS.map((name) => slider(page, name)),
@@ -42,7 +49,6 @@ test('the modes, the sliders, the lamps and the stage are there without a click 
   ];
   for (const each of all) await expect(each).toBeInViewport({ ratio: 0.99 });
   expect(await page.evaluate(() => [scrollX, scrollY])).toEqual([0, 0]);
-  await page.getByRole('button', { name: 'Pause' }).click();
   await axe();
 });
 

@@ -173,12 +173,14 @@ test('the address names the story, and a link to it opens it', { tag: '@once' },
 });
 
 test('paused, nothing runs', { tag: '@once' }, async ({ page }) => {
-  const frames = () => page.evaluate(() => new Promise((resolve) => {
+  const frames = () => page.evaluate(async () => {
     const ask = window.requestAnimationFrame;
     let asked = 0;
     window.requestAnimationFrame = (callback) => { asked += 1; return ask.call(window, callback); };
-    setTimeout(() => { window.requestAnimationFrame = ask; resolve(asked); }, 400);
-  }));
+    for (let frame = 0; frame < 24; frame += 1) await new Promise((done) => ask.call(window, done));
+    window.requestAnimationFrame = ask;
+    return asked;
+  });
   await expect.poll(frames).toBe(0);
   await page.locator('.play').click();
   await expect.poll(frames).toBeGreaterThan(3);
@@ -190,16 +192,12 @@ test.describe('where motion is reduced', { tag: '@once' }, () => {
   test.use({ contextOptions: { reducedMotion: 'reduce' } });
 
   test('time goes from event to event', async ({ page }) => {
-    await page.locator('.play').click();
     const from_ms = performance.now();
+    await page.locator('.play').click();
     const moments = new Set();
-    for (let i = 0; i < 20; i += 1) {
-      moments.add(await now_us(page));
-      await page.waitForTimeout(100);
-    }
+    await expect.poll(async () => moments.add(await now_us(page)).size, { intervals: [50] }).toBe(4);
     // Each event stays on the screen for 900 ms, and nothing is shown between two events.
     const stays = (performance.now() - from_ms) / 900;
-    expect(moments.size).toBeGreaterThan(1);
     expect(moments.size).toBeLessThanOrEqual(Math.ceil(stays) + 1);
   });
 });
