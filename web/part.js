@@ -1,4 +1,4 @@
-// The build adds this to the script that loads the later parts of the program: see `crates/xtask/src/parts.rs`.
+// The build adds this to the script that loads the later parts of the program: see `crates/xtask/src/site/parts.rs`.
 
 /**
  * Starts a part, whatever type the server has given it.

@@ -3,7 +3,7 @@
 //! This has to happen between the compiler and wasm-bindgen, and Trunk has no step there. So Trunk finds a copy of this
 //! program under the name wasm-bindgen. The program writes the parts to the folder `parts` beside the result, and
 //! passes the first part to the real wasm-bindgen, which the variable `WASM_BINDGEN` names. `cargo xtask` prepares
-//! this, and puts the other parts into the site: see `crates/xtask/src/parts.rs`.
+//! this, and puts the other parts into the site: see `crates/xtask/src/site/parts.rs`.
 
 use std::error::Error;
 use std::path::PathBuf;

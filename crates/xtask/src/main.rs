@@ -4,24 +4,15 @@
 
 mod arguments;
 mod bench;
-mod counts;
-mod dependencies;
-mod dist;
 mod documents;
 mod english;
 mod fix;
 mod install;
-mod offline;
-mod one_file;
 mod order;
-mod parts;
-mod pictures;
 mod project;
 mod semver;
-mod serve;
 mod shell;
 mod site;
-mod steps;
 mod suite;
 mod swarm;
 mod tools;
@@ -30,6 +21,7 @@ use std::process::ExitCode;
 
 use arguments::Arguments;
 use project::Project;
+use site::{dist, pictures, serve};
 
 const USAGE: &str = "\
 cargo xtask COMMAND

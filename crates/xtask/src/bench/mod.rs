@@ -13,7 +13,8 @@ mod survey;
 use std::process::ExitCode;
 
 use crate::project::Project;
-use crate::{dist, install, tools};
+use crate::site::dist;
+use crate::{install, tools};
 
 /// One figure.
 pub struct Row {

@@ -4,12 +4,13 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::counts::{self, Counts};
+use super::counts::{self, Counts};
+use super::dependencies;
 use crate::project::Project;
 use crate::tools::{
     CHROMIUM, CLIPPY, FIREFOX, FOR_THE_SITE, NODE, NPM, RUSTFMT, Tool, WASM, WEBKIT, XVFB,
 };
-use crate::{dependencies, english, order, shell, site, swarm};
+use crate::{english, order, shell, site, swarm};
 
 /// One check.
 pub struct Step {

@@ -6,8 +6,9 @@ use std::path::Path;
 
 use serde_json::json;
 
+use super::one_file;
 use crate::project::Project;
-use crate::{one_file, shell, site};
+use crate::{shell, site};
 
 /// Its name in the site.
 pub const NAME: &str = "offline.js";

@@ -10,8 +10,9 @@ use std::process::Command;
 use std::sync::Mutex;
 use std::{env, fs, thread};
 
+use super::{offline, one_file};
 use crate::project::{Project, cargo_home};
-use crate::{offline, one_file, shell};
+use crate::shell;
 
 /// The name of the script that loads the parts, before it is in the site.
 const LOADER: &str = "__wasm_split.js";

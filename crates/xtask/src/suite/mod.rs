@@ -1,5 +1,9 @@
 //! `cargo xtask test`: runs the steps, and says at the end how many tests passed and failed.
 
+mod counts;
+mod dependencies;
+mod steps;
+
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::{Write, stdout};
@@ -7,11 +11,11 @@ use std::process::ExitCode;
 use std::thread;
 use std::time::Instant;
 
-use crate::counts::Counts;
+use self::counts::Counts;
+use self::steps::{Hear, Outcome, STEPS, Step};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
-use crate::steps::{Hear, Outcome, STEPS, Step};
 use crate::tools::Tool;
 
 /// The options of the command.

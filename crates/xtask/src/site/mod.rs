@@ -1,5 +1,12 @@
 //! The built site, and how much its first page loads.
 
+pub mod dist;
+mod offline;
+mod one_file;
+mod parts;
+pub mod pictures;
+pub mod serve;
+
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::Write;
@@ -11,7 +18,6 @@ use flate2::write::GzEncoder;
 
 use crate::project::Project;
 use crate::shell::{self, Finished};
-use crate::{offline, one_file, parts};
 
 /// The stages in which a page loads. Each one includes those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

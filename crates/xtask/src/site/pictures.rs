@@ -3,8 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use super::dist;
 use crate::project::Project;
-use crate::{dist, install, tools};
+use crate::{install, tools};
 
 /// Builds the site and takes pictures with `web/e2e/pictures.mjs`. They show each scenario, or only those that are
 /// named, on a desktop and on a phone, by day and by night.
