@@ -10,15 +10,15 @@ use crate::{install, shell};
 const REPAIRS: &[(&str, &str)] = &[
     (
         "lints of the crates",
-        "clippy --fix --allow-dirty --allow-staged --allow-no-vcs --workspace --exclude web --all-targets",
+        "clippy --fix --allow-dirty --allow-staged --allow-no-vcs --workspace --all-targets",
     ),
     (
         "lints of the page",
-        "clippy --fix --allow-dirty --allow-staged --allow-no-vcs --package web --target wasm32-unknown-unknown",
+        "clippy --fix --allow-dirty --allow-staged --allow-no-vcs --package web --features parts --target wasm32-unknown-unknown",
     ),
     (
         "recorded outputs (read the difference before you keep it)",
-        "test --workspace --exclude web --tests --no-fail-fast -- --quiet",
+        "test --profile checked --tests --no-fail-fast -- --quiet",
     ),
     ("formatting", "fmt --all"),
 ];
@@ -33,8 +33,9 @@ pub fn fix(project: &Project) -> Result<ExitCode, String> {
     for (what, arguments) in REPAIRS {
         println!("{what}");
         let mut command = project.command("cargo");
-        // If this variable is set, tests write their recorded output instead of comparing it.
-        command.args(arguments.split(' ')).env("UPDATE", "1");
+        // If these variables are set, tests write their recorded output instead of comparing it.
+        command.args(arguments.split(' '));
+        command.env("UPDATE", "1").env("UPDATE_EXPECT", "1");
         let finished = shell::run(command, |_| {});
         if !finished.ok {
             println!("{}", finished.output);

@@ -28,6 +28,7 @@ cargo xtask COMMAND
 
   serve [--port N]    build the page and serve it at http://127.0.0.1:8080/
   test                run every check
+                        --quick runs those for everyday work, without the site and the long tests
                         --list names them, --only NAME runs one, --verbose shows all output
   fix                 put right what a program can: formatting, lints, generated files
   dist                build the site into dist/, which is what a static host gets
@@ -64,6 +65,7 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
         Some("test") => {
             let options = suite::Options {
                 only: arguments.values("--only")?,
+                quick: arguments.flag("--quick"),
                 list: arguments.flag("--list"),
                 verbose: arguments.flag("--verbose"),
             };

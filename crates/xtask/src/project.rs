@@ -71,22 +71,16 @@ impl Project {
         self.root.join("target/xtask")
     }
 
-    /// A program of this workspace as Cargo builds it; `debug` is the folder of the profile `dev`.
-    pub fn built(&self, profile: &str, program: &str) -> PathBuf {
-        let target = env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
-        let name = format!("{program}{}", env::consts::EXE_SUFFIX);
-        self.root.join(target).join(profile).join(name)
+    /// The folder in which Cargo builds.
+    pub fn target(&self) -> PathBuf {
+        let named = env::var_os("CARGO_TARGET_DIR");
+        self.root.join(named.unwrap_or_else(|| "target".into()))
     }
 
-    /// Cargo for checks that run simulations. The profile `native` is compiled for speed, and arithmetic is
-    /// checked.
-    pub fn checking_cargo(&self, arguments: &str) -> Command {
-        let mut command = self.command("cargo");
-        command.args(arguments.split(' '));
-        for check in ["OVERFLOW_CHECKS", "DEBUG_ASSERTIONS"] {
-            command.env(format!("CARGO_PROFILE_NATIVE_{check}"), "true");
-        }
-        command
+    /// A program of this workspace as Cargo builds it; `debug` is the folder of the profile `dev`.
+    pub fn built(&self, profile: &str, program: &str) -> PathBuf {
+        let name = format!("{program}{}", env::consts::EXE_SUFFIX);
+        self.target().join(profile).join(name)
     }
 
     /// A command that runs at the root and finds the project's tools first.

@@ -52,7 +52,8 @@ const GROUPS: &[(&str, Measure)] = &[
     ("histories", histories::rows),
     ("the site", size::rows),
     ("the page", page::rows),
-    ("the playground", playground::rows),
+    ("the playground: sliders", playground::sliders),
+    ("the playground: an hour", playground::hour),
 ];
 
 /// Builds the site, measures and prints the table. With words in `only`, it measures the groups that have one in their name.

@@ -4,20 +4,30 @@ use super::Row;
 use super::page::{report, rows_of};
 use crate::project::Project;
 
-/// The rows of `web/e2e/bench/playground.mjs`.
+/// The rows of `web/e2e/bench/sliders.mjs`.
 ///
 /// # Errors
 /// If the script fails.
-pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
+pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
     let rows = [
         ("slider to picture, 5 copies, p50", "slider", "p50_ms", "ms"),
         ("slider to picture, 5 copies, p95", "slider", "p95_ms", "ms"),
         ("the same, 6 times slower, p95", "slower", "p95_ms", "ms"),
+    ];
+    rows_of(&report(project, "web/e2e/bench/sliders.mjs")?, &rows)
+}
+
+/// The rows of `web/e2e/bench/hour.mjs`.
+///
+/// # Errors
+/// If the script fails.
+pub fn hour(project: &Project) -> Result<Vec<Row>, String> {
+    let rows = [
         ("an hour: own writes missed", "hour", "violations", ""),
         ("an hour: WebAssembly memory", "hour", "wasm_mib", "MiB"),
         ("the same: grown", "hour", "wasm_grown_mib", "MiB"),
         ("the script heap grown", "hour", "heap_grown_mib", "MiB"),
         ("DOM nodes grown", "hour", "nodes_grown", ""),
     ];
-    rows_of(&report(project, "web/e2e/bench/playground.mjs")?, &rows)
+    rows_of(&report(project, "web/e2e/bench/hour.mjs")?, &rows)
 }

@@ -4,7 +4,6 @@
 //! copies the parts into a folder of the site that is named after the build. Parts of two builds don't fit together,
 //! and a cache might mix them.
 
-use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Mutex;
@@ -61,7 +60,7 @@ pub fn prepare(project: &Project, trunk: &mut Command) -> Result<(), String> {
 pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     let script = script(dist)?;
     let folder = dist.join(script.trim_end_matches(".js"));
-    let parts = target(project).join("wasm-bindgen/release/parts");
+    let parts = project.target().join("wasm-bindgen/release/parts");
     let mut start_part = project.command("esbuild");
     start_part.args(["--minify", "--log-level=error", "web/part.js"]);
     let start_part = shell::ask(&mut start_part).ok_or("esbuild could not read web/part.js")?;
@@ -182,11 +181,4 @@ fn wasm_in(folder: &Path) -> Result<Vec<PathBuf>, String> {
                 .is_some_and(|extension| extension == "wasm")
         })
         .collect())
-}
-
-fn target(project: &Project) -> PathBuf {
-    let named: Option<OsString> = env::var_os("CARGO_TARGET_DIR");
-    project
-        .root()
-        .join(named.unwrap_or_else(|| "target".into()))
 }

@@ -2,17 +2,16 @@
 
 mod counts;
 mod dependencies;
+mod schedule;
 mod steps;
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::io::{Write, stdout};
 use std::process::ExitCode;
-use std::thread;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use self::counts::Counts;
-use self::steps::{Hear, Outcome, STEPS, Step};
+use self::steps::{Outcome, STEPS, Step, Tier};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
@@ -22,13 +21,15 @@ use crate::tools::Tool;
 pub struct Options {
     /// Run only these steps and those that they need. If it is empty, run all.
     pub only: Vec<String>,
+    /// Run the steps for everyday work instead of all.
+    pub quick: bool,
     /// Only list the steps.
     pub list: bool,
     /// Show all output, not only that of a step that failed.
     pub verbose: bool,
 }
 
-/// Runs the steps in their order. A step runs even if another one failed, unless it needs that one.
+/// Runs the steps, and prints the result and the time of each when it ends. A step runs even if another one failed, unless it needs that one.
 ///
 /// The last line is `N passed, M failed`.
 ///
@@ -37,52 +38,42 @@ pub struct Options {
 pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
     if options.list {
         for step in STEPS {
-            println!("{:<13} {}", step.name, step.what);
+            let tier = match step.tier {
+                Tier::Full => "",
+                Tier::Both => " (also with --quick)",
+                Tier::Quick => " (only with --quick)",
+            };
+            println!("{:<13} {}{tier}", step.name, step.what);
         }
         return Ok(ExitCode::SUCCESS);
     }
 
-    let steps = selected(&options.only)?;
+    let steps = selected(&options.only, options.quick)?;
     fs::create_dir_all(project.logs())
         .map_err(|error| format!("{}: {error}", project.logs().display()))?;
     let missing = install::ensure(project, &tools_of(&steps));
     let started = Instant::now();
     let mut counts = Counts::default();
-    let mut failed: Vec<&str> = Vec::new();
-    thread::scope(|scope| {
-        let ahead = steps.iter().filter(|step| step.ahead);
-        let mut ahead: Vec<_> = ahead
-            .filter(|step| obstacle(step, &failed, &missing).is_none())
-            .map(|step| {
-                (
-                    step.name,
-                    scope.spawn(|| (step.check)(project, &mut |_| {})),
-                )
-            })
-            .collect();
-        for step in &steps {
-            let begun = ahead.iter().position(|(name, _)| *name == step.name);
-            let outcome = attempt(step, options.verbose, |hear| {
-                if let Some(begun) = begun {
-                    let (_, begun) = ahead.swap_remove(begun);
-                    let outcome = begun.join().expect("a check does not panic");
-                    outcome.output.lines().for_each(hear);
-                    return outcome;
+    let work = |step: &Step, failed: &[&str]| {
+        let started = Instant::now();
+        let outcome = match obstacle(step, failed, &missing) {
+            Some(why) => Outcome {
+                counts: Counts::one(false),
+                note: "not run".to_owned(),
+                output: why,
+            },
+            None => (step.check)(project, &mut |line| {
+                if options.verbose {
+                    println!("  {}: {line}", step.name);
                 }
-                match obstacle(step, &failed, &missing) {
-                    Some(why) => Outcome {
-                        counts: Counts::one(false),
-                        note: "not run".to_owned(),
-                        output: why,
-                    },
-                    None => (step.check)(project, hear),
-                }
-            });
-            if outcome.counts.failed > 0 {
-                failed.push(step.name);
-            }
-            counts = counts + outcome.counts;
-        }
+            }),
+        };
+        (outcome, started.elapsed())
+    };
+    let failed = schedule::run(&steps, work, |step, (outcome, took)| {
+        counts = counts + outcome.counts;
+        report(step, &outcome, took);
+        outcome.counts.failed == 0
     });
 
     println!();
@@ -103,7 +94,7 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
 }
 
 // The named steps and those that they need, in the list's order.
-fn selected(only: &[String]) -> Result<Vec<&'static Step>, String> {
+fn selected(only: &[String], quick: bool) -> Result<Vec<&'static Step>, String> {
     if let Some(unknown) = only
         .iter()
         .find(|name| STEPS.iter().all(|step| step.name != *name))
@@ -119,11 +110,12 @@ fn selected(only: &[String]) -> Result<Vec<&'static Step>, String> {
             wanted.extend(step.needs);
         }
     }
-    let all = only.is_empty();
-    Ok(STEPS
-        .iter()
-        .filter(|step| all || wanted.contains(step.name))
-        .collect())
+    let left_out = if quick { Tier::Full } else { Tier::Quick };
+    let is_selected = |step: &&Step| match only {
+        [] => step.tier != left_out,
+        _ => wanted.contains(step.name),
+    };
+    Ok(STEPS.iter().filter(is_selected).collect())
 }
 
 fn tools_of(steps: &[&'static Step]) -> Vec<&'static Tool> {
@@ -136,36 +128,20 @@ fn tools_of(steps: &[&'static Step]) -> Vec<&'static Tool> {
     tools
 }
 
-// Runs a check, and prints its result and how long it took.
-fn attempt(step: &Step, verbose: bool, check: impl FnOnce(Hear) -> Outcome) -> Outcome {
-    print!("{:<13} ", step.name);
-    if verbose {
-        println!();
-    }
-    // If this fails, the tests can still run.
-    let _ = stdout().flush();
-
-    let started = Instant::now();
-    let outcome = check(&mut |line| {
-        if verbose {
-            println!("  {line}");
-        }
-    });
-
+// Prints a step's result and how long it took, and its output if it has failed.
+fn report(step: &Step, outcome: &Outcome, took: Duration) {
     let ok = outcome.counts.failed == 0;
     let verdict = if ok { "ok" } else { "FAILED" };
-    let took = said(started.elapsed());
     let note = match outcome.note.as_str() {
         "" => in_words(outcome.counts),
         note => note.to_owned(),
     };
-    println!("{verdict:<6} {took:>12}  {note}");
-    if !ok && !verbose {
+    println!("{:<13} {verdict:<6} {:>12}  {note}", step.name, said(took));
+    if !ok {
         for line in outcome.output.lines().filter(|line| tells(line)) {
             println!("  {line}");
         }
     }
-    outcome
 }
 
 // `90 of 92, 2 skipped`; empty if the step is a single check.
@@ -218,7 +194,7 @@ mod tests {
 
     fn names(only: &[&str]) -> Vec<&'static str> {
         let only: Vec<String> = only.iter().map(|name| (*name).to_owned()).collect();
-        selected(&only)
+        selected(&only, false)
             .unwrap()
             .iter()
             .map(|step| step.name)
@@ -229,8 +205,22 @@ mod tests {
     fn a_step_brings_along_those_it_needs() {
         assert_eq!(names(&["size"]), ["site", "size"]);
         assert_eq!(names(&["size", "format"]), ["format", "site", "size"]);
-        assert_eq!(names(&[]).len(), STEPS.len());
-        assert!(selected(&["nonsense".to_owned()]).is_err());
+        assert!(selected(&["nonsense".to_owned()], false).is_err());
+    }
+
+    #[test]
+    fn each_tier_has_all_that_its_steps_need() {
+        for quick in [false, true] {
+            let steps = selected(&[], quick).unwrap();
+            let has = |name: &str| steps.iter().any(|step| step.name == name);
+            assert!(
+                steps
+                    .iter()
+                    .flat_map(|step| step.needs)
+                    .all(|need| has(need))
+            );
+            assert_eq!((has("page"), has("unit")), (!quick, quick));
+        }
     }
 
     #[test]

@@ -6,7 +6,9 @@ use std::process::Command;
 
 use super::counts::{self, Counts};
 use super::dependencies;
+use super::schedule::Holds;
 use crate::project::Project;
+use crate::shell::Finished;
 use crate::tools::{
     CHROMIUM, CLIPPY, FIREFOX, FOR_THE_SITE, NODE, NPM, RUSTFMT, Tool, WASM, WEBKIT, XVFB,
 };
@@ -22,11 +24,23 @@ pub struct Step {
     pub needs: &'static [&'static str],
     /// The tools that it needs.
     pub tools: &'static [&'static Tool],
-    /// Whether it starts at once, beside the steps before it. This is for a step that takes long and keeps only one
-    /// core busy. It must not need other steps.
-    pub ahead: bool,
+    /// What it can't share with another step.
+    pub holds: Holds,
+    /// Which runs it belongs to.
+    pub tier: Tier,
     /// Runs the check, and passes on each line of output as soon as it comes.
     pub check: fn(&Project, Hear) -> Outcome,
+}
+
+/// Which runs of the command a step belongs to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tier {
+    /// Only the run without `--quick`.
+    Full,
+    /// Only the run with `--quick`. Other steps of the full run check the same, and more.
+    Quick,
+    /// Both runs.
+    Both,
 }
 
 /// A function that gets each line of output as soon as it comes.
@@ -42,14 +56,25 @@ pub struct Outcome {
     pub output: String,
 }
 
-/// All checks, the quick ones first.
+impl From<Finished> for Outcome {
+    fn from(finished: Finished) -> Self {
+        Outcome {
+            counts: Counts::one(finished.ok),
+            note: String::new(),
+            output: finished.output,
+        }
+    }
+}
+
+/// All checks, in the order in which they start: those that take seconds, then the two long builds, then the rest.
 pub const STEPS: &[Step] = &[
     Step {
         name: "format",
         what: "the code is formatted",
         needs: &[],
         tools: &[&RUSTFMT],
-        ahead: false,
+        holds: Holds::Nothing,
+        tier: Tier::Both,
         check: format,
     },
     Step {
@@ -57,7 +82,8 @@ pub const STEPS: &[Step] = &[
         what: "the crates depend on each other in the allowed directions only",
         needs: &[],
         tools: &[],
-        ahead: false,
+        holds: Holds::Nothing,
+        tier: Tier::Both,
         check: |project, _| verdict(dependencies::check(project)),
     },
     Step {
@@ -65,7 +91,8 @@ pub const STEPS: &[Step] = &[
         what: "the modules of a crate use only those before them in its reading order",
         needs: &[],
         tools: &[],
-        ahead: false,
+        holds: Holds::Nothing,
+        tier: Tier::Both,
         check: |project, _| verdict(order::check(project)),
     },
     Step {
@@ -73,122 +100,149 @@ pub const STEPS: &[Step] = &[
         what: "people read plain English, as far as a program can tell",
         needs: &[],
         tools: &[],
-        ahead: false,
+        holds: Holds::Nothing,
+        tier: Tier::Both,
         check: |project, _| verdict(english::check(project)),
-    },
-    Step {
-        name: "lint",
-        what: "the crates have no lints",
-        needs: &[],
-        tools: &[&CLIPPY],
-        ahead: false,
-        check: |project, hear| {
-            let arguments = "clippy --workspace --exclude web --all-targets -- -D warnings";
-            cargo(project, &words(arguments), hear)
-        },
-    },
-    Step {
-        name: "lint-page",
-        what: "the page has no lints",
-        needs: &[],
-        tools: &[&CLIPPY, &WASM],
-        ahead: false,
-        check: |project, hear| {
-            // Its tests are those in a browser, so there is no other target.
-            let arguments = "clippy --package web --target wasm32-unknown-unknown -- -D warnings";
-            cargo(project, &words(arguments), hear)
-        },
     },
     Step {
         name: "lint-scripts",
         what: "the page's JavaScript has no lints, and uses values as their types allow",
         needs: &[],
         tools: &[&NODE, &NPM],
-        ahead: false,
+        holds: Holds::Nothing,
+        tier: Tier::Both,
         check: lint_scripts,
-    },
-    Step {
-        name: "crates",
-        what: "the crates' own tests pass",
-        needs: &[],
-        tools: &[],
-        ahead: false,
-        check: crates,
-    },
-    Step {
-        name: "scenarios",
-        what: "every scenario gives the verdict that it states",
-        needs: &[],
-        tools: &[],
-        ahead: false,
-        check: scenarios,
-    },
-    Step {
-        name: "swarm",
-        what: "random scenarios keep what theory guarantees, and break what it does not",
-        needs: &[],
-        tools: &[],
-        ahead: false,
-        check: |project, hear| {
-            let mut command = swarm::command(project);
-            command.arg(swarm::TESTED);
-            let tested = outcome(command, &mut *hear);
-            let fresh = swarm::fresh();
-            let mut command = swarm::command(project);
-            command.arg(&fresh);
-            // What these new seeds find is seldom the fault of the change that is tested.
-            let found = shell::run(command, hear);
-            let wrong: Vec<&str> = found
-                .output
-                .lines()
-                .filter(|line| line.starts_with("WRONG"))
-                .collect();
-            Outcome {
-                note: match wrong.as_slice() {
-                    [] => format!("seeds {}, and {fresh}", swarm::TESTED),
-                    _ => format!("seeds {}; NEW: {}", swarm::TESTED, wrong.join("; ")),
-                },
-                ..tested
-            }
-        },
-    },
-    Step {
-        name: "docs",
-        what: "the documentation builds, and its links lead somewhere",
-        needs: &[],
-        tools: &[&WASM],
-        ahead: false,
-        check: docs,
     },
     Step {
         name: "site",
         what: "the site builds",
         needs: &[],
         tools: FOR_THE_SITE,
-        ahead: true,
+        holds: Holds::Nothing,
+        tier: Tier::Full,
+        check: |project, hear| site::build(project, hear).into(),
+    },
+    Step {
+        name: "build",
+        what: "the crates build with their tests, for speed and with checked arithmetic",
+        needs: &[],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::Full,
+        check: |project, hear| cargo(project, "build --profile checked --bins --tests", hear),
+    },
+    Step {
+        name: "crates",
+        what: "the crates' own tests pass",
+        needs: &["build"],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::Full,
+        check: |project, hear| cargo_test(project, "--profile checked --tests", &[], hear),
+    },
+    Step {
+        name: "unit",
+        what: "the crates' tests pass, without the long ones",
+        needs: &[],
+        tools: &[],
+        holds: Holds::DevBuild,
+        tier: Tier::Quick,
+        check: |project, hear| cargo_test(project, "--tests", LONG_TESTS, hear),
+    },
+    Step {
+        name: "scenarios",
+        what: "every scenario gives the verdict that it states",
+        needs: &["build"],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::Full,
+        check: scenarios,
+    },
+    Step {
+        name: "examples",
+        what: "the examples in the documentation of the crates run",
+        needs: &["build"],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::Full,
+        check: |project, hear| cargo_test(project, "--profile checked --doc", &[], hear),
+    },
+    Step {
+        name: "lint",
+        what: "the workspace has no lints",
+        needs: &[],
+        tools: &[&CLIPPY],
+        holds: Holds::DevBuild,
+        tier: Tier::Both,
         check: |project, hear| {
-            let finished = site::build(project, hear);
-            Outcome {
-                counts: Counts::one(finished.ok),
-                note: String::new(),
-                output: finished.output,
-            }
+            cargo(
+                project,
+                "clippy --workspace --all-targets -- -D warnings",
+                hear,
+            )
         },
+    },
+    Step {
+        name: "lint-page",
+        what: "the page has no lints as it is shipped: for the browser, and in parts",
+        needs: &[],
+        tools: &[&CLIPPY, &WASM],
+        holds: Holds::DevBuild,
+        tier: Tier::Full,
+        check: lint_page,
+    },
+    Step {
+        name: "docs",
+        what: "the documentation builds, and its links lead somewhere",
+        needs: &[],
+        tools: &[],
+        holds: Holds::DevBuild,
+        tier: Tier::Full,
+        check: docs,
+    },
+    Step {
+        name: "fuzz",
+        what: "the targets of the fuzzer compile",
+        needs: &[],
+        tools: &[],
+        holds: Holds::DevBuild,
+        tier: Tier::Full,
+        check: fuzz,
+    },
+    Step {
+        name: "xtask",
+        what: "the tests of the project's own commands pass",
+        needs: &[],
+        tools: &[],
+        holds: Holds::DevBuild,
+        tier: Tier::Full,
+        check: |project, hear| cargo_test(project, "--package xtask", &[], hear),
+    },
+    Step {
+        name: "swarm",
+        what: "random scenarios keep what theory guarantees, and break what it does not",
+        needs: &["build"],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::Full,
+        check: swarm,
     },
     Step {
         name: "size",
         what: "what the first page loads keeps to its budget",
         needs: &["site"],
         tools: &[],
-        ahead: false,
+        holds: Holds::Nothing,
+        tier: Tier::Full,
         check: size,
     },
     Step {
         name: "page",
         what: "the page does in a browser what it should, as the native core does",
-        needs: &["scenarios", "site"],
+        needs: &["build", "site"],
         tools: &[&NODE, &NPM, &CHROMIUM],
-        ahead: false,
+        holds: Holds::Machine,
+        tier: Tier::Full,
         check: |project, hear| playwright(project, "page", &["desk-*", "phone"], hear),
     },
     Step {
@@ -196,7 +250,8 @@ pub const STEPS: &[Step] = &[
         what: "the page tells its story in Firefox, too",
         needs: &["site"],
         tools: &[&NODE, &NPM, &CHROMIUM, &FIREFOX],
-        ahead: false,
+        holds: Holds::Machine,
+        tier: Tier::Full,
         check: |project, hear| playwright(project, "firefox", &["firefox"], hear),
     },
     Step {
@@ -204,55 +259,79 @@ pub const STEPS: &[Step] = &[
         what: "the page tells its story in WebKit, too, which is Safari's engine",
         needs: &["site"],
         tools: &[&NODE, &WEBKIT, &XVFB],
-        ahead: false,
+        holds: Holds::Machine,
+        tier: Tier::Full,
         check: webkit,
     },
 ];
 
-fn cargo(project: &Project, arguments: &[&str], hear: Hear) -> Outcome {
+/// `--quick` leaves out each test that has one of these in its path.
+const LONG_TESTS: &[&str] = &[];
+
+fn cargo(project: &Project, arguments: &str, hear: Hear) -> Outcome {
     let mut command = project.command("cargo");
-    command.args(arguments);
-    outcome(command, hear)
+    command.args(words(arguments));
+    shell::run(command, hear).into()
 }
 
-fn outcome(command: Command, hear: Hear) -> Outcome {
+fn cargo_test(project: &Project, arguments: &str, skipped: &[&str], hear: Hear) -> Outcome {
+    let mut command = project.command("cargo");
+    command
+        .args(["test", "--no-fail-fast"])
+        .args(words(arguments))
+        .args(["--", "--quiet"])
+        .args(skipped.iter().flat_map(|name| ["--skip", name]));
     let finished = shell::run(command, hear);
     Outcome {
-        counts: Counts::one(finished.ok),
-        note: String::new(),
-        output: finished.output,
+        counts: counts::of_cargo_test(&finished.output).of_runner(finished.ok),
+        ..finished.into()
     }
 }
 
-// Examples are not built here: the lints have checked them. The project's own commands are tested without optimisation,
-// because it takes long to compile their dependencies for speed. `parts` has no tests of its own: the site needs it.
-fn crates(project: &Project, hear: Hear) -> Outcome {
-    let commands = [
-        "test --profile native --no-fail-fast --lib --bins --tests",
-        "test --profile native --no-fail-fast --doc",
-        "test --package xtask --no-fail-fast",
-    ];
-    let mut tested = Outcome {
-        counts: Counts::default(),
-        note: String::new(),
-        output: String::new(),
-    };
-    for arguments in commands {
-        let mut command = project.checking_cargo(arguments);
-        command.args(["--", "--quiet"]);
-        let finished = shell::run(command, &mut *hear);
-        let counts = counts::of_cargo_test(&finished.output).of_runner(finished.ok);
-        tested.counts = tested.counts + counts;
-        tested.output.push_str(&finished.output);
-    }
-    tested
+// A program from the step `build`. `cargo run` leaves out the dependencies of tests. If these ask for other features of
+// a shared package, it would build the core again.
+fn built(project: &Project, program: &str) -> Command {
+    let mut command = Command::new(project.built("checked", program));
+    command.current_dir(project.root());
+    command
 }
 
 // This only names the files, because `cargo xtask fix` can correct them.
 fn format(project: &Project, hear: Hear) -> Outcome {
-    let mut outcome = cargo(project, &words("fmt --all -- --check -l"), hear);
+    let mut outcome = cargo(project, "fmt --all -- --check -l", hear);
     outcome.output.push_str("put right by: cargo xtask fix\n");
     outcome
+}
+
+fn lint_page(project: &Project, hear: Hear) -> Outcome {
+    let arguments =
+        "clippy --package web --features parts --target wasm32-unknown-unknown -- -D warnings";
+    cargo(project, arguments, hear)
+}
+
+// `fuzz/` is a workspace of its own. In the project's folder for builds, it finds most of its dependencies done.
+fn fuzz(project: &Project, hear: Hear) -> Outcome {
+    let mut command = project.command("cargo");
+    command
+        .args(words("check --manifest-path fuzz/Cargo.toml --target-dir"))
+        .arg(project.target());
+    shell::run(command, hear).into()
+}
+
+fn swarm(project: &Project, hear: Hear) -> Outcome {
+    let fresh = match swarm::fresh(project.root()) {
+        Ok(seeds) => seeds,
+        Err(why) => return verdict(Err(why)),
+    };
+    let commands = [swarm::TESTED, &fresh].map(|seeds| {
+        let mut command = built(project, "swarm");
+        command.arg(seeds);
+        command
+    });
+    Outcome {
+        note: format!("seeds {}, and {fresh}", swarm::TESTED),
+        ..all(commands, hear)
+    }
 }
 
 fn verdict(result: Result<String, String>) -> Outcome {
@@ -278,12 +357,11 @@ fn scenarios(project: &Project, hear: Hear) -> Outcome {
         Err(why) => return verdict(Err(why)),
     };
     let note = format!("{} files", files.len());
-    let mut command =
-        project.checking_cargo("run --quiet --profile native --bin replicascope -- check");
-    command.args(files);
+    let mut command = built(project, "replicascope");
+    command.arg("check").args(files);
     Outcome {
         note,
-        ..outcome(command, hear)
+        ..shell::run(command, hear).into()
     }
 }
 
@@ -306,20 +384,12 @@ fn scenario_files(project: &Project) -> Result<Vec<PathBuf>, String> {
     Ok(files)
 }
 
-// The page's own documentation is built for the browser.
 fn docs(project: &Project, hear: Hear) -> Outcome {
-    let commands = [
-        "doc --no-deps --workspace --exclude web",
-        "doc --no-deps --package web --target wasm32-unknown-unknown",
-    ]
-    .map(|arguments| {
-        let mut command = project.command("cargo");
-        command
-            .args(words(arguments))
-            .env("RUSTDOCFLAGS", "-D warnings");
-        command
-    });
-    all(commands, hear)
+    let mut command = project.command("cargo");
+    command
+        .args(words("doc --no-deps --workspace"))
+        .env("RUSTDOCFLAGS", "-D warnings");
+    shell::run(command, hear).into()
 }
 
 // `web/biome.json` and `web/tsconfig.json` say which files are checked, and how strictly.
@@ -344,11 +414,7 @@ fn all(commands: impl IntoIterator<Item = Command>, hear: Hear) -> Outcome {
         ok &= finished.ok;
         output.push_str(&finished.output);
     }
-    Outcome {
-        counts: Counts::one(ok),
-        note: String::new(),
-        output,
-    }
+    Finished { ok, output }.into()
 }
 
 fn size(project: &Project, hear: Hear) -> Outcome {
@@ -379,46 +445,32 @@ fn playwright(project: &Project, step: &str, projects: &[&str], hear: Hear) -> O
         .args(projects)
         .current_dir(project.npm())
         .env("PLAYWRIGHT_JSON_OUTPUT_FILE", &report)
-        // The step before has built this program. The tests compare it with the page's own core.
-        .env("REPLICASCOPE", project.built("native", "replicascope"));
+        // The tests compare this program with the page's own core.
+        .env("REPLICASCOPE", project.built("checked", "replicascope"));
     let finished = shell::run(command, hear);
     let counted = fs::read_to_string(&report)
         .map_err(|error| error.to_string())
         .and_then(|report| counts::of_playwright(&report));
     match counted {
-        Ok((counts, again)) => Outcome {
+        Ok(counts) => Outcome {
             counts: counts.of_runner(finished.ok),
-            note: match again.is_empty() {
-                true => String::new(),
-                false => format!("passed only in the second run: {}", again.join("; ")),
-            },
-            output: finished.output,
+            ..finished.into()
         },
         Err(why) => verdict(Err(format!("{}\nno report: {why}", finished.output))),
     }
 }
 
 fn webkit(project: &Project, hear: Hear) -> Outcome {
-    let mut run = || {
-        let mut command = project.command("xvfb-run");
-        command
-            .args(words(
-                "--auto-servernum node --test --test-reporter=tap webkit/stories.test.mjs",
-            ))
-            .current_dir(project.npm());
-        shell::run(command, &mut *hear)
-    };
-    let mut finished = run();
-    let mut note = String::new();
-    // WebKitGTK itself sometimes crashes in a worker's thread. A fault of the page gives another message.
-    if !finished.ok && finished.output.contains("invalid session id") {
-        finished = run();
-        "in the second run: WebKit crashed in the first".clone_into(&mut note);
-    }
+    let mut command = project.command("xvfb-run");
+    command
+        .args(words(
+            "--auto-servernum node --test --test-reporter=tap webkit/stories.test.mjs",
+        ))
+        .current_dir(project.npm());
+    let finished = shell::run(command, hear);
     Outcome {
         counts: counts::of_node_test(&finished.output).of_runner(finished.ok),
-        note,
-        output: finished.output,
+        ..finished.into()
     }
 }
 
@@ -438,7 +490,6 @@ mod tests {
                 step.name
             );
             assert!(before.insert(step.name), "{} twice", step.name);
-            assert!(!step.ahead || step.needs.is_empty(), "{}", step.name);
         }
     }
 }

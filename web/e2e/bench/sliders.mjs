@@ -1,22 +1,18 @@
-// What the playground costs: the time from a slider's move to the new picture, and the memory after an hour.
+// The time from the move of a slider in the playground to the new picture.
 //
 // Prints one line of JSON.
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from '../chromium.mjs';
 import { serve } from '../server.mjs';
-import { memoryOf, mib, rank, watchMemory } from './figures.mjs';
+import { rank } from './figures.mjs';
 
 /** How many moves are timed for each slider. */
 const MOVES = 60;
 const SLOWER = 6;
-const MINUTE_MS = 60_000;
-/** By then the code is compiled, and every cache has been filled once. */
-const WARM_UP_MINUTES = 5;
-const MINUTES = 60;
 
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
-const figures = { slider: await slider(1), slower: await slider(SLOWER), hour: await hour() };
+const figures = { slider: await slider(1), slower: await slider(SLOWER) };
 await browser.close();
 await site.close();
 console.log(JSON.stringify(figures));
@@ -72,37 +68,4 @@ async function drag(input, moves) {
   }
   observer.disconnect();
   return times_ms;
-}
-
-/** Watches for an hour by the page's clock, which is turned on as fast as the page can follow. */
-async function hour() {
-  const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-  await watchMemory(page);
-  await page.clock.install();
-  // This clock numbers its frames from 10^12, but the page keeps such a number in 32 bits, as browsers allow.
-  await page.addInitScript(() => {
-    const { requestAnimationFrame: request, cancelAnimationFrame: cancel } = globalThis;
-    const first = request(() => {});
-    globalThis.requestAnimationFrame = (draw) => request(draw) - first;
-    globalThis.cancelAnimationFrame = (number) => cancel(number + first);
-  });
-  await page.goto(site.url);
-  await page.locator('.lamp.lit').waitFor();
-  const cdp = await page.context().newCDPSession(page);
-  const after = async (minutes) => {
-    for (let minute = 0; minute < minutes; minute += 1) await page.clock.runFor(MINUTE_MS);
-    return memoryOf(page, cdp);
-  };
-  const first = await after(WARM_UP_MINUTES);
-  const last = await after(MINUTES);
-  // If the playground had stopped, its memory would be flat for the wrong reason.
-  const violations = Number(await page.locator('.lamp b').first().innerText());
-  await page.close();
-  return {
-    violations,
-    wasm_mib: mib(last.wasm),
-    wasm_grown_mib: mib(last.wasm - first.wasm),
-    heap_grown_mib: mib(last.heap - first.heap),
-    nodes_grown: last.nodes - first.nodes,
-  };
 }
