@@ -265,8 +265,18 @@ pub const STEPS: &[Step] = &[
     },
 ];
 
-/// `--quick` leaves out each test that has one of these in its path.
-const LONG_TESTS: &[&str] = &[];
+/// `--quick` leaves out each test that has one of these in its path. Without optimisation, such tests take seconds each.
+#[rustfmt::skip]
+const LONG_TESTS: &[&str] = &[
+    // Many random cases, often compared with a slow and simple judge.
+    "agrees", "brute_force", "check::sessions::", "definition", "minimize::", "neither_model", "panic", "random",
+    "tests::large::", "tests::proofs::", "too_few_configurations", "whatever_",
+    // Many seeds, or every order of events.
+    "best_fix::", "claims::", "corners::", "coverage::", "cures::", "each_promise::", "exercise", "explore::", "fixes::",
+    "lag::", "no_luck", "quorum_staleness::", "real_runs::", "warm_up::",
+    // Every story, or every size.
+    "a_link_opens", "each_lamp", "every_scenario", "everything_written", "geometry::",
+];
 
 fn cargo(project: &Project, arguments: &str, hear: Hear) -> Outcome {
     let mut command = project.command("cargo");
