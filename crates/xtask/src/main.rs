@@ -4,24 +4,15 @@
 
 mod arguments;
 mod bench;
-mod counts;
-mod dependencies;
-mod dist;
 mod documents;
 mod english;
 mod fix;
 mod install;
-mod offline;
-mod one_file;
 mod order;
-mod parts;
-mod pictures;
 mod project;
 mod semver;
-mod serve;
 mod shell;
 mod site;
-mod steps;
 mod suite;
 mod swarm;
 mod tools;
@@ -30,12 +21,14 @@ use std::process::ExitCode;
 
 use arguments::Arguments;
 use project::Project;
+use site::{dist, pictures, serve};
 
 const USAGE: &str = "\
 cargo xtask COMMAND
 
   serve [--port N]    build the page and serve it at http://127.0.0.1:8080/
   test                run every check
+                        --quick runs those for everyday work, without the site and the long tests
                         --list names them, --only NAME runs one, --verbose shows all output
   fix                 put right what a program can: formatting, lints, generated files
   dist                build the site into dist/, which is what a static host gets
@@ -72,6 +65,7 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
         Some("test") => {
             let options = suite::Options {
                 only: arguments.values("--only")?,
+                quick: arguments.flag("--quick"),
                 list: arguments.flag("--list"),
                 verbose: arguments.flag("--verbose"),
             };

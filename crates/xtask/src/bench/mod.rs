@@ -13,7 +13,8 @@ mod survey;
 use std::process::ExitCode;
 
 use crate::project::Project;
-use crate::{dist, install, tools};
+use crate::site::dist;
+use crate::{install, tools};
 
 /// One figure.
 pub struct Row {
@@ -51,7 +52,8 @@ const GROUPS: &[(&str, Measure)] = &[
     ("histories", histories::rows),
     ("the site", size::rows),
     ("the page", page::rows),
-    ("the playground", playground::rows),
+    ("the playground: sliders", playground::sliders),
+    ("the playground: an hour", playground::hour),
 ];
 
 /// Builds the site, measures and prints the table. With words in `only`, it measures the groups that have one in their name.

@@ -1,0 +1,185 @@
+//! The page's program in parts. The first part is enough for the opening story, and the others are loaded later.
+//!
+//! Trunk does not know about parts. So [`prepare`] puts `crates/parts` in the place of wasm-bindgen. Then [`finish`]
+//! copies the parts into a folder of the site that is named after the build. Parts of two builds don't fit together,
+//! and a cache might mix them.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::Mutex;
+use std::{env, fs, thread};
+
+use super::{offline, one_file};
+use crate::project::{Project, cargo_home};
+use crate::shell;
+
+/// The name of the script that loads the parts, before it is in the site.
+const LOADER: &str = "__wasm_split.js";
+
+/// How that script starts a part. It works only if the server knows the type of `.wasm`, so `web/part.js` replaces it.
+const STREAMING: &str = "WebAssembly.instantiateStreaming(";
+
+/// A part with fewer bytes than this is done before Node.js has compiled `wasm-opt` for speed, so it need not try.
+const SMALL_BYTES: u64 = 200_000;
+
+/// Changes a command of Trunk so that it builds the page in parts.
+///
+/// # Errors
+/// If the program that splits the page can't be built.
+pub fn prepare(project: &Project, trunk: &mut Command) -> Result<(), String> {
+    let mut build = project.command("cargo");
+    build.args(["build", "--package", "parts"]);
+    run(build)?;
+    let real = project
+        .find_program(&["wasm-bindgen"])
+        .ok_or("there is no wasm-bindgen")?;
+    let folder = project.root().join("target/parts");
+    let stand_in = folder.join(format!("wasm-bindgen{}", env::consts::EXE_SUFFIX));
+    let failed = |error| format!("{}: {error}", stand_in.display());
+    fs::create_dir_all(&folder).map_err(failed)?;
+    fs::copy(project.built("debug", "parts"), &stand_in).map_err(failed)?;
+
+    let path = project.path_after(&folder);
+    trunk.args(["--features", "parts"]);
+    trunk.env("PATH", path).env("WASM_BINDGEN", real);
+    // The relocations show which part needs what.
+    let relocations = "-Clink-arg=--emit-relocs";
+    // If the program panics, it names its source files. This removes their folder on this machine.
+    // Cargo splits the flags at spaces, so a folder such as `C:\Users\Ada Lovelace` has to stay.
+    let sources = format!("--remap-path-prefix={}=cargo", cargo_home().display());
+    let sources = if sources.contains(' ') { "" } else { &sources };
+    let flags = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
+    trunk.env(flags, format!("{relocations} {sources}"));
+    Ok(())
+}
+
+/// Copies the later parts into a site that Trunk has just built.
+///
+/// # Errors
+/// If a file can't be read or written, or the parts can't be made smaller.
+pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
+    let script = script(dist)?;
+    let folder = dist.join(script.trim_end_matches(".js"));
+    let parts = project.target().join("wasm-bindgen/release/parts");
+    let mut start_part = project.command("esbuild");
+    start_part.args(["--minify", "--log-level=error", "web/part.js"]);
+    let start_part = shell::ask(&mut start_part).ok_or("esbuild could not read web/part.js")?;
+    write(&folder, &parts, dist, &script, &start_part)?;
+    shrink_all(project, wasm_in(&folder)?)?;
+    // Trunk's own minifier fails on the page's script.
+    let mut small = project.command("esbuild");
+    small.args(["--minify", "--allow-overwrite", "--log-level=warning"]);
+    small.arg("--define:globalThis.IS_BUILT=true");
+    small.arg(format!("--outdir={}", dist.display()));
+    let scripts = [
+        &script,
+        "boot.js",
+        "chips.js",
+        "docs.js",
+        "worker.js",
+        "replica-scope.js",
+    ];
+    small.args(scripts.map(|name| dist.join(name)));
+    run(small)?;
+    one_file::write(project, dist, &script)?;
+    offline::write(project, dist)
+}
+
+/// Makes the parts smaller, on all cores.
+fn shrink_all(project: &Project, parts: Vec<PathBuf>) -> Result<(), String> {
+    let parts = Mutex::new(parts);
+    let next = || parts.lock().expect("no thread panics").pop();
+    let work = || std::iter::from_fn(next).try_for_each(|part| shrink(project, &part));
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    thread::scope(|scope| {
+        let threads: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
+        threads
+            .into_iter()
+            .try_for_each(|thread| thread.join().expect("no thread panics"))
+    })
+}
+
+fn shrink(project: &Project, part: &Path) -> Result<(), String> {
+    let mut small = project.command("node");
+    if fs::metadata(part).is_ok_and(|file| file.len() < SMALL_BYTES) {
+        small.arg("--liftoff-only");
+    }
+    small.arg(project.npm().join("node_modules/binaryen/bin/wasm-opt"));
+    // The first kilobyte of memory is the far end of the stack, which is not used. `index.html` has the same options for
+    // the first part.
+    small.args(["--low-memory-unused", "--flatten", "--rereloop"]);
+    small.args(["-Oz", "-Oz", "--reorder-functions-by-name"]);
+    small.args(["--strip-producers", "--strip-target-features"]);
+    small.arg(part).arg("-o").arg(part);
+    run(small)
+}
+
+fn run(command: Command) -> Result<(), String> {
+    let finished = shell::run(command, |_| {});
+    match finished.ok {
+        true => Ok(()),
+        false => Err(finished.output),
+    }
+}
+
+/// Writes the loader and the parts into their folder. It also tells the page's script where the loader is, and the
+/// loader where that script is. `start_part` is added to the loader.
+fn write(
+    folder: &Path,
+    parts: &Path,
+    dist: &Path,
+    script: &str,
+    start_part: &str,
+) -> Result<(), String> {
+    let failed = |path: &Path, error| format!("{}: {error}", path.display());
+    fs::create_dir_all(folder).map_err(|error| failed(folder, error))?;
+    let edit = |from: &Path, to: &Path, old: &str, new: &str| {
+        let text = fs::read_to_string(from).map_err(|error| failed(from, error))?;
+        if !text.contains(old) {
+            return Err(format!("{}: there is no {old}", from.display()));
+        }
+        fs::write(to, text.replace(old, new)).map_err(|error| failed(to, error))
+    };
+    let page = dist.join(script);
+    let name = script.trim_end_matches(".js");
+    let from_page = format!("from './{name}/parts.js'");
+    let text = fs::read_to_string(&page).map_err(|error| failed(&page, error))?;
+    let quoted = [format!("from \"./{LOADER}\""), format!("from './{LOADER}'")];
+    let old = quoted.iter().find(|old| text.contains(*old));
+    let old = old.ok_or_else(|| format!("{script} does not load the parts"))?;
+    edit(&page, &page, old, &from_page)?;
+    let loader = folder.join("parts.js");
+    let to_page = format!("\"../{script}\"");
+    edit(&parts.join(LOADER), &loader, "\"./web.js\"", &to_page)?;
+    edit(&loader, &loader, STREAMING, "startPart(")?;
+    let text = fs::read_to_string(&loader).map_err(|error| failed(&loader, error))?;
+    fs::write(&loader, text + start_part).map_err(|error| failed(&loader, error))?;
+    for part in wasm_in(parts)? {
+        let name = part.file_name().unwrap_or_default();
+        // The first part comes from wasm-bindgen, and is already in the site.
+        if name != "web.wasm" {
+            fs::copy(&part, folder.join(name)).map_err(|error| failed(&part, error))?;
+        }
+    }
+    Ok(())
+}
+
+/// The page's own script, such as `web-0123456789abcdef.js`.
+fn script(dist: &Path) -> Result<String, String> {
+    let entries = fs::read_dir(dist).map_err(|error| format!("{}: {error}", dist.display()))?;
+    let names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
+    let mut scripts = names.filter(|name| name.starts_with("web-") && name.ends_with(".js"));
+    let script = scripts.next();
+    script.ok_or_else(|| format!("{} has no script of the page", dist.display()))
+}
+
+fn wasm_in(folder: &Path) -> Result<Vec<PathBuf>, String> {
+    let entries = fs::read_dir(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    let paths = entries.filter_map(|entry| Some(entry.ok()?.path()));
+    Ok(paths
+        .filter(|path| {
+            path.extension()
+                .is_some_and(|extension| extension == "wasm")
+        })
+        .collect())
+}

@@ -1,0 +1,180 @@
+//! How many tests passed and failed, according to the test runners.
+
+use std::iter::Sum;
+use std::ops::Add;
+
+use serde_json::Value;
+
+/// How many tests passed, failed and were skipped.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Counts {
+    /// How many passed.
+    pub passed: u64,
+    /// How many failed.
+    pub failed: u64,
+    /// How many tests skipped themselves.
+    pub skipped: u64,
+}
+
+impl Counts {
+    /// One thing that passed or failed.
+    pub fn one(ok: bool) -> Self {
+        Self {
+            passed: ok.into(),
+            failed: (!ok).into(),
+            skipped: 0,
+        }
+    }
+
+    /// If a runner failed without naming a test, for example because the code does not compile, that is one failure.
+    pub fn of_runner(self, ok: bool) -> Self {
+        if ok || self.failed > 0 {
+            self
+        } else {
+            self + Self::one(false)
+        }
+    }
+}
+
+impl Add for Counts {
+    type Output = Self;
+
+    fn add(self, other: Self) -> Self {
+        Self {
+            passed: self.passed + other.passed,
+            failed: self.failed + other.failed,
+            skipped: self.skipped + other.skipped,
+        }
+    }
+}
+
+impl Sum for Counts {
+    fn sum<I: Iterator<Item = Self>>(counts: I) -> Self {
+        counts.fold(Self::default(), Add::add)
+    }
+}
+
+/// Reads what `cargo test` prints at the end of each binary: `test result: ok. 3 passed; 0 failed; ...`.
+pub fn of_cargo_test(output: &str) -> Counts {
+    output
+        .lines()
+        .filter_map(|line| line.trim().strip_prefix("test result: "))
+        .map(|result| Counts {
+            passed: number_before(result, " passed"),
+            failed: number_before(result, " failed"),
+            skipped: number_before(result, " ignored"),
+        })
+        .sum()
+}
+
+/// Reads Playwright's JSON report. A test that passed only in a second try has failed.
+///
+/// # Errors
+/// If this is not such a report.
+pub fn of_playwright(report: &str) -> Result<Counts, String> {
+    let report: Value = serde_json::from_str(report).map_err(|error| error.to_string())?;
+    let stat = |name: &str| {
+        report["stats"][name]
+            .as_u64()
+            .ok_or(format!("the report has no stats.{name}"))
+    };
+    Ok(Counts {
+        passed: stat("expected")?,
+        failed: stat("unexpected")? + stat("flaky")?,
+        skipped: stat("skipped")?,
+    })
+}
+
+/// Reads what `node --test --test-reporter=tap` prints at its end, with one number on each line: `# pass 3`.
+pub fn of_node_test(output: &str) -> Counts {
+    let number = |name: &str| {
+        output
+            .lines()
+            .filter_map(|line| {
+                line.strip_prefix("# ")?
+                    .strip_prefix(name)?
+                    .trim()
+                    .parse::<u64>()
+                    .ok()
+            })
+            .sum::<u64>()
+    };
+    Counts {
+        passed: number("pass "),
+        failed: number("fail ") + number("cancelled "),
+        skipped: number("skipped "),
+    }
+}
+
+fn number_before(text: &str, word: &str) -> u64 {
+    text.split(word)
+        .next()
+        .and_then(|before| before.rsplit(|c: char| !c.is_ascii_digit()).next())
+        .and_then(|number| number.parse().ok())
+        .unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_binaries_of_a_cargo_test_are_summed() {
+        let output = "\
+running 3 tests
+test result: ok. 3 passed; 0 failed; 0 ignored; 0 measured; 12 filtered out; finished in 0.00s
+test result: FAILED. 10 passed; 2 failed; 1 ignored; 0 measured; 0 filtered out; finished in 0.10s
+";
+        let expected = Counts {
+            passed: 13,
+            failed: 2,
+            skipped: 1,
+        };
+        assert_eq!(of_cargo_test(output), expected);
+    }
+
+    #[test]
+    fn what_does_not_compile_is_one_failure() {
+        let none = of_cargo_test("error: could not compile `replication`");
+        assert_eq!(
+            none.of_runner(false),
+            Counts {
+                passed: 0,
+                failed: 1,
+                skipped: 0
+            }
+        );
+        assert_eq!(none.of_runner(true), Counts::default());
+    }
+
+    #[test]
+    fn a_test_of_node_that_never_ended_has_failed() {
+        let output = "\
+ok 1 - the story
+# tests 7
+# pass 3
+# fail 2
+# cancelled 1
+# skipped 1
+";
+        let expected = Counts {
+            passed: 3,
+            failed: 3,
+            skipped: 1,
+        };
+        assert_eq!(of_node_test(output), expected);
+        assert_eq!(of_node_test("no such file"), Counts::default());
+    }
+
+    #[test]
+    fn a_page_test_that_needs_a_second_try_has_failed() {
+        let report = r#"{ "stats": { "expected": 7, "skipped": 1, "unexpected": 1, "flaky": 1 } }"#;
+        let counts = Counts {
+            passed: 7,
+            failed: 2,
+            skipped: 1,
+        };
+        assert_eq!(of_playwright(report), Ok(counts));
+        assert!(of_playwright("{}").is_err());
+    }
+}

@@ -1,0 +1,247 @@
+//! `cargo xtask test`: runs the steps, and says at the end how many tests passed and failed.
+
+mod counts;
+mod dependencies;
+mod schedule;
+mod steps;
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+use self::counts::Counts;
+use self::steps::{Outcome, STEPS, Step, Tier};
+use crate::install::{self, Missing};
+use crate::project::Project;
+use crate::shell::said;
+use crate::tools::Tool;
+
+/// The options of the command.
+pub struct Options {
+    /// Run only these steps and those that they need. If it is empty, run all.
+    pub only: Vec<String>,
+    /// Run the steps for everyday work instead of all.
+    pub quick: bool,
+    /// Only list the steps.
+    pub list: bool,
+    /// Show all output, not only that of a step that failed.
+    pub verbose: bool,
+}
+
+/// Runs the steps, and prints the result and the time of each when it ends. A step runs even if another one failed, unless it needs that one.
+///
+/// The last line is `N passed, M failed`.
+///
+/// # Errors
+/// If a requested step does not exist.
+pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
+    if options.list {
+        for step in STEPS {
+            let tier = match step.tier {
+                Tier::Full => "",
+                Tier::Both => " (also with --quick)",
+                Tier::Quick => " (only with --quick)",
+            };
+            println!("{:<13} {}{tier}", step.name, step.what);
+        }
+        return Ok(ExitCode::SUCCESS);
+    }
+
+    let steps = selected(&options.only, options.quick)?;
+    fs::create_dir_all(project.logs())
+        .map_err(|error| format!("{}: {error}", project.logs().display()))?;
+    let missing = install::ensure(project, &tools_of(&steps));
+    let started = Instant::now();
+    let mut counts = Counts::default();
+    let work = |step: &Step, failed: &[&str]| {
+        let started = Instant::now();
+        let outcome = match obstacle(step, failed, &missing) {
+            Some(why) => Outcome {
+                counts: Counts::one(false),
+                note: "not run".to_owned(),
+                output: why,
+            },
+            None => (step.check)(project, &mut |line| {
+                if options.verbose {
+                    println!("  {}: {line}", step.name);
+                }
+            }),
+        };
+        (outcome, started.elapsed())
+    };
+    let failed = schedule::run(&steps, work, |step, (outcome, took)| {
+        counts = counts + outcome.counts;
+        report(step, &outcome, took);
+        outcome.counts.failed == 0
+    });
+
+    println!();
+    if !failed.is_empty() {
+        println!("failed: {}", failed.join(", "));
+        println!(
+            "to run these again: cargo xtask test --only {}",
+            failed.join(" --only ")
+        );
+    }
+    println!("took {}", said(started.elapsed()));
+    println!("{} passed, {} failed", counts.passed, counts.failed);
+    Ok(if failed.is_empty() {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    })
+}
+
+// The named steps and those that they need, in the list's order.
+fn selected(only: &[String], quick: bool) -> Result<Vec<&'static Step>, String> {
+    if let Some(unknown) = only
+        .iter()
+        .find(|name| STEPS.iter().all(|step| step.name != *name))
+    {
+        return Err(format!(
+            "there is no step '{unknown}': see cargo xtask test --list"
+        ));
+    }
+    let mut wanted: BTreeSet<&str> = only.iter().map(String::as_str).collect();
+    // From the last to the first, because a step needs only earlier ones.
+    for step in STEPS.iter().rev() {
+        if wanted.contains(step.name) {
+            wanted.extend(step.needs);
+        }
+    }
+    let left_out = if quick { Tier::Full } else { Tier::Quick };
+    let is_selected = |step: &&Step| match only {
+        [] => step.tier != left_out,
+        _ => wanted.contains(step.name),
+    };
+    Ok(STEPS.iter().filter(is_selected).collect())
+}
+
+fn tools_of(steps: &[&'static Step]) -> Vec<&'static Tool> {
+    let mut tools: Vec<&'static Tool> = Vec::new();
+    for tool in steps.iter().flat_map(|step| step.tools) {
+        if tools.iter().all(|known| known.name != tool.name) {
+            tools.push(tool);
+        }
+    }
+    tools
+}
+
+// Prints a step's result and how long it took, and its output if it has failed.
+fn report(step: &Step, outcome: &Outcome, took: Duration) {
+    let ok = outcome.counts.failed == 0;
+    let verdict = if ok { "ok" } else { "FAILED" };
+    let note = match outcome.note.as_str() {
+        "" => in_words(outcome.counts),
+        note => note.to_owned(),
+    };
+    println!("{:<13} {verdict:<6} {:>12}  {note}", step.name, said(took));
+    if !ok {
+        for line in outcome.output.lines().filter(|line| tells(line)) {
+            println!("  {line}");
+        }
+    }
+}
+
+// `90 of 92, 2 skipped`; empty if the step is a single check.
+fn in_words(counts: Counts) -> String {
+    let cases = counts.passed + counts.failed;
+    let mut words = String::new();
+    if cases > 1 {
+        words = format!("{} of {cases}", counts.passed);
+    }
+    if counts.skipped > 0 {
+        words.push_str(&format!(", {} skipped", counts.skipped));
+    }
+    words
+}
+
+// Whether a line says more than that Cargo is working, or that a browser has no desktop.
+fn tells(line: &str) -> bool {
+    const AT_WORK: &[&str] = &[
+        "Blocking",
+        "Checking",
+        "Compiling",
+        "Documenting",
+        "Downloaded",
+        "Downloading",
+        "Finished",
+        "Generated",
+        "Locking",
+        "Updating",
+    ];
+    let first = line.split_whitespace().next();
+    let is_browser = first.is_some_and(|first| first.starts_with("[pid="));
+    let is_cargo = line.starts_with("  ") && first.is_some_and(|first| AT_WORK.contains(&first));
+    !is_browser && !is_cargo
+}
+
+// Why a step can't run; `None` if it can.
+fn obstacle(step: &Step, failed: &[&str], missing: &[Missing]) -> Option<String> {
+    if let Some(need) = step.needs.iter().find(|need| failed.contains(need)) {
+        return Some(format!("it needs the step '{need}', which failed"));
+    }
+    missing
+        .iter()
+        .find(|missing| step.tools.iter().any(|tool| tool.name == missing.tool))
+        .map(|missing| format!("it needs {}: {}", missing.tool, missing.why))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn names(only: &[&str]) -> Vec<&'static str> {
+        let only: Vec<String> = only.iter().map(|name| (*name).to_owned()).collect();
+        selected(&only, false)
+            .unwrap()
+            .iter()
+            .map(|step| step.name)
+            .collect()
+    }
+
+    #[test]
+    fn a_step_brings_along_those_it_needs() {
+        assert_eq!(names(&["size"]), ["site", "size"]);
+        assert_eq!(names(&["size", "format"]), ["format", "site", "size"]);
+        assert!(selected(&["nonsense".to_owned()], false).is_err());
+    }
+
+    #[test]
+    fn each_tier_has_all_that_its_steps_need() {
+        for quick in [false, true] {
+            let steps = selected(&[], quick).unwrap();
+            let has = |name: &str| steps.iter().any(|step| step.name == name);
+            assert!(
+                steps
+                    .iter()
+                    .flat_map(|step| step.needs)
+                    .all(|need| has(need))
+            );
+            assert_eq!((has("page"), has("unit")), (!quick, quick));
+        }
+    }
+
+    #[test]
+    fn what_cargo_is_at_is_left_out_of_a_failure() {
+        assert!(!tells("   Compiling syn v3.0.9"));
+        assert!(!tells("    Checking replication v0.1.0"));
+        assert!(!tells("  [pid=24625][err] Failed to connect to the bus"));
+        assert!(tells("error: could not compile `replication`"));
+        assert!(tells("  --> crates/replication/src/lib.rs:1:1"));
+        assert!(tells("     Running unittests src/lib.rs"));
+    }
+
+    #[test]
+    fn a_step_is_not_run_after_one_that_it_needs_failed() {
+        let page = STEPS.iter().find(|step| step.name == "page").unwrap();
+        assert!(obstacle(page, &["site"], &[]).is_some());
+        assert!(obstacle(page, &["size"], &[]).is_none());
+        let missing = [Missing {
+            tool: "chromium",
+            why: String::new(),
+        }];
+        assert!(obstacle(page, &[], &missing).is_some());
+    }
+}
