@@ -1,5 +1,4 @@
-//! Checks `docs/scenarios.md` against the reader of scenarios, and the table in `docs/real-systems.md`
-//! against the presets.
+//! Checks `docs/scenarios.md` against the reader of scenarios.
 //!
 //! The fence of a code block says what it contains:
 //!
@@ -18,7 +17,6 @@ use replication::primitives::time::SimTime;
 use replication::promise::State;
 use replication::run;
 use replication::scenario::Scenario;
-use replication::scenario::presets::{Preset, presets};
 use serde_json::{Value as Json, json};
 
 /// A field name that does not exist, and a value that is allowed nowhere.
@@ -244,54 +242,6 @@ fn every_field_and_every_value_is_on_the_page() {
     // If no example uses a field, it could contain an object that nobody has checked.
     let unused: Vec<&String> = known.difference(&used).collect();
     assert!(unused.is_empty(), "in no example: {unused:?}");
-}
-
-/// Run this with `UPDATE_EXPECT=1` to write the table.
-#[test]
-fn every_preset_is_in_the_table_with_its_settings_its_source_and_its_version() {
-    const HEAD: &str = "| Preset | What it sets | Source | Version |\n|---|---|---|---|\n";
-    let path = root().join("docs/real-systems.md");
-    let page = std::fs::read_to_string(&path).expect("the page");
-    let (before, rest) = page.split_once(HEAD).expect("the table of presets");
-    let (table, after) = rest.split_once("\n\n").expect("something after the table");
-    let rows: Vec<String> = presets().iter().map(row).collect();
-    let rows = rows.join("\n");
-    if std::env::var_os("UPDATE_EXPECT").is_some() {
-        std::fs::write(&path, format!("{before}{HEAD}{rows}\n\n{after}")).expect("written");
-        return;
-    }
-    assert_eq!(table, rows);
-}
-
-fn row(preset: &Preset) -> String {
-    let shown = |value: &Json| match value {
-        Json::String(text) => text.clone(),
-        Json::Null => "none".to_owned(),
-        other => other.to_string(),
-    };
-    let set = |(pointer, value): &(String, Json)| {
-        let name = pointer
-            .trim_start_matches("/protocol")
-            .trim_start_matches('/');
-        let value = match value {
-            Json::Object(fields) => {
-                let field = |(name, value): (&String, &Json)| match &**name {
-                    "mode" => shown(value),
-                    name => format!("{name} {}", shown(value)),
-                };
-                let fields: Vec<String> = fields.iter().map(field).collect();
-                fields.join(", ")
-            }
-            value => shown(value),
-        };
-        format!("`{name}: {value}`")
-    };
-    let settings: Vec<String> = preset.changes.iter().map(set).collect();
-    let Preset {
-        id, link, version, ..
-    } = preset;
-    let settings = settings.join(", ");
-    format!("| `{id}` | {settings} | [page]({link}) | {version} |")
 }
 
 /// For each heading of the second level: the fields that have a row there. They are in backticks in the first

@@ -13,6 +13,7 @@ mod idempotency;
 mod incidents;
 mod interactions;
 mod lag;
+mod presets_page;
 mod quorum_staleness;
 mod regressions;
 mod time_travel;
