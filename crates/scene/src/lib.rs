@@ -45,8 +45,7 @@ pub use narration::text_alternative::text_twin;
 pub use phrases::events::{event_words, foremost_event, log_words};
 pub use phrases::promises::plain_words;
 pub use phrases::settings::{
-    ack_when_words, ack_words, conflicts_words, leader_reads_words, quorum_words, reads_words,
-    repair_words, stream_words, topology_words, versions_words, writes_words,
+    ack_when_words, ack_words, leader_reads_words, quorum_words, reads_words, with_amount,
 };
 pub use picture::label::{Face, lines};
 pub use picture::shape::{Form, Shape, upright};

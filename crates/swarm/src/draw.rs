@@ -4,6 +4,8 @@
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};
+use replication::scenario::ProtocolKind::{self, Leaderless, MultiLeader, SingleLeader};
+use replication::scenario::fields::{self, Draw, DrawnValues, Field, FieldForm};
 use replication::trace::MessageKind;
 use serde_json::{Map, Value as Json, json};
 
@@ -21,14 +23,45 @@ pub fn document(seed: u64) -> Json {
         10..=15 => leaderless(&mut dice, seed),
         _ => multi_leader(&mut dice, seed),
     };
-    if dice.percent(8) {
-        document["protocol"]["flush_ms"] = dice.between(50, 1000).into();
-    }
     if dice.percent(10) {
         document["network"]["lag_spikes"] =
             json!({ "to_ms": dice.between(50, 500), "every_ms": dice.between(500, 3000) });
     }
+    declared(&mut document, seed);
     document
+}
+
+/// Draws the settings that declare how, unless the scenario has them already.
+fn declared(document: &mut Json, seed: u64) {
+    for (field, draw) in fields::draws() {
+        // Each setting has its own dice, so a new option leaves the rest of a seed's scenario as it is.
+        let mix = |mixed: u64, byte| (mixed ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
+        let mut dice = Dice::of(field.pointer.bytes().fold(seed, mix));
+        if is_open(field, document) && dice.percent(draw.percent.into()) {
+            let names = field.pointer.split('/').skip(1);
+            *names.fold(&mut *document, |object, name| &mut object[name]) =
+                dice.pick(&values(field, draw));
+        }
+    }
+}
+
+fn is_open(field: &Field, document: &Json) -> bool {
+    let is_chosen =
+        |kind: &ProtocolKind| fields::KIND.name_of(*kind) == fields::KIND.chosen(document);
+    let mut kinds = [SingleLeader, MultiLeader, Leaderless]
+        .into_iter()
+        .filter(is_chosen);
+    kinds.any(|kind| field.is_for(kind)) && field.written(document).is_none()
+}
+
+/// The values that a draw chooses from.
+pub fn values(field: &Field, draw: &Draw) -> Vec<Json> {
+    match (draw.values, field.form) {
+        (DrawnValues::Among(numbers), _) => numbers.iter().copied().map(Json::from).collect(),
+        (DrawnValues::Between(first, last), _) => (first..=last).map(Json::from).collect(),
+        (_, FieldForm::Flag) => vec![false.into(), true.into()],
+        _ => field.choices().iter().copied().map(Json::from).collect(),
+    }
 }
 
 struct Dice(ChaCha8Rng);
@@ -126,10 +159,8 @@ fn single_leader(dice: &mut Dice, seed: u64) -> Json {
     let fencing = theme == Theme::None && dice.percent(40);
     let stream = dice.pick(&["logical", "logical", "statement", "write_ahead_log"]);
     let mut protocol = json!({
-        "kind": "single_leader", "nodes": nodes, "partitions": dice.pick(&[1, 1, 1, 2, 3]), "ack": ack,
+        "kind": "single_leader", "nodes": nodes, "ack": ack, "stream": stream,
         "promotion": if reachable { "reachable" } else { "majority" },
-        "heartbeat_ms": 40, "failure_timeout_ms": dice.between(120, 300), "resend_ms": dice.between(150, 500),
-        "apply_ms": dice.pick(&[0, 1, 20]), "disk_ms": dice.pick(&[0, 1, 5]), "stream": stream,
     });
     if mode != "quorum" || !safe {
         protocol["visible"] = dice.pick(&["on_append", "on_ack", "on_commit"]).into();
@@ -142,10 +173,6 @@ fn single_leader(dice: &mut Dice, seed: u64) -> Json {
     }
     if reachable && dice.percent(30) {
         protocol["replaced_leader"] = "goes_on".into();
-    }
-    if dice.percent(30) {
-        protocol["log_keeps"] = dice.between(1, 20).into();
-        protocol["snapshot_ms"] = 50.into();
     }
     if stream == "write_ahead_log" && nodes > 1 && dice.percent(40) {
         protocol["upgraded"] = json!([names[1]]);
@@ -171,11 +198,8 @@ fn single_leader(dice: &mut Dice, seed: u64) -> Json {
         Theme::Deposed => ("leader", "local"),
         _ => (dice.pick(&policies), dice.pick(leader_reads)),
     };
-    let token = ["entry", "entry", "position"][seed as usize % 3];
-    let reads = json!({
-        "policy": policy, "leader": leader, "token": token, "window_ms": 300, "wait_ms": 100,
-        "report_ms": 60, "evict_ms": 400, "return_ms": 100, "paths": [ { "name": "reads", "max_ms": dice.pick(&[0, 50, 300]) } ],
-    });
+    let paths = json!([{ "name": "reads", "max_ms": dice.pick(&[0, 50, 300]) }]);
+    let reads = json!({ "policy": policy, "leader": leader, "paths": paths });
     let mut clients = clients(
         dice,
         if stream == "statement" {
@@ -317,14 +341,9 @@ fn leaderless(dice: &mut Dice, seed: u64) -> Json {
     let dotted = !themed && dice.percent(if safe { 10 } else { 30 });
     let mut protocol = json!({
         "kind": "leaderless", "nodes": nodes, "copies": copies, "w": w, "r": r,
-        "coordinator": dice.pick(&["proxy", "node", "node"]), "reads_sent_to": dice.pick(&["all", "r"]),
         "repair": repair, "quorum": if sloppy { "sloppy" } else { "strict" },
         "versions": if dotted { "dotted" } else { "timestamps" },
-        "hint_expires_ms": dice.pick(&[300, 60_000]), "doubt_after_ms": dice.between(60, 200), "disk_ms": dice.pick(&[0, 1, 5]),
     });
-    if dice.percent(60) {
-        protocol["anti_entropy_ms"] = dice.between(100, 400).into();
-    }
     if dice.percent(20) {
         protocol["legs"] = dice.pick(&["lnkd_ssd", "lnkd_disk", "ymmr", "wan"]).into();
     }
@@ -351,9 +370,6 @@ fn leaderless(dice: &mut Dice, seed: u64) -> Json {
     faults(dice, &mut document, &names, false, may_lose);
     if dice.percent(20) {
         deletes(dice, &mut document);
-    }
-    if dice.percent(20) {
-        document["protocol"]["speculative_retry_ms"] = dice.pick(&[10, 60]).into();
     }
     document
 }
@@ -408,10 +424,7 @@ fn multi_leader(dice: &mut Dice, seed: u64) -> Json {
         "refuse",
         "refuse",
     ]);
-    let protocol = json!({
-        "kind": "multi_leader", "topology": dice.pick(&["all_to_all", "ring", "star"]), "conflicts": conflicts,
-        "resend_ms": dice.between(150, 500), "apply_ms": dice.pick(&[0, 1, 20]), "disk_ms": dice.pick(&[0, 1, 5]),
-    });
+    let protocol = json!({ "kind": "multi_leader", "conflicts": conflicts });
     let changes: &[&str] = match conflicts {
         "merge" => &["write", "add", "items"],
         "siblings" => &["write", "items"],
@@ -435,9 +448,6 @@ fn multi_leader(dice: &mut Dice, seed: u64) -> Json {
         .collect();
     document["regions"] = list.into();
     document["network"]["distance_ms"] = dice.between(1, 60).into();
-    if dice.percent(30) {
-        document["writes"] = json!({ "policy": "home" });
-    }
     for client in document["clients"].as_array_mut().expect("a list") {
         client["region"] = dice.pick(regions).into();
     }
@@ -463,20 +473,7 @@ fn clients(dice: &mut Dice, changes: &[&str]) -> Vec<Json> {
 }
 
 fn common(dice: &mut Dice, seed: u64, protocol: Json, reads: Json, clients: Vec<Json>) -> Json {
-    let mut network = json!({
-        "replication_lag_ms": dice.pick(&[1, 5, 20, 80, 250]), "jitter": dice.pick(&[1, 2, 3, 4]),
-        "peer_ms": dice.pick(&[1, 5, 15]), "client_ms": dice.pick(&[1, 5, 20]), "client_timeout_ms": dice.between(200, 800),
-    });
-    if dice.percent(40) {
-        network["loss_percent"] = dice.between(1, 10).into();
-    }
-    if dice.percent(30) {
-        network["duplicate_percent"] = dice.between(1, 20).into();
-    }
-    if dice.percent(30) {
-        network["reorder_percent"] = dice.between(1, 20).into();
-        network["reorder_ms"] = dice.between(20, 200).into();
-    }
+    let mut network = json!({});
     if dice.percent(50) {
         network["lag_split"] = dice.pick(&[
             json!({ "unsent": 1 }),
@@ -484,13 +481,6 @@ fn common(dice: &mut Dice, seed: u64, protocol: Json, reads: Json, clients: Vec<
             json!({ "unapplied": 1 }),
             json!({ "unsent": 2, "on_wire": 1, "unapplied": 1 }),
         ]);
-    }
-    if dice.percent(15) {
-        // This is enough for all writes of the clients, so that nothing remains to be sent at the end.
-        network["stream_writes_per_s"] = dice.between(60, 300).into();
-    }
-    if dice.percent(50) {
-        network["client_jitter"] = dice.between(1, 4).into();
     }
     let mut document = json!({
         "version": 1, "title": format!("swarm {seed}"), "seed": seed, "protocol": protocol, "network": network,

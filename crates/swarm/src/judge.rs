@@ -619,16 +619,7 @@ fn counts(scenario: &Scenario, run: &dyn Run) -> Vec<(String, u64)> {
         Some((_, count)) => *count += 1,
         None => counts.push((name, 1)),
     };
-    let options = |document: &serde_json::Value, path: &str| {
-        document
-            .pointer(path)
-            .map(|value| format!("option {path} {value}"))
-    };
-    for (path, _) in crate::report::OPTIONS {
-        if let Some(name) = options(&scenario.document, path) {
-            count(name);
-        }
-    }
+    crate::report::settings_in(scenario).for_each(&mut count);
     let mut promoted = 0;
     for record in run.records() {
         let name = match record.kind {

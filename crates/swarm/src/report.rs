@@ -1,107 +1,66 @@
 //! Adds up the results of many seeds.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
+use replication::scenario::Scenario;
+use replication::scenario::fields::{self, DrawnValues, Field};
+use serde_json::{Value as Json, json};
+
+use crate::draw;
 use crate::judge::Outcomes;
 
-/// Options by their place in the document, with the values that must occur, as JSON.
-pub const OPTIONS: &[(&str, &[&str])] = &[
-    (
-        "/protocol/kind",
-        &["\"leaderless\"", "\"multi_leader\"", "\"single_leader\""],
-    ),
-    (
-        "/protocol/ack/mode",
-        &[
-            "\"async\"",
-            "\"in_sync\"",
-            "\"quorum\"",
-            "\"semi_sync\"",
-            "\"standbys\"",
-            "\"sync\"",
-        ],
-    ),
-    ("/protocol/ack/min", &["1", "2", "3"]),
-    ("/protocol/ack/unclean", &["false", "true"]),
-    (
-        "/protocol/ack/when",
-        &["\"applied\"", "\"persisted\"", "\"received\""],
-    ),
-    ("/protocol/promotion", &["\"majority\"", "\"reachable\""]),
-    ("/protocol/managers", &["2", "3"]),
-    ("/protocol/replaced_leader", &["\"goes_on\""]),
-    ("/network/lag_split/unsent", &["1", "2"]),
-    ("/network/lag_split/on_wire", &["1"]),
-    ("/network/lag_split/unapplied", &["1"]),
-    ("/network/client_jitter", &["1", "2", "3", "4"]),
-    (
-        "/protocol/visible",
-        &["\"on_ack\"", "\"on_append\"", "\"on_commit\""],
-    ),
-    (
-        "/protocol/stream",
-        &["\"logical\"", "\"statement\"", "\"write_ahead_log\""],
-    ),
-    ("/protocol/partitions", &["1", "2", "3"]),
-    ("/protocol/coordinator", &["\"node\"", "\"proxy\""]),
-    (
-        "/protocol/write_quorum",
-        &["\"each_region\"", "\"own_region\"", "\"w\""],
-    ),
-    (
-        "/protocol/read_quorum",
-        &["\"each_region\"", "\"own_region\""],
-    ),
-    ("/protocol/reads_sent_to", &["\"all\"", "\"r\""]),
-    ("/protocol/speculative_retry_ms", &["10", "60"]),
-    (
-        "/protocol/repair",
-        &[
-            "\"background\"",
-            "\"contacted\"",
-            "\"off\"",
-            "\"write_back\"",
-        ],
-    ),
-    ("/protocol/quorum", &["\"sloppy\"", "\"strict\""]),
-    ("/protocol/versions", &["\"dotted\"", "\"timestamps\""]),
-    (
-        "/protocol/legs",
-        &["\"lnkd_disk\"", "\"lnkd_ssd\"", "\"wan\"", "\"ymmr\""],
-    ),
-    (
-        "/protocol/topology",
-        &["\"all_to_all\"", "\"ring\"", "\"star\""],
-    ),
-    (
-        "/protocol/conflicts",
-        &[
-            "\"highest_version\"",
-            "\"last_write_wins\"",
-            "\"merge\"",
-            "\"refuse\"",
-            "\"siblings\"",
-        ],
-    ),
-    (
-        "/reads/policy",
-        &[
-            "\"any\"",
-            "\"lag_budget\"",
-            "\"leader\"",
-            "\"leader_after_write\"",
-            "\"nearest\"",
-            "\"session_token\"",
-            "\"sticky\"",
-        ],
-    ),
-    ("/reads/token", &["\"entry\"", "\"position\""]),
-    (
-        "/reads/leader",
-        &["\"confirmed\"", "\"lease\"", "\"local\""],
-    ),
-    ("/writes/policy", &["\"home\""]),
-];
+/// Other spellings of names that are drawn.
+const ALIASES: [&str; 2] = ["semi-sync", "version_vectors"];
+
+/// Settings, with the values that must occur: each name of a choice, each value that a declared draw lists, and some
+/// that `draw` chooses by hand.
+static SETTINGS: LazyLock<Vec<(&Field, Vec<Json>)>> = LazyLock::new(|| {
+    let by_hand: [(&Field, Json); 7] = [
+        (&fields::ACK_MIN, json!([1, 2, 3])),
+        (&fields::ACK_UNCLEAN, json!([false, true])),
+        (&fields::MANAGERS, json!([2, 3])),
+        (&fields::LAG_UNSENT, json!([1, 2])),
+        (&fields::LAG_ON_WIRE, json!([1])),
+        (&fields::LAG_UNAPPLIED, json!([1])),
+        (
+            &fields::LEGS,
+            json!(["lnkd_disk", "lnkd_ssd", "wan", "ymmr"]),
+        ),
+    ];
+    let by_hand =
+        by_hand.map(|(field, values)| (field, values.as_array().cloned().expect("a list")));
+    let choices = fields::settings().filter(|field| !field.choices().is_empty());
+    let choices = choices.map(|field| {
+        let names = field
+            .choices()
+            .iter()
+            .filter(|name| !ALIASES.contains(name));
+        (field, names.copied().map(Json::from).collect())
+    });
+    let listed = fields::draws().filter(|(field, draw)| {
+        field.choices().is_empty() && !matches!(draw.values, DrawnValues::Between(..))
+    });
+    let listed = listed.map(|(field, draw)| (*field, draw::values(field, draw)));
+    choices.chain(listed).chain(by_hand).collect()
+});
+
+/// The values of those settings in a scenario, as the report names them. The default of a choice counts under the
+/// kinds that have this choice.
+pub fn settings_in(scenario: &Scenario) -> impl Iterator<Item = String> {
+    let of_its_kind = SETTINGS
+        .iter()
+        .filter(|(field, _)| field.is_for(scenario.structure.kind));
+    of_its_kind.filter_map(|(field, _)| {
+        let written = field.written(&scenario.document).cloned();
+        let value = written.or_else(|| field.chosen(&scenario.document).map(Json::from))?;
+        Some(named(field, &value))
+    })
+}
+
+fn named(field: &Field, value: &Json) -> String {
+    format!("option {} {value}", field.pointer)
+}
 
 /// What else must occur, or the swarm has not really tried it.
 const MUST_OCCUR: &[&str] = &[
@@ -240,11 +199,9 @@ impl Report {
 
     /// What should have occurred, but did not.
     pub fn missing(&self) -> Vec<String> {
-        let values = OPTIONS.iter().flat_map(|(path, values)| {
-            values
-                .iter()
-                .map(move |value| format!("option {path} {value}"))
-        });
+        let values = SETTINGS
+            .iter()
+            .flat_map(|(field, values)| values.iter().map(|value| named(field, value)));
         let all = MUST_OCCUR
             .iter()
             .map(|name| (*name).to_owned())

@@ -1,6 +1,7 @@
 //! How many copies there are, and how many of them a request waits for.
 
 use replication::scenario::ProtocolKind;
+use replication::scenario::fields::{self, Field};
 use serde_json::{Value as Json, json};
 
 use super::parts::{Board, Knob, KnobChange, NoteKind, Slider, Switch, Words, counted};
@@ -28,8 +29,8 @@ fn of_one(board: &Board) -> Knob {
             note: Some("The leader is one of them.".to_owned()),
             ..copies(board, 2, n)
         }),
-        quorum(board, "write-quorum", "Copies for a write (W)", "/protocol/w", n),
-        quorum(board, "read-quorum", "Copies for a read (R)", "/protocol/r", n),
+        quorum(board, "write-quorum", "Copies for a write (W)", &fields::W, n),
+        quorum(board, "read-quorum", "Copies for a read (R)", &fields::R, n),
         Knob::Words(Words {
             id: Some(QUORUMS_WHY),
             role: NoteKind::Why,
@@ -58,8 +59,8 @@ fn of_none(board: &Board) -> Knob {
                 note: Some("Nodes that hold copies of other keys. They can stand in under a sloppy quorum.".to_owned()),
                 ..counted("spare", "Other nodes", (0, last), spare, of_spare)
             }),
-            quorum(board, "write-quorum", "Copies for a write (W)", "/protocol/w", n),
-            quorum(board, "read-quorum", "Copies for a read (R)", "/protocol/r", n),
+            quorum(board, "write-quorum", "Copies for a write (W)", &fields::W, n),
+            quorum(board, "read-quorum", "Copies for a read (R)", &fields::R, n),
             Knob::Words(Words {
                 id: None,
                 role: if overlap { NoteKind::Overlap } else { NoteKind::Miss },
@@ -76,22 +77,22 @@ fn copies(board: &Board, first: u32, n: u8) -> Slider {
     let first = first.max(board.structure().regions.into()).min(n.into());
     Slider {
         starts_new_run: true,
-        is_told: board.told(&["/protocol/nodes", "/protocol/copies"]),
+        is_told: board.told(&[fields::NODES.pointer, fields::COPIES.pointer]),
         ..counted("copies", "Copies N", (first, last), n.into(), change)
     }
 }
 
 /// How many of `n` copies a request waits for. This only applies to leaderless replication.
-fn quorum(board: &Board, id: &str, name: &str, pointer: &str, n: u8) -> Knob {
-    let value = match pointer {
-        "/protocol/w" => board.settings.w,
+fn quorum(board: &Board, id: &str, name: &str, field: &Field, n: u8) -> Knob {
+    let value = match field.name() {
+        "w" => board.settings.w,
         _ => board.settings.r,
     };
-    let change = |count: u32| KnobChange::set(pointer, count);
+    let change = |count: u32| KnobChange::of(field, count);
     let slider = counted(id, name, (1, n.into()), value.into(), change);
     if board.is(ProtocolKind::Leaderless) {
         return Knob::Slider(Slider {
-            is_told: board.told(&[pointer]),
+            is_told: board.is_told(field),
             ..slider
         });
     }
@@ -149,10 +150,10 @@ fn partitions(board: &Board) -> Vec<Knob> {
     let structure = board.structure();
     let last = u32::from(structure.partitions.max(structure.keys)).min(8);
     let value = u32::from(structure.partitions);
-    let change = |partitions: u32| KnobChange::renew("/protocol/partitions", partitions);
+    let change = |partitions: u32| KnobChange::of(&fields::PARTITIONS, partitions);
     let slider = Knob::Slider(Slider {
         starts_new_run: true,
-        is_told: board.told(&["/protocol/partitions"]),
+        is_told: board.is_told(&fields::PARTITIONS),
         note: Some(
             "Keys are spread over this many logs, and each log is copied at its own pace."
                 .to_owned(),
@@ -162,8 +163,7 @@ fn partitions(board: &Board) -> Vec<Knob> {
     if structure.partitions < 2 {
         return vec![slider];
     }
-    let pointer = "/protocol/together";
-    let is_on = matches!(board.at(pointer), Json::Array(groups) if !groups.is_empty());
+    let is_on = matches!(board.at(&fields::TOGETHER), Json::Array(groups) if !groups.is_empty());
     let groups = match is_on {
         true => json!([]),
         false => json!([board.scenario.names.keys]),
@@ -173,8 +173,8 @@ fn partitions(board: &Board) -> Vec<Knob> {
         name: "Related keys share a partition".to_owned(),
         is_on,
         note: "Then one log has them in order. Starts a new run.",
-        is_told: board.told(&[pointer]),
-        change: KnobChange::renew(pointer, groups),
+        is_told: board.is_told(&fields::TOGETHER),
+        change: KnobChange::of(&fields::TOGETHER, groups),
     });
     vec![slider, together]
 }

@@ -1,7 +1,7 @@
 //! One leader: when the client hears “done”.
 
 use replication::primitives::ids::Place;
-use replication::scenario::{Ack, ProtocolKind};
+use replication::scenario::{Ack, ProtocolKind, fields};
 use serde_json::{Map, Value as Json};
 
 use super::parts::{
@@ -74,7 +74,7 @@ pub fn knobs(board: &Board) -> Knob {
         ProtocolKind::Leaderless => ("", "Without a leader, W decides: see below.".to_owned()),
     };
     // The other fields of the rule stay, so that the visitor can go back to the mode that uses them.
-    let written = match board.at("/protocol/ack") {
+    let written = match board.at(&fields::ACK) {
         Json::Object(written) => written,
         _ => Map::new(),
     };
@@ -87,7 +87,7 @@ pub fn knobs(board: &Board) -> Knob {
         chosen: chosen.to_owned(),
         means: Some(means),
         is_off,
-        is_told: !is_off && board.told(&["/protocol/ack/mode"]),
+        is_told: !is_off && board.is_told(&fields::ACK_MODE),
         more: match is_off {
             true => Vec::new(),
             false => more(board, rule, &written),
@@ -134,7 +134,7 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                 count("semi-sync-k", "Followers to wait for", "k", k, followers),
                 Knob::Slider(Slider {
                     note: Some(note.to_owned()),
-                    is_told: board.told(&["/protocol/ack/timeout_ms"]),
+                    is_told: board.is_told(&fields::ACK_TIMEOUT_MS),
                     ..scaled(id, name, TIMEOUTS_MS, timeout_us / 1000, ms, change)
                 }),
             ]
@@ -203,7 +203,7 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                 ),
                 Knob::Slider(Slider {
                     note: Some(note.to_owned()),
-                    is_told: board.told(&["/protocol/ack/timeout_ms"]),
+                    is_told: board.is_told(&fields::ACK_TIMEOUT_MS),
                     ..scaled(id, name, TIMEOUTS_MS, timeout_us / 1000, ms, change)
                 }),
                 Knob::Choice(Choice {
@@ -212,7 +212,7 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                     options: UNCLEAN,
                     changes: vec![with("unclean", false.into()), with("unclean", true.into())],
                     chosen: if unclean { "anybody" } else { "members" }.to_owned(),
-                    is_told: board.told(&["/protocol/ack/unclean"]),
+                    is_told: board.is_told(&fields::ACK_UNCLEAN),
                     ..Choice::default()
                 }),
             ]
@@ -224,7 +224,7 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
             Ack::Quorum => &WHEN[1..],
             _ => WHEN,
         };
-        let chosen = board.text("/protocol/ack/when").unwrap_or("persisted");
+        let chosen = board.chosen(&fields::ACK_WHEN);
         let changes = options
             .iter()
             .map(|(when, ..)| with("when", (*when).into()));
@@ -235,7 +235,7 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
             changes: changes.collect(),
             chosen: chosen.to_owned(),
             means: Some(scene::ack_when_words(board.settings.ack_when).to_owned()),
-            is_told: board.told(&["/protocol/ack/when"]),
+            is_told: board.is_told(&fields::ACK_WHEN),
             ..Choice::default()
         }));
     }
@@ -245,7 +245,7 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
 fn turn(mut ack: Map<String, Json>) -> KnobChange {
     // A scenario may leave out the rule.
     ack.entry("mode").or_insert_with(|| "async".into());
-    KnobChange::set("/protocol/ack", ack)
+    KnobChange::of(&fields::ACK, ack)
 }
 
 fn name(ack: Ack) -> &'static str {

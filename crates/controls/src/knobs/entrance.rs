@@ -1,6 +1,6 @@
 //! Where writes enter.
 
-use replication::scenario::ProtocolKind;
+use replication::scenario::fields;
 
 use super::parts::{Board, Choice, ChoiceOptions, Knob, KnobChange};
 use crate::editing::presets::kind_named;
@@ -25,11 +25,6 @@ const ENTRANCES: ChoiceOptions = &[
 ];
 
 pub fn knobs(board: &Board) -> Knob {
-    let chosen = match board.kind() {
-        ProtocolKind::SingleLeader => "single_leader",
-        ProtocolKind::MultiLeader => "multi_leader",
-        ProtocolKind::Leaderless => "leaderless",
-    };
     let change = |(kind, ..): &(&str, _, _)| KnobChange::Reshape(Reshape::Kind(kind_named(kind)));
     Knob::Choice(Choice {
         id: "entrance",
@@ -37,7 +32,7 @@ pub fn knobs(board: &Board) -> Knob {
         starts_new_run: true,
         options: ENTRANCES,
         changes: ENTRANCES.iter().map(change).collect(),
-        chosen: chosen.to_owned(),
+        chosen: board.chosen(&fields::KIND).to_owned(),
         ..Choice::default()
     })
 }

@@ -1,54 +1,24 @@
 //! Many leaders: how conflicts are resolved, who sends to whom, and where a write goes.
 
-use super::parts::{Board, Knob, Pick};
-use super::stream::{APPLY, DISK, FLUSH};
+use replication::scenario::fields;
 
-const PICKS: &[Pick] = &[
-    Pick {
-        id: "conflicts",
-        legend: "If two leaders change the same thing",
-        pointer: "/protocol/conflicts",
-        starts_new_run: true,
-        options: &[
-            ("last_write_wins", "Last wins", ""),
-            ("highest_version", "Most edited", ""),
-            ("merge", "Merge", ""),
-            ("siblings", "Keep both", ""),
-            ("refuse", "Refuse one", ""),
-        ],
-        means: Some(|board| scene::conflicts_words(board.structure().conflicts)),
-    },
-    Pick {
-        id: "topology",
-        legend: "Who sends to whom",
-        pointer: "/protocol/topology",
-        starts_new_run: true,
-        options: &[
-            ("all_to_all", "All to all", ""),
-            ("ring", "Ring", ""),
-            ("star", "Star", ""),
-        ],
-        means: Some(|board| scene::topology_words(board.structure().topology)),
-    },
-    Pick {
-        id: "writes",
-        legend: "A write goes to",
-        pointer: "/writes/policy",
-        starts_new_run: false,
-        options: &[("local", "Nearest leader", ""), ("home", "Key’s home", "")],
-        means: Some(|board| scene::writes_words(&board.settings.writes)),
-    },
-];
+use super::parts::{Board, Knob, fold};
 
 pub fn knobs(board: &Board) -> Vec<Knob> {
-    let about = ["/protocol/disk_ms", "/protocol/apply_ms"];
-    let delays = vec![board.dial(&DISK), board.dial(&FLUSH), board.dial(&APPLY)];
-    let fold = board.fold("Disks and applying", &about, delays);
+    let mut knobs = vec![board.knob(&fields::CONFLICTS)];
     // With one order of all writes, every leader takes part, so the topology does not matter.
-    let has_order = board.structure().has_one_log();
-    let picks = PICKS
-        .iter()
-        .filter(|pick| !has_order || pick.id != "topology");
-    let picks = picks.map(|pick| board.pick(pick));
-    picks.chain([Knob::Folds(vec![fold])]).collect()
+    if !board.structure().has_one_log() {
+        knobs.push(board.knob(&fields::TOPOLOGY));
+    }
+    let mut folded = vec![
+        board.knob(&fields::DISK_MS),
+        board.knob(&fields::FLUSH_MS),
+        board.knob(&fields::APPLY_MS),
+    ];
+    folded.extend(board.options(false));
+    knobs.extend([
+        board.knob(&fields::WRITE_TO_HOME),
+        Knob::Folds(vec![fold("Disks and applying", folded)]),
+    ]);
+    knobs
 }

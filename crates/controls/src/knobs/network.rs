@@ -2,12 +2,11 @@
 
 use replication::primitives::delay::Delay;
 use replication::primitives::ids::RegionId;
-use replication::scenario::ProtocolKind;
+use replication::scenario::{ProtocolKind, fields};
 use serde_json::{Map, Value as Json, json};
 
 use super::parts::{
-    Board, Dial, Knob, KnobChange, List, ListEntry, Slider, Toggle, fraction, ms, percent, scaled,
-    why,
+    Board, Knob, KnobChange, List, ListEntry, Slider, fold, fraction, ms, scaled, why,
 };
 
 const LAGS_MS: &[u64] = &[
@@ -17,63 +16,6 @@ const LAGS_MS: &[u64] = &[
 const JITTERS_TENTHS: &[u64] = &[
     10, 12, 15, 20, 30, 40, 60, 80, 100, 150, 200, 300, 500, 1000,
 ];
-const SHARES_PPM: &[u64] = &[
-    0, 1000, 2000, 5000, 10_000, 20_000, 50_000, 100_000, 150_000, 200_000, 300_000, 500_000,
-    1_000_000,
-];
-
-/// The most writes a second that a stream carries. 0 means no limit.
-const STREAM: Dial = Dial {
-    id: "stream-rate",
-    name: "Writes a second to each follower",
-    pointer: "/network/stream_writes_per_s",
-    places: &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000],
-    parts: 1,
-    written: |per_s| match per_s {
-        0 => "no limit".to_owned(),
-        per_s => format!("{per_s} a second"),
-    },
-    default: 0,
-    null: Some((0, "/network/stream_writes_per_s")),
-    note: "If clients write faster, the rest waits at the leader.",
-};
-
-const SPIKES: Dial = Dial {
-    id: "lag-spikes",
-    name: "At times the lag rises to",
-    pointer: "/network/lag_spikes/to_ms",
-    places: &[
-        0, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000, 60_000,
-    ],
-    parts: 1,
-    written: |to| match to {
-        0 => "never".to_owned(),
-        to => ms(to),
-    },
-    default: 0,
-    null: Some((0, "/network/lag_spikes")),
-    note: "Followers are late then. “Done” is late too if it waits for them and the lag is on the way.",
-};
-
-const SPIKES_EVERY: Dial = Dial {
-    id: "lag-spikes-every",
-    name: "That happens about every",
-    pointer: "/network/lag_spikes/every_ms",
-    places: &[
-        1000, 2000, 5000, 10_000, 20_000, 50_000, 100_000, 200_000, 600_000,
-    ],
-    note: "",
-    null: None,
-    written: ms,
-    ..SPIKES
-};
-
-const SPIKES_TOGETHER: Toggle = Toggle {
-    id: "lag-spikes-together",
-    name: "For all followers at once",
-    pointer: "/network/lag_spikes/together",
-    note: "That happens if the leader is the cause, for example with a very large write.",
-};
 
 /// Where replication lag can arise: the fields of the scenario that get equal parts of it, a name on the page, and what it
 /// means.
@@ -105,89 +47,6 @@ const PLACES: [(&[&str], &str, &str); 5] = [
     ),
 ];
 
-const LOSS: Dial = Dial {
-    id: "loss",
-    name: "Messages lost",
-    pointer: "/network/loss_percent",
-    places: SHARES_PPM,
-    parts: 10_000,
-    written: percent,
-    default: 0,
-    null: None,
-    note: "",
-};
-
-const DISORDER: &[Dial] = &[
-    Dial {
-        id: "patience",
-        name: "Clients give up after",
-        pointer: "/network/client_timeout_ms",
-        places: &[
-            100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000, 60_000,
-        ],
-        parts: 1,
-        written: ms,
-        default: 2000,
-        null: None,
-        note: "Then they don’t know whether a write happened.",
-    },
-    Dial {
-        id: "duplicates",
-        name: "Messages that arrive twice",
-        pointer: "/network/duplicate_percent",
-        places: SHARES_PPM,
-        parts: 10_000,
-        written: percent,
-        default: 0,
-        null: None,
-        note: "",
-    },
-    Dial {
-        id: "reordered",
-        name: "Messages held back",
-        pointer: "/network/reorder_percent",
-        places: SHARES_PPM,
-        parts: 10_000,
-        written: percent,
-        default: 0,
-        null: None,
-        note: "Later ones overtake them. Never within a log’s stream, which is ordered.",
-    },
-    Dial {
-        id: "held-back",
-        name: "Held back for",
-        pointer: "/network/reorder_ms",
-        places: &[1, 5, 10, 20, 50, 100, 200, 500, 1000, 2000],
-        parts: 1,
-        written: ms,
-        default: 100,
-        null: None,
-        note: "",
-    },
-    Dial {
-        id: "client-delay",
-        name: "Between clients and replicas",
-        pointer: "/network/client_ms",
-        places: &[0, 1, 2, 5, 10, 20, 25, 50, 100, 200, 500],
-        parts: 1,
-        written: ms,
-        default: 10,
-        null: None,
-        note: "",
-    },
-    Dial {
-        id: "peer-delay",
-        name: "Between replicas, one way",
-        pointer: "/network/peer_ms",
-        places: &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500],
-        parts: 1,
-        written: ms,
-        default: 5,
-        null: None,
-        note: "An acknowledgement takes about twice this long: there and back.",
-    },
-];
-
 /// Fits of measured delays, and their names on the page.
 const LEGS: [(&str, &str); 4] = [
     ("lnkd_ssd", "LNKD-SSD: LinkedIn, on flash"),
@@ -204,7 +63,7 @@ pub fn knobs(board: &Board) -> Knob {
         false => &network.replication,
     };
     // A scenario may give each leg its own distribution. One number can't change these.
-    let legs = board.at("/protocol/legs");
+    let legs = board.at(&fields::LEGS);
     let own_legs = leaderless && (legs.is_string() || legs.get("w").is_some());
     let (lag_ms, jitter_tenths) = match carried {
         Delay::LogNormal {
@@ -224,7 +83,7 @@ pub fn knobs(board: &Board) -> Knob {
     if leaderless {
         knobs.extend(measured_legs(board, &legs));
     }
-    let pointer = "/network/replication_lag_ms";
+    let pointer = fields::REPLICATION_LAG_MS.pointer;
     let name = match leaderless {
         true => "Delay of a write to a copy",
         false => "Replication lag",
@@ -240,14 +99,14 @@ pub fn knobs(board: &Board) -> Knob {
         ..scaled("lag", name, LAGS_MS, lag_ms, ms, change)
     }));
     if !leaderless {
-        knobs.push(board.dial(&SPIKES));
+        knobs.push(board.knob(&fields::SPIKES_TO_MS));
         if let Some(spikes) = network.lag.spikes {
-            knobs.push(board.dial_at(&SPIKES_EVERY, spikes.spells.every_us / 1000));
-            knobs.push(board.toggle(&SPIKES_TOGETHER));
+            knobs.push(board.knob_at(&fields::SPIKES_EVERY_MS, spikes.spells.every_us / 1000));
+            knobs.push(board.knob(&fields::SPIKES_TOGETHER));
         }
         knobs.extend(places(board));
     }
-    let pointer = "/network/jitter";
+    let pointer = fields::JITTER.pointer;
     let jitter = scene::quantity::decimal(jitter_tenths, 10);
     let written = |tenths| format!("×{}", scene::quantity::decimal(tenths, 10));
     let change = |tenths: u64| KnobChange::set(pointer, fraction(tenths, 10));
@@ -266,7 +125,7 @@ pub fn knobs(board: &Board) -> Knob {
             change,
         )
     }));
-    knobs.push(board.dial(&LOSS));
+    knobs.push(board.knob(&fields::LOSS_PERCENT));
     Knob::Group("Network", knobs)
 }
 
@@ -305,8 +164,8 @@ const OWN: &str = "own";
 
 /// Where the lag arises. Monitoring shows it as one number.
 fn places(board: &Board) -> Vec<Knob> {
-    let pointer = "/network/lag_split";
-    let split = board.at(pointer);
+    let pointer = fields::LAG_SPLIT.pointer;
+    let split = board.at(&fields::LAG_SPLIT);
     let shares = split.as_object().into_iter().flatten();
     let shares = shares.map(|(place, share)| (place.as_str(), share.as_f64().unwrap_or(0.0)));
     let shares: Vec<(&str, f64)> = shares.filter(|(_, share)| *share > 0.0).collect();
@@ -341,7 +200,7 @@ fn places(board: &Board) -> Vec<Knob> {
 
 /// Leaderless: delays that were measured in real systems.
 fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
-    let pointer = "/protocol/legs";
+    let pointer = fields::LEGS.pointer;
     let entry = |value: &str, words: &str, legs: Json| ListEntry {
         value: value.to_owned(),
         words: words.to_owned(),
@@ -375,16 +234,18 @@ fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
 
 /// The knobs that are folded away.
 pub fn folded(board: &Board) -> Knob {
-    let about = [
-        "/network/duplicate_percent",
-        "/network/reorder",
-        "/network/client_timeout_ms",
-        "/network/client_ms",
-        "/network/peer_ms",
-        STREAM.pointer,
-    ];
-    let stream = (!board.is(ProtocolKind::Leaderless)).then_some(&STREAM);
-    let dials = stream.into_iter().chain(DISORDER);
-    let knobs = dials.map(|dial| board.dial(dial)).collect();
-    board.fold("More of the network", &about, knobs)
+    let mut knobs = Vec::new();
+    if fields::STREAM_WRITES_PER_S.is_for(board.kind()) {
+        knobs.push(board.knob(&fields::STREAM_WRITES_PER_S));
+    }
+    knobs.extend([
+        board.knob(&fields::CLIENT_TIMEOUT_MS),
+        board.knob(&fields::DUPLICATE_PERCENT),
+        board.knob(&fields::REORDER_PERCENT),
+        board.knob(&fields::REORDER_MS),
+        board.knob(&fields::CLIENT_MS),
+        board.knob(&fields::PEER_MS),
+    ]);
+    knobs.extend(board.options(true));
+    fold("More of the network", knobs)
 }

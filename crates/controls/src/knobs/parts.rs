@@ -1,9 +1,10 @@
 //! The parts that knobs are made of.
 //!
 //! A knob is plain data: what it shows, and a [`KnobChange`] for each thing that a visitor can do with it. Most knobs set
-//! one place in the scenario. These are made from constants: [`Pick`], [`Dial`] and [`Toggle`].
+//! one place in the scenario. These follow from the declaration of that setting: see `Board::knob`.
 
 use replication::run::Run;
+use replication::scenario::fields::{self, Control, Field, KnobSpec};
 use replication::scenario::{ProtocolKind, Scenario, Settings, Structure};
 use serde_json::{Value as Json, json};
 
@@ -21,6 +22,14 @@ pub enum KnobChange {
 }
 
 impl KnobChange {
+    /// Sets a setting to a value, in a new run if it can't change within one.
+    pub fn of(field: &Field, value: impl Into<Json>) -> Self {
+        match field.is_fixed {
+            true => KnobChange::renew(field.pointer, value),
+            false => KnobChange::set(field.pointer, value),
+        }
+    }
+
     /// Sets one place to a value.
     pub fn set(pointer: &str, value: impl Into<Json>) -> Self {
         KnobChange::Set(vec![(pointer.to_owned(), value.into())])
@@ -212,42 +221,6 @@ pub fn why(text: impl Into<String>) -> Knob {
     })
 }
 
-/// A choice that stands for one place in the scenario. If the scenario has no value there, the first option applies.
-pub struct Pick {
-    pub id: &'static str,
-    pub legend: &'static str,
-    pub pointer: &'static str,
-    pub starts_new_run: bool,
-    pub options: ChoiceOptions,
-    /// What the current choice means, if the options themselves do not say it.
-    pub means: Option<fn(&Board) -> &'static str>,
-}
-
-/// A slider that stands for one place in the scenario.
-pub struct Dial {
-    pub id: &'static str,
-    pub name: &'static str,
-    pub pointer: &'static str,
-    /// The places, in parts of a unit.
-    pub places: &'static [u64],
-    /// How many parts make one unit in the scenario.
-    pub parts: u64,
-    pub written: fn(u64) -> String,
-    /// The value if the scenario does not give one, in parts.
-    pub default: u64,
-    /// The place of the slider that is written as `null`, and the pointer that is then set to `null`.
-    pub null: Option<(u64, &'static str)>,
-    pub note: &'static str,
-}
-
-/// A switch that stands for one place in the scenario. If the scenario has no value there, it is off.
-pub struct Toggle {
-    pub id: &'static str,
-    pub name: &'static str,
-    pub pointer: &'static str,
-    pub note: &'static str,
-}
-
 /// Everything that the knobs depend on: a scenario, and the settings at the cursor of its run.
 pub struct Board<'a> {
     /// The scenario that is run.
@@ -280,14 +253,14 @@ impl<'a> Board<'a> {
         self.kind() == kind
     }
 
-    /// The text at a JSON pointer.
-    pub(super) fn text(&self, pointer: &str) -> Option<&str> {
-        self.document.pointer(pointer)?.as_str()
+    /// The value of a setting, or `null`.
+    pub(super) fn at(&self, field: &Field) -> Json {
+        field.written(&self.document).cloned().unwrap_or_default()
     }
 
-    /// The value at a JSON pointer, or `null`.
-    pub(super) fn at(&self, pointer: &str) -> Json {
-        self.document.pointer(pointer).cloned().unwrap_or_default()
+    /// The name that a choice has now.
+    pub(super) fn chosen(&self, field: &Field) -> &'static str {
+        field.chosen(&self.document).unwrap_or_default()
     }
 
     /// Whether the story is about one of these places, or about something inside them.
@@ -297,68 +270,109 @@ impl<'a> Board<'a> {
         pointers.iter().any(about)
     }
 
-    pub(super) fn pick(&self, pick: &Pick) -> Knob {
-        let change = |(value, ..): &(&'static str, _, _)| match pick.starts_new_run {
-            true => KnobChange::renew(pick.pointer, *value),
-            false => KnobChange::set(pick.pointer, *value),
-        };
-        let chosen = self.text(pick.pointer).unwrap_or(pick.options[0].0);
-        Knob::Choice(Choice {
-            id: pick.id,
-            legend: pick.legend,
-            starts_new_run: pick.starts_new_run,
-            options: pick.options,
-            changes: pick.options.iter().map(change).collect(),
-            chosen: chosen.to_owned(),
-            means: pick.means.map(|means| means(self).to_owned()),
-            is_told: self.told(&[pick.pointer]),
-            ..Choice::default()
-        })
+    /// Whether the story is about this setting.
+    pub(super) fn is_told(&self, field: &Field) -> bool {
+        self.told(&[field.pointer])
     }
 
-    pub(super) fn dial(&self, dial: &Dial) -> Knob {
-        let written = self.document.pointer(dial.pointer).and_then(Json::as_f64);
-        let value = match written {
-            Some(number) => (number * dial.parts as f64).round() as u64,
-            None => dial.default,
-        };
-        self.dial_at(dial, value)
+    /// The knob that a setting declares.
+    pub(super) fn knob(&self, field: &Field) -> Knob {
+        self.knob_at(field, field.steps(&self.document).unwrap_or(0))
     }
 
-    /// A dial whose value does not come from the document.
-    pub(super) fn dial_at(&self, dial: &Dial, value: u64) -> Knob {
-        let change = |value: u64| match dial.null {
-            Some((null, pointer)) if null == value => KnobChange::set(pointer, Json::Null),
-            _ => KnobChange::set(dial.pointer, fraction(value, dial.parts)),
-        };
-        let slider = scaled(dial.id, dial.name, dial.places, value, dial.written, change);
-        Knob::Slider(Slider {
-            note: (!dial.note.is_empty()).then(|| dial.note.to_owned()),
-            is_told: self.told(&[dial.pointer]),
-            ..slider
-        })
-    }
-
-    pub(super) fn toggle(&self, toggle: &Toggle) -> Knob {
-        let written = self.document.pointer(toggle.pointer);
-        let is_on = written.is_some_and(|value| !matches!(value, Json::Null | Json::Bool(false)));
-        Knob::Switch(Switch {
-            id: toggle.id.to_owned(),
-            name: toggle.name.to_owned(),
-            is_on,
-            note: toggle.note,
-            is_told: self.told(&[toggle.pointer]),
-            change: KnobChange::set(toggle.pointer, !is_on),
-        })
-    }
-
-    /// Knobs that are folded away unless the story is about one of these places.
-    pub(super) fn fold(&self, name: &'static str, about: &[&str], knobs: Vec<Knob>) -> Knob {
-        Knob::Fold {
-            name,
-            is_told: self.told(about),
-            knobs,
+    /// The same if the value does not come from the document. It is in [steps](Field::steps).
+    pub(super) fn knob_at(&self, field: &Field, value: u64) -> Knob {
+        let spec = spec_of(field);
+        match spec.control {
+            Control::Slider(places) => Knob::Slider(self.slider(field, places, value)),
+            Control::Options(_) => {
+                Knob::Choice(self.choice(field, field.choices()[value as usize]))
+            }
+            Control::Switch => Knob::Switch(Switch {
+                id: spec.id.to_owned(),
+                name: spec.label.to_owned(),
+                is_on: value == 1,
+                note: spec.note,
+                is_told: self.is_told(field),
+                change: KnobChange::of(field, value != 1),
+            }),
+            _ => unreachable!("{} declares no plain knob", field.pointer),
         }
+    }
+
+    /// The choice that a setting declares, with this name chosen.
+    pub(super) fn choice(&self, field: &Field, chosen: &str) -> Choice {
+        let spec = spec_of(field);
+        let Control::Options(options) = spec.control else {
+            unreachable!("{} declares no choice", field.pointer);
+        };
+        let changes = options.iter();
+        let changes = changes.map(|(value, ..)| KnobChange::of(field, *value));
+        Choice {
+            id: spec.id,
+            legend: spec.label,
+            starts_new_run: field.is_fixed,
+            options,
+            changes: changes.collect(),
+            chosen: chosen.to_owned(),
+            is_told: self.is_told(field),
+            ..Choice::default()
+        }
+    }
+
+    fn slider(&self, field: &Field, places: &[u64], value: u64) -> Slider {
+        let spec = spec_of(field);
+        let is_off = |value| value == 0 && !spec.off.is_empty();
+        let written = |value| match is_off(value) {
+            true => spec.off.to_owned(),
+            false => scene::with_amount(spec.written, field.unit, value),
+        };
+        let change = |value| match is_off(value) {
+            true if field.is_nullable => KnobChange::of(field, Json::Null),
+            // It is turned off together with all that belongs to it.
+            true => KnobChange::set(field.object(), Json::Null),
+            false => KnobChange::of(field, fraction(value, field.unit.steps())),
+        };
+        Slider {
+            starts_new_run: field.is_fixed,
+            note: (!spec.note.is_empty()).then(|| spec.note.to_owned()),
+            is_told: self.is_told(field),
+            ..scaled(spec.id, spec.label, places, value, written, change)
+        }
+    }
+
+    /// The plain knobs of the [`Options`](replication::scenario::Options) under this kind: either those of the
+    /// network, or all others.
+    pub(super) fn options(&self, of_network: bool) -> impl Iterator<Item = Knob> {
+        let is_shown = move |field: &&Field| {
+            field.is_for(self.kind())
+                && field.pointer.starts_with("/network/") == of_network
+                && !matches!(spec_of(field).control, Control::Custom | Control::Absent)
+        };
+        let shown = fields::options().filter(is_shown);
+        shown.map(|field| self.knob(field))
+    }
+}
+
+fn spec_of(field: &Field) -> &'static KnobSpec {
+    let declared = fields::knobs().find(|(of, _)| of.pointer == field.pointer);
+    let (_, spec) = declared.expect("each setting declares a knob, or why it has none");
+    spec
+}
+
+/// Knobs that are folded away unless the story is about one of them.
+pub(super) fn fold(name: &'static str, knobs: Vec<Knob>) -> Knob {
+    let is_told = knobs.iter().any(|knob| match knob {
+        Knob::Choice(Choice { is_told, .. })
+        | Knob::Slider(Slider { is_told, .. })
+        | Knob::Switch(Switch { is_told, .. })
+        | Knob::List(List { is_told, .. }) => *is_told,
+        _ => false,
+    });
+    Knob::Fold {
+        name,
+        is_told,
+        knobs,
     }
 }
 
@@ -368,7 +382,7 @@ pub(super) fn scaled(
     name: impl Into<String>,
     scale: &[u64],
     value: u64,
-    written: fn(u64) -> String,
+    written: impl Fn(u64) -> String,
     change: impl Fn(u64) -> KnobChange,
 ) -> Slider {
     let mut scale = scale.to_vec();
@@ -425,9 +439,4 @@ pub(super) fn ms(ms: u64) -> String {
         0 => "0 ms".to_owned(),
         _ => scene::quantity::duration(ms * 1000),
     }
-}
-
-/// Parts in a million, written as a percentage.
-pub(super) fn percent(ppm: u64) -> String {
-    format!("{} %", scene::quantity::decimal(ppm, 10_000))
 }

@@ -1,12 +1,10 @@
 //! Where reads go, and what they put up with.
 
-use replication::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy};
+use replication::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy, fields};
 use serde_json::{Value as Json, json};
 
 use super::failover::usual_leases;
-use super::parts::{
-    Board, Choice, ChoiceOptions, Dial, Knob, KnobChange, Pick, Slider, ms, scaled, why,
-};
+use super::parts::{Board, Choice, ChoiceOptions, Knob, KnobChange, Slider, ms, scaled, why};
 
 const POLICIES: ChoiceOptions = &[
     ("leader", "Leader", ""),
@@ -28,63 +26,6 @@ const LEADER_READS: ChoiceOptions = &[
 
 /// If all writes have one order, any node can answer, and can wait for what came before.
 const CERTIFIED_READS: ChoiceOptions = &[("local", "At once", ""), ("confirmed", "Up to date", "")];
-
-const WINDOW: Dial = Dial {
-    id: "window",
-    name: "This long after a write",
-    pointer: "/reads/window_ms",
-    places: &[50, 100, 200, 300, 500, 1000, 2000, 5000, 10_000],
-    parts: 1,
-    written: ms,
-    default: 1000,
-    null: None,
-    note: "",
-};
-
-const WAIT: Dial = Dial {
-    id: "wait",
-    name: "A replica waits at most",
-    pointer: "/reads/wait_ms",
-    places: &[0, 50, 100, 200, 300, 500, 1000, 2000],
-    parts: 1,
-    written: ms,
-    default: 200,
-    null: None,
-    note: "Then the leader is asked.",
-};
-
-const TOKEN: Pick = Pick {
-    id: "token",
-    legend: "The token points to",
-    pointer: "/reads/token",
-    starts_new_run: false,
-    options: &[
-        (
-            "entry",
-            "An entry",
-            "If a failover lost that entry, the reader is told so once. After that, nobody tells the reader that its data is old.",
-        ),
-        (
-            "position",
-            "A position",
-            "Only how far the log reached, as PostgreSQL’s LSN. After a failover that loses writes, other entries can \
-             take their positions. Then the reader sees old data, and nobody notices.",
-        ),
-    ],
-    means: None,
-};
-
-const REPORT: Dial = Dial {
-    id: "report",
-    name: "Lag is reported every",
-    pointer: "/reads/report_ms",
-    places: &[20, 50, 100, 200, 500, 1000, 2000],
-    parts: 1,
-    written: ms,
-    default: 100,
-    null: None,
-    note: "A reader knows only what it was last told.",
-};
 
 const BOUNDS_MS: &[u64] = &[
     50, 100, 200, 300, 500, 750, 1000, 1500, 2000, 3000, 5000, 10_000,
@@ -113,13 +54,7 @@ pub fn knobs(board: &Board) -> Knob {
         _ if proxied => "",
         // Where nobody leads there is no leader to ask.
         ReadPolicy::Leader if board.is(ProtocolKind::Leaderless) => "any",
-        ReadPolicy::Leader => "leader",
-        ReadPolicy::Any => "any",
-        ReadPolicy::Sticky => "sticky",
-        ReadPolicy::Nearest => "nearest",
-        ReadPolicy::LeaderAfterWrite { .. } => "leader_after_write",
-        ReadPolicy::SessionToken { .. } => "session_token",
-        ReadPolicy::LagBudget { .. } => "lag_budget",
+        _ => board.chosen(&fields::READ_POLICY),
     };
     let legend = match board.kind() {
         ProtocolKind::Leaderless => "Requests go to",
@@ -131,7 +66,7 @@ pub fn knobs(board: &Board) -> Knob {
         more.push(leader_reads(board));
     }
     let changes = options.iter();
-    let changes = changes.map(|(policy, ..)| KnobChange::set("/reads/policy", *policy));
+    let changes = changes.map(|(policy, ..)| KnobChange::of(&fields::READ_POLICY, *policy));
     Knob::Choice(Choice {
         id: "reads",
         legend,
@@ -140,7 +75,7 @@ pub fn knobs(board: &Board) -> Knob {
         chosen: chosen.to_owned(),
         means: Some(means),
         is_off: proxied,
-        is_told: !proxied && board.told(&["/reads/policy"]),
+        is_told: !proxied && board.is_told(&fields::READ_POLICY),
         more,
         ..Choice::default()
     })
@@ -149,8 +84,10 @@ pub fn knobs(board: &Board) -> Knob {
 /// The other settings of the chosen policy.
 fn of_policy(board: &Board, policy: ReadPolicy) -> Vec<Knob> {
     match policy {
-        ReadPolicy::LeaderAfterWrite { .. } => vec![board.dial(&WINDOW)],
-        ReadPolicy::SessionToken { .. } => vec![board.dial(&WAIT), board.pick(&TOKEN)],
+        ReadPolicy::LeaderAfterWrite { .. } => vec![board.knob(&fields::WINDOW_MS)],
+        ReadPolicy::SessionToken { .. } => {
+            vec![board.knob(&fields::WAIT_MS), board.knob(&fields::TOKEN)]
+        }
         ReadPolicy::LagBudget {
             evict_us,
             return_us,
@@ -160,7 +97,7 @@ fn of_policy(board: &Board, policy: ReadPolicy) -> Vec<Knob> {
             let mut knobs: Vec<Knob> = paths.flat_map(|path| read_path(board, path)).collect();
             knobs.push(why(MORE_PATHS));
             knobs.extend(bounds(board, evict_us / 1000, return_us / 1000));
-            knobs.push(board.dial(&REPORT));
+            knobs.push(board.knob(&fields::REPORT_MS));
             knobs
         }
         _ => Vec::new(),
@@ -189,14 +126,14 @@ fn leader_reads(board: &Board) -> Knob {
         ),
     };
     let change = |(how, ..): &(&'static str, _, _)| {
-        let mut changes = vec![("/reads/leader".to_owned(), Json::from(*how))];
+        let mut changes = vec![(fields::LEADER_READS.pointer.to_owned(), Json::from(*how))];
         // There are leases only where old leaders are fenced off.
         if *how == "lease" && !fenced {
-            changes.push(("/protocol/fencing".to_owned(), usual_leases(board)));
+            changes.push((fields::FENCING.pointer.to_owned(), usual_leases(board)));
         }
         KnobChange::Set(changes)
     };
-    let chosen = board.text("/reads/leader").unwrap_or("local");
+    let chosen = board.chosen(&fields::LEADER_READS);
     Knob::Choice(Choice {
         id: "leader-reads",
         legend,
@@ -204,7 +141,7 @@ fn leader_reads(board: &Board) -> Knob {
         changes: options.iter().map(change).collect(),
         chosen: chosen.to_owned(),
         means: Some(means.to_owned()),
-        is_told: board.told(&["/reads/leader"]),
+        is_told: board.is_told(&fields::LEADER_READS),
         ..Choice::default()
     })
 }
@@ -214,11 +151,11 @@ fn leader_reads(board: &Board) -> Knob {
 fn bounds(board: &Board, evict_ms: u64, return_ms: u64) -> [Knob; 2] {
     let set = |evict_ms: u64, return_ms: u64| {
         KnobChange::Set(vec![
-            ("/reads/evict_ms".to_owned(), evict_ms.into()),
-            ("/reads/return_ms".to_owned(), return_ms.into()),
+            (fields::EVICT_MS.pointer.to_owned(), evict_ms.into()),
+            (fields::RETURN_MS.pointer.to_owned(), return_ms.into()),
         ])
     };
-    let is_told = board.told(&["/reads/evict_ms", "/reads/return_ms"]);
+    let is_told = board.told(&[fields::EVICT_MS.pointer, fields::RETURN_MS.pointer]);
     let bound = |slider: Slider, note: &str| {
         Knob::Slider(Slider {
             note: Some(note.to_owned()),
@@ -264,9 +201,9 @@ fn read_path(board: &Board, number: usize) -> Vec<Knob> {
     let with = |field: &str, value: Json| {
         let mut paths = written.clone();
         paths[number][field] = value;
-        KnobChange::set("/reads/paths", paths)
+        KnobChange::of(&fields::PATHS, paths)
     };
-    let is_told = board.told(&["/reads/paths"]);
+    let is_told = board.is_told(&fields::PATHS);
     let mut knobs = Vec::new();
     if let Some(us) = path.max_us {
         let id = format!("max_ms-{number}");

@@ -1,7 +1,7 @@
 //! Where replicas and clients are, and how far apart regions are.
 
 use replication::primitives::ids::RegionId;
-use replication::scenario::ProtocolKind;
+use replication::scenario::{ProtocolKind, fields};
 use serde_json::{Value as Json, json};
 
 use super::parts::{Board, Knob, KnobChange, List, ListEntry, Slider, counted, fraction, scaled};
@@ -24,8 +24,11 @@ pub fn knobs(board: &Board) -> Knob {
         knobs.extend((0..board.scenario.clients.len()).map(|client| home(board, client)));
         knobs.extend(distances(board));
     }
-    let about = ["/regions", "/network/distance", "/clients"];
-    board.fold("Regions and distances", &about, knobs)
+    Knob::Fold {
+        name: "Regions and distances",
+        is_told: board.told(&["/regions", "/network/distance", "/clients"]),
+        knobs,
+    }
 }
 
 fn count(board: &Board) -> Knob {
@@ -102,8 +105,8 @@ fn distances(board: &Board) -> Vec<Knob> {
             between(0, 1),
             &|tenths| {
                 KnobChange::Set(vec![
-                    ("/network/distance_ms".to_owned(), fraction(tenths, 10)),
-                    ("/network/distances".to_owned(), json!([])),
+                    (fields::DISTANCE_MS.pointer.to_owned(), fraction(tenths, 10)),
+                    (fields::DISTANCES.pointer.to_owned(), json!([])),
                 ])
             },
         )];
@@ -120,7 +123,7 @@ fn distances(board: &Board) -> Vec<Knob> {
         slider(id, words, between(from, to), &|tenths| {
             let mut distances = written.clone();
             distances[number]["ms"] = fraction(tenths, 10);
-            KnobChange::set("/network/distances", distances)
+            KnobChange::of(&fields::DISTANCES, distances)
         })
     };
     pairs.enumerate().map(pair).collect()

@@ -10,6 +10,7 @@ use crate::primitives::ids::{KeyId, PartitionId};
 use crate::primitives::names::Promise;
 use crate::primitives::time::SimTime;
 
+pub mod fields;
 pub mod limits;
 mod lints;
 mod pointer;
@@ -20,6 +21,7 @@ mod tests;
 mod types;
 
 pub use crate::compat::scenario::*;
+pub use fields::Options;
 pub use lints::thousands::thousands;
 pub use read::lenient_json::text_of;
 pub use read::network::PEER_MS;
@@ -145,7 +147,22 @@ impl Scenario {
 
     /// The parts of the document that decide the settings, after every `set` of the script up to `at`.
     pub fn in_force(&self, at: SimTime) -> Json {
-        read::in_force(self, at)
+        self.in_force_after(self.script.partition_point(|entry| entry.at <= at))
+    }
+
+    /// The same after the first `entries` of [`Scenario::script`].
+    pub fn in_force_after(&self, entries: usize) -> Json {
+        read::in_force(self, entries)
+    }
+
+    /// The options after every `set` of the script up to `at`.
+    pub fn options(&self, at: SimTime) -> Options {
+        Options::of(&self.in_force(at))
+    }
+
+    /// The options that a run starts with.
+    pub(crate) fn first_options(&self) -> Options {
+        Options::of(&self.document)
     }
 
     /// A sentence if clients read a key that nobody writes: often somebody has spelled one name in two ways.

@@ -15,5 +15,6 @@ mod interactions;
 mod lag;
 mod presets_page;
 mod quorum_staleness;
+mod reference;
 mod regressions;
 mod time_travel;

@@ -1,9 +1,11 @@
 //! What settings mean, in words, and what changes when one of them does.
 
+use replication::scenario::fields::{self, FieldForm, Unit};
 use replication::scenario::{
-    Ack, AckWhen, Conflicts, Intervention, LeaderReads, ProtocolKind, QuorumScope, ReadPolicy,
-    Repair, Scripted, Settings, Stream, Structure, Token, Topology, Versions, Visible, WritePolicy,
+    Ack, AckWhen, Intervention, LeaderReads, ProtocolKind, QuorumScope, ReadPolicy, Scenario,
+    Settings, Structure, Visible,
 };
+use serde_json::Value as Json;
 
 use crate::quantity::{count, decimal, duration, listed};
 use crate::query::moment::Moment;
@@ -88,80 +90,6 @@ fn regions_words(settings: &Settings, structure: &Structure) -> String {
     format!("A write waits for {w}, and a read for {r}. {finding}{price}")
 }
 
-/// Leaderless: what a read does about copies that lack what it found.
-pub fn repair_words(repair: Repair) -> &'static str {
-    match repair {
-        Repair::Off => "A read repairs nothing.",
-        Repair::Background => {
-            "A read answers first. Then it sends the newest value to the copies that miss it."
-        }
-        Repair::Contacted => {
-            "Before a read answers, it repairs the copies that it asked, as in Cassandra. The other copies may still be old."
-        }
-        Repair::WriteBack => {
-            "Before a read answers, it brings the value to W copies. If W + R > N and all clocks agree, each key is linearizable."
-        }
-    }
-}
-
-/// Leaderless: how versions are told apart.
-pub fn versions_words(versions: Versions) -> &'static str {
-    match versions {
-        Versions::Timestamps => {
-            "The last write wins, by the clock of its coordinator. If two writes come at once, one is dropped. If a clock is wrong, even the later one can be dropped."
-        }
-        Versions::Dotted => {
-            "Version vectors say what each writer had seen. If two writers had not seen each other’s write, both values stay until a client reads both and writes a new one."
-        }
-    }
-}
-
-/// Many leaders: what becomes of writes in conflict.
-pub fn conflicts_words(conflicts: Conflicts) -> &'static str {
-    match conflicts {
-        Conflicts::LastWriteWins => {
-            "The write with the later timestamp wins, by each leader’s own clock. The other one is dropped, although its client heard “done”."
-        }
-        Conflicts::HighestVersion => {
-            "The value with more edits wins. The other one is dropped, although its client heard “done”."
-        }
-        Conflicts::Merge => {
-            "Sets and counters are merged. Replicas with the same writes show the same value, in any order. If an item is put in and taken out at the same time, it stays in. For all other values, the later timestamp wins."
-        }
-        Conflicts::Siblings => {
-            "Both stay until a client reads both and writes a new value: the application decides."
-        }
-        Conflicts::Refuse => {
-            "The first one stands. The other one is refused, and its client can try again. For that, all leaders agree on one order of writes before they say “done”, as in Galera. Without a majority, a leader refuses everything."
-        }
-    }
-}
-
-/// Many leaders: who sends to whom.
-pub fn topology_words(topology: Topology) -> &'static str {
-    match topology {
-        Topology::AllToAll => "Each leader sends its writes to every other one.",
-        Topology::Ring => {
-            "Each leader sends to the next one, which sends on. If one leader is down, nothing gets past it."
-        }
-        Topology::Star => {
-            "The first leader is the hub: it sends on what the others send to it. If it is down, the others get nothing from each other."
-        }
-    }
-}
-
-/// Many leaders: which leader a write goes to.
-pub fn writes_words(writes: &WritePolicy) -> &'static str {
-    match writes {
-        WritePolicy::Local => {
-            "A write goes to the leader of the client’s own region. That is fast, but two regions can change the same key at once."
-        }
-        WritePolicy::Home { .. } => {
-            "A write goes to the leader of its key’s home region, so one leader takes all writes to a key. If that leader does not answer, the next one takes them."
-        }
-    }
-}
-
 /// One leader: what a follower’s acknowledgement means.
 pub fn ack_when_words(when: AckWhen) -> &'static str {
     match when {
@@ -188,21 +116,6 @@ pub fn leader_reads_words(reads: LeaderReads) -> &'static str {
         }
         LeaderReads::Confirmed => {
             "Before each answer, a majority confirms that the leader still leads. That takes a round trip. If writes and elections need a majority too, the answer is never stale, as long as no disk is lost."
-        }
-    }
-}
-
-/// One leader: what is in the stream.
-pub fn stream_words(stream: Stream) -> &'static str {
-    match stream {
-        Stream::Statement => {
-            "Each replica runs the statement itself, so NOW(), RAND() and UUID() give different values. (MySQL sends the time and the seed along, so there only UUID(), SYSDATE() and similar functions differ. Since version 5.7.7 it sends rows by default.)"
-        }
-        Stream::WriteAheadLog => {
-            "The changed bytes of the storage engine. They are exact, but only fit the same storage version."
-        }
-        Stream::LogicalRows => {
-            "The rows after the change. They are the same on every replica, even on one with a newer version."
         }
     }
 }
@@ -335,24 +248,68 @@ pub fn reads_words(policy: ReadPolicy, kind: ProtocolKind) -> String {
 /// "From now on reads go to the leader."
 pub(crate) fn changed(moment: &Moment<'_>, script: u16) -> String {
     let scenario = moment.run.scenario();
-    let mut before = &scenario.settings;
-    for Scripted { entry, does, .. } in &scenario.script {
-        let Intervention::Set(after) = does else {
-            continue;
-        };
-        if *entry == script {
-            let changes = differences(before, after);
-            return match changes.is_empty() {
-                true => "The settings change.".to_owned(),
-                false => format!("From now on {}.", listed(&changes)),
-            };
-        }
-        before = after;
+    let mut entries = scenario.script.iter();
+    let place = entries.position(|scripted| scripted.entry == script);
+    let changes = place.map_or_else(Vec::new, |place| set_by(scenario, place));
+    match changes.is_empty() {
+        true => "The settings change.".to_owned(),
+        false => format!("From now on {}.", listed(&changes)),
     }
-    "The settings change.".to_owned()
 }
 
-pub(crate) fn differences(before: &Settings, after: &Settings) -> Vec<String> {
+/// What the entry at this place of the script changes in the settings.
+pub(crate) fn set_by(scenario: &Scenario, place: usize) -> Vec<String> {
+    let settings_after = |entries: usize| {
+        let mut earlier = scenario.script[..entries].iter().rev();
+        let set = earlier.find_map(|scripted| match &scripted.does {
+            Intervention::Set(settings) => Some(settings.as_ref()),
+            _ => None,
+        });
+        set.unwrap_or(&scenario.settings)
+    };
+    differences(
+        (settings_after(place), &scenario.in_force_after(place)),
+        (
+            settings_after(place + 1),
+            &scenario.in_force_after(place + 1),
+        ),
+    )
+}
+
+/// A text with an amount in the place of `{}`. The amount is in the unit's [steps](Unit::steps).
+pub fn with_amount(text: &str, unit: Unit, steps: u64) -> String {
+    let Some((before, after)) = text.split_once("{}") else {
+        return text.to_owned();
+    };
+    let amount = match unit {
+        Unit::Ms => duration(steps * 1000),
+        Unit::Percent => format!("{} %", decimal(steps, unit.steps())),
+        Unit::Entries => count(steps, "entry", "entries"),
+        _ => steps.to_string(),
+    };
+    [before, &amount, after].concat()
+}
+
+/// A sentence for each change. Both sides have their settings, and the document that these were read from.
+pub(crate) fn differences(before: (&Settings, &Json), after: (&Settings, &Json)) -> Vec<String> {
+    let mut changes = across_fields(before.0, after.0);
+    for (field, sentences) in fields::changes() {
+        let value = field.steps(after.1);
+        if value == field.steps(before.1) {
+            continue;
+        }
+        let place = match field.form {
+            FieldForm::Flag | FieldForm::Choice(_) => value.unwrap_or(0) as usize,
+            _ => usize::from(value.is_none()),
+        };
+        let sentence = sentences.get(place);
+        changes.extend(sentence.map(|text| with_amount(text, field.unit, value.unwrap_or(0))));
+    }
+    changes
+}
+
+/// The changes whose sentence depends on more than one field.
+fn across_fields(before: &Settings, after: &Settings) -> Vec<String> {
     let mut changes = Vec::new();
     let mut note = |changed: bool, words: String| {
         if changed {
@@ -383,11 +340,6 @@ pub(crate) fn differences(before: &Settings, after: &Settings) -> Vec<String> {
             among_words(after.read_quorum, after.r)
         ),
     );
-    let loss = decimal(after.network.loss_ppm.into(), 10_000);
-    note(
-        before.network.loss_ppm != after.network.loss_ppm,
-        format!("{loss} % of all messages are lost"),
-    );
     let (one, other) = (&before.network, &after.network);
     let delays = [
         (
@@ -411,13 +363,6 @@ pub(crate) fn differences(before: &Settings, after: &Settings) -> Vec<String> {
         format!("there is a new value for {}", listed(&slower)),
     );
     note(
-        before.client_timeout_us != after.client_timeout_us,
-        format!(
-            "clients give up after {}",
-            duration(after.client_timeout_us)
-        ),
-    );
-    note(
         before.rates != after.rates,
         "the clients work at a new rate".to_owned(),
     );
@@ -436,84 +381,10 @@ pub(crate) fn differences(before: &Settings, after: &Settings) -> Vec<String> {
         None => "leaders hold no leases".to_owned(),
     };
     note(before.fencing != after.fencing, fencing);
-    let when = match after.ack_when {
-        AckWhen::Received => "followers answer the leader as soon as they have received a write",
-        AckWhen::Persisted => "followers answer the leader when a write is on their disks",
-        AckWhen::Applied => "followers answer the leader only when readers can see the write",
-    };
-    note(before.ack_when != after.ack_when, when.to_owned());
-    let leader_reads = match after.leader_reads {
-        LeaderReads::Local => "the leader answers reads without asking",
-        LeaderReads::Lease => "the leader answers reads while it holds a lease",
-        LeaderReads::Confirmed => "the leader has a majority confirm it before it answers a read",
-    };
-    note(
-        before.leader_reads != after.leader_reads,
-        leader_reads.to_owned(),
-    );
-    let token = match after.token {
-        Token::Entry => "a session token names an entry of the log",
-        Token::Position => "a session token names only a position in the log",
-    };
-    note(before.token != after.token, token.to_owned());
-    let keeps = match after.log_keeps {
-        Some(entries) => format!("a log keeps {}", count(entries.into(), "entry", "entries")),
-        None => "a log keeps all its entries".to_owned(),
-    };
-    note(before.log_keeps != after.log_keeps, keeps);
-    let stream = match after.stream {
-        Stream::Statement => "the stream holds statements",
-        Stream::WriteAheadLog => "the stream holds the storage engine’s bytes",
-        Stream::LogicalRows => "the stream holds rows",
-    };
-    note(before.stream != after.stream, stream.to_owned());
     note(
         before.upgraded != after.upgraded,
         "other replicas have the other storage version".to_owned(),
     );
-    let flushes = match after.flush_us {
-        Some(us) => format!("disks flush their cache every {}", duration(us)),
-        None => "every write is on disk before it is acknowledged".to_owned(),
-    };
-    note(before.flush_us != after.flush_us, flushes);
-    let repair = match after.repair {
-        Repair::Off => "reads repair nothing",
-        Repair::Background => "reads repair what they found, after answering",
-        Repair::Contacted => "reads repair whom they heard from, before answering",
-        Repair::WriteBack => "before a read answers, it copies the newest value to W copies",
-    };
-    note(before.repair != after.repair, repair.to_owned());
-    let quorum = match after.sloppy {
-        Some(_) => "the quorum is sloppy",
-        None => "the quorum is strict",
-    };
-    note(before.sloppy != after.sloppy, quorum.to_owned());
-    let compares = match after.anti_entropy_us {
-        Some(us) => format!("replicas compare what they have every {}", duration(us)),
-        None => "replicas no longer compare what they have".to_owned(),
-    };
-    note(before.anti_entropy_us != after.anti_entropy_us, compares);
-    let asks = match after.speculative_retry_us {
-        Some(us) => format!("a read asks one more copy after {}", duration(us)),
-        None => "a read does not ask one more copy".to_owned(),
-    };
-    note(
-        before.speculative_retry_us != after.speculative_retry_us,
-        asks,
-    );
-    let forgets = match after.tombstone_expires_us {
-        Some(us) => format!("replicas drop a tombstone after {}", duration(us)),
-        None => "replicas keep every tombstone".to_owned(),
-    };
-    note(
-        before.tombstone_expires_us != after.tombstone_expires_us,
-        forgets,
-    );
-    let writes = match after.writes {
-        WritePolicy::Local => "writes go to the leader of the client’s own region",
-        WritePolicy::Home { .. } => "writes go to the leader of the key’s home region",
-    };
-    note(before.writes != after.writes, writes.to_owned());
     let backups = match after.backups {
         None => "no backups are made".to_owned(),
         Some(backups) if backups.failing => "backups fail, and nobody is told".to_owned(),
@@ -523,18 +394,6 @@ pub(crate) fn differences(before: &Settings, after: &Settings) -> Vec<String> {
     note(
         before.paths != after.paths,
         "the kinds of reads have new budgets".to_owned(),
-    );
-    let (duplicates, held_back) = (
-        decimal(after.network.duplicate_ppm.into(), 10_000),
-        decimal(after.network.reorder_ppm.into(), 10_000),
-    );
-    note(
-        before.network.duplicate_ppm != after.network.duplicate_ppm,
-        format!("{duplicates} % of all messages arrive twice"),
-    );
-    note(
-        before.network.reorder_ppm != after.network.reorder_ppm,
-        format!("{held_back} % of all messages are held back, so that others overtake them"),
     );
     note(
         before.network.distances_us != after.network.distances_us,

@@ -8,6 +8,7 @@ use super::*;
 use crate::editing::reshape::Reshape;
 use crate::tests::shipped;
 
+mod declared;
 mod effects;
 mod systems;
 

@@ -5,10 +5,10 @@ use serde_json::Value as Json;
 use super::numbered::Numbered;
 use super::places;
 use super::reader::{At, Object, Read, ScenarioError, listed};
-use super::settings;
 use crate::primitives::ids::{
     Change, Function, IdempotencyKey, ItemId, ItemSet, KeyId, KeySet, RegionId, TextId, Value,
 };
+use crate::scenario::fields::objects;
 use crate::scenario::limits;
 use crate::scenario::{
     Act, ClientOperation, ClientPlan, Conflicts, Does, ProtocolKind, RandomChanges, ReadPath, Step,
@@ -249,7 +249,7 @@ pub(crate) fn read(
     let mut places = Vec::new();
     let mut without_items = None;
     for at in root.at("clients").list(limits::CLIENTS, "clients")? {
-        let object = at.object(&["name", "does", "random", "region"])?;
+        let object = at.object(objects::CLIENT)?;
         let name = object.at("name").name(limits::NAME_CHARS)?;
         if clients.iter().any(|other| other.name == name) {
             let allowed = "another client has this name; a name of its own";
@@ -263,7 +263,7 @@ pub(crate) fn read(
                 Does::Steps(steps?)
             }
             (_, at) => {
-                let random = at.object(&settings::RANDOM)?;
+                let random = at.object(objects::RANDOM)?;
                 let does = random_workload(&random, mentioned)?;
                 if let Does::Random {
                     changes: RandomChanges::Items,
@@ -315,20 +315,7 @@ fn random_workload(random: &Object<'_>, mentioned: &mut Mentioned) -> Read<Does>
 }
 
 fn step(at: &At<'_>, mentioned: &mut Mentioned) -> Read<Step> {
-    let step = at.object(&[
-        "wait_ms",
-        "when",
-        "as",
-        "write",
-        "add",
-        "insert",
-        "remove",
-        "read",
-        "w",
-        "r",
-        "path",
-        "idempotency_key",
-    ])?;
+    let step = at.object(objects::STEP)?;
     let act = act(&step, mentioned)?;
     Ok(Step {
         wait_us: step.or("wait_ms", 0, |at| at.ms_as_us(limits::TIME_MS))?,
@@ -341,7 +328,7 @@ fn step(at: &At<'_>, mentioned: &mut Mentioned) -> Read<Step> {
 }
 
 fn when(at: &At<'_>, mentioned: &mut Mentioned) -> Read<When> {
-    let when = at.object(&["saw", "unanswered"])?;
+    let when = at.object(objects::WHEN)?;
     let unanswered = when.or("unanswered", false, |at| at.boolean())?;
     if unanswered && when.optional("saw").is_none() {
         let saw = Vec::new();

@@ -4,6 +4,7 @@ use super::places;
 use super::reader::{Object, Read};
 use crate::primitives::names::MessageKind;
 use crate::primitives::time::SimTime;
+use crate::scenario::fields::objects;
 use crate::scenario::limits;
 use crate::scenario::{Delivery, Names};
 
@@ -14,8 +15,7 @@ pub(crate) fn read(root: &Object<'_>, names: &Names) -> Read<Vec<Delivery>> {
     };
     let mut deliveries: Vec<Delivery> = Vec::new();
     for at in at.list(0..=limits::DELIVERIES, "messages")? {
-        let fields = ["message", "from", "to", "number", "at_ms", "at_us", "lost"];
-        let entry = at.object(&fields)?;
+        let entry = at.object(objects::DELIVERY)?;
         let most = limits::RECORDS.end();
         let delivery = Delivery {
             message: entry.at("message").one_of(&MessageKind::NAMED)?,

@@ -1,114 +1,44 @@
-//! Reads the field `protocol`: what each kind of replication has.
+//! Reads the field `protocol`: the rules across its fields, and what becomes of each.
+
+use serde_json::Value as Json;
 
 use super::places::{self, Regions};
 use super::reader::{At, Object, Read, listed};
-use super::{delays, reads};
+use super::{declared, delays, reads};
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{NodeId, RegionId};
+use crate::scenario::fields::{self, KIND};
 use crate::scenario::limits;
 use crate::scenario::{
-    Ack, AckWhen, Conflicts, Coordinator, Fencing, LeaderReads, NetworkSettings, NodeList,
-    Promotion, ProtocolKind, QuorumScope, ReadPolicy, ReadsSentTo, Repair, ReplacedLeader,
-    Settings, Sloppy, Stream, Structure, Token, Topology, Versions, Visible, WritePolicy,
+    Ack, AckWhen, Conflicts, Fencing, LeaderReads, NetworkSettings, NodeList, Promotion,
+    ProtocolKind, ReadPolicy, Settings, Sloppy, Structure, Token, Topology, Visible, WritePolicy,
 };
 
-/// The kinds, in the order of the bits in [`FIELDS`].
-const KINDS: [(&str, ProtocolKind); 3] = [
-    ("single_leader", ProtocolKind::SingleLeader),
-    ("multi_leader", ProtocolKind::MultiLeader),
-    ("leaderless", ProtocolKind::Leaderless),
-];
+const NODES_MAX: u8 = *limits::NODES.end() as u8;
 
-const ANY: u8 = 0b111;
-const ONE: u8 = 0b001;
-const MANY: u8 = 0b010;
-const NONE: u8 = 0b100;
-
-/// Every field, and the kinds that it belongs to.
-const FIELDS: [(&str, u8); 41] = [
-    ("kind", ANY),
-    ("nodes", ANY),
-    ("disk_ms", ANY),
-    ("disk_jitter", ANY),
-    ("flush_ms", ANY),
-    ("partitions", ONE),
-    ("ack", ONE),
-    ("promotion", ONE),
-    ("visible", ONE),
-    ("heartbeat_ms", ONE),
-    ("failure_timeout_ms", ONE),
-    ("resend_ms", ONE | MANY),
-    ("apply_ms", ONE | MANY),
-    ("managers", ONE),
-    ("manager_region", ONE),
-    ("replaced_leader", ONE),
-    ("fencing", ONE),
-    ("log_keeps", ONE),
-    ("snapshot_ms", ONE),
-    ("stream", ONE),
-    ("upgraded", ONE),
-    ("together", ONE),
-    ("topology", MANY),
-    ("conflicts", MANY),
-    ("copies", NONE),
-    ("w", NONE),
-    ("r", NONE),
-    ("write_quorum", NONE),
-    ("read_quorum", NONE),
-    ("coordinator", NONE),
-    ("reads_sent_to", NONE),
-    ("speculative_retry_ms", NONE),
-    ("repair", NONE),
-    ("quorum", NONE),
-    ("versions", NONE),
-    ("legs", NONE),
-    ("hint_expires_ms", NONE),
-    ("doubt_after_ms", NONE),
-    ("anti_entropy_ms", NONE),
-    ("tombstone_expires_ms", NONE),
-    ("return_siblings", MANY | NONE),
-];
-
-/// Reads the structure, except for its number of keys, and the settings of the protocol. All other settings have
-/// their defaults.
+/// Reads the structure, except for its number of keys, and the settings of the protocol. Settings of the other kinds
+/// have their defaults, and nothing uses them. Those of reads, writes and clients are filled in later.
 pub(crate) fn read(
+    document: &Json,
     root: &Object<'_>,
     regions: &Regions,
     network: NetworkSettings,
 ) -> Read<(Structure, Settings)> {
-    let at = root.at("protocol");
-    let object = at.any_object("an object with kind, nodes and what the kind has")?;
-    let kind = object.at("kind").one_of(&KINDS)?;
-    only_fields_of(kind, &object)?;
-    if kind == ProtocolKind::MultiLeader && regions.names.len() < 2 {
-        let most = limits::REGIONS.end();
-        return Err(root.at("regions").refuse(format_args!(
-            "2 to {most} regions, since multi_leader has a leader in each"
-        )));
-    }
-    let nodes = match regions.by_replica.len() as u64 {
-        0 => object.or("nodes", 3, |at| at.whole(limits::NODES))?,
-        sum => object.or("nodes", sum, |at| {
-            at.whole_of(sum..=sum, " (the nodes of the regions)")
-        })?,
+    let kind = check(document, root, regions)?;
+    let nodes = match (
+        fields::NODES.place(document),
+        regions.by_replica.len() as u64,
+    ) {
+        (Some(at), 0) => at.whole(limits::NODES)?,
+        (Some(at), sum) => at.whole_of(sum..=sum, " (the nodes of the regions)")?,
+        (None, 0) => fields::NODES.usual.into(),
+        (None, sum) => sum,
     } as u8;
-    // The legs of a measured system include the time of its disks.
-    let is_measured = object.at("legs").as_str().is_some();
-    let disk_ms = match is_measured && object.optional("disk_jitter").is_none() {
-        true => 0.0,
-        false => 1.0,
-    };
-    let disk = Delay::LogNormal {
-        median_ms: object.or("disk_ms", disk_ms, |at| at.number(limits::WORK_MS))?,
-        p99_over_p50: object.or("disk_jitter", network.client_jitter(), |at| {
-            at.number(limits::JITTER)
-        })?,
-    };
-    // Settings of the other kinds have values too, but nothing uses them.
+    let promotion = fields::PROMOTION.get(document);
     let mut structure = Structure {
         kind,
         nodes,
-        partitions: 1,
+        partitions: fields::PARTITIONS.get(document) as u8,
         partition_by_key: Vec::new(),
         region_by_node: match &regions.by_replica[..] {
             [] => vec![RegionId(0); usize::from(nodes)],
@@ -116,44 +46,58 @@ pub(crate) fn read(
         },
         region_by_client: Vec::new(),
         regions: regions.names.len().max(1) as u8,
-        promotion: Promotion::Majority,
-        managers: 0,
-        copies: nodes,
-        coordinator: Coordinator::Proxy,
-        versions: Versions::Timestamps,
-        topology: Topology::AllToAll,
-        conflicts: Conflicts::LastWriteWins,
+        promotion,
+        managers: match promotion {
+            Promotion::Reachable => fields::MANAGERS.get(document) as u8,
+            Promotion::Majority => 0,
+        },
+        copies: (fields::COPIES.count(document, nodes, " (the nodes)")?).unwrap_or(nodes),
+        coordinator: fields::COORDINATOR.get(document),
+        versions: fields::VERSIONS.get(document),
+        topology: fields::TOPOLOGY.get(document),
+        conflicts: fields::CONFLICTS.get(document),
         keys: 0,
         #[cfg(test)]
         defect: None,
     };
+    // If there are several managers, each is in the next region.
+    let RegionId(first) = match fields::MANAGER_REGION.place(document) {
+        Some(at) => places::region(&at, &regions.names)?,
+        None => RegionId(0),
+    };
+    for (number, _) in (0..).zip(structure.extras()) {
+        let region = (first + number) % structure.regions;
+        structure.region_by_node.push(RegionId(region));
+    }
     let mut settings = Settings {
         ack: Ack::Async,
-        ack_when: AckWhen::Persisted,
+        ack_when: fields::ACK_WHEN.get(document),
         visible: Visible::OnAck,
-        heartbeat_us: 100_000,
-        failure_timeout_us: 400_000,
-        resend_us: 2_000_000,
-        apply_us: 1000,
-        replaced_leader: ReplacedLeader::Follows,
+        heartbeat_us: fields::HEARTBEAT_MS.get(document),
+        failure_timeout_us: fields::FAILURE_TIMEOUT_MS.get(document),
+        resend_us: fields::RESEND_MS.get(document),
+        apply_us: fields::APPLY_MS.get(document),
+        replaced_leader: fields::REPLACED_LEADER.get(document),
         fencing: None,
-        log_keeps: None,
-        snapshot_us: 200_000,
-        stream: Stream::LogicalRows,
+        log_keeps: fields::LOG_KEEPS.get(document),
+        snapshot_us: fields::SNAPSHOT_MS.get(document),
+        stream: fields::STREAM.get(document),
         upgraded: 0,
-        disk,
-        flush_us: None,
+        disk: disk(document, &network),
+        flush_us: fields::FLUSH_MS.get(document),
         w: 1,
         r: 1,
-        write_quorum: QuorumScope::All,
-        read_quorum: QuorumScope::All,
-        reads_sent_to: ReadsSentTo::All,
-        speculative_retry_us: None,
-        repair: Repair::Off,
-        anti_entropy_us: None,
-        tombstone_expires_us: None,
-        sloppy: None,
-        doubt_after_us: 150_000,
+        write_quorum: fields::WRITE_QUORUM.get(document),
+        read_quorum: fields::READ_QUORUM.get(document),
+        reads_sent_to: fields::READS_SENT_TO.get(document),
+        speculative_retry_us: fields::SPECULATIVE_RETRY_MS.get(document),
+        repair: fields::REPAIR.get(document),
+        anti_entropy_us: fields::ANTI_ENTROPY_MS.get(document),
+        tombstone_expires_us: fields::TOMBSTONE_EXPIRES_MS.get(document),
+        sloppy: fields::SLOPPY.get(document).then(|| Sloppy {
+            hint_expires_us: fields::HINT_EXPIRES_MS.get(document),
+        }),
+        doubt_after_us: fields::DOUBT_AFTER_MS.get(document),
         writes: WritePolicy::Local,
         network,
         reads: ReadPolicy::Leader,
@@ -161,144 +105,87 @@ pub(crate) fn read(
         leader_reads: LeaderReads::Local,
         paths: reads::default_paths(),
         backups: None,
-        client_timeout_us: 0,
+        client_timeout_us: fields::CLIENT_TIMEOUT_MS.get(document),
         rates: Vec::new(),
     };
-    if let Some(at) = object.unless_null("flush_ms") {
-        settings.flush_us = Some(at.ms_as_us(limits::TIMEOUT_MS)?);
-    }
-    let mut region_of_extra = RegionId(0);
     match kind {
-        ProtocolKind::SingleLeader => {
-            region_of_extra = object.or("manager_region", region_of_extra, |at| {
-                places::region(&at, &regions.names)
-            })?;
-            single_leader(&object, &mut structure, &mut settings)?;
-        }
-        ProtocolKind::MultiLeader => multi_leader(&object, &mut structure, &mut settings)?,
-        ProtocolKind::Leaderless => leaderless(&object, &mut structure, &mut settings)?,
-    }
-    // If there are several managers, each is in the next region.
-    for (number, _) in (0..).zip(structure.extras()) {
-        let region = (region_of_extra.0 + number) % structure.regions;
-        structure.region_by_node.push(RegionId(region));
+        ProtocolKind::SingleLeader => single_leader(document, nodes, &mut settings)?,
+        ProtocolKind::MultiLeader => multi_leader(&mut structure, &mut settings),
+        ProtocolKind::Leaderless => leaderless(document, &structure, &mut settings)?,
     }
     Ok((structure, settings))
 }
 
-/// Refuses a field that the kind does not have, and says which kind does.
-fn only_fields_of(kind: ProtocolKind, protocol: &Object<'_>) -> Read<()> {
-    let bit = |of: ProtocolKind| match of {
-        ProtocolKind::SingleLeader => ONE,
-        ProtocolKind::MultiLeader => MANY,
-        ProtocolKind::Leaderless => NONE,
-    };
-    let own = FIELDS.iter().filter(|(_, kinds)| kinds & bit(kind) != 0);
-    let allowed: Vec<&str> = own.map(|(name, _)| *name).collect();
-    protocol.only(&allowed, |name| {
-        let (_, kinds) = FIELDS.iter().find(|(field, _)| *field == name)?;
-        let others = KINDS.iter().filter(|(_, other)| kinds & bit(*other) != 0);
-        let others: Vec<&str> = others.map(|(name, _)| *name).collect();
+/// Checks each field by itself, and returns the kind. If the kind does not have a field, the error says which does.
+fn check(document: &Json, root: &Object<'_>, regions: &Regions) -> Read<ProtocolKind> {
+    let at = root.at("protocol");
+    let protocol = at.any_object("an object with kind, nodes and what the kind has")?;
+    let all = declared::inside(&at.pointer);
+    declared::check_fields(&protocol, &[KIND.field])?;
+    let kind = KIND.get(document);
+    let mut own = all.clone();
+    own.retain(|field| field.names_kind(kind));
+    protocol.only(&declared::names(&own), |name| {
+        let field = all.iter().find(|field| field.name() == name)?;
+        let kinds = KIND.choices().iter().enumerate();
+        let others = kinds.filter(|(bit, _)| field.kinds & 1 << bit != 0);
+        let others: Vec<&str> = others.map(|(_, name)| *name).collect();
         let s = if others.len() > 1 { "s" } else { "" };
         Some(format!(
             "here: it belongs to the kind{s} {}",
             listed(&others)
         ))
-    })
+    })?;
+    if kind == ProtocolKind::MultiLeader && regions.names.len() < 2 {
+        let most = limits::REGIONS.end();
+        return Err(root.at("regions").refuse(format_args!(
+            "2 to {most} regions, since multi_leader has a leader in each"
+        )));
+    }
+    declared::check_fields(&protocol, &own)?;
+    Ok(kind)
 }
 
-fn single_leader(
-    protocol: &Object<'_>,
-    structure: &mut Structure,
-    settings: &mut Settings,
-) -> Read<()> {
-    let timeout = |at: At<'_>| at.ms_as_us(limits::TIMEOUT_MS);
-    let partitions = protocol.or("partitions", 1, |at| at.whole(limits::PARTITIONS))?;
-    structure.partitions = partitions as u8;
-    if let Some(at) = protocol.optional("ack") {
-        (settings.ack, settings.ack_when) = ack(&at, structure.nodes)?;
-    }
-    structure.promotion = protocol.or("promotion", Promotion::Majority, |at| {
-        at.one_of(&[
-            ("majority", Promotion::Majority),
-            ("reachable", Promotion::Reachable),
-        ])
-    })?;
-    let managers = match protocol.unless_null("managers") {
-        Some(at) => at.whole(limits::MANAGERS)?,
-        None => 1,
+fn disk(document: &Json, network: &NetworkSettings) -> Delay {
+    let jitter = fields::DISK_JITTER.given(document);
+    // The legs of a measured system include the time of its disks.
+    let is_measured = fields::LEGS.written(document).is_some_and(Json::is_string);
+    let usual_ms = match is_measured && jitter.is_none() {
+        true => 0.0,
+        false => fields::DISK_MS.usual,
     };
-    if structure.promotion == Promotion::Reachable {
-        structure.managers = managers as u8;
+    Delay::LogNormal {
+        median_ms: fields::DISK_MS.given(document).unwrap_or(usual_ms),
+        p99_over_p50: jitter.unwrap_or(network.client_jitter()),
     }
-    let visible = match settings.ack {
+}
+
+fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()> {
+    settings.ack = ack(document, nodes)?;
+    settings.visible = (fields::VISIBLE.given(document)).unwrap_or(match settings.ack {
         Ack::Quorum => Visible::OnCommit,
         _ => Visible::OnAck,
-    };
-    settings.visible = protocol.or("visible", visible, |at| {
-        at.one_of(&[
-            ("on_append", Visible::OnAppend),
-            ("on_ack", Visible::OnAck),
-            ("on_commit", Visible::OnCommit),
-        ])
-    })?;
-    settings.heartbeat_us = protocol.or("heartbeat_ms", settings.heartbeat_us, timeout)?;
-    settings.failure_timeout_us =
-        protocol.or("failure_timeout_ms", settings.failure_timeout_us, timeout)?;
-    if settings.failure_timeout_us <= settings.heartbeat_us {
+    });
+    let heartbeat_ms = settings.heartbeat_us / 1000;
+    let timeout_ms = settings.failure_timeout_us / 1000;
+    if timeout_ms <= heartbeat_ms {
         // If only the heartbeat is given, the error is about that one.
-        let written = protocol.optional("failure_timeout_ms");
-        let (heartbeat_ms, timeout_ms) = (
-            settings.heartbeat_us / 1000,
-            settings.failure_timeout_us / 1000,
-        );
-        return Err(match written {
+        return Err(match fields::FAILURE_TIMEOUT_MS.place(document) {
             Some(at) => at.refuse(format_args!(
                 "more than heartbeat_ms, which is {heartbeat_ms}"
             )),
-            None => protocol.at("heartbeat_ms").refuse(format_args!(
-                "less than failure_timeout_ms, which is {timeout_ms} unless given"
-            )),
+            None => fields::HEARTBEAT_MS.refuse(
+                document,
+                &format_args!("less than failure_timeout_ms, which is {timeout_ms} unless given"),
+            ),
         });
     }
-    resend_and_apply(protocol, settings)?;
-    settings.replaced_leader = protocol.or("replaced_leader", ReplacedLeader::Follows, |at| {
-        at.one_of(&[
-            ("follows", ReplacedLeader::Follows),
-            ("goes_on", ReplacedLeader::GoesOn),
-        ])
-    })?;
-    if let Some(at) = protocol.unless_null("fencing") {
-        settings.fencing = fencing(&at, settings.heartbeat_us)?;
-    }
-    if let Some(at) = protocol.unless_null("log_keeps") {
-        settings.log_keeps = Some(at.whole(1..=*limits::ENTRIES.end())? as u32);
-    }
-    settings.snapshot_us = protocol.or("snapshot_ms", settings.snapshot_us, |at| {
-        at.ms_as_us(limits::WAIT_MS)
-    })?;
-    settings.stream = protocol.or("stream", Stream::LogicalRows, |at| {
-        at.one_of(&[
-            ("statement", Stream::Statement),
-            ("write_ahead_log", Stream::WriteAheadLog),
-            ("logical", Stream::LogicalRows),
-        ])
-    })?;
-    if let Some(at) = protocol.optional("upgraded") {
-        for node in replicas(&at, structure.nodes, 0)? {
+    settings.fencing = fencing(document, settings.heartbeat_us)?;
+    if let Some(at) = fields::UPGRADED.place(document) {
+        for node in replicas(&at, nodes, 0)? {
             settings.upgraded |= 1 << node.0;
         }
     }
-    Ok(())
-}
-
-fn resend_and_apply(protocol: &Object<'_>, settings: &mut Settings) -> Read<()> {
-    settings.resend_us = protocol.or("resend_ms", settings.resend_us, |at| {
-        at.ms_as_us(limits::TIMEOUT_MS)
-    })?;
-    settings.apply_us = protocol.or("apply_ms", settings.apply_us, |at| {
-        at.fractional_ms_as_us(limits::WORK_MS)
-    })?;
     Ok(())
 }
 
@@ -323,148 +210,88 @@ fn replicas(at: &At<'_>, nodes: u8, least: usize) -> Read<Vec<NodeId>> {
 }
 
 /// Reads leases: an object, or `true` for the usual ones and `false` for none.
-fn fencing(at: &At<'_>, heartbeat_us: u64) -> Read<Option<Fencing>> {
+fn fencing(document: &Json, heartbeat_us: u64) -> Read<Option<Fencing>> {
+    let Some(at) = fields::FENCING.place(document) else {
+        return Ok(None);
+    };
     let usual = Fencing::usual(heartbeat_us);
-    if let Some(on) = at.json().and_then(serde_json::Value::as_bool) {
+    if let Some(on) = at.json().and_then(Json::as_bool) {
         return Ok(on.then_some(usual));
     }
-    const FIELDS: [&str; 2] = ["lease_ms", "clock_error_ms"];
-    let fencing = at.any_object("true, false, or an object with lease_ms, clock_error_ms")?;
-    fencing.only(&FIELDS, |_| None)?;
+    at.any_object("true, false, or an object with lease_ms, clock_error_ms")?;
+    declared::check_object(Some(at))?;
     Ok(Some(Fencing {
-        lease_us: fencing.or("lease_ms", usual.lease_us, |at| {
-            at.ms_as_us(limits::TIMEOUT_MS)
-        })?,
-        clock_error_us: fencing.or("clock_error_ms", usual.clock_error_us, |at| {
-            at.ms_as_us(limits::WAIT_MS)
-        })?,
+        lease_us: fields::LEASE_MS.given(document).unwrap_or(usual.lease_us),
+        clock_error_us: fields::CLOCK_ERROR_MS.get(document),
     }))
 }
 
 /// Reads the acknowledgement rule. Fields of other modes may be there too, so that a knob can change the mode and
 /// change it back.
-fn ack(at: &At<'_>, nodes: u8) -> Read<(Ack, AckWhen)> {
-    #[derive(Clone, Copy, PartialEq)]
-    enum Mode {
-        Async,
-        SemiSync,
-        Sync,
-        Quorum,
-        Standbys,
-        InSync,
-    }
-    let ack = at.object(&[
-        "mode",
-        "k",
-        "timeout_ms",
-        "first",
-        "any",
-        "of",
-        "min",
-        "unclean",
-        "when",
-    ])?;
-    let mode = ack.at("mode").one_of(&[
-        ("async", Mode::Async),
-        ("semi_sync", Mode::SemiSync),
-        ("semi-sync", Mode::SemiSync),
-        ("sync", Mode::Sync),
-        ("quorum", Mode::Quorum),
-        ("standbys", Mode::Standbys),
-        ("in_sync", Mode::InSync),
-    ])?;
-    let followers = u64::from(nodes) - 1;
-    let waits_for_some = matches!(mode, Mode::SemiSync | Mode::Standbys);
-    if waits_for_some && followers == 0 {
+fn ack(document: &Json, nodes: u8) -> Read<Ack> {
+    let mode = fields::ACK_MODE.get(document);
+    let [is_semi_sync, has_standbys, is_in_sync] =
+        ["semi_sync", "standbys", "in_sync"].map(|name| mode == name);
+    let followers = nodes - 1;
+    if (is_semi_sync || has_standbys) && followers == 0 {
         let allowed = "with 1 node there is no follower to wait for; async, sync, quorum, in_sync";
-        return Err(ack.at("mode").refuse(allowed));
+        return Err(fields::ACK_MODE.refuse(document, &allowed));
     }
-    let most = *limits::NODES.end();
-    let (k_max, why) = match mode {
-        Mode::SemiSync => (followers, " (the followers)"),
-        _ => (most - 1, ""),
+    let count = |field: &fields::Field, (most, why)| {
+        let count = field.count(document, most, why);
+        count.map(|count| count.unwrap_or(1))
     };
-    let k = ack.or("k", 1, |at| at.whole_of(1..=k_max, why))? as u8;
-    let timeout_us = ack.or("timeout_ms", 10_000_000, |at| {
-        at.ms_as_us(limits::TIMEOUT_MS)
-    })?;
-    let (min_max, why) = match mode {
-        Mode::InSync => (u64::from(nodes), " (the replicas)"),
-        _ => (most, ""),
+    let k = match is_semi_sync {
+        true => (followers, " (the followers)"),
+        false => (NODES_MAX - 1, ""),
     };
-    let min = ack.or("min", 1, |at| at.whole_of(1..=min_max, why))? as u8;
-    let unclean = ack.or("unclean", false, |at| at.boolean())?;
-    let nodes = if mode == Mode::Standbys {
-        nodes
-    } else {
-        most as u8
+    let k = count(&fields::ACK_K, k)?;
+    let min = match is_in_sync {
+        true => (nodes, " (the replicas)"),
+        false => (NODES_MAX, ""),
     };
-    let list: NodeList = match ack.unless_null("of") {
-        Some(at) => replicas(&at, nodes, 1)?.into_iter().collect(),
+    let min = count(&fields::ACK_MIN, min)?;
+    let known = if has_standbys { nodes } else { NODES_MAX };
+    let list: NodeList = match fields::ACK_OF.place(document) {
+        Some(at) => replicas(&at, known, 1)?.into_iter().collect(),
         // This is PostgreSQL's `*`: all replicas, but a leader never waits for itself.
-        None => (0..nodes).map(NodeId).collect(),
+        None => (0..known).map(NodeId).collect(),
     };
-    let (first, counted) = match (ack.unless_null("first"), ack.unless_null("any")) {
-        (Some(_), Some(any)) => return Err(any.refuse("beside first: only one of the two")),
-        (None, Some(any)) => (false, Some(any)),
-        (first, None) => (true, first),
+    let first = fields::ACK_ANY.written(document).is_none();
+    if !first && fields::ACK_FIRST.written(document).is_some() {
+        return Err(fields::ACK_ANY.refuse(document, &"beside first: only one of the two"));
+    }
+    let listed = followers.min(list.iter().count() as u8);
+    let standbys = match has_standbys {
+        true => (listed, " (the list, without a leader)"),
+        false => (NODES_MAX - 1, ""),
     };
-    let count = match (counted, mode) {
-        (None, _) => 1,
-        (Some(at), Mode::Standbys) => {
-            let listed = list.iter().count() as u64;
-            at.whole_of(1..=listed.min(followers), " (the list, without a leader)")?
-        }
-        (Some(at), _) => at.whole(1..=most - 1)?,
-    } as u8;
-    let when = ack.or("when", AckWhen::Persisted, |at| {
-        let when = at.one_of(&[
-            ("received", AckWhen::Received),
-            ("persisted", AckWhen::Persisted),
-            ("applied", AckWhen::Applied),
-        ])?;
-        if when == AckWhen::Received && mode == Mode::Quorum {
-            let allowed = "a quorum is counted on disks; persisted, applied";
-            return Err(at.refuse(allowed));
-        }
-        Ok(when)
-    })?;
-    let rule = match mode {
-        Mode::Async => Ack::Async,
-        Mode::SemiSync => Ack::SemiSync { k, timeout_us },
-        Mode::Sync => Ack::Sync,
-        Mode::Quorum => Ack::Quorum,
-        Mode::Standbys => Ack::Standbys { count, first, list },
-        Mode::InSync => Ack::InSync {
+    let counted = if first {
+        fields::ACK_FIRST
+    } else {
+        fields::ACK_ANY
+    };
+    let count = count(&counted, standbys)?;
+    let timeout_us = fields::ACK_TIMEOUT_MS.get(document);
+    Ok(match mode {
+        _ if is_semi_sync => Ack::SemiSync { k, timeout_us },
+        _ if has_standbys => Ack::Standbys { count, first, list },
+        _ if is_in_sync => Ack::InSync {
             min,
             timeout_us,
-            unclean,
+            unclean: fields::ACK_UNCLEAN.get(document),
         },
-    };
-    Ok((rule, when))
+        "quorum" if fields::ACK_WHEN.get(document) == AckWhen::Received => {
+            let allowed = "a quorum is counted on disks; persisted, applied";
+            return Err(fields::ACK_WHEN.refuse(document, &allowed));
+        }
+        "quorum" => Ack::Quorum,
+        "sync" => Ack::Sync,
+        _ => Ack::Async,
+    })
 }
 
-fn multi_leader(
-    protocol: &Object<'_>,
-    structure: &mut Structure,
-    settings: &mut Settings,
-) -> Read<()> {
-    structure.topology = protocol.or("topology", Topology::AllToAll, |at| {
-        at.one_of(&[
-            ("all_to_all", Topology::AllToAll),
-            ("ring", Topology::Ring),
-            ("star", Topology::Star),
-        ])
-    })?;
-    structure.conflicts = protocol.or("conflicts", Conflicts::LastWriteWins, |at| {
-        at.one_of(&[
-            ("last_write_wins", Conflicts::LastWriteWins),
-            ("highest_version", Conflicts::HighestVersion),
-            ("merge", Conflicts::Merge),
-            ("siblings", Conflicts::Siblings),
-            ("refuse", Conflicts::Refuse),
-        ])
-    })?;
+fn multi_leader(structure: &mut Structure, settings: &mut Settings) {
     if structure.conflicts == Conflicts::Refuse {
         // All members have one log.
         structure.topology = Topology::AllToAll;
@@ -474,82 +301,19 @@ fn multi_leader(
         let near_us = settings.network.peer.seldom_more_us().min(1_000_000);
         settings.failure_timeout_us += 4 * (far_us + near_us);
     }
-    resend_and_apply(protocol, settings)
 }
 
-fn leaderless(
-    protocol: &Object<'_>,
-    structure: &mut Structure,
-    settings: &mut Settings,
-) -> Read<()> {
-    let nodes = u64::from(structure.nodes);
-    let copies = match protocol.unless_null("copies") {
-        Some(at) => at.whole_of(1..=nodes, " (the nodes)")?,
-        None => nodes,
-    };
-    structure.copies = copies as u8;
+fn leaderless(document: &Json, structure: &Structure, settings: &mut Settings) -> Read<()> {
+    let (copies, why) = (structure.copies, " (the copies)");
     let majority = copies / 2 + 1;
-    let count = |at: At<'_>| at.whole_of(1..=copies, " (the copies)");
-    settings.w = protocol.or("w", majority, count)? as u8;
-    settings.r = protocol.or("r", majority, count)? as u8;
-    let among = |any| {
-        [
-            (any, QuorumScope::All),
-            ("own_region", QuorumScope::OwnRegion),
-            ("each_region", QuorumScope::EachRegion),
-        ]
-    };
-    settings.write_quorum = protocol.or("write_quorum", QuorumScope::All, |at| {
-        at.one_of(&among("w"))
-    })?;
-    settings.read_quorum =
-        protocol.or("read_quorum", QuorumScope::All, |at| at.one_of(&among("r")))?;
-    structure.coordinator = protocol.or("coordinator", Coordinator::Proxy, |at| {
-        at.one_of(&[("proxy", Coordinator::Proxy), ("node", Coordinator::Node)])
-    })?;
-    settings.reads_sent_to = protocol.or("reads_sent_to", ReadsSentTo::All, |at| {
-        at.one_of(&[("all", ReadsSentTo::All), ("r", ReadsSentTo::R)])
-    })?;
-    settings.repair = protocol.or("repair", Repair::Off, |at| {
-        at.one_of(&[
-            ("off", Repair::Off),
-            ("background", Repair::Background),
-            ("contacted", Repair::Contacted),
-            ("write_back", Repair::WriteBack),
-        ])
-    })?;
-    let timeout = |at: At<'_>| at.ms_as_us(limits::TIMEOUT_MS);
-    let hint_expires_us = protocol.or("hint_expires_ms", 60_000_000, timeout)?;
-    settings.sloppy = protocol.or("quorum", None, |at| {
-        let sloppy = at.one_of(&[
-            ("strict", None),
-            ("sloppy", Some(Sloppy { hint_expires_us })),
-        ])?;
-        if sloppy.is_some() && copies == nodes {
-            let allowed = "every node holds a copy, so that nobody is left to stand in; strict";
-            return Err(at.refuse(allowed));
-        }
-        Ok(sloppy)
-    })?;
-    settings.doubt_after_us = protocol.or("doubt_after_ms", settings.doubt_after_us, timeout)?;
-    if let Some(at) = protocol.unless_null("speculative_retry_ms") {
-        settings.speculative_retry_us = Some(timeout(at)?);
+    settings.w = fields::W.count(document, copies, why)?.unwrap_or(majority);
+    settings.r = fields::R.count(document, copies, why)?.unwrap_or(majority);
+    if settings.sloppy.is_some() && copies == structure.nodes {
+        let allowed = "every node holds a copy, so that nobody is left to stand in; strict";
+        return Err(fields::SLOPPY.refuse(document, &allowed));
     }
-    if let Some(at) = protocol.unless_null("anti_entropy_ms") {
-        settings.anti_entropy_us = Some(timeout(at)?);
+    match fields::LEGS.place(document) {
+        Some(at) => delays::legs(&at, &mut settings.network),
+        None => Ok(()),
     }
-    if let Some(at) = protocol.unless_null("tombstone_expires_ms") {
-        settings.tombstone_expires_us = Some(timeout(at)?);
-    }
-    structure.versions = protocol.or("versions", Versions::Timestamps, |at| {
-        at.one_of(&[
-            ("timestamps", Versions::Timestamps),
-            ("dotted", Versions::Dotted),
-            ("version_vectors", Versions::Dotted),
-        ])
-    })?;
-    if let Some(at) = protocol.optional("legs") {
-        delays::legs(&at, &mut settings.network)?;
-    }
-    Ok(())
 }

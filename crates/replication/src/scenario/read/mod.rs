@@ -5,13 +5,13 @@
 //! numbers.
 
 pub(crate) mod clients;
+pub(crate) mod declared;
 pub(crate) mod delays;
 pub(crate) mod deliveries;
 pub(crate) mod kinds;
 pub(crate) mod lenient_json;
 pub(crate) mod network;
 pub(crate) mod numbered;
-pub(crate) mod options;
 pub(crate) mod places;
 pub(crate) mod reader;
 pub(crate) mod reads;
@@ -23,6 +23,7 @@ pub(crate) mod visible;
 
 use serde_json::{Map, Value as Json};
 
+use super::fields::objects;
 use super::{
     Expect, Goal, Limits, Names, Narration, NarrationEvent, ProtocolKind, Scenario, Structure,
     Versions,
@@ -137,10 +138,10 @@ pub(super) fn with_intervention(
     changed(scenario, document)
 }
 
-pub(super) fn in_force(scenario: &Scenario, at: SimTime) -> Json {
+pub(super) fn in_force(scenario: &Scenario, entries: usize) -> Json {
     let mut parts = settings::extract(&scenario.document);
     let script = scenario.document.get("script").and_then(Json::as_array);
-    for entry in scenario.script.iter().take_while(|entry| entry.at <= at) {
+    for entry in scenario.script.iter().take(entries) {
         let written = script.and_then(|script| script.get(usize::from(entry.entry)));
         let set = written.and_then(|written| written.get("set")?.as_object());
         for (pointer, value) in set.into_iter().flatten() {
@@ -152,29 +153,7 @@ pub(super) fn in_force(scenario: &Scenario, at: SimTime) -> Json {
 }
 
 fn read(document: Json) -> Read<Scenario> {
-    let root = At::root(&document).object(&[
-        "version",
-        "title",
-        "story",
-        "chapter",
-        "seed",
-        "preset",
-        "regions",
-        "protocol",
-        "network",
-        "reads",
-        "writes",
-        "backups",
-        "shown_as",
-        "clients",
-        "script",
-        "deliveries",
-        "limits",
-        "knobs",
-        "narration",
-        "expect",
-        "goal",
-    ])?;
+    let root = At::root(&document).object(objects::ROOT)?;
     let version = root.at("version");
     let is_newer = version.json().and_then(Json::as_u64) > Some(limits::VERSION);
     let why = match is_newer {
@@ -190,11 +169,12 @@ fn read(document: Json) -> Read<Scenario> {
         .or("chapter", "", |at| at.name(limits::NAME_CHARS))?
         .to_owned();
     let seed = root.or("seed", 1, |at| at.whole(0..=limits::INTEGER_MAX))?;
-    let (mut structure, mut settings, regions) = settings::read(&root)?;
+    let (mut structure, mut settings, regions) = settings::read(&document, &root)?;
     let mut mentioned = Mentioned::new(&structure, &settings.paths);
     let (clients, region_by_client) = clients::read(&root, &regions.names, &mut mentioned)?;
     structure.region_by_client = region_by_client;
     settings::by_key(
+        &document,
         &root,
         &mentioned.keys,
         &regions,
@@ -254,7 +234,7 @@ fn read(document: Json) -> Read<Scenario> {
 fn limits(root: &Object<'_>, structure: &Structure) -> Read<Limits> {
     let empty = Map::new();
     let object = match root.optional("limits") {
-        Some(at) => at.object(&["time_ms", "records", "operations", "in_flight"])?,
+        Some(at) => at.object(objects::LIMITS)?,
         None => Object::empty("/limits", &empty),
     };
     let time_us = object.or("time_ms", 10_000_000, |at| at.ms_as_us(limits::RUN_MS))?;
@@ -299,7 +279,7 @@ fn narration(root: &Object<'_>) -> Read<Vec<Narration>> {
         return Ok(Vec::new());
     };
     let line = |at: &At<'_>| {
-        let line = at.object(&["on", "say"])?;
+        let line = at.object(objects::NARRATION)?;
         Ok(Narration {
             on: narration_event(&line.at("on"))?,
             say: line.at("say").name(limits::SAY_CHARS)?.to_owned(),
@@ -325,47 +305,52 @@ fn about(narration: &[Narration], expect: &Expect) -> Vec<Promise> {
     about
 }
 
+const PLAIN_EVENTS: [(&str, NarrationEvent); 24] = [
+    ("start", NarrationEvent::Start),
+    ("acknowledged", NarrationEvent::Acknowledged),
+    ("crashed", NarrationEvent::Crashed),
+    ("restarted", NarrationEvent::Restarted),
+    ("promoted", NarrationEvent::Promoted),
+    ("fell_back", NarrationEvent::FellBack),
+    ("discarded", NarrationEvent::Discarded),
+    ("conflict", NarrationEvent::Conflict),
+    ("hinted", NarrationEvent::Hinted),
+    ("handed_off", NarrationEvent::HandedOff),
+    ("lease_lost", NarrationEvent::LeaseLost),
+    ("restored", NarrationEvent::Restored),
+    ("paused", NarrationEvent::Paused),
+    ("resumed", NarrationEvent::Resumed),
+    ("cut", NarrationEvent::Cut),
+    ("healed", NarrationEvent::Healed),
+    ("dropped", NarrationEvent::Dropped),
+    ("delayed", NarrationEvent::Delayed),
+    ("evicted", NarrationEvent::Evicted),
+    ("let_back", NarrationEvent::LetBack),
+    ("snapshot", NarrationEvent::Snapshot),
+    ("stopped", NarrationEvent::Stopped),
+    ("position_lost", NarrationEvent::PositionLost),
+    ("end", NarrationEvent::End),
+];
+
+/// The names of all events that a line of narration can wait for.
+pub(super) fn narration_events() -> Vec<String> {
+    let plain = PLAIN_EVENTS.iter().map(|(name, _)| (*name).to_owned());
+    let broken = Promise::ALL.iter();
+    let broken = broken.map(|promise| format!("broken:{}", promise.name()));
+    plain.chain(broken).collect()
+}
+
 fn narration_event(at: &At<'_>) -> Read<NarrationEvent> {
-    const PLAIN: [(&str, NarrationEvent); 24] = [
-        ("start", NarrationEvent::Start),
-        ("acknowledged", NarrationEvent::Acknowledged),
-        ("crashed", NarrationEvent::Crashed),
-        ("restarted", NarrationEvent::Restarted),
-        ("promoted", NarrationEvent::Promoted),
-        ("fell_back", NarrationEvent::FellBack),
-        ("discarded", NarrationEvent::Discarded),
-        ("conflict", NarrationEvent::Conflict),
-        ("hinted", NarrationEvent::Hinted),
-        ("handed_off", NarrationEvent::HandedOff),
-        ("lease_lost", NarrationEvent::LeaseLost),
-        ("restored", NarrationEvent::Restored),
-        ("paused", NarrationEvent::Paused),
-        ("resumed", NarrationEvent::Resumed),
-        ("cut", NarrationEvent::Cut),
-        ("healed", NarrationEvent::Healed),
-        ("dropped", NarrationEvent::Dropped),
-        ("delayed", NarrationEvent::Delayed),
-        ("evicted", NarrationEvent::Evicted),
-        ("let_back", NarrationEvent::LetBack),
-        ("snapshot", NarrationEvent::Snapshot),
-        ("stopped", NarrationEvent::Stopped),
-        ("position_lost", NarrationEvent::PositionLost),
-        ("end", NarrationEvent::End),
-    ];
     let broken = at.as_str().and_then(|text| text.strip_prefix("broken:"));
     if let Some(promise) = broken.and_then(Promise::named) {
         return Ok(NarrationEvent::Broken(promise));
     }
-    let broken: Vec<String> = Promise::ALL
+    let event = PLAIN_EVENTS
         .iter()
-        .map(|promise| format!("broken:{}", promise.name()))
-        .collect();
-    let names = PLAIN.iter().map(|(name, _)| *name);
-    let names: Vec<&str> = names.chain(broken.iter().map(String::as_str)).collect();
-    let event = PLAIN.iter().find(|(name, _)| at.as_str() == Some(name));
+        .find(|(name, _)| at.as_str() == Some(name));
     event
         .map(|(_, event)| *event)
-        .ok_or_else(|| at.refuse(reader::listed(&names)))
+        .ok_or_else(|| at.refuse(narration_events().join(", ")))
 }
 
 fn expect(root: &Object<'_>) -> Read<Expect> {
@@ -401,7 +386,7 @@ fn promises(object: &Object<'_>, name: &str, named: &mut Vec<Promise>) -> Read<V
 }
 
 fn goal(at: &At<'_>) -> Read<Goal> {
-    let object = at.object(&["keep", "stale_reads", "seeds", "least", "answer"])?;
+    let object = at.object(objects::GOAL)?;
     let keep = promises(&object, "keep", &mut Vec::new())?;
     let stale_reads = object.unless_null("stale_reads");
     let stale_reads = stale_reads

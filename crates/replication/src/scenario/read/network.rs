@@ -1,11 +1,12 @@
 //! Reads the field `network`: what delays and loses messages, and how far regions are apart.
 
-use serde_json::Map;
+use serde_json::Value as Json;
 
 use super::places;
-use super::reader::{At, Object, Read};
+use super::reader::Read;
 use crate::primitives::delay::Delay;
 use crate::primitives::jitter::Spells;
+use crate::scenario::fields::{self, objects};
 use crate::scenario::limits;
 use crate::scenario::{LagPlaces, LagSpikes, NetworkSettings};
 
@@ -14,7 +15,7 @@ use crate::scenario::{LagPlaces, LagSpikes, NetworkSettings};
 const CLIENT_JITTER_MAX: f64 = 2.0;
 
 /// The delay of a message between replicas, unless the scenario says it, in milliseconds.
-pub const PEER_MS: u32 = 5;
+pub const PEER_MS: u32 = fields::PEER_MS.usual as u32;
 
 /// One way between regions whose names are unknown, in microseconds.
 const DISTANCE_US: u64 = 40_000;
@@ -28,100 +29,63 @@ pub(crate) const KNOWN: [(&str, &str, u64); 5] = [
     ("london", "frankfurt", 6_000),
 ];
 
-/// Reads the network, and how long a client waits for an answer, in microseconds.
-pub(crate) fn read(root: &Object<'_>, regions: &[String]) -> Read<(NetworkSettings, u64)> {
-    let empty = Map::new();
-    let network = match root.optional("network") {
-        Some(at) => at.object(&[
-            "replication_lag_ms",
-            "lag_split",
-            "lag_spikes",
-            "stream_writes_per_s",
-            "jitter",
-            "client_ms",
-            "client_jitter",
-            "peer_ms",
-            "loss_percent",
-            "duplicate_percent",
-            "reorder_percent",
-            "reorder_ms",
-            "distance_ms",
-            "distances",
-            "client_timeout_ms",
-        ])?,
-        None => Object::empty("/network", &empty),
-    };
-    let lag = |at: At<'_>| at.number(limits::LAG_MS);
-    let share = |at: At<'_>| at.percent_as_ppm();
-    let replication_lag_ms = network.or("replication_lag_ms", 50.0, lag)?;
-    let jitter = network.or("jitter", 2.0, |at| at.number(limits::JITTER))?;
-    let client_ms = network.or("client_ms", 10.0, lag)?;
-    let peer_ms = network.or("peer_ms", PEER_MS.into(), lag)?;
-    let client_jitter = network.or("client_jitter", jitter.min(CLIENT_JITTER_MAX), |at| {
-        at.number(limits::JITTER)
-    })?;
+/// Reads the network. Each of its fields has been checked by itself.
+pub(crate) fn read(document: &Json, regions: &[String]) -> Read<NetworkSettings> {
+    let lag_ms = fields::REPLICATION_LAG_MS.get(document);
+    let jitter = fields::JITTER.get(document);
+    let peer_ms = fields::PEER_MS.get(document);
+    let client_jitter = fields::CLIENT_JITTER.given(document);
     let jittered = |median_ms| Delay::LogNormal {
         median_ms,
         p99_over_p50: jitter,
     };
-    let [unsent, on_the_wire, unapplied] = lag_places(&network, replication_lag_ms, peer_ms)?;
-    let per_s = |at: At<'_>| at.number(limits::STREAM_PER_S);
-    let settings = NetworkSettings {
-        replication: jittered(replication_lag_ms),
+    let [unsent, on_the_wire, unapplied] = lag_places(document, lag_ms, peer_ms)?;
+    Ok(NetworkSettings {
+        replication: jittered(lag_ms),
         lag: LagPlaces {
-            is_known: network.unless_null("lag_split").is_some(),
+            is_known: fields::LAG_SPLIT.written(document).is_some(),
             unsent: jittered(unsent),
             on_the_wire: jittered(on_the_wire),
             unapplied: jittered(unapplied),
-            writes_per_s: network
-                .unless_null("stream_writes_per_s")
-                .map(per_s)
-                .transpose()?,
-            spikes: lag_spikes(&network, replication_lag_ms, peer_ms)?,
+            writes_per_s: fields::STREAM_WRITES_PER_S.given(document),
+            spikes: lag_spikes(document, lag_ms, peer_ms)?,
         },
         peer: jittered(peer_ms),
         client: Delay::LogNormal {
-            median_ms: client_ms,
-            p99_over_p50: client_jitter,
+            median_ms: fields::CLIENT_MS.get(document),
+            p99_over_p50: client_jitter.unwrap_or(jitter.min(CLIENT_JITTER_MAX)),
         },
-        w: jittered(replication_lag_ms),
+        w: jittered(lag_ms),
         a: jittered(peer_ms),
         r: jittered(peer_ms),
         s: jittered(peer_ms),
-        loss_ppm: network.or("loss_percent", 0, share)?,
-        duplicate_ppm: network.or("duplicate_percent", 0, share)?,
-        reorder_ppm: network.or("reorder_percent", 0, share)?,
-        reorder_us: network.or("reorder_ms", 100_000, |at| {
-            at.fractional_ms_as_us(limits::LAG_MS)
-        })?,
-        distances_us: distances(&network, regions)?,
+        loss_ppm: fields::LOSS_PERCENT.get(document),
+        duplicate_ppm: fields::DUPLICATE_PERCENT.get(document),
+        reorder_ppm: fields::REORDER_PERCENT.get(document),
+        reorder_us: fields::REORDER_MS.get(document),
+        distances_us: distances(document, regions)?,
         wan_us: 0,
-    };
-    let client_timeout_us = network.or("client_timeout_ms", 2_000_000, |at| {
-        at.ms_as_us(limits::TIMEOUT_MS)
-    })?;
-    Ok((settings, client_timeout_us))
+    })
 }
 
 /// How much of the lag is unsent, on the wire, and unapplied, in milliseconds. Unless the wire has a share, it takes as long
 /// as for any other message. If only the whole lag is given, the rest is split in half.
-fn lag_places(network: &Object<'_>, lag_ms: f64, peer_ms: f64) -> Read<[f64; 3]> {
-    const PLACES: [&str; 3] = ["unsent", "on_wire", "unapplied"];
+fn lag_places(document: &Json, lag_ms: f64, peer_ms: f64) -> Read<[f64; 3]> {
     let on_the_wire = peer_ms.min(lag_ms);
-    let Some(at) = network.unless_null("lag_split") else {
+    let Some(at) = fields::LAG_SPLIT.place(document) else {
         let half = (lag_ms - on_the_wire) / 2.0;
         return Ok([half, on_the_wire, half]);
     };
-    let split = at.object(&PLACES)?;
-    let mut shares = [0.0; 3];
-    for (name, share) in PLACES.into_iter().zip(&mut shares) {
-        *share = split.or(name, 0.0, |at| at.number(limits::LAG_MS))?;
-    }
+    let shares = [
+        fields::LAG_UNSENT.get(document),
+        fields::LAG_ON_WIRE.get(document),
+        fields::LAG_UNAPPLIED.get(document),
+    ];
     let all: f64 = shares.iter().sum();
     if all <= 0.0 {
         return Err(at.refuse("at least one share above 0"));
     }
-    if split.unless_null("on_wire").is_none() {
+    if fields::LAG_ON_WIRE.written(document).is_none() {
         let [unsent, _, unapplied] = shares.map(|share| (lag_ms - on_the_wire) * share / all);
         return Ok([unsent, on_the_wire, unapplied]);
     }
@@ -129,26 +93,24 @@ fn lag_places(network: &Object<'_>, lag_ms: f64, peer_ms: f64) -> Read<[f64; 3]>
 }
 
 /// The times in which the lag is higher than usual. Then it is divided like a usual lag of that length.
-fn lag_spikes(network: &Object<'_>, lag_ms: f64, peer_ms: f64) -> Read<Option<LagSpikes>> {
-    let Some(at) = network.unless_null("lag_spikes") else {
+fn lag_spikes(document: &Json, lag_ms: f64, peer_ms: f64) -> Read<Option<LagSpikes>> {
+    let Some(to_ms) = fields::SPIKES_TO_MS.given(document) else {
         return Ok(None);
     };
-    let spikes = at.object(&["to_ms", "for_ms", "every_ms", "together"])?;
-    let to_ms = spikes.at("to_ms").number(limits::LAG_MS)?;
     let to_us = (to_ms * 1000.0 + 0.5) as u64;
-    let time = |at: At<'_>| at.ms_as_us(limits::TIMEOUT_MS);
     // The lag can't grow faster than time passes.
-    let lasts_us = spikes.or("for_ms", to_us, time)?.max(to_us).max(1);
-    let every_us = spikes.or("every_ms", 10 * lasts_us, time)?.max(lasts_us);
-    let usual = lag_places(network, lag_ms, peer_ms)?;
-    let high = lag_places(network, to_ms.max(lag_ms), peer_ms)?;
+    let lasts_us = fields::SPIKES_FOR_MS.get(document).max(to_us).max(1);
+    let every_us = fields::SPIKES_EVERY_MS.given(document);
+    let every_us = every_us.unwrap_or(10 * lasts_us).max(lasts_us);
+    let usual = lag_places(document, lag_ms, peer_ms)?;
+    let high = lag_places(document, to_ms.max(lag_ms), peer_ms)?;
     let more_us = |place: usize| ((high[place] - usual[place]) * 1000.0 + 0.5) as u64;
     Ok(Some(LagSpikes {
         unsent_us: more_us(0),
         on_the_wire_us: more_us(1),
         unapplied_us: more_us(2),
         spells: Spells { lasts_us, every_us },
-        together: spikes.or("together", false, |at| at.boolean())?,
+        together: fields::SPIKES_TOGETHER.get(document),
     }))
 }
 
@@ -164,10 +126,8 @@ impl NetworkSettings {
 
 /// One way between regions, row by row, and 0 within a region. A distance given for the pair counts first, then one
 /// given for any pair, then one that is known for their names.
-fn distances(network: &Object<'_>, regions: &[String]) -> Read<Vec<u64>> {
-    let distance = |at: &At<'_>| at.fractional_ms_as_us(limits::LAG_MS);
-    let any_two = network.unless_null("distance_ms");
-    let any_two = any_two.map(|at| distance(&at)).transpose()?;
+fn distances(document: &Json, regions: &[String]) -> Read<Vec<u64>> {
+    let any_two = fields::DISTANCE_MS.get(document);
     let count = regions.len().max(1);
     let mut rows = vec![0; count * count];
     for from in 0..regions.len() {
@@ -176,13 +136,13 @@ fn distances(network: &Object<'_>, regions: &[String]) -> Read<Vec<u64>> {
                 any_two.unwrap_or_else(|| known(&regions[from], &regions[to]));
         }
     }
-    let Some(at) = network.optional("distances") else {
+    let Some(at) = fields::DISTANCES.place(document) else {
         return Ok(rows);
     };
     let pairs = count * (count - 1) / 2;
     let mut written = Vec::new();
     for at in at.list(0..=pairs, "pairs of regions")? {
-        let pair = at.object(&["between", "ms"])?;
+        let pair = at.object(objects::DISTANCE)?;
         let between = pair.at("between");
         let two = between.list(2..=2, "regions")?;
         let one = usize::from(places::region(&two[0], regions)?.0);
@@ -195,7 +155,7 @@ fn distances(network: &Object<'_>, regions: &[String]) -> Read<Vec<u64>> {
             return Err(between.refuse("it is in the list already; each pair once"));
         }
         written.push(place);
-        let us = distance(&pair.at("ms"))?;
+        let us = pair.at("ms").fractional_ms_as_us(limits::LAG_MS)?;
         rows[one * count + other] = us;
         rows[other * count + one] = us;
     }

@@ -4,6 +4,7 @@ use serde_json::Value as Json;
 
 use super::reader::{At, Object, Read, ScenarioError, listed};
 use crate::primitives::ids::{ClientId, NodeId, Place, RegionId};
+use crate::scenario::fields::objects;
 use crate::scenario::limits;
 use crate::scenario::{Names, ProtocolKind, Structure, Target, Targets};
 
@@ -21,7 +22,7 @@ pub(crate) fn regions(root: &Object<'_>) -> Read<Regions> {
         return Ok(regions);
     };
     for (number, at) in at.list(limits::REGIONS, "regions")?.iter().enumerate() {
-        let region = at.object(&["name", "nodes"])?;
+        let region = at.object(objects::REGION)?;
         let name = region.at("name").name(limits::NAME_CHARS)?;
         if regions.names.iter().any(|other| other == name) {
             let allowed = "another region has this name; a name of its own";

@@ -75,10 +75,13 @@ pub(crate) struct At<'a> {
 impl<'a> At<'a> {
     /// The document as a whole.
     pub fn root(document: &'a Json) -> Self {
-        Self {
-            pointer: String::new(),
-            value: Some(document),
-        }
+        Self::new("", Some(document))
+    }
+
+    /// The place with this pointer.
+    pub fn new(pointer: &str, value: Option<&'a Json>) -> Self {
+        let pointer = pointer.to_owned();
+        Self { pointer, value }
     }
 
     /// A refusal: `allowed` says what could stand here instead.
@@ -196,11 +199,6 @@ impl<'a> At<'a> {
     /// A duration given in whole milliseconds, in microseconds.
     pub fn ms_as_us(&self, range: RangeInclusive<u64>) -> Read<u64> {
         Ok(self.whole(range)? * 1000)
-    }
-
-    /// A share given in percent, in millionths.
-    pub fn percent_as_ppm(&self) -> Read<u32> {
-        Ok((self.number(limits::LOSS_PERCENT)? * 10_000.0 + 0.5) as u32)
     }
 
     /// A duration given in milliseconds with a fraction or without, in microseconds.

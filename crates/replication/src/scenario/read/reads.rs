@@ -1,94 +1,57 @@
 //! Reads the field `reads`: where reads go, and how much lag they tolerate.
 
-use serde_json::Map;
+use serde_json::Value as Json;
 
-use super::reader::{At, Object, Read, ScenarioError};
+use super::reader::{At, Read, ScenarioError};
+use crate::scenario::fields::{self, objects};
 use crate::scenario::limits;
-use crate::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy, Settings, Token};
+use crate::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy, Settings};
 
 /// Reads the policy and its fields. Fields of other policies may be there too, so that a knob can change the policy
 /// and change it back.
-pub(crate) fn read(root: &Object<'_>, kind: ProtocolKind, settings: &mut Settings) -> Read<()> {
-    let empty = Map::new();
-    let reads = match root.optional("reads") {
-        Some(at) => at.object(&[
-            "policy",
-            "window_ms",
-            "wait_ms",
-            "token",
-            "report_ms",
-            "evict_ms",
-            "return_ms",
-            "paths",
-            "leader",
-        ])?,
-        None => Object::empty("/reads", &empty),
-    };
-    let timeout = |at: At<'_>| at.ms_as_us(limits::TIMEOUT_MS);
-    let window_us = reads.or("window_ms", 1_000_000, timeout)?;
-    let wait_us = reads.or("wait_ms", 200_000, |at| at.ms_as_us(limits::WAIT_MS))?;
-    let report_us = reads.or("report_ms", 100_000, timeout)?;
-    let evict_us = reads.or("evict_ms", 2_000_000, timeout)?;
-    let return_us = reads.or("return_ms", evict_us.min(1_000_000), timeout)?;
-    let policy = reads.or("policy", ReadPolicy::Leader, |at| {
-        let policy = at.one_of(&[
-            ("leader", ReadPolicy::Leader),
-            ("any", ReadPolicy::Any),
-            ("sticky", ReadPolicy::Sticky),
-            ("nearest", ReadPolicy::Nearest),
-            (
-                "leader_after_write",
-                ReadPolicy::LeaderAfterWrite { window_us },
-            ),
-            ("session_token", ReadPolicy::SessionToken { wait_us }),
-            (
-                "lag_budget",
-                ReadPolicy::LagBudget {
-                    report_us,
-                    evict_us,
-                    return_us,
-                },
-            ),
-        ])?;
-        let needs_one_log = matches!(
-            policy,
-            ReadPolicy::LeaderAfterWrite { .. }
-                | ReadPolicy::SessionToken { .. }
-                | ReadPolicy::LagBudget { .. }
-        );
-        if needs_one_log && kind != ProtocolKind::SingleLeader {
-            return Err(at.refuse(
-                "it needs one leader's log, which only single_leader has; leader, any, sticky, nearest",
-            ));
+pub(crate) fn read(document: &Json, kind: ProtocolKind, settings: &mut Settings) -> Read<()> {
+    settings.reads = match fields::READ_POLICY.get(document) {
+        "leader" => ReadPolicy::Leader,
+        "any" => ReadPolicy::Any,
+        "sticky" => ReadPolicy::Sticky,
+        "nearest" => ReadPolicy::Nearest,
+        _ if kind != ProtocolKind::SingleLeader => {
+            let allowed = "it needs one leader's log, which only single_leader has; leader, any, sticky, nearest";
+            return Err(fields::READ_POLICY.refuse(document, &allowed));
         }
-        Ok(policy)
-    })?;
-    if matches!(policy, ReadPolicy::LagBudget { .. }) && return_us > evict_us {
-        let evict_ms = evict_us / 1000;
-        return Err(reads
-            .at("return_ms")
-            .refuse(format_args!("at most evict_ms, which is {evict_ms}")));
-    }
-    settings.reads = policy;
-    settings.token = reads.or("token", Token::Entry, |at| {
-        at.one_of(&[("entry", Token::Entry), ("position", Token::Position)])
-    })?;
-    if let Some(at) = reads.optional("paths") {
+        "leader_after_write" => ReadPolicy::LeaderAfterWrite {
+            window_us: fields::WINDOW_MS.get(document),
+        },
+        "session_token" => ReadPolicy::SessionToken {
+            wait_us: fields::WAIT_MS.get(document),
+        },
+        _ => lag_budget(document)?,
+    };
+    settings.token = fields::TOKEN.get(document);
+    if let Some(at) = fields::PATHS.place(document) {
         settings.paths = paths(&at)?;
     }
-    settings.leader_reads = reads.or("leader", LeaderReads::Local, |at| {
-        let leader = at.one_of(&[
-            ("local", LeaderReads::Local),
-            ("lease", LeaderReads::Lease),
-            ("confirmed", LeaderReads::Confirmed),
-        ])?;
-        if leader == LeaderReads::Lease && settings.fencing.is_none() {
-            let allowed = "without /protocol/fencing there are no leases; local, confirmed";
-            return Err(at.refuse(allowed));
-        }
-        Ok(leader)
-    })?;
+    settings.leader_reads = fields::LEADER_READS.get(document);
+    if settings.leader_reads == LeaderReads::Lease && settings.fencing.is_none() {
+        let allowed = "without /protocol/fencing there are no leases; local, confirmed";
+        return Err(fields::LEADER_READS.refuse(document, &allowed));
+    }
     Ok(())
+}
+
+fn lag_budget(document: &Json) -> Read<ReadPolicy> {
+    let evict_us = fields::EVICT_MS.get(document);
+    let usual_us = evict_us.min(fields::RETURN_MS.usual);
+    let return_us = fields::RETURN_MS.given(document).unwrap_or(usual_us);
+    if return_us > evict_us {
+        let allowed = format_args!("at most evict_ms, which is {}", evict_us / 1000);
+        return Err(fields::RETURN_MS.refuse(document, &allowed));
+    }
+    Ok(ReadPolicy::LagBudget {
+        report_us: fields::REPORT_MS.get(document),
+        evict_us,
+        return_us,
+    })
 }
 
 /// The read path of a scenario that names none. It tolerates half a second.
@@ -103,7 +66,7 @@ pub(crate) fn default_paths() -> Vec<ReadPath> {
 fn paths(at: &At<'_>) -> Read<Vec<ReadPath>> {
     let mut paths: Vec<ReadPath> = Vec::new();
     for at in at.list(limits::PATHS, "read paths")? {
-        let path = at.object(&["name", "max_ms", "max_entries"])?;
+        let path = at.object(objects::PATH)?;
         let name = path.at("name").name(limits::NAME_CHARS)?;
         if paths.iter().any(|other| other.name == name) {
             let allowed = "another path has this name; a name of its own";

@@ -10,6 +10,7 @@ use crate::primitives::ids::{ClientId, NodeId};
 use crate::primitives::names::MessageKind;
 use crate::primitives::ordered::sort_by_key;
 use crate::primitives::time::SimTime;
+use crate::scenario::fields::objects;
 use crate::scenario::limits;
 use crate::scenario::pointer;
 use crate::scenario::{
@@ -33,9 +34,6 @@ const BESIDE: [(&str, &[&str]); 7] = [
     ("forced", &["promote"]),
 ];
 
-/// Fields that any entry may have.
-const ALWAYS: [&str; 3] = ["at_ms", "at_us", "by_hand"];
-
 /// Reads the script, in order of time.
 pub(crate) fn read(
     root: &Object<'_>,
@@ -50,8 +48,6 @@ pub(crate) fn read(
         return Ok(Vec::new());
     };
     mentioned.close(plans);
-    let beside: Vec<&str> = BESIDE.iter().map(|(name, _)| *name).collect();
-    let fields = [&ALWAYS[..], &DEEDS, &beside, &ACTS, &TERMS].concat();
     let mut entries = Vec::new();
     let mut sets = Vec::new();
     for (number, at) in at
@@ -59,7 +55,7 @@ pub(crate) fn read(
         .iter()
         .enumerate()
     {
-        let entry = at.object(&fields)?;
+        let entry = at.object(objects::SCRIPT_ENTRY)?;
         let time = time(&entry)?;
         entry.or("by_hand", false, |at| at.boolean())?;
         let (deed, what) = entry.exactly_one(&DEEDS)?;
@@ -206,7 +202,7 @@ fn leader_to_be(at: &At<'_>, structure: &Structure, names: &Names) -> Read<NodeI
 
 /// Reads which message on the wire is meant.
 fn on_the_wire(at: &At<'_>, structure: &Structure, names: &Names) -> Read<OnTheWire> {
-    let which = at.object(&["from", "to", "message", "number"])?;
+    let which = at.object(objects::ON_THE_WIRE)?;
     let most = *limits::IN_FLIGHT.end();
     Ok(OnTheWire {
         from: targets(&which.at("from"), structure, names)?,
@@ -267,8 +263,8 @@ fn set(
     };
     let blame = |error: ScenarioError| ScenarioError::new(place(&error.pointer), error.to_string());
     let root = At::root(parts).any_object("the settings").map_err(blame)?;
-    let (mut changed, mut settings, regions) = settings::read(&root).map_err(blame)?;
-    settings::by_key(&root, keys, &regions, &mut changed, &mut settings).map_err(blame)?;
+    let (mut changed, mut settings, regions) = settings::read(parts, &root).map_err(blame)?;
+    settings::by_key(parts, &root, keys, &regions, &mut changed, &mut settings).map_err(blame)?;
     changed.region_by_client = structure.region_by_client.clone();
     if changed != *structure {
         let message = "starts a new run, it can't change within one: what the protocol is, as its kind, nodes, \

@@ -7,8 +7,9 @@ use serde_json::{Map, Value as Json};
 
 use super::places::{self, Regions};
 use super::reader::{At, Object, Read, ScenarioError, listed};
-use super::{kinds, network, options, reads};
+use super::{declared, kinds, network, reads};
 use crate::primitives::ids::{KeyId, PartitionId, RegionId};
+use crate::scenario::fields::{self, objects};
 use crate::scenario::limits;
 use crate::scenario::{Backups, ProtocolKind, Rates, Settings, Structure, WritePolicy};
 
@@ -38,23 +39,24 @@ pub(crate) fn extract(document: &Json) -> Json {
 }
 
 /// Reads the settings and the structure, except for what depends on the clients: see [`by_key`].
-pub(crate) fn read(root: &Object<'_>) -> Read<(Structure, Settings, Regions)> {
+pub(crate) fn read(document: &Json, root: &Object<'_>) -> Read<(Structure, Settings, Regions)> {
     let regions = places::regions(root)?;
-    let (network, client_timeout_us) = network::read(root, &regions.names)?;
-    let (structure, mut settings) = kinds::read(root, &regions, network)?;
-    settings.client_timeout_us = client_timeout_us;
-    reads::read(root, structure.kind, &mut settings)?;
-    settings.backups = match root.unless_null("backups") {
-        Some(at) => Some(backups(&at, structure.kind)?),
-        None => None,
-    };
+    declared::check_object(root.optional("network"))?;
+    let network = network::read(document, &regions.names)?;
+    let (structure, mut settings) = kinds::read(document, root, &regions, network)?;
+    declared::check_object(root.optional("reads"))?;
+    reads::read(document, structure.kind, &mut settings)?;
+    if let Some(at) = root.unless_null("backups") {
+        declared::check_object(Some(at))?;
+        settings.backups = Some(backups(document, structure.kind)?);
+    }
     settings.rates = rates(root)?;
-    options::read(root)?;
     Ok((structure, settings, regions))
 }
 
 /// Reads what depends on the keys: which partition each belongs to, and which region.
 pub(crate) fn by_key(
+    document: &Json,
     root: &Object<'_>,
     keys: &[String],
     regions: &Regions,
@@ -62,18 +64,17 @@ pub(crate) fn by_key(
     settings: &mut Settings,
 ) -> Read<()> {
     structure.keys = keys.len() as u8;
-    structure.partition_by_key = together(root, keys, structure.partitions)?;
-    settings.writes = writes(root, keys, structure.kind, &regions.names)?;
+    structure.partition_by_key = together(document, keys, structure.partitions)?;
+    settings.writes = writes(document, root, keys, structure.kind, &regions.names)?;
     Ok(())
 }
 
 /// The partition of each key: the key's number modulo the number of partitions. Keys that belong together are all in
 /// the partition of the first of them.
-fn together(root: &Object<'_>, keys: &[String], partitions: u8) -> Read<Vec<PartitionId>> {
+fn together(document: &Json, keys: &[String], partitions: u8) -> Read<Vec<PartitionId>> {
     let numbers = 0..keys.len() as u8;
     let mut by_key: Vec<PartitionId> = numbers.map(|key| PartitionId(key % partitions)).collect();
-    let protocol = root.at("protocol").any_object("an object")?;
-    let Some(at) = protocol.optional("together") else {
+    let Some(at) = fields::TOGETHER.place(document) else {
         return Ok(by_key);
     };
     let mut grouped: Vec<KeyId> = Vec::new();
@@ -102,6 +103,7 @@ pub(crate) fn known_key(name: Option<&str>, keys: &[String]) -> Result<KeyId, St
 }
 
 fn writes(
+    document: &Json,
     root: &Object<'_>,
     keys: &[String],
     kind: ProtocolKind,
@@ -113,11 +115,11 @@ fn writes(
     if kind != ProtocolKind::MultiLeader {
         return Err(at.refuse("only with the kind multi_leader"));
     }
-    let writes = at.object(&["policy", "homes"])?;
+    declared::check_object(Some(at))?;
     let mut homes: Vec<RegionId> = (0..keys.len())
         .map(|key| RegionId((key % regions.len().max(1)) as u8))
         .collect();
-    if let Some(at) = writes.optional("homes") {
+    if let Some(at) = fields::HOMES.place(document) {
         let object = at.any_object("an object of keys and their regions")?;
         for (name, at) in object.fields() {
             let key = known_key(Some(name), keys).map_err(|known| {
@@ -126,27 +128,23 @@ fn writes(
             homes[usize::from(key.0)] = places::region(&at, regions)?;
         }
     }
-    writes.or("policy", WritePolicy::Local, |at| {
-        at.one_of(&[
-            ("local", WritePolicy::Local),
-            ("home", WritePolicy::Home { homes }),
-        ])
+    Ok(match fields::WRITE_TO_HOME.get(document) {
+        true => WritePolicy::Home { homes },
+        false => WritePolicy::Local,
     })
 }
 
-fn backups(at: &At<'_>, kind: ProtocolKind) -> Read<Backups> {
-    let backups = at.object(&["every_ms", "keep", "failing", "point_in_time"])?;
+fn backups(document: &Json, kind: ProtocolKind) -> Read<Backups> {
+    let point_in_time = fields::BACKUP_POINT_IN_TIME.get(document);
+    if point_in_time && kind != ProtocolKind::SingleLeader {
+        let allowed = "it needs a log, which only single_leader has; false";
+        return Err(fields::BACKUP_POINT_IN_TIME.refuse(document, &allowed));
+    }
     Ok(Backups {
-        every_us: backups.or("every_ms", 1_000_000, |at| at.ms_as_us(limits::TIMEOUT_MS))?,
-        keep: backups.or("keep", 5, |at| at.whole(limits::BACKUPS))? as u8,
-        failing: backups.or("failing", false, |at| at.boolean())?,
-        point_in_time: backups.or("point_in_time", false, |at| {
-            let on = at.boolean()?;
-            if on && kind != ProtocolKind::SingleLeader {
-                return Err(at.refuse("it needs a log, which only single_leader has; false"));
-            }
-            Ok(on)
-        })?,
+        every_us: fields::BACKUP_EVERY_MS.get(document),
+        keep: fields::BACKUP_KEEP.get(document) as u8,
+        failing: fields::BACKUP_FAILING.get(document),
+        point_in_time,
     })
 }
 
@@ -158,7 +156,7 @@ fn rates(root: &Object<'_>) -> Read<Vec<Rates>> {
         let Some(random) = client.optional("random") else {
             return Ok(Rates::default());
         };
-        let random = random.object(&RANDOM)?;
+        let random = random.object(objects::RANDOM)?;
         let rate = |at: At<'_>| at.number(limits::RATE_PER_S);
         Ok(Rates {
             writes_per_s: random.or("writes_per_s", 0.0, rate)?,
@@ -167,6 +165,3 @@ fn rates(root: &Object<'_>) -> Read<Vec<Rates>> {
     };
     clients.iter().map(rates).collect()
 }
-
-/// The fields of a random workload.
-pub(crate) const RANDOM: [&str; 5] = ["writes_per_s", "reads_per_s", "keys", "changes", "items"];

@@ -25,6 +25,18 @@ pub enum ShownAs {
     Document,
 }
 
+/// Each with its name in files.
+pub(crate) const NAMED: [(&str, ShownAs); 8] = [
+    ("text", ShownAs::Text),
+    ("money", ShownAs::Money),
+    ("photo", ShownAs::Photo),
+    ("thread", ShownAs::Thread),
+    ("cart", ShownAs::Cart),
+    ("title", ShownAs::Title),
+    ("counter", ShownAs::Counter),
+    ("document", ShownAs::Document),
+];
+
 /// Reads what each key is shown as. The default is plain text.
 pub(crate) fn read(root: &Object<'_>, keys: &[String]) -> Read<Vec<ShownAs>> {
     let mut by_key = vec![ShownAs::Text; keys.len()];
@@ -36,16 +48,7 @@ pub(crate) fn read(root: &Object<'_>, keys: &[String]) -> Read<Vec<ShownAs>> {
         let key = settings::known_key(Some(name), keys).map_err(|known| {
             ScenarioError::new(at.pointer.clone(), format!("unknown key; {known}"))
         })?;
-        by_key[usize::from(key.0)] = at.one_of(&[
-            ("text", ShownAs::Text),
-            ("money", ShownAs::Money),
-            ("photo", ShownAs::Photo),
-            ("thread", ShownAs::Thread),
-            ("cart", ShownAs::Cart),
-            ("title", ShownAs::Title),
-            ("counter", ShownAs::Counter),
-            ("document", ShownAs::Document),
-        ])?;
+        by_key[usize::from(key.0)] = at.one_of(&NAMED)?;
     }
     Ok(by_key)
 }

@@ -391,15 +391,30 @@ fn what_is_written_out_is_read_back() {
     );
 }
 
-/// Checks a table of refusals. Each pointer is set to its value, and the line below is the expected error.
+/// Checks a table of refusals. Each pointer is set to its value, and the line below is the expected error. An
+/// ellipsis at its end stands for the fields that are declared beside that place.
 fn check_refusals(document: &Json, table: &str) {
     let lines: Vec<&str> = table.trim().lines().collect();
     for case in lines.chunks(2) {
         let (pointer, value) = case[0].split_once(" = ").expect("POINTER = VALUE");
         let value = serde_json::from_str(value).unwrap_or_else(|error| panic!("{value}: {error}"));
         let document = changed(document.clone(), pointer, value);
-        assert_eq!(refused(document), case[1].trim_start(), "{}", case[0]);
+        let expected = match case[1].trim_start().strip_suffix('…') {
+            Some(start) => format!("{start}{}", declared_beside(pointer, &document)),
+            None => case[1].trim_start().to_owned(),
+        };
+        assert_eq!(refused(document), expected, "{}", case[0]);
     }
+}
+
+fn declared_beside(pointer: &str, document: &Json) -> String {
+    let (object, _) = pointer.rsplit_once('/').unwrap();
+    let kind = crate::scenario::fields::KIND.get(document);
+    let names = crate::scenario::fields::reference()
+        .map(|row| row.field)
+        .filter(|field| field.object() == object && (object != "/protocol" || field.is_for(kind)))
+        .map(|field| field.name());
+    names.collect::<Vec<_>>().join(", ")
 }
 
 #[test]
@@ -416,7 +431,7 @@ fn a_refusal_names_the_field_the_value_and_what_is_allowed() {
 /seed = 0.5
     /seed: 0.5 is not allowed: a whole number from 0 to 9007199254740991
 /sead = 1
-    /sead: unknown field; allowed: version, title, story, chapter, seed, preset, regions, protocol, network, reads, writes, backups, shown_as, clients, script, deliveries, limits, knobs, narration, expect, goal
+    /sead: unknown field; allowed: …
 /shown_as = {"likes": "coins"}
     /shown_as/likes: "coins" is not allowed: text, money, photo, thread, cart, title, counter, document
 /shown_as = {"credit": "money"}
@@ -428,7 +443,7 @@ fn a_refusal_names_the_field_the_value_and_what_is_allowed() {
 /protocol/nodes = 1000000000000000.0
     /protocol/nodes: 1000000000000000.0 is not allowed: a whole number from 1 to 12
 /protocol/w = 2
-    /protocol/w: unknown field here: it belongs to the kind leaderless; allowed: kind, nodes, disk_ms, disk_jitter, flush_ms, partitions, ack, promotion, visible, heartbeat_ms, failure_timeout_ms, resend_ms, apply_ms, managers, manager_region, replaced_leader, fencing, log_keeps, snapshot_ms, stream, upgraded, together
+    /protocol/w: unknown field here: it belongs to the kind leaderless; allowed: …
 /protocol/ack/mode = "full"
     /protocol/ack/mode: "full" is not allowed: async, semi_sync, semi-sync, sync, quorum, standbys, in_sync
 /protocol/ack/k = 5
@@ -440,7 +455,7 @@ fn a_refusal_names_the_field_the_value_and_what_is_allowed() {
 /protocol/failure_timeout_ms = 50
     /protocol/failure_timeout_ms: 50 is not allowed: more than heartbeat_ms, which is 50
 /network/jiter = 2
-    /network/jiter: unknown field; allowed: replication_lag_ms, lag_split, lag_spikes, stream_writes_per_s, jitter, client_ms, client_jitter, peer_ms, loss_percent, duplicate_percent, reorder_percent, reorder_ms, distance_ms, distances, client_timeout_ms
+    /network/jiter: unknown field; allowed: …
 /network/replication_lag_ms = -5
     /network/replication_lag_ms: -5 is not allowed: a number from 0 to 60000
 /network/replication_lag_ms = 1000000000000000

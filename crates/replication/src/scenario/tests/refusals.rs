@@ -98,7 +98,7 @@ fn a_refusal_of_a_new_field_of_one_leader_names_what_is_allowed() {
 /protocol/together = [["x","y"],["y","z"]]
     /protocol/together/1/0: "y" is not allowed: it is in a group already; each key once
 /protocol/topology = "ring"
-    /protocol/topology: unknown field here: it belongs to the kind multi_leader; allowed: kind, nodes, disk_ms, disk_jitter, flush_ms, partitions, ack, promotion, visible, heartbeat_ms, failure_timeout_ms, resend_ms, apply_ms, managers, manager_region, replaced_leader, fencing, log_keeps, snapshot_ms, stream, upgraded, together
+    /protocol/topology: unknown field here: it belongs to the kind multi_leader; allowed: …
 /writes = {}
     /writes: {} is not allowed: only with the kind multi_leader
 /backups = true
@@ -253,7 +253,7 @@ fn a_refusal_of_a_new_leaderless_field_names_what_is_allowed() {
 /protocol/legs = 5
     /protocol/legs: 5 is not allowed: an object with w, a, r, s, or one of lnkd_ssd, lnkd_disk, ymmr, wan
 /protocol/resend_ms = 5
-    /protocol/resend_ms: unknown field here: it belongs to the kinds single_leader, multi_leader; allowed: kind, nodes, disk_ms, disk_jitter, flush_ms, copies, w, r, write_quorum, read_quorum, coordinator, reads_sent_to, speculative_retry_ms, repair, quorum, versions, legs, hint_expires_ms, doubt_after_ms, anti_entropy_ms, tombstone_expires_ms, return_siblings
+    /protocol/resend_ms: unknown field here: it belongs to the kinds single_leader, multi_leader; allowed: …
 /limits/operations = 60001
     /limits/operations: 60001 is not allowed: a whole number from 1 to 60000 (version vectors)
 /reads/policy = "session_token"
@@ -314,7 +314,7 @@ fn a_refusal_of_a_field_of_many_leaders_names_what_is_allowed() {
 /protocol/conflicts = "first"
     /protocol/conflicts: "first" is not allowed: last_write_wins, highest_version, merge, siblings, refuse
 /protocol/ack = {"mode":"sync"}
-    /protocol/ack: unknown field here: it belongs to the kind single_leader; allowed: kind, nodes, disk_ms, disk_jitter, flush_ms, resend_ms, apply_ms, topology, conflicts, return_siblings
+    /protocol/ack: unknown field here: it belongs to the kind single_leader; allowed: …
 /writes/policy = "leader"
     /writes/policy: "leader" is not allowed: local, home
 /writes/homes = {"x":"mars"}

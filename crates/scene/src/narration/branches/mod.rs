@@ -8,12 +8,12 @@ use replication::primitives::ids::Place;
 use replication::primitives::time::SimTime;
 use replication::scenario::{
     ClientOperation, Conflicts, Intervention, OnTheWire, Promotion, ProtocolKind, Scenario,
-    Scripted, Settings, Target, Targets, Topology, Versions,
+    Scripted, Target, Targets, Topology, Versions,
 };
 use replication::trace::MessageKind;
 
 use crate::phrases::events::kind_words;
-use crate::phrases::settings::differences;
+use crate::phrases::settings::{differences, set_by};
 use crate::quantity::{count, duration, listed, moment, uncapitalised};
 
 /// The first run, or one that was made from another.
@@ -271,14 +271,16 @@ pub fn change_words(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> S
     if before.structure != after.structure {
         return structure_words(before, after);
     }
-    let is_known = |entry: &&Scripted| {
+    let is_known = |entry: &Scripted| {
         let mut known = before.script.iter();
         known.any(|other| other.at == entry.at && other.does == entry.does)
     };
-    let mut added = after.script.iter().filter(|entry| !is_known(entry));
-    if let (Some(first), true) = (added.next(), after.settings == before.settings) {
+    let mut added = (0..)
+        .zip(&after.script)
+        .filter(|(_, entry)| !is_known(entry));
+    if let (Some((place, first)), true) = (added.next(), after.settings == before.settings) {
         let mut words = match &first.does {
-            Intervention::Set(settings) => short(&differences(in_force(after, first), settings)),
+            Intervention::Set(_) => short(&set_by(after, place)),
             does => intervention_words(after, does),
         };
         let others = added.count();
@@ -287,18 +289,10 @@ pub fn change_words(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> S
         }
         return format!("{words} at {}", moment(first.at.0));
     }
-    short(&differences(&before.settings, &after.settings))
-}
-
-/// The settings that are in force before an entry of the script.
-fn in_force<'a>(scenario: &'a Scenario, entry: &Scripted) -> &'a Settings {
-    let earlier = |other: &&Scripted| (other.at, other.entry) < (entry.at, entry.entry);
-    let earlier = scenario.script.iter().filter(earlier);
-    let mut set = earlier.filter_map(|other| match &other.does {
-        Intervention::Set(settings) => Some(settings.as_ref()),
-        _ => None,
-    });
-    set.next_back().unwrap_or(&scenario.settings)
+    short(&differences(
+        (&before.settings, &before.document),
+        (&after.settings, &after.document),
+    ))
 }
 
 fn short(differences: &[String]) -> String {

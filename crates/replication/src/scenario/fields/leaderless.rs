@@ -1,0 +1,168 @@
+//! The fields of `protocol` without a leader.
+
+use super::declaration::*;
+use crate::scenario::{Coordinator, QuorumScope, ReadsSentTo, Repair, Versions};
+
+const OWN_REGION: (&str, &str, &str) = (
+    "own_region",
+    "Own region",
+    "A majority of the copies in the coordinator’s own region (Cassandra’s LOCAL_QUORUM).",
+);
+const EACH_REGION: (&str, &str, &str) = (
+    "each_region",
+    "Each region",
+    "A majority of the copies in each region (Cassandra’s EACH_QUORUM).",
+);
+
+settings! {
+    /// Replicas that hold a key (N). At most `nodes`.
+    COPIES: u32 = "/protocol/copies", whole(limits::NODES).nullable().only(NONE).fixed().own_reader(),
+        default: "`nodes`", knob: CUSTOM;
+
+    /// Acknowledgements that a write waits for. At most `copies`.
+    W: u32 = "/protocol/w", whole(limits::NODES).only(NONE).own_reader(),
+        default: "a majority of `copies`", knob: CUSTOM;
+
+    /// Responses that a read waits for. At most `copies`.
+    R: u32 = "/protocol/r", whole(limits::NODES).only(NONE).own_reader(),
+        default: "a majority of `copies`", knob: CUSTOM;
+
+    /// Whose acknowledgements a write waits for: `w`, any W copies; `own_region`, a majority of the copies in the
+    /// coordinator's region; `each_region`, a majority of the copies in each region.
+    WRITE_QUORUM: QuorumScope = "/protocol/write_quorum",
+        one_of![
+            "w" => QuorumScope::All, "own_region" => QuorumScope::OwnRegion,
+            "each_region" => QuorumScope::EachRegion; or "w"
+        ].only(NONE),
+        knob: pick("write-among", "A write waits for", &[
+            ("w", "W copies", "Any W copies, in whatever region they are."),
+            OWN_REGION, EACH_REGION,
+        ]);
+
+    /// Whose responses a read waits for: `r`, any R copies; or as in `write_quorum`. Copies that don't count are not
+    /// asked.
+    READ_QUORUM: QuorumScope = "/protocol/read_quorum",
+        one_of![
+            "r" => QuorumScope::All, "own_region" => QuorumScope::OwnRegion,
+            "each_region" => QuorumScope::EachRegion; or "r"
+        ].only(NONE),
+        knob: pick("read-among", "A read waits for", &[
+            ("r", "R copies", "Any R copies, in whatever region they are."),
+            OWN_REGION, EACH_REGION,
+        ]);
+
+    /// What coordinates a request: `proxy`, which holds no data and gets all requests, whatever the policy of `reads`;
+    /// `node`, one of the replicas.
+    COORDINATOR: Coordinator = "/protocol/coordinator",
+        one_of!["proxy" => Coordinator::Proxy, "node" => Coordinator::Node; or "proxy"].only(NONE).fixed(),
+        knob: pick("coordinator", "Who coordinates", &[
+            ("proxy", "A proxy", "A proxy that holds nothing: every leg goes over the network."),
+            ("node", "A replica", "One of the replicas: what it asks of itself is local."),
+        ]),
+        swarm: EACH;
+
+    /// A read asks `all` copies, or only `r` of them.
+    READS_SENT_TO: ReadsSentTo = "/protocol/reads_sent_to",
+        one_of!["all" => ReadsSentTo::All, "r" => ReadsSentTo::R; or "all"].only(NONE),
+        knob: pick("reads-sent-to", "A read asks", &[
+            ("all", "All copies", "All copies, and takes the first R answers (Dynamo)."),
+            ("r", "Only R", "Only R of them, as Cassandra does: fewer messages, but the read waits for a slow one, \
+                 unless it may ask one more."),
+        ]),
+        swarm: EACH;
+
+    /// If `reads_sent_to` is `r`: when a read asks one more copy, because too few have responded.
+    SPECULATIVE_RETRY_MS: Option<u64> = "/protocol/speculative_retry_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
+        default: "never",
+        knob: slider("one-more", "Ask one more copy after", &[0, 5, 10, 20, 50, 100, 200, 500, 1000]).off("never")
+            .note("If too few copies have answered by then, one of them may be slow or down."),
+        change: ["a read asks one more copy after {}", "a read does not ask one more copy"],
+        swarm: among(&[10, 60]).in_percent(20);
+
+    /// What a read does if the value that it found is missing on some copies: `off`, nothing; `background`, it answers
+    /// and then sends them the value; `contacted`, it first waits until every copy that answered has the value;
+    /// `write_back`, it first waits until W copies have it.
+    REPAIR: Repair = "/protocol/repair",
+        one_of![
+            "off" => Repair::Off, "background" => Repair::Background, "contacted" => Repair::Contacted,
+            "write_back" => Repair::WriteBack; or "off"
+        ].only(NONE),
+        knob: pick("repair", "A read repairs old copies", &[
+            ("off", "Never", "A read repairs nothing."),
+            ("background", "Later", "A read answers first. Then it sends the newest value to the copies that miss it."),
+            ("contacted", "Those asked", "Before a read answers, it repairs the copies that it asked, as in \
+                 Cassandra. The other copies may still be old."),
+            ("write_back", "W copies first", "Before a read answers, it brings the value to W copies. If W + R > N \
+                 and all clocks agree, each key is linearizable."),
+        ]),
+        change: [
+            "reads repair nothing",
+            "reads repair what they found, after answering",
+            "reads repair whom they heard from, before answering",
+            "before a read answers, it copies the newest value to W copies",
+        ];
+
+    /// `strict`; or `sloppy`, where other nodes stand in for copies that are down, and keep hints. `sloppy` needs
+    /// `copies` below `nodes`.
+    SLOPPY: bool = "/protocol/quorum", one_of!["strict" => false, "sloppy" => true; or "strict"].only(NONE),
+        knob: pick("quorum", "Quorum", &[
+            ("strict", "Strict", "Only the key’s own copies count. If too few of them are there, a request is \
+                 refused or times out. A coordinator that is a replica keeps hints for copies that are away, but \
+                 these hints don’t count."),
+            ("sloppy", "Sloppy", "If copies are down, other nodes stand in and keep hints for them. Writes go on, \
+                 but W + R > N no longer promises anything."),
+        ]),
+        change: ["the quorum is strict", "the quorum is sloppy"];
+
+    /// How versions are told apart: `timestamps`, by the coordinator's clock; `dotted` (or `version_vectors`), which
+    /// keep siblings.
+    VERSIONS: Versions = "/protocol/versions",
+        one_of![
+            "timestamps" => Versions::Timestamps, "dotted" => Versions::Dotted,
+            "version_vectors" => Versions::Dotted; or "timestamps"
+        ].only(NONE).fixed(),
+        knob: pick("versions", "Copies compare versions by", &[
+            ("timestamps", "Timestamps", "The last write wins, by the clock of its coordinator. If two writes come \
+                 at once, one is dropped. If a clock is wrong, even the later one can be dropped."),
+            ("dotted", "Vectors", "Version vectors say what each writer had seen. If two writers had not seen each \
+                 other’s write, both values stay until a client reads both and writes a new one."),
+        ]);
+
+    /// Delays of a write, its acknowledgement, a read and its response. See [`/protocol/legs`](#protocollegs).
+    LEGS: () = "/protocol/legs",
+        form(FieldForm::Either(&[FieldForm::Choice(&["lnkd_ssd", "lnkd_disk", "ymmr", "wan"]), FieldForm::Object]))
+            .only(NONE),
+        default: "from `network`", knob: CUSTOM;
+
+    /// When a hint is dropped.
+    HINT_EXPIRES_MS: u64 = "/protocol/hint_expires_ms", ms(limits::TIMEOUT_MS).or(60_000).only(NONE),
+        knob: slider("hint-expires", "A hint is dropped after",
+            &[200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 600_000])
+            .note("After that, the copy gets the write only by a repair."),
+        change: ["a hint is dropped after {}"],
+        swarm: among(&[300, 60_000]);
+
+    /// Silence before a coordinator considers a replica down.
+    DOUBT_AFTER_MS: u64 = "/protocol/doubt_after_ms", ms(limits::TIMEOUT_MS).or(150).only(NONE),
+        knob: slider("doubt-after", "Copy considered down after", &[20, 50, 100, 150, 200, 300, 500, 1000, 2000])
+            .note("How long a coordinator waits for its answer."),
+        swarm: between(60, 200);
+
+    /// How often each replica compares with another.
+    ANTI_ENTROPY_MS: Option<u64> = "/protocol/anti_entropy_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
+        default: "never",
+        knob: slider("anti-entropy", "Replicas compare every", &[0, 100, 200, 500, 1000, 2000, 5000, 10_000])
+            .off("never")
+            .note("Anti-entropy: two replicas compare what they have, and send each other what is missing."),
+        change: ["replicas compare what they have every {}", "replicas no longer compare what they have"],
+        swarm: between(100, 400).in_percent(60);
+
+    /// How long after a deletion each replica drops its [tombstone](#tombstones). Only with `timestamps`.
+    TOMBSTONE_EXPIRES_MS: Option<u64> = "/protocol/tombstone_expires_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
+        default: "never",
+        knob: slider("tombstone-expires", "A tombstone is dropped after",
+            &[0, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 600_000])
+            .off("never")
+            .note("A tombstone marks a deleted value. Without it, a copy that was away can bring the value back."),
+        change: ["replicas drop a tombstone after {}", "replicas keep every tombstone"];
+}

@@ -1,0 +1,185 @@
+//! The fields of a scenario file. Each is declared once, and the rest follows from its declaration.
+//!
+//! ```text
+//! /// How many of its last entries a log can still send.           the row in the reference, and the JSON Schema
+//! LOG_KEEPS: Option<u32> = "/protocol/log_keeps",
+//!     whole(1..=2_000_000).or_none().only(ONE),                    the reader, its limits and its errors
+//!     default: "all",                                              the default in words, if it is no plain value
+//!     knob: slider("log-keeps", "The log keeps", &[0, 1, 2, 5]),   or CUSTOM, or no_knob("why not")
+//!     change: ["a log keeps {}", "a log keeps all its entries"],   the sentence for a change
+//!     swarm: between(1, 20).in_percent(30);                        the draw in the swarm
+//! ```
+//!
+//! A new option goes into `options.rs`, which also makes its field of [`Options`]. The other files have the fields
+//! behind [`Settings`](super::Settings) and [`Structure`](super::Structure), which can't grow. Rules across fields
+//! are in `read/`.
+//!
+//! Each use has a table of its own. So a program that only reads scenarios has no texts of knobs or of the reference.
+
+/// Declares settings: a constant for each, and the tables of this file.
+macro_rules! settings {
+    ($(
+        $(#[doc = $meaning:literal])+
+        $name:ident: $type:ty = $pointer:literal, $reader:expr
+        $(, default: $default:literal)?
+        $(, knob: $knob:expr)?
+        $(, change: $change:expr)?
+        $(, swarm: $draw:expr)?;
+    )*) => {
+        $(
+            $(#[doc = $meaning])+
+            pub const $name: Setting<$type> = {
+                const DECLARED: Declaration<$type> = $reader;
+                static FIELD: Field = DECLARED.at($pointer);
+                DECLARED.stored_in(&FIELD)
+            };
+        )*
+        pub(super) const FIELDS: &[&Field] = &[$($name.field),*];
+        pub(super) const KNOBS: &[(&Field, KnobSpec)] = &[$($(($name.field, $knob),)?)*];
+        pub(super) const CHANGES: &[(&Field, &[&str])] = &[$($(($name.field, &$change),)?)*];
+        pub(super) const DRAWS: &[(&Field, Draw)] = &[$($(($name.field, $draw),)?)*];
+        pub(super) const REFERENCE: &[FieldDoc] = &[$(FieldDoc {
+            field: $name.field,
+            meaning: concat!($($meaning),+),
+            default: concat!($($default)?),
+        }),*];
+    };
+}
+
+/// Declares settings, and makes [`Options`] from them.
+macro_rules! options {
+    ($(
+        $(#[doc = $meaning:literal])+
+        $field:ident, $name:ident: $type:ty = $pointer:literal, $reader:expr
+        $(, default: $default:literal)?
+        $(, knob: $knob:expr)?
+        $(, change: $change:expr)?
+        $(, swarm: $draw:expr)?;
+    )*) => {
+        settings! {$(
+            $(#[doc = $meaning])+
+            $name: $type = $pointer, $reader
+            $(, default: $default)? $(, knob: $knob)? $(, change: $change)? $(, swarm: $draw)?;
+        )*}
+
+        /// More settings. Programs may build [`Settings`](crate::scenario::Settings) field by field, so it can't get
+        /// another field. This type can. [`Scenario::options`](crate::scenario::Scenario::options) gives those in
+        /// force at a moment.
+        #[derive(Clone, Debug, PartialEq)]
+        #[non_exhaustive]
+        pub struct Options {
+            $($(#[doc = $meaning])+ pub $field: $type,)*
+        }
+
+        impl Options {
+            /// The options of a scenario that names none.
+            pub const DEFAULT: Options = Options { $($field: $name.usual,)* };
+
+            /// The options of a document that the reader has accepted.
+            pub(crate) fn of(document: &serde_json::Value) -> Self {
+                Options { $($field: $name.get(document),)* }
+            }
+        }
+    };
+}
+
+/// Describes objects that have a reader of their own. It can take the names of an object's fields from here.
+macro_rules! objects {
+    ($(
+        $($names:ident =)? $object:literal {$(
+            $(#[doc = $meaning:literal])+
+            $name:literal: $form:expr $(, default: $default:literal)?;
+        )*}
+    )*) => {
+        $(objects!(@names [$($names)?] $($name)*);)*
+        pub(super) const REFERENCE: &[FieldDoc] = &[$($(FieldDoc {
+            field: &$form.at(concat!($object, "/", $name)),
+            meaning: concat!($($meaning),+),
+            default: concat!($($default)?),
+        },)*)*];
+    };
+    (@names [] $($name:literal)*) => {};
+    (@names [$names:ident] $($name:literal)*) => {
+        pub(crate) const $names: &[&str] = &[$($name),*];
+    };
+}
+
+/// One of a few names, each with what it is read as. The name after `or` is the default.
+macro_rules! one_of {
+    ($($name:literal => $value:expr),+ $(; or $default:literal)?) => {
+        choice(&[$($name),+], &[$($value),+], &[$($default)?], |place| {
+            [$($value),+][place.unwrap_or(0.0) as usize]
+        })
+    };
+}
+
+mod declaration;
+mod field;
+mod leaderless;
+mod network;
+pub(crate) mod objects;
+mod options;
+mod protocol;
+mod requests;
+mod single_leader;
+mod uses;
+
+pub use field::{Field, FieldForm, Setting, Unit};
+pub use leaderless::*;
+pub use network::*;
+pub use options::*;
+pub use protocol::*;
+pub use requests::*;
+pub use single_leader::*;
+pub use uses::{Control, Draw, DrawnValues, FieldDoc, KnobSpec};
+
+/// One table of all files. The order is that of the lists in errors and in the reference.
+macro_rules! table {
+    ($name:ident) => {{
+        const PARTS: &[&[Row]] = &[
+            protocol::$name,
+            single_leader::$name,
+            leaderless::$name,
+            network::$name,
+            requests::$name,
+            options::$name,
+        ];
+        PARTS.iter().copied().flatten()
+    }};
+}
+
+/// All settings: the fields in `protocol`, `network`, `reads`, `writes` and `backups`.
+pub fn settings() -> impl Iterator<Item = &'static Field> {
+    type Row = &'static Field;
+    table!(FIELDS).copied()
+}
+
+/// The settings that [`Options`] holds.
+pub fn options() -> impl Iterator<Item = &'static Field> {
+    options::FIELDS.iter().copied()
+}
+
+/// The knobs of settings.
+pub fn knobs() -> impl Iterator<Item = &'static (&'static Field, KnobSpec)> {
+    type Row = (&'static Field, KnobSpec);
+    table!(KNOBS)
+}
+
+/// What follows "From now on" if a setting changes. A choice has one sentence for each of its names, in their order.
+/// A flag has one for off and one for on. A number has one with `{}` for the amount, and perhaps one for `null`.
+pub fn changes() -> impl Iterator<Item = &'static (&'static Field, &'static [&'static str])> {
+    type Row = (&'static Field, &'static [&'static str]);
+    table!(CHANGES)
+}
+
+/// How the swarm draws the settings that depend on no others.
+pub fn draws() -> impl Iterator<Item = &'static (&'static Field, Draw)> {
+    type Row = (&'static Field, Draw);
+    table!(DRAWS)
+}
+
+/// All fields of a file, settings or not, with their meaning.
+pub fn reference() -> impl Iterator<Item = &'static FieldDoc> {
+    type Row = FieldDoc;
+    table!(REFERENCE).chain(objects::REFERENCE)
+}

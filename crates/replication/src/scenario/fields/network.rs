@@ -1,0 +1,129 @@
+//! The fields of `network`.
+
+use super::declaration::*;
+
+const SHARES_PPM: &[u64] = &[
+    0, 1000, 2000, 5000, 10_000, 20_000, 50_000, 100_000, 150_000, 200_000, 300_000, 500_000,
+    1_000_000,
+];
+
+settings! {
+    /// Median [replication lag](#where-replication-lag-is): how much later another replica shows a write. The way to
+    /// another region (`distance_ms`) comes on top; leaderless, median delay of the leg `w`.
+    REPLICATION_LAG_MS: f64 = "/network/replication_lag_ms", float_ms(limits::LAG_MS).or(50), knob: CUSTOM,
+        swarm: among(&[1, 5, 20, 80, 250]);
+
+    /// The shares of that lag, by [where it is](#where-replication-lag-is). At least one is above 0.
+    LAG_SPLIT: () = "/network/lag_split", object().nullable().only(ONE | MANY),
+        default: "half at each end", knob: CUSTOM;
+
+    /// Waiting at the sender.
+    LAG_UNSENT: f64 = "/network/lag_split/unsent", number(limits::LAG_MS).or(0), knob: CUSTOM;
+
+    /// On the wire.
+    LAG_ON_WIRE: f64 = "/network/lag_split/on_wire", number(limits::LAG_MS),
+        default: "as `peer_ms`", knob: CUSTOM;
+
+    /// On the receiver's disk, and not applied yet.
+    LAG_UNAPPLIED: f64 = "/network/lag_split/unapplied", number(limits::LAG_MS).or(0), knob: CUSTOM;
+
+    /// The lag [rises now and then](#lag-that-rises-now-and-then).
+    LAG_SPIKES: () = "/network/lag_spikes", object().nullable().only(ONE | MANY),
+        default: "it does not", knob: CUSTOM;
+
+    /// How high it rises.
+    SPIKES_TO_MS: f64 = "/network/lag_spikes/to_ms", float_ms(limits::LAG_MS).required(),
+        knob: slider("lag-spikes", "At times the lag rises to",
+            &[0, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000, 60_000])
+            .off("never")
+            .note("Followers are late then. “Done” is late too if it waits for them and the lag is on the way.");
+
+    /// How long it is higher than usual; at least `to_ms`.
+    SPIKES_FOR_MS: u64 = "/network/lag_spikes/for_ms", ms(limits::TIMEOUT_MS),
+        default: "`to_ms`",
+        knob: no_knob("It follows the knob for how high the lag rises.");
+
+    /// How often this happens, on average; at least `for_ms`.
+    SPIKES_EVERY_MS: u64 = "/network/lag_spikes/every_ms", ms(limits::TIMEOUT_MS),
+        default: "10 times `for_ms`",
+        knob: slider("lag-spikes-every", "That happens about every",
+            &[1000, 2000, 5000, 10_000, 20_000, 50_000, 100_000, 200_000, 600_000]);
+
+    /// Whether it rises for all followers of a leader at once.
+    SPIKES_TOGETHER: bool = "/network/lag_spikes/together", flag(false),
+        knob: switch("lag-spikes-together", "For all followers at once")
+            .note("That happens if the leader is the cause, for example with a very large write.");
+
+    /// How many writes a second can be sent to one replica. If there are more, they wait at the sender.
+    STREAM_WRITES_PER_S: f64 = "/network/stream_writes_per_s",
+        number(limits::STREAM_PER_S).nullable().only(ONE | MANY),
+        default: "no limit",
+        knob: slider("stream-rate", "Writes a second to each follower", &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000])
+            .written("{} a second").off("no limit")
+            .note("If clients write faster, the rest waits at the leader."),
+        // This is enough for all writes of the clients, so that nothing remains to be sent at the end.
+        swarm: between(60, 300).in_percent(15);
+
+    /// The 99th percentile of the delays between replicas, as a multiple of the median (log-normal). With 1, all delays
+    /// are equal.
+    JITTER: f64 = "/network/jitter", number(limits::JITTER).or(2), knob: CUSTOM,
+        swarm: among(&[1, 2, 3, 4]);
+
+    /// Median delay between client and replica.
+    CLIENT_MS: f64 = "/network/client_ms", float_ms(limits::LAG_MS).or(10),
+        knob: slider("client-delay", "Between clients and replicas", &[0, 1, 2, 5, 10, 20, 25, 50, 100, 200, 500]),
+        swarm: among(&[1, 5, 20]);
+
+    /// The 99th percentile of `client_ms`, as a multiple of the median.
+    CLIENT_JITTER: f64 = "/network/client_jitter", number(limits::JITTER),
+        default: "as `jitter`, at most 2",
+        knob: no_knob("It follows the knob for jitter."),
+        swarm: among(&[1, 2, 3, 4]).in_percent(50);
+
+    /// Median delay of every other message between replicas.
+    PEER_MS: f64 = "/network/peer_ms", float_ms(limits::LAG_MS).or(5),
+        knob: slider("peer-delay", "Between replicas, one way", &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500])
+            .note("An acknowledgement takes about twice this long: there and back."),
+        swarm: among(&[1, 5, 15]);
+
+    /// Messages lost.
+    LOSS_PERCENT: u32 = "/network/loss_percent", percent(),
+        knob: slider("loss", "Messages lost", SHARES_PPM),
+        change: ["{} of all messages are lost"],
+        swarm: between(1, 10).in_percent(40);
+
+    /// Messages between replicas that arrive twice; never those of a stream.
+    DUPLICATE_PERCENT: u32 = "/network/duplicate_percent", percent(),
+        knob: slider("duplicates", "Messages that arrive twice", SHARES_PPM),
+        change: ["{} of all messages arrive twice"],
+        swarm: between(1, 20).in_percent(30);
+
+    /// Messages between replicas that are held back; never those of a stream.
+    REORDER_PERCENT: u32 = "/network/reorder_percent", percent(),
+        knob: slider("reordered", "Messages held back", SHARES_PPM)
+            .note("Later ones overtake them. Never within a log’s stream, which is ordered."),
+        change: ["{} of all messages are held back, so that others overtake them"],
+        swarm: between(1, 20).in_percent(30);
+
+    /// How long those are held back.
+    REORDER_MS: u64 = "/network/reorder_ms", fractional_ms(limits::LAG_MS).or(100),
+        knob: slider("held-back", "Held back for", &[1, 5, 10, 20, 50, 100, 200, 500, 1000, 2000]),
+        swarm: between(20, 200);
+
+    /// One way between any two regions, added to every delay.
+    DISTANCE_MS: Option<u64> = "/network/distance_ms", fractional_ms(limits::LAG_MS).or_none(),
+        default: "as below", knob: CUSTOM;
+
+    /// The same for some pairs. Each pair once.
+    DISTANCES: () = "/network/distances",
+        list(0..=*limits::REGIONS.end() * (*limits::REGIONS.end() - 1) / 2, &FieldForm::Object),
+        default: "none", knob: CUSTOM;
+
+    /// How long a client waits; after that the outcome is unknown.
+    CLIENT_TIMEOUT_MS: u64 = "/network/client_timeout_ms", ms(limits::TIMEOUT_MS).or(2000),
+        knob: slider("patience", "Clients give up after",
+            &[100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000, 60_000])
+            .note("Then they don’t know whether a write happened."),
+        change: ["clients give up after {}"],
+        swarm: between(200, 800);
+}

@@ -1,0 +1,90 @@
+//! The fields of `protocol` that several kinds have, and those of many leaders.
+
+use super::declaration::*;
+use crate::scenario::{Conflicts, ProtocolKind, Topology};
+
+settings! {
+    /// Kind of replication.
+    KIND: ProtocolKind = "/protocol/kind",
+        one_of![
+            "single_leader" => ProtocolKind::SingleLeader, "multi_leader" => ProtocolKind::MultiLeader,
+            "leaderless" => ProtocolKind::Leaderless
+        ].required().fixed(), knob: CUSTOM;
+
+    /// Replicas, leaders included. With regions, only their sum.
+    NODES: u32 = "/protocol/nodes", whole(limits::NODES).or(3).fixed().own_reader(),
+        default: "3, or the sum of the regions", knob: CUSTOM;
+
+    /// Median time to persist.
+    DISK_MS: f64 = "/protocol/disk_ms", float_ms(limits::WORK_MS).or(1),
+        default: "1; 0 with the [legs of a measured system](#protocollegs)",
+        knob: slider("disk", "Writing to disk takes", &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500]),
+        swarm: among(&[0, 1, 5]);
+
+    /// The 99th percentile of `disk_ms`, as a multiple of the median.
+    DISK_JITTER: f64 = "/protocol/disk_jitter", number(limits::JITTER),
+        default: "as `client_jitter`",
+        knob: no_knob("It follows the knob for jitter.");
+
+    /// How often disks flush their cache. A replica acknowledges a write that is only in the cache. If it crashes
+    /// before the flush, its disk does not have the write.
+    FLUSH_MS: Option<u64> = "/protocol/flush_ms", ms(limits::TIMEOUT_MS).or_none(),
+        default: "at once",
+        knob: slider("flush", "Disks flush their cache", &[0, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000])
+            .written("every {}").off("at once")
+            .note("If not “at once”, a replica acknowledges a write that is only in the disk’s cache. If it \
+                 crashes before the flush, the write is lost there."),
+        change: ["disks flush their cache every {}", "every write is on disk before it is acknowledged"],
+        swarm: between(50, 1000).in_percent(8);
+
+    /// How long to wait for an acknowledgement before sending again. If a message takes longer than this to arrive, the
+    /// wait begins then.
+    RESEND_MS: u64 = "/protocol/resend_ms", ms(limits::TIMEOUT_MS).or(2000).only(ONE | MANY),
+        knob: no_knob("It only matters after a loss, and no story is about it."),
+        swarm: between(150, 500);
+
+    /// From persisted to visible at a follower.
+    APPLY_MS: u64 = "/protocol/apply_ms", fractional_ms(limits::WORK_MS).or(1).only(ONE | MANY),
+        knob: slider("apply", "From disk to visible", &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000])
+            .note("At a follower: a write can be on its disk before reads there show it."),
+        swarm: among(&[0, 1, 20]);
+
+    /// Which leader sends to which: `all_to_all`; `ring`, each to the next, which passes it on; `star`, all through the
+    /// first region's leader.
+    TOPOLOGY: Topology = "/protocol/topology",
+        one_of![
+            "all_to_all" => Topology::AllToAll, "ring" => Topology::Ring, "star" => Topology::Star; or "all_to_all"
+        ].only(MANY).fixed(),
+        knob: pick("topology", "Who sends to whom", &[
+            ("all_to_all", "All to all", "Each leader sends its writes to every other one."),
+            ("ring", "Ring", "Each leader sends to the next one, which sends on. If one leader is down, nothing \
+                 gets past it."),
+            ("star", "Star", "The first leader is the hub: it sends on what the others send to it. If it is down, \
+                 the others get nothing from each other."),
+        ]),
+        swarm: EACH;
+
+    /// What happens to conflicting writes: `last_write_wins`, the higher timestamp by each leader's clock;
+    /// `highest_version`, the value edited more often; `merge`, sets and counters merge, other keys as
+    /// `last_write_wins`; `siblings`, all are kept; `refuse`, [the later one is refused](#conflicts-that-are-refused).
+    CONFLICTS: Conflicts = "/protocol/conflicts",
+        one_of![
+            "last_write_wins" => Conflicts::LastWriteWins, "highest_version" => Conflicts::HighestVersion,
+            "merge" => Conflicts::Merge, "siblings" => Conflicts::Siblings, "refuse" => Conflicts::Refuse;
+            or "last_write_wins"
+        ].only(MANY).fixed(),
+        knob: pick("conflicts", "If two leaders change the same thing", &[
+            ("last_write_wins", "Last wins", "The write with the later timestamp wins, by each leader’s own clock. \
+                 The other one is dropped, although its client heard “done”."),
+            ("highest_version", "Most edited", "The value with more edits wins. The other one is dropped, although \
+                 its client heard “done”."),
+            ("merge", "Merge", "Sets and counters are merged. Replicas with the same writes show the same value, \
+                 in any order. If an item is put in and taken out at the same time, it stays in. For all other \
+                 values, the later timestamp wins."),
+            ("siblings", "Keep both", "Both stay until a client reads both and writes a new value: the application \
+                 decides."),
+            ("refuse", "Refuse one", "The first one stands. The other one is refused, and its client can try \
+                 again. For that, all leaders agree on one order of writes before they say “done”, as in Galera. \
+                 Without a majority, a leader refuses everything."),
+        ]);
+}

@@ -1,0 +1,190 @@
+//! The fields of `protocol` with one leader.
+
+use super::declaration::*;
+use crate::scenario::{AckWhen, Promotion, ReplacedLeader, Stream, Visible};
+
+const REPLICAS: usize = *limits::NODES.end() as usize;
+const FOLLOWERS: u64 = *limits::NODES.end() - 1;
+
+settings! {
+    /// Logs, each with a leader of its own. Keys are spread over them in turn, in order of first mention.
+    PARTITIONS: u32 = "/protocol/partitions", whole(limits::PARTITIONS).or(1).only(ONE).fixed(), knob: CUSTOM,
+        swarm: among(&[1, 1, 1, 2, 3]);
+
+    /// When a client hears "done".
+    ACK: () = "/protocol/ack", object().only(ONE),
+        default: "`async`", knob: CUSTOM;
+
+    /// How a new leader is chosen: `majority`, a vote of all replicas; `reachable`, a failover manager, which chooses
+    /// the most caught-up follower that it can reach. It waits for their answers as long as a slow round trip takes, so
+    /// a high `jitter` makes a failover longer.
+    PROMOTION: Promotion = "/protocol/promotion",
+        one_of![
+            "majority" => Promotion::Majority, "reachable" => Promotion::Reachable; or "majority"
+        ].only(ONE).fixed(),
+        knob: pick("promotion", "Who promotes a follower", &[
+            ("majority", "A majority", "The replicas vote. A new leader needs more than half of all votes. No \
+                 replica votes for a log that is older than its own."),
+            ("reachable", "A manager", "A failover manager takes the most caught-up follower that it can reach. It \
+                 can’t ask the others, so even a write that a majority has may be lost."),
+        ]);
+
+    /// When a write can be read: `on_append`, as soon as a replica has it; `on_ack`, at the leader once `ack` is met,
+    /// at followers once applied; `on_commit`, everywhere only up to the commit index.
+    VISIBLE: Visible = "/protocol/visible",
+        one_of![
+            "on_append" => Visible::OnAppend, "on_ack" => Visible::OnAck, "on_commit" => Visible::OnCommit
+        ].only(ONE),
+        default: "`on_commit` with `quorum`, else `on_ack`",
+        knob: pick("visible", "When do readers see a new write?", &[
+            ("on_append", "At once", "A replica shows a write as soon as it has it, perhaps before its writer \
+                 hears “done” (MySQL’s AFTER_COMMIT): it can be seen, and vanish in a failover."),
+            ("on_ack", "With “done”", "The leader shows a write once it may say “done” (MySQL’s AFTER_SYNC); a \
+                 follower once it has applied it."),
+            ("on_commit", "Committed", "Every replica shows a write only once it knows that a majority has it."),
+        ]);
+
+    /// How often the leader says that it is alive. It is less than `failure_timeout_ms`.
+    HEARTBEAT_MS: u64 = "/protocol/heartbeat_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE),
+        knob: slider("heartbeat", "A heartbeat every", &[20, 50, 100, 150, 200, 300, 500, 1000]),
+        swarm: among(&[40]);
+
+    /// Silence before a failover, or before a leader considers a follower down.
+    FAILURE_TIMEOUT_MS: u64 = "/protocol/failure_timeout_ms", ms(limits::TIMEOUT_MS).or(400).only(ONE),
+        knob: slider("failure-timeout", "Leader considered down after",
+            &[150, 200, 300, 400, 600, 800, 1000, 1500, 2000, 3000, 5000, 10_000, 15_000, 20_000, 30_000, 60_000])
+            .note("A slow or paused leader looks the same as one that is down."),
+        swarm: between(120, 300);
+
+    /// `reachable`: how many failover managers there are. If there are several, more than half of them must agree that
+    /// the leader can't be reached, before one of them promotes a follower.
+    MANAGERS: u32 = "/protocol/managers", whole(limits::MANAGERS).or(1).nullable().only(ONE).fixed(), knob: CUSTOM;
+
+    /// The region of the failover manager. If there are several, each of the others is in the next region.
+    MANAGER_REGION: () = "/protocol/manager_region", form(NAME).only(ONE).fixed(),
+        default: "the first", knob: CUSTOM;
+
+    /// What a leader does after a failover manager has replaced it: `follows`, it discards what its successor does not
+    /// have, and follows, as tools like Patroni make it do; `goes_on`, it takes writes until it loses its disk, as when
+    /// somebody rebuilds it. If a majority elects, it always follows.
+    REPLACED_LEADER: ReplacedLeader = "/protocol/replaced_leader",
+        one_of![
+            "follows" => ReplacedLeader::Follows, "goes_on" => ReplacedLeader::GoesOn; or "follows"
+        ].only(ONE),
+        knob: pick("replaced-leader", "A replaced leader that comes back", &[
+            ("follows", "Follows", "It discards what the new leader does not have, and follows it. Tools like \
+                 Patroni make it do so."),
+            ("goes_on", "Goes on", "It goes on taking writes, as in PostgreSQL and MySQL, until somebody stops it \
+                 and rebuilds its data."),
+        ]);
+
+    /// Leases, so that an old leader stops. With `true`, its fields have their defaults.
+    FENCING: () = "/protocol/fencing",
+        form(FieldForm::Either(&[FieldForm::Flag, FieldForm::Object])).nullable().only(ONE),
+        default: "`false`", knob: CUSTOM;
+
+    /// How long after a majority's answer a leader may acknowledge writes and answer reads. With less than
+    /// `heartbeat_ms`, leases run out although nothing is wrong.
+    LEASE_MS: u64 = "/protocol/fencing/lease_ms", ms(limits::TIMEOUT_MS),
+        default: "300, or twice `heartbeat_ms` if that is more",
+        knob: slider("lease", "Lease", &[50, 100, 150, 200, 300, 500, 750, 1000, 2000, 5000])
+            .note("If no majority answers for this long, the leader stops saying “done” and answering reads. Set \
+                 this above the time between two heartbeats.");
+
+    /// How much longer the next leader waits.
+    CLOCK_ERROR_MS: u64 = "/protocol/fencing/clock_error_ms", ms(limits::WAIT_MS).or(50),
+        knob: slider("clock-error", "Allowed for clocks", &[0, 10, 20, 50, 100, 200, 500, 1000])
+            .note("A new leader waits for the lease plus this long before its first “done”.");
+
+    /// How many of its last entries a log can still send. A follower that misses more gets a snapshot.
+    LOG_KEEPS: Option<u32> = "/protocol/log_keeps",
+        whole(1..=*limits::ENTRIES.end()).unit(Unit::Entries).or_none().only(ONE),
+        default: "all",
+        knob: slider("log-keeps", "The log keeps", &[0, 1, 2, 5, 10, 20, 50, 100, 500]).off("everything")
+            .note("A follower that is further behind gets a snapshot first."),
+        change: ["a log keeps {}", "a log keeps all its entries"],
+        swarm: between(1, 20).in_percent(30);
+
+    /// How much longer a snapshot takes than an entry.
+    SNAPSHOT_MS: u64 = "/protocol/snapshot_ms", ms(limits::WAIT_MS).or(200).only(ONE),
+        knob: slider("snapshot", "A snapshot takes longer by", &[0, 50, 100, 200, 500, 1000, 2000, 5000]),
+        swarm: among(&[50]);
+
+    /// What is streamed: `statement`, evaluated by each replica; `write_ahead_log`, which only the same storage version
+    /// can apply; `logical`, rows after the change.
+    STREAM: Stream = "/protocol/stream",
+        one_of![
+            "statement" => Stream::Statement, "write_ahead_log" => Stream::WriteAheadLog,
+            "logical" => Stream::LogicalRows; or "logical"
+        ].only(ONE),
+        knob: pick("stream", "What is in the stream", &[
+            ("logical", "Rows", "The rows after the change. They are the same on every replica, even on one with a \
+                 newer version."),
+            ("statement", "Statements", "Each replica runs the statement itself, so NOW(), RAND() and UUID() give \
+                 different values. (MySQL sends the time and the seed along, so there only UUID(), SYSDATE() and \
+                 similar functions differ. Since version 5.7.7 it sends rows by default.)"),
+            ("write_ahead_log", "Log bytes", "The changed bytes of the storage engine. They are exact, but only \
+                 fit the same storage version."),
+        ]),
+        change: [
+            "the stream holds statements",
+            "the stream holds the storage engine’s bytes",
+            "the stream holds rows",
+        ];
+
+    /// Replicas of another storage version: `L`, `F1`, ….
+    UPGRADED: () = "/protocol/upgraded", list(0..=REPLICAS, &NAME).only(ONE),
+        default: "none", knob: CUSTOM;
+
+    /// Groups of keys that share the partition of their first. Each key is in one group at most.
+    TOGETHER: () = "/protocol/together",
+        list(0..=limits::KEYS, &FieldForm::List(2, limits::KEYS, &NAME)).only(ONE).fixed(),
+        default: "none", knob: CUSTOM;
+
+    /// Which replicas have a write when its client hears "done": `async`, the leader; `semi_sync` (or `semi-sync`), the
+    /// leader and `k` followers, but after `timeout_ms` the leader alone; `sync`, every follower; `quorum`, a majority,
+    /// the leader included; `standbys`, some of a list, with no fallback; `in_sync`, each member of the [in-sync
+    /// set](#the-in-sync-set). With 1 node, `semi_sync` and `standbys` are refused.
+    ACK_MODE: &str = "/protocol/ack/mode",
+        one_of![
+            "async" => "async", "semi_sync" => "semi_sync", "semi-sync" => "semi_sync", "sync" => "sync",
+            "quorum" => "quorum", "standbys" => "standbys", "in_sync" => "in_sync"
+        ].required(), knob: CUSTOM;
+
+    /// `semi_sync`: how many followers. At most as many as there are.
+    ACK_K: u32 = "/protocol/ack/k", whole(1..=FOLLOWERS).or(1).own_reader(), knob: CUSTOM;
+
+    /// `semi_sync`: when to fall back; `in_sync`: how long a member may miss a write.
+    ACK_TIMEOUT_MS: u64 = "/protocol/ack/timeout_ms", ms(limits::TIMEOUT_MS).or(10_000), knob: CUSTOM;
+
+    /// `standbys`: how many. The first connected ones on the list count. For a new leader, a standby is connected once
+    /// it has answered. At most as many as the list has, and as there are followers.
+    ACK_FIRST: u32 = "/protocol/ack/first", whole(1..=FOLLOWERS).or(1).nullable().own_reader(), knob: CUSTOM;
+
+    /// `standbys`: how many. Any on the list count. Not together with `first`. Its limits are those of `first`.
+    ACK_ANY: u32 = "/protocol/ack/any", whole(1..=FOLLOWERS).nullable().own_reader(),
+        default: "none", knob: CUSTOM;
+
+    /// `standbys`: the list, with `L`, `F1`, …, each once.
+    ACK_OF: () = "/protocol/ack/of", list(1..=REPLICAS, &NAME).nullable(),
+        default: "all replicas",
+        knob: no_knob("It is a list of names in an order. The page shows it.");
+
+    /// `in_sync`: with fewer members, the leader refuses writes. At most as many as there are replicas.
+    ACK_MIN: u32 = "/protocol/ack/min", whole(limits::NODES).or(1).own_reader(), knob: CUSTOM;
+
+    /// `in_sync`: whether another replica may lead if no member can be reached.
+    ACK_UNCLEAN: bool = "/protocol/ack/unclean", flag(false), knob: CUSTOM;
+
+    /// What a follower's acknowledgement means: `received`, in memory; `persisted`, on disk; `applied`, reads there
+    /// show it. With `quorum`, `received` is refused.
+    ACK_WHEN: AckWhen = "/protocol/ack/when",
+        one_of![
+            "received" => AckWhen::Received, "persisted" => AckWhen::Persisted, "applied" => AckWhen::Applied; or "persisted"
+        ], knob: CUSTOM,
+        change: [
+            "followers answer the leader as soon as they have received a write",
+            "followers answer the leader when a write is on their disks",
+            "followers answer the leader only when readers can see the write",
+        ];
+}
