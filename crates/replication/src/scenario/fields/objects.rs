@@ -76,6 +76,8 @@ objects! {
         "knobs": list(0..=limits::KNOBS, &POINTER), default: "none";
         /// [What is said, and when](#narration).
         "narration": list(0..=limits::NARRATION, &Object), default: "none";
+        /// [Promises](promises.md) to judge besides the twelve standard ones, such as `at_most_once`.
+        "watch": form(PROMISES), default: "none";
         /// [The verdicts that it must give](#expect).
         "expect": object(), default: "none";
         /// [What visitors are asked to reach](#goal).
