@@ -65,8 +65,14 @@ impl Wide {
 
         let (mut read, mut written) = (room + self.mark, 0);
         while let Some((number, length)) = self.code_point(&bytes[read..]) {
-            let character = char::from_u32(number).unwrap_or(char::REPLACEMENT_CHARACTER);
             read += length;
+            // Nearly all of a large file is ASCII.
+            if number < 0x80 {
+                bytes[written] = number as u8;
+                written += 1;
+                continue;
+            }
+            let character = char::from_u32(number).unwrap_or(char::REPLACEMENT_CHARACTER);
             written += character.encode_utf8(&mut bytes[written..]).len();
         }
         bytes.truncate(written);
