@@ -65,7 +65,8 @@ settings! {
     /// conflicts](#conflicts-that-are-refused).
     LEADER_READS: LeaderReads = "/reads/leader",
         one_of![
-            "local" => LeaderReads::Local, "lease" => LeaderReads::Lease, "confirmed" => LeaderReads::Confirmed; or "local"
+            "local" => LeaderReads::Local, "lease" => LeaderReads::Lease, "confirmed" => LeaderReads::Confirmed;
+            or "local"
         ].only(ONE | MANY), knob: CUSTOM,
         change: [
             "the leader answers reads without asking",

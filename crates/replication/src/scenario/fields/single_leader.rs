@@ -132,7 +132,7 @@ settings! {
             "the stream holds rows",
         ];
 
-    /// Replicas of another storage version: `L`, `F1`, ….
+    /// Replicas of another storage version, by their names: `L`, `F1` and so on.
     UPGRADED: () = "/protocol/upgraded", list(0..=REPLICAS, &NAME).only(ONE),
         default: "none", knob: CUSTOM;
 
@@ -180,7 +180,8 @@ settings! {
     /// show it. With `quorum`, `received` is refused.
     ACK_WHEN: AckWhen = "/protocol/ack/when",
         one_of![
-            "received" => AckWhen::Received, "persisted" => AckWhen::Persisted, "applied" => AckWhen::Applied; or "persisted"
+            "received" => AckWhen::Received, "persisted" => AckWhen::Persisted, "applied" => AckWhen::Applied;
+            or "persisted"
         ], knob: CUSTOM,
         change: [
             "followers answer the leader as soon as they have received a write",

@@ -627,6 +627,8 @@ fn a_file_that_is_no_document_is_refused() {
     let refused = |bytes: &[u8]| Scenario::from_bytes(bytes).unwrap_err().to_string();
     let deep = "[".repeat(100_000);
     let closed = format!("{deep}{}", "]".repeat(100_000));
+    let fields = crate::scenario::fields::objects::ROOT.join(", ");
+    let not_an_object = format!("[] is not allowed: an object with {fields}");
     for (bytes, error) in [
         (&b""[..], "the file is empty: a scenario is a JSON object"),
         (b" \n", "the file is empty: a scenario is a JSON object"),
@@ -651,10 +653,7 @@ fn a_file_that_is_no_document_is_refused() {
             "line 1, column 22: the field \"seed\" is there twice",
         ),
         (b"{} {}", "line 1, column 4: not JSON (trailing characters)"),
-        (
-            b"[]",
-            "[] is not allowed: an object with version, title, story, chapter, seed, preset, regions, protocol, network, reads, writes, backups, shown_as, clients, script, deliveries, limits, knobs, narration, expect, goal",
-        ),
+        (b"[]", not_an_object.as_str()),
         (
             deep.as_bytes(),
             "line 1, column 33: nested too deep: at most 32 levels are allowed",

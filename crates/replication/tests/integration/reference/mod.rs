@@ -102,7 +102,10 @@ fn examples() -> BTreeMap<String, (Json, String)> {
         }
     }
     let mut documents = documents();
-    documents.sort_by_cached_key(|(_, document)| document.to_string().len());
+    // A preset would fill in what a test takes away.
+    let has_preset = |document: &Json| document.get("preset").is_some();
+    documents
+        .sort_by_cached_key(|(_, document)| (has_preset(document), document.to_string().len()));
     let mut examples = BTreeMap::new();
     for (_, document) in documents {
         let mut found = Vec::new();
@@ -179,7 +182,7 @@ fn what_the_reference_does_not_allow_is_refused_by_the_reader_and_by_the_schema(
         if !field.is_nullable && !matches!(field.form, FieldForm::Any) {
             wrong.push(Some(Json::Null));
         }
-        if field.is_required && document.get("preset").is_none() {
+        if field.is_required {
             wrong.push(None);
         }
         for value in wrong {
@@ -256,7 +259,6 @@ fn to_write_a_default_is_the_same_as_to_leave_it_out() {
             continue;
         };
         let (document, object) = around(row.field, &examples);
-        let document = with(&document, "", "preset", None);
         let [written, left_out] = [Some(default), None]
             .map(|value| read(with(&document, &object, row.field.name(), value)));
         // A rule across fields may refuse one of the two.

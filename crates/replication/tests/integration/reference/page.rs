@@ -71,7 +71,9 @@ fn written(row: &FieldDoc, marker: &str) -> String {
     let nullable = if field.is_nullable { "°" } else { "" };
     let mut meaning = meaning_of(row);
     let kinds = kinds_of(field);
-    if kinds.len() < KINDS.len() && kind.is_empty() && pointer != "/protocol/ack" {
+    let object = fields::reference().find(|row| row.field.pointer == field.object());
+    let kinds_around = object.map_or(KINDS.len(), |row| kinds_of(row.field).len());
+    if kinds.len() < kinds_around && kind.is_empty() {
         meaning += &format!(" Only `{}`.", kinds.join("` and `"));
     }
     if field.is_fixed {
@@ -108,6 +110,15 @@ fn allowed(form: &FieldForm, unit: Unit) -> String {
         FieldForm::Object => "an object".to_owned(),
         FieldForm::Map(FieldForm::Any) => "an object".to_owned(),
         FieldForm::Map(of) => format!("an object with, for each key: {}", inner(of)),
+        FieldForm::List(least, most, FieldForm::Object) => {
+            format!("a list of {} objects", range(least, most))
+        }
+        FieldForm::List(least, most, of @ FieldForm::Text(..)) => {
+            format!("a list of {} texts of {}", range(least, most), inner(of))
+        }
+        FieldForm::List(least, most, FieldForm::Named(_)) => {
+            format!("a list of {} names", range(least, most))
+        }
         FieldForm::List(least, most, of) => {
             format!("a list of {}, each: {}", range(least, most), inner(of))
         }
