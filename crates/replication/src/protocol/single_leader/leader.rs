@@ -216,7 +216,8 @@ impl Group {
             false => i64::from(progress.matched),
         };
         let held = self.reached_by_majority(persisted, i64::from(self.persisted)) as u32;
-        if held > self.committed && self.position(held).epoch == epoch {
+        let commits = held > self.committed && self.position(held).epoch == epoch;
+        if commits {
             self.committed = held;
             ctx.note(Kind::Committed {
                 node,
@@ -252,6 +253,10 @@ impl Group {
         self.apply(ctx);
         self.trim(ctx);
         self.answer_waiting(ctx);
+        if commits && ctx.options().announce_commits {
+            self.leading.beats += 1;
+            self.send_heartbeats(self.leading.beats, false, ctx);
+        }
         self.go_on_handing_over(ctx);
     }
 

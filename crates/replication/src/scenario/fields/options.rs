@@ -12,4 +12,13 @@ options! {
         knob: no_knob("No story is about it, and it only matters if siblings are kept."),
         change: ["“done” carries no siblings", "“done” carries the siblings"],
         swarm: EACH.in_percent(30);
+
+    /// Whether a leader tells its followers at once that entries are committed, with an extra heartbeat. Otherwise they
+    /// hear of it with the next entry or heartbeat. With `"visible": "on_commit"`, followers then show a write sooner.
+    announce_commits, ANNOUNCE_COMMITS: bool = "/protocol/announce_commits", flag(false).only(ONE),
+        knob: switch("announce-commits", "Followers hear of a commit at once")
+            .note("If this is off, they hear of it with the next write or heartbeat. That matters if readers see only \
+                committed writes."),
+        change: ["followers hear of a commit with the next message", "followers hear of a commit at once"],
+        swarm: EACH.in_percent(50);
 }
