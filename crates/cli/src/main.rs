@@ -34,7 +34,6 @@ use replication::scenario::limits::FILE_BYTES;
 use replication::scenario::{Scenario, text_of};
 use replication::warning;
 use serde_json::Value as Json;
-use text::confusables::alike;
 use text::file_kind::{NoText, no_text};
 
 use crate::arguments::{Command, FixesArguments, NoCommand, RunArguments, Seeds};
@@ -92,8 +91,7 @@ fn carry_out_and_print(command: Command) -> Result<u8, Vec<String>> {
 
 /// Says what may be wrong with a scenario. Call it before the runs, which can take long.
 fn warn(file: &str, scenario: &Scenario, seeds: &Seeds) {
-    let warnings =
-        warning::of_scenario(scenario, no_effect::range(scenario, seeds), u32::MAX, alike);
+    let warnings = warning::of_scenario(scenario, no_effect::range(scenario, seeds), u32::MAX);
     warn_of(file, warnings.iter().map(ToString::to_string));
 }
 

@@ -7,9 +7,8 @@
 //! While time runs, the page asks for the stage six to seven times a second, and more often for the
 //! [`position`] of each message.
 //!
-//! To read it from the ground up, begin with the parts of a picture: `text`, `shape`, `layout`. Then read the
-//! questions about a run: `records`, `trace_index`, `moment`, `leaders`, `copies`, `behind`. Everything else is made
-//! from these two: the `stage`, the `messages` on it, and the sentences in `events`, `state` and `words`.
+//! Its folders are its layers. From the ground up: [`picture`], `layout`, [`query`], [`phrases`], then what is drawn
+//! ([`stage`](mod@stage), [`messages`], [`timeline`], [`diagram`]), and what is said about it ([`narration`]).
 
 #![forbid(unsafe_code)]
 

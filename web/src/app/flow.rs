@@ -4,7 +4,7 @@
 use gloo_timers::callback::Interval;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::app::store::{Open, Stopped};
 use crate::platform;
 
@@ -17,51 +17,51 @@ const IN_USE: &str = "input:active, .offer button:hover, .offer button:focus";
 
 /// Draws nothing. It starts time again when the visitor has had time to look.
 #[component]
-pub fn Flow(props: &OfDesk) -> Html {
-    let desk = props.desk.clone();
-    let store = desk.store();
+pub fn Flow(props: &AppProps) -> Html {
+    let app = props.app.clone();
+    let store = app.store();
     // A visitor who has opened a menu or dialog is busy with it.
     let is_told = store.flows && store.stopped == Some(Stopped::Told);
     let waits = (is_told || store.resumes && !store.playing) && store.open == Open::Nothing;
     use_effect_with((waits, store.revision), move |(waits, _)| {
-        let going_on = waits.then(|| wait(desk)).flatten();
+        let going_on = waits.then(|| wait(app)).flatten();
         move || drop(going_on)
     });
     Html::default()
 }
 
 /// Plays after a while, or at once if a round of the playground is over.
-fn wait(desk: AppContext) -> Option<Interval> {
-    let wait_ms = match (desk.store().resumes, desk.focus()) {
-        (true, _) if desk.player().over().is_some() => {
-            desk.next_round();
-            if desk.player().over().is_none() {
-                desk.play();
+fn wait(app: AppContext) -> Option<Interval> {
+    let wait_ms = match (app.store().resumes, app.focus()) {
+        (true, _) if app.player().over().is_some() => {
+            app.next_round();
+            if app.player().over().is_none() {
+                app.play();
             }
             return None;
         }
         (true, Some(_)) => AT_VIOLATION_MS,
         (true, None) => AT_CHANGE_MS,
         (false, _) => {
-            let caption = desk.with_lit(scene::caption);
+            let caption = app.with_lit(scene::caption);
             scene::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32
         }
     };
     Some(Interval::new(wait_ms, move || {
         let in_use = platform::document().and_then(|page| page.query_selector(IN_USE).ok()?);
         // If the player is not visible, nobody has looked.
-        if desk.player().is_seen() && in_use.is_none() && !desk.player().is_sliding() {
-            desk.play();
+        if app.player().is_seen() && in_use.is_none() && !app.player().is_sliding() {
+            app.play();
         }
     }))
 }
 
 /// A box to choose whether the story waits for its reader.
-pub fn waits(desk: &AppContext) -> Html {
-    let flows = desk.store().flows;
-    let onchange = desk.does::<Event>(move |desk| {
+pub fn waits(app: &AppContext) -> Html {
+    let flows = app.store().flows;
+    let onchange = app.does::<Event>(move |app| {
         platform::keep_choice(platform::FLOW, !flows);
-        desk.flow(!flows);
+        app.flow(!flows);
     });
     html! {
         <label class="waits"><input type="checkbox" checked={!flows} {onchange}/>{ "Wait at each sentence" }</label>

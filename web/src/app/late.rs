@@ -39,7 +39,7 @@ use crate::components::panels::document::Document;
 use crate::components::panels::exercise::Exercise;
 use crate::components::panels::lamps::{lamps, unlit};
 use crate::components::panels::offer::Offer;
-use crate::components::panels::survey::Often;
+use crate::components::panels::survey::SurveyPanel;
 use crate::components::panels::toolbar::Extras;
 use crate::components::panels::topbar::Ways;
 use crate::components::player::branches::Branches;
@@ -109,7 +109,7 @@ pub enum LateView {
     /// The fix that a broken promise offers.
     Offer,
     /// The results of many runs.
-    Often,
+    SurveyPanel,
     /// The player's tools and notices, and the diagram below it.
     PlayerTools,
     /// A page beside the run, and the address that leads back to the run.
@@ -210,22 +210,22 @@ fn rest() -> Result<Offered, Failure> {
 #[cfg_attr(feature = "parts", wasm_split(pages, fallible))]
 fn pages() -> Result<Offered, Failure> {
     Ok(Offered {
-        draw: |desk, view| {
-            let desk = desk.clone();
+        draw: |app, view| {
+            let app = app.clone();
             match view {
-                LateView::Compare => html! { <Compare {desk}/> },
-                LateView::Document => html! { <Document {desk}/> },
-                LateView::Exercise => html! { <Exercise {desk} part={Part::Read}/> },
-                LateView::Keys => html! { <Keys {desk}/> },
-                LateView::Lecture => in_turn(&desk, Part::Player, lecture),
-                LateView::Luck => html! { <Luck {desk}/> },
+                LateView::Compare => html! { <Compare {app}/> },
+                LateView::Document => html! { <Document {app}/> },
+                LateView::Exercise => html! { <Exercise {app} part={Part::Read}/> },
+                LateView::Keys => html! { <Keys {app}/> },
+                LateView::Lecture => in_turn(&app, Part::Player, lecture),
+                LateView::Luck => html! { <Luck {app}/> },
                 LateView::Menu(whose, beside, (width, height)) => html! {
-                    <Menu {desk} whose={*whose} beside={*beside} width={*width} height={*height}/>
+                    <Menu {app} whose={*whose} beside={*beside} width={*width} height={*height}/>
                 },
                 LateView::Page(Page::Glossary, back) => html! { <Glossary back={back.clone()}/> },
                 LateView::Page(Page::Limits, back) => html! { <Limits back={back.clone()}/> },
-                LateView::Host => html! { <Host {desk} part={Part::Player}/> },
-                LateView::Share => html! { <Share {desk}/> },
+                LateView::Host => html! { <Host {app} part={Part::Player}/> },
+                LateView::Share => html! { <Share {app}/> },
                 _ => Html::default(),
             }
         },
@@ -241,13 +241,13 @@ fn pages() -> Result<Offered, Failure> {
 #[cfg_attr(feature = "parts", wasm_split(panels, fallible))]
 fn panels() -> Result<Offered, Failure> {
     Ok(Offered {
-        draw: |desk, view| {
-            let desk = desk.clone();
+        draw: |app, view| {
+            let app = app.clone();
             match view {
-                LateView::Branches => html! { <Branches {desk}/> },
-                LateView::Diagram => html! { <Diagram {desk} part={Part::Diagram}/> },
-                LateView::Figures => html! { <Figures {desk} part={Part::Read}/> },
-                LateView::Knobs => in_turn(&desk, Part::Read, knobs),
+                LateView::Branches => html! { <Branches {app}/> },
+                LateView::Diagram => html! { <Diagram {app} part={Part::Diagram}/> },
+                LateView::Figures => html! { <Figures {app} part={Part::Read}/> },
+                LateView::Knobs => in_turn(&app, Part::Read, knobs),
                 _ => Html::default(),
             }
         },
@@ -258,9 +258,9 @@ fn panels() -> Result<Offered, Failure> {
 #[cfg_attr(feature = "parts", wasm_split(judge, fallible))]
 fn judge() -> Result<Offered, Failure> {
     Ok(Offered {
-        draw: |desk, view| match view {
+        draw: |app, view| match view {
             LateView::Page(Page::History, back) => {
-                html! { <HistoryPage desk={desk.clone()} back={back.clone()}/> }
+                html! { <HistoryPage app={app.clone()} back={back.clone()}/> }
             }
             _ => Html::default(),
         },
@@ -272,8 +272,8 @@ fn judge() -> Result<Offered, Failure> {
 #[cfg_attr(feature = "parts", wasm_split(surveys, fallible))]
 fn surveys() -> Result<Offered, Failure> {
     Ok(Offered {
-        draw: |desk, view| match view {
-            LateView::Often => html! { <Often desk={desk.clone()}/> },
+        draw: |app, view| match view {
+            LateView::SurveyPanel => html! { <SurveyPanel app={app.clone()}/> },
             _ => Html::default(),
         },
         answer: |_, request| RunSurvey::serve(request),
@@ -300,36 +300,36 @@ fn searches() -> Result<Offered, Failure> {
     })
 }
 
-fn draw(desk: &AppContext, view: &LateView) -> Html {
-    let desk = desk.clone();
+fn draw(app: &AppContext, view: &LateView) -> Html {
+    let app = app.clone();
     match view {
         LateView::Announce => html! {
             <>
-                <Announce desk={desk.clone()} part={Part::Told}/>
-                if desk.player().reel().may_be_luck() { <Asked {desk} view={LateView::Luck}/> }
+                <Announce app={app.clone()} part={Part::Told}/>
+                if app.player().cached().may_be_luck() { <Asked {app} view={LateView::Luck}/> }
             </>
         },
-        LateView::Buttons(stage) => html! { <Buttons {desk} buttons={stage.buttons()}/> },
-        LateView::Flow => html! { <><Flow desk={desk.clone()}/><Title {desk}/></> },
-        LateView::PlayerTools => html! { <PlayerTools {desk}/> },
-        LateView::Timeline => html! { <Timeline {desk}/> },
-        LateView::Prose(text, _) if desk.player().is_sliding() => html! { { text } },
+        LateView::Buttons(stage) => html! { <Buttons {app} buttons={stage.buttons()}/> },
+        LateView::Flow => html! { <><Flow app={app.clone()}/><Title {app}/></> },
+        LateView::PlayerTools => html! { <PlayerTools {app}/> },
+        LateView::Timeline => html! { <Timeline {app}/> },
+        LateView::Prose(text, _) if app.player().is_sliding() => html! { { text } },
         LateView::Prose(text, after) => {
             html! { <Prose text={text.clone()} after={after.clone()}/> }
         }
         LateView::Promises => html! {
-            <div class="on-paper"><Promises {desk} part={Part::Promises}/></div>
+            <div class="on-paper"><Promises {app} part={Part::Promises}/></div>
         },
-        LateView::Results => html! { <Results {desk} part={Part::Read}/> },
+        LateView::Results => html! { <Results {app} part={Part::Read}/> },
         LateView::TermCard => html! { <TermCard/> },
-        LateView::Twin => in_turn(&desk, Part::Told, twin),
+        LateView::Twin => in_turn(&app, Part::Told, twin),
         LateView::Unseen => html! { <Unseen/> },
-        LateView::Ways => html! { <Ways {desk}/> },
-        LateView::Extras => html! { <Extras {desk}/> },
-        LateView::Lamps => in_turn(&desk, Part::Said, lamps),
-        LateView::Narration => narration(&desk),
-        LateView::Offer => html! { <Offer {desk}/> },
-        LateView::ToldKnobs => in_turn(&desk, Part::Read, told_knobs),
+        LateView::Ways => html! { <Ways {app}/> },
+        LateView::Extras => html! { <Extras {app}/> },
+        LateView::Lamps => in_turn(&app, Part::Said, lamps),
+        LateView::Narration => narration(&app),
+        LateView::Offer => html! { <Offer {app}/> },
+        LateView::ToldKnobs => in_turn(&app, Part::Read, told_knobs),
         _ => Html::default(),
     }
 }
@@ -464,12 +464,12 @@ pub fn with(part: Later, act: impl Fn(Offered) + 'static) {
 
 /// Handles a key that needs the rest of the program. Returns whether it did something. If that part is not loaded yet,
 /// the key is handled later.
-pub fn act(desk: &AppContext, event: &KeyboardEvent) -> bool {
+pub fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
     if let State::Here(rest) = Later::Rest.state() {
-        return (rest.act)(desk, event);
+        return (rest.act)(app, event);
     }
-    let (desk, event) = (desk.clone(), event.clone());
-    then(move || _ = self::act(&desk, &event));
+    let (app, event) = (app.clone(), event.clone());
+    then(move || _ = self::act(&app, &event));
     false
 }
 
@@ -492,16 +492,16 @@ fn use_part(part: Later) -> State {
 /// The properties of a view that a later part draws.
 #[derive(Properties)]
 pub struct Props {
-    /// The desk.
-    pub desk: AppContext,
+    /// The context.
+    pub app: AppContext,
     /// The view.
     pub view: LateView,
 }
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        let waits = self.view.waits_for_sliders() && self.desk.player().is_sliding();
-        self.view == other.view && (waits || self.desk == other.desk)
+        let waits = self.view.waits_for_sliders() && self.app.player().is_sliding();
+        self.view == other.view && (waits || self.app == other.app)
     }
 }
 
@@ -520,7 +520,7 @@ pub fn Late(props: &Props) -> Html {
         then(|| Later::Panels.fetch());
     }
     match (state, &props.view) {
-        (State::Here(part), view) => (part.draw)(&props.desk, view),
+        (State::Here(part), view) => (part.draw)(&props.app, view),
         (_, LateView::Prose(text, _)) => html! { { text } },
         (_, LateView::Lamps) => unlit(),
         // The place is reserved, so that the stage does not move when the diagram appears.
@@ -534,7 +534,7 @@ pub fn Late(props: &Props) -> Html {
 pub fn Asked(props: &Props) -> Html {
     let part = match props.view {
         LateView::Page(Page::History, _) => Later::Judge,
-        LateView::Often => Later::Surveys,
+        LateView::SurveyPanel => Later::Surveys,
         _ => Later::Pages,
     };
     let state = use_part(part);
@@ -556,7 +556,7 @@ pub fn Asked(props: &Props) -> Html {
         _ => {}
     });
     match state {
-        State::Here(part) => (part.draw)(&props.desk, &props.view),
+        State::Here(part) => (part.draw)(&props.app, &props.view),
         _ if address.is_none() => Html::default(),
         _ => html! { <main><p class="notice" role="status">{ "Loading…" }</p></main> },
     }

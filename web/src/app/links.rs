@@ -34,7 +34,7 @@ pub fn take_often() -> Option<String> {
 }
 
 /// Opens the run that the page's address names.
-pub fn open(desk: &AppContext) {
+pub fn open(app: &AppContext) {
     let fragment = platform::fragment();
     let (address, damage) = match Address::read(&fragment) {
         Ok(address) => (address, None),
@@ -49,15 +49,15 @@ pub fn open(desk: &AppContext) {
         platform::show_dark(theme == Theme::Dark);
     }
     let path = match &address.story {
-        StorySource::Text(text) => return enter(desk, &address, text, damage),
+        StorySource::Text(text) => return enter(app, &address, text, damage),
         StorySource::Named(name) if name == catalogue::PLAYGROUND => {
-            return enter(desk, &address, playground::OPENING, damage);
+            return enter(app, &address, playground::OPENING, damage);
         }
         StorySource::Named(name) if name.is_empty() => catalogue::address_of(catalogue::UNNAMED),
         StorySource::Named(name) => catalogue::address_of(name),
         StorySource::File(path) => path.clone(),
     };
-    let desk = desk.clone();
+    let app = app.clone();
     let file = path.clone();
     let heard = Callback::from(move |text: Option<String>| {
         // Of several that are on their way, the one that was asked for last is opened.
@@ -65,11 +65,11 @@ pub fn open(desk: &AppContext) {
             return;
         }
         match text {
-            Some(text) => enter(&desk, &address, &text, damage.clone()),
-            None if platform::site().starts_with("file:") => desk.complain(format!(
+            Some(text) => enter(&app, &address, &text, damage.clone()),
+            None if platform::site().starts_with("file:") => app.complain(format!(
                 "A page from your disk can’t read {path}. Press “Open or edit…”, and open the file there."
             )),
-            None => desk.complain(format!(
+            None => app.complain(format!(
                 "The story {path} did not load, so you see another one. Check its name, its folder and your connection."
             )),
         }
@@ -78,40 +78,40 @@ pub fn open(desk: &AppContext) {
 }
 
 /// Goes to the run, and to its moment. Then says what was wrong with the link, if anything was.
-fn enter(desk: &AppContext, address: &Address, text: &str, damage: Option<String>) {
+fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>) {
     let opened = match address::open(address, text) {
         Ok(opened) => opened,
-        Err(why) => return desk.complain(format!("This link can’t be opened. {why}")),
+        Err(why) => return app.complain(format!("This link can’t be opened. {why}")),
     };
     let at = match address.at {
         Some(Position::Time(at)) => at,
         _ => playground::start_of(&opened.scenario),
     };
-    let (desk, address, text) = (desk.clone(), address.clone(), text.to_owned());
+    let (app, address, text) = (app.clone(), address.clone(), text.to_owned());
     let fragment = platform::fragment();
     late::then(move || {
         if platform::fragment() != fragment {
             return;
         }
         let action = Intent::Load(opened.scenario.clone(), text.as_str().into());
-        desk.enter(Edit { action, at });
-        if desk.store().name != opened.name {
-            desk.rename(desk.store().id, opened.name.clone());
+        app.enter(Edit { action, at });
+        if app.store().name != opened.name {
+            app.rename(app.store().id, opened.name.clone());
         }
         if let Some(story) = &opened.told {
-            desk.player().tell_like(story.clone());
+            app.player().tell_like(story.clone());
         }
-        stories::arrive(&desk);
+        stories::arrive(&app);
         if let Some(beside) = &opened.beside {
-            desk.compare(beside.clone());
+            app.compare(beside.clone());
         }
         match address.at {
-            Some(Position::Broken) => desk.own_violation(),
-            Some(Position::Time(_)) => desk.light_here(),
+            Some(Position::Broken) => app.own_violation(),
+            Some(Position::Time(_)) => app.light_here(),
             None => {}
         }
-        let (damage, made, checked) = (damage.clone(), address.made, desk.clone());
-        desk.player().once_there(Callback::from(move |()| {
+        let (damage, made, checked) = (damage.clone(), address.made, app.clone());
+        app.player().once_there(Callback::from(move |()| {
             let differs = |made: address::Made| {
                 checked.with(|run, _| made.differs(&run.records()[..run.happened()]))
             };
@@ -124,40 +124,40 @@ fn enter(desk: &AppContext, address: &Address, text: &str, damage: Option<String
             // settings and their runs are still here.
             let is_here = link.is_empty() || OFTEN.with_borrow(|last| last == link);
             ASKED.set((!is_here).then(|| link.clone()));
-            desk.explore(true);
-            desk.toggle_often();
+            app.explore(true);
+            app.toggle_often();
         }
         if address.play == Play::Seen {
             // Where nobody sees it, time stands still.
-            desk.play_alone();
+            app.play_alone();
         }
     });
 }
 
 /// Keeps the visitor's runs of this story.
-pub fn keep_runs(desk: &AppContext) {
-    RUNS.change(|kept| runs::with_runs(kept, desk.store()));
+pub fn keep_runs(app: &AppContext) {
+    RUNS.change(|kept| runs::with_runs(kept, app.store()));
 }
 
 /// Brings back the runs that the visitor has tried in this story before.
-pub fn recall_runs(desk: &AppContext) {
-    let is_new = desk.store().branches.count() == 1;
-    let recalled = || runs::recalled(&RUNS.all(), desk.store());
+pub fn recall_runs(app: &AppContext) {
+    let is_new = app.store().branches.count() == 1;
+    let recalled = || runs::recalled(&RUNS.all(), app.store());
     if let Some((branches, written)) = is_new.then(recalled).flatten() {
-        desk.recall(branches, written);
+        app.recall(branches, written);
     }
 }
 
 /// Writes the run and its moment into the page's address. Back and forward lead past it: only another story is another place.
-pub fn follow(desk: &AppContext) {
+pub fn follow(app: &AppContext) {
     if stories::is_shown() {
-        platform::replace_fragment(&address(desk, true).to_string());
+        platform::replace_fragment(&address(app, true).to_string());
         stories::note_address();
     }
 }
 
 /// The address of the run as it stands here, or from its start with the settings that it has now.
-pub fn address(desk: &AppContext, is_here: bool) -> Address {
+pub fn address(app: &AppContext, is_here: bool) -> Address {
     let fragment = stories::shown();
     let old = Address::read(&fragment).unwrap_or_else(|_| without_parts(&fragment));
     let base = match old.story {
@@ -168,18 +168,18 @@ pub fn address(desk: &AppContext, is_here: bool) -> Address {
         }
         other => Some(other),
     };
-    let run = desk.with(|run, _| match is_here {
+    let run = app.with(|run, _| match is_here {
         true => {
             let records = &run.records()[..run.happened()];
-            address::of_run(desk.store(), base, run.now(), records)
+            address::of_run(app.store(), base, run.now(), records)
         }
-        false => address::of_whole_run(desk.store(), base),
+        false => address::of_whole_run(app.store(), base),
     });
     Address {
         view: old.view,
         play: old.play,
         theme: old.theme,
-        often: desk.store().often.then(|| OFTEN.with_borrow(String::clone)),
+        often: app.store().often.then(|| OFTEN.with_borrow(String::clone)),
         ..run
     }
 }

@@ -199,7 +199,7 @@ impl Player {
 
     /// Looks at the whole run again. Call this when the monitors are loaded.
     pub fn find_marks_again(&self) {
-        self.reel_mut().forget_markers();
+        self.cached_mut().forget_markers();
         self.changed();
     }
 
@@ -260,7 +260,7 @@ impl Player {
 
     /// Has the end of a changed story say how its runs under other seeds went.
     pub fn tell_luck(&self, others: Sample) {
-        self.reel_mut().tell_luck(others);
+        self.cached_mut().tell_luck(others);
         self.0.show(false);
     }
 
@@ -347,7 +347,7 @@ impl Player {
     /// How much of the run is made, in percent, if the page is still making it.
     pub fn making(&self) -> Option<u64> {
         let is_making = self.0.looking.borrow().is_some();
-        is_making.then(|| self.reel().known_percent())
+        is_making.then(|| self.cached().known_percent())
     }
 
     /// Makes no more of the run than the cursor needs, and stays where the cursor is.

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use crate::app::catalogue::{self, Story};
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::app::store::Stopped;
 use crate::app::stories;
 use crate::platform;
@@ -16,8 +16,8 @@ pub fn is_seen(story: &Story) -> bool {
 
 /// At the end of a story, this notes that the visitor has seen it, and offers the next one in the list.
 #[component]
-pub fn Onward(props: &OfDesk) -> Html {
-    let store = props.desk.store();
+pub fn Onward(props: &AppProps) -> Html {
+    let store = props.app.store();
     let chapters = catalogue::use_chapters();
     let stories: Vec<&Story> = chapters
         .iter()
@@ -64,6 +64,6 @@ pub fn Unseen() -> Html {
 }
 
 /// Whether a story is at its end, and is not one of two that are compared.
-pub fn is_at_end(desk: &AppContext) -> bool {
-    desk.store().beside.is_none() && desk.player().over().is_some()
+pub fn is_at_end(app: &AppContext) -> bool {
+    app.store().beside.is_none() && app.player().over().is_some()
 }

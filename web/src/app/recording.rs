@@ -37,19 +37,19 @@ pub fn room_behind(document: &Document, app: Element) -> Element {
 
 /// Continues from the moment of the recording. Time runs unless the visitor has paused the recording.
 #[hook]
-pub fn use_recording(desk: &AppContext) {
+pub fn use_recording(app: &AppContext) {
     // This happens at once, before anything is drawn.
-    let plays = *use_state(|| take_over(desk.player()));
-    let desk = desk.clone();
+    let plays = *use_state(|| take_over(app.player()));
+    let app = app.clone();
     use_effect_with((), move |()| {
         if plays {
-            desk.play();
+            app.play();
         }
         late::then(move || {
             // Whoever has moved the cursor past the recording meanwhile stays there.
-            let is_held = |end| desk.store().is_limited_by(end) && desk.player().now() <= end;
+            let is_held = |end| app.store().is_limited_by(end) && app.player().now() <= end;
             if END.take().is_some_and(is_held) {
-                desk.play();
+                app.play();
             }
         });
     });

@@ -34,27 +34,27 @@ pub fn note_address() {
 }
 
 /// Call this when a story was opened. It brings back the runs that the visitor has tried in it before.
-pub fn arrive(desk: &AppContext) {
+pub fn arrive(app: &AppContext) {
     note_address();
-    if keeps_runs(desk) && !RUNS.all().is_empty() {
-        let desk = desk.clone();
-        late::with(Later::Pages, move |links| (links.recall_runs)(&desk));
+    if keeps_runs(app) && !RUNS.all().is_empty() {
+        let app = app.clone();
+        late::with(Later::Pages, move |links| (links.recall_runs)(&app));
     }
 }
 
 /// Keeps the runs of this story, if there are several or were some before. While another story is loading, the open one
 /// may not have its runs yet.
-pub fn keep_runs(desk: &AppContext) {
-    let is_worth_it = || desk.store().branches.count() > 1 || !RUNS.all().is_empty();
-    if is_shown() && keeps_runs(desk) && is_worth_it() {
-        let desk = desk.clone();
-        late::with(Later::Pages, move |links| (links.keep_runs)(&desk));
+pub fn keep_runs(app: &AppContext) {
+    let is_worth_it = || app.store().branches.count() > 1 || !RUNS.all().is_empty();
+    if is_shown() && keeps_runs(app) && is_worth_it() {
+        let app = app.clone();
+        late::with(Later::Pages, move |links| (links.keep_runs)(&app));
     }
 }
 
 /// A figure has only the run that its address names, and the runs of the playground last for one round.
-fn keeps_runs(desk: &AppContext) -> bool {
-    !is_small() && !playground::is_round(&desk.store().scenario)
+fn keeps_runs(app: &AppContext) -> bool {
+    !is_small() && !playground::is_round(&app.store().scenario)
 }
 
 /// Whether the open run is the one in the address.
@@ -95,55 +95,55 @@ pub fn whole_page() -> String {
 
 /// Whether the visitor has changed or moved something that the address does not contain. If the story has only played
 /// by itself, that does not count.
-pub fn has_moved(desk: &AppContext) -> bool {
-    let store = desk.store();
+pub fn has_moved(app: &AppContext) -> bool {
+    let store = app.store();
     let is_made = store.branches.count() > 1 || store.beside.is_some();
-    let is_elsewhere = desk.player().now() > desk.start() && store.stopped.is_none();
+    let is_elsewhere = app.player().now() > app.start() && store.stopped.is_none();
     let is_between_rounds = store.resumes && store.stopped == Some(Stopped::End);
     let stands = !store.playing && !is_between_rounds;
     is_shown() && stands && (is_made || is_elsewhere || platform::fragment().contains('?'))
 }
 
 /// Opens a story.
-pub fn go_to(desk: &AppContext, file: &str) {
+pub fn go_to(app: &AppContext, file: &str) {
     if platform::fragment() == file {
         // The address already names the story, but the visitor has changed the run. So the story is opened again.
-        open_named(desk);
+        open_named(app);
     } else {
         platform::set_fragment(file);
     }
 }
 
 /// Leaves a story for the playground, at once. The browser's Back leads to the story again.
-pub fn turn_to_playground(desk: &AppContext) {
+pub fn turn_to_playground(app: &AppContext) {
     platform::set_fragment(catalogue::PLAYGROUND);
-    desk.load(playground::OPENING);
-    arrive(desk);
+    app.load(playground::OPENING);
+    arrive(app);
 }
 
 /// Opens what was opened last, as it was then.
-pub fn open_again(desk: &AppContext) {
+pub fn open_again(app: &AppContext) {
     platform::replace_fragment(&OPENED.with_borrow(String::clone));
-    open_named(desk);
+    open_named(app);
 }
 
 /// Opens the story or run in the address, or the playground if the address is empty.
-pub fn open_named(desk: &AppContext) {
+pub fn open_named(app: &AppContext) {
     let fragment = platform::fragment();
     OPENED.set(fragment.clone());
     if fragment.contains('?') {
-        let desk = desk.clone();
-        return late::with(Later::Pages, move |links| (links.open)(&desk));
+        let app = app.clone();
+        return late::with(Later::Pages, move |links| (links.open)(&app));
     }
     let name = fragment.as_str();
     if ["", catalogue::PLAYGROUND].contains(&name) {
-        return open(desk, playground::OPENING, fragment);
+        return open(app, playground::OPENING, fragment);
     }
     if platform::is_here(name) {
         // The link led to a part of the page. The browser is there now, and the run stays the same.
         return platform::replace_fragment(&shown());
     }
-    let (desk, name) = (desk.clone(), name.to_owned());
+    let (app, name) = (app.clone(), name.to_owned());
     let path = catalogue::address_of(&name);
     let heard = Callback::from(move |text: Option<String>| {
         // If several stories are loading, only the one that was chosen last is opened.
@@ -151,8 +151,8 @@ pub fn open_named(desk: &AppContext) {
             return;
         }
         match text {
-            Some(text) => open(&desk, &text, fragment.clone()),
-            None => desk.complain(format!(
+            Some(text) => open(&app, &text, fragment.clone()),
+            None => app.complain(format!(
                 "There is no story called “{name}” here, or it did not load. Check the link and your connection."
             )),
         }
@@ -160,14 +160,14 @@ pub fn open_named(desk: &AppContext) {
     platform::read_file(&path, heard);
 }
 
-fn open(desk: &AppContext, text: &str, fragment: String) {
-    let (desk, text) = (desk.clone(), text.to_owned());
+fn open(app: &AppContext, text: &str, fragment: String) {
+    let (app, text) = (app.clone(), text.to_owned());
     late::then(move || {
         if platform::fragment() == fragment {
-            desk.load(&text);
-            arrive(&desk);
-            if desk.store().is_playground() && !platform::prefers_still() {
-                desk.play();
+            app.load(&text);
+            arrive(&app);
+            if app.store().is_playground() && !platform::prefers_still() {
+                app.play();
             }
         }
     });

@@ -14,8 +14,8 @@ use crate::platform;
 /// The properties of a figure.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The desk.
-    pub desk: AppContext,
+    /// The context.
+    pub app: AppContext,
     /// Whether it is small. Then it has no diagram, and on paper it shows the verdicts on the promises.
     #[prop_or_default]
     pub is_small: bool,
@@ -24,27 +24,27 @@ pub struct Props {
 /// Everything about one run that the visitor watches.
 #[component]
 pub fn Figure(props: &Props) -> Html {
-    let desk = &props.desk;
+    let app = &props.app;
     // The figure of a story is about that story's promise alone.
-    let has_lamps = !props.is_small || desk.store().is_playground();
+    let has_lamps = !props.is_small || app.store().is_playground();
     html! {
         <section class="figure" aria-label="The run">
-            <div class={classes!("heading", (!desk.store().is_playground()).then_some("of-story"))}>
-                { in_turn(desk, Part::Said, caption) }
-                if has_lamps { <Late desk={desk.clone()} view={LateView::Lamps}/> }
-                <Late desk={desk.clone()} view={LateView::Offer}/>
+            <div class={classes!("heading", (!app.store().is_playground()).then_some("of-story"))}>
+                { in_turn(app, Part::Said, caption) }
+                if has_lamps { <Late app={app.clone()} view={LateView::Lamps}/> }
+                <Late app={app.clone()} view={LateView::Offer}/>
             </div>
-            <Stage desk={desk.clone()} part={Part::Stage}/>
-            { in_turn(desk, Part::Player, transport) }
+            <Stage app={app.clone()} part={Part::Stage}/>
+            { in_turn(app, Part::Player, transport) }
             // In a small figure, the settings come before the exercise.
-            if !props.is_small && desk.store().scenario.goal.is_some() {
-                <Asked desk={desk.clone()} view={LateView::Exercise}/>
+            if !props.is_small && app.store().scenario.goal.is_some() {
+                <Asked app={app.clone()} view={LateView::Exercise}/>
             }
-            if !platform::is_framed() && (props.is_small || !desk.store().explores) {
+            if !platform::is_framed() && (props.is_small || !app.store().explores) {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
-                <Late desk={desk.clone()} view={LateView::Promises}/>
+                <Late app={app.clone()} view={LateView::Promises}/>
             }
-            <Late desk={desk.clone()} view={LateView::Announce}/>
+            <Late app={app.clone()} view={LateView::Announce}/>
         </section>
     }
 }

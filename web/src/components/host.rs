@@ -28,55 +28,55 @@ use crate::workers::fixes::Runner;
 /// Nothing that one sees.
 #[component]
 pub fn Host(props: &Turning) -> Html {
-    let desk = &use_turns(&props.desk, props.part);
+    let app = &use_turns(&props.app, props.part);
     use_height(".app", |height| {
         let height = height.ceil() as u32;
         say(&HostEvent::Resize { height });
     });
     let attempt = use_attempt();
     {
-        let (desk, attempt) = (desk.clone(), attempt.clone());
+        let (app, attempt) = (app.clone(), attempt.clone());
         use_listener(web_sys::window, "message", move |event| {
-            hear(&desk, &attempt, event);
+            hear(&app, &attempt, event);
         });
     }
     let run = (
-        Arc::as_ptr(&desk.store().scenario) as usize,
-        desk.store().seed,
+        Arc::as_ptr(&app.store().scenario) as usize,
+        app.store().seed,
     );
     let address = use_memo(run, |_| {
         let start = Address {
             at: None,
             made: None,
-            ..links::address(desk, true)
+            ..links::address(app, true)
         };
         start.to_string()
     });
     let told = use_mut_ref(HostState::default);
     // Else what the address names is on its way.
-    let is_ready = desk.store().revision > 0 || stories::is_opening();
+    let is_ready = app.store().revision > 0 || stories::is_opening();
     {
-        let desk = desk.clone();
+        let app = app.clone();
         use_effect_with(is_ready, move |is_ready| {
             if *is_ready {
                 platform::early_messages()
                     .iter()
-                    .for_each(|event| hear(&desk, &attempt, event));
+                    .for_each(|event| hear(&app, &attempt, event));
             }
         });
     }
     if !is_ready {
         return Html::default();
     }
-    let has_ended = desk.player().over().is_some();
-    let news = desk.with(|run, _| told.borrow_mut().news(run, &address, has_ended));
+    let has_ended = app.player().over().is_some();
+    let news = app.with(|run, _| told.borrow_mut().news(run, &address, has_ended));
     news.iter().for_each(say);
     Html::default()
 }
 
 /// Does what a message asks for, or says why not.
-fn hear(desk: &AppContext, attempt: &Runner<Attempt>, event: &Event) {
-    if let Some(Err(text)) = heard(event).map(|request| grant(desk, attempt, request?)) {
+fn hear(app: &AppContext, attempt: &Runner<Attempt>, event: &Event) {
+    if let Some(Err(text)) = heard(event).map(|request| grant(app, attempt, request?)) {
         say(&HostEvent::Error { text });
     }
 }
@@ -93,14 +93,14 @@ fn heard(event: &Event) -> Option<Result<HostRequest, String>> {
     (text.len() <= MAX).then(|| read(&text))?
 }
 
-fn grant(desk: &AppContext, attempt: &Runner<Attempt>, request: HostRequest) -> Result<(), String> {
+fn grant(app: &AppContext, attempt: &Runner<Attempt>, request: HostRequest) -> Result<(), String> {
     match request {
-        HostRequest::Play => desk.play(),
-        HostRequest::Pause => desk.pause(),
+        HostRequest::Play => app.play(),
+        HostRequest::Pause => app.pause(),
         HostRequest::Picture => {
-            let desk = desk.clone();
+            let app = app.clone();
             // By then the page shows what was asked for before.
-            let drawn = move || match picture::draw(&desk, picture::RUN, true) {
+            let drawn = move || match picture::draw(&app, picture::RUN, true) {
                 Ok(svg) => say(&HostEvent::Picture { svg }),
                 Err(_) => say(&HostEvent::Error {
                     text: "there is no picture of this page".to_owned(),
@@ -108,12 +108,12 @@ fn grant(desk: &AppContext, attempt: &Runner<Attempt>, request: HostRequest) -> 
             };
             Timeout::new(0, drawn).forget();
         }
-        HostRequest::Seek(at) => desk.wait_at(at),
-        HostRequest::SeekBroken => desk.next_violation(),
-        HostRequest::Set(changes) => return desk.try_change(&KnobChange::Set(changes)),
-        HostRequest::Reset => stories::open_again(desk),
+        HostRequest::Seek(at) => app.wait_at(at),
+        HostRequest::SeekBroken => app.next_violation(),
+        HostRequest::Set(changes) => return app.try_change(&KnobChange::Set(changes)),
+        HostRequest::Reset => stories::open_again(app),
         HostRequest::Run(seeds) => {
-            let scenario = &desk.store().scenario;
+            let scenario = &app.store().scenario;
             let work = Attempt::new(scenario, seeds);
             attempt.start(Job::new(scenario, 0, work));
         }

@@ -1,4 +1,4 @@
-//! The parts of the page, one in each file. Each gets a desk, draws the desk's state and calls its verbs.
+//! The parts of the page, one in each file. Each gets a context, draws the context's state and calls its verbs.
 
 pub mod diagram;
 pub mod dialogs;

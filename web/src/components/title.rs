@@ -2,18 +2,18 @@
 
 use yew::prelude::*;
 
-use crate::app::context::OfDesk;
+use crate::app::context::AppProps;
 use crate::pages::Page;
 use crate::platform;
 
 /// Puts the name of what the address shows before the title of the site. It draws nothing.
 #[component]
-pub fn Title(props: &OfDesk) -> Html {
+pub fn Title(props: &AppProps) -> Html {
     let site = use_state(|| platform::document().map(|document| document.title()));
     let name = match Page::asked() {
         Some(page) => Some(page.title()),
         None if platform::fragment().is_empty() => None,
-        None => Some(&*props.desk.store().scenario.title),
+        None => Some(&*props.app.store().scenario.title),
     };
     use_effect_with(name.map(str::to_owned), move |name| {
         if let (Some(document), Some(site)) = (platform::document(), &*site) {

@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk, use_desk};
+use crate::app::context::{AppContext, AppProps, use_app};
 use crate::app::late::{self, Asked, Late, LateView, Later, Missing};
 use crate::app::recording::use_recording;
 use crate::app::store::{Open, PageState};
@@ -27,7 +27,7 @@ const FOLLOW_MS: u32 = 500;
 /// The page.
 #[component]
 pub fn Watch() -> Html {
-    let desk = use_desk(|| {
+    let app = use_app(|| {
         let scenario = Arc::new(playground::opening());
         let seed = scenario.seed;
         PageState {
@@ -36,62 +36,62 @@ pub fn Watch() -> Html {
             ..PageState::open(scenario, seed, playground::OPENING.into())
         }
     });
-    use_recording(&desk);
-    let (beside, back) = use_address(&desk);
-    use_keys(&desk);
+    use_recording(&app);
+    let (beside, back) = use_address(&app);
+    use_keys(&app);
     {
-        let player = desk.player().clone();
+        let player = app.player().clone();
         use_effect_with((), move |()| late::then(move || player.find_marks_again()));
     }
-    use_focus(desk.store().beside.is_some(), None);
-    use_focus(desk.store().explores, Some(".knobs"));
-    let has_results = desk.store().explores && !desk.store().lecture;
-    let shows_fixes = !has_results && desk.is_searching() && desk.told().is_some();
+    use_focus(app.store().beside.is_some(), None);
+    use_focus(app.store().explores, Some(".knobs"));
+    let has_results = app.store().explores && !app.store().lecture;
+    let shows_fixes = !has_results && app.is_searching() && app.told().is_some();
     use_focus(shows_fixes, Some(".results"));
-    use_focus(desk.store().often, Some(".watch"));
-    use_focus(desk.store().lecture, Some(".lecture-bar .on"));
+    use_focus(app.store().often, Some(".watch"));
+    use_focus(app.store().lecture, Some(".lecture-bar .on"));
     use_focus(beside.is_some(), None);
     let is_small = stories::is_small();
     // Somebody who sees a first story to its end is not back yet.
     let is_return = *use_state(stories::is_return);
-    let store = desk.store();
+    let store = app.store();
     html! {
         <div class={classes!("app", is_small.then_some("small"), (store.revision == 0 && store.refused.is_none() && stories::is_awaited()).then_some("awaits"))}>
             <div>
-                if is_small { { head(&desk) } } else if !store.lecture { <Topbar desk={desk.clone()}/> }
+                if is_small { { head(&app) } } else if !store.lecture { <Topbar app={app.clone()}/> }
                 if !is_small && !store.lecture && is_return && stories::is_return() {
-                    <nav class="return" aria-label="Next story"><Late desk={desk.clone()} view={LateView::Unseen}/></nav>
+                    <nav class="return" aria-label="Next story"><Late app={app.clone()} view={LateView::Unseen}/></nav>
                 }
                 <Missing/>
                 if let Some(why) = &store.refused {
                     <div class="error" role="alert">
                         <p>{ why }</p>
-                        <button type="button" onclick={desk.does(AppContext::accept)}>{ "Close" }</button>
+                        <button type="button" onclick={app.does(AppContext::accept)}>{ "Close" }</button>
                     </div>
                 }
             </div>
             if let Some(page) = beside {
-                <Asked key={page.name()} desk={desk.clone()} view={LateView::Page(page, back)}/>
+                <Asked key={page.name()} app={app.clone()} view={LateView::Page(page, back)}/>
             } else if store.beside.is_some() {
-                <Asked desk={desk.clone()} view={LateView::Compare}/>
+                <Asked app={app.clone()} view={LateView::Compare}/>
             } else if is_small {
-                <Small desk={desk.clone()}/>
+                <Small app={app.clone()}/>
             } else {
-                { whole(&desk, shows_fixes) }
+                { whole(&app, shows_fixes) }
             }
-            if store.open == Open::Document { <Asked desk={desk.clone()} view={LateView::Document}/> }
-            if store.open == Open::Keys { <Asked desk={desk.clone()} view={LateView::Keys}/> }
-            if store.open == Open::Share { <Asked desk={desk.clone()} view={LateView::Share}/> }
-            <Late desk={desk.clone()} view={LateView::TermCard}/>
-            <Late desk={desk.clone()} view={LateView::Flow}/>
-            if platform::is_framed() { <Asked desk={desk.clone()} view={LateView::Host}/> }
+            if store.open == Open::Document { <Asked app={app.clone()} view={LateView::Document}/> }
+            if store.open == Open::Keys { <Asked app={app.clone()} view={LateView::Keys}/> }
+            if store.open == Open::Share { <Asked app={app.clone()} view={LateView::Share}/> }
+            <Late app={app.clone()} view={LateView::TermCard}/>
+            <Late app={app.clone()} view={LateView::Flow}/>
+            if platform::is_framed() { <Asked app={app.clone()} view={LateView::Host}/> }
         </div>
     }
 }
 
 /// The run with the toolbar, and beside it what the visitor has asked for: all settings and results, or only the fixes.
-fn whole(desk: &AppContext, shows_fixes: bool) -> Html {
-    let store = desk.store();
+fn whole(app: &AppContext, shows_fixes: bool) -> Html {
+    let store = app.store();
     let explores = (store.explores || store.often) && !store.lecture;
     let class = classes!(
         "watch",
@@ -103,17 +103,17 @@ fn whole(desk: &AppContext, shows_fixes: bool) -> Html {
     let has_toolbar = !store.often && (!store.lecture || store.is_playground());
     html! {
         <main {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()}>
-            if store.lecture { <Asked desk={desk.clone()} view={LateView::Lecture}/> }
-            if has_toolbar { <Toolbar desk={desk.clone()} has_more={!store.lecture}/> }
+            if store.lecture { <Asked app={app.clone()} view={LateView::Lecture}/> }
+            if has_toolbar { <Toolbar app={app.clone()} has_more={!store.lecture}/> }
             if store.often {
-                <Asked desk={desk.clone()} view={LateView::Often}/>
+                <Asked app={app.clone()} view={LateView::SurveyPanel}/>
             } else {
-                <Figure desk={desk.clone()}/>
-                if explores || shows_fixes { <Late desk={desk.clone()} view={LateView::Results}/> }
+                <Figure app={app.clone()}/>
+                if explores || shows_fixes { <Late app={app.clone()} view={LateView::Results}/> }
             }
             if explores {
                 <div class="knobs" tabindex="-1">
-                    <Fold id="knobs" name="Settings" open={store.revision > 0}><Late desk={if store.often { desk.to_renew() } else { desk.clone() }} view={LateView::Knobs}/></Fold>
+                    <Fold id="knobs" name="Settings" open={store.revision > 0}><Late app={if store.often { app.to_renew() } else { app.clone() }} view={LateView::Knobs}/></Fold>
                 </div>
             }
         </main>
@@ -121,23 +121,23 @@ fn whole(desk: &AppContext, shows_fixes: bool) -> Html {
 }
 
 /// The head of a figure: its title, and what leads to the whole page.
-fn head(desk: &AppContext) -> Html {
+fn head(app: &AppContext) -> Html {
     let onclick = {
-        let desk = desk.clone();
+        let app = app.clone();
         // The address may not have followed yet.
         Callback::from(move |event: MouseEvent| {
             let link = event
                 .target()
                 .map(|link| link.unchecked_into::<HtmlAnchorElement>());
-            let desk = desk.clone();
-            late::with(Later::Pages, move |pages| (pages.follow)(&desk));
+            let app = app.clone();
+            late::with(Later::Pages, move |pages| (pages.follow)(&app));
             link.iter()
                 .for_each(|link| link.set_href(&stories::whole_page()));
         })
     };
     html! {
         <header class="head-row">
-            <h1>{ &desk.store().scenario.title }</h1>
+            <h1>{ &app.store().scenario.title }</h1>
             <a class="quiet" href={stories::whole_page()} {onclick} target="_blank" rel="noopener">{ "Open in Replicascope" }</a>
         </header>
     }
@@ -145,50 +145,50 @@ fn head(desk: &AppContext) -> Html {
 
 /// The page as a figure in somebody else's: the run, its player, and the knobs that the story is about.
 #[component]
-fn Small(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+fn Small(props: &AppProps) -> Html {
+    let app = &props.app;
     html! {
-        <main class="watch" data-figure="" data-run-title={desk.store().scenario.title.clone()}>
-            <Figure desk={desk.clone()} is_small=true/>
-            if desk.store().is_playground() {
-                <Toolbar desk={desk.clone()} has_more=false/>
+        <main class="watch" data-figure="" data-run-title={app.store().scenario.title.clone()}>
+            <Figure app={app.clone()} is_small=true/>
+            if app.store().is_playground() {
+                <Toolbar app={app.clone()} has_more=false/>
             } else {
-                <div class="knobs"><Late desk={desk.clone()} view={LateView::ToldKnobs}/></div>
+                <div class="knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
             }
-            if desk.store().scenario.goal.is_some() { <Asked desk={desk.clone()} view={LateView::Exercise}/> }
+            if app.store().scenario.goal.is_some() { <Asked app={app.clone()} view={LateView::Exercise}/> }
         </main>
     }
 }
 
 /// Follows the address: it names a story, or asks for another page, which is returned with what leads back.
 #[hook]
-fn use_address(desk: &AppContext) -> (Option<Page>, String) {
+fn use_address(app: &AppContext) -> (Option<Page>, String) {
     let asked = use_state_eq(Page::asked);
     {
-        let desk = desk.clone();
+        let app = app.clone();
         use_effect_with((), move |()| match Page::asked() {
             Some(_) => {}
-            None if stories::is_opening() => stories::arrive(&desk),
-            None => stories::open_named(&desk),
+            None if stories::is_opening() => stories::arrive(&app),
+            None => stories::open_named(&app),
         });
     }
-    use_following(desk);
-    use_effect_with(desk.store().revision, {
-        let desk = desk.clone();
+    use_following(app);
+    use_effect_with(app.store().revision, {
+        let app = app.clone();
         move |revision| {
             if *revision > 0 {
-                stories::keep_runs(&desk);
+                stories::keep_runs(&app);
             }
         }
     });
-    let (desk, turned, back) = (desk.clone(), asked.setter(), stories::shown());
+    let (app, turned, back) = (app.clone(), asked.setter(), stories::shown());
     use_listener(web_sys::window, "hashchange", move |_| {
-        desk.pause();
-        desk.close();
+        app.pause();
+        app.close();
         turned.set(Page::asked());
         // Back from another page, whatever was made of a story stays.
         if Page::asked().is_none() && !stories::is_shown() {
-            stories::open_named(&desk);
+            stories::open_named(&app);
         }
     });
     (*asked, format!("#{back}"))
@@ -196,14 +196,14 @@ fn use_address(desk: &AppContext) -> (Option<Page>, String) {
 
 /// Has the address follow what the visitor does, once they stay a while.
 #[hook]
-fn use_following(desk: &AppContext) {
+fn use_following(app: &AppContext) {
     let waits = use_mut_ref(|| None::<Timeout>);
-    let stands = (desk.stands_at(), desk.store().playing);
-    let desk = desk.clone();
+    let stands = (app.stands_at(), app.store().playing);
+    let app = app.clone();
     use_effect_with(stands, move |_| {
-        let next = stories::has_moved(&desk).then(|| {
+        let next = stories::has_moved(&app).then(|| {
             Timeout::new(FOLLOW_MS, move || {
-                late::with(Later::Pages, move |pages| (pages.follow)(&desk));
+                late::with(Later::Pages, move |pages| (pages.follow)(&app));
             })
         });
         waits.replace(next);
@@ -229,50 +229,50 @@ fn use_focus(is_there: bool, there: Option<&'static str>) {
 
 /// The keys of the page; a control that has the focus keeps its own.
 #[hook]
-fn use_keys(desk: &AppContext) {
-    let desk = desk.clone();
+fn use_keys(app: &AppContext) {
+    let app = app.clone();
     let body = || platform::document()?.body();
     use_listener(body, "keydown", move |event| {
         let event = event.unchecked_ref::<KeyboardEvent>();
-        if act(&desk, event) || late::act(&desk, event) {
+        if act(&app, event) || late::act(&app, event) {
             event.prevent_default();
         }
     });
 }
 
 /// Whether a key of the player did something.
-fn act(desk: &AppContext, event: &KeyboardEvent) -> bool {
+fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
     if !is_for_the_page(event) {
         return false;
     }
     match event.key().as_str() {
         // A button that has the focus is pressed by Space, and nothing else is.
-        " " if !is_within(event, "button, summary, a, [role=button]") => desk.toggle(),
-        "ArrowRight" => desk.step(),
-        "ArrowLeft" => desk.step_back(),
-        "Home" => desk.restart(),
+        " " if !is_within(event, "button, summary, a, [role=button]") => app.toggle(),
+        "ArrowRight" => app.step(),
+        "ArrowLeft" => app.step_back(),
+        "Home" => app.restart(),
         _ => return false,
     }
     true
 }
 
 /// Whether any other key did something.
-pub fn act_more(desk: &AppContext, event: &KeyboardEvent) -> bool {
+pub fn act_more(app: &AppContext, event: &KeyboardEvent) -> bool {
     if !is_for_the_page(event) {
         return false;
     }
     match event.key().as_str() {
-        "PageDown" if desk.store().lecture => desk.next_beat(),
-        "PageUp" if desk.store().lecture => desk.previous_beat(),
-        "l" | "L" => desk.toggle_lecture(),
-        "n" => desk.next_violation(),
-        "N" => desk.previous_violation(),
-        "u" | "U" => desk.undo(),
-        "c" | "C" => desk.toggle_comparing(),
-        "?" => desk.show(Open::Keys),
-        "Escape" if desk.store().open != Open::Nothing => desk.close(),
-        "Escape" if desk.store().lecture && !desk.is_choosing() => desk.toggle_lecture(),
-        "Escape" if desk.store().beside.is_some() => desk.compare_no_more(),
+        "PageDown" if app.store().lecture => app.next_beat(),
+        "PageUp" if app.store().lecture => app.previous_beat(),
+        "l" | "L" => app.toggle_lecture(),
+        "n" => app.next_violation(),
+        "N" => app.previous_violation(),
+        "u" | "U" => app.undo(),
+        "c" | "C" => app.toggle_comparing(),
+        "?" => app.show(Open::Keys),
+        "Escape" if app.store().open != Open::Nothing => app.close(),
+        "Escape" if app.store().lecture && !app.is_choosing() => app.toggle_lecture(),
+        "Escape" if app.store().beside.is_some() => app.compare_no_more(),
         _ => return false,
     }
     true

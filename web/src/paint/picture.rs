@@ -69,11 +69,11 @@ const LETTERS: f64 = 13.0;
 ///
 /// # Errors
 /// If there is no such part, or the browser can't.
-pub fn draw(desk: &AppContext, parts: &str, has_words: bool) -> Result<String, JsValue> {
-    let title = &desk.store().scenario.title;
-    let is_dark = links::address(desk, true).theme == Some(Theme::Dark);
+pub fn draw(app: &AppContext, parts: &str, has_words: bool) -> Result<String, JsValue> {
+    let title = &app.store().scenario.title;
+    let is_dark = links::address(app, true).theme == Some(Theme::Dark);
     let drawn = || platform::on_paper(is_dark, || draw_as_seen(title, parts, has_words));
-    desk.player().at_rest(drawn)
+    app.player().at_rest(drawn)
 }
 
 fn draw_as_seen(title: &str, parts: &str, has_words: bool) -> Result<String, JsValue> {

@@ -73,9 +73,9 @@ pub fn offered() -> impl Iterator<Item = (&'static str, File)> {
 
 /// Has the browser save a file; a picture with its title and what is said of it, if it is to have words. `told` hears how that
 /// went.
-pub fn save(desk: &AppContext, file: File, has_words: bool, told: Callback<String>) {
-    let draw = |parts| picture::draw(desk, parts, has_words);
-    let name = file_name(&desk.store().scenario.title);
+pub fn save(app: &AppContext, file: File, has_words: bool, told: Callback<String>) {
+    let draw = |parts| picture::draw(app, parts, has_words);
+    let name = file_name(&app.store().scenario.title);
     let offered = |text: &str, ending| {
         offer(&file_of(text)?, &format!("{name}.{ending}"))?;
         told.emit("Saved.".to_owned());
@@ -86,9 +86,9 @@ pub fn save(desk: &AppContext, file: File, has_words: bool, told: Callback<Strin
         File::Png(parts) => {
             draw(parts).and_then(|svg| offer_png(&svg, &format!("{name}.png"), told.clone()))
         }
-        File::Story => offered(&story(desk), "json"),
+        File::Story => offered(&story(app), "json"),
         File::Run(format) => {
-            save_run(desk, format, name.clone(), told.clone());
+            save_run(app, format, name.clone(), told.clone());
             Ok(())
         }
     };
@@ -98,15 +98,15 @@ pub fn save(desk: &AppContext, file: File, has_words: bool, told: Callback<Strin
 }
 
 /// The scenario as a file. Beside the results of many runs, it is what these runs do.
-fn story(desk: &AppContext) -> String {
-    let store = desk.store();
+fn story(app: &AppContext) -> String {
+    let store = app.store();
     let surveyed = SURVEYED.with_borrow(|scenario| Some(scenario.as_ref()?.to_text()));
     let surveyed = surveyed.filter(|_| store.often);
     surveyed.unwrap_or_else(|| store.text())
 }
 
 /// Has the browser save the whole run. `told` hears how that went.
-fn save_run(desk: &AppContext, format: Format, name: String, told: Callback<String>) {
+fn save_run(app: &AppContext, format: Format, name: String, told: Callback<String>) {
     told.emit("Saving…".to_owned());
     let worker = Rc::new(RefCell::new(None::<Worker>));
     let at_it = worker.clone();
@@ -119,7 +119,7 @@ fn save_run(desk: &AppContext, format: Format, name: String, told: Callback<Stri
         told.emit(saved.unwrap_or_else(|| REFUSED.to_owned()));
         at_it.take();
     });
-    let hired = worker::write_run(desk.store(), format, heard);
+    let hired = worker::write_run(app.store(), format, heard);
     if hired.is_some() {
         worker.replace(hired);
     }

@@ -2,7 +2,6 @@
 
 use replication::scenario::Scenario;
 use replication::warning::{self, Warning};
-use text::confusables::alike;
 
 /// The page waits for this many events of a run at most. A longer run is not searched for entries without effect.
 const EVENTS_MAX: u32 = 30_000;
@@ -10,7 +9,7 @@ const EVENTS_MAX: u32 = 30_000;
 /// The warnings about a scenario and the text that it was read from.
 pub fn warnings(scenario: &Scenario, text: &str) -> Vec<Warning> {
     let own = scenario.seed..scenario.seed + 1;
-    let of_scenario = warning::of_scenario(scenario, own, EVENTS_MAX, alike);
+    let of_scenario = warning::of_scenario(scenario, own, EVENTS_MAX);
     warning::of_text(text)
         .into_iter()
         .chain(of_scenario)

@@ -55,7 +55,7 @@ pub struct CachedRun {
 
 /// The run before a change.
 struct Before {
-    reel: Rc<RefCell<CachedRun>>,
+    cached: Rc<RefCell<CachedRun>>,
     by: ChangedBy,
     /// How much of both runs was known when they were last compared.
     compared: Option<(Known, Known)>,
@@ -64,7 +64,7 @@ struct Before {
 }
 
 impl CachedRun {
-    /// A reel of a run that is not known yet.
+    /// A cached run of a run that is not known yet.
     pub fn of(run: Box<dyn Run>) -> Self {
         CachedRun {
             run,
@@ -83,10 +83,10 @@ impl CachedRun {
         let first = match &last.before {
             // After several changes, the story is compared with the one before all of them.
             Some(Before {
-                reel,
+                cached,
                 by: ChangedBy::Reader,
                 ..
-            }) => Some(reel.clone()),
+            }) => Some(cached.clone()),
             _ => None,
         };
         let is_told = scene::is_told(last.run.as_ref(), &last.index);
@@ -104,15 +104,15 @@ impl CachedRun {
 
     fn tell_after(&mut self, before: Option<Rc<RefCell<CachedRun>>>, by: ChangedBy) {
         let new = self.run.scenario();
-        let is_changed = |reel: &Rc<RefCell<CachedRun>>| {
-            let reel = reel.borrow();
-            let old = reel.run.scenario();
+        let is_changed = |cached: &Rc<RefCell<CachedRun>>| {
+            let cached = cached.borrow();
+            let old = cached.run.scenario();
             new.narration.is_empty()
                 && new.title.starts_with(&old.title)
                 && new.clients == old.clients
         };
-        self.before = before.filter(is_changed).map(|reel| Before {
-            reel,
+        self.before = before.filter(is_changed).map(|cached| Before {
+            cached,
             by,
             compared: None,
             others: None,
@@ -130,11 +130,11 @@ impl CachedRun {
     fn retell(&mut self) {
         let known = self.known();
         if let (Some(before), Some(retell)) = (&mut self.before, RETELL.get(arrive)) {
-            let reel = before.reel.borrow();
-            let both = Some((known, reel.known()));
+            let cached = before.cached.borrow();
+            let both = Some((known, cached.known()));
             if before.compared != both {
                 before.compared = both;
-                let told = (reel.run.as_ref(), &reel.index);
+                let told = (cached.run.as_ref(), &cached.index);
                 let others = before.others.as_deref();
                 retell(&mut self.index, self.run.as_ref(), told, before.by, others);
             }
@@ -147,7 +147,7 @@ impl CachedRun {
         before.is_some_and(|before| {
             let saved = scene::narration::retold::saved(
                 self.run.as_ref(),
-                before.reel.borrow().run.as_ref(),
+                before.cached.borrow().run.as_ref(),
             );
             before.by == ChangedBy::Reader && before.others.is_none() && !saved.is_empty()
         })
@@ -242,9 +242,9 @@ impl CachedRun {
     /// promises will break. A long run takes several calls, and each call gets further. `now_ms` is the clock.
     pub fn look_ahead(&mut self, for_ms: f64, now_ms: &dyn Fn() -> f64) {
         if let Some(before) = &self.before
-            && !before.reel.borrow().known().1
+            && !before.cached.borrow().known().1
         {
-            before.reel.borrow_mut().look_ahead(for_ms, now_ms);
+            before.cached.borrow_mut().look_ahead(for_ms, now_ms);
         }
         let until_ms = now_ms() + for_ms;
         // Even if the run is known to its end, the monitors may be new.
@@ -285,7 +285,7 @@ mod tests {
     use crate::edits::untold;
     use crate::tests::shipped;
 
-    fn reel(name: &str) -> CachedRun {
+    fn cached(name: &str) -> CachedRun {
         let scenario = shipped::one(name);
         CachedRun::of(run::open(scenario.clone(), scenario.seed))
     }
@@ -301,51 +301,51 @@ mod tests {
 
     #[test]
     fn each_look_ahead_gets_further_and_comes_back() {
-        let mut reel = reel("double-transfer");
-        reel.seek(SimTime(1000));
+        let mut cached = cached("double-transfer");
+        cached.seek(SimTime(1000));
         let now_ms = clock();
         let mut looks = 0;
-        while reel.run.ended().is_none() {
-            let before = reel.known_until;
-            reel.look_ahead(1.0, &now_ms);
-            assert!(reel.known_until > before && reel.is_known_at(reel.known_until));
-            assert!(reel.run.ended().is_some() || !reel.is_known_at(SimTime(u64::MAX)));
-            assert_eq!(reel.run.now(), SimTime(1000));
+        while cached.run.ended().is_none() {
+            let before = cached.known_until;
+            cached.look_ahead(1.0, &now_ms);
+            assert!(cached.known_until > before && cached.is_known_at(cached.known_until));
+            assert!(cached.run.ended().is_some() || !cached.is_known_at(SimTime(u64::MAX)));
+            assert_eq!(cached.run.now(), SimTime(1000));
             looks += 1;
         }
         assert!(looks > 1, "{looks}");
-        assert!(reel.over().is_none());
+        assert!(cached.over().is_none());
     }
 
     #[test]
     fn what_will_be_broken_is_known_once_somebody_has_looked() {
-        let mut reel = reel("double-transfer");
-        assert_eq!(reel.next_break(SimTime::ZERO), None);
-        assert!(reel.outcome().is_none());
-        reel.look_ahead(f64::INFINITY, &clock());
-        let at = reel
+        let mut cached = cached("double-transfer");
+        assert_eq!(cached.next_break(SimTime::ZERO), None);
+        assert!(cached.outcome().is_none());
+        cached.look_ahead(f64::INFINITY, &clock());
+        let at = cached
             .next_break(SimTime::ZERO)
             .expect("a promise is broken in this story");
-        assert!(reel.next_break(at).is_none_or(|next| next > at));
-        let broken = scene::first_breaks(reel.run.as_ref())
+        assert!(cached.next_break(at).is_none_or(|next| next > at));
+        let broken = scene::first_breaks(cached.run.as_ref())
             .next()
             .unwrap()
             .promise;
-        assert!(reel.tests(broken));
-        assert!(reel.outcome().is_some());
-        assert_eq!(reel.run.now(), SimTime::ZERO);
+        assert!(cached.tests(broken));
+        assert!(cached.outcome().is_some());
+        assert_eq!(cached.run.now(), SimTime::ZERO);
     }
 
     #[test]
     fn the_markers_are_made_again_only_if_more_is_known() {
-        let mut reel = reel("double-transfer");
-        let first = reel.markers();
-        assert!(Rc::ptr_eq(&first, &reel.markers()));
-        reel.look_ahead(f64::INFINITY, &clock());
-        let all = reel.markers();
+        let mut cached = cached("double-transfer");
+        let first = cached.markers();
+        assert!(Rc::ptr_eq(&first, &cached.markers()));
+        cached.look_ahead(f64::INFINITY, &clock());
+        let all = cached.markers();
         assert!(all.len() > first.len());
-        reel.seek(SimTime(5000));
-        assert!(Rc::ptr_eq(&all, &reel.markers()));
+        cached.seek(SimTime(5000));
+        assert!(Rc::ptr_eq(&all, &cached.markers()));
     }
 
     /// The narration of a story after a change of one setting.
@@ -354,28 +354,28 @@ mod tests {
     }
 
     fn said_after_all(name: &str, changes: &[(&str, Json)]) -> Vec<String> {
-        let mut reel = reel(name);
-        reel.seek(SimTime(u64::MAX));
-        let scenario = reel.run.scenario().clone();
+        let mut cached = cached(name);
+        cached.seek(SimTime(u64::MAX));
+        let scenario = cached.run.scenario().clone();
         let changed = untold(&scenario).and_then(|bare| bare.with_all(changes.iter().cloned()));
         let changed = Arc::new(changed.expect("the setting is allowed"));
-        reel.replace(run::open(changed.clone(), scenario.seed));
-        reel.seek(SimTime(u64::MAX));
-        if reel.may_be_luck() {
-            let lines = scene::all_lines(reel.run.as_ref(), &reel.index);
+        cached.replace(run::open(changed.clone(), scenario.seed));
+        cached.seek(SimTime(u64::MAX));
+        if cached.may_be_luck() {
+            let lines = scene::all_lines(cached.run.as_ref(), &cached.index);
             let end = lines.last().expect("a story has an end");
             assert!(
                 end.starts_with("Your change has helped this time."),
                 "{end}"
             );
-            let mut attempt = reel.luck_attempt(&changed);
+            let mut attempt = cached.luck_attempt(&changed);
             while let Some(task) = attempt.next_task() {
                 attempt.take(task.run());
             }
-            reel.tell_luck(attempt.sample().clone());
-            assert!(!reel.may_be_luck());
+            cached.tell_luck(attempt.sample().clone());
+            assert!(!cached.may_be_luck());
         }
-        let lines = scene::all_lines(reel.run.as_ref(), &reel.index);
+        let lines = scene::all_lines(cached.run.as_ref(), &cached.index);
         lines.into_iter().map(str::to_owned).collect()
     }
 
@@ -511,11 +511,11 @@ mod tests {
     fn a_story_that_a_link_has_changed_says_nothing_of_a_change_by_the_reader() {
         let story = shipped::one("double-transfer");
         let changed = untold(&story).and_then(|bare| bare.with("/reads/policy", json!("leader")));
-        let mut reel = CachedRun::of(run::open(Arc::new(changed.unwrap()), story.seed));
-        reel.tell_like(run::open(story.clone(), story.seed));
-        reel.look_ahead(f64::INFINITY, &clock());
+        let mut cached = CachedRun::of(run::open(Arc::new(changed.unwrap()), story.seed));
+        cached.tell_like(run::open(story.clone(), story.seed));
+        cached.look_ahead(f64::INFINITY, &clock());
         assert_eq!(
-            scene::all_lines(reel.run.as_ref(), &reel.index),
+            scene::all_lines(cached.run.as_ref(), &cached.index),
             [
                 "What is different here: reads go to the leader.",
                 "Alice sees 40.",
@@ -529,11 +529,11 @@ mod tests {
         let stops = |name: &str, changes: &[(&str, serde_json::Value)]| {
             let story = shipped::one(name);
             let changed = untold(&story).and_then(|bare| bare.with_all(changes.iter().cloned()));
-            let mut reel = CachedRun::of(run::open(Arc::new(changed.unwrap()), story.seed));
-            reel.look_ahead(f64::INFINITY, &clock());
-            let mut broken = scene::first_breaks(reel.run.as_ref());
+            let mut cached = CachedRun::of(run::open(Arc::new(changed.unwrap()), story.seed));
+            cached.look_ahead(f64::INFINITY, &clock());
+            let mut broken = scene::first_breaks(cached.run.as_ref());
             let is_weak = broken.any(|first| first.promise == PromiseId::Linearizable);
-            (is_weak, reel.next_break(SimTime::ZERO).is_some())
+            (is_weak, cached.next_break(SimTime::ZERO).is_some())
         };
         let sticky = [("/reads/policy", json!("sticky"))];
         assert_eq!(stops("vanishing-comment", &sticky), (true, false));
@@ -544,11 +544,11 @@ mod tests {
 
     #[test]
     fn another_story_is_not_compared_with_the_last_one() {
-        let mut reel = reel("double-transfer");
-        reel.seek(SimTime(u64::MAX));
+        let mut cached = cached("double-transfer");
+        cached.seek(SimTime(u64::MAX));
         let other = untold(&shipped::one("vanishing-comment")).unwrap();
-        reel.replace(run::open(Arc::new(other), 1));
-        reel.seek(SimTime(u64::MAX));
-        assert!(!scene::is_told(reel.run.as_ref(), &reel.index));
+        cached.replace(run::open(Arc::new(other), 1));
+        cached.seek(SimTime(u64::MAX));
+        assert!(!scene::is_told(cached.run.as_ref(), &cached.index));
     }
 }

@@ -167,26 +167,26 @@ mod tests {
     use crate::tests::shipped;
 
     /// The opening story, known to its end, with the cursor in its middle.
-    fn reel() -> CachedRun {
+    fn cached() -> CachedRun {
         let scenario = shipped::one("double-transfer");
-        let mut reel = CachedRun::of(run::open(scenario.clone(), scenario.seed));
-        reel.seek(SimTime(u64::MAX));
-        reel.seek(SimTime(reel.run.now().0 / 2));
-        reel
+        let mut cached = CachedRun::of(run::open(scenario.clone(), scenario.seed));
+        cached.seek(SimTime(u64::MAX));
+        cached.seek(SimTime(cached.run.now().0 / 2));
+        cached
     }
 
-    fn shown(reel: &CachedRun) -> Shown<'_> {
+    fn shown(cached: &CachedRun) -> Shown<'_> {
         Shown {
-            run: reel.run.as_ref(),
-            index: &reel.index,
+            run: cached.run.as_ref(),
+            index: &cached.index,
             playing: false,
         }
     }
 
     #[test]
     fn zooming_keeps_a_moment_where_it_is() {
-        let reel = reel();
-        let shown = shown(&reel);
+        let cached = cached();
+        let shown = shown(&cached);
         let whole = Stretch::default().after(
             RangeChange::Whole,
             &shown,
@@ -207,8 +207,8 @@ mod tests {
 
     #[test]
     fn a_stretch_follows_the_cursor_until_one_moves_it() {
-        let reel = reel();
-        let shown = shown(&reel);
+        let cached = cached();
+        let shown = shown(&cached);
         let stretch = Stretch::default();
         let window = stretch.window(&shown, None);
         assert!(window.holds(shown.run.now().0));

@@ -62,26 +62,26 @@ impl Watched {
     }
 
     /// The run, with what the screen caches about it.
-    pub fn reel(&self) -> Ref<'_, CachedRun> {
+    pub fn cached(&self) -> Ref<'_, CachedRun> {
         self.own.borrow()
     }
 
     /// The same, to be changed.
-    pub fn reel_mut(&self) -> RefMut<'_, CachedRun> {
+    pub fn cached_mut(&self) -> RefMut<'_, CachedRun> {
         self.own.borrow_mut()
     }
 
     /// Calls `look` with the run.
     pub fn with<T>(&self, look: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> T {
-        let reel = self.reel();
-        look(reel.run.as_ref(), &reel.index)
+        let cached = self.cached();
+        look(cached.run.as_ref(), &cached.index)
     }
 
     /// Calls `look` with the second run, if there is one.
     pub fn with_beside<T>(&self, look: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> Option<T> {
         let beside = self.beside.borrow();
-        let reel = beside.as_ref()?.borrow();
-        Some(look(reel.run.as_ref(), &reel.index))
+        let cached = beside.as_ref()?.borrow();
+        Some(look(cached.run.as_ref(), &cached.index))
     }
 
     /// Calls `look` with the pacing of the runs, as far as they are known. `look` must not ask for it again.
@@ -120,7 +120,7 @@ impl Watched {
 
     /// Why nothing is left to play, if the cursor is at the end.
     pub fn over(&self) -> Option<End> {
-        let own = self.reel().over()?;
+        let own = self.cached().over()?;
         match &*self.beside.borrow() {
             Some(beside) => beside.borrow().over(),
             None => Some(own),
@@ -136,7 +136,7 @@ impl Watched {
     pub fn is_known_at(&self, at: SimTime) -> bool {
         let beside = self.beside.borrow();
         let other = beside.as_ref();
-        self.reel().is_known_at(at) && other.is_none_or(|other| other.borrow().is_known_at(at))
+        self.cached().is_known_at(at) && other.is_none_or(|other| other.borrow().is_known_at(at))
     }
 
     /// Looks further ahead for a short time. `now_ms` is the clock.
@@ -154,7 +154,7 @@ impl Watched {
 
     /// The next moment at which a promise breaks that was kept until then, as far as the runs are known.
     pub fn next_break(&self, after: SimTime) -> Option<SimTime> {
-        let own = self.reel().next_break(after);
+        let own = self.cached().next_break(after);
         let beside = self.beside.borrow();
         let other = beside
             .as_ref()
@@ -165,7 +165,7 @@ impl Watched {
     /// The next moment at which time stops by itself, and the reason: a promise breaks, or the story says something
     /// new. The end of the run is not included. Two runs side by side have no narrator.
     pub fn next_stop(&self, after: SimTime) -> Option<(SimTime, Stopped)> {
-        let told = self.reel().next_told(after).filter(|_| !self.is_pair());
+        let told = self.cached().next_told(after).filter(|_| !self.is_pair());
         match (self.next_break(after), told) {
             (Some(broken), told) if told.is_none_or(|told| broken <= told) => {
                 Some((broken, Stopped::Violation))
@@ -253,7 +253,7 @@ impl Watched {
     /// How the second run differs from the first; `None` if there is only one.
     pub fn course(&self) -> Option<Course> {
         let beside = self.beside.borrow();
-        let (one, other) = (self.reel(), beside.as_ref()?.borrow());
+        let (one, other) = (self.cached(), beside.as_ref()?.borrow());
         let known = (one.known(), other.known());
         let mut course = self.course.borrow_mut();
         if course.as_ref().is_none_or(|(of, _)| *of != known) {
@@ -278,7 +278,7 @@ impl Watched {
     pub fn markers(&self) -> Vec<Rc<[Marker]>> {
         let beside = self.beside.borrow();
         let other = beside.as_ref().map(|beside| beside.borrow().markers());
-        iter::once(self.reel().markers()).chain(other).collect()
+        iter::once(self.cached().markers()).chain(other).collect()
     }
 
     /// The length of the time line, in microseconds. It is that of the longer run.
@@ -316,7 +316,7 @@ mod tests {
         one.look_ahead(STILL);
         assert!(one.is_known_at(SimTime(u64::MAX)));
         one.seek(SimTime(30_000));
-        assert!(one.reel().over().is_some() && one.over().is_none());
+        assert!(one.cached().over().is_some() && one.over().is_none());
         assert_eq!(one.now(), SimTime(30_000));
         assert_eq!(other.now(), one.now());
         one.seek(SimTime(u64::MAX));

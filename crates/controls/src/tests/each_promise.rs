@@ -121,9 +121,9 @@ const CASES: [Case; Promise::ALL.len()] = [
 ];
 
 fn at_its_end(scenario: &Arc<Scenario>, seed: u64) -> CachedRun {
-    let mut reel = CachedRun::of(run::open(scenario.clone(), seed));
-    reel.seek(SimTime(u64::MAX));
-    reel
+    let mut cached = CachedRun::of(run::open(scenario.clone(), seed));
+    cached.seek(SimTime(u64::MAX));
+    cached
 }
 
 /// The number of the first violation of a promise, among all violations of the run.
@@ -202,10 +202,10 @@ fn every_standard_promise_has_a_case() {
 fn the_page_says_what_happened_and_shows_whom_it_is_about() {
     for case in CASES {
         let scenario = shipped::one(PromiseId::from(case.promise).story());
-        let mut reel = at_its_end(&scenario, scenario.seed);
-        let number = first_violation(reel.run.as_ref(), case.promise);
-        reel.seek(moment_of(reel.run.as_ref(), number));
-        let run = reel.run.as_ref();
+        let mut cached = at_its_end(&scenario, scenario.seed);
+        let number = first_violation(cached.run.as_ref(), case.promise);
+        cached.seek(moment_of(cached.run.as_ref(), number));
+        let run = cached.run.as_ref();
         assert_eq!(told(run, Some(number)), Some(number));
         let violation = &run.all_violations()[number];
         let sentence = &violation.sentence;
@@ -214,9 +214,9 @@ fn the_page_says_what_happened_and_shows_whom_it_is_about() {
             "{:?}: {sentence}",
             case.promise
         );
-        let means = scene::plain_words(run, &reel.index, violation);
+        let means = scene::plain_words(run, &cached.index, violation);
         assert!(is_like(&means, case.means), "{:?}: {means}", case.promise);
-        let stage = scene::stage(run, &reel.index, 820.0, 500.0, Some(violation));
+        let stage = scene::stage(run, &cached.index, 820.0, 500.0, Some(violation));
         let is_shown = stage.actors().any(|actor| actor.class.contains(" bad"));
         assert!(is_shown, "{:?}", case.promise);
     }
@@ -255,8 +255,8 @@ fn one_change_keeps_the_promise_and_another_does_not() {
         let store = PageState::open(scenario.clone(), scenario.seed, "".into());
         let edit = edits::run_with(&store, SimTime::ZERO, search.fix(kept.number));
         let store = store.after(edit.unwrap_or_else(|why| panic!("{why}")).action);
-        let reel = at_its_end(&store.scenario, store.seed);
-        let state = reel.run.verdict(promise).state;
+        let cached = at_its_end(&store.scenario, store.seed);
+        let state = cached.run.verdict(promise).state;
         assert_eq!(state, State::Kept, "{:?}", case.promise);
     }
 }

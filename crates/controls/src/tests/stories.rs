@@ -55,12 +55,12 @@ fn every_story_of_the_menu_opens_and_can_be_played() {
         let edit = edits::load(&text).unwrap_or_else(|why| panic!("{file}: {why}"));
         store = store.after(edit.action);
         assert_eq!((&store.scenario.title, edit.at), (&title, SimTime::ZERO));
-        let mut reel = CachedRun::of(run::open(store.scenario.clone(), store.seed));
-        reel.look_ahead(f64::INFINITY, &|| 0.0);
-        let end = scene::length_us(reel.run.as_ref());
-        reel.seek(SimTime(end * 6 / 10));
+        let mut cached = CachedRun::of(run::open(store.scenario.clone(), store.seed));
+        cached.look_ahead(f64::INFINITY, &|| 0.0);
+        let end = scene::length_us(cached.run.as_ref());
+        cached.seek(SimTime(end * 6 / 10));
         assert!(
-            reel.run.now() > SimTime::ZERO && reel.run.happened() > 0,
+            cached.run.now() > SimTime::ZERO && cached.run.happened() > 0,
             "{file}"
         );
     }

@@ -185,48 +185,48 @@ mod tests {
     /// The opening story with its cursor at a moment.
     fn story(at_us: u64) -> (PageState, CachedRun) {
         let scenario = shipped::one("double-transfer");
-        let mut reel = CachedRun::of(run::open(scenario.clone(), scenario.seed));
-        reel.seek(SimTime(at_us));
+        let mut cached = CachedRun::of(run::open(scenario.clone(), scenario.seed));
+        cached.seek(SimTime(at_us));
         let seed = scenario.seed;
-        (PageState::open(scenario, seed, "".into()), reel)
+        (PageState::open(scenario, seed, "".into()), cached)
     }
 
-    fn moment<'a>(store: &'a PageState, reel: &'a CachedRun, now_ms: f64) -> Situation<'a> {
+    fn moment<'a>(store: &'a PageState, cached: &'a CachedRun, now_ms: f64) -> Situation<'a> {
         Situation {
             store,
-            run: reel.run.as_ref(),
-            index: &reel.index,
+            run: cached.run.as_ref(),
+            index: &cached.index,
             lit: None,
-            over: reel.over(),
+            over: cached.over(),
             now_ms,
         }
     }
 
     #[test]
     fn while_time_runs_something_is_told_once_a_second_at_most() {
-        let (store, mut reel) = story(0);
+        let (store, mut cached) = story(0);
         let store = store.after(Intent::Play(None));
         let mut told = Announced::default();
         let mut tell =
-            |reel: &CachedRun, now_ms| told.words(&moment(&store, reel, now_ms), || None);
-        tell(&reel, 5000.0);
-        reel.seek(SimTime(100_000));
-        let first = tell(&reel, 6000.0);
+            |cached: &CachedRun, now_ms| told.words(&moment(&store, cached, now_ms), || None);
+        tell(&cached, 5000.0);
+        cached.seek(SimTime(100_000));
+        let first = tell(&cached, 6000.0);
         assert!(!first.is_empty());
-        reel.seek(SimTime(u64::MAX));
-        assert_eq!(tell(&reel, 6900.0), first);
-        assert_ne!(tell(&reel, 7000.0), first);
+        cached.seek(SimTime(u64::MAX));
+        assert_eq!(tell(&cached, 6900.0), first);
+        assert_ne!(tell(&cached, 7000.0), first);
     }
 
     #[test]
     fn a_broken_promise_is_told_at_once() {
-        let (store, reel) = story(u64::MAX);
+        let (store, cached) = story(u64::MAX);
         let store = store.after(Intent::Play(None));
         let store = store.after(Intent::Stop(Stopped::Violation));
-        let lit = reel.run.all_violations().first();
+        let lit = cached.run.all_violations().first();
         let moment = Situation {
             lit,
-            ..moment(&store, &reel, 0.0)
+            ..moment(&store, &cached, 0.0)
         };
         let words = Announced::default().words(&moment, || None);
         let sentence = &lit.expect("a promise is broken in this story").sentence;
@@ -238,15 +238,15 @@ mod tests {
 
     #[test]
     fn another_run_is_told_by_what_led_to_it() {
-        let (store, reel) = story(0);
+        let (store, cached) = story(0);
         let mut told = Announced::default();
-        told.words(&moment(&store, &reel, 0.0), || None);
-        let (other, reel) = story(0);
+        told.words(&moment(&store, &cached, 0.0), || None);
+        let (other, cached) = story(0);
         let other = PageState {
             notice: Some("Another seed.".to_owned()),
             ..other
         };
-        let words = told.words(&moment(&other, &reel, 0.0), || None);
+        let words = told.words(&moment(&other, &cached, 0.0), || None);
         assert!(words.starts_with("Another seed."), "{words}");
     }
 }

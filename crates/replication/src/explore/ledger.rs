@@ -94,7 +94,7 @@ impl LedgerChecker {
         ALLOWED[system as usize].get_or_init(|| Promise::ALL.into_iter().filter(fits).collect())
     }
 
-    /// A clerk for one question.
+    /// A checker for one question.
     pub fn new(sought: Sought, scenario: &Scenario) -> Self {
         let mut count = 0;
         let before = scenario.clients.iter().map(|client| {
@@ -330,9 +330,9 @@ impl LedgerChecker {
 
 impl Ledger {
     /// The operations that have ended, as bits.
-    fn over(&self, clerk: &LedgerChecker) -> u32 {
+    fn over(&self, checker: &LedgerChecker) -> u32 {
         let over = self.done.iter().filter(|(_, done)| done.outcome.is_some());
-        over.fold(0, |bits, (op, _)| bits | 1 << clerk.place(op))
+        over.fold(0, |bits, (op, _)| bits | 1 << checker.place(op))
     }
 
     /// A leader acknowledges a write.

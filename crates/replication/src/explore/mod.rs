@@ -32,8 +32,8 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! To read the code, follow this order: `numbers`, `wires`, `draws`, `parts`, `ledger`, `twins`, `system`,
-//! `replay`, `breadth`, `together`, `search`.
+//! To read the code, follow this order: `interner`, `wires`, `draws`, `parts`, `ledger`, `symmetry`, `system`,
+//! `replay`, `bfs`, `parallel`, `search`.
 
 mod bfs;
 mod bounds;

@@ -1,4 +1,4 @@
-//! Chance with addresses: each draw depends only on the seed and on its purpose.
+//! Random numbers with addresses: each draw depends only on the seed and on its purpose.
 //!
 //! It does not depend on how many draws came before. So if one setting changes, or one more message
 //! is sent, all other draws stay the same. This lets us compare two configurations under the same
@@ -306,7 +306,7 @@ impl PartialEq for Rng {
 
 impl std::fmt::Debug for Rng {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Chance({})", self.seed)
+        write!(f, "Rng({})", self.seed)
     }
 }
 

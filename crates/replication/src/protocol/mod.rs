@@ -345,7 +345,7 @@ pub struct Ctx<'a, R: Replica> {
     pub structure: &'a Structure,
     /// What is in force now.
     pub settings: &'a Settings,
-    /// Chance, by address.
+    /// Random numbers, by address.
     pub chance: &'a mut Rng,
     /// How long things wait in its streams.
     pub waits: Waits<'a>,

@@ -1,7 +1,7 @@
 //! What the figures of a survey take for granted, if that matters for them.
 
 use super::Survey;
-use crate::promise::explain::words::span as duration;
+use text::time::duration;
 
 /// Something that the figures depend on, and that may be different in the reader's own system.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use super::{Reach, Survey};
 use crate::promise::Promise;
-use crate::promise::explain::words::span as duration;
 use crate::warning::{Warning, WarningKind};
+use text::time::duration;
 
 impl Survey {
     /// The warnings about these results, the most important first. `all` are the surveys that this one is compared with.

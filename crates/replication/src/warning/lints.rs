@@ -242,7 +242,7 @@ mod tests {
     }
 
     fn found(scenario: &Scenario) -> Vec<(WarningKind, String)> {
-        let all = of_scenario(scenario, 0..1, u32::MAX, |_, _| None).into_iter();
+        let all = of_scenario(scenario, 0..1, u32::MAX).into_iter();
         all.map(|warning| (warning.kind, warning.pointer)).collect()
     }
 

@@ -11,6 +11,8 @@ mod thousands;
 use std::fmt;
 use std::ops::Range;
 
+use text::confusables::alike;
+
 use crate::scenario::Scenario;
 
 pub(crate) use lints::too_late;
@@ -105,16 +107,11 @@ impl fmt::Display for Warning {
 /// The warnings about a scenario, the most important first.
 ///
 /// Only runs show whether an entry has an effect. They are made with `seeds`, and only if each ends within `events_max`
-/// events. `confusable` gets "clients" or "keys" and their names, and returns a sentence if two of them look alike.
-pub fn of_scenario(
-    scenario: &Scenario,
-    seeds: Range<u64>,
-    events_max: u32,
-    confusable: fn(&str, &[String]) -> Option<String>,
-) -> Vec<Warning> {
+/// events.
+pub fn of_scenario(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
     let names = &scenario.names;
-    let alike = confusable("clients", &names.clients).or_else(|| confusable("keys", &names.keys));
-    let alike = alike.map(|said| Warning::new(WarningKind::ConfusableNames, "/clients", said));
+    let confusable = alike("clients", &names.clients).or_else(|| alike("keys", &names.keys));
+    let alike = confusable.map(|said| Warning::new(WarningKind::ConfusableNames, "/clients", said));
     let mut all = lints::all(scenario);
     all.extend(ignored::in_all_runs(scenario, seeds, events_max));
     // Two spellings of one key also leave one of them unwritten.

@@ -1,30 +1,27 @@
-//! Checks the table in `docs/real-systems.md` against the presets.
+//! Writes `docs/reference/presets.md`.
 
-use std::path::Path;
-
+use expect_test::expect_file;
 use replication::scenario::presets::{Preset, presets};
 use serde_json::Value as Json;
 
-fn root() -> &'static Path {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
-    root.expect("a crate stands two folders deep")
-}
+const HEAD: &str = "\
+# Presets
 
-/// Run this with `UPDATE_EXPECT=1` to write the table.
+<!-- Generated from crates/replication/presets.json. -->
+
+A preset's name can stand in a scenario, as [`preset`](scenario.md#preset). A setting without a prefix is a field of `protocol`.
+The source is the page that the preset follows. [Every claim about these systems](../real-systems.md) has its source too, and
+the page says below each preset what it leaves out.
+
+| Preset | What it sets | Source | Version |
+|---|---|---|---|
+";
+
 #[test]
-fn every_preset_is_in_the_table_with_its_settings_its_source_and_its_version() {
-    const HEAD: &str = "| Preset | What it sets | Source | Version |\n|---|---|---|---|\n";
-    let path = root().join("docs/real-systems.md");
-    let page = std::fs::read_to_string(&path).expect("the page");
-    let (before, rest) = page.split_once(HEAD).expect("the table of presets");
-    let (table, after) = rest.split_once("\n\n").expect("something after the table");
+fn the_table_of_presets_is_up_to_date() {
     let rows: Vec<String> = presets().iter().map(row).collect();
-    let rows = rows.join("\n");
-    if std::env::var_os("UPDATE_EXPECT").is_some() {
-        std::fs::write(&path, format!("{before}{HEAD}{rows}\n\n{after}")).expect("written");
-        return;
-    }
-    assert_eq!(table, rows);
+    let page = format!("{HEAD}{}\n", rows.join("\n"));
+    expect_file!["../../../../docs/reference/presets.md"].assert_eq(&page);
 }
 
 fn row(preset: &Preset) -> String {

@@ -18,7 +18,7 @@ const LABEL_SIZE: f64 = 11.0;
 
 /// All periods with a problem, as far as is known.
 pub(super) fn bands(now: &Moment<'_>, plan: &Plan<'_>) -> Vec<Band> {
-    let mut plights = Plights {
+    let mut faults = Plights {
         plan,
         open: Vec::new(),
         links: Vec::new(),
@@ -26,14 +26,14 @@ pub(super) fn bands(now: &Moment<'_>, plan: &Plan<'_>) -> Vec<Band> {
     };
     for seq in now.index.turns() {
         if let Some(record) = now.record(*seq) {
-            plights.take(*seq, record.at.0, record.kind);
+            faults.take(*seq, record.at.0, record.kind);
         }
     }
     let known_us = known_us(now);
-    for each in std::mem::take(&mut plights.open) {
-        plights.add(each, known_us);
+    for each in std::mem::take(&mut faults.open) {
+        faults.add(each, known_us);
     }
-    let mut bands = plights.bands;
+    let mut bands = faults.bands;
     bands.extend(losses(now, plan, known_us));
     bands
 }
@@ -55,7 +55,7 @@ struct Plights<'a> {
 
 /// A problem that has not ended yet.
 struct Since {
-    plight: FaultInterval,
+    fault: FaultInterval,
     place: Place,
     at_us: u64,
     seq: Seq,
@@ -64,9 +64,9 @@ struct Since {
 
 impl Plights<'_> {
     fn take(&mut self, seq: Seq, at_us: u64, kind: Kind) {
-        let mut begin = |plight, node, label: &str| {
+        let mut begin = |fault, node, label: &str| {
             let place = Place::Node(node);
-            self.begin(plight, place, (seq, at_us), label.to_owned());
+            self.begin(fault, place, (seq, at_us), label.to_owned());
         };
         match kind {
             Kind::Crashed { node, .. } => {
@@ -109,15 +109,15 @@ impl Plights<'_> {
 
     fn begin(
         &mut self,
-        plight: FaultInterval,
+        fault: FaultInterval,
         place: Place,
         (seq, at_us): (Seq, u64),
         label: String,
     ) {
-        let is_so = |since: &Since| (since.plight, since.place) == (plight, place);
+        let is_so = |since: &Since| (since.fault, since.place) == (fault, place);
         if !self.open.iter().any(is_so) {
             self.open.push(Since {
-                plight,
+                fault,
                 place,
                 at_us,
                 seq,
@@ -129,7 +129,7 @@ impl Plights<'_> {
     /// Marks the smaller side of links that are cut or slow from now on.
     fn links_are(
         &mut self,
-        plight: FaultInterval,
+        fault: FaultInterval,
         (from, to): (Places, Places),
         since: (Seq, u64),
         label: &str,
@@ -137,29 +137,29 @@ impl Plights<'_> {
         let smaller = from.iter().count() <= to.iter().count();
         let (these, those) = if smaller { (from, to) } else { (to, from) };
         for place in these.iter() {
-            self.begin(plight, place, since, label.to_owned());
-            let links = those.iter().map(|other| (plight, place, other));
+            self.begin(fault, place, since, label.to_owned());
+            let links = those.iter().map(|other| (fault, place, other));
             self.links.extend(links);
         }
     }
 
-    fn heal(&mut self, plight: FaultInterval, from: Places, to: Places, at_us: u64) {
+    fn heal(&mut self, fault: FaultInterval, from: Places, to: Places, at_us: u64) {
         let heals = |a: Place, b: Place| from.contains(a) && to.contains(b);
         self.links
-            .retain(|(is, a, b)| *is != plight || !(heals(*a, *b) || heals(*b, *a)));
+            .retain(|(is, a, b)| *is != fault || !(heals(*a, *b) || heals(*b, *a)));
         let left = |place| {
             let mut links = self.links.iter();
-            links.any(|(is, of, _)| *is == plight && *of == place)
+            links.any(|(is, of, _)| *is == fault && *of == place)
         };
-        let whole = self.open.iter().filter(|since| since.plight == plight);
+        let whole = self.open.iter().filter(|since| since.fault == fault);
         let whole = whole.map(|since| since.place).filter(|place| !left(*place));
         for place in whole.collect::<Vec<_>>() {
-            self.end(plight, place, at_us);
+            self.end(fault, place, at_us);
         }
     }
 
-    fn end(&mut self, plight: FaultInterval, place: Place, at_us: u64) {
-        let is_so = |since: &Since| (since.plight, since.place) == (plight, place);
+    fn end(&mut self, fault: FaultInterval, place: Place, at_us: u64) {
+        let is_so = |since: &Since| (since.fault, since.place) == (fault, place);
         if let Some(i) = self.open.iter().position(is_so) {
             let since = self.open.swap_remove(i);
             self.add(since, at_us);
@@ -170,7 +170,7 @@ impl Plights<'_> {
         let step = self.plan.step();
         let y = self.plan.y(since.place);
         // Wrong clocks and slow links get narrower bands, which leave room for other problems.
-        let part = match since.plight {
+        let part = match since.fault {
             FaultInterval::Slow | FaultInterval::Skewed => 0.22,
             _ => 0.37,
         };
@@ -189,7 +189,7 @@ impl Plights<'_> {
             self.bands.push(Band {
                 seq: Some(since.seq),
                 at_us: since.at_us,
-                plight: since.plight,
+                fault: since.fault,
                 rect,
                 label: (at, whole(&since.label, room)),
             });
@@ -239,7 +239,7 @@ fn losses(now: &Moment<'_>, plan: &Plan<'_>, known_us: u64) -> Vec<Band> {
         Some(Band {
             seq: *seq,
             at_us: *at_us,
-            plight: FaultInterval::Lossy,
+            fault: FaultInterval::Lossy,
             rect,
             label: (
                 Point::new(rect.x + 5.0, rect.bottom() - 2.0),

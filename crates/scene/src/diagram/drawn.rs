@@ -45,7 +45,7 @@ impl Diagram {
 
     /// The texts above the messages, so that no line crosses them out: problems and epochs.
     pub fn names(&self) -> Vec<Shape> {
-        let plights = self.bands.iter().map(|band| {
+        let faults = self.bands.iter().map(|band| {
             let (at, words) = &band.label;
             (band.class(), *at, words)
         });
@@ -57,7 +57,7 @@ impl Diagram {
                 &reign.label,
             )
         });
-        let all = plights
+        let all = faults
             .chain(reigns)
             .filter(|(_, _, words)| !words.is_empty());
         let written = all.map(|(class, at, words)| {
@@ -93,7 +93,7 @@ impl Diagram {
 
 impl Band {
     fn class(&self) -> String {
-        format!("plight {}-band", self.plight.name())
+        format!("plight {}-band", self.fault.name())
     }
 
     fn shape(&self) -> Shape {

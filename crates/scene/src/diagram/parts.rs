@@ -135,7 +135,7 @@ pub struct Band {
     /// When it began.
     pub at_us: u64,
     /// The problem.
-    pub plight: FaultInterval,
+    pub fault: FaultInterval,
     /// Its rectangle.
     pub rect: Rect,
     /// Where its label begins, and the text. The text is empty if there is no room for it.

@@ -41,7 +41,7 @@ fn everything_keeps_within_the_plot_and_its_limit() {
             }
             for band in &diagram.bands {
                 // A problem of the whole network is shown above the lanes.
-                let above = band.plight == FaultInterval::Lossy;
+                let above = band.fault == FaultInterval::Lossy;
                 assert_eq!(band.rect.bottom() <= diagram.plot.y, above, "{band:?}");
                 assert!(plot.x <= band.rect.x && band.rect.right() <= plot.right());
             }
@@ -57,12 +57,12 @@ fn a_cut_a_pause_and_a_crash_are_bands_that_say_what_they_are() {
     let watched = Watched::new(MANAGED).at_ms(3000);
     let axis = Axis::even(Window::new(800_000, 3_000_000));
     let diagram = diagram(&watched, &axis);
-    for (plight, label) in [
+    for (fault, label) in [
         (FaultInterval::CutOff, "cut off"),
         (FaultInterval::Paused, "paused"),
         (FaultInterval::Down, "down"),
     ] {
-        let band = diagram.bands.iter().find(|band| band.plight == plight);
+        let band = diagram.bands.iter().find(|band| band.fault == fault);
         let band = band.unwrap_or_else(|| panic!("no band for {label}"));
         assert!([label, ""].contains(&band.label.1.as_str()), "{band:?}");
     }
@@ -81,7 +81,7 @@ fn loss_is_a_strip_over_all_lanes_while_it_lasts() {
     let [band] = &diagram.bands[..] else {
         panic!("{:?}", diagram.bands);
     };
-    assert_eq!((band.plight, band.at_us), (FaultInterval::Lossy, 500_000));
+    assert_eq!((band.fault, band.at_us), (FaultInterval::Lossy, 500_000));
     assert_eq!(band.label.1, "5 % of all messages are lost");
     assert!((band.rect.right() - (diagram.plot.x + 0.9 * diagram.plot.w)).abs() < 0.1);
     assert!(band.rect.bottom() <= diagram.plot.y);
@@ -289,7 +289,7 @@ fn no_label_runs_into_a_fold() {
         let axis = folded(&watched, Window::new(0, run_us(watched.run())));
         let diagram = diagram(&watched, &axis);
         let bands = diagram.bands.iter().filter(|band| !band.label.1.is_empty());
-        let bands = bands.filter(|band| band.plight != FaultInterval::Lossy);
+        let bands = bands.filter(|band| band.fault != FaultInterval::Lossy);
         for band in bands {
             labels += 1;
             // No letter of this size is narrower than this.

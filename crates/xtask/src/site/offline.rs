@@ -20,9 +20,10 @@ pub const NAME: &str = "offline.js";
 /// If the site can't be read, or the script can't be written.
 pub fn write(project: &Project, dist: &Path) -> Result<(), String> {
     let files = site::files_of(dist)?;
+    // The pictures of the manual are kept only when a visitor has seen them.
     let kept: Vec<&String> = files
         .iter()
-        .filter(|name| *name != one_file::NAME)
+        .filter(|name| *name != one_file::NAME && !name.starts_with("pictures/"))
         .collect();
     let mut hasher = DefaultHasher::new();
     for name in &kept {

@@ -22,13 +22,15 @@ pub fn pictures(
     take(project, "web/e2e/pictures.mjs", &out, scenarios)
 }
 
-/// Builds the site and records the moving picture of the README with `web/e2e/animation.mjs`.
+/// Builds the site, records the moving picture of the README, and takes the pictures of the manual.
 ///
 /// # Errors
 /// As [`pictures`].
 pub fn animation(project: &Project) -> Result<ExitCode, String> {
     let out = project.root().join("docs/playground.gif");
-    take(project, "web/e2e/animation.mjs", &out, &[])
+    take(project, "web/e2e/animation.mjs", &out, &[])?;
+    let out = project.root().join("docs/pictures");
+    take(project, "web/e2e/manual.mjs", &out, &[])
 }
 
 fn take(project: &Project, script: &str, out: &Path, more: &[String]) -> Result<ExitCode, String> {

@@ -1,4 +1,4 @@
-//! The desk's verbs for broken promises, branches, and two runs side by side.
+//! The context's verbs for broken promises, branches, and two runs side by side.
 
 use std::rc::Rc;
 
@@ -24,19 +24,19 @@ impl AppContext {
     ///
     /// If none is known yet, this looks further ahead in the run.
     pub fn next_violation(&self) {
-        let desk = self.clone();
-        let found = Callback::from(move |at| desk.show_moment(at));
+        let app = self.clone();
+        let found = Callback::from(move |at| app.show_moment(at));
         (self.player).wait_for(|watched| watched.violation_ahead(), found);
     }
 
     /// Goes to the first moment at which this promise is broken. If it is kept, another promise of the story will do, or
     /// else any.
     pub fn first_violation_of(&self, promise: PromiseId) {
-        let desk = self.clone();
+        let app = self.clone();
         let first = move |run: &dyn Run| first_of(run, promise).or_else(|| own_violation(run));
-        let found = Callback::from(move |_| match desk.with(|run, _| first(run)) {
-            Some(number) => desk.show_violation(number),
-            None => desk.next_violation(),
+        let found = Callback::from(move |_| match app.with(|run, _| first(run)) {
+            Some(number) => app.show_violation(number),
+            None => app.next_violation(),
         });
         let find = move |watched: &Watched| {
             watched.with(|run, _| first_of(run, promise).map(|number| moment_of(run, number)))

@@ -1,6 +1,6 @@
-//! The desk: the store and the player of one visitor, and every action ("verb") that the page offers on them.
+//! The context: the store and the player of one visitor, and every action ("verb") that the page offers on them.
 //!
-//! Components get the desk as a property and call its verbs. They never change the run themselves.
+//! Components get the context as a property and call its verbs. They never change the run themselves.
 
 mod courses;
 mod playground;
@@ -32,32 +32,32 @@ pub use playground::ToolbarRequest;
 
 const CHOOSE_FIRST: &str = "Choose first what to compare with: the lecture view then shows both.";
 
-/// The properties of a component that only needs a desk.
+/// The properties of a component that only needs a context.
 #[derive(PartialEq, Properties)]
-pub struct OfDesk {
-    /// The desk.
-    pub desk: AppContext,
+pub struct AppProps {
+    /// The context.
+    pub app: AppContext,
 }
 
 /// The properties of a component that is drawn again at each turn of a part.
 #[derive(Properties)]
 pub struct Turning {
-    /// The desk.
-    pub desk: AppContext,
+    /// The context.
+    pub app: AppContext,
     /// The part that the component is, or belongs to.
     pub part: Part,
 }
 
 impl PartialEq for Turning {
     fn eq(&self, other: &Self) -> bool {
-        self.desk.is_drawn_same(&other.desk, self.part)
+        self.app.is_drawn_same(&other.app, self.part)
     }
 }
 
 /// One visitor's store and player.
 #[derive(Clone)]
 pub struct AppContext {
-    /// This handle always shows the newest state. `revision` is the state for which this desk was drawn.
+    /// This handle always shows the newest state. `revision` is the state for which this context was drawn.
     store: UseReducerHandle<SharedState>,
     revision: u32,
     player: Player,
@@ -68,9 +68,9 @@ pub struct AppContext {
     only_watched: bool,
     /// Whether a change of a setting starts a new run.
     renews: bool,
-    /// Why time has stopped, on this desk or on the one that takes it along.
+    /// Why time has stopped, on this context or on the one that takes it along.
     stopped: Option<Stopped>,
-    /// Whether the pictures leave out what went wrong, on this desk or on the one that takes it along.
+    /// Whether the pictures leave out what went wrong, on this context or on the one that takes it along.
     pub is_exam: bool,
 }
 
@@ -85,9 +85,9 @@ impl PartialEq for AppContext {
     }
 }
 
-/// A new desk with the store that `open` returns.
+/// A new context with the store that `open` returns.
 #[hook]
-pub fn use_desk(open: impl FnOnce() -> PageState) -> AppContext {
+pub fn use_app(open: impl FnOnce() -> PageState) -> AppContext {
     let store = use_reducer(|| SharedState(open()));
     let redraw = use_force_update();
     let player = {
@@ -148,18 +148,18 @@ pub fn use_desk(open: impl FnOnce() -> PageState) -> AppContext {
     }
 }
 
-/// The desk in its current state. The component is drawn again at each turn of the part.
+/// The context in its current state. The component is drawn again at each turn of the part.
 #[hook]
-pub fn use_turns(desk: &AppContext, part: Part) -> AppContext {
+pub fn use_turns(app: &AppContext, part: Part) -> AppContext {
     let redraw = use_force_update();
-    use_effect_with(desk.player.clone(), move |player| {
+    use_effect_with(app.player.clone(), move |player| {
         let drawer = player.on_turn(part, Callback::from(move |()| redraw.force_update()));
         move || drop(drawer)
     });
     AppContext {
-        version: desk.player.version(),
-        settled: desk.player.settled(),
-        ..desk.clone()
+        version: app.player.version(),
+        settled: app.player.settled(),
+        ..app.clone()
     }
 }
 
@@ -172,10 +172,10 @@ impl AppContext {
     /// Whether a part of the page would look the same. While the visitor scrubs, parts that take longer to draw wait
     /// until the cursor rests.
     pub fn is_drawn_same(&self, other: &Self, part: Part) -> bool {
-        let at = |desk: &AppContext| match part {
-            Part::Stage | Part::Player | Part::Said => desk.version,
-            _ if desk.store.playing => desk.version,
-            _ => desk.settled,
+        let at = |app: &AppContext| match part {
+            Part::Stage | Part::Player | Part::Said => app.version,
+            _ if app.store.playing => app.version,
+            _ => app.settled,
         };
         self.is_of_same_intent(other) && at(self) == at(other)
     }
@@ -185,7 +185,7 @@ impl AppContext {
         &self.store
     }
 
-    /// The same desk, but only for watching: nothing on its stage can be changed.
+    /// The same context, but only for watching: nothing on its stage can be changed.
     pub fn to_watch(&self) -> Self {
         AppContext {
             only_watched: true,
@@ -193,7 +193,7 @@ impl AppContext {
         }
     }
 
-    /// The same desk, but a change of a setting applies from the start of the run. This is for visitors who do not know
+    /// The same context, but a change of a setting applies from the start of the run. This is for visitors who do not know
     /// that it could apply later.
     pub fn to_renew(&self) -> Self {
         AppContext {
@@ -202,18 +202,18 @@ impl AppContext {
         }
     }
 
-    /// The same desk, taken along by another one: its time stops with the other's, and it is only for watching.
+    /// The same context, taken along by another one: its time stops with the other's, and it is only for watching.
     pub fn taken_along_by(&self, other: &Self) -> Self {
         AppContext {
             stopped: other.store.stopped,
             is_exam: other.is_exam,
-            // It is also drawn again when the other desk's visitor has changed something.
+            // It is also drawn again when the other context's visitor has changed something.
             revision: self.revision.wrapping_add(other.revision),
             ..self.to_watch()
         }
     }
 
-    /// Whether the desk is only for watching.
+    /// Whether the context is only for watching.
     pub fn is_only_watched(&self) -> bool {
         self.only_watched
     }
@@ -260,8 +260,8 @@ impl AppContext {
 
     /// A callback that calls a verb for any event.
     pub fn does<E>(&self, verb: impl Fn(&AppContext) + 'static) -> Callback<E> {
-        let desk = self.clone();
-        Callback::from(move |_| verb(&desk))
+        let app = self.clone();
+        Callback::from(move |_| verb(&app))
     }
 
     /// Two numbers that change whenever the run's address may change. They are equal if the same run is at the same
@@ -272,7 +272,7 @@ impl AppContext {
 
     // Time.
 
-    /// Starts time, from the beginning if the run has ended. The store only notes this; the effect in `use_desk` starts
+    /// Starts time, from the beginning if the run has ended. The store only notes this; the effect in `use_app` starts
     /// the clock.
     pub fn play(&self) {
         // The playground has no end: `Flow` opens its next round.
@@ -304,14 +304,14 @@ impl AppContext {
 
     /// Plays up to the next key moment. If time runs already, this jumps there.
     pub fn next_beat(&self) {
-        let desk = self.clone();
+        let app = self.clone();
         let open = self.store.open;
         let found = Callback::from(move |at: Option<SimTime>| match at {
             // The visitor has opened something meanwhile, which playing would close.
-            _ if desk.store.open != open => {}
-            Some(at) if desk.store.playing => desk.wait_at(at),
-            Some(at) => desk.store.dispatch(Intent::Play(Some(at))),
-            None => desk.pause(),
+            _ if app.store.open != open => {}
+            Some(at) if app.store.playing => app.wait_at(at),
+            Some(at) => app.store.dispatch(Intent::Play(Some(at))),
+            None => app.pause(),
         });
         self.player.wait_for(|watched| watched.beats().1, found);
     }
@@ -333,7 +333,7 @@ impl AppContext {
     /// Shows the results of many runs, or the single run again.
     pub fn toggle_often(&self) {
         self.pause();
-        self.store.dispatch(Intent::Often(!self.store.often));
+        self.store.dispatch(Intent::SurveyPanel(!self.store.often));
     }
 
     /// Notes what else a link compares.
@@ -347,7 +347,7 @@ impl AppContext {
         if scenario.document != self.store.scenario.document {
             self.rewrite(Ok(Scenario::clone(scenario)));
         }
-        self.store.dispatch(Intent::Often(false));
+        self.store.dispatch(Intent::SurveyPanel(false));
         self.reseed(&seed.to_string());
         match promise {
             Some(promise) => self.first_violation_of(promise.into()),
@@ -424,11 +424,11 @@ impl AppContext {
 
     /// Highlights the violation at the cursor, if there is one. So a link to a moment shows what its author saw.
     pub fn light_here(&self) {
-        let desk = self.clone();
+        let app = self.clone();
         self.player.once_there(Callback::from(move |()| {
-            let here = desk.with(|run, _| most_telling(run, run.now()));
+            let here = app.with(|run, _| most_telling(run, run.now()));
             if here.is_some() {
-                desk.store.dispatch(Intent::Focus(here));
+                app.store.dispatch(Intent::Focus(here));
             }
         }));
     }

@@ -1,4 +1,4 @@
-//! The desk's verbs for the playground, and for all changes that keep an event in the picture.
+//! The context's verbs for the playground, and for all changes that keep an event in the picture.
 
 use std::sync::Arc;
 
@@ -88,11 +88,11 @@ impl AppContext {
         if is_slid {
             self.player.slide();
         }
-        let desk = self.clone();
+        let app = self.clone();
         self.player.once_there(Callback::from(move |()| {
-            let here = desk.with(|run, _| most_telling(run, run.now()));
-            if let Some(number) = here.filter(|_| !desk.store.playing) {
-                desk.store.dispatch(Intent::Light(number));
+            let here = app.with(|run, _| most_telling(run, run.now()));
+            if let Some(number) = here.filter(|_| !app.store.playing) {
+                app.store.dispatch(Intent::Light(number));
             }
         }));
     }

@@ -40,7 +40,7 @@ pub fn Diagram(props: &Turning) -> Html {
     html! {
         <div class="diagram">
             <p class="diagram-title">{ "Who sent what to whom, and when" }</p>
-            <Opened desk={props.desk.clone()} part={props.part}/>
+            <Opened app={props.app.clone()} part={props.part}/>
         </div>
     }
 }
@@ -54,7 +54,7 @@ struct Seen {
 /// The visible part, and everything needed to show another one.
 #[derive(Clone)]
 struct Sight {
-    desk: AppContext,
+    app: AppContext,
     stretch: UseStateHandle<Stretch>,
     seen: Rc<Seen>,
 }
@@ -63,14 +63,14 @@ impl Sight {
     /// Shows another stretch.
     fn go(&self, step: RangeChange) {
         let axis = &self.seen.axis;
-        let next = with_shown(&self.desk, |shown| self.stretch.after(step, shown, axis));
+        let next = with_shown(&self.app, |shown| self.stretch.after(step, shown, axis));
         self.stretch.set(next);
     }
 }
 
-fn with_shown<T>(desk: &AppContext, look: impl FnOnce(&Shown<'_>) -> T) -> T {
-    let playing = desk.store().playing;
-    desk.with(|run, index| {
+fn with_shown<T>(app: &AppContext, look: impl FnOnce(&Shown<'_>) -> T) -> T {
+    let playing = app.store().playing;
+    app.with(|run, index| {
         look(&Shown {
             run,
             index,
@@ -84,7 +84,7 @@ type Pointed = Option<(What, Point)>;
 
 #[component]
 fn Opened(props: &Turning) -> Html {
-    let desk = &use_turns(&props.desk, props.part);
+    let app = &use_turns(&props.app, props.part);
     let area = use_node_ref();
     let size = use_size(&area, |_| ());
     let stretch = use_state_eq(Stretch::default);
@@ -95,36 +95,36 @@ fn Opened(props: &Turning) -> Html {
     let dragged = use_mut_ref(|| None::<Drag>);
     let before = use_mut_ref(|| None::<Window>);
     let number_of = use_memo((), |()| next_number());
-    let focus = desk.focus();
-    let key = (desk.clone(), *stretch, size, focus);
-    let seen = use_memo(key, |(desk, stretch, size, focus)| {
-        let axis = with_shown(desk, |shown| {
+    let focus = app.focus();
+    let key = (app.clone(), *stretch, size, focus);
+    let seen = use_memo(key, |(app, stretch, size, focus)| {
+        let axis = with_shown(app, |shown| {
             let window = stretch.window(shown, *before.borrow());
             *before.borrow_mut() = stretch.follows().then_some(window);
             stretch.axis(shown, window)
         });
-        let picture = desk.with(|run, index| {
+        let picture = app.with(|run, index| {
             let focus = focus.and_then(|number| run.all_violations().get(number));
             space_time(run, index, *size, &axis, focus)
         });
         Seen { axis, picture }
     });
     let sight = Sight {
-        desk: desk.clone(),
+        app: app.clone(),
         stretch: stretch.clone(),
         seen: seen.clone(),
     };
     let Seen { axis, picture } = &*seen;
 
     // The things in words. There is no list while time runs, because nobody could read that fast.
-    let listed = !desk.store().playing;
-    let key = (desk.clone(), *stretch, listed, size);
-    let lines = use_memo(key, |(desk, _, listed, _)| {
+    let listed = !app.store().playing;
+    let key = (app.clone(), *stretch, listed, size);
+    let lines = use_memo(key, |(app, _, listed, _)| {
         let things = match listed {
             true => picture.things(),
             false => Vec::new(),
         };
-        let words = desk.with(|run, index| all_told(run, index, &things));
+        let words = app.with(|run, index| all_told(run, index, &things));
         let words = words.into_iter().map(AttrValue::from);
         things.into_iter().zip(words).collect::<Vec<_>>()
     });
@@ -135,29 +135,29 @@ fn Opened(props: &Turning) -> Html {
     let about = pointed.or(by_key);
     let lit_what = about.map(|(what, _)| what).or(focus.map(What::Violation));
     let lit = lit_what.map(|what| {
-        let light = desk.with(|run, index| light(run, index, picture, axis, what));
+        let light = app.with(|run, index| light(run, index, picture, axis, what));
         (what, light)
     });
     let words = about.map(|(what, at)| {
-        let words = desk.with(|run, index| told(run, index, what));
+        let words = app.with(|run, index| told(run, index, what));
         (AttrValue::from(words), at)
     });
 
     let go = {
-        let desk = desk.clone();
+        let app = app.clone();
         // A click on a message goes to the moment at which the message is at the pointer.
         Callback::from(move |(what, pointed_us): (What, Option<u64>)| match what {
-            What::Violation(number) => desk.show_violation(number),
+            What::Violation(number) => app.show_violation(number),
             What::Event(seq) | What::Message(seq) => {
-                let at = desk.with(|run, _| run.records().get(seq.index()).map(|record| record.at));
+                let at = app.with(|run, _| run.records().get(seq.index()).map(|record| record.at));
                 let at = at.unwrap_or_default();
                 let along = pointed_us.map(SimTime).filter(|along| *along > at);
-                desk.seek(along.unwrap_or(at));
+                app.seek(along.unwrap_or(at));
             }
         })
     };
     let onclick = {
-        let (desk, area, seen) = (desk.clone(), area.clone(), seen.clone());
+        let (app, area, seen) = (app.clone(), area.clone(), seen.clone());
         let (dragged, pointed, go) = (dragged.clone(), pointed.clone(), go.clone());
         Callback::from(move |event: MouseEvent| {
             // A drag is not a click.
@@ -177,7 +177,7 @@ fn Opened(props: &Turning) -> Html {
                     go.emit((What::Message(seq), along));
                 }
                 Some(what) => go.emit((what, None)),
-                None => desk.seek(SimTime(moment_us)),
+                None => app.seek(SimTime(moment_us)),
             }
         })
     };
@@ -206,7 +206,7 @@ fn Opened(props: &Turning) -> Html {
         <>
             { tools(&sight, &as_text) }
             <div
-                class={classes!("lanes", (picture.lanes.len() > LANES_LOW).then_some("many"), as_text.then_some("as-text"), desk.is_exam.then_some("exam"))}
+                class={classes!("lanes", (picture.lanes.len() > LANES_LOW).then_some("many"), as_text.then_some("as-text"), app.is_exam.then_some("exam"))}
                 ref={area}
                 tabindex="0"
                 role={if lines.is_empty() { "group" } else { "listbox" }}

@@ -17,7 +17,7 @@ pub fn tools(sight: &Sight, as_text: &UseStateHandle<bool>) -> Html {
         Callback::from(move |_: MouseEvent| as_text.set(!*as_text))
     };
     let length_us = sight.seen.axis.window().length_us();
-    let whole = length_us >= sight.desk.with(|run, _| run_us(run));
+    let whole = length_us >= sight.app.with(|run, _| run_us(run));
     let pressed = |is: bool| if is { "true" } else { "false" };
     html! {
         <div class="diagram-tools" role="group" aria-label="Diagram">

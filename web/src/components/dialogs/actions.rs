@@ -5,22 +5,22 @@ use replication::primitives::time::SimTime;
 use scene::quantity::decimal;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::app::store::Open;
 use crate::platform;
 use controls::editing::commands::{self, Command};
 
 /// A row for each replica, region and client, and one for actions on everything.
-pub fn verbs(desk: &AppContext) -> Html {
-    let scenario = &desk.store().scenario;
+pub fn verbs(app: &AppContext) -> Html {
+    let scenario = &app.store().scenario;
     let replicas = scenario
         .structure
         .replicas()
         .chain(scenario.structure.extras());
     let clients = (0..scenario.clients.len() as u8).map(ClientId);
     let regions = (0..scenario.names.regions.len() as u8).map(RegionId);
-    let all = desk.with(|run, _| commands::of_all(run));
-    let point_in_time = desk.with(|run, _| {
+    let all = app.with(|run, _| commands::of_all(run));
+    let point_in_time = app.with(|run, _| {
         let kept = run
             .settings()
             .backups
@@ -31,27 +31,27 @@ pub fn verbs(desk: &AppContext) -> Html {
         <section aria-labelledby="verbs-title">
             <h2 id="verbs-title">{ "Break something" }</h2>
             <ul class="verbs">
-                { for replicas.map(|node| replica(desk, node)) }
-                if regions.len() > 1 { { for regions.map(|id| region(desk, id)) } }
+                { for replicas.map(|node| replica(app, node)) }
+                if regions.len() > 1 { { for regions.map(|id| region(app, id)) } }
             </ul>
             <div class="all">
-                { for all.iter().map(|command| button(desk, command, None)) }
+                { for all.iter().map(|command| button(app, command, None)) }
             </div>
-            if point_in_time { <BackTo desk={desk.clone()}/> }
+            if point_in_time { <BackTo app={app.clone()}/> }
             <h2>{ "Have someone write or read" }</h2>
             <ul class="verbs">
-                { for clients.map(|id| client(desk, id)) }
+                { for clients.map(|id| client(app, id)) }
             </ul>
         </section>
     }
 }
 
 /// A button for a command. With `whose`, its name also says what the command applies to.
-pub fn button(desk: &AppContext, command: &Command, whose: Option<&str>) -> Html {
+pub fn button(app: &AppContext, command: &Command, whose: Option<&str>) -> Html {
     let does = command.does.clone();
-    let onclick: Callback<MouseEvent> = desk.does(move |desk| {
-        desk.act_all(&does);
-        desk.close();
+    let onclick: Callback<MouseEvent> = app.does(move |app| {
+        app.act_all(&does);
+        app.close();
     });
     let name = command
         .name
@@ -64,14 +64,14 @@ pub fn button(desk: &AppContext, command: &Command, whose: Option<&str>) -> Html
 }
 
 /// A button that opens the menu of a place.
-fn more(desk: &AppContext, place: Place, label: String, words: &str) -> Html {
-    let onclick: Callback<MouseEvent> = desk.does(move |desk| desk.show(Open::Menu(place)));
+fn more(app: &AppContext, place: Place, label: String, words: &str) -> Html {
+    let onclick: Callback<MouseEvent> = app.does(move |app| app.show(Open::Menu(place)));
     html! { <button type="button" aria-label={label} aria-haspopup="dialog" {onclick}>{ words }</button> }
 }
 
-fn replica(desk: &AppContext, node: NodeId) -> Html {
-    let name = desk.store().scenario.names.node(node).to_owned();
-    let (groups, state) = desk.with(|run, _| {
+fn replica(app: &AppContext, node: NodeId) -> Html {
+    let name = app.store().scenario.names.node(node).to_owned();
+    let (groups, state) = app.with(|run, _| {
         let view = run.nodes().into_iter().find(|view| view.id == node);
         let state = view.map_or("", |view| match (view.up, view.paused) {
             (false, _) => ", down",
@@ -84,50 +84,50 @@ fn replica(desk: &AppContext, node: NodeId) -> Html {
     html! {
         <li key={node.0.to_string()}>
             <span class="who">{ &name }{ state }</span>
-            { for first.map(|command| button(desk, command, Some(&name))) }
-            { more(desk, Place::Node(node), format!("More… that can be done to {name}"), "More…") }
+            { for first.map(|command| button(app, command, Some(&name))) }
+            { more(app, Place::Node(node), format!("More… that can be done to {name}"), "More…") }
         </li>
     }
 }
 
-fn region(desk: &AppContext, region: RegionId) -> Html {
-    let name = desk.store().scenario.names.regions[usize::from(region.0)].clone();
-    let group = desk.with(|run, _| commands::of_region(run, region));
+fn region(app: &AppContext, region: RegionId) -> Html {
+    let name = app.store().scenario.names.regions[usize::from(region.0)].clone();
+    let group = app.with(|run, _| commands::of_region(run, region));
     html! {
         <li key={format!("region {name}")}>
             <span class="who">{ format!("all of {name}") }</span>
-            { for group.commands.iter().map(|command| button(desk, command, Some(&format!("the region {name}")))) }
+            { for group.commands.iter().map(|command| button(app, command, Some(&format!("the region {name}")))) }
         </li>
     }
 }
 
-fn client(desk: &AppContext, client: ClientId) -> Html {
-    let name = desk.store().scenario.names.client(client).to_owned();
+fn client(app: &AppContext, client: ClientId) -> Html {
+    let name = app.store().scenario.names.client(client).to_owned();
     html! {
         <li key={client.0.to_string()}>
             <span class="who">{ &name }</span>
-            { more(desk, Place::Client(client), format!("Choose… what {name} writes or reads"), "Choose…") }
+            { more(app, Place::Client(client), format!("Choose… what {name} writes or reads"), "Choose…") }
         </li>
     }
 }
 
 /// A form that restores everything to its state at a moment.
 #[component]
-fn BackTo(props: &OfDesk) -> Html {
+fn BackTo(props: &AppProps) -> Html {
     let field = use_node_ref();
-    let newest_us = props.desk.with(|run, _| {
+    let newest_us = props.app.with(|run, _| {
         let backups = run.backups();
         let newest = backups.iter().rev().find(|backup| backup.worked);
         newest.map_or(0, |backup| backup.at.0)
     });
     let onsubmit = {
-        let (desk, field) = (props.desk.clone(), field.clone());
+        let (app, field) = (props.app.clone(), field.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             // If the number is not a moment of this run so far, the nearest moment counts.
             let seconds = js_sys::parse_float(&platform::value_of(&field)).max(0.0);
-            let as_of = SimTime((seconds * 1e6) as u64).min(desk.player().now());
-            desk.act(commands::back_to(as_of));
+            let as_of = SimTime((seconds * 1e6) as u64).min(app.player().now());
+            app.act(commands::back_to(as_of));
         })
     };
     html! {

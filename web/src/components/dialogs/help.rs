@@ -4,16 +4,16 @@ use controls::texts::help::KEYS;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::components::stage::legend::Legend;
 
 /// The legend and the list of keys, as a dialog.
 #[component]
-pub fn Keys(props: &OfDesk) -> Html {
+pub fn Keys(props: &AppProps) -> Html {
     let dialog = use_node_ref();
     use_modal(&dialog);
     html! {
-        <dialog ref={dialog} aria-labelledby="keys-title" onclose={props.desk.does(AppContext::close)}>
+        <dialog ref={dialog} aria-labelledby="keys-title" onclose={props.app.does(AppContext::close)}>
             <h2 id="keys-title" tabindex="-1" autofocus=true>{ "Help" }</h2>
             <p>{ "The small buttons on the stage write, read, crash and cut. For more, click or tap a replica, a person, a link or a message. Tap a word with dots under it to see what it means. Here are " }<a href="#glossary">{ "all words" }</a>{ "." }</p>
             <Legend/>
@@ -24,7 +24,7 @@ pub fn Keys(props: &OfDesk) -> Html {
                     for (key, does) in KEYS { <><dt><kbd>{ key }</kbd></dt><dd>{ does }</dd></> }
                 </dl>
             </div>
-            <div class="row stays"><button type="button" onclick={props.desk.does(AppContext::close)}>{ "Close" }</button></div>
+            <div class="row stays"><button type="button" onclick={props.app.does(AppContext::close)}>{ "Close" }</button></div>
         </dialog>
     }
 }

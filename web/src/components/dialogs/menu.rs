@@ -31,8 +31,8 @@ pub enum Whose {
 /// What the menu belongs to, and where that is.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The desk.
-    pub desk: AppContext,
+    /// The context.
+    pub app: AppContext,
     /// What the menu belongs to.
     pub whose: Whose,
     /// The place of that, in pixels of the stage.
@@ -47,7 +47,7 @@ pub struct Props {
 #[component]
 pub fn Menu(props: &Props) -> Html {
     let Props {
-        desk,
+        app,
         whose,
         beside,
         width,
@@ -101,17 +101,17 @@ pub fn Menu(props: &Props) -> Html {
     }
     let tabs = use_mut_ref(|| false);
     let onkeydown = {
-        let (desk, tabs) = (desk.clone(), tabs.clone());
+        let (app, tabs) = (app.clone(), tabs.clone());
         Callback::from(move |event: KeyboardEvent| {
             tabs.replace(event.key() == "Tab");
             if event.key() == "Escape" {
                 event.stop_propagation();
-                desk.close();
+                app.close();
             }
         })
     };
     let onfocusout = {
-        let (desk, menu) = (desk.clone(), menu.clone());
+        let (app, menu) = (app.clone(), menu.clone());
         // Tab out of the menu closes it, because it would cover the element that gets the focus. A click outside closes
         // it in another way.
         Callback::from(move |event: FocusEvent| {
@@ -119,37 +119,37 @@ pub fn Menu(props: &Props) -> Html {
             let menu = menu.cast::<Element>();
             let inside = menu.is_some_and(|menu| menu.contains(to.as_ref()));
             if tabs.take() && !inside {
-                desk.close();
+                app.close();
             }
         })
     };
-    let names = &desk.store().scenario.names;
+    let names = &app.store().scenario.names;
     let (name, body) = match *whose {
         Whose::Place(place) => {
             let groups = match place {
-                Place::Node(node) => desk.with(|run, _| commands::of_node(run, node)),
-                Place::Client(_) => desk
+                Place::Node(node) => app.with(|run, _| commands::of_node(run, node)),
+                Place::Client(_) => app
                     .with(|run, _| commands::of_links(run, place))
                     .into_iter()
                     .collect(),
             };
             let body = html! {
                 <>
-                    if let Place::Client(client) = place { <Wishes desk={desk.clone()} client={client.0}/> }
-                    { for groups.iter().map(|each| group(desk, each)) }
-                    <Links desk={desk.clone()} {place}/>
+                    if let Place::Client(client) = place { <Wishes app={app.clone()} client={client.0}/> }
+                    { for groups.iter().map(|each| group(app, each)) }
+                    <Links app={app.clone()} {place}/>
                 </>
             };
             (name_of(names, place).to_owned(), body)
         }
         Whose::Link(one, other) => {
             let name = format!("{} ↔ {}", name_of(names, one), name_of(names, other));
-            (name, link(desk, (one, other)))
+            (name, link(app, (one, other)))
         }
         Whose::Message(seq) => {
-            let message = desk.with(|run, index| commands::of_message(run, index, seq));
+            let message = app.with(|run, index| commands::of_message(run, index, seq));
             let body = match message {
-                Some(message) => group(desk, &message),
+                Some(message) => group(app, &message),
                 None => html! { <p>{ "It is no longer on the wire." }</p> },
             };
             ("This message".to_owned(), body)
@@ -159,7 +159,7 @@ pub fn Menu(props: &Props) -> Html {
         <div class="menu" ref={menu} role="dialog" aria-label={name.clone()} {onkeydown} {onfocusout}>
             <h3>
                 { name }
-                <button type="button" class="icon quiet" aria-label="Close" onclick={desk.does(AppContext::close)}>{ "✕" }</button>
+                <button type="button" class="icon quiet" aria-label="Close" onclick={app.does(AppContext::close)}>{ "✕" }</button>
             </h3>
             <div class="body">{ body }</div>
         </div>
@@ -178,8 +178,8 @@ fn left_of(beside: Rect, w: f64, room: f64) -> f64 {
 }
 
 /// What the visitor can do to a link, and to the messages on it.
-fn link(desk: &AppContext, ends: (Place, Place)) -> Html {
-    let (own, messages) = desk.with(|run, index| {
+fn link(app: &AppContext, ends: (Place, Place)) -> Html {
+    let (own, messages) = app.with(|run, index| {
         (
             commands::of_link(run, ends),
             commands::of_messages(run, index, ends),
@@ -187,18 +187,18 @@ fn link(desk: &AppContext, ends: (Place, Place)) -> Html {
     });
     html! {
         <>
-            { group(desk, &own) }
-            { for messages.iter().map(|each| group(desk, each)) }
+            { group(app, &own) }
+            { for messages.iter().map(|each| group(app, each)) }
         </>
     }
 }
 
-fn group(desk: &AppContext, group: &CommandGroup) -> Html {
+fn group(app: &AppContext, group: &CommandGroup) -> Html {
     html! {
         <div class="group">
             if !group.says.is_empty() { <p>{ &group.says }</p> }
             if !group.commands.is_empty() {
-                <div class="deeds">{ for group.commands.iter().map(|command| button(desk, command, None)) }</div>
+                <div class="deeds">{ for group.commands.iter().map(|command| button(app, command, None)) }</div>
             }
         </div>
     }
@@ -206,17 +206,17 @@ fn group(desk: &AppContext, group: &CommandGroup) -> Html {
 
 #[derive(PartialEq, Properties)]
 struct LinksProps {
-    desk: AppContext,
+    app: AppContext,
     place: Place,
 }
 
 /// The links of a place in a list, for visitors who can't point at one on the stage.
 #[component]
 fn Links(props: &LinksProps) -> Html {
-    let LinksProps { desk, place } = props;
+    let LinksProps { app, place } = props;
     let chosen = use_state(|| None::<usize>);
-    let names = &desk.store().scenario.names;
-    let others = desk.with(|run, _| commands::neighbours(run, *place));
+    let names = &app.store().scenario.names;
+    let others = app.with(|run, _| commands::neighbours(run, *place));
     let onchange = {
         let chosen = chosen.setter();
         Callback::from(move |event: Event| chosen.set(platform::changed(&event)))
@@ -233,7 +233,7 @@ fn Links(props: &LinksProps) -> Html {
                     }
                 </select>
             </label>
-            { for other.map(|other| link(desk, (*place, *other))) }
+            { for other.map(|other| link(app, (*place, *other))) }
         </div>
     }
 }

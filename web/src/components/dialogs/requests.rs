@@ -12,8 +12,8 @@ use crate::platform::value_of;
 /// The properties of the forms.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The desk.
-    pub desk: AppContext,
+    /// The context.
+    pub app: AppContext,
     /// The client.
     pub client: u8,
 }
@@ -21,14 +21,14 @@ pub struct Props {
 /// Two small forms: one to write, one to read.
 #[component]
 pub fn Wishes(props: &Props) -> Html {
-    let Props { desk, client } = props;
-    let scenario = &desk.store().scenario;
+    let Props { app, client } = props;
+    let scenario = &app.store().scenario;
     let names = &scenario.names;
     let name = names.client(ClientId(*client)).to_owned();
     let (value, read) = (use_node_ref(), use_node_ref());
     let (w, r, path) = (use_node_ref(), use_node_ref(), use_node_ref());
     let (key, way) = (use_state(|| 0usize), use_state(|| 0usize));
-    let (stream, policy, paths) = desk.with(|run, _| {
+    let (stream, policy, paths) = app.with(|run, _| {
         let settings = run.settings();
         let paths: Vec<String> = settings
             .paths
@@ -40,17 +40,17 @@ pub fn Wishes(props: &Props) -> Html {
     let ways = requests::ways(scenario, KeyId(*key as u8), stream == Stream::Statement);
     let does = ways[(*way).min(ways.len() - 1)];
     let write = {
-        let (desk, name, value, w) = (desk.clone(), name.clone(), value.clone(), w.clone());
+        let (app, name, value, w) = (app.clone(), name.clone(), value.clone(), w.clone());
         let key = names.keys.get(*key).cloned().unwrap_or_default();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             let (value, w) = (value_of(&value), value_of(&w));
-            desk.act(requests::write(&name, &key, does, &value, &w));
-            desk.close();
+            app.act(requests::write(&name, &key, does, &value, &w));
+            app.close();
         })
     };
     let look = {
-        let (desk, name) = (desk.clone(), name.clone());
+        let (app, name) = (app.clone(), name.clone());
         let (read, r, path) = (read.clone(), r.clone(), path.clone());
         let all = names.keys.clone();
         Callback::from(move |event: SubmitEvent| {
@@ -59,13 +59,13 @@ pub fn Wishes(props: &Props) -> Html {
                 key if key.is_empty() => all.clone(),
                 key => vec![key],
             };
-            desk.act(requests::read(
+            app.act(requests::read(
                 &name,
                 &keys,
                 &value_of(&r),
                 &value_of(&path),
             ));
-            desk.close();
+            app.close();
         })
     };
     // The first option of each list has `selected`. Otherwise the browser selects the option that is inserted first,
@@ -86,7 +86,7 @@ pub fn Wishes(props: &Props) -> Html {
             .iter()
             .map(|key| html! { <option value={key.clone()}>{ key }</option> })
     };
-    let busy = desk.with(|run, _| {
+    let busy = app.with(|run, _| {
         run.clients()
             .get(usize::from(*client))
             .is_some_and(|client| client.busy.is_some())

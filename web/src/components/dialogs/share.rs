@@ -7,7 +7,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::app::links;
 use crate::components::dialogs::help::use_modal;
 use crate::platform;
@@ -22,29 +22,29 @@ const THEMES: [(&str, Option<Theme>); 3] = [
 
 /// The dialog.
 #[component]
-pub fn Share(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn Share(props: &AppProps) -> Html {
+    let app = &props.app;
     let dialog = use_node_ref();
     use_modal(&dialog);
-    let store = desk.store();
+    let store = app.store();
     // A friend should see what the visitor sees. A figure for a course should not begin with its answer.
-    let is_within = desk.player().now().0 > 0 && desk.player().over().is_none();
+    let is_within = app.player().now().0 > 0 && app.player().over().is_none();
     let (link_here, figure_here) = (use_state(|| is_within), use_state(|| false));
     let copied = use_state(|| None::<&'static str>);
-    let theme = use_state(|| links::address(desk, false).theme);
+    let theme = use_state(|| links::address(app, false).theme);
     // A page that was opened from a disk.
     let is_file = platform::site().starts_with("file:");
     let scenario = &store.scenario;
     let has_late_settings =
         from_the_start(scenario).is_ok_and(|whole| whole.script.len() != scenario.script.len());
     let below = Below {
-        knobs: desk.with(|run, _| told(&Board::of(scenario, run)).len()),
+        knobs: app.with(|run, _| told(&Board::of(scenario, run)).len()),
         has_goal: scenario.goal.is_some(),
     };
     let texts = |is_here: bool| {
         let address = Address {
             theme: *theme,
-            ..links::address(desk, is_here)
+            ..links::address(app, is_here)
         };
         shared(&address, &platform::site(), &scenario.title, below)
     };
@@ -56,7 +56,7 @@ pub fn Share(props: &OfDesk) -> Html {
             copied.set(None);
         });
         html! {
-            if desk.player().now().0 > 0 {
+            if app.player().now().0 > 0 {
                 <label class="flip"><input type="checkbox" checked={is_here} {onchange}/><span>{ words }</span></label>
             }
         }
@@ -98,13 +98,13 @@ pub fn Share(props: &OfDesk) -> Html {
     let saved = use_state(String::new);
     let save = {
         let (file, saved, has_words) = (file.clone(), saved.setter(), *has_words);
-        desk.does(move |desk| {
+        app.does(move |app| {
             let chosen = platform::value_of(&file);
             let mut offered = files::offered();
             if let Some((_, file)) = offered.find(|(name, _)| *name == chosen) {
                 let saved = saved.clone();
                 files::save(
-                    desk,
+                    app,
                     file,
                     has_words,
                     Callback::from(move |words| saved.set(words)),
@@ -113,7 +113,7 @@ pub fn Share(props: &OfDesk) -> Html {
         })
     };
     html! {
-        <dialog ref={dialog} class="share" aria-labelledby="share-title" onclose={desk.does(AppContext::close)}>
+        <dialog ref={dialog} class="share" aria-labelledby="share-title" onclose={app.does(AppContext::close)}>
             <h2 id="share-title" tabindex="-1" autofocus=true>{ "Share this run" }</h2>
             <p>{ "The link contains the story and your settings. Nothing is stored on a server." }</p>
             if is_file {
@@ -145,11 +145,11 @@ pub fn Share(props: &OfDesk) -> Html {
                 <button type="button" onclick={save}>{ "Save" }</button>
             </div>
             <label class="flip"><input type="checkbox" checked={*has_words} onchange={onwords}/><span>{ "Add title and explanation to pictures" }</span></label>
-            <label class="flip"><input type="checkbox" checked={desk.is_exam} onchange={desk.does(AppContext::toggle_exam)}/><span>{ "For an exam: don’t mark what went wrong" }</span></label>
+            <label class="flip"><input type="checkbox" checked={app.is_exam} onchange={app.does(AppContext::toggle_exam)}/><span>{ "For an exam: don’t mark what went wrong" }</span></label>
             <p role="status">{ &*saved }</p>
             <a class="quiet" href="embedding.html" target="_blank">{ "How to put a figure into a course page" }</a>
             <div class="row">
-                <button type="button" onclick={desk.does(AppContext::close)}>{ "Close" }</button>
+                <button type="button" onclick={app.does(AppContext::close)}>{ "Close" }</button>
             </div>
         </dialog>
     }

@@ -17,13 +17,13 @@ const NEW_RUN: AttrValue = AttrValue::Static("starts a new run");
 ///
 /// Lists of knobs are in fragments of their own, where each has a key. Beside elements without keys, a knob that comes or
 /// goes would make the browser draw the others again, and the one that is in use would lose the focus.
-pub fn draw(desk: &AppContext, knob: Knob) -> Html {
-    let all = |knobs: Vec<Knob>| knobs.into_iter().map(|knob| draw(desk, knob));
+pub fn draw(app: &AppContext, knob: Knob) -> Html {
+    let all = |knobs: Vec<Knob>| knobs.into_iter().map(|knob| draw(app, knob));
     match knob {
-        Knob::Choice(choice) => draw_choice(desk, choice),
-        Knob::Slider(slider) => draw_slider(desk, slider),
-        Knob::Switch(switch) => draw_switch(desk, switch),
-        Knob::List(list) => draw_list(desk, list),
+        Knob::Choice(choice) => draw_choice(app, choice),
+        Knob::Slider(slider) => draw_slider(app, slider),
+        Knob::Switch(switch) => draw_switch(app, switch),
+        Knob::List(list) => draw_list(app, list),
         Knob::Words(words) => draw_words(words),
         Knob::Source { says, title, link } => html! {
             <p key={link} class="why">
@@ -60,17 +60,17 @@ fn try_this(is_told: bool) -> Html {
     html! { if is_told { <span class="tag try">{ "try this" }</span> } }
 }
 
-fn draw_choice(desk: &AppContext, choice: Choice) -> Html {
+fn draw_choice(app: &AppContext, choice: Choice) -> Html {
     let on_choose = {
-        let (desk, options, changes) = (desk.clone(), choice.options, choice.changes);
+        let (app, options, changes) = (app.clone(), choice.options, choice.changes);
         Callback::from(move |chosen: &'static str| {
             let place = options.iter().position(|(value, ..)| *value == chosen);
             if let Some(change) = place.and_then(|place| changes.get(place)) {
-                desk.change(change);
+                app.change(change);
             }
         })
     };
-    let more = choice.more.into_iter().map(|knob| draw(desk, knob));
+    let more = choice.more.into_iter().map(|knob| draw(app, knob));
     html! {
         <ChoiceOf
             key={choice.id}
@@ -89,7 +89,7 @@ fn draw_choice(desk: &AppContext, choice: Choice) -> Html {
     }
 }
 
-fn draw_slider(desk: &AppContext, slider: Slider) -> Html {
+fn draw_slider(app: &AppContext, slider: Slider) -> Html {
     let (first, last) = (slider.first, slider.last());
     let id = AttrValue::from(slider.id);
     let places = Rc::new(slider.places);
@@ -99,8 +99,8 @@ fn draw_slider(desk: &AppContext, slider: Slider) -> Html {
         Callback::from(move |number| places[at(number)].words.clone())
     };
     let on_turn = {
-        let (desk, id) = (desk.clone(), id.clone());
-        Callback::from(move |number| desk.slide(&places[at(number)].change, Some(&id)))
+        let (app, id) = (app.clone(), id.clone());
+        Callback::from(move |number| app.slide(&places[at(number)].change, Some(&id)))
     };
     html! {
         <SliderOf
@@ -113,7 +113,7 @@ fn draw_slider(desk: &AppContext, slider: Slider) -> Html {
             {last}
             {written}
             {on_turn}
-            is_live={desk.is_live()}
+            is_live={app.is_live()}
             note={slider.note.map(AttrValue::from)}
             described_by={slider.described_by.map(AttrValue::Static)}
             story={slider.is_told}
@@ -123,10 +123,10 @@ fn draw_slider(desk: &AppContext, slider: Slider) -> Html {
 }
 
 /// A box to tick, and what it means.
-fn draw_switch(desk: &AppContext, switch: Switch) -> Html {
+fn draw_switch(app: &AppContext, switch: Switch) -> Html {
     let note_id = (!switch.note.is_empty()).then(|| format!("{}-note", switch.id));
     let change = switch.change;
-    let onchange: Callback<Event> = desk.does(move |desk| desk.change(&change));
+    let onchange: Callback<Event> = app.does(move |app| app.change(&change));
     html! {
         <div key={switch.id.clone()} class="knob">
             <label class="flip">
@@ -139,16 +139,16 @@ fn draw_switch(desk: &AppContext, switch: Switch) -> Html {
     }
 }
 
-fn draw_list(desk: &AppContext, list: List) -> Html {
+fn draw_list(app: &AppContext, list: List) -> Html {
     let entries = Rc::new(list.entries);
     let onchange = {
-        let (desk, entries) = (desk.clone(), entries.clone());
+        let (app, entries) = (app.clone(), entries.clone());
         Callback::from(move |event: Event| {
             let value = platform::changed::<String>(&event);
             let mut entries = entries.iter();
             let chosen = entries.find(|entry| value.as_ref() == Some(&entry.value));
             if let Some(change) = chosen.and_then(|entry| entry.change.as_ref()) {
-                desk.change(change);
+                app.change(change);
             }
         })
     };

@@ -27,21 +27,21 @@ struct Standing {
 }
 
 /// All knobs, and what one can break.
-pub fn knobs(desk: &AppContext) -> Html {
-    let from_start = desk.player().now() == SimTime::ZERO || desk.changes_whole_run();
+pub fn knobs(app: &AppContext) -> Html {
+    let from_start = app.player().now() == SimTime::ZERO || app.changes_whole_run();
     let standing = Standing {
-        revision: desk.store().revision,
-        turns: desk.with(scene::turns_so_far),
+        revision: app.store().revision,
+        turns: app.with(scene::turns_so_far),
         from_start,
-        is_over: desk.is_over(),
+        is_over: app.is_over(),
     };
-    html! { <Panel desk={desk.clone()} {standing}/> }
+    html! { <Panel app={app.clone()} {standing}/> }
 }
 
 /// The knobs that the story is about. In a figure, if they are many, most of them are folded away.
-pub fn told_knobs(desk: &AppContext) -> Html {
-    let desk = &desk.to_renew();
-    let mut knobs = desk.with(|run, _| told(&Board::of(&desk.store().scenario, run)));
+pub fn told_knobs(app: &AppContext) -> Html {
+    let app = &app.to_renew();
+    let mut knobs = app.with(|run, _| told(&Board::of(&app.store().scenario, run)));
     let shown = match stories::is_small() {
         true => knobs.len().min(IN_A_FIGURE),
         false => knobs.len(),
@@ -49,11 +49,11 @@ pub fn told_knobs(desk: &AppContext) -> Html {
     let more = knobs.split_off(shown);
     html! {
         <>
-            for knob in knobs { { draw(desk, knob) } }
+            for knob in knobs { { draw(app, knob) } }
             if !more.is_empty() {
                 <details>
                     <summary>{ "More settings" }</summary>
-                    <div class="row-of-knobs">for knob in more { { draw(desk, knob) } }</div>
+                    <div class="row-of-knobs">for knob in more { { draw(app, knob) } }</div>
                 </details>
             }
         </>
@@ -62,13 +62,13 @@ pub fn told_knobs(desk: &AppContext) -> Html {
 
 #[derive(Properties)]
 struct Props {
-    desk: AppContext,
+    app: AppContext,
     standing: Standing,
 }
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.standing == other.standing && self.desk.player() == other.desk.player()
+        self.standing == other.standing && self.app.player() == other.app.player()
     }
 }
 
@@ -85,9 +85,9 @@ fn lead(standing: Standing) -> &'static str {
 
 #[component(Panel)]
 fn all(props: &Props) -> Html {
-    let desk = &props.desk;
-    let (entrance, others) = desk.with(|run, _| {
-        let board = Board::of(&desk.store().scenario, run);
+    let app = &props.app;
+    let (entrance, others) = app.with(|run, _| {
+        let board = Board::of(&app.store().scenario, run);
         (entrance(&board), others(&board))
     });
     html! {
@@ -95,11 +95,11 @@ fn all(props: &Props) -> Html {
             <p class="lead">
                 { lead(props.standing) }
             </p>
-            { draw(desk, entrance) }
-            <Presets desk={desk.clone()}/>
-            <>{ for others.into_iter().map(|knob| draw(desk, knob)) }</>
-            <fieldset><legend>{ "Chance" }</legend><Seed desk={desk.clone()}/></fieldset>
-            { verbs(desk) }
+            { draw(app, entrance) }
+            <Presets app={app.clone()}/>
+            <>{ for others.into_iter().map(|knob| draw(app, knob)) }</>
+            <fieldset><legend>{ "Chance" }</legend><Seed app={app.clone()}/></fieldset>
+            { verbs(app) }
         </>
     }
 }

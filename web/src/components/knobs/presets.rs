@@ -5,16 +5,16 @@ use controls::knobs::KnobChange;
 use replication::scenario::presets::{Preset, presets};
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::platform;
 
 /// A list of presets by system, and what the chosen one claims.
 #[component]
-pub fn Presets(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn Presets(props: &AppProps) -> Html {
+    let app = &props.app;
     let presets = use_memo((), |()| presets());
-    let scenario = &desk.store().scenario;
-    let document = desk.with(|run, _| scenario.in_force(run.now()));
+    let scenario = &app.store().scenario;
+    let document = app.with(|run, _| scenario.in_force(run.now()));
     // Two systems may have the same settings. Then the one that the visitor chose last is shown.
     let last = use_state(|| None::<String>);
     let is_last = |preset: &&Preset| last.as_ref() == Some(&preset.id);
@@ -22,7 +22,7 @@ pub fn Presets(props: &OfDesk) -> Html {
     let chosen = fitting.clone().find(is_last).or_else(|| fitting.next());
     let kind = scenario.structure.kind;
     let onchange = {
-        let (desk, presets, last) = (desk.clone(), presets.clone(), last.setter());
+        let (app, presets, last) = (app.clone(), presets.clone(), last.setter());
         Callback::from(move |event: Event| {
             let id = platform::changed::<String>(&event);
             if let Some(preset) = presets
@@ -30,7 +30,7 @@ pub fn Presets(props: &OfDesk) -> Html {
                 .find(|preset| id.as_ref() == Some(&preset.id))
             {
                 last.set(Some(preset.id.clone()));
-                apply(&desk, preset);
+                apply(&app, preset);
             }
         })
     };
@@ -68,11 +68,11 @@ pub fn Presets(props: &OfDesk) -> Html {
 }
 
 /// Applies a preset: within the run if possible, or else in a new run.
-fn apply(desk: &AppContext, preset: &Preset) {
-    if fits_in_run(preset, &desk.store().scenario) {
-        let changes = preset.changes_in(&desk.store().scenario.document);
-        desk.change(&KnobChange::Set(changes.cloned().collect()));
+fn apply(app: &AppContext, preset: &Preset) {
+    if fits_in_run(preset, &app.store().scenario) {
+        let changes = preset.changes_in(&app.store().scenario.document);
+        app.change(&KnobChange::Set(changes.cloned().collect()));
     } else {
-        desk.remake(&|scenario| on_its_kind(preset, scenario));
+        app.remake(&|scenario| on_its_kind(preset, scenario));
     }
 }

@@ -13,7 +13,7 @@ use replication::scenario::Scenario;
 use replication::scenario::limits::FILE_BYTES;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::app::drafts::{SCENARIO, STORIES};
 use crate::app::stories;
 use crate::components::dialogs::help::use_modal;
@@ -26,8 +26,8 @@ const LONG: &str = "This text is too long to edit here. “Run this” runs all 
 /// The scenario's text in a dialog. If the text has an error, the dialog shows it, and the last valid scenario keeps
 /// running.
 #[component]
-pub fn Document(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn Document(props: &AppProps) -> Html {
+    let app = &props.app;
     let dialog = use_node_ref();
     let text = use_node_ref();
     let refused = use_state(|| None::<FileError>);
@@ -37,10 +37,10 @@ pub fn Document(props: &OfDesk) -> Html {
     use_modal(&dialog);
     // Shows what the visitor has written, or else the text of the run.
     let show = {
-        let (text, desk) = (text.clone(), desk.clone());
+        let (text, app) = (text.clone(), app.clone());
         let (is_draft, refused, long) = (is_draft.setter(), refused.setter(), long.setter());
         Callback::from(move |()| {
-            let of_run = text_of_run(&desk);
+            let of_run = text_of_run(&app);
             let draft = SCENARIO.kept().filter(|draft| *draft != of_run);
             is_draft.set(draft.is_some());
             let shown = draft.unwrap_or(of_run);
@@ -67,7 +67,7 @@ pub fn Document(props: &OfDesk) -> Html {
     let show_run = show.reform(|_: MouseEvent| SCENARIO.set_aside());
     let show_own = show.reform(|_: MouseEvent| SCENARIO.turn());
     let run = {
-        let (desk, text, refused) = (desk.clone(), text.clone(), refused.setter());
+        let (app, text, refused) = (app.clone(), text.clone(), refused.setter());
         let long = (*long).clone();
         Callback::from(move |_: MouseEvent| {
             let typed = long
@@ -89,15 +89,15 @@ pub fn Document(props: &OfDesk) -> Html {
                         text: &typed,
                     };
                     STORIES.change(|kept| drafts::with_story(kept, own, &stories::shown()));
-                    if scenario.title != desk.store().scenario.title {
+                    if scenario.title != app.store().scenario.title {
                         // Another story is opened as a link to it would be, and has runs of its own.
-                        let often = desk.store().often.then(String::new);
+                        let often = app.store().often.then(String::new);
                         let address = Address { often, ..address };
-                        return stories::go_to(&desk, &address.to_string());
+                        return stories::go_to(&app, &address.to_string());
                     }
                     // Reading a long text takes a while. So the run begins in a turn of its own.
-                    let desk = desk.clone();
-                    Timeout::new(0, move || desk.rewrite(Ok(scenario))).forget();
+                    let app = app.clone();
+                    Timeout::new(0, move || app.rewrite(Ok(scenario))).forget();
                 }
                 Err(error) => refused.set(Some(FileError::Text(error.to_string()))),
             }
@@ -129,7 +129,7 @@ pub fn Document(props: &OfDesk) -> Html {
     let onfile =
         Callback::from(move |event: Event| read_chosen(&event, FILE_BYTES, opened.clone()));
     html! {
-        <dialog ref={dialog} aria-labelledby="document-title" onclose={desk.does(AppContext::close)}>
+        <dialog ref={dialog} aria-labelledby="document-title" onclose={app.does(AppContext::close)}>
             <h2 id="document-title">{ "The scenario as text" }</h2>
             <p>
                 { "This text describes the whole run, with your changes to the settings. Edit it, paste another one, or open a file. " }
@@ -160,7 +160,7 @@ pub fn Document(props: &OfDesk) -> Html {
                     { "Open a file…" }
                     <input type="file" accept=".json,application/json,text/plain" onchange={onfile}/>
                 </label>
-                <button type="button" onclick={desk.does(AppContext::close)}>{ "Close" }</button>
+                <button type="button" onclick={app.does(AppContext::close)}>{ "Close" }</button>
             </div>
         </dialog>
     }
@@ -182,8 +182,8 @@ fn new_doubt(scenario: &Scenario, text: &str) -> Option<String> {
 }
 
 /// The text of the run: as the visitor typed it, if the scenario is still the same.
-fn text_of_run(desk: &AppContext) -> String {
-    let store = desk.store();
+fn text_of_run(app: &AppContext) -> String {
+    let store = app.store();
     let kept = STORIES.all();
     let mut own = drafts::stories(&kept).into_iter();
     // The address has the same scenario as the text, and is read much faster.

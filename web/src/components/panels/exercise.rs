@@ -16,9 +16,9 @@ use crate::workers::fixes::{Runner, use_runner};
 /// The exercise, if the scenario is one.
 #[component]
 pub fn Exercise(props: &Turning) -> Html {
-    let desk = &use_turns(&props.desk, props.part);
+    let app = &use_turns(&props.app, props.part);
     let attempt = use_attempt();
-    let scenario = &desk.store().scenario;
+    let scenario = &app.store().scenario;
     // The page around a figure would take a result of other settings for one of these.
     let is_astray = attempt
         .look(|job| job.task().is_some() && job.work().scenario().document != scenario.document);
@@ -33,7 +33,7 @@ pub fn Exercise(props: &Turning) -> Html {
     let Some(goal) = &scenario.goal else {
         return Html::default();
     };
-    let board = desk.with(|run, _| Board::of(scenario, run));
+    let board = app.with(|run, _| Board::of(scenario, run));
     // Another seed or moment does not count as another attempt. Other settings do.
     let found = attempt.look(|job| {
         let is_it = job.work().scenario().document == scenario.document;
@@ -42,8 +42,8 @@ pub fn Exercise(props: &Turning) -> Html {
     });
     let start = {
         let (attempt, scenario) = (attempt.clone(), Arc::clone(scenario));
-        desk.does(move |desk| {
-            desk.pause();
+        app.does(move |app| {
+            app.pause();
             let work = Attempt::new(&scenario, None);
             attempt.start(Job::new(&scenario, 0, work));
         })
@@ -66,7 +66,7 @@ pub fn Exercise(props: &Turning) -> Html {
                     if let Some(Some((_, _, said, _))) = &found { { said } }
                 </p>
                 if let Some(Some((_, _, _, Some(seed)))) = found {
-                    <button type="button" class="link" onclick={desk.does(move |desk| show(desk, seed))}>{ "Show me such a run" }</button>
+                    <button type="button" class="link" onclick={app.does(move |app| show(app, seed))}>{ "Show me such a run" }</button>
                 }
             </div>
         </section>
@@ -74,9 +74,9 @@ pub fn Exercise(props: &Turning) -> Html {
 }
 
 /// Goes to the first broken promise under a seed.
-fn show(desk: &AppContext, seed: u64) {
-    desk.reseed(&seed.to_string());
-    desk.next_violation();
+fn show(app: &AppContext, seed: u64) {
+    app.reseed(&seed.to_string());
+    app.next_violation();
 }
 
 /// Makes runs under many seeds. At the end, the page around a figure gets the result.

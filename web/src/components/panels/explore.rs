@@ -5,7 +5,7 @@ use std::rc::Rc;
 use controls::searches::explore::{Question, SearchReport, Searches};
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::components::panels::survey::show;
 use crate::workers::pool::with_lab;
 use crate::workers::requests::SearchOrders;
@@ -51,8 +51,8 @@ impl Work {
 
 /// A button, and what the searches have found out so far.
 #[component]
-pub fn Ever(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn Ever(props: &AppProps) -> Html {
+    let app = &props.app;
     let redraw = use_force_update();
     let work = use_mut_ref(Work::default);
     let is_searching = work.borrow().worker.is_some();
@@ -109,28 +109,28 @@ pub fn Ever(props: &OfDesk) -> Html {
                     if work.has_failed { { "A part of the program did not answer. Try again." } }
                 </span>
             </div>
-            <>{ for cases.chunk_by(|one, next| one.place == next.place).map(|cases| of_settings(cases, desk)) }</>
+            <>{ for cases.chunk_by(|one, next| one.place == next.place).map(|cases| of_settings(cases, app)) }</>
         </section>
     }
 }
 
-fn of_settings(cases: &[Question], desk: &AppContext) -> Html {
+fn of_settings(cases: &[Question], app: &AppContext) -> Html {
     html! {
         <>
             <h4>{ &cases[0].settings }</h4>
-            <dl>{ for cases.iter().map(|case| of_promise(case, desk)) }</dl>
+            <dl>{ for cases.iter().map(|case| of_promise(case, app)) }</dl>
         </>
     }
 }
 
 /// What is known about a promise. The runs above may have broken it, even if the search finds nothing.
-fn of_promise(case: &Question, desk: &AppContext) -> Html {
+fn of_promise(case: &Question, app: &AppContext) -> Html {
     let title = case.promise.title();
     let (run, promise) = (&case.run, Some(case.promise));
     let seen = with_lab(|lab| {
         let line = lab.lines().get(case.place).filter(|_| run.is_none())?;
         let (share, seed) = line.breaks(case.promise)?;
-        Some((share, show(desk, &line.scenario, seed, promise)))
+        Some((share, show(app, &line.scenario, seed, promise)))
     });
     if seen.is_none() && case.says.is_empty() {
         return Html::default();
@@ -147,7 +147,7 @@ fn of_promise(case: &Question, desk: &AppContext) -> Html {
                 }
                 if let Some(run) = run {
                     { " " }
-                    <button type="button" class="link" aria-label={format!("Show the shortest run: {title}")} onclick={show(desk, run, run.seed, promise)}>{ "Show" }</button>
+                    <button type="button" class="link" aria-label={format!("Show the shortest run: {title}")} onclick={show(app, run, run.seed, promise)}>{ "Show" }</button>
                 }
             </dd>
         </>

@@ -6,12 +6,12 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 
 /// The lamps at the cursor. A click on one shows how its promise breaks.
-pub fn lamps(desk: &AppContext) -> Html {
-    if desk.is_exam {
+pub fn lamps(app: &AppContext) -> Html {
+    if app.is_exam {
         return unlit();
     }
-    let (lamps, more) = desk.with(|run, _| desk.store().tally.lamps(run));
-    let lit = desk.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
+    let (lamps, more) = app.with(|run, _| app.store().tally.lamps(run));
+    let lit = app.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
     let view = |lamp: Lamp| {
         let (promise, count) = (lamp.promise, lamp.count);
         let (class, sign, state) = match (count, lamp.is_tested) {
@@ -30,7 +30,7 @@ pub fn lamps(desk: &AppContext) -> Html {
                 type="button"
                 class={classes!("lamp", class, (lit == Some(promise)).then_some("lit"))}
                 title={format!("{}\n{does}", promise.meaning())}
-                onclick={desk.does(move |desk| desk.show_promise(promise))}
+                onclick={app.does(move |app| app.show_promise(promise))}
             >
                 <i aria-hidden="true">{ sign }</i>
                 <span>{ promise.title() }</span>
@@ -43,8 +43,8 @@ pub fn lamps(desk: &AppContext) -> Html {
     html! {
         <div class="lamps" role="group" aria-label="Promises">
             <>{ for lamps.into_iter().map(view) }</>
-            if more > 0 && !desk.store().explores {
-                <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={desk.does(|desk: &AppContext| desk.explore(true))}>{ format!("+{more}") }</button>
+            if more > 0 && !app.store().explores {
+                <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={app.does(|app: &AppContext| app.explore(true))}>{ format!("+{more}") }</button>
             }
         </div>
     }

@@ -7,7 +7,7 @@ use gloo_timers::callback::Timeout;
 use replication::fixes::Fix;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::app::stories;
 use crate::platform;
 
@@ -16,20 +16,20 @@ const REST_MS: u32 = 250;
 
 /// The buttons, while a violation is lit.
 #[component]
-pub fn Offer(props: &OfDesk) -> Html {
-    let (desk, store) = (&props.desk, props.desk.store());
-    let promise = desk.with_lit(|_, _, lit| lit?.promise.standard());
+pub fn Offer(props: &AppProps) -> Html {
+    let (app, store) = (&props.app, props.app.store());
+    let promise = app.with_lit(|_, _, lit| lit?.promise.standard());
     // In an exercise, the fix is the answer. And once all fixes are listed, one list is enough.
-    let promise = promise.filter(|_| store.scenario.goal.is_none() && !desk.is_searching());
+    let promise = promise.filter(|_| store.scenario.goal.is_none() && !app.is_searching());
     let about = promise.map(|promise| (Arc::as_ptr(&store.scenario), store.seed, promise));
     let found = use_state(|| None);
     {
-        let (desk, found) = (desk.clone(), found.setter());
-        use_effect_with((about, desk.player().is_known()), move |&(about, _)| {
+        let (app, found) = (app.clone(), found.setter());
+        use_effect_with((about, app.player().is_known()), move |&(about, _)| {
             let search = about.map(|about| {
                 Timeout::new(REST_MS, move || {
-                    let scenario = Arc::clone(&desk.store().scenario);
-                    let fix = desk.with(|run, _| best_fix(&scenario, run, about.2));
+                    let scenario = Arc::clone(&app.store().scenario);
+                    let fix = app.with(|run, _| best_fix(&scenario, run, about.2));
                     // While the scenario is kept here, no other one can have its address.
                     found.set(Some((about, fix, scenario)));
                 })
@@ -43,9 +43,9 @@ pub fn Offer(props: &OfDesk) -> Html {
     let promise = about.2;
     html! {
         <div class="offer">
-            if let Some(fix) = fix { { try_it(desk, fix) } }
+            if let Some(fix) = fix { { try_it(app, fix) } }
             if !stories::is_small() {
-                <button type="button" onclick={desk.does(move |desk| desk.search(promise))}>
+                <button type="button" onclick={app.does(move |app| app.search(promise))}>
                     { if fix.is_some() { "Other fixes" } else { "Look for a fix" } }
                 </button>
             }
@@ -53,13 +53,13 @@ pub fn Offer(props: &OfDesk) -> Html {
     }
 }
 
-fn try_it(desk: &AppContext, fix: &Fix) -> Html {
+fn try_it(app: &AppContext, fix: &Fix) -> Html {
     let words = format!("Try: {}", fix.name);
-    let (desk, why, fix) = (desk.clone(), fix.why.clone(), fix.clone());
+    let (app, why, fix) = (app.clone(), fix.why.clone(), fix.clone());
     let onclick = Callback::from(move |event: MouseEvent| {
         // This button disappears with the violation, so the player gets the focus.
         platform::focus_on_player(platform::around(&event, "[data-figure]"));
-        desk.run_with(&fix);
+        app.run_with(&fix);
     });
     html! { <button type="button" class="best" title={why} {onclick}>{ words }</button> }
 }

@@ -3,7 +3,7 @@
 use replication::scenario::limits;
 use yew::prelude::*;
 
-use crate::app::context::OfDesk;
+use crate::app::context::AppProps;
 use crate::platform;
 
 /// Seeds that the button draws are small enough to remember.
@@ -11,21 +11,21 @@ const DRAWN_BELOW: f64 = 10_000.0;
 
 /// A number field, and a button that draws another seed.
 #[component]
-pub fn Seed(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn Seed(props: &AppProps) -> Html {
+    let app = &props.app;
     let field = use_node_ref();
-    let seed = desk.store().seed;
+    let seed = app.store().seed;
     let onchange = {
         let field = field.clone();
-        desk.does(move |desk| {
-            desk.reseed(&platform::value_of(&field));
+        app.does(move |app| {
+            app.reseed(&platform::value_of(&field));
             // If the seed was refused, the field shows the seed of the current run again.
-            platform::set_value(&field, &desk.store().seed.to_string());
+            platform::set_value(&field, &app.store().seed.to_string());
         })
     };
-    let another = desk.does(|desk| {
+    let another = app.does(|app| {
         let drawn = (js_sys::Math::random() * DRAWN_BELOW) as u64;
-        desk.reseed(&drawn.to_string());
+        app.reseed(&drawn.to_string());
     });
     html! {
         <div class="knob">

@@ -13,7 +13,7 @@ use scene::survey::{
 };
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::app::late::{self, Later};
 use crate::app::links;
 use crate::components::panels::explore::Ever;
@@ -45,8 +45,8 @@ struct Shown {
 
 /// Sentences, a chart and a table, which are updated while the runs are made.
 #[component]
-pub fn Often(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn SurveyPanel(props: &AppProps) -> Html {
+    let app = &props.app;
     let redraw = use_force_update();
     let work = use_state_eq(|| Work::Going);
     let has_details = use_state(|| false);
@@ -56,23 +56,23 @@ pub fn Often(props: &OfDesk) -> Html {
     };
     let area = use_node_ref();
     let (width, _) = use_size(&area, |_| ());
-    open_link(desk);
+    open_link(app);
     // If the visitor comes back from an example, its added crash is not one of the settings.
-    let behind = with_lab(|lab| lab.without_crash(&desk.store().scenario));
-    let scenario = behind.as_ref().unwrap_or(&desk.store().scenario);
-    let address = use_address(desk, scenario, *work == Work::Going);
+    let behind = with_lab(|lab| lab.without_crash(&app.store().scenario));
+    let scenario = behind.as_ref().unwrap_or(&app.store().scenario);
+    let address = use_address(app, scenario, *work == Work::Going);
     {
-        let desk = desk.clone();
+        let app = app.clone();
         let settings = behind.clone();
         use_effect_with(behind.is_some(), move |_| {
             if let Some(settings) = settings {
-                desk.rewrite(Ok(Scenario::clone(&settings)));
+                app.rewrite(Ok(Scenario::clone(&settings)));
             }
         });
     }
     use_runs(scenario, &work, &redraw);
     // The notice about a new run is left out here.
-    let notice = desk.store().notice.clone();
+    let notice = app.store().notice.clone();
     let notice = notice.filter(|notice| notice != NEW_RUN);
     with_lab(|lab| {
         let lines = lab.lines();
@@ -96,7 +96,7 @@ pub fn Often(props: &OfDesk) -> Html {
                     <h2>{ "How often does it happen?" }</h2>
                     <span class="row">
                         <button type="button" onclick={|_| platform::print()}>{ "Print" }</button>
-                        <button type="button" onclick={desk.does(AppContext::toggle_often)}>{ "Back to the run" }</button>
+                        <button type="button" onclick={app.does(AppContext::toggle_often)}>{ "Back to the run" }</button>
                     </span>
                 </div>
                 <a class="address" href={address}>{ format!("Open this comparison at {} (in a PDF, click here)", platform::site()) }</a>
@@ -108,7 +108,7 @@ pub fn Often(props: &OfDesk) -> Html {
                 <p role="status">{ if lab.keeps && lines.len() < LINES_MAX { "Kept. Now change a setting: the new results appear beside these." } else { "" } }</p>
                 <ul class="lines">
                     for place in 0..lines.len() {
-                        { in_words(lab, place, &surveys, shown, &redraw, desk) }
+                        { in_words(lab, place, &surveys, shown, &redraw, app) }
                     }
                 </ul>
                 <div class="chart-area" ref={area}>
@@ -122,7 +122,7 @@ pub fn Often(props: &OfDesk) -> Html {
                         <thead><tr><td/>{ for lines.iter().map(|line| html! { <th scope="col">{ &line.name }</th> }) }</tr></thead>
                     }
                     // In a fragment of its own, each group keeps its buttons when others appear.
-                    <>{ for groups.map(|group| body(&group, lines, desk)) }</>
+                    <>{ for groups.map(|group| body(&group, lines, app)) }</>
                 </table>
                 if !warnings.is_empty() {
                     <h3>{ "What to know about these numbers" }</h3>
@@ -133,7 +133,7 @@ pub fn Often(props: &OfDesk) -> Html {
                     </ul>
                 }
                 // The answers of a search only hold for these settings. The key removes them when the settings change.
-                <Ever key={lines.iter().map(|line| format!("{} ", line.id)).collect::<String>()} desk={desk.clone()}/>
+                <Ever key={lines.iter().map(|line| format!("{} ", line.id)).collect::<String>()} app={app.clone()}/>
                 if *has_details {
                     <h3>{ "Settings of these runs" }</h3>
                     { listed(settings(lines)) }
@@ -146,8 +146,8 @@ pub fn Often(props: &OfDesk) -> Html {
 
 /// Has the page's address follow the settings. Returns the whole address: on paper nobody sees the browser's address bar.
 #[hook]
-fn use_address(desk: &AppContext, scenario: &Arc<Scenario>, is_going: bool) -> String {
-    let name = name_of(desk.store());
+fn use_address(app: &AppContext, scenario: &Arc<Scenario>, is_going: bool) -> String {
+    let name = name_of(app.store());
     let link = with_lab(|lab| {
         lab.follow(scenario, &name);
         files::set_surveyed(lab.crashed());
@@ -157,10 +157,10 @@ fn use_address(desk: &AppContext, scenario: &Arc<Scenario>, is_going: bool) -> S
     // In a PDF, a link to the very page that was printed would lead nowhere. So this one differs in its query.
     let site = platform::site();
     let query = if site.contains('?') { '&' } else { '?' };
-    let address = format!("{site}{query}print#{}", links::address(desk, true));
-    let desk = desk.clone();
+    let address = format!("{site}{query}print#{}", links::address(app, true));
+    let app = app.clone();
     use_effect_with(link, move |_| {
-        late::with(Later::Pages, move |pages| (pages.follow)(&desk));
+        late::with(Later::Pages, move |pages| (pages.follow)(&app));
     });
     address
 }
@@ -291,13 +291,13 @@ fn in_words(
     surveys: &[&Survey],
     shown: Shown,
     redraw: &UseForceUpdateHandle,
-    desk: &AppContext,
+    app: &AppContext,
 ) -> Html {
     let line = &lab.lines()[place];
     let id = line.id;
-    let change = desk.does(move |desk| {
+    let change = app.does(move |app| {
         if let Some(settings) = with_lab(|lab| lab.take_up(id)) {
-            desk.rewrite(Ok(Scenario::clone(&settings)));
+            app.rewrite(Ok(Scenario::clone(&settings)));
             platform::focus_on(".knobs");
         }
     });
@@ -339,7 +339,7 @@ fn in_words(
 }
 
 /// Starts with the settings from the page's address, if a link led here.
-fn open_link(desk: &AppContext) {
+fn open_link(app: &AppContext) {
     let Some(link) = links::take_often() else {
         return;
     };
@@ -349,8 +349,8 @@ fn open_link(desk: &AppContext) {
         Ok(kept.map(|line| Arc::clone(&line.scenario)).collect())
     });
     match opened {
-        Ok(kept) => desk.compared(kept),
-        Err(why) => desk.complain(damaged(why)),
+        Ok(kept) => app.compared(kept),
+        Err(why) => app.complain(damaged(why)),
     }
 }
 
@@ -360,18 +360,18 @@ fn damaged(why: String) -> String {
 
 /// Opens a run that serves as an example, where it breaks this promise. The browser's button “Back” leads here again.
 pub fn show(
-    desk: &AppContext,
+    app: &AppContext,
     scenario: &Arc<Scenario>,
     seed: u64,
     promise: Option<Promise>,
 ) -> Callback<MouseEvent> {
     let scenario = Arc::clone(scenario);
-    desk.does(move |desk| {
+    app.does(move |app| {
         platform::push_place();
         with_lab(|lab| lab.before_example(&scenario));
-        desk.show_seed(&scenario, seed, promise);
-        let shown = desk.clone();
-        desk.player().once_there(Callback::from(move |()| {
+        app.show_seed(&scenario, seed, promise);
+        let shown = app.clone();
+        app.player().once_there(Callback::from(move |()| {
             let shown = shown.clone();
             late::with(Later::Pages, move |pages| (pages.follow)(&shown));
         }));
@@ -386,7 +386,7 @@ fn status(work: Work, lab: &Lab) -> String {
     }
 }
 
-fn body(group: &RowGroup, lines: &[Line], desk: &AppContext) -> Html {
+fn body(group: &RowGroup, lines: &[Line], app: &AppContext) -> Html {
     html! {
         <tbody key={group.title}>
             <tr key=""><th scope="rowgroup" colspan={(lines.len() + 1).to_string()}>{ group.title }</th></tr>
@@ -397,7 +397,7 @@ fn body(group: &RowGroup, lines: &[Line], desk: &AppContext) -> Html {
                         <td>
                             <span>{ if line.survey.seeds.is_empty() && group.title != DESIGNS { "…" } else if cell.value.is_empty() { "–" } else { &cell.value } }</span>
                             if !cell.range.is_empty() { { " " }<small>{ &cell.range }</small> }
-                            if let Some(seed) = cell.seed { { " " }<button type="button" class="link" aria-label={format!("Show a run: {}", row.name)} onclick={show(desk, &line.scenario, seed, row.promise)}>{ "Show" }</button> }
+                            if let Some(seed) = cell.seed { { " " }<button type="button" class="link" aria-label={format!("Show a run: {}", row.name)} onclick={show(app, &line.scenario, seed, row.promise)}>{ "Show" }</button> }
                         </td>
                     }
                 </tr>

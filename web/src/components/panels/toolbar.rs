@@ -3,39 +3,39 @@
 use controls::playground::{self, Mode, Parameter, Setup};
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk, ToolbarRequest};
+use crate::app::context::{AppContext, AppProps, ToolbarRequest};
 use crate::app::late::{self, Late, LateView, Later};
 use crate::platform;
 
 /// The properties of the toolbar.
 #[derive(Properties)]
 pub struct Props {
-    /// The desk.
-    pub desk: AppContext,
+    /// The context.
+    pub app: AppContext,
     /// Whether it leads to all other settings. In a figure it does not.
     pub has_more: bool,
 }
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.desk.is_of_same_intent(&other.desk)
+        self.app.is_of_same_intent(&other.app)
     }
 }
 
 /// The toolbar.
 #[component]
 pub fn Toolbar(props: &Props) -> Html {
-    let (desk, store) = (&props.desk, props.desk.store());
+    let (app, store) = (&props.app, props.app.store());
     let (is_playground, explores) = (store.is_playground(), store.explores);
-    let onclick = desk.does(move |desk: &AppContext| desk.explore(!explores));
+    let onclick = app.does(move |app: &AppContext| app.explore(!explores));
     html! {
         <section class={classes!("toolbar", is_playground.then_some("of-playground"))} aria-label="Main settings">
             if is_playground {
-                { modes(desk, Setup::of(&store.scenario).mode) }
-                { dials(desk, Setup::of(&store.scenario)) }
-                <Late desk={desk.clone()} view={LateView::Extras}/>
+                { modes(app, Setup::of(&store.scenario).mode) }
+                { dials(app, Setup::of(&store.scenario)) }
+                <Late app={app.clone()} view={LateView::Extras}/>
             } else if !explores {
-                <div class="story-knobs"><Late desk={desk.clone()} view={LateView::ToldKnobs}/></div>
+                <div class="story-knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
             }
             if props.has_more {
                 <button type="button" class="explore" aria-expanded={if explores { "true" } else { "false" }} {onclick}>{ "More settings" }</button>
@@ -44,12 +44,12 @@ pub fn Toolbar(props: &Props) -> Html {
     }
 }
 
-fn modes(desk: &AppContext, chosen: Mode) -> Html {
+fn modes(app: &AppContext, chosen: Mode) -> Html {
     html! {
         <div class="modes" role="radiogroup" aria-label="Mode">
             for mode in Mode::ALL {
                 <label>
-                    <input type="radio" name="mode" checked={mode == chosen} onchange={desk.does(move |desk| wish(desk, ToolbarRequest::Mode(mode)))}/>
+                    <input type="radio" name="mode" checked={mode == chosen} onchange={app.does(move |app| wish(app, ToolbarRequest::Mode(mode)))}/>
                     <span>{ mode.name() }</span>
                 </label>
             }
@@ -57,13 +57,13 @@ fn modes(desk: &AppContext, chosen: Mode) -> Html {
     }
 }
 
-fn dials(desk: &AppContext, setup: Setup) -> Html {
+fn dials(app: &AppContext, setup: Setup) -> Html {
     let slider = |dial: Parameter| {
         let [first, now, last] = setup.places(dial).map(|place| place.to_string());
-        let desk = desk.clone();
+        let app = app.clone();
         let oninput = Callback::from(move |event: InputEvent| {
             if let Some(place) = platform::changed(&event) {
-                wish(&desk, ToolbarRequest::Turn(dial, place));
+                wish(&app, ToolbarRequest::Turn(dial, place));
             }
         });
         html! {
@@ -78,25 +78,25 @@ fn dials(desk: &AppContext, setup: Setup) -> Html {
 }
 
 /// Other protocols and the monitors are in the second part of the program, so a wish waits for it.
-fn wish(desk: &AppContext, wish: ToolbarRequest) {
-    let desk = desk.clone();
-    late::with(Later::Rest, move |rest| (rest.grant)(&desk, wish));
+fn wish(app: &AppContext, wish: ToolbarRequest) {
+    let app = app.clone();
+    late::with(Later::Rest, move |rest| (rest.grant)(&app, wish));
 }
 
 /// A button that names the settings that no mode and no slider shows, such as a fix, and takes them back.
 #[component]
-pub fn Extras(props: &OfDesk) -> Html {
-    let (desk, round) = (&props.desk, &props.desk.store().scenario);
+pub fn Extras(props: &AppProps) -> Html {
+    let (app, round) = (&props.app, &props.app.store().scenario);
     let Some(plain) = playground::without_extras(round) else {
         return Html::default();
     };
     let words = scene::change_words(&plain, round, (0, 0));
     let onclick = {
-        let desk = desk.clone();
+        let app = app.clone();
         Callback::from(move |event: MouseEvent| {
             // This button disappears, so the player gets the focus.
             platform::focus_on_player(platform::around(&event, "[data-figure]"));
-            desk.adjust(Ok(plain.clone()), None);
+            app.adjust(Ok(plain.clone()), None);
         })
     };
     html! {

@@ -5,7 +5,7 @@ use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 use crate::app::catalogue;
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::app::drafts::STORIES;
 use crate::app::late::{Late, LateView};
 use crate::app::progress;
@@ -21,13 +21,13 @@ const OWN: &str = "own";
 /// The properties of the top of the page.
 #[derive(Properties)]
 pub struct Props {
-    /// The desk.
-    pub desk: AppContext,
+    /// The context.
+    pub app: AppContext,
 }
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.desk.is_of_same_intent(&other.desk)
+        self.app.is_of_same_intent(&other.app)
     }
 }
 
@@ -45,15 +45,15 @@ pub fn Topbar(props: &Props) -> Html {
                 </svg>
                 <span class="name">{ "Replicascope" }</span>
             </h1>
-            <Late desk={props.desk.clone()} view={LateView::Ways}/>
+            <Late app={props.app.clone()} view={LateView::Ways}/>
         </header>
     }
 }
 
 /// The main ways, and a menu with the others. On a phone, only the stories are outside the menu.
 #[component]
-pub fn Ways(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn Ways(props: &AppProps) -> Html {
+    let app = &props.app;
     let is_open = use_menu();
     // This is read again for each drawing, because a link can change the theme too.
     let dark = platform::is_dark();
@@ -66,13 +66,13 @@ pub fn Ways(props: &OfDesk) -> Html {
         let is_open = is_open.clone();
         Callback::from(move |_: MouseEvent| is_open.set(!*is_open))
     };
-    let shows = |open: Open| desk.does(move |desk| desk.show(open));
-    let is_here = desk.store().is_playground() && Page::asked().is_none();
+    let shows = |open: Open| app.does(move |app| app.show(open));
+    let is_here = app.store().is_playground() && Page::asked().is_none();
     let pressed = |is_on: bool| if is_on { "true" } else { "false" };
     html! {
         <nav class={classes!("ways", is_open.then_some("open"))} aria-label="Site">
             <a class="tab" href={format!("#{}", catalogue::PLAYGROUND)} aria-current={is_here.then_some("page")}>{ "Playground" }</a>
-            <StoryList desk={desk.clone()}/>
+            <StoryList app={app.clone()}/>
             <button type="button" class="more-ways" aria-label="Menu" aria-expanded={pressed(*is_open)} onclick={ontoggle}>{ "⋯" }</button>
             <div class="listed">
                 <a class="tab learn" href="learn.html">{ "Learn" }</a>
@@ -80,9 +80,9 @@ pub fn Ways(props: &OfDesk) -> Html {
                 <button type="button" class="tab" aria-haspopup="dialog" onclick={shows(Open::Document)}>{ "Open or edit…" }</button>
                 <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ "Share" }</button>
                 <div class="other-ways">
-                    <button type="button" aria-pressed={pressed(desk.store().beside.is_some())} onclick={desk.does(AppContext::toggle_comparing)}>{ "Compare" }</button>
-                    if !desk.is_choosing() {
-                        <button type="button" class="to-lecture" onclick={desk.does(AppContext::toggle_lecture)}>{ "Lecture" }</button>
+                    <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.does(AppContext::toggle_comparing)}>{ "Compare" }</button>
+                    if !app.is_choosing() {
+                        <button type="button" class="to-lecture" onclick={app.does(AppContext::toggle_lecture)}>{ "Lecture" }</button>
                     }
                     <a href="#history">{ "Judge a history" }</a>
                     <a href="#glossary">{ "Words" }</a>
@@ -125,10 +125,10 @@ fn use_menu() -> UseStateHandle<bool> {
 
 /// The stories of the site, and the visitor's own.
 #[component]
-fn StoryList(props: &OfDesk) -> Html {
-    let desk = &props.desk;
-    let title = &desk.store().scenario.title;
-    let is_playground = controls::playground::is_round(&desk.store().scenario);
+fn StoryList(props: &AppProps) -> Html {
+    let app = &props.app;
+    let title = &app.store().scenario.title;
+    let is_playground = controls::playground::is_round(&app.store().scenario);
     let chapters = catalogue::use_chapters();
     let mut all = chapters.iter().flat_map(|chapter| &chapter.stories);
     let chosen = all.find(|story| story.title == *title);
@@ -144,10 +144,10 @@ fn StoryList(props: &OfDesk) -> Html {
         (None, None) => OWN,
     };
     let onchange = {
-        let desk = desk.clone();
+        let app = app.clone();
         Callback::from(move |event: Event| {
             if let Some(file) = platform::changed::<String>(&event) {
-                stories::go_to(&desk, &file);
+                stories::go_to(&app, &file);
             }
         })
     };

@@ -4,7 +4,7 @@ use scene::{BranchRow, Branches as Tree};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::paint::number;
 use crate::platform;
 
@@ -13,11 +13,11 @@ const DEPTH_MAX: usize = 4;
 
 /// A row for each run, if there is more than one.
 #[component]
-pub fn Branches(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn Branches(props: &AppProps) -> Html {
+    let app = &props.app;
     let renamed = use_state_eq(|| None::<u32>);
     let list = use_node_ref();
-    let branches = &desk.store().branches;
+    let branches = &app.store().branches;
     {
         // The current run is scrolled into view, however many runs there are.
         let list = list.clone();
@@ -40,11 +40,11 @@ pub fn Branches(props: &OfDesk) -> Html {
     if rows.len() < 2 {
         return Html::default();
     }
-    let length_us = desk.with(|run, _| scene::length_us(run));
+    let length_us = app.with(|run, _| scene::length_us(run));
     let lit = branches.current().id;
     let view = |row: &BranchRow| {
         let renaming = *renamed == Some(row.id);
-        view(desk, row, length_us, renaming, renamed.setter())
+        view(app, row, length_us, renaming, renamed.setter())
     };
     let full = rows.len() >= Tree::MAX;
     html! {
@@ -56,7 +56,7 @@ pub fn Branches(props: &OfDesk) -> Html {
 }
 
 fn view(
-    desk: &AppContext,
+    app: &AppContext,
     row: &BranchRow,
     length_us: u64,
     renaming: bool,
@@ -64,11 +64,11 @@ fn view(
 ) -> Html {
     let id = row.id;
     let does = |verb: fn(&AppContext, u32)| {
-        let desk = desk.clone();
+        let app = app.clone();
         Callback::from(move |event: MouseEvent| {
             // The action may remove the button. The time line stays, so it gets the focus.
             let figure = platform::around(&event, "[data-figure]");
-            verb(&desk, id);
+            verb(&app, id);
             platform::focus_on_player(figure);
         })
     };
@@ -81,7 +81,7 @@ fn view(
     html! {
         <li key={id} class={classes!(depth, row.current.then_some("current"))}>
             if renaming {
-                <Naming desk={desk.clone()} {id} name={row.name.clone()} {renamed}/>
+                <Naming app={app.clone()} {id} name={row.name.clone()} {renamed}/>
             } else {
                 <button type="button" class="name" aria-current={row.current.then_some("true")} disabled={row.current} title={row.name.clone()} onclick={does(AppContext::go_to)}>
                     <span>{ &row.name }</span>
@@ -116,7 +116,7 @@ fn course(row: &BranchRow, length_us: u64) -> Html {
 
 #[derive(PartialEq, Properties)]
 struct NamingProps {
-    desk: AppContext,
+    app: AppContext,
     id: u32,
     name: String,
     renamed: UseStateSetter<Option<u32>>,
@@ -136,9 +136,9 @@ fn Naming(props: &NamingProps) -> Html {
         });
     }
     let leave = {
-        let (desk, id, renamed) = (props.desk.clone(), props.id, props.renamed.clone());
+        let (app, id, renamed) = (props.app.clone(), props.id, props.renamed.clone());
         move |name: String| {
-            desk.rename(id, name);
+            app.rename(id, name);
             renamed.set(None);
         }
     };

@@ -6,10 +6,10 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 
 /// Why the run is over, and the verdict on its promises. For two runs, the verdict on each so far.
-pub fn ended(desk: &AppContext) -> Html {
-    let player = desk.player();
+pub fn ended(app: &AppContext) -> Html {
+    let player = app.player();
     let end = player.over().map(over);
-    let first = desk.with(|run, _| scene::verdict_words(run));
+    let first = app.with(|run, _| scene::verdict_words(run));
     match player.with_beside(|run, _| scene::verdict_words(run)) {
         None => html! { <span>{ end }{ " " }{ first }</span> },
         Some(second) => {

@@ -4,18 +4,18 @@ use controls::searches::fixes::{Job, WorkProgress};
 use replication::fixes::Attempt;
 use yew::prelude::*;
 
-use crate::app::context::OfDesk;
+use crate::app::context::AppProps;
 use crate::workers::fixes::use_runner;
 
 /// Runs the changed story under other seeds. It draws nothing.
 #[component]
-pub fn Luck(props: &OfDesk) -> Html {
-    let (desk, runner) = (props.desk.clone(), use_runner());
+pub fn Luck(props: &AppProps) -> Html {
+    let (app, runner) = (props.app.clone(), use_runner());
     use_effect(move || {
-        let (store, player) = (desk.store(), desk.player());
+        let (store, player) = (app.store(), app.player());
         let scenario = &store.scenario;
         runner.keep_to(scenario, store.seed);
-        if !player.reel().may_be_luck() {
+        if !player.cached().may_be_luck() {
             return;
         }
         let found = runner.look(|job: &Job<Attempt>| {
@@ -27,7 +27,7 @@ pub fn Luck(props: &OfDesk) -> Html {
             Some(Some(others)) => player.tell_luck(others),
             // A visitor who drags a slider makes many runs that nobody watches.
             None if store.playing || player.over().is_some() => {
-                let attempt = player.reel().luck_attempt(scenario);
+                let attempt = player.cached().luck_attempt(scenario);
                 runner.start(Job::new(scenario, store.seed, attempt));
             }
             _ => {}

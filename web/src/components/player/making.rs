@@ -3,19 +3,19 @@
 use gloo_timers::callback::Interval;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 
 /// Most runs are made before this many milliseconds are over. Then nobody has to read anything.
 const LOOK_MS: u32 = 500;
 
 /// How much of the run is made, until all of it is.
 #[component]
-pub fn Making(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn Making(props: &AppProps) -> Html {
+    let app = &props.app;
     let made = use_state_eq(|| None::<u64>);
-    let is_making = desk.player().making().is_some();
+    let is_making = app.player().making().is_some();
     {
-        let (player, made) = (desk.player().clone(), made.setter());
+        let (player, made) = (app.player().clone(), made.setter());
         use_effect_with(is_making, move |is_making| {
             made.set(None);
             let look = move || made.set(player.making());
@@ -25,8 +25,8 @@ pub fn Making(props: &OfDesk) -> Html {
     }
     let stop = {
         let made = made.setter();
-        desk.does(move |desk: &AppContext| {
-            desk.player().stop_making();
+        app.does(move |app: &AppContext| {
+            app.player().stop_making();
             made.set(None);
         })
     };

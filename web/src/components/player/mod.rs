@@ -29,18 +29,18 @@ const PLAY: &str = "M2 0.5L13 7L2 13.5z";
 const PAUSE: &str = "M2 1h3.6v12H2zM8.4 1H12v12H8.4z";
 const AGAIN: &str = "M7 1a6 6 0 1 0 6 6h-2.2A3.8 3.8 0 1 1 7 3.2V6l4.4-3.6L7-1z";
 
-/// The player of a desk.
-pub fn transport(desk: &AppContext) -> Html {
-    let store = desk.store();
-    let player = desk.player();
+/// The player of a context.
+pub fn transport(app: &AppContext) -> Html {
+    let store = app.store();
+    let player = app.player();
     let (now, length_us) = (player.now(), player.length_us());
     // The keys move in equal steps of model time, which is what a screen reader says.
     let place_us = length_us.div_ceil(PLACES).max(1);
     let on_scrub = {
-        let desk = desk.clone();
+        let app = app.clone();
         Callback::from(move |event: InputEvent| {
             if let Some(place) = platform::changed::<u64>(&event) {
-                desk.seek(SimTime(place * place_us));
+                app.seek(SimTime(place * place_us));
             }
         })
     };
@@ -51,18 +51,18 @@ pub fn transport(desk: &AppContext) -> Html {
         (false, Some(Stopped::Told), _) => ("Next", PLAY),
         _ => ("Play", PLAY),
     };
-    let class = match shows_tools(desk) {
+    let class = match shows_tools(app) {
         true => "transport with-tools",
         false => "transport",
     };
     html! {
         <div {class} role="group" aria-label="Player">
-            <button type="button" class="primary play" onclick={desk.does(AppContext::toggle)}>
+            <button type="button" class="primary play" onclick={app.does(AppContext::toggle)}>
                 <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
                 <span>{ play }</span>
             </button>
             <div class="scrub">
-                <Late desk={desk.clone()} view={LateView::Timeline}/>
+                <Late app={app.clone()} view={LateView::Timeline}/>
                 <input
                     type="range"
                     aria-label="Moment of the run"
@@ -75,14 +75,14 @@ pub fn transport(desk: &AppContext) -> Html {
                 />
             </div>
             <span class="time" data-now-us={now.0.to_string()}>{ clock(now.0) }</span>
-            <Late desk={desk.clone()} view={LateView::PlayerTools}/>
+            <Late app={app.clone()} view={LateView::PlayerTools}/>
         </div>
     }
 }
 
 /// Whether the tools are always in sight. First visitors need few buttons, but visitors who compare two runs need all.
-fn shows_tools(desk: &AppContext) -> bool {
-    let store = desk.store();
+fn shows_tools(app: &AppContext) -> bool {
+    let store = app.store();
     (store.explores || store.beside.is_some()) && !stories::is_small()
 }
 

@@ -11,45 +11,45 @@ use crate::components::player::making::Making;
 use crate::platform;
 
 /// The notices that hold at the cursor. Usually there are none.
-pub fn notices(desk: &AppContext) -> Html {
-    let store = desk.store();
+pub fn notices(app: &AppContext) -> Html {
+    let store = app.store();
     // The playground never ends, and a slider is its own way back.
     if store.is_playground() {
         return Html::default();
     }
     let undo = {
-        let desk = desk.clone();
+        let app = app.clone();
         Callback::from(move |event: MouseEvent| {
             let figure = platform::around(&event, "[data-figure]");
-            desk.undo();
+            app.undo();
             // The button disappears with its run. The next step is to play, so the player gets the focus.
             platform::focus_on_player(figure);
         })
     };
     html! {
         <div class="notice-row">
-            <Making desk={desk.clone()}/>
-            { status(desk) }
+            <Making app={app.clone()}/>
+            { status(app) }
             if let Some(notice) = &store.notice { <span class="notice-words">{ notice }</span> }
             if store.branches.parent().is_some() && store.beside.is_none() {
                 <button type="button" class="link" onclick={undo}>{ "Undo your last change" }</button>
-                <button type="button" class="link" onclick={desk.does(AppContext::compare_with_parent)}>{ "Compare with the previous run" }</button>
+                <button type="button" class="link" onclick={app.does(AppContext::compare_with_parent)}>{ "Compare with the previous run" }</button>
             }
-            if progress::is_at_end(desk) && !stories::is_small() { <Onward desk={desk.clone()}/> }
+            if progress::is_at_end(app) && !stories::is_small() { <Onward app={app.clone()}/> }
         </div>
     }
 }
 
 /// Why the run has stopped, if the caption does not say it.
-fn status(desk: &AppContext) -> Html {
-    let (store, player) = (desk.store(), desk.player());
+fn status(app: &AppContext) -> Html {
+    let (store, player) = (app.store(), app.player());
     if store.stopped == Some(Stopped::Violation) && player.is_pair() {
-        return html! { <><strong class="paused-note">{ "Paused: a promise was broken." }</strong>{ ended(desk) }</> };
+        return html! { <><strong class="paused-note">{ "Paused: a promise was broken." }</strong>{ ended(app) }</> };
     }
     // The narration already says how the story ended.
-    let is_said = !store.explores && desk.with(scene::is_told);
+    let is_said = !store.explores && app.with(scene::is_told);
     match player.over().is_some() && !is_said {
-        true => ended(desk),
+        true => ended(app),
         false => Html::default(),
     }
 }

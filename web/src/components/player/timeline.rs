@@ -14,7 +14,7 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::marks::{marks, percent, shows_all};
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::paint::number;
 use crate::platform;
 use crate::platform::observers::use_size;
@@ -24,27 +24,27 @@ const LANES_MAX: usize = 4;
 /// The width of the stripes in their own units.
 const STRIPES_WIDTH: f64 = 1000.0;
 
-/// The time line of a desk's run, and of the one beside it.
+/// The time line of a context's run, and of the one beside it.
 #[component]
-pub fn Timeline(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn Timeline(props: &AppProps) -> Html {
+    let app = &props.app;
     let area = use_node_ref();
     let (width, _) = use_size(&area, |_| ());
     let on_pointer = |is_press: bool| {
-        let (desk, area) = (desk.clone(), area.clone());
+        let (app, area) = (app.clone(), area.clone());
         Callback::from(move |event: PointerEvent| {
             if let Some(area) = area.cast::<HtmlElement>() {
-                follow(&desk, &area, &event, is_press);
+                follow(&app, &area, &event, is_press);
             }
         })
     };
-    let player = desk.player();
+    let player = app.player();
     let now = player.now();
-    let place = with_scale(desk, |scale| scale.place(now));
+    let place = with_scale(app, |scale| scale.place(now));
     let x = percent(place);
     html! {
         <div class="strip" aria-hidden="true" ref={area.clone()} onpointerdown={on_pointer(true)} onpointermove={on_pointer(false)}>
-            <Tracks desk={desk.clone()} {width} markers={player.markers()}/>
+            <Tracks app={app.clone()} {width} markers={player.markers()}/>
             <svg class="playhead">
                 <rect x={x.clone()} width={percent(1.0 - place)} height="100%"/>
                 <line x1={x.clone()} x2={x.clone()} y1="8" y2="100%"/>
@@ -54,14 +54,14 @@ pub fn Timeline(props: &OfDesk) -> Html {
     }
 }
 
-fn with_scale<T>(desk: &AppContext, look: impl FnOnce(Scale<'_>) -> T) -> T {
-    let end = SimTime(desk.player().length_us());
-    desk.player()
+fn with_scale<T>(app: &AppContext, look: impl FnOnce(Scale<'_>) -> T) -> T {
+    let end = SimTime(app.player().length_us());
+    app.player()
         .with_pacing(|pacing| look(Scale::new(pacing, end)))
 }
 
 /// Moves the cursor to the pointer, from a press until it is released.
-fn follow(desk: &AppContext, area: &HtmlElement, event: &PointerEvent, is_press: bool) {
+fn follow(app: &AppContext, area: &HtmlElement, event: &PointerEvent, is_press: bool) {
     let pointer = event.pointer_id();
     if is_press {
         // A mark leads to its exact moment by itself.
@@ -74,12 +74,12 @@ fn follow(desk: &AppContext, area: &HtmlElement, event: &PointerEvent, is_press:
     }
     let width = f64::from(area.client_width().max(1)) * platform::zoom(area);
     let place = (f64::from(event.client_x()) - platform::place_of(area).left) / width;
-    desk.seek(with_scale(desk, |scale| scale.moment(place)));
+    app.seek(with_scale(app, |scale| scale.moment(place)));
 }
 
 #[derive(Properties)]
 struct TracksProps {
-    desk: AppContext,
+    app: AppContext,
     width: f64,
     /// They are new objects whenever a run is replaced, or more of it is known.
     markers: Vec<Rc<[Marker]>>,
@@ -89,7 +89,7 @@ struct TracksProps {
 impl PartialEq for TracksProps {
     fn eq(&self, other: &Self) -> bool {
         let mut markers = self.markers.iter().zip(&other.markers);
-        self.desk.is_of_same_intent(&other.desk)
+        self.app.is_of_same_intent(&other.app)
             && (self.width, self.markers.len()) == (other.width, other.markers.len())
             && markers.all(|(one, other)| Rc::ptr_eq(one, other))
     }
@@ -98,9 +98,9 @@ impl PartialEq for TracksProps {
 /// Everything that does not depend on the cursor.
 #[component]
 fn Tracks(props: &TracksProps) -> Html {
-    let desk = &props.desk;
-    with_scale(desk, |scale| {
-        let mut strip = strip(desk, scale);
+    let app = &props.app;
+    with_scale(app, |scale| {
+        let mut strip = strip(app, scale);
         strip.fit_labels(props.width);
         html! {
             <>
@@ -108,19 +108,19 @@ fn Tracks(props: &TracksProps) -> Html {
                     { for strip.lanes.iter().map(lane) }
                     if !strip.stripes.is_empty() { { stripes(&strip.stripes) } }
                 </div>
-                { marks(desk, scale) }
+                { marks(app, scale) }
             </>
         }
     })
 }
 
 /// The strip of a single run. Two runs get one lane each, and no stripes.
-fn strip(desk: &AppContext, scale: Scale<'_>) -> Strip {
-    let player = desk.player();
+fn strip(app: &AppContext, scale: Scale<'_>) -> Strip {
+    let player = app.player();
     let lanes_max = if player.is_pair() { 1 } else { LANES_MAX };
     let of_run = |run: &dyn Run, index: &SceneIndex| {
         let is_shown = |violation: &AnyViolation| {
-            !desk.is_exam && (shows_all(desk) || scene::is_about(run, violation.promise))
+            !app.is_exam && (shows_all(app) || scene::is_about(run, violation.promise))
         };
         Strip::of(run, index, scale, lanes_max, &is_shown)
     };

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::notices::notices;
 use super::{idle, shows_tools};
-use crate::app::context::{AppContext, OfDesk};
+use crate::app::context::{AppContext, AppProps};
 use crate::app::flow::waits;
 use crate::app::late::{Late, LateView};
 use crate::app::stories;
@@ -18,9 +18,9 @@ const ROOMY: &str = "(min-width: 1120px) and (min-height: 820px)";
 
 /// Everything in the player but the main button and the time line.
 #[component]
-pub fn PlayerTools(props: &OfDesk) -> Html {
-    let desk = &props.desk;
-    let store = desk.store();
+pub fn PlayerTools(props: &AppProps) -> Html {
+    let app = &props.app;
+    let store = app.store();
     let is_open = use_state_eq(|| false);
     let opener = use_node_ref();
     let is_roomy = *use_state(|| platform::matches_media(ROOMY));
@@ -54,7 +54,7 @@ pub fn PlayerTools(props: &OfDesk) -> Html {
     let speed = store.speed.written();
     html! {
         <>
-            if !shows_tools(desk) {
+            if !shows_tools(app) {
                 <button
                     type="button"
                     class="to-tools"
@@ -66,46 +66,46 @@ pub fn PlayerTools(props: &OfDesk) -> Html {
                     onkeydown={onkeydown.clone()}
                 >{ speed }</button>
             }
-            if shows_tools(desk) || *is_open {
+            if shows_tools(app) || *is_open {
                 <div class="player-tools" {onkeydown}>
-                    { steps(desk) }
+                    { steps(app) }
                     // A phone has no room for it beside the time line.
                     { to_diagram.clone() }
-                    { speed_slider(desk) }
-                    if is_single && desk.with(scene::is_told) { { waits(desk) } }
-                    if is_single { <Late desk={desk.clone()} view={LateView::Branches}/> }
+                    { speed_slider(app) }
+                    if is_single && app.with(scene::is_told) { { waits(app) } }
+                    if is_single { <Late app={app.clone()} view={LateView::Branches}/> }
                 </div>
             }
             { to_diagram }
-            { notices(desk) }
-            if has_diagram { <Late desk={desk.clone()} view={LateView::Diagram}/> }
+            { notices(app) }
+            if has_diagram { <Late app={app.clone()} view={LateView::Diagram}/> }
         </>
     }
 }
 
-fn steps(desk: &AppContext) -> Html {
-    let player = desk.player();
+fn steps(app: &AppContext) -> Html {
+    let player = app.player();
     let at_start = player.now() == SimTime::ZERO;
     let mut broken = player.each(|run, _| !run.all_violations().is_empty());
     html! {
         <>
-            <button type="button" class="icon to-start" aria-label="To the start" title="To the start" aria-disabled={idle(player.now() == desk.start())} onclick={desk.does(AppContext::restart)}>{ "|◂" }</button>
-            <button type="button" aria-disabled={idle(at_start)} onclick={desk.does(AppContext::step_back)}>{ "◂ step" }</button>
-            <button type="button" aria-disabled={idle(player.over().is_some())} onclick={desk.does(AppContext::step)}>{ "step ▸" }</button>
+            <button type="button" class="icon to-start" aria-label="To the start" title="To the start" aria-disabled={idle(player.now() == app.start())} onclick={app.does(AppContext::restart)}>{ "|◂" }</button>
+            <button type="button" aria-disabled={idle(at_start)} onclick={app.does(AppContext::step_back)}>{ "◂ step" }</button>
+            <button type="button" aria-disabled={idle(player.over().is_some())} onclick={app.does(AppContext::step)}>{ "step ▸" }</button>
             if broken.any(|is_broken| is_broken) {
-                <button type="button" class="icon" aria-label="Previous broken promise" title="Previous broken promise (Shift+N)" aria-disabled={idle(player.violation_behind().is_none())} onclick={desk.does(AppContext::previous_violation)}>{ "◂ ✗" }</button>
-                <button type="button" class="icon" aria-label="Next broken promise" title="Next broken promise (N)" aria-disabled={idle(player.is_known() && player.violation_ahead().is_none())} onclick={desk.does(AppContext::next_violation)}>{ "✗ ▸" }</button>
+                <button type="button" class="icon" aria-label="Previous broken promise" title="Previous broken promise (Shift+N)" aria-disabled={idle(player.violation_behind().is_none())} onclick={app.does(AppContext::previous_violation)}>{ "◂ ✗" }</button>
+                <button type="button" class="icon" aria-label="Next broken promise" title="Next broken promise (N)" aria-disabled={idle(player.is_known() && player.violation_ahead().is_none())} onclick={app.does(AppContext::next_violation)}>{ "✗ ▸" }</button>
             }
         </>
     }
 }
 
-fn speed_slider(desk: &AppContext) -> Html {
-    let speed = desk.store().speed;
-    let desk = desk.clone();
+fn speed_slider(app: &AppContext) -> Html {
+    let speed = app.store().speed;
+    let app = app.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         if let Some(step) = platform::changed(&event) {
-            desk.pace(Speed::at(step));
+            app.pace(Speed::at(step));
         }
     });
     html! {

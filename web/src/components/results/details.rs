@@ -12,13 +12,13 @@ use crate::components::widgets::fold::Fold;
 /// The lower half of the column beside the stage.
 #[component]
 pub fn Figures(props: &Turning) -> Html {
-    let desk = &use_turns(&props.desk, props.part);
+    let app = &use_turns(&props.app, props.part);
     html! {
         <>
-            <Promises desk={props.desk.clone()} part={Part::Promises}/>
-            { discarded(desk) }
-            { backups(desk) }
-            <Fold id="measured" name="Measured so far"><Measured desk={props.desk.clone()} part={Part::Measured}/></Fold>
+            <Promises app={props.app.clone()} part={Part::Promises}/>
+            { discarded(app) }
+            { backups(app) }
+            <Fold id="measured" name="Measured so far"><Measured app={props.app.clone()} part={Part::Measured}/></Fold>
         </>
     }
 }

@@ -5,8 +5,8 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 
 /// A line for each write, with what its client had been told.
-pub fn discarded(desk: &AppContext) -> Html {
-    let writes = desk.with(scene::discarded_writes);
+pub fn discarded(app: &AppContext) -> Html {
+    let writes = app.with(scene::discarded_writes);
     if writes.is_empty() {
         return Html::default();
     }

@@ -13,8 +13,8 @@ use crate::platform;
 /// The question.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The desk.
-    pub desk: AppContext,
+    /// The context.
+    pub app: AppContext,
     /// The promise that was broken.
     pub promise: Promise,
 }
@@ -22,7 +22,7 @@ pub struct Props {
 /// A button that starts the search, then its progress, then a row for each change.
 #[component]
 pub fn Fixes(props: &Props) -> Html {
-    let (desk, promise) = (&props.desk, props.promise);
+    let (app, promise) = (&props.app, props.promise);
     let opened = use_state_eq(|| None::<usize>);
     let unfolded = use_state_eq(|| false);
     let button = use_node_ref();
@@ -30,7 +30,7 @@ pub fn Fixes(props: &Props) -> Html {
     let shown = use_mut_ref(Vec::new);
     let next = use_mut_ref(|| None::<usize>);
     let pressed = use_mut_ref(|| false);
-    let found = desk.found(promise, |found| {
+    let found = app.found(promise, |found| {
         let rows = scene::fix_rows(found.work());
         (found.progress(), found.status(), found.steps(), rows)
     });
@@ -55,23 +55,23 @@ pub fn Fixes(props: &Props) -> Html {
         });
     }
     let does = |verb: Box<dyn Fn(&AppContext)>| {
-        let (desk, pressed) = (desk.clone(), pressed.clone());
+        let (app, pressed) = (app.clone(), pressed.clone());
         Callback::from(move |_: MouseEvent| {
             *pressed.borrow_mut() = true;
-            verb(&desk);
+            verb(&app);
         })
     };
     let Some((progress, status, (done, of), rows)) = found else {
         let (opened, unfolded) = (opened.setter(), unfolded.setter());
-        let onclick = does(Box::new(move |desk| {
+        let onclick = does(Box::new(move |app| {
             opened.set(None);
             unfolded.set(false);
-            desk.search(promise);
+            app.search(promise);
         }));
         return html! { <button key="ask" type="button" ref={button} {onclick}>{ "What would fix it?" }</button> };
     };
     let (word, onclick) = match progress {
-        WorkProgress::Going => ("Cancel", desk.does(AppContext::stop_search)),
+        WorkProgress::Going => ("Cancel", app.does(AppContext::stop_search)),
         _ => ("Close", does(Box::new(AppContext::forget_search))),
     };
     // While the visitor is in the list, nothing in it moves.
@@ -97,13 +97,13 @@ pub fn Fixes(props: &Props) -> Html {
             Callback::from(move |_: MouseEvent| opened.set((!open).then_some(number)))
         };
         let beside = {
-            desk.does(move |desk| {
-                if let Some(fix) = desk.found(promise, |found| found.work().fix(number).clone()) {
-                    desk.compare_changed(&fix);
+            app.does(move |app| {
+                if let Some(fix) = app.found(promise, |found| found.work().fix(number).clone()) {
+                    app.compare_changed(&fix);
                 }
             })
         };
-        view(row, open, toggle, run_it(desk, promise, number), beside)
+        view(row, open, toggle, run_it(app, promise, number), beside)
     };
     let item = |item: Option<usize>| match item {
         Some(number) => rows.iter().find(|row| row.number == number).map(row),
@@ -135,13 +135,13 @@ pub fn Fixes(props: &Props) -> Html {
 }
 
 /// Opens the run with one of the changes.
-fn run_it(desk: &AppContext, promise: Promise, number: usize) -> Callback<MouseEvent> {
-    let desk = desk.clone();
+fn run_it(app: &AppContext, promise: Promise, number: usize) -> Callback<MouseEvent> {
+    let app = app.clone();
     Callback::from(move |event: MouseEvent| {
-        if let Some(fix) = desk.found(promise, |found| found.work().fix(number).clone()) {
+        if let Some(fix) = app.found(promise, |found| found.work().fix(number).clone()) {
             // The row disappears with its run. The next step is to play the new run, so the player gets the focus.
             let figure = platform::around(&event, "[data-figure]");
-            desk.run_with(&fix);
+            app.run_with(&fix);
             platform::focus_on_player(figure);
         }
     })

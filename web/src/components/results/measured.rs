@@ -16,14 +16,14 @@ const ROOMY: &str = "(min-width: 760px)";
 /// A few bars, and the charts under a heading that folds them.
 #[component]
 pub fn Measured(props: &Turning) -> Html {
-    let desk = &use_turns(&props.desk, props.part);
+    let app = &use_turns(&props.app, props.part);
     let tally = use_mut_ref(ChartData::default);
     let open = use_state(|| platform::matches_media(ROOMY));
     let onclick = {
         let open = open.clone();
         Callback::from(move |_: MouseEvent| open.set(!*open))
     };
-    let (stopped, measures, charts) = desk.with(|run, index| {
+    let (stopped, measures, charts) = app.with(|run, index| {
         let mut tally = tally.borrow_mut();
         tally.update(run);
         let measures = scene::trilemma(run, index, &tally);

@@ -17,25 +17,25 @@ use crate::components::stage::screens::screens;
 /// The column beside the stage.
 #[component]
 pub fn Results(props: &Turning) -> Html {
-    let desk = &use_turns(&props.desk, props.part);
+    let app = &use_turns(&props.app, props.part);
     html! {
         // On low screens this column scrolls. It may contain nothing else that takes the focus, so it takes the focus
         // itself.
-        <div class="results" data-at-us={desk.player().now().0.to_string()} role="region" aria-label="Results" tabindex="0">
-            { violation_card(desk) }
-            if desk.store().explores || desk.store().beside.is_some() {
-                { summary(desk) }
-                { screens(desk) }
-                <Late desk={props.desk.clone()} view={LateView::Figures}/>
+        <div class="results" data-at-us={app.player().now().0.to_string()} role="region" aria-label="Results" tabindex="0">
+            { violation_card(app) }
+            if app.store().explores || app.store().beside.is_some() {
+                { summary(app) }
+                { screens(app) }
+                <Late app={props.app.clone()} view={LateView::Figures}/>
             }
         </div>
     }
 }
 
 /// What the story is about. A changed run has no story, so this is the story of the first run.
-fn summary(desk: &AppContext) -> Html {
-    let story = &desk.store().branches.first().scenario.story;
-    let whose = match desk.store().scenario.story.is_empty() {
+fn summary(app: &AppContext) -> Html {
+    let story = &app.store().branches.first().scenario.story;
+    let whose = match app.store().scenario.story.is_empty() {
         true => "The original story",
         false => "This story",
     };

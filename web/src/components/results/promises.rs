@@ -11,9 +11,9 @@ use crate::components::dialogs::terms::Prose;
 /// All other promises share one line.
 #[component]
 pub fn Promises(props: &Turning) -> Html {
-    let desk = &use_turns(&props.desk, props.part);
+    let app = &use_turns(&props.app, props.part);
     let asked = use_state_eq(|| None::<bool>);
-    let rows = desk.with(scene::promise_rows);
+    let rows = app.with(scene::promise_rows);
     // If a card describes a broken promise, there is only room for the meanings of broken ones.
     let broken = rows.iter().any(|row| row.state == State::Broken);
     let meant = asked.unwrap_or(!broken);
@@ -23,14 +23,14 @@ pub fn Promises(props: &Turning) -> Html {
     };
     let (tested, others): (Vec<&PromiseRow>, Vec<&PromiseRow>) = rows
         .iter()
-        .partition(|row| desk.player().reel().tests(row.promise));
-    let view = |row: &&PromiseRow, meant: bool| html! { <li key={row.promise.name()}>{ view(row, meant, desk) }</li> };
+        .partition(|row| app.player().cached().tests(row.promise));
+    let view = |row: &&PromiseRow, meant: bool| html! { <li key={row.promise.name()}>{ view(row, meant, app) }</li> };
     let names: Vec<&str> = others.iter().map(|row| row.title).collect();
     html! {
         <section aria-labelledby="promises-title">
             <div class="promises-head">
                 <h2 id="promises-title">{ "Promises" }</h2>
-                if desk.store().explores { <button type="button" class="how-often" onclick={desk.does(AppContext::toggle_often)}>{ "How often?" }</button> }
+                if app.store().explores { <button type="button" class="how-often" onclick={app.does(AppContext::toggle_often)}>{ "How often?" }</button> }
                 if !tested.is_empty() {
                     <button type="button" class="link" aria-pressed={if meant { "true" } else { "false" }} {onclick}>{ "what they mean" }</button>
                 }
@@ -40,7 +40,7 @@ pub fn Promises(props: &Turning) -> Html {
             }
             if !others.is_empty() {
                 <details class="untested">
-                    <summary><span>{ format!("not tested {}: {}", if desk.player().is_known() { "here" } else { "so far" }, names.join(", ")) }</span></summary>
+                    <summary><span>{ format!("not tested {}: {}", if app.player().is_known() { "here" } else { "so far" }, names.join(", ")) }</span></summary>
                     <ul class="promises">{ for others.iter().map(|row| view(row, true)) }</ul>
                 </details>
             }
@@ -48,7 +48,7 @@ pub fn Promises(props: &Turning) -> Html {
     }
 }
 
-fn view(row: &PromiseRow, meant: bool, desk: &AppContext) -> Html {
+fn view(row: &PromiseRow, meant: bool, app: &AppContext) -> Html {
     let class = match row.state {
         State::Unknown => "promise unknown",
         State::Kept => "promise kept",
@@ -66,14 +66,14 @@ fn view(row: &PromiseRow, meant: bool, desk: &AppContext) -> Html {
             </>
         }
     };
-    let first = desk.with(|run, _| {
+    let first = app.with(|run, _| {
         run.all_violations()
             .iter()
             .position(|violation| violation.promise == row.promise)
     });
     match first.filter(|_| row.state == State::Broken) {
         Some(number) => {
-            let onclick = desk.does(move |desk| desk.show_violation(number));
+            let onclick = app.does(move |app| app.show_violation(number));
             html! { <button type="button" {class} title="Go to where it was first broken" {onclick}>{ words(row.title.into(), row.promise.meaning().into()) }</button> }
         }
         None => {

@@ -14,31 +14,30 @@ use crate::components::results::fixes::Fixes;
 const LISTED_MAX: usize = 50;
 
 /// The newest broken promise at the cursor, or the highlighted one, and a list of the others.
-pub fn violation_card(desk: &AppContext) -> Html {
-    let Some(told) = desk.told() else {
+pub fn violation_card(app: &AppContext) -> Html {
+    let Some(told) = app.told() else {
         return Html::default();
     };
     let (violation, at) =
-        desk.with(|run, _| (run.all_violations()[told].clone(), moment_of(run, told)));
+        app.with(|run, _| (run.all_violations()[told].clone(), moment_of(run, told)));
     let (also, so_far) =
-        desk.with(|run, _| (others_at(run, told), violations_until(run, run.now())));
-    let all =
-        PromiseId::all().map(|promise| desk.with(|run, _| run.verdict_of(promise).violations));
+        app.with(|run, _| (others_at(run, told), violations_until(run, run.now())));
+    let all = PromiseId::all().map(|promise| app.with(|run, _| run.verdict_of(promise).violations));
     let all: u32 = all.sum();
-    let show = |number: usize| desk.does(move |desk| desk.show_violation(number));
-    let lit = desk.focus() == Some(told);
+    let show = |number: usize| app.does(move |app| app.show_violation(number));
+    let lit = app.focus() == Some(told);
     let listed = so_far.min(LISTED_MAX);
     html! {
         <section class="violation-card" aria-labelledby="violation-title">
             <h3 id="violation-title">{ &violation.title }</h3>
-            if desk.store().explores {
+            if app.store().explores {
                 <p>{ &violation.sentence }</p>
             } else {
-                <p>{ desk.with(|run, index| scene::plain_words(run, index, &violation)) }</p>
+                <p>{ app.with(|run, index| scene::plain_words(run, index, &violation)) }</p>
                 <details><summary>{ "Exactly what happened" }</summary><p>{ &violation.sentence }</p></details>
             }
             <p class="time"><Prose text={violation.promise.title()}/>{ " · " }<span class="at">{ format!("at {}", moment(at.0)) }</span></p>
-            if desk.store().explores && !also.is_empty() {
+            if app.store().explores && !also.is_empty() {
                 <p class="also">
                     { "also: " }
                     for (place, (number, promise)) in also.iter().enumerate() {
@@ -50,7 +49,7 @@ pub fn violation_card(desk: &AppContext) -> Html {
             <div class="row">
                 if !lit { <button type="button" onclick={show(told)}>{ "Show me" }</button> }
                 if let Some(promise) = violation.promise.standard() {
-                    <Fixes key={promise.name()} desk={desk.clone()} {promise}/>
+                    <Fixes key={promise.name()} app={app.clone()} {promise}/>
                 } else {
                     <p>{ "The search for fixes does not know this promise." }</p>
                 }
@@ -58,11 +57,11 @@ pub fn violation_card(desk: &AppContext) -> Html {
             if so_far < all as usize {
                 <p>{ format!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>
             }
-            if desk.store().explores && so_far > 1 {
+            if app.store().explores && so_far > 1 {
                 <details class="all-so-far">
                     <summary>{ format!("All {all} so far") }</summary>
                     if listed < all as usize { <p>{ format!("The last {listed} that have a mark:") }</p> }
-                    <ol>{ for desk.with(|run, _| list(run, so_far, listed, told, &show)) }</ol>
+                    <ol>{ for app.with(|run, _| list(run, so_far, listed, told, &show)) }</ol>
                 </details>
             }
         </section>

@@ -5,8 +5,8 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 
 /// A mark and a time for each backup, and a sentence.
-pub fn backups(desk: &AppContext) -> Html {
-    let Some(strip) = desk.with(scene::backup_strip) else {
+pub fn backups(app: &AppContext) -> Html {
+    let Some(strip) = app.with(scene::backup_strip) else {
         return Html::default();
     };
     html! {

@@ -11,8 +11,8 @@ use crate::paint::shapes;
 /// The buttons of a stage.
 #[derive(Properties)]
 pub struct Props {
-    /// The desk.
-    pub desk: AppContext,
+    /// The context.
+    pub app: AppContext,
     /// The buttons, with their places.
     pub buttons: Vec<Button>,
 }
@@ -20,7 +20,7 @@ pub struct Props {
 /// Equal if the buttons look the same, as they do at most moments.
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.desk.player() == other.desk.player() && self.buttons == other.buttons
+        self.app.player() == other.app.player() && self.buttons == other.buttons
     }
 }
 
@@ -28,12 +28,12 @@ impl PartialEq for Props {
 #[component]
 pub fn Buttons(props: &Props) -> Html {
     let button = |button: &Button| {
-        let (desk, press) = (props.desk.clone(), button.press);
+        let (app, press) = (props.app.clone(), button.press);
         let pressed = Callback::from(move |()| {
-            let entry = desk.with(|run, _| one_click::entry(run, press));
-            desk.act_all(&[entry]);
-            desk.close();
-            desk.play();
+            let entry = app.with(|run, _| one_click::entry(run, press));
+            app.act_all(&[entry]);
+            app.close();
+            app.play();
         });
         // Without keys, a button keeps its element, and so the focus, when "Crash" turns into "Restart".
         html! {

@@ -9,42 +9,42 @@ use crate::app::late::{Late, LateView};
 use crate::platform;
 
 /// A headline, and one or two more sentences. The words of stories come with the second part of the program.
-pub fn caption(desk: &AppContext) -> Html {
-    if !desk.store().is_playground() {
-        return html! { <Late desk={desk.clone()} view={LateView::Narration}/> };
+pub fn caption(app: &AppContext) -> Html {
+    if !app.store().is_playground() {
+        return html! { <Late app={app.clone()} view={LateView::Narration}/> };
     }
-    let mut caption = desk.with_lit(|run, _, lit| playground::caption(run, lit));
+    let mut caption = app.with_lit(|run, _, lit| playground::caption(run, lit));
     // The playground has no row for notices.
-    if let Some(notice) = &desk.store().notice {
+    if let Some(notice) = &app.store().notice {
         caption.text.clone_from(notice);
     }
-    view(desk, caption)
+    view(app, caption)
 }
 
 /// The caption of a story.
-pub fn narration(desk: &AppContext) -> Html {
-    view(desk, desk.with_lit(scene::caption))
+pub fn narration(app: &AppContext) -> Html {
+    view(app, app.with_lit(scene::caption))
 }
 
-fn view(desk: &AppContext, caption: Caption) -> Html {
+fn view(app: &AppContext, caption: Caption) -> Html {
     let headline = AttrValue::from(caption.headline);
     html! {
-        <div class="caption" onclick={pauses_for_words(desk)}>
+        <div class="caption" onclick={pauses_for_words(app)}>
             <div class="words">
-                <h2><Late desk={desk.clone()} view={LateView::Prose(headline.clone(), AttrValue::default())}/></h2>
-                <p><Late desk={desk.clone()} view={LateView::Prose(caption.text.into(), headline)}/></p>
+                <h2><Late app={app.clone()} view={LateView::Prose(headline.clone(), AttrValue::default())}/></h2>
+                <p><Late app={app.clone()} view={LateView::Prose(caption.text.into(), headline)}/></p>
             </div>
         </div>
     }
 }
 
 /// Pauses when a visitor looks a word up. Otherwise the sentence would be gone when they come back to it.
-pub fn pauses_for_words(desk: &AppContext) -> Callback<MouseEvent> {
-    let desk = desk.clone();
+pub fn pauses_for_words(app: &AppContext) -> Callback<MouseEvent> {
+    let app = app.clone();
     Callback::from(move |event: MouseEvent| {
-        let store = desk.store();
+        let store = app.store();
         if (store.is_going() || store.flows) && platform::around(&event, ".term").is_some() {
-            desk.pause();
+            app.pause();
         }
     })
 }

@@ -1,6 +1,6 @@
 //! The stage: replicas, clients and links as SVG, and the layer in which messages move.
 //!
-//! A page can have several stages, because each gets everything from its desk.
+//! A page can have several stages, because each gets everything from its context.
 
 pub mod announce;
 pub mod backups;
@@ -30,22 +30,22 @@ use crate::platform::listeners::use_listener;
 use crate::platform::observers::use_size;
 pub use buttons::Buttons;
 
-/// The stage at the desk's cursor.
+/// The stage at the context's cursor.
 #[component]
 pub fn Stage(props: &Turning) -> Html {
-    let desk = &use_turns(&props.desk, props.part);
+    let app = &use_turns(&props.app, props.part);
     let area = use_node_ref();
     let layer = use_node_ref();
     let canvas = use_node_ref();
     let painter = use_mut_ref(|| None::<Painter>);
-    let player = desk.player().clone();
+    let player = app.player().clone();
     let size = use_size(&area, move |seen| player.set_on_screen(seen));
-    let player = desk.player().clone();
+    let player = app.player().clone();
     use_listener(platform::document, "visibilitychange", move |_| {
         player.visibility_changed()
     });
     {
-        let (painter, player) = (painter.clone(), desk.player().clone());
+        let (painter, player) = (painter.clone(), app.player().clone());
         let (layer, canvas) = (layer.clone(), canvas.clone());
         use_effect_with((), move |()| {
             let canvas = canvas.cast::<HtmlCanvasElement>();
@@ -67,7 +67,7 @@ pub fn Stage(props: &Turning) -> Html {
         // On a phone, the visitor may play, try a change or go to a moment from further down the page. Then the stage
         // scrolls into view.
         let area = area.clone();
-        let store = desk.store();
+        let store = app.store();
         // A violation that lights up under a slider must not move the page under the finger.
         let focus = store.focus.filter(|_| store.held.is_none());
         let asked = (focus, store.played, store.branches.count());
@@ -82,11 +82,11 @@ pub fn Stage(props: &Turning) -> Html {
             }
         });
     }
-    let (focus, chosen) = (desk.focus(), desk.chosen());
+    let (focus, chosen) = (app.focus(), app.chosen());
     // Nothing is placed before the size of the stage is known. By then, the whole page has its listeners too.
     let is_measured = size.0 > 0.0;
-    let scene = desk.with_lit(|run, index, focus| {
-        let stage = is_measured.then(|| match desk.is_exam {
+    let scene = app.with_lit(|run, index, focus| {
+        let stage = is_measured.then(|| match app.is_exam {
             true => scene::stage::for_exam(
                 run,
                 index,
@@ -102,14 +102,14 @@ pub fn Stage(props: &Turning) -> Html {
         // This can't be an effect: on a slow machine, Yew leaves effects for the next frame.
         let painter = painter.clone();
         let below = Below {
-            desk: desk.clone(),
+            app: app.clone(),
             stage: scene.clone(),
             around: Surroundings::of(scene.width, scene.height),
             focus,
             still: platform::prefers_still(),
         };
         use_memo(below, move |below| {
-            below.desk.with(|run, index| {
+            below.app.with(|run, index| {
                 if let Some(painter) = painter.borrow_mut().as_mut() {
                     let focus = below.focus;
                     let violation = focus.and_then(|number| run.all_violations().get(number));
@@ -122,12 +122,12 @@ pub fn Stage(props: &Turning) -> Html {
             });
         });
     }
-    let open = match desk.store().open {
+    let open = match app.store().open {
         Open::Menu(place) => Some((Whose::Place(place), area_of(&scene, place))),
         Open::Link(one, other) => {
             middle_of(&scene, one, other).map(|at| (Whose::Link(one, other), at))
         }
-        Open::Message(seq) => desk.with(|run, index| {
+        Open::Message(seq) => app.with(|run, index| {
             let flights = scene::flights_of(run, index, &[seq], &scene, None);
             let flight = flights.first()?;
             let at = scene::position(flight, run.now().0 as f64);
@@ -137,7 +137,7 @@ pub fn Stage(props: &Turning) -> Html {
         _ => None,
     };
     let onclick = {
-        let (desk, area, painter) = (desk.clone(), area.clone(), painter.clone());
+        let (app, area, painter) = (app.clone(), area.clone(), painter.clone());
         // Messages move and are not buttons. So a click or tap near one counts, and the menu gives the visitor time to
         // choose.
         Callback::from(move |event: MouseEvent| {
@@ -153,16 +153,16 @@ pub fn Stage(props: &Turning) -> Html {
                 .borrow()
                 .as_ref()
                 .and_then(|painter| painter.at(point));
-            match message.filter(|_| !desk.is_only_watched()) {
-                Some(seq) => desk.show(Open::Message(seq)),
+            match message.filter(|_| !app.is_only_watched()) {
+                Some(seq) => app.show(Open::Message(seq)),
                 // The wire has already opened its own menu.
                 None if platform::around(&event, ".wires").is_some() => {}
-                None if desk.store().open == Open::Nothing => {}
-                None => desk.show(Open::Nothing),
+                None if app.store().open == Open::Nothing => {}
+                None => app.show(Open::Nothing),
             }
         })
     };
-    let name = desk.store().scenario.title.clone();
+    let name = app.store().scenario.title.clone();
     let [width, height] = [size.0, size.1].map(number);
     // On paper the stage has another size.
     let view_box = format!("0 0 {width} {height}");
@@ -180,11 +180,11 @@ pub fn Stage(props: &Turning) -> Html {
                 {onclick}
             >
                 <g class="grounds" aria-hidden="true">{ shapes(&scene.grounds) }</g>
-                <Stands desk={desk.clone()} what={Standing::Wires(scene.wires.clone())}/>
-                for each in scene.actors() { <Stands key={Scene::key(each.place)} desk={desk.clone()} what={Standing::Actor(each.clone(), desk.store().open == Open::Menu(each.place))}/> }
+                <Stands app={app.clone()} what={Standing::Wires(scene.wires.clone())}/>
+                for each in scene.actors() { <Stands key={Scene::key(each.place)} app={app.clone()} what={Standing::Actor(each.clone(), app.store().open == Open::Menu(each.place))}/> }
                 <g class="signs" aria-hidden="true">{ shapes(&scene.signs) }</g>
-                if !desk.is_only_watched() {
-                    <g class="buttons"><Late desk={desk.clone()} view={LateView::Buttons(scene.clone())}/></g>
+                if !app.is_only_watched() {
+                    <g class="buttons"><Late app={app.clone()} view={LateView::Buttons(scene.clone())}/></g>
                 }
             </svg>
             // Moving messages have an SVG of their own, so that the browser does not paint the rest again for each
@@ -194,16 +194,16 @@ pub fn Stage(props: &Turning) -> Html {
             </svg>
             <canvas class="moving" ref={canvas} aria-hidden="true"></canvas>
             if let Some((whose, at)) = open {
-                <Asked key={key_of(whose)} desk={desk.clone()} view={LateView::Menu(whose, at, size)}/>
+                <Asked key={key_of(whose)} app={app.clone()} view={LateView::Menu(whose, at, size)}/>
             }
-            <Late desk={props.desk.clone()} view={LateView::Twin}/>
+            <Late app={props.app.clone()} view={LateView::Twin}/>
         </div>
     }
 }
 
 /// Everything that the messages depend on.
 struct Below {
-    desk: AppContext,
+    app: AppContext,
     stage: Rc<Scene>,
     around: Surroundings,
     /// The violation that is highlighted.
@@ -214,7 +214,7 @@ struct Below {
 /// Equal if only time can have changed the messages.
 impl PartialEq for Below {
     fn eq(&self, other: &Self) -> bool {
-        self.desk.is_of_same_intent(&other.desk)
+        self.app.is_of_same_intent(&other.app)
             && self.stage.stands_like(&other.stage)
             && self.around == other.around
             && (self.focus, self.still) == (other.focus, other.still)
@@ -222,10 +222,10 @@ impl PartialEq for Below {
 }
 
 /// The stage in words.
-pub fn twin(desk: &AppContext) -> Html {
-    let lines = desk.with(scene::text_twin);
+pub fn twin(app: &AppContext) -> Html {
+    let lines = app.with(scene::text_twin);
     html! {
-        <div class="unseen" data-at-us={desk.player().now().0.to_string()}>
+        <div class="unseen" data-at-us={app.player().now().0.to_string()}>
             <p>{ "On the stage now:" }</p>
             <ul>
                 for line in lines { <li>{ line }</li> }
@@ -244,39 +244,39 @@ enum Standing {
 
 #[derive(Properties)]
 struct StandsProps {
-    desk: AppContext,
+    app: AppContext,
     what: Standing,
 }
 
 /// Equal if the thing looks the same, as most things do at most moments.
 impl PartialEq for StandsProps {
     fn eq(&self, other: &Self) -> bool {
-        self.desk.player() == other.desk.player() && self.what == other.what
+        self.app.player() == other.app.player() && self.what == other.what
     }
 }
 
 #[component]
 fn Stands(props: &StandsProps) -> Html {
     match &props.what {
-        Standing::Wires(all) => wires(all, &props.desk),
-        Standing::Actor(it, is_open) => actor(it, *is_open, &props.desk),
+        Standing::Wires(all) => wires(all, &props.app),
+        Standing::Actor(it, is_open) => actor(it, *is_open, &props.app),
     }
 }
 
-fn wires(all: &[Wire], desk: &AppContext) -> Html {
+fn wires(all: &[Wire], app: &AppContext) -> Html {
     html! {
         <g class="wires" aria-hidden="true">
-            for each in all { { wire(each, desk) } }
+            for each in all { { wire(each, app) } }
         </g>
     }
 }
 
 /// A wire, and an invisible wider one that reacts to clicks and taps. The keyboard reaches a link through the menu at
 /// either end.
-fn wire(wire: &Wire, desk: &AppContext) -> Html {
-    let acts = !desk.is_only_watched();
-    let (desk, (from, to)) = (desk.clone(), wire.link);
-    let onclick = Callback::from(move |_: MouseEvent| desk.show(Open::Link(from, to)));
+fn wire(wire: &Wire, app: &AppContext) -> Html {
+    let acts = !app.is_only_watched();
+    let (app, (from, to)) = (app.clone(), wire.link);
+    let onclick = Callback::from(move |_: MouseEvent| app.show(Open::Link(from, to)));
     html! {
         <g key={wire.key()} data-wire={wire.key()}>
             { shape(&wire.line) }
@@ -300,9 +300,9 @@ fn middle_of(scene: &Scene, one: Place, other: Place) -> Option<Rect> {
 }
 
 /// A node or a person. If the visitor can act, it is a button that opens its menu.
-fn actor(actor: &Actor, open: bool, desk: &AppContext) -> Html {
-    let (place, acts) = (actor.place, !desk.is_only_watched());
-    let opened = desk.clone();
+fn actor(actor: &Actor, open: bool, app: &AppContext) -> Html {
+    let (place, acts) = (actor.place, !app.is_only_watched());
+    let opened = app.clone();
     let pressed = Callback::from(move |()| {
         opened.show(if open {
             Open::Nothing

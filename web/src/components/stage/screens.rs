@@ -11,8 +11,8 @@ use crate::paint::number;
 const LARGE_CHARS_MAX: usize = 8;
 
 /// A small screen for each client, and a card for the truth.
-pub fn screens(desk: &AppContext) -> Html {
-    let screens = desk.with(scene::what_they_see);
+pub fn screens(app: &AppContext) -> Html {
+    let screens = app.with(scene::what_they_see);
     let truth = all_keys(&screens);
     if truth.is_empty() {
         return Html::default();

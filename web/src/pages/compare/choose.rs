@@ -10,8 +10,8 @@ use crate::app::context::AppContext;
 
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The desk with the run that is compared.
-    pub desk: AppContext,
+    /// The context with the run that is compared.
+    pub app: AppContext,
     /// The runs to compare with.
     pub offers: Rc<Vec<Offer>>,
 }
@@ -19,8 +19,8 @@ pub struct Props {
 /// A button for each run.
 #[component]
 pub fn Choose(props: &Props) -> Html {
-    let desk = &props.desk;
-    let store = desk.store();
+    let app = &props.app;
+    let store = app.store();
     let (title, name) = (&store.scenario.title, &store.branches.current().name);
     let name = match store.branches.count() {
         1 => String::new(),
@@ -29,7 +29,7 @@ pub fn Choose(props: &Props) -> Html {
     let button = |group: usize, place: usize| {
         let offers = props.offers.clone();
         let onclick: Callback<MouseEvent> =
-            desk.does(move |desk| take(desk, &offers[group].rivals[place]));
+            app.does(move |app| take(app, &offers[group].rivals[place]));
         let name = props.offers[group].rivals[place].name();
         html! { <li key={place}><button type="button" {onclick}>{ name }</button></li> }
     };

@@ -1,6 +1,6 @@
 //! Two runs side by side, with one cursor and one difference. With the same seed, both have the same random delays.
 //!
-//! The left run is on the visitor's desk. The right one has its own desk, and the left player moves the right one's
+//! The left run is on the visitor's context. The right one has its own context, and the left player moves the right one's
 //! cursor.
 
 mod choose;
@@ -15,7 +15,7 @@ use scene::Branches;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, OfDesk, Part, use_desk};
+use crate::app::context::{AppContext, AppProps, Part, use_app};
 use crate::app::store::{Beside, PageState, Rival};
 use crate::app::stories;
 use crate::components::dialogs::terms::Prose;
@@ -33,11 +33,11 @@ const TITLE: &str = "Two runs side by side";
 
 /// The list of runs to compare with, and then both runs.
 #[component]
-pub fn Compare(props: &OfDesk) -> Html {
-    let desk = &props.desk;
+pub fn Compare(props: &AppProps) -> Html {
+    let app = &props.app;
     use_effect_with((), |()| platform::go_to("compare"));
     let offers = {
-        let store = desk.store();
+        let store = app.store();
         let branches: Vec<(u32, String)> = store
             .branches
             .rows()
@@ -45,32 +45,32 @@ pub fn Compare(props: &OfDesk) -> Html {
             .map(|row| (row.id, row.name))
             .collect();
         let key = (Arc::as_ptr(&store.scenario) as usize, store.seed, branches);
-        let desk = desk.clone();
-        use_memo(key, move |_| desk.with(|run, _| offers(desk.store(), run)))
+        let app = app.clone();
+        use_memo(key, move |_| app.with(|run, _| offers(app.store(), run)))
     };
     let head = html! {
         <div class="compare-head">
             <h2>{ TITLE }</h2>
             // In a figure that begins with two runs, nothing would lead here again.
-            if !stories::is_small() || desk.store().branches.parent().is_some() {
-                <button type="button" onclick={desk.does(AppContext::compare_no_more)}>{ "Back to the run" }</button>
+            if !stories::is_small() || app.store().branches.parent().is_some() {
+                <button type="button" onclick={app.does(AppContext::compare_no_more)}>{ "Back to the run" }</button>
             }
         </div>
     };
-    let title = desk.store().scenario.title.clone();
-    let lecture = desk.store().lecture && !desk.is_choosing();
+    let title = app.store().scenario.title.clone();
+    let lecture = app.store().lecture && !app.is_choosing();
     html! {
         <main class={classes!("compare", lecture.then_some("lecture"))} id="compare" tabindex="-1" data-figure="" data-run-title={title} aria-label="Compare">
             if lecture {
-                { in_turn(desk, Part::Player, lecture_bar) }
+                { in_turn(app, Part::Player, lecture_bar) }
                 <h2 class="unseen">{ TITLE }</h2>
             } else {
                 { head }
             }
-            if let Some(Beside::Run(rival)) = desk.store().beside.clone() {
-                <Pair key={rival.key()} desk={desk.clone()} {offers} rival={rival.clone()}/>
+            if let Some(Beside::Run(rival)) = app.store().beside.clone() {
+                <Pair key={rival.key()} app={app.clone()} {offers} rival={rival.clone()}/>
             } else {
-                <Choose desk={desk.clone()} {offers}/>
+                <Choose app={app.clone()} {offers}/>
             }
         </main>
     }
@@ -78,7 +78,7 @@ pub fn Compare(props: &OfDesk) -> Html {
 
 #[derive(PartialEq, Properties)]
 struct PairProps {
-    desk: AppContext,
+    app: AppContext,
     rival: Rival,
     offers: Rc<Vec<Offer>>,
 }
@@ -86,22 +86,21 @@ struct PairProps {
 /// Both runs, their shared player, and their results.
 #[component]
 fn Pair(props: &PairProps) -> Html {
-    let (desk, rival) = (props.desk.to_watch(), &props.rival);
+    let (app, rival) = (props.app.to_watch(), &props.rival);
     let other = {
         let rival = rival.clone();
-        use_desk(move || PageState::open(rival.scenario, rival.seed, "".into()))
-            .taken_along_by(&desk)
+        use_app(move || PageState::open(rival.scenario, rival.seed, "".into())).taken_along_by(&app)
     };
     {
-        let (player, other) = (desk.player().clone(), other.player().clone());
+        let (player, other) = (app.player().clone(), other.player().clone());
         use_effect_with((), move |()| {
             player.set_beside(Some(other));
             move || player.set_beside(None)
         });
     }
-    let outcomes = use_outcomes(&desk, &other);
-    let lecture = desk.store().lecture;
-    let over = desk.player().over().is_some();
+    let outcomes = use_outcomes(&app, &other);
+    let lecture = app.store().lecture;
+    let over = app.player().over().is_some();
     let results = use_node_ref();
     {
         let results = results.clone();
@@ -112,7 +111,7 @@ fn Pair(props: &PairProps) -> Html {
         });
     }
     let as_it_is = {
-        let (left, right) = (desk.store().scenario.clone(), rival.scenario.clone());
+        let (left, right) = (app.store().scenario.clone(), rival.scenario.clone());
         let changed = rival.branch.is_none() && rival.name != Branches::STORY;
         let key = (Arc::as_ptr(&left) as usize, Arc::as_ptr(&right) as usize);
         use_memo(key, move |_| {
@@ -123,35 +122,35 @@ fn Pair(props: &PairProps) -> Html {
     // Next to "semi-sync", the name "async" says more than the name of the run.
     let name = match &*as_it_is {
         Some(setting) => setting.clone(),
-        None => desk.store().branches.current().name.clone(),
+        None => app.store().branches.current().name.clone(),
     };
     html! {
         <>
-            <div class="pair" onclick={pauses_for_words(&desk)}>
+            <div class="pair" onclick={pauses_for_words(&app)}>
                 <section class="side" aria-label="First run">
-                    { pick_left(&desk, as_it_is.as_deref()) }
-                    { in_turn(&desk, Part::Said, says) }
-                    <Stage desk={desk.clone()} part={Part::Stage}/>
+                    { pick_left(&app, as_it_is.as_deref()) }
+                    { in_turn(&app, Part::Said, says) }
+                    <Stage app={app.clone()} part={Part::Stage}/>
                 </section>
                 <section class="side" aria-label="Second run">
-                    { pick_right(&desk, rival, &props.offers) }
+                    { pick_right(&app, rival, &props.offers) }
                     { in_turn(&other, Part::Said, says) }
-                    <Stage desk={other.clone()} part={Part::Stage}/>
+                    <Stage app={other.clone()} part={Part::Stage}/>
                 </section>
             </div>
             <div class="player">
-                { in_turn(&desk, Part::Player, transport) }
-                <Announce desk={desk.clone()} part={Part::Told}/>
+                { in_turn(&app, Part::Player, transport) }
+                <Announce app={app.clone()} part={Part::Told}/>
             </div>
             // In a lecture, the results only appear at the end.
             if !lecture || over {
                 <div class="ending" ref={results}>
-                    <Results desk={desk.clone()} {outcomes} left={name} right={rival.name.clone()}/>
+                    <Results app={app.clone()} {outcomes} left={name} right={rival.name.clone()}/>
                 </div>
             }
             if !lecture {
                 <div class="compare-foot">
-                    <button type="button" onclick={desk.does(AppContext::go_on_with_rival)}>{ format!("Go on with “{}”", rival.name) }</button>
+                    <button type="button" onclick={app.does(AppContext::go_on_with_rival)}>{ format!("Go on with “{}”", rival.name) }</button>
                 </div>
             }
         </>
@@ -159,8 +158,8 @@ fn Pair(props: &PairProps) -> Html {
 }
 
 /// The caption of one run.
-fn says(desk: &AppContext) -> Html {
-    let caption = desk.with_lit(scene::state_caption);
+fn says(app: &AppContext) -> Html {
+    let caption = app.with_lit(scene::state_caption);
     let headline = AttrValue::from(caption.headline);
     html! {
         <p class="says">
@@ -170,14 +169,14 @@ fn says(desk: &AppContext) -> Html {
 }
 
 /// `setting` is the value in the left run of the setting that differs.
-fn pick_left(desk: &AppContext, setting: Option<&str>) -> Html {
-    let rows = desk.store().branches.rows();
+fn pick_left(app: &AppContext, setting: Option<&str>) -> Html {
+    let rows = app.store().branches.rows();
     let is_alone = rows.len() == 1;
     let onchange = {
-        let desk = desk.clone();
+        let app = app.clone();
         Callback::from(move |event: Event| {
             if let Some(id) = platform::changed(&event) {
-                desk.go_to(id);
+                app.go_to(id);
             }
         })
     };
@@ -199,14 +198,14 @@ fn pick_left(desk: &AppContext, setting: Option<&str>) -> Html {
     }
 }
 
-fn pick_right(desk: &AppContext, rival: &Rival, groups: &Rc<Vec<Offer>>) -> Html {
+fn pick_right(app: &AppContext, rival: &Rival, groups: &Rc<Vec<Offer>>) -> Html {
     let onchange = {
-        let (desk, groups) = (desk.clone(), groups.clone());
+        let (app, groups) = (app.clone(), groups.clone());
         Callback::from(move |event: Event| {
             let place: Option<usize> = platform::changed(&event);
             let mut all = groups.iter().flat_map(|group| &group.rivals);
             if let Some(offered) = place.and_then(|place| all.nth(place)) {
-                take(&desk, offered);
+                take(&app, offered);
             }
         })
     };
@@ -235,10 +234,10 @@ fn pick_right(desk: &AppContext, rival: &Rival, groups: &Rc<Vec<Offer>>) -> Html
     }
 }
 
-/// Puts another run beside the one on the desk.
-fn take(desk: &AppContext, offered: &CompareOffer) {
+/// Puts another run beside the one on the context.
+fn take(app: &AppContext, offered: &CompareOffer) {
     match offered {
-        CompareOffer::Branch(id, _) => desk.compare_with(*id),
-        CompareOffer::Change(fix) => desk.compare_changed(fix),
+        CompareOffer::Branch(id, _) => app.compare_with(*id),
+        CompareOffer::Change(fix) => app.compare_changed(fix),
     }
 }

@@ -32,16 +32,16 @@ impl PartialEq for Summaries {
 
 /// Runs both to their ends, in pieces that leave the page time to draw.
 #[hook]
-pub fn use_outcomes(desk: &AppContext, other: &AppContext) -> Summaries {
+pub fn use_outcomes(app: &AppContext, other: &AppContext) -> Summaries {
     let found = use_state(Summaries::default);
-    let key = |desk: &AppContext| {
-        let store = desk.store();
+    let key = |app: &AppContext| {
+        let store = app.store();
         (Arc::as_ptr(&store.scenario) as usize, store.seed)
     };
     {
         let found = found.setter();
-        let players = (desk.player().clone(), other.player().clone());
-        use_effect_with((key(desk), key(other)), move |_| {
+        let players = (app.player().clone(), other.player().clone());
+        use_effect_with((key(app), key(other)), move |_| {
             found.set(Summaries::default());
             let next = Rc::new(RefCell::new(None));
             look_on(&next, players, found);
@@ -59,7 +59,9 @@ fn look_on(
     let again = Rc::downgrade(next);
     let timeout = Timeout::new(0, move || {
         let (one, other) = (&players.0, &players.1);
-        if let (Some(left), Some(right)) = (one.reel_mut().outcome(), other.reel_mut().outcome()) {
+        if let (Some(left), Some(right)) =
+            (one.cached_mut().outcome(), other.cached_mut().outcome())
+        {
             return found.set(Summaries(Some((left, right))));
         }
         // This looks ahead in both runs, because the other one is watched beside this one.
@@ -73,8 +75,8 @@ fn look_on(
 
 #[derive(Clone, Properties)]
 pub struct Props {
-    /// The desk with the left run.
-    pub desk: AppContext,
+    /// The context with the left run.
+    pub app: AppContext,
     /// The results of both runs.
     pub outcomes: Summaries,
     /// The name of the left run.
@@ -85,7 +87,7 @@ pub struct Props {
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.desk.is_drawn_same(&other.desk, Part::Read)
+        self.app.is_drawn_same(&other.app, Part::Read)
             && (&self.outcomes, &self.left, &self.right)
                 == (&other.outcomes, &other.left, &other.right)
     }
@@ -94,10 +96,10 @@ impl PartialEq for Props {
 /// A sentence about where the runs diverge, and a table of how they ended.
 #[component]
 pub fn Results(props: &Props) -> Html {
-    let desk = &use_turns(&props.desk, Part::Read);
-    let course = desk.player().course();
-    let there = desk.player().parting().map(|at| {
-        let onclick: Callback<MouseEvent> = desk.does(move |desk| desk.wait_at(at));
+    let app = &use_turns(&props.app, Part::Read);
+    let course = app.player().course();
+    let there = app.player().parting().map(|at| {
+        let onclick: Callback<MouseEvent> = app.does(move |app| app.wait_at(at));
         html! { <button type="button" class="link" {onclick}>{ "Go there" }</button> }
     });
     let rows = props

@@ -28,7 +28,7 @@ type Given = (String, Uint8Array);
 /// it may be long.
 #[derive(Clone)]
 pub struct Judging {
-    desk: AppContext,
+    app: AppContext,
     /// The box with the text.
     pub area: NodeRef,
     /// The last result, with what is said of the history. It stays until there is a new one, so that the page does not jump.
@@ -49,9 +49,9 @@ pub struct Judging {
 
 /// A judge with the visitor's own text in the box.
 #[hook]
-pub fn use_judging(desk: &AppContext) -> Judging {
+pub fn use_judging(app: &AppContext) -> Judging {
     let judging = Judging {
-        desk: desk.clone(),
+        app: app.clone(),
         area: use_node_ref(),
         outcome: use_state(|| None),
         is_judging: use_state_eq(|| false),
@@ -128,7 +128,7 @@ impl Judging {
             judging.is_judging.set(false);
             match judged {
                 Some(judged) => judging.tell(judged, said.clone(), given.as_ref()),
-                None => judging.desk.complain(FAILED.to_owned()),
+                None => judging.app.complain(FAILED.to_owned()),
             }
         });
         self.worker.take();
@@ -171,10 +171,10 @@ impl Judging {
             Some((said, file)) => judging.judge((said, Ok(file))),
             None => {
                 judging.is_judging.set(false);
-                judging.desk.complain(FAILED.to_owned());
+                judging.app.complain(FAILED.to_owned());
             }
         });
-        self.worker.replace(of_the_run(&self.desk, done));
+        self.worker.replace(of_the_run(&self.app, done));
     }
 }
 
@@ -213,8 +213,8 @@ fn start(
 
 /// Has a worker write the history of the whole run. `done` gets a remark about it and the history, or `None` if something
 /// went wrong.
-fn of_the_run(desk: &AppContext, done: Callback<Option<(String, Uint8Array)>>) -> Option<Worker> {
-    let title = desk.store().scenario.title.clone();
+fn of_the_run(app: &AppContext, done: Callback<Option<(String, Uint8Array)>>) -> Option<Worker> {
+    let title = app.store().scenario.title.clone();
     let heard = Callback::from(move |written| {
         let Some(ExportedRun { gaps, file }) = written else {
             return done.emit(None);
@@ -223,5 +223,5 @@ fn of_the_run(desk: &AppContext, done: Callback<Option<(String, Uint8Array)>>) -
         let done = done.clone();
         platform::read_bytes(&file, move |bytes| done.emit(Some((said, bytes))));
     });
-    worker::write_run(desk.store(), Format::History, heard)
+    worker::write_run(app.store(), Format::History, heard)
 }

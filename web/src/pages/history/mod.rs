@@ -23,8 +23,8 @@ const LONG: &str = "This history is too long to show here. “Judge it” judges
 /// The properties of the page.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The desk, whose run may be judged.
-    pub desk: AppContext,
+    /// The context, whose run may be judged.
+    pub app: AppContext,
     /// The address that leads back to the run.
     pub back: String,
 }
@@ -32,7 +32,7 @@ pub struct Props {
 /// A history and its verdicts.
 #[component]
 pub fn HistoryPage(props: &Props) -> Html {
-    let judging = use_judging(&props.desk);
+    let judging = use_judging(&props.app);
     let oninput = judging.does::<InputEvent>(Judging::keep_typed);
     let onprimary = {
         let has_one_primary = judging.has_one_primary.setter();

@@ -100,7 +100,7 @@ pub struct ClientCtx<'a> {
     pub scenario: &'a Scenario,
     /// What is in force now.
     pub settings: &'a Settings,
-    /// Chance, by address.
+    /// Random numbers, by address.
     pub chance: &'a mut Rng,
     /// How many writes there have been, by all clients.
     pub writes: &'a mut u32,

@@ -99,7 +99,7 @@ struct Outcome {
 pub struct System<R: Replica> {
     around: Around,
     bounds: Bounds,
-    clerk: LedgerChecker,
+    checker: LedgerChecker,
     nodes: usize,
     clients: usize,
     machines: Numbers<Machine<R>>,
@@ -211,7 +211,7 @@ impl<R: Replica> System<R> {
             twins: Symmetry::new(&kinds, apart.unwrap_or_default()),
             nodes: replicas + extras,
             clients: scenario.clients.len(),
-            clerk: LedgerChecker::new(sought, scenario),
+            checker: LedgerChecker::new(sought, scenario),
             bounds,
             machines: Numbers::new(),
             sessions,
@@ -291,7 +291,7 @@ impl<R: Replica> System<R> {
 
     /// What it was made for.
     pub fn question(&self) -> (&Scenario, Sought) {
-        (&self.clerk.scenario, self.clerk.sought)
+        (&self.checker.scenario, self.checker.sought)
     }
 
     /// Whether a state breaks the promise.
@@ -627,7 +627,7 @@ impl<R: Replica> System<R> {
             return self.next_ledgers[known as usize];
         }
         let next = self
-            .clerk
+            .checker
             .add(self.ledgers.get(key[0]), self.news.get(key[1]));
         let next = self.ledger(next);
         self.known_ledgers.insert(key);
@@ -639,7 +639,7 @@ impl<R: Replica> System<R> {
     fn ledger(&mut self, ledger: Ledger) -> u32 {
         let number = self.ledgers.of(ledger);
         if self.broken.len() < self.ledgers.len() {
-            let count = self.clerk.judge(self.ledgers.get(number));
+            let count = self.checker.judge(self.ledgers.get(number));
             self.broken.push(count.broken > 0);
             self.is_tested |= count.tested > 0;
         }
@@ -728,7 +728,7 @@ impl<R: Replica> System<R> {
             sent.push(number);
         }
         let news = did.news.into_iter();
-        let news = news.filter(|kind| self.clerk.concerns(kind)).collect();
+        let news = news.filter(|kind| self.checker.concerns(kind)).collect();
         (sent, self.news.of(news))
     }
 

@@ -23,7 +23,7 @@ use std::fmt::{Display, from_fn};
 use crate::promise::declaration::{Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
-use crate::promise::monitors::write_order::{Arrivals, Earlier, Finding, Wrong};
+use crate::promise::monitors::write_order::{Earlier, Finding, WriteOrder, Wrong};
 use crate::promise::sessions::Again;
 use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation, read_value};
 use crate::scenario::Scenario;
@@ -76,14 +76,14 @@ impl Declared for MonotonicWrites {
 /// The monitor.
 #[derive(Clone, Debug)]
 pub(crate) struct MonotonicWrites {
-    arrivals: Arrivals,
+    arrivals: WriteOrder,
 }
 
 impl MonotonicWrites {
     /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         MonotonicWrites {
-            arrivals: Arrivals::new(scenario),
+            arrivals: WriteOrder::new(scenario),
         }
     }
 }

@@ -19,7 +19,7 @@
 use crate::promise::declaration::{Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
-use crate::promise::monitors::write_order::{Arrivals, Earlier, Finding, Wrong};
+use crate::promise::monitors::write_order::{Earlier, Finding, WriteOrder, Wrong};
 use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation, read_value};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record};
@@ -69,14 +69,14 @@ impl Declared for WritesFollowReads {
 /// The monitor.
 #[derive(Clone, Debug)]
 pub(crate) struct WritesFollowReads {
-    arrivals: Arrivals,
+    arrivals: WriteOrder,
 }
 
 impl WritesFollowReads {
     /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         WritesFollowReads {
-            arrivals: Arrivals::new(scenario),
+            arrivals: WriteOrder::new(scenario),
         }
     }
 }

@@ -8,6 +8,7 @@ use super::field::FieldForm::{
     Any, Choice, Either, Like, List, Map, Named, Null, Object, Text, Whole,
 };
 use crate::primitives::names::{MessageKind, Promise};
+use crate::primitives::promise_id::PromiseId;
 use crate::scenario::read::{self, shown_as, systems};
 
 const INTEGER: FieldForm = Whole(-(limits::INTEGER_MAX as f64), limits::INTEGER_MAX as f64);
@@ -18,13 +19,13 @@ const PLACE: FieldForm = Text(1, limits::NAME_CHARS + 3);
 const PLACES: FieldForm = Either(&[PLACE, List(1, limits::PLACES, &PLACE)]);
 const PROMISES: FieldForm = List(
     0,
+    PromiseId::ALL.len(),
+    &Named(|| PromiseId::all().map(|it| it.name().to_owned()).collect()),
+);
+const STANDARD_PROMISES: FieldForm = List(
+    0,
     Promise::ALL.len(),
-    &Named(|| {
-        Promise::ALL
-            .iter()
-            .map(|promise| promise.name().to_owned())
-            .collect()
-    }),
+    &Named(|| Promise::ALL.map(|it| it.name().to_owned()).into()),
 );
 const BY_MS: FieldForm = Either(&[
     Whole(-limits::SKEW_MS as f64, limits::SKEW_MS as f64),
@@ -362,7 +363,7 @@ objects! {
 
     GOAL = "/goal" {
         /// Promises that are kept in all runs, and tested in one at least. Each once.
-        "keep": form(PROMISES), default: "none";
+        "keep": form(STANDARD_PROMISES), default: "none";
         /// At most this many reads miss a write that was already “done”, in all runs together.
         "stale_reads": whole(0..=u32::MAX as u64).nullable(), default: "they don't matter";
         /// How many runs, with the seeds from 0 on.

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use serde_json::{Value as Json, json};
 
 use crate::promise::Promise;
-use crate::promise::explain::words::span as duration;
 use crate::scenario::Scenario;
 use crate::survey::{Asked, Reach, Survey, Surveyor};
 use crate::warning::WarningKind::{self, *};
+use text::time::duration;
 
 /// Two clients in two regions read and write one key, until the changes say something else.
 fn survey(changes: &[(&str, Json)]) -> Survey {

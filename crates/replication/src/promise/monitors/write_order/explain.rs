@@ -9,10 +9,10 @@ use crate::promise::explain::answer::Lacking;
 use crate::promise::explain::cause::{Missing, Since};
 use crate::promise::explain::evidence::Look;
 use crate::promise::explain::words;
-use crate::promise::monitors::write_order::{Arrivals, Earlier, Finding, Wrong, bit, place};
+use crate::promise::monitors::write_order::{Earlier, Finding, WriteOrder, Wrong, bit, place};
 use crate::trace::{Kind, Record, Seq};
 
-impl Arrivals {
+impl WriteOrder {
     /// What is wrong with the two writes, in one or more sentences. Adds the records that prove it.
     pub fn told(
         &self,

@@ -30,7 +30,7 @@ mod tests;
 
 /// The writes of all sessions, and what all replicas hold of them.
 #[derive(Clone, Debug)]
-pub(crate) struct Arrivals {
+pub(crate) struct WriteOrder {
     nodes: usize,
     disks: Disks,
     operations: Sessions,
@@ -168,7 +168,7 @@ pub(crate) enum Wrong {
     Misplaced { earlier: u32 },
 }
 
-impl Arrivals {
+impl WriteOrder {
     /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let structure = &scenario.structure;
@@ -179,7 +179,7 @@ impl Arrivals {
             of_key: vec![OfKey::default(); usize::from(structure.keys)],
             writes: Vec::new(),
         };
-        Arrivals {
+        WriteOrder {
             nodes,
             disks: Disks::new(structure),
             operations: Sessions::new(clients),
