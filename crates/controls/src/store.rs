@@ -152,7 +152,7 @@ pub enum Intent {
     /// Shows the run to a room, or no more.
     Lecture(bool),
     /// Shows what many runs gave, or the one run again.
-    Often(bool),
+    Survey(bool),
     /// A link has led to several settings. These are those besides the current ones.
     Compared(Vec<Arc<Scenario>>),
     /// Stops it.
@@ -330,7 +330,7 @@ impl PageState {
                 store.lecture = lecture;
                 store.often = false;
             }
-            Intent::Often(often) => {
+            Intent::Survey(often) => {
                 store.halt();
                 store.open = Open::Nothing;
                 store.beside = None;
@@ -583,7 +583,7 @@ mod tests {
                 Intent::Show(Open::Keys),
                 Intent::Pause,
                 Intent::Lecture(true),
-                Intent::Often(true),
+                Intent::Survey(true),
                 Intent::Compare(Some(Beside::Nothing)),
             ] {
                 let stopped = store.after(stops);

@@ -333,7 +333,7 @@ impl AppContext {
     /// Shows the results of many runs, or the single run again.
     pub fn toggle_often(&self) {
         self.pause();
-        self.store.dispatch(Intent::SurveyPanel(!self.store.often));
+        self.store.dispatch(Intent::Survey(!self.store.often));
     }
 
     /// Notes what else a link compares.
@@ -347,7 +347,7 @@ impl AppContext {
         if scenario.document != self.store.scenario.document {
             self.rewrite(Ok(Scenario::clone(scenario)));
         }
-        self.store.dispatch(Intent::SurveyPanel(false));
+        self.store.dispatch(Intent::Survey(false));
         self.reseed(&seed.to_string());
         match promise {
             Some(promise) => self.first_violation_of(promise.into()),
