@@ -5,7 +5,7 @@
 use crate::primitives::delay::Delay;
 use crate::run::ENGINE;
 use crate::scenario::{
-    Conflicts, Intervention, ProtocolKind, ReadPolicy, Scenario, Settings, Versions,
+    Ack, Conflicts, Intervention, ProtocolKind, ReadPolicy, Scenario, Settings, Versions,
 };
 
 const _: () = assert!(
@@ -23,9 +23,13 @@ pub(super) fn of(scenario: &Scenario) -> u32 {
         matches!(settings.network.w, Delay::Mix(_))
             || structure.kind == ProtocolKind::MultiLeader && settings.reads == ReadPolicy::Sticky
     };
+    let is_in_sync = |settings: &Settings| matches!(settings.ack, Ack::InSync { .. });
+    let mut changes = scenario.script.iter().map(|entry| &entry.does);
+    let has_in_sync = is_in_sync(&scenario.settings)
+        || changes.any(|does| matches!(does, Intervention::Set(set) if is_in_sync(set)));
     let is_corrected = |does: &Intervention| match does {
         Intervention::Set(settings) => are_corrected(settings),
-        Intervention::Promote { forced, .. } => *forced && structure.managers > 0,
+        Intervention::Promote { forced, .. } => *forced && structure.managers > 0 || has_in_sync,
         _ => false,
     };
     let by_script = scenario

@@ -644,7 +644,10 @@ impl Group {
                 if !ctx.structure.is_manager(from) {
                     self.count_answer(from, pulse, ctx);
                 }
-                self.count_kept(from, kept, ctx);
+                // That answer may have completed a handover. Then the in-sync set is the next leader's.
+                if self.role == Role::Leader {
+                    self.count_kept(from, kept, ctx);
+                }
             }
             Body::VoteRequest => self.promise(from, epoch, ctx),
             Body::Vote { last, in_sync } => self.count_vote(from, epoch, (last, in_sync), ctx),
