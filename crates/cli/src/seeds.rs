@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use replication::measure::measure_run;
-use replication::measure::stranded::Stranded;
+use replication::facts::stranded::Stranded;
 use replication::promise::{Promise, State};
 use replication::run::{End, Run};
 use replication::scenario::Scenario;
