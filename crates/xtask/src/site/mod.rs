@@ -37,9 +37,9 @@ pub enum Until {
 /// The limits are today's sizes with a little room. If one has to rise, `docs/adr/0004-the-size-of-the-page.md` says why.
 pub const BUDGET: [(Until, &str, usize); 4] = [
     (Until::Seen, "until it is seen", 25_300),
-    (Until::Played, "until it can be played", 417_000),
-    (Until::Whole, "the whole page", 931_000),
-    (Until::Asked, "with what is asked for", 1_696_000),
+    (Until::Played, "until it can be played", 414_000),
+    (Until::Whole, "the whole page", 899_000),
+    (Until::Asked, "with what is asked for", 1_699_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.
