@@ -119,7 +119,7 @@ fn a_promise_that_is_not_broken_needs_no_fix() {
     let expected = "The double transfer\nseed 6\n\nOne leader at a time is not broken but kept: there is nothing to fix\n";
     assert_eq!((given.exit, given.stdout.as_str()), (Some(0), expected));
     let given = fixes(&["scenarios/leader-crash-quorum.json"]);
-    let end = "\n\nno promise is broken: there is nothing to fix\n";
+    let end = "\n\nno standard promise is broken: there is nothing to fix\n";
     assert!(given.stdout.ends_with(end), "{}", given.stdout);
 }
 

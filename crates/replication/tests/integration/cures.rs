@@ -141,7 +141,7 @@ fn folder() -> PathBuf {
     concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios").into()
 }
 
-/// All stories take some minutes: `cargo test --profile native -p replication --test cures -- --ignored`.
+/// All stories take some minutes: `cargo test --profile checked --test integration cures -- --ignored`.
 #[test]
 #[ignore = "it takes minutes"]
 fn what_holds_in_a_shipped_story_holds_under_other_seeds_and_timings() {

@@ -1,6 +1,6 @@
 //! Pictures of a few moments, to compare and to look at: `tests/snapshots/*.svg`.
 //!
-//! After an intended change: `UPDATE_EXPECT=1 cargo test -p scene --test pictures`.
+//! After an intended change: `cargo xtask fix`.
 
 use crate::common::{
     CERTIFIED, FAILOVER, MANAGED, QUORUM, SENTINELS, SLOPPY, STALE_READ, TWO_LEADERS, Watched,

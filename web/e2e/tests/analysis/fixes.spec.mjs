@@ -93,8 +93,12 @@ test.describe('where the promise of the opening story is broken', () => {
   test('a row that has the focus stays in its place while others are tried', { tag: '@once' }, async ({ page }) => {
     await page.getByRole('button', { name: 'What would fix it?' }).click();
     const first = page.locator('.fix').first().locator('.name');
-    const name = await first.innerText();
-    await first.focus();
+    // In one step, because the rows may still move until one has the focus.
+    const name = await first.evaluate((row) => {
+      const inFront = /** @type {HTMLElement} */ (row.ownerDocument.querySelector('.fix .name'));
+      inFront.focus();
+      return inFront.innerText;
+    });
     await expect(page.getByRole('status').filter({ hasText: 'every time' })).toBeVisible();
     await expect(first).toHaveText(name);
     await expect(first).toBeFocused();
