@@ -3,7 +3,7 @@
 //
 // This script is in the head and not deferred, so that the page has its colours before it is visible.
 (() => {
-  /** The examples have this address instead of the site's. `crates/xtask/src/documents.rs` uses it too. */
+  /** The examples have this address instead of the site's. `crates/xtask/src/documents/page.rs` uses it too. */
   const EXAMPLE = 'https://example.org/replicascope/';
 
   // The theme that the visitor has chosen in Replicascope.

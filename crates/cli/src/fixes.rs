@@ -148,7 +148,10 @@ impl Fixes {
         writeln!(text, "\nseed {}", self.seed);
         match self.asked {
             _ if !self.tried.0.is_empty() => {}
-            None => writeln!(text, "\nno standard promise is broken: there is nothing to fix"),
+            None => writeln!(
+                text,
+                "\nno standard promise is broken: there is nothing to fix"
+            ),
             Some(promise) => writeln!(
                 text,
                 "\n{} is not broken but {}: there is nothing to fix",

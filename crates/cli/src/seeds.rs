@@ -4,8 +4,8 @@ use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
 
-use replication::measure::measure_run;
 use replication::facts::stranded::Stranded;
+use replication::measure::measure_run;
 use replication::promise::{Promise, State};
 use replication::run::{End, Run};
 use replication::scenario::Scenario;

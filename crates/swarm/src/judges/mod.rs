@@ -2,7 +2,7 @@
 //! only what clients did and saw. Both must give the same verdict, except where their definitions differ. All
 //! these differences are listed here, and one counts only if the evidence shows it.
 //!
-//! The swarm checks this for every seed, and `tests/one_verdict.rs` for every shipped scenario.
+//! The swarm checks this for every seed, and `tests.rs` for every shipped scenario.
 
 #[cfg(test)]
 mod tests;

@@ -45,12 +45,15 @@ pub fn breaches(root: &Path) -> Result<Vec<String>, String> {
     Ok(breaches)
 }
 
-// A name is re-exported if `,`, `;` or the end of a list follows it. A module of `compat` is named after its place,
+// An old name is defined there, or re-exported: then `,`, `;` or the end of a list follows it.
+// A module of `compat` is named after its place,
 // with `_` for `::`. So each ending of that name may be the last segment.
 fn old_names(tokens: TokenStream, library: &str, module: &str, old: &mut BTreeSet<OldName>) {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
     for (at, token) in tokens.iter().enumerate() {
         let text = |at: usize| tokens.get(at).map(TokenTree::to_string);
+        let is_old = matches!(text(at + 1).as_deref(), None | Some("," | ";"))
+            || at > 0 && matches!(text(at - 1).as_deref(), Some("fn" | "struct"));
         match token {
             TokenTree::Group(inner) if at > 1 && text(at - 2).as_deref() == Some("mod") => {
                 let name = text(at - 1).filter(|name| name != "root");
@@ -64,7 +67,7 @@ fn old_names(tokens: TokenStream, library: &str, module: &str, old: &mut BTreeSe
             TokenTree::Group(list) if at > 0 && text(at - 1).as_deref() == Some(":") => {
                 old_names(list.stream(), library, module, old);
             }
-            TokenTree::Ident(name) if matches!(text(at + 1).as_deref(), None | Some("," | ";")) => {
+            TokenTree::Ident(name) if is_old => {
                 let starts = module.match_indices('_').map(|(at, _)| at + 1).chain([0]);
                 old.extend(starts.map(|start| (module[start..].to_owned(), name.to_string())));
             }

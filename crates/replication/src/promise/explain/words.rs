@@ -11,8 +11,15 @@ use crate::promise::Case;
 use crate::scenario::Names;
 use crate::trace::{Kind, Record, Seq};
 
-pub use text::phrase::listed;
-pub use text::time::moment as span;
+/// A time in a violation's sentence: "256 ms", "1.446 s".
+pub fn span(us: u64) -> impl std::fmt::Display {
+    text::time::moment(us)
+}
+
+/// "A", "A and B", "A, B and C".
+pub fn listed<T: AsRef<str>>(items: &[T]) -> String {
+    text::phrase::listed(items)
+}
 
 /// A moment of the run, as the span from its start.
 pub(crate) fn moment(at: SimTime) -> impl Display {
