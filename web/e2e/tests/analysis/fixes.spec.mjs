@@ -97,7 +97,7 @@ test.describe('where the promise of the opening story is broken', () => {
     const name = await first.evaluate((row) => {
       const inFront = /** @type {HTMLElement} */ (row.ownerDocument.querySelector('.fix .name'));
       inFront.focus();
-      return inFront.innerText;
+      return inFront.textContent ?? '';
     });
     await expect(page.getByRole('status').filter({ hasText: 'every time' })).toBeVisible();
     await expect(first).toHaveText(name);
