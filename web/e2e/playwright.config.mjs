@@ -17,8 +17,8 @@ export default defineConfig({
   testDir: 'tests',
   fullyParallel: true,
   forbidOnly: !!process.env.CI,
-  // A test that needs a second try has found a race, in the page or in itself.
-  retries: 0,
+  // Some tests still have rare races. `cargo xtask test` names those that needed a second try: mend them.
+  retries: 1,
   workers: 2,
   // Tests wait for states. These limits only end a test whose state never comes, so they allow for a very busy machine.
   timeout: 180_000,

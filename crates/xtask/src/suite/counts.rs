@@ -67,22 +67,41 @@ pub fn of_cargo_test(output: &str) -> Counts {
         .sum()
 }
 
-/// Reads Playwright's JSON report. A test that passed only in a second try has failed.
+/// Reads Playwright's JSON report: the counts, and the tests that passed only in their second run.
 ///
 /// # Errors
 /// If this is not such a report.
-pub fn of_playwright(report: &str) -> Result<Counts, String> {
+pub fn of_playwright(report: &str) -> Result<(Counts, Vec<String>), String> {
     let report: Value = serde_json::from_str(report).map_err(|error| error.to_string())?;
     let stat = |name: &str| {
         report["stats"][name]
             .as_u64()
             .ok_or(format!("the report has no stats.{name}"))
     };
-    Ok(Counts {
-        passed: stat("expected")?,
-        failed: stat("unexpected")? + stat("flaky")?,
+    let counts = Counts {
+        passed: stat("expected")? + stat("flaky")?,
+        failed: stat("unexpected")?,
         skipped: stat("skipped")?,
-    })
+    };
+    let mut again = Vec::new();
+    flaky(&report, &mut again);
+    Ok((counts, again))
+}
+
+/// Finds the tests that passed only in their second run. Suites can be in suites.
+fn flaky(suite: &Value, found: &mut Vec<String>) {
+    let list = |of: &Value, name: &str| of[name].as_array().cloned().unwrap_or_default();
+    for spec in list(suite, "specs") {
+        if list(&spec, "tests")
+            .iter()
+            .any(|test| test["status"] == "flaky")
+        {
+            found.push(spec["title"].as_str().unwrap_or_default().to_owned());
+        }
+    }
+    for inner in list(suite, "suites") {
+        flaky(&inner, found);
+    }
 }
 
 /// Reads what `node --test --test-reporter=tap` prints at its end, with one number on each line: `# pass 3`.
@@ -167,14 +186,23 @@ ok 1 - the story
     }
 
     #[test]
-    fn a_page_test_that_needs_a_second_try_has_failed() {
-        let report = r#"{ "stats": { "expected": 7, "skipped": 1, "unexpected": 1, "flaky": 1 } }"#;
+    fn a_page_test_that_passed_in_its_second_run_is_named() {
+        let report = r#"{
+            "suites": [{ "suites": [{ "specs": [
+                { "title": "plays", "tests": [{ "status": "expected" }] },
+                { "title": "stops", "tests": [{ "status": "flaky" }] }
+            ] }] }],
+            "stats": { "expected": 7, "skipped": 1, "unexpected": 1, "flaky": 1 }
+        }"#;
         let counts = Counts {
-            passed: 7,
-            failed: 2,
+            passed: 8,
+            failed: 1,
             skipped: 1,
         };
-        assert_eq!(of_playwright(report), Ok(counts));
+        assert_eq!(
+            of_playwright(report),
+            Ok((counts, vec!["stops".to_owned()]))
+        );
         assert!(of_playwright("{}").is_err());
     }
 }

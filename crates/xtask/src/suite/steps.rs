@@ -462,8 +462,12 @@ fn playwright(project: &Project, step: &str, projects: &[&str], hear: Hear) -> O
         .map_err(|error| error.to_string())
         .and_then(|report| counts::of_playwright(&report));
     match counted {
-        Ok(counts) => Outcome {
+        Ok((counts, again)) => Outcome {
             counts: counts.of_runner(finished.ok),
+            note: match again.is_empty() {
+                true => String::new(),
+                false => format!("passed only in the second run: {}", again.join("; ")),
+            },
             ..finished.into()
         },
         Err(why) => verdict(Err(format!("{}\nno report: {why}", finished.output))),

@@ -99,7 +99,10 @@ test('the page goes on in the same place, and stays stopped if it was', async ({
   await expect(page.locator('.play')).toBeFocused();
   expect(await now_us(page)).toBeGreaterThan(START_US);
   // The recording knows hundredths of a second. In that time, a message moves up to four pixels.
-  for (const [place, found] of (await all('.app')).entries()) expectSame(found, before[place], selectors[place].includes('chip') ? 4 : 2);
+  // The lamps come with a later part of the program.
+  await expect(async () => {
+    for (const [place, found] of (await all('.app')).entries()) expectSame(found, before[place], selectors[place].includes('chip') ? 4 : 2);
+  }).toPass({ timeout: 30_000 });
 });
 
 test('the page plays on where nobody has stopped it, up to the broken promise', { tag: '@desk' }, async ({ page }) => {
