@@ -189,12 +189,13 @@ test('what a worker moves asks the page for no frame of its own', { tag: '@once'
   const from_us = await now_us(page);
   const [before, from_ms] = await asked();
   expect(before).toBeGreaterThan(0);
-  // At this speed, that is a second. `now_us` would ask for frames itself.
-  await expect.poll(async () => Number(await page.locator('[data-now-us]').getAttribute('data-now-us'))).toBeGreaterThan(from_us + 10_000);
+  // At this speed, that is three seconds: in one, a turn at each end would count too much.
+  // `now_us` would ask for frames itself.
+  await expect.poll(async () => Number(await page.locator('[data-now-us]').getAttribute('data-now-us'))).toBeGreaterThan(from_us + 30_000);
   const [after, until_ms] = await asked();
   // There is one frame at each turn, for the rest of the page. If the page moved the messages, there would be one for
-  // each frame of the screen. The time may begin and end with a turn, so one does not count.
-  expect((after - before - 1) / ((until_ms - from_ms) / 1000)).toBeLessThanOrEqual(8);
+  // each frame of the screen.
+  expect((after - before) / ((until_ms - from_ms) / 1000)).toBeLessThanOrEqual(8);
 });
 
 test('a worker goes on as it was told, and no further', { tag: '@once' }, () => {
