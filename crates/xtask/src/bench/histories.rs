@@ -30,14 +30,7 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
                 (operations / 1_000 + 1, "many faults"),
             ] {
                 let mut command = project.command("cargo");
-                command.args([
-                    "run",
-                    "--quiet",
-                    "--profile",
-                    "native",
-                    "--package",
-                    "history",
-                ]);
+                command.args(["run", "--quiet", "--release", "--package", "history"]);
                 command.args(["--example", "bench", "--", kind]);
                 command.args([operations, keys, faults].map(|number| number.to_string()));
                 let finished = shell::run(command, |_| {});

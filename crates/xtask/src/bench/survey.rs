@@ -11,7 +11,7 @@ use crate::shell;
 /// If the example fails.
 pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
     let mut command = project.command("cargo");
-    command.args(["run", "--quiet", "--profile", "fast"]);
+    command.args(["run", "--quiet", "--release"]);
     command.args(["--package", "replication", "--example", "survey"]);
     let figures = core::figures(&shell::run(command, |_| {}))?;
     let baseline = core::number(&figures["baseline"])?;
