@@ -3,7 +3,6 @@
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
-use replication::scenario::Scenario;
 
 /// The moment of a violation.
 pub fn moment_of(run: &dyn Run, number: usize) -> SimTime {
@@ -57,23 +56,6 @@ pub fn next_violation(run: &dyn Run, now: SimTime) -> Option<SimTime> {
     (next < run.all_violations().len()).then(|| moment_of(run, next))
 }
 
-/// The first violation of a promise, as far as the run is known.
-pub fn first_of(run: &dyn Run, promise: PromiseId) -> Option<usize> {
-    let mut violations = run.all_violations().iter();
-    violations.position(|violation| violation.promise == promise)
-}
-
-/// The promises that a story is told for, the most important first.
-pub fn own_promises(story: &Scenario) -> impl Iterator<Item = PromiseId> {
-    let about = story.about.iter().map(|promise| PromiseId::from(*promise));
-    story.expected_broken().chain(about)
-}
-
-/// The violation that a story is told for: the first one of its most important promise that breaks.
-pub fn own_violation(run: &dyn Run) -> Option<usize> {
-    own_promises(run.scenario()).find_map(|promise| first_of(run, promise))
-}
-
 /// The last moment before `now` at which a promise was broken.
 pub fn previous_violation(run: &dyn Run, now: SimTime) -> Option<SimTime> {
     let before = now.0.checked_sub(1).map(SimTime)?;
@@ -84,6 +66,9 @@ pub fn previous_violation(run: &dyn Run, now: SimTime) -> Option<SimTime> {
 #[cfg(test)]
 mod tests {
     use replication::run;
+
+    use replication::scenario::Scenario;
+    use scene::{first_of, own_violation};
 
     use super::*;
     use crate::tests::shipped;

@@ -7,10 +7,11 @@ use replication::promise::{AnyViolation, PromiseId};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::Kind;
+use scene::first_of;
 use serde_json::{Value as Json, json};
 
 use super::{Mode, Setup, is_round, opening};
-use crate::playback::violations::{first_of, moment_of, most_telling};
+use crate::playback::violations::{moment_of, most_telling};
 
 /// The people of a case for consistent prefix, which needs two keys: a question and its answer.
 const CHAT: &str = include_str!("chat.json");

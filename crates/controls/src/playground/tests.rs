@@ -6,13 +6,14 @@ use replication::primitives::ids::{NodeId, Value};
 use replication::promise::PromiseId;
 use replication::run::{self, Role, Run};
 use replication::trace::{Kind, MessageKind};
+use scene::first_of;
 use serde_json::json;
 
 use super::*;
 use crate::editing::anchor::Anchor;
 use crate::editing::best_fix::best_fix;
 use crate::playback::lamps::{ALWAYS, EarlierBreaks};
-use crate::playback::violations::{first_of, moment_of};
+use crate::playback::violations::moment_of;
 
 fn whole(round: &Scenario) -> Box<dyn Run> {
     let mut run = run::open(Arc::new(round.clone()), round.seed);

@@ -7,12 +7,13 @@ use replication::primitives::time::SimTime;
 use replication::promise::{Promise, PromiseId, State};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
+use scene::{first_of, own_promises};
 use serde_json::json;
 
 use crate::edits;
 use crate::playback::cached_run::CachedRun;
 use crate::playback::lamps::EarlierBreaks;
-use crate::playback::violations::{first_of, moment_of, own_promises, told};
+use crate::playback::violations::{moment_of, told};
 use crate::store::PageState;
 use crate::tests::shipped;
 

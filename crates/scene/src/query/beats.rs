@@ -4,7 +4,7 @@ use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, Promise, PromiseId};
 use replication::run::Run;
-use replication::scenario::{Narration, NarrationEvent};
+use replication::scenario::{Narration, NarrationEvent, Scenario};
 use replication::trace::Kind;
 
 use crate::query::index::SceneIndex;
@@ -113,6 +113,23 @@ pub fn told_breaks(run: &dyn Run) -> impl Iterator<Item = &AnyViolation> {
     first_breaks(run).filter(|violation| is_about(run, violation.promise))
 }
 
+/// The first violation of a promise, as far as the run is known.
+pub fn first_of(run: &dyn Run, promise: PromiseId) -> Option<usize> {
+    let mut violations = run.all_violations().iter();
+    violations.position(|violation| violation.promise == promise)
+}
+
+/// The promises that a story is told for, the most important first.
+pub fn own_promises(story: &Scenario) -> impl Iterator<Item = PromiseId> {
+    let about = story.about.iter().map(|promise| PromiseId::from(*promise));
+    story.expected_broken().chain(about)
+}
+
+/// The violation that a story is told for: the first one of its most important promise that breaks.
+pub fn own_violation(run: &dyn Run) -> Option<usize> {
+    own_promises(run.scenario()).find_map(|promise| first_of(run, promise))
+}
+
 /// Whether a run is about a promise: its story mentions it or expects a verdict on it. Without a story, a run is
 /// about all promises. If the visitor has changed a story, any other promise may break because of that, so it counts too. Only
 /// linearizability does not: a system that was never meant to keep it breaks it with and without the change.
@@ -177,7 +194,6 @@ mod tests {
     use std::sync::Arc;
 
     use replication::run;
-    use replication::scenario::Scenario;
 
     use super::*;
 

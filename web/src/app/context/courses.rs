@@ -3,15 +3,13 @@
 use std::rc::Rc;
 
 use controls::edits;
-use controls::playback::violations::{
-    first_of, moment_of, most_telling, own_promises, own_violation,
-};
+use controls::playback::violations::{moment_of, most_telling};
 use controls::playback::watched::Watched;
 use replication::fixes::Fix;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::run::Run;
-use scene::Branches;
+use scene::{Branches, first_of, own_promises, own_violation};
 use yew::Callback;
 
 use super::AppContext;
