@@ -1,10 +1,11 @@
-//! Tests that the menu lists every shipped scenario, and that each of them opens.
+//! Tests that the menu lists every shipped scenario, that each of them opens, and that each is told briefly.
 
 use std::collections::BTreeMap;
 use std::fs;
 
 use replication::primitives::time::SimTime;
 use replication::run;
+use replication::scenario::NarrationEvent;
 use serde_json::Value as Json;
 
 use crate::edits;
@@ -89,4 +90,41 @@ fn each_setting_that_a_story_names_stands_beside_it() {
         }
     }
     assert!(named > 5, "{named}");
+}
+
+/// The picture tells a story, and its text only confirms it. These are the most words of a line's first sentence (the
+/// headline), of a whole line, of the last line, which also says what would help, and of the summary.
+const HEADLINE_WORDS: usize = 14;
+const LINE_WORDS: usize = 24;
+const END_WORDS: usize = 28;
+const SUMMARY_WORDS: usize = 32;
+
+/// The number of words in each sentence. A question in quotation marks is the name of a setting, and ends none.
+fn sentence_lengths(text: &str) -> Vec<usize> {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let sentences = words.split_inclusive(|word| word.ends_with(['.', '?', '!']));
+    sentences.map(<[_]>::len).collect()
+}
+
+#[test]
+fn every_story_is_told_in_few_and_short_sentences() {
+    let mut long = Vec::new();
+    for (file, scenario) in shipped::all() {
+        let summary = sentence_lengths(&scenario.story);
+        if summary.len() > 3 || summary.iter().sum::<usize>() > SUMMARY_WORDS {
+            long.push(format!("{file}: {summary:?}: {}", scenario.story));
+        }
+        for line in &scenario.narration {
+            let lengths = sentence_lengths(&line.say);
+            let most = match line.on {
+                NarrationEvent::End => END_WORDS,
+                _ => LINE_WORDS,
+            };
+            let words: usize = lengths.iter().sum();
+            if lengths.len() > 2 || lengths[0] > HEADLINE_WORDS || words > most {
+                long.push(format!("{file}: {lengths:?}: {}", line.say));
+            }
+        }
+    }
+    assert!(long.is_empty(), "{}", long.join("\n"));
 }
