@@ -1,4 +1,4 @@
-// The learning path: questions, challenges and the reader's progress. `crates/xtask/src/documents/lesson.rs` writes the
+// The learning path: questions, challenges and the reader's progress. `crates/xtask/src/documents/lesson/` writes the
 // elements that this script looks for.
 //
 // The progress stays in this browser. Nothing is sent anywhere.
@@ -11,6 +11,9 @@
 
   /** A figure is loaded when it is this near to the visible part of the page. */
   const NEAR = '300px';
+
+  /** It has to stay near for this long. So a reader who scrolls quickly to the end does not load all figures. */
+  const STAY_MS = 150;
 
   /**
    * @typedef {object} Progress What the reader has done in one chapter.
@@ -165,10 +168,17 @@
   function whenNear(figure) {
     const template = figure.querySelector('template');
     if (!template) return;
-    const watch = new IntersectionObserver((seen) => {
-      if (!seen.some(({ isIntersecting }) => isIntersecting)) return;
+    const load = () => {
       watch.disconnect();
-      template.replaceWith(template.content);
+      // Until now a link has stood in for the figure, so that the Tab key does not pass it by.
+      const hasFocus = figure.contains(document.activeElement);
+      figure.replaceChildren(template.content);
+      if (hasFocus) figure.querySelector('iframe')?.focus();
+    };
+    let timer = 0;
+    const watch = new IntersectionObserver((seen) => {
+      clearTimeout(timer);
+      if (seen.at(-1).isIntersecting) timer = setTimeout(load, STAY_MS);
     }, { rootMargin: NEAR });
     watch.observe(figure);
   }

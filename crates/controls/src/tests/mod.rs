@@ -1,6 +1,7 @@
 //! Tests over all shipped stories.
 
 pub(crate) mod each_promise;
+mod lessons;
 pub(crate) mod read_in_time;
 pub(crate) mod shipped;
 pub(crate) mod stories;

@@ -30,28 +30,25 @@ test('a chapter is done when its question is answered and its challenge solved, 
   await page.waitForLoadState();
 
   // Answer the question, by keyboard.
+  await page.locator('.live').first().scrollIntoViewIfNeeded();
+  await page.locator('.live').first().frameLocator('iframe').getByRole('slider', { name: 'Replication lag' }).focus();
   const question = page.getByRole('group', { name: /What can she see\?$/ });
   await expect(question.getByRole('status')).toBeEmpty();
   await tabTo(page, 'button', 'Always $40');
   await page.keyboard.press('Enter');
   await expect(question.getByRole('status')).toContainText('Not quite. The right answer is “$40 or $100”.');
-  await expect(question.getByRole('status')).toContainText('A follower that does not have it yet answers $100.');
+  await expect(question.getByRole('status')).toContainText('A follower that does not have the payment yet answers $100.');
   await expect(question.getByRole('button', { name: 'Always $40' })).toBeFocused();
   // There is no second try.
   await question.getByRole('button', { name: '$40 or $100' }).dispatchEvent('click');
   await expect(question.getByRole('status')).toContainText('Not quite');
   await axe();
 
-  // Play the first figure.
-  const [run, challenge] = await figures(page);
+  // Play the figure of the question.
+  const [, run, , , challenge] = await figures(page);
+  await page.locator('.live').nth(1).scrollIntoViewIfNeeded();
   await run.getByRole('button', { name: 'Play' }).click();
   await expect(run.getByRole('button', { name: 'Pause' })).toBeVisible();
-
-  // Read the explanation.
-  const why = page.getByText(/^A late follower answered/);
-  await expect(why).toBeHidden();
-  await page.getByText('What happened').click();
-  await expect(why).toBeVisible();
 
   // Solve the challenge, after a wrong try.
   const solved = page.getByText('You have solved this challenge.');
@@ -89,7 +86,7 @@ test('every chapter leads to the next, and its figures can be played', async ({ 
     await expect(page.getByText(`Chapter ${chapter} of 8`)).toBeVisible();
     const tooWide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
     expect(tooWide, 'nothing is wider than the page').toBe(0);
-    expect((await figures(page)).length, 'a run and a challenge').toBeGreaterThan(1);
+    expect((await figures(page)).length, 'runs, a challenge and the playground').toBeGreaterThan(4);
     await axe();
     const next = page.getByRole('link', { name: 'Next chapter' });
     if (chapter < 8) await next.click();
@@ -99,8 +96,57 @@ test('every chapter leads to the next, and its figures can be played', async ({ 
 
 test('a figure is loaded when the reader comes near', { tag: '@once' }, async ({ page }) => {
   await page.goto('./learn-choosing.html');
-  await expect(page.locator('.live')).toHaveCount(3);
+  await expect(page.locator('.live')).toHaveCount(7);
   await expect(page.locator('.live').last().locator('iframe')).toHaveCount(0);
   await page.locator('.live').last().scrollIntoViewIfNeeded();
   await expect(page.locator('.live').last().locator('iframe')).toHaveCount(1);
+});
+
+test('the text does not move when a figure loads', async ({ page }) => {
+  await page.goto('./learn-lag.html');
+  const heights = () => page.locator('.live').evaluateAll((places) => places.map((place) => place.getBoundingClientRect().height));
+  const before = await heights();
+  await expect(page.locator('.live').last().locator('iframe')).toHaveCount(0);
+  const loaded = await figures(page);
+  await expect(loaded[4].getByRole('button', { name: 'Check my settings' })).toBeVisible();
+  for (const [at, figure] of loaded.entries()) {
+    const place = page.locator('.live').nth(at);
+    await place.scrollIntoViewIfNeeded();
+    const [frame, inside] = [place.locator('iframe'), figure.locator('.app')];
+    await expect.poll(async () => Math.abs((await frame.boundingBox()).height - (await inside.boundingBox()).height)).toBeLessThan(2);
+  }
+  expect(await heights()).toEqual(before);
+});
+
+test('the Tab key stops at a figure that is not loaded yet, and goes on inside it', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./learn-lag.html');
+  await page.getByRole('link', { name: 'The playground' }).focus();
+  await expect(page.locator('.live').last().locator('iframe')).toBeFocused();
+});
+
+for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
+  test(`a value in the text has its colour on the stage, and can be read in the ${colorScheme} theme`, { tag: '@once' }, async ({ page, axe }) => {
+    await page.emulateMedia({ colorScheme });
+    await page.goto('./learn-lag.html');
+    const figure = page.locator('.live').first().frameLocator('iframe');
+    for (const [value, write] of [['$100', 'v1'], ['$40', 'v2']]) {
+      const word = page.locator('.value', { hasText: value }).first();
+      const colour = await word.evaluate((element) => getComputedStyle(element).backgroundColor);
+      const shapes = figure.locator(`.stage .${write}, .stage .${write} *`);
+      await expect.poll(() => shapes.evaluateAll((all) => all.map((shape) => getComputedStyle(shape).fill))).toContain(colour);
+    }
+    await axe();
+  });
+}
+
+test('a knob changes the moment that the text is about', async ({ page }) => {
+  await page.goto('./learn-why-copies.html');
+  const place = page.locator('.live').nth(1);
+  await place.scrollIntoViewIfNeeded();
+  const figure = place.frameLocator('iframe');
+  const photos = figure.locator('.stage text', { hasText: 'My cat' });
+  await expect(figure.locator('.stage text', { hasText: 'no answer' })).toBeVisible();
+  await figure.getByRole('slider', { name: 'Copies N' }).press('ArrowRight');
+  await expect(figure.locator('.stage text', { hasText: 'no answer' })).toHaveCount(0);
+  await expect(photos.first()).toBeVisible();
 });

@@ -1,15 +1,17 @@
 //! What a reader can do in a text: answer a question, and run a story. CONTRIBUTING.md says how to write both.
 
+mod colours;
+mod figure;
+
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use pulldown_cmark::{Event, Tag, TagEnd, html};
 
+use figure::Figure;
+
 /// The names of stories with a goal begin with this.
 const CHALLENGE: &str = "exercise-";
-
-/// The heading of a part that is folded, because the reader should run the story first.
-const AFTERWARDS: &str = "What happened";
 
 /// Whether a story is one that the reader has to solve.
 pub fn is_challenge(story: &str) -> bool {
@@ -17,10 +19,11 @@ pub fn is_challenge(story: &str) -> bool {
 }
 
 /// Replaces task lists with questions, and paragraphs that only link to a story with figures. Adds the names of these
-/// stories to `stories`.
+/// stories to `stories`. Words about a figure get its colours.
 ///
 /// # Errors
-/// If a question does not have exactly one right answer, or if no text explains that answer.
+/// If a question does not have exactly one right answer, if no text explains that answer, or if a section has
+/// several figures.
 pub fn enliven<'a>(
     events: Vec<Event<'a>>,
     stories: &mut BTreeSet<String>,
@@ -29,15 +32,14 @@ pub fn enliven<'a>(
     let mut questions = 0;
     // Where the last paragraph begins. If answers follow, this paragraph is the question.
     let mut asked = None;
-    let mut is_folded = false;
-    let mut rest = events.into_iter().peekable();
+    let mut rest = colours::paint(&events)?.into_iter();
     while let Some(event) = rest.next() {
         match event {
             Event::Start(Tag::Paragraph) => {
                 let inside = until(&mut rest, &TagEnd::Paragraph);
-                if let Some((story, figure)) = figure(&inside) {
-                    stories.insert(story);
-                    written.push(Event::Html(figure.into()));
+                if let Some(figure) = Figure::of(&inside) {
+                    stories.extend(figure.story.map(str::to_owned));
+                    written.push(Event::Html(figure.html().into()));
                     continue;
                 }
                 asked = Some(written.len());
@@ -72,27 +74,8 @@ pub fn enliven<'a>(
                     "</template>\n<div class=\"reply\" role=\"status\"></div>\n</div>\n".into(),
                 ));
             }
-            Event::Start(Tag::Heading { .. }) => {
-                if std::mem::take(&mut is_folded) {
-                    written.push(Event::Html("</details>\n".into()));
-                }
-                is_folded = matches!(rest.peek(), Some(Event::Text(text)) if **text == *AFTERWARDS);
-                if is_folded {
-                    written.push(Event::Html("<details class=\"after\">\n<summary>".into()));
-                }
-                written.push(event);
-            }
-            Event::End(TagEnd::Heading(_)) => {
-                written.push(event);
-                if is_folded {
-                    written.push(Event::Html("</summary>\n".into()));
-                }
-            }
             event => written.push(event),
         }
-    }
-    if is_folded {
-        written.push(Event::Html("</details>\n".into()));
     }
     Ok(written)
 }
@@ -137,64 +120,10 @@ fn answers(items: Vec<Event>) -> Result<String, String> {
     }
 }
 
-/// The name of a story, and its figure, if a paragraph is only a link to it. What follows `#` in the link becomes
-/// attributes of the figure: `double-transfer.json#set=/reads/policy:leader&at=broken`.
-///
-/// The figure waits in a template until the reader comes near. Then `web/learn.js` takes it out.
-fn figure(paragraph: &[Event]) -> Option<(String, String)> {
-    let [
-        Event::Start(Tag::Link { dest_url, .. }),
-        title @ ..,
-        Event::End(TagEnd::Link),
-    ] = paragraph
-    else {
-        return None;
-    };
-    let (file, settings) = dest_url.split_once('#').unwrap_or((dest_url, ""));
-    let story = file.rsplit_once("scenarios/")?.1.strip_suffix(".json")?;
-    let words = title.iter().filter_map(|event| match event {
-        Event::Text(text) => Some(text.as_ref()),
-        _ => None,
-    });
-    let words: String = words.collect();
-    let settings: Vec<(&str, &str)> = settings
-        .split('&')
-        .filter_map(|part| part.split_once('='))
-        .collect();
-    let (changes, others): (Vec<_>, Vec<_>) =
-        settings.into_iter().partition(|(name, _)| *name == "set");
-    let changes: Vec<&str> = changes.into_iter().map(|(_, change)| change).collect();
-    // The element has one attribute for all changes.
-    let set = changes.join(" ");
-    let set = (!set.is_empty()).then_some(("set", set.as_str()));
-    let attributes = [("story", story), ("title", &words)]
-        .into_iter()
-        .chain(set)
-        .chain(others);
-    let attributes = attributes.fold(String::new(), |mut text, (name, value)| {
-        let value = value.replace('&', "&amp;").replace('"', "&quot;");
-        let _ = write!(text, " {name}=\"{value}\"");
-        text
-    });
-    // A chapter can show the run of an exercise without its task.
-    let challenge = if is_challenge(story) && !changes.contains(&"/goal:null") {
-        (
-            format!(" data-challenge=\"{story}\""),
-            "<p class=\"solved\" role=\"status\"></p>\n",
-        )
-    } else {
-        (String::new(), "")
-    };
-    let (mark, solved) = challenge;
-    let figure = format!(
-        "<div class=\"live\"{mark}><template><replica-scope{attributes}></replica-scope></template></div>\n{solved}"
-    );
-    Some((story.to_owned(), figure))
-}
-
 #[cfg(test)]
 mod tests {
     use super::super::page::Page;
+    use crate::project::Project;
 
     const PLACE: &str = "docs/learn/lag.md";
 
@@ -225,33 +154,61 @@ mod tests {
         }
     }
 
+    /// The name and the HTML of each chapter.
+    fn chapters() -> Vec<(String, String)> {
+        let pages = super::super::read(Project::find().root()).unwrap();
+        let pages = pages.into_iter().map(|(name, page)| (name, page.body));
+        let chapters: Vec<_> = pages
+            .filter(|(name, _)| name.starts_with("learn-"))
+            .collect();
+        assert!(!chapters.is_empty());
+        chapters
+    }
+
+    /// How many words a reader sees at first: neither the reason for an answer nor a hint.
+    fn words_in(html: &str) -> usize {
+        let mut hidden = 0;
+        let mut text = String::new();
+        for (tag, after) in html.split('<').filter_map(|part| part.split_once('>')) {
+            match tag {
+                "template" | "details" => hidden += 1,
+                "/template" | "/details" => hidden -= 1,
+                _ => {}
+            }
+            if hidden == 0 {
+                text.push_str(after);
+            }
+        }
+        text.split_whitespace().count()
+    }
+
     #[test]
-    fn a_link_to_a_story_that_stands_alone_is_its_figure() {
-        let page = Page::read(
-            PLACE,
-            "[Late](../../scenarios/double-transfer.json#set=/reads/policy:leader&at=broken)",
-        )
-        .unwrap();
-        let element = "<replica-scope story=\"double-transfer\" title=\"Late\" set=\"/reads/policy:leader\" at=\"broken\"></replica-scope>";
-        assert_eq!(
-            page.body,
-            format!("<div class=\"live\"><template>{element}</template></div>\n")
-        );
-        let page = Page::read(PLACE, "[Try](../../scenarios/exercise-crash.json)").unwrap();
-        assert!(page.body.contains("data-challenge=\"exercise-crash\""));
-        let page = Page::read(
-            PLACE,
-            "[See](../../scenarios/exercise-crash.json#set=/goal:null&set=/title:See)",
-        )
-        .unwrap();
-        assert!(
-            page.body.contains(" set=\"/goal:null /title:See\"")
-                && !page.body.contains("data-challenge")
-        );
-        let page = Page::read(PLACE, "See [this](../../scenarios/double-transfer.json).").unwrap();
-        assert_eq!(
-            page.body,
-            "<p>See <a href=\"./#double-transfer\">this</a>.</p>\n"
-        );
+    fn a_chapter_has_a_figure_every_few_paragraphs_and_the_playground_last() {
+        for (name, body) in chapters() {
+            let between: Vec<&str> = body.split("<div class=\"live\"").collect();
+            assert!(between.len() > 5, "{name} has fewer than five figures");
+            for text in &between {
+                let paragraphs = text.matches("<p>").count() + text.matches("<p id").count();
+                let words = words_in(text);
+                assert!(
+                    paragraphs <= 4 && words <= 130,
+                    "{name}: {paragraphs} paragraphs and {words} words without a figure:\n{text}"
+                );
+            }
+            assert!(
+                between[between.len() - 1].contains("story=\"playground\""),
+                "{name}"
+            );
+        }
+    }
+
+    #[test]
+    fn each_marked_word_of_a_chapter_gets_a_colour() {
+        for (name, body) in chapters() {
+            let plain = body
+                .lines()
+                .find(|line| line.contains("<code>") || line.contains("<em>"));
+            assert_eq!(plain, None, "{name}");
+        }
     }
 }
