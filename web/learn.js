@@ -175,7 +175,8 @@
       figure.replaceChildren(template.content);
       if (hasFocus) figure.querySelector('iframe')?.focus();
     };
-    let timer = 0;
+    /** @type {ReturnType<typeof setTimeout>} */
+    let timer;
     const watch = new IntersectionObserver((seen) => {
       clearTimeout(timer);
       if (seen.at(-1).isIntersecting) timer = setTimeout(load, STAY_MS);
