@@ -24,7 +24,12 @@
 
   document.addEventListener('DOMContentLoaded', () => {
     replaceInExamples(EXAMPLE, site);
-    needsName.then((isNeeded) => isNeeded && nameThePage());
+    needsName.then((isNeeded) => {
+      if (!isNeeded) return;
+      nameThePage();
+      // The gallery adds its links later.
+      new MutationObserver(nameThePage).observe(document.body, { childList: true, subtree: true });
+    });
     // On a phone, each row looks like a paragraph, so each cell shows the heading of its column.
     for (const table of document.querySelectorAll('table')) {
       const heads = [...table.rows[0].cells].map((cell) => cell.textContent);

@@ -120,6 +120,9 @@
     const chapters = links.filter((link) => chapterOf(link.href));
     const said = document.createElement('p');
     said.setAttribute('role', 'status');
+    const bar = document.createElement('progress');
+    bar.max = chapters.length;
+    bar.setAttribute('aria-label', 'Chapters done');
     const forget = document.createElement('button');
     forget.type = 'button';
     forget.className = 'forget';
@@ -147,14 +150,16 @@
         link.parentElement.querySelector('.mark')?.remove();
         if (!isBegun) continue;
         const mark = document.createElement('span');
-        mark.className = 'mark';
+        mark.className = isDone ? 'mark done' : 'mark';
         mark.textContent = isDone ? '✓ Done' : 'Started';
         link.after(' ', mark);
       }
+      bar.value = done;
       said.textContent = `You have done ${done} of ${chapters.length} chapters.`;
     };
     show();
-    document.querySelector('main').append(said, forget);
+    document.querySelector('main ol').before(said, bar);
+    document.querySelector('main').append(forget);
   }
 
   /**

@@ -14,15 +14,6 @@ pub const PLAYGROUND: &str = "playground";
 /// The story that an address means if it has parts, but no name.
 pub const UNNAMED: &str = "double-transfer";
 
-/// A heading of the list, and the stories under it.
-#[derive(PartialEq)]
-pub struct Chapter {
-    /// The heading.
-    pub name: String,
-    /// The stories, in order.
-    pub stories: Vec<Story>,
-}
-
 /// A story that can be chosen.
 #[derive(Clone, PartialEq)]
 pub struct Story {
@@ -30,6 +21,8 @@ pub struct Story {
     pub file: String,
     /// Its title.
     pub title: String,
+    /// Whether another story makes the same point. Then only that one is offered.
+    pub is_twin: bool,
 }
 
 /// The address of a story's text, by the name of its file.
@@ -37,32 +30,32 @@ pub fn address_of(file: &str) -> String {
     format!("scenarios/{file}.json")
 }
 
-/// All chapters, once the site's list is loaded; empty before that.
+/// All stories in their order, once the site's list is loaded; empty before that.
 #[hook]
-pub fn use_chapters() -> Rc<[Chapter]> {
-    let chapters = use_state(Rc::<[Chapter]>::default);
-    let setter = chapters.setter();
+pub fn use_stories() -> Rc<[Story]> {
+    let stories = use_state(Rc::<[Story]>::default);
+    let setter = stories.setter();
     use_effect_with((), move |()| {
         let heard = Callback::from(move |text: Option<String>| {
             setter.set(read(&text.unwrap_or_default()));
         });
         platform::read_file(&address_of("index"), heard);
     });
-    (*chapters).clone()
+    (*stories).clone()
 }
 
 /// Reads the list. Anyone who hosts the site may have changed it, so entries that are not stories are left out.
-fn read(list: &str) -> Rc<[Chapter]> {
+fn read(list: &str) -> Rc<[Story]> {
     let list: Json = serde_json::from_str(list).unwrap_or_default();
     let text = |of: &Json, field: &str| of[field].as_str().unwrap_or_default().to_owned();
     let all = |of: &Json| of.as_array().cloned().unwrap_or_default();
     let story = |of: Json| Story {
         file: text(&of, "file"),
         title: text(&of, "title"),
+        is_twin: of["twin_of"].is_string(),
     };
-    let chapter = |of: Json| Chapter {
-        name: text(&of, "chapter"),
-        stories: all(&of["stories"]).into_iter().map(story).collect(),
-    };
-    all(&list["chapters"]).into_iter().map(chapter).collect()
+    let chapters = all(&list["chapters"]).into_iter();
+    let entries = chapters.flat_map(|chapter| all(&chapter["stories"]));
+    let stories = entries.map(story);
+    stories.filter(|story| !story.file.is_empty()).collect()
 }

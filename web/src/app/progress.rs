@@ -8,8 +8,8 @@ use crate::app::store::Stopped;
 use crate::app::stories;
 use crate::platform;
 
-/// Whether a story was played to its end.
-pub fn is_seen(story: &Story) -> bool {
+/// Whether a story was played to its end. `web/gallery/kept.js` reads this, too.
+fn is_seen(story: &Story) -> bool {
     let seen = platform::kept(platform::SEEN).unwrap_or_default();
     seen.split(' ').any(|file| file == story.file)
 }
@@ -18,11 +18,7 @@ pub fn is_seen(story: &Story) -> bool {
 #[component]
 pub fn Onward(props: &AppProps) -> Html {
     let store = props.app.store();
-    let chapters = catalogue::use_chapters();
-    let stories: Vec<&Story> = chapters
-        .iter()
-        .flat_map(|chapter| &chapter.stories)
-        .collect();
+    let stories = catalogue::use_stories();
     // After a change, the title has the name of the change at its end.
     let title = store.scenario.title.split(" · ").next();
     let place = stories
@@ -38,7 +34,7 @@ pub fn Onward(props: &AppProps) -> Html {
             platform::keep(platform::SEEN, format!("{seen} {}", story.file).trim());
         }
     });
-    match place.and_then(|place| stories.get(place + 1)) {
+    match place.and_then(|place| stories[place + 1..].iter().find(|story| !story.is_twin)) {
         Some(next) => html! {
             <a class="onward" href={format!("#{}", next.file)}>{ format!("Next story: {}", next.title) }</a>
         },
@@ -49,12 +45,12 @@ pub fn Onward(props: &AppProps) -> Html {
 /// For returning visitors: the first story that they have not seen.
 #[component]
 pub fn Unseen() -> Html {
-    let chapters = catalogue::use_chapters();
-    let mut all = chapters.iter().flat_map(|chapter| &chapter.stories);
+    let listed = catalogue::use_stories();
+    let mut all = listed.iter();
     let is_new_here = all.clone().all(|story| !is_seen(story));
     let shown = stories::shown();
     let is_open = |story: &Story| shown.split('?').next() == Some(&*story.file);
-    let next = all.find(|story| !is_seen(story) && !is_open(story));
+    let next = all.find(|story| !story.is_twin && !is_seen(story) && !is_open(story));
     match next.filter(|_| !is_new_here) {
         Some(next) => html! {
             <a class="quiet" href={format!("#{}", next.file)}>{ format!("Welcome back. Your next story: {}", next.title) }</a>

@@ -6,6 +6,8 @@ use super::page::Page;
 pub enum Place {
     /// A page for looking something up.
     Reference,
+    /// The gallery of stories.
+    Gallery,
     /// The list of the chapters.
     Path,
     /// A chapter of the learning path.
@@ -19,20 +21,43 @@ pub enum Place {
     },
 }
 
-/// The whole page. `tokens` is the name of the style sheet with the site's colours.
-pub fn around(page: &Page, tokens: &str, place: &Place) -> String {
+/// The names of the page's own style sheets in the site.
+pub struct Sheets<'a> {
+    /// The colours.
+    pub tokens: &'a str,
+    /// The shapes of the stage.
+    pub stage: &'a str,
+}
+
+/// The whole page.
+pub fn around(page: &Page, sheets: &Sheets, place: &Place) -> String {
     let Page { title, body, .. } = page;
-    let (of_path, current, before, after) = match place {
-        Place::Reference => ("", "", String::new(), String::new()),
-        Place::Path => (
-            LEARN,
-            " aria-current=\"page\"",
-            String::new(),
-            String::new(),
-        ),
+    let Sheets { tokens, stage } = sheets;
+    let with_cards = |script: &str| {
+        format!(
+            r#"<link rel="stylesheet" href="{stage}">
+<link rel="stylesheet" href="gallery/gallery.css">
+<script type="module" src="gallery/{script}"></script>
+"#
+        )
+    };
+    let [mut in_gallery, mut in_path, mut class] = [""; 3];
+    let [mut before, mut after] = [String::new(), String::new()];
+    let own = match place {
+        Place::Reference => FIGURES.to_owned(),
+        Place::Gallery => {
+            (in_gallery, class) = (CURRENT, " class=\"gallery\"");
+            after += "<noscript><p>The stories need JavaScript. Allow it for this page, and reload.</p></noscript>\n";
+            with_cards("stories.js")
+        }
+        Place::Path => {
+            (in_path, class) = (CURRENT, " class=\"gallery lessons\"");
+            with_cards("lessons.js") + "<script src=\"learn.js\" defer></script>\n"
+        }
         Place::Chapter { number, of, next } => {
-            let before = format!("<p class=\"where\">Chapter {number} of {of}</p>\n");
-            (LEARN, "", before, way_on(next.as_ref()))
+            before = format!("<p class=\"where\">Chapter {number} of {of}</p>\n");
+            after = way_on(next.as_ref());
+            format!("{FIGURES}{LEARN}")
         }
     };
     format!(
@@ -47,17 +72,21 @@ pub fn around(page: &Page, tokens: &str, place: &Place) -> String {
 <link rel="stylesheet" href="{tokens}">
 <link rel="stylesheet" href="docs.css">
 <script src="docs.js"></script>
-<script src="replica-scope.js" defer></script>
-{of_path}</head>
+{own}</head>
 <body>
-<header><a href="./"><img src="favicon.svg" width="22" height="22" alt="">Replicascope</a><a href="learn.html"{current}>Learn</a><a href="manual.html">Manual</a></header>
-<main>
+<header><a href="./"><img src="favicon.svg" width="22" height="22" alt="">Replicascope</a><a href="stories.html"{in_gallery}>Stories</a><a href="learn.html"{in_path}>Learn</a><a href="manual.html">Manual</a></header>
+<main{class}>
 {before}{body}{after}</main>
 </body>
 </html>
 "#
     )
 }
+
+const CURRENT: &str = " aria-current=\"page\"";
+
+/// The script for live figures.
+const FIGURES: &str = "<script src=\"replica-scope.js\" defer></script>\n";
 
 /// The files that only the learning path needs.
 const LEARN: &str =

@@ -14,11 +14,14 @@ mod frame;
 mod lesson;
 mod page;
 
-use frame::Place;
+use frame::{Place, Sheets};
 use page::Page;
 
 /// Files of `web/` that only these pages need.
 const OWN: [&str; 4] = ["docs.css", "docs.js", "learn.css", "learn.js"];
+
+/// The page of the gallery. It has no text of its own: the scripts in `web/gallery` fill it.
+const GALLERY: &str = "stories.html";
 
 /// Writes the pages into a site, with the files that they need. Trunk calls this for each site that it builds, and says in
 /// a variable where the site is.
@@ -37,15 +40,28 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
     for name in OWN {
         copy(&project.root().join("web"), name)?;
     }
+    for name in site::files_of(&project.root().join("web/gallery"))? {
+        copy(&project.root().join("web"), &format!("gallery/{name}"))?;
+    }
     let files = site::files_of(dist)?;
-    let mut styles = files.iter().filter(|name| name.starts_with("tokens-"));
-    let tokens = styles.next().ok_or("the site has no colours")?;
+    let sheet = |start: &str| {
+        let is_it = |name: &&String| name.starts_with(start) && name.ends_with(".css");
+        let found = files.iter().find(is_it).map(String::as_str);
+        found.ok_or_else(|| format!("the site has no style sheet {start}*.css"))
+    };
+    let sheets = Sheets {
+        tokens: sheet("tokens-")?,
+        stage: sheet("stage-")?,
+    };
+    let gallery = Page::read(GALLERY, "# Stories")?;
+    let text = frame::around(&gallery, &sheets, &Place::Gallery);
+    fs::write(dist.join(GALLERY), text).map_err(|error| format!("{GALLERY}: {error}"))?;
     let pages = read(project.root())?;
     for (name, page) in &pages {
         for file in &page.files {
             copy(&project.root().join("docs"), file)?;
         }
-        let text = frame::around(page, tokens, &place_of(name, &pages));
+        let text = frame::around(page, &sheets, &place_of(name, &pages));
         fs::write(dist.join(name), text).map_err(|error| format!("{name}: {error}"))?;
     }
     Ok(ExitCode::SUCCESS)
@@ -190,6 +206,13 @@ mod tests {
             assert!(page.body.contains("class=\"question\""), "{name}");
             assert!(page.body.contains("data-challenge="), "{name}");
         }
+    }
+
+    #[test]
+    fn each_chapter_has_a_picture_in_the_list() {
+        let pages = read(Project::find().root()).unwrap();
+        let pictures = pages["learn.html"].body.matches("data-picture=").count();
+        assert_eq!(pictures, chapters(&pages).len());
     }
 
     #[test]

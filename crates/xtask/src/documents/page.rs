@@ -8,7 +8,7 @@ use std::iter;
 
 use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd, html};
 
-use super::{lesson, name_in_site};
+use super::{GALLERY, lesson, name_in_site};
 
 /// The address that the examples use for the site. `web/docs.js` knows it, too.
 const SITE: &str = "https://example.org/replicascope/";
@@ -27,7 +27,7 @@ pub struct Page {
     pub links: Vec<(String, String)>,
     /// The files of `docs/` that it links to or shows.
     pub files: BTreeSet<String>,
-    /// The stories that run on the page.
+    /// The stories that the page runs or shows.
     pub stories: BTreeSet<String>,
 }
 
@@ -94,6 +94,7 @@ impl Page {
                     }
                     written.push(Event::Text(text));
                 }
+                Event::InlineHtml(html) => written.push(Event::InlineHtml(page.picture(html))),
                 event => written.push(event),
             }
         }
@@ -135,6 +136,16 @@ impl Page {
         }
     }
 
+    /// Turns `<!-- picture: NAME -->` into the place for the key moment of that story. `web/gallery/pictures.js` fills it.
+    fn picture<'a>(&mut self, html: CowStr<'a>) -> CowStr<'a> {
+        let story = html.strip_prefix("<!-- picture: ");
+        let Some(story) = story.and_then(|rest| rest.strip_suffix(" -->")) else {
+            return html;
+        };
+        self.stories.insert(story.to_owned());
+        format!("<span class=\"key-moment\" data-picture=\"{story}\"></span>").into()
+    }
+
     /// Where a link of the text leads in the site.
     fn link(&mut self, to: &str) -> Result<String, String> {
         if to.starts_with("https://") {
@@ -151,8 +162,7 @@ impl Page {
         let file = match name_in_site(&path) {
             _ if file.is_empty() => String::new(),
             Some(name) => name,
-            // The site lists the shipped scenarios, and shows the text of each.
-            None if path == "scenarios" => "./".to_owned(),
+            None if path == "scenarios" => return Ok(GALLERY.to_owned()),
             None => {
                 let beside = path
                     .strip_prefix("docs/")

@@ -59,6 +59,12 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     text.replace_range(start..start + app.len(), BODY);
 
     let mut body = format!("<style>{}</style>", read(&dist.join("figure.css"))?);
+    let gallery = dist.join("gallery");
+    let _ = write!(
+        body,
+        "<style>{}</style>",
+        read(&gallery.join("gallery.css"))?
+    );
     // The pages of `docs/` are not in it, so neither are the links to them. Nor is the script of the element.
     body += "<style>a[href$=\".html\"],.shared:has(#share-element){display:none!important}</style>";
     let png = read(&dist.join("png.js"))?;
@@ -71,6 +77,8 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     let mut files = vec![dist.join(&main)];
     files.extend(in_folder(&dist.join(program), "wasm")?);
     files.extend(in_folder(&dist.join("scenarios"), "json")?);
+    files.extend(in_folder(&gallery, "json")?);
+    files.extend(in_folder(&gallery, "svg")?);
     for file in files {
         let name = file.file_name().unwrap_or_default().to_string_lossy();
         let packed = packed(&fs::read(&file).map_err(|error| failed(&file, error))?);

@@ -26,6 +26,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("web", &["replication", "scene", "controls", "exports"]),
     ("xtask", &["replication"]),
     ("swarm", &["replication", "history"]),
+    ("gallery", &["replication", "scene"]),
     ("parts", &[]),
     ("trials", &[]),
 ];

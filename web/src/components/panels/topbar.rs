@@ -1,22 +1,15 @@
 //! The top of the page: the ways to the playground, the stories and everything else.
 
-use controls::storage::drafts;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 use crate::app::catalogue;
 use crate::app::context::{AppContext, AppProps};
-use crate::app::drafts::STORIES;
 use crate::app::late::{Late, LateView};
-use crate::app::progress;
 use crate::app::store::Open;
-use crate::app::stories;
 use crate::pages::Page;
 use crate::platform;
 use crate::platform::listeners::use_listener;
-
-/// The list's value for a scenario that is not in it.
-const OWN: &str = "own";
 
 /// The properties of the top of the page.
 #[derive(Properties)]
@@ -69,12 +62,23 @@ pub fn Ways(props: &AppProps) -> Html {
     let shows = |open: Open| app.does(move |app| app.show(open));
     let is_here = app.store().is_playground() && Page::asked().is_none();
     let pressed = |is_on: bool| if is_on { "true" } else { "false" };
+    let playground = html! {
+        <a class="tab to-playground" href={format!("#{}", catalogue::PLAYGROUND)} aria-current={is_here.then_some("page")}>{ "Playground" }</a>
+    };
+    let scenario = &app.store().scenario;
+    let is_story = !controls::playground::is_round(scenario) && Page::asked().is_none();
     html! {
         <nav class={classes!("ways", is_open.then_some("open"))} aria-label="Site">
-            <a class="tab" href={format!("#{}", catalogue::PLAYGROUND)} aria-current={is_here.then_some("page")}>{ "Playground" }</a>
-            <StoryList app={app.clone()}/>
+            { playground.clone() }
+            if is_one_file() {
+                <button type="button" class="tab stories" aria-haspopup="dialog">{ "Stories" }</button>
+            } else {
+                <a class="tab stories" href="stories.html">{ "Stories" }</a>
+            }
+            if is_story { <span class="story" aria-current="page">{ &scenario.title }</span> }
             <button type="button" class="more-ways" aria-label="Menu" aria-expanded={pressed(*is_open)} onclick={ontoggle}>{ "⋯" }</button>
             <div class="listed">
+                { playground }
                 <a class="tab learn" href="learn.html">{ "Learn" }</a>
                 <a class="tab" href="#everyone-reads-and-writes?often=">{ "Compare designs" }</a>
                 <button type="button" class="tab" aria-haspopup="dialog" onclick={shows(Open::Document)}>{ "Open or edit…" }</button>
@@ -93,6 +97,12 @@ pub fn Ways(props: &AppProps) -> Html {
             </div>
         </nav>
     }
+}
+
+/// Whether this is the site in one file. It has no other pages, so `web/one-file/gallery.js` opens the gallery over this one.
+fn is_one_file() -> bool {
+    let marked = platform::document().and_then(|page| page.query_selector(".alone").ok()?);
+    marked.is_some()
 }
 
 /// Whether the menu is open. Escape closes it, and so does any click except on its own button.
@@ -121,65 +131,4 @@ fn use_menu() -> UseStateHandle<bool> {
         }
     });
     is_open
-}
-
-/// The stories of the site, and the visitor's own.
-#[component]
-fn StoryList(props: &AppProps) -> Html {
-    let app = &props.app;
-    let title = &app.store().scenario.title;
-    let is_playground = controls::playground::is_round(&app.store().scenario);
-    let chapters = catalogue::use_chapters();
-    let mut all = chapters.iter().flat_map(|chapter| &chapter.stories);
-    let chosen = all.find(|story| story.title == *title);
-    // A visitor may keep the title of a story of the site. Then the address says which of the two is open.
-    let kept = STORIES.all();
-    let own = drafts::stories(&kept);
-    let is_own = chosen.is_none() || stories::shown().starts_with('?');
-    let open_own = own.iter().find(|own| is_own && own.title == *title);
-    let value = match (open_own, chosen) {
-        _ if is_playground => OWN,
-        (Some(own), _) => own.address,
-        (None, Some(story)) => &story.file,
-        (None, None) => OWN,
-    };
-    let onchange = {
-        let app = app.clone();
-        Callback::from(move |event: Event| {
-            if let Some(file) = platform::changed::<String>(&event) {
-                stories::go_to(&app, &file);
-            }
-        })
-    };
-    let select = use_node_ref();
-    {
-        // The attribute `selected` does nothing after the visitor has chosen an option. Safari also ignores it in a
-        // chapter with a single story.
-        let (select, value) = (select.clone(), value.to_owned());
-        use_effect(move || {
-            platform::set_value(&select, &value);
-        });
-    }
-    html! {
-        <select class={classes!("story", (!is_playground).then_some("current"))} aria-label="Story" ref={select} {onchange}>
-            if is_playground { <option value={OWN} selected=true>{ "Stories" }</option> }
-            for chapter in chapters.iter() {
-                <optgroup label={chapter.name.clone()}>
-                    for story in &chapter.stories {
-                        <option value={story.file.clone()} selected={story.file == value}>
-                            { if progress::is_seen(story) { "✓ " } else { "" } }{ &story.title }
-                        </option>
-                    }
-                </optgroup>
-            }
-            if !own.is_empty() {
-                <optgroup label="Your stories">
-                    for own in &own {
-                        <option value={own.address.to_owned()} selected={own.address == value}>{ own.title }</option>
-                    }
-                </optgroup>
-            }
-            if value == OWN && !is_playground { <option value={OWN} selected=true>{ title }</option> }
-        </select>
-    }
 }

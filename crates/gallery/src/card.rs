@@ -1,0 +1,113 @@
+//! What a story's card shows. `entry` is the story's entry in `web/stories/index.json`.
+
+use replication::primitives::time::SimTime;
+use replication::scenario::{Ack, ProtocolKind, Scenario};
+use scene::export::still::Still;
+use serde_json::{Value as Json, json};
+
+/// The size of the stage. `web/gallery/gallery.css` gives a picture the same shape.
+const STAGE: (f64, f64) = (520.0, 330.0);
+
+/// The story's mode and promise, and its text for the search.
+///
+/// The promise is the first one that the scenario expects to be broken, or else kept. The entry may name another of those.
+pub fn facts(scenario: &Scenario, entry: &Json) -> Result<Json, String> {
+    let broken = scenario.expected_broken().map(|promise| (promise, true));
+    let kept = scenario.expected_kept().map(|promise| (promise, false));
+    let named = entry["promise"].as_str();
+    let mut expected = broken.chain(kept);
+    let found = expected.find(|(promise, _)| named.is_none_or(|name| name == promise.name()));
+    if let (Some(name), None) = (named, found) {
+        return Err(format!("its scenario expects nothing of {name}"));
+    }
+    let (kind, mode) = mode(scenario);
+    Ok(json!({
+        "kind": kind,
+        "mode": mode,
+        "promise": found.map(|(promise, _)| promise.title()),
+        "isBroken": found.is_some_and(|(_, is_broken)| is_broken),
+        "story": scenario.story,
+    }))
+}
+
+/// The kind of replication, and the mode within it.
+fn mode(scenario: &Scenario) -> (&'static str, &'static str) {
+    let mode = match (scenario.structure.kind, scenario.settings.ack) {
+        (ProtocolKind::Leaderless, _) => return ("Leaderless", "Leaderless"),
+        (ProtocolKind::MultiLeader, _) => return ("Multi-leader", "Multi-leader"),
+        (_, Ack::Async) => "Async",
+        (_, Ack::SemiSync { .. }) => "Semi-sync",
+        (_, Ack::Sync) => "Sync",
+        (_, Ack::Quorum) => "Majority",
+        (_, Ack::Standbys { .. }) => "Standbys",
+        (_, Ack::InSync { .. }) => "In-sync set",
+    };
+    ("Single-leader", mode)
+}
+
+/// The stage at the entry's `at_ms`, or where the story's promise breaks. It has only shapes with their classes: the page
+/// that shows it has the style sheets, and says in words what it is.
+pub fn picture(scenario: Scenario, entry: &Json) -> Result<String, String> {
+    let at = match &entry["at_ms"] {
+        Json::Null => None,
+        at => {
+            let ms = at.as_f64().filter(|ms| *ms >= 0.0);
+            let ms = ms.ok_or_else(|| format!("at_ms is {at}, and not a number from 0 on"))?;
+            Some(SimTime((ms * 1000.0).round() as u64))
+        }
+    };
+    let svg = Still::of(scenario, at).svg(STAGE.0, STAGE.1);
+    let is_shape = |line: &&str| !line.starts_with("<?") && !line.starts_with("<title>");
+    Ok(svg.lines().filter(is_shape).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario;
+
+    #[test]
+    fn the_promise_and_the_mode_are_those_of_the_scenario() {
+        let story = scenario("quorum-overlap").unwrap();
+        let said = |entry: Json| {
+            let facts = facts(&story, &entry)?;
+            Ok::<_, String>(json!([facts["mode"], facts["promise"], facts["isBroken"]]))
+        };
+        assert_eq!(
+            said(json!({})),
+            Ok(json!(["Leaderless", "Monotonic reads", true]))
+        );
+        assert_eq!(
+            said(json!({ "promise": "read_your_writes" })),
+            Ok(json!(["Leaderless", "Read your writes", false]))
+        );
+        assert!(said(json!({ "promise": "one_leader_at_a_time" })).is_err());
+    }
+
+    #[test]
+    fn the_entry_chooses_the_moment_of_the_picture() {
+        let at = |ms: Json| picture(scenario("double-transfer")?, &json!({ "at_ms": ms }));
+        let broken = at(Json::Null).unwrap();
+        assert!(broken.starts_with("<svg ") && broken.contains("$40"));
+        assert!(!at(json!(500.5)).unwrap().contains("$40"));
+        assert!(at(json!("500")).is_err());
+        assert!(at(json!(-1)).is_err());
+    }
+
+    #[test]
+    fn a_twin_and_a_second_chapter_name_something_that_the_gallery_lists() {
+        let entries = crate::entries().unwrap();
+        let index: Json =
+            serde_json::from_str(&crate::read("web/stories/index.json").unwrap()).unwrap();
+        let chapters = index["chapters"].as_array().unwrap();
+        for entry in &entries {
+            if let Some(file) = entry.get("twin_of") {
+                let is_it = |other: &Json| other["file"] == *file && other["twin_of"].is_null();
+                assert!(entries.iter().any(is_it), "{entry}");
+            }
+            if let Some(name) = entry.get("also_in") {
+                assert!(chapters.iter().any(|it| it["chapter"] == *name), "{entry}");
+            }
+        }
+    }
+}

@@ -1,0 +1,98 @@
+// The gallery: a search, filters, and a card for each story that they leave.
+import { loadCatalogue } from './catalogue.js';
+import { card, chapterFilter, definitions, element, filter } from './elements.js';
+import { seenStories } from './kept.js';
+import { search } from './search.js';
+
+/** @typedef {import('./catalogue.js').Story} Story */
+
+/**
+ * Adds the gallery to an element, and returns a function that draws its cards again.
+ * @param {HTMLElement} root
+ * @param {object} options
+ * @param {string} options.page The address of the page that plays stories.
+ * @param {URLSearchParams} [options.choice] The search and the filters at the start.
+ * @param {(choice: URLSearchParams) => void} [options.onchoice]
+ */
+export async function showGallery(root, { page, choice = new URLSearchParams(), onchoice }) {
+  const { stories, glossary, isComplete } = await loadCatalogue();
+  const form = formFor(stories, choice);
+  const status = element('p', { className: 'found' });
+  status.setAttribute('role', 'status');
+  const results = element('div');
+
+  const chosen = () => new URLSearchParams([...new FormData(form)].map(([name, value]) => [name, String(value)]).filter(([, value]) => value.trim()));
+  const draw = () => {
+    const now = chosen();
+    const seen = seenStories();
+    const query = now.get('q');
+    const found = query ? search(query, stories, glossary) : { stories: stories.map((story) => ({ story, term: undefined })), glossary: [], isExact: true };
+    const passed = found.stories.filter(({ story }) => passes(story, now));
+    const shown = passed
+      .filter(({ story }) => !passed.some((other) => other.story.file === story.twinOf))
+      .filter(({ story }) => !(now.has('unseen') && seen.has(story.file)));
+
+    /** @type {Map<string, HTMLElement[]>} */
+    const chapters = new Map();
+    for (const { story, term } of shown) {
+      const heading = query ? 'Stories' : (now.get('chapter') ?? story.chapter);
+      if (!chapters.has(heading)) chapters.set(heading, []);
+      chapters.get(heading).push(card(story, { href: `${page}#${story.file}`, isSeen: seen.has(story.file), term }));
+    }
+    results.replaceChildren(
+      found.glossary.length > 0 ? definitions(found.glossary) : '',
+      ...[...chapters].flatMap(([heading, cards]) => [element('h2', { className: query ? 'unseen' : '' }, heading), element('ul', {}, ...cards)]),
+    );
+    status.textContent = summary(shown.length, found, shown.filter(({ story }) => seen.has(story.file)).length);
+  };
+
+  form.addEventListener('input', () => {
+    draw();
+    onchoice?.(chosen());
+  });
+  form.addEventListener('submit', (event) => event.preventDefault());
+  root.append(form, status, results);
+  if (!isComplete) form.before(element('p', { role: 'alert' }, 'The list of stories did not load. Check your connection, and reload the page.'));
+  draw();
+  return draw;
+}
+
+/**
+ * The search and the filters. The names of its fields are those in the address.
+ * @param {Story[]} stories
+ * @param {URLSearchParams} choice
+ */
+function formFor(stories, choice) {
+  const query = element('input', { type: 'search', name: 'q', value: choice.get('q') ?? '', placeholder: 'Search: split brain, Raft, Kafka…', maxLength: 100 });
+  query.setAttribute('aria-label', 'Search stories and words');
+  const chapters = chapterFilter(stories.map((story) => story.chapter));
+  const lists = [
+    filter('Mode', 'Any mode', stories.map((story) => story.mode)),
+    filter('Promise', 'Any promise', stories.map((story) => story.promise).sort()),
+  ];
+  for (const button of chapters.querySelectorAll('input')) button.checked ||= button.value === choice.get('chapter');
+  for (const list of lists) for (const option of list.options) option.selected ||= option.value === choice.get(list.name);
+  const unseen = element('label', {}, element('input', { type: 'checkbox', name: 'unseen', checked: choice.has('unseen') }), 'Not seen');
+  return element('form', { role: 'search', autocomplete: 'off' }, query, chapters, ...lists, unseen);
+}
+
+/**
+ * @param {Story} story
+ * @param {URLSearchParams} choice
+ */
+function passes(story, choice) {
+  const allows = (/** @type {string} */ name, /** @type {string[]} */ ...values) => !choice.has(name) || values.includes(choice.get(name));
+  return allows('chapter', story.chapter, story.alsoIn) && allows('mode', story.mode) && allows('promise', story.promise);
+}
+
+/**
+ * @param {number} count How many stories are shown.
+ * @param {import('./search.js').Found} found What there was before the filters.
+ * @param {number} seen
+ */
+function summary(count, found, seen) {
+  if (count === 0 && found.stories.length > 0) return 'These filters leave no story.';
+  if (count === 0 && found.glossary.length === 0) return 'Nothing was found. Try another word.';
+  const stories = count === 0 ? 'No story shows this, but the glossary has it.' : `${count} ${count === 1 ? 'story' : 'stories'}${seen > 0 ? `, ${seen} seen` : ''}`;
+  return found.isExact ? stories : 'Nothing matches exactly. This comes closest:';
+}

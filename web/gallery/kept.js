@@ -1,0 +1,27 @@
+// What the page has kept in this browser about the visitor's stories. The gallery only reads it.
+
+/** The names of the stories that were played to their end: see `web/src/app/progress.rs`. */
+export function seenStories() {
+  return new Set(kept('localStorage', 'replicascope.seen')?.split(' '));
+}
+
+/** The stories that the visitor wrote, the newest first: see `crates/controls/src/storage/drafts.rs`. */
+export function ownStories() {
+  const all = kept('sessionStorage', 'replicascope.stories') ?? kept('localStorage', 'replicascope.stories') ?? '';
+  const stories = all.split('\0').map((story) => story.split('\n', 2));
+  return stories.filter(([, address]) => address).map(([title, address]) => ({ title, address }));
+}
+
+/**
+ * A text of this site. Until the site has its own, it is the one that version 1 kept for the whole origin.
+ * @param {'localStorage' | 'sessionStorage'} storage
+ * @param {string} name
+ */
+function kept(storage, name) {
+  try {
+    return window[storage].getItem(`${name}:${location.pathname.replace(/[^/]*$/, '')}`) ?? window[storage].getItem(name);
+  } catch {
+    // A sandboxed frame has no storage.
+    return null;
+  }
+}

@@ -1,0 +1,127 @@
+// The gallery's search, in stories and in the glossary.
+//
+// It compares phrases first. Only if no story and no entry has the phrase does it try looser ways, and then it says so.
+// So "write skew" does not lead to a story about writes and clock skew.
+
+/**
+ * @typedef {import('./catalogue.js').Story} Story
+ * @typedef {import('./catalogue.js').Term} Term
+ * @typedef {(wanted: string[], words: string[]) => boolean} Match Whether the words of a text have those of a query.
+ * @typedef {{ stories: { story: Story, term?: string }[], glossary: Term[], isExact: boolean }} Found
+ */
+
+/** A query means the same without these words. */
+const FILLERS = new Set('a an and are as do does for how in is of on or replication the to vs what why with your'.split(' '));
+
+/** The most entries of the glossary that a search shows. */
+const TERMS_MAX = 3;
+
+/** @type {Match} "Write-ahead", "write ahead" and "writeahead" are the same. */
+const hasPhrase = (wanted, words) => words.some((_, from) => {
+  const phrase = wanted.join('');
+  let text = '';
+  for (let at = from; at < words.length && text.length < phrase.length; at += 1) text += words[at];
+  return text === phrase;
+});
+
+/** @type {Match} The visitor is still typing. */
+const beginsPhrase = (wanted, words) => words.some((_, from) => words.slice(from).join('').startsWith(wanted.join('')));
+
+/** @type {Match} */
+const hasAllWords = (wanted, words) => wanted.every((one) => words.some((word) => word.startsWith(one) || isMistyped(one, word)));
+
+/** @type {Match} */
+const hasAnyWord = (wanted, words) => wanted.some((one) => one.length > 2 && words.includes(one));
+
+/**
+ * The stories and the entries of the glossary for a query, the best first.
+ * @param {string} query
+ * @param {Story[]} stories
+ * @param {Term[]} glossary
+ * @returns {Found}
+ */
+export function search(query, stories, glossary) {
+  const wanted = wordsOf(query);
+  const isIt = (/** @type {string} */ text) => wordsOf(text).join('') === wanted.join('');
+  const named = glossary.filter((term) => [term.name, ...term.also].some(isIt));
+  // "LWW" also finds the stories about "last write wins".
+  const synonyms = named.map((term) => wordsOf(term.name));
+
+  for (const match of wanted.length > 0 ? [hasPhrase, beginsPhrase, hasAllWords, hasAnyWord] : []) {
+    const has = (/** @type {string} */ text) => match(wanted, wordsOf(text));
+    const means = (/** @type {string} */ text) => has(text) || synonyms.some((name) => hasPhrase(name, wordsOf(text)));
+    // Nearly every sentence has one word of a long query.
+    const mentions = match === hasAnyWord ? () => false : has;
+
+    const found = ranked(stories, [
+      (story) => [story.title, ...story.terms.slice(0, 1)].some(has),
+      (story) => [...story.terms, story.promise].some(has),
+      (story) => [story.title, ...story.terms, story.promise, story.mode, story.kind, story.file].some(means),
+      (story) => mentions([story.title, ...story.terms, story.chapter, story.story].join(' . ')),
+    ]);
+    const byName = ranked(glossary, [(term) => named.includes(term), (term) => [term.name, ...term.also].some(has)]);
+    const terms = byName.length > 0 ? byName : glossary.filter((term) => mentions(term.means));
+    if (found.length + terms.length === 0) continue;
+    return {
+      stories: found.map((story) => ({ story, term: story.terms.find(has) ?? story.terms.find(means) })),
+      glossary: terms.slice(0, named.length || TERMS_MAX),
+      isExact: match === hasPhrase || match === beginsPhrase,
+    };
+  }
+  return { stories: [], glossary: [], isExact: true };
+}
+
+/**
+ * The things that pass a test, in the order of the first test that each passes.
+ * @template T
+ * @param {T[]} things
+ * @param {((thing: T) => boolean)[]} tests
+ */
+function ranked(things, tests) {
+  return [...new Set(tests.flatMap((test) => things.filter(test)))];
+}
+
+/** @type {Map<string, string[]>} Each key that is pressed asks for the same texts again. */
+const known = new Map();
+
+/**
+ * The words of a text, without case, accents, punctuation and endings. A full stop stays, so no phrase goes across it.
+ * @param {string} text
+ */
+function wordsOf(text) {
+  if (!known.has(text)) {
+    const plain = text.normalize('NFD').toLowerCase().replace(/\p{M}|['’]s?/gu, '');
+    const words = plain.match(/[\p{L}\p{N}]+|\.(?= +\S)/gu) ?? [];
+    const telling = words.filter((word) => !FILLERS.has(word));
+    known.set(text, (telling.length > 0 ? telling : words).map(stem));
+  }
+  return known.get(text);
+}
+
+/**
+ * What the forms of a word have in common: "replicas" and "replica", "linearisability" and "linearizable".
+ * @param {string} word
+ */
+function stem(word) {
+  return word
+    .replace(/(?<=..)ies$/, 'y')
+    .replace(/(?<=..[^su])s$/, '')
+    .replace(/is(?=(e|ed|ation|able|ability)$)/, 'iz')
+    .replace(/ability$/, 'able')
+    .replace(/(?<=....)enc[ey]$/, 'ent')
+    .replace(/(?<=....)(ing|ed)$|(?<=...)e$/, '');
+}
+
+/**
+ * Whether two long words differ in one letter, or in the order of two.
+ * @param {string} one
+ * @param {string} other
+ */
+function isMistyped(one, other) {
+  if (one.length < 5) return false;
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at += 1;
+  const isRestEqual = (/** @type {number} */ skipped, /** @type {number} */ there) => one.slice(at + skipped) === other.slice(at + there);
+  const isSwapped = one[at] === other[at + 1] && one[at + 1] === other[at] && isRestEqual(2, 2);
+  return isSwapped || isRestEqual(1, 1) || isRestEqual(1, 0) || isRestEqual(0, 1);
+}
