@@ -4,7 +4,7 @@
 #  2. Below, after `repository:`, write where the code of Replicascope is.
 #  3. In the repository's settings, under "Pages", choose "GitHub Actions" as the source.
 #
-# After each push to `main`, the site is at https://YOUR-NAME.github.io/YOUR-REPOSITORY/, with a chapter "Our stories" in its menu.
+# After each push to `main`, the site is at https://YOUR-NAME.github.io/YOUR-REPOSITORY/, with a chapter "Our stories" in its gallery.
 # The first time takes a quarter of an hour or more, because everything is compiled.
 #
 # This is a file to copy, and no workflow of Replicascope's own repository: there, every copy of the code would try to publish a
@@ -48,7 +48,7 @@ jobs:
       - name: Build the site
         working-directory: replicascope
         run: cargo xtask dist
-      - name: Add the stories, and list them in the menu
+      - name: Add the stories, and list them in the gallery
         run: |
           cp stories/*.json replicascope/dist/scenarios/
           jq '{ file: input_filename | split("/")[-1] | rtrimstr(".json"), title }' stories/*.json > ours.json

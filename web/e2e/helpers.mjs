@@ -216,3 +216,18 @@ export async function atTheTop(page, name) {
 export async function choose(page, name) {
   await (await atTheTop(page, name)).click();
 }
+
+/**
+ * The title of the open story, at the top of the page.
+ * @param {Page} page
+ */
+export const storyTitle = (page) => page.locator('.topbar .story');
+
+/**
+ * Goes to another story without leaving the page, as the link “Next story” does.
+ * @param {Page} page
+ * @param {string} file
+ */
+export async function turnTo(page, file) {
+  await page.evaluate((file) => location.assign(`#${file}`), file);
+}

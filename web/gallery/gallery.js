@@ -93,6 +93,6 @@ function passes(story, choice) {
 function summary(count, found, seen) {
   if (count === 0 && found.stories.length > 0) return 'These filters leave no story.';
   if (count === 0 && found.glossary.length === 0) return 'Nothing was found. Try another word.';
-  const stories = count === 0 ? 'No story shows this, but the glossary has it.' : `${count} ${count === 1 ? 'story' : 'stories'}${seen > 0 ? `, ${seen} seen` : ''}`;
+  const stories = count === 0 ? 'Only the glossary has this.' : `${count} ${count === 1 ? 'story' : 'stories'}${seen > 0 ? `, ${seen} seen` : ''}`;
   return found.isExact ? stories : 'Nothing matches exactly. This comes closest:';
 }

@@ -13,6 +13,12 @@
 /** A query means the same without these words. */
 const FILLERS = new Set('a an and are as do does for how in is of on or replication the to vs what why with your'.split(' '));
 
+/** These words are nearly everywhere, so one of them alone is no reason to show something. */
+const COMMON = ['read', 'write', 'data', 'replica', 'consistency', 'leader'].map(stem);
+
+/** @type {Found} */
+const NOTHING = { stories: [], glossary: [], isExact: true };
+
 /** The most entries of the glossary that a search shows. */
 const TERMS_MAX = 3;
 
@@ -31,7 +37,7 @@ const beginsPhrase = (wanted, words) => words.some((_, from) => words.slice(from
 const hasAllWords = (wanted, words) => wanted.every((one) => words.some((word) => word.startsWith(one) || isMistyped(one, word)));
 
 /** @type {Match} */
-const hasAnyWord = (wanted, words) => wanted.some((one) => one.length > 2 && words.includes(one));
+const hasAnyWord = (wanted, words) => wanted.some((one) => one.length > 2 && !COMMON.includes(one) && words.includes(one));
 
 /**
  * The stories and the entries of the glossary for a query, the best first.
@@ -42,33 +48,34 @@ const hasAnyWord = (wanted, words) => wanted.some((one) => one.length > 2 && wor
  */
 export function search(query, stories, glossary) {
   const wanted = wordsOf(query);
+  if (wanted.length === 0) return NOTHING;
   const isIt = (/** @type {string} */ text) => wordsOf(text).join('') === wanted.join('');
   const named = glossary.filter((term) => [term.name, ...term.also].some(isIt));
   // "LWW" also finds the stories about "last write wins".
   const synonyms = named.map((term) => wordsOf(term.name));
 
-  for (const match of wanted.length > 0 ? [hasPhrase, beginsPhrase, hasAllWords, hasAnyWord] : []) {
+  for (const match of [hasPhrase, beginsPhrase, hasAllWords, hasAnyWord]) {
     const has = (/** @type {string} */ text) => match(wanted, wordsOf(text));
     const means = (/** @type {string} */ text) => has(text) || synonyms.some((name) => hasPhrase(name, wordsOf(text)));
     // Nearly every sentence has one word of a long query.
     const mentions = match === hasAnyWord ? () => false : has;
 
     const found = ranked(stories, [
+      (story) => [story.title, ...story.terms.slice(0, 1), story.promise, story.mode, story.chapter, story.alsoIn].some(isIt),
       (story) => [story.title, ...story.terms.slice(0, 1)].some(has),
       (story) => [...story.terms, story.promise].some(has),
       (story) => [story.title, ...story.terms, story.promise, story.mode, story.kind, story.file].some(means),
       (story) => mentions([story.title, ...story.terms, story.chapter, story.story].join(' . ')),
     ]);
-    const byName = ranked(glossary, [(term) => named.includes(term), (term) => [term.name, ...term.also].some(has)]);
-    const terms = byName.length > 0 ? byName : glossary.filter((term) => mentions(term.means));
+    const terms = named.length > 0 ? named : ranked(glossary, [(term) => [term.name, ...term.also].some(has), (term) => mentions(term.means)]);
     if (found.length + terms.length === 0) continue;
     return {
       stories: found.map((story) => ({ story, term: story.terms.find(has) ?? story.terms.find(means) })),
-      glossary: terms.slice(0, named.length || TERMS_MAX),
+      glossary: terms.slice(0, TERMS_MAX),
       isExact: match === hasPhrase || match === beginsPhrase,
     };
   }
-  return { stories: [], glossary: [], isExact: true };
+  return NOTHING;
 }
 
 /**
@@ -91,7 +98,7 @@ const known = new Map();
 function wordsOf(text) {
   if (!known.has(text)) {
     const plain = text.normalize('NFD').toLowerCase().replace(/\p{M}|['’]s?/gu, '');
-    const words = plain.match(/[\p{L}\p{N}]+|\.(?= +\S)/gu) ?? [];
+    const words = plain.match(/[\p{L}\p{N}]+|[>≤]|\.(?= +\S)/gu) ?? [];
     const telling = words.filter((word) => !FILLERS.has(word));
     known.set(text, (telling.length > 0 ? telling : words).map(stem));
   }
@@ -108,7 +115,8 @@ function stem(word) {
     .replace(/(?<=..[^su])s$/, '')
     .replace(/is(?=(e|ed|ation|able|ability)$)/, 'iz')
     .replace(/ability$/, 'able')
-    .replace(/(?<=....)enc[ey]$/, 'ent')
+    .replace(/centre$/, 'center')
+    .replace(/(?<=....)[ae]n(t|ce|cy)$/, 'ent')
     .replace(/(?<=....)(ing|ed)$|(?<=...)e$/, '');
 }
 

@@ -5,8 +5,9 @@ use replication::scenario::{Ack, ProtocolKind, Scenario};
 use scene::export::still::Still;
 use serde_json::{Value as Json, json};
 
-/// The size of the stage. `web/gallery/gallery.css` gives a picture the same shape.
-const STAGE: (f64, f64) = (520.0, 330.0);
+/// The size of the stage. It is narrow enough for the layout of phones, which has the largest shapes.
+/// `web/gallery/gallery.css` gives a picture the same shape.
+const STAGE: (f64, f64) = (440.0, 320.0);
 
 /// The story's mode and promise, and its text for the search.
 ///

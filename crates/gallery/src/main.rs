@@ -1,5 +1,13 @@
 //! Writes the pictures and `facts.json` for `web/gallery`, so that the gallery needs no engine.
 //!
+//! Beside `file` and `title`, a story's entry in `web/stories/index.json` may have:
+//!
+//! - `terms`: the field's words for what it shows. The search finds them, and the card shows the first one.
+//! - `at_ms`: the moment of its picture.
+//! - `promise`: which of the promises that it expects is on its card.
+//! - `also_in`: another chapter whose filter shows it.
+//! - `twin_of`: a story that makes the same point. The gallery lists only that one.
+//!
 //! Trunk runs this for each site that it builds, and says in a variable where the site is.
 
 mod card;

@@ -42,9 +42,9 @@ test('a mode and a slider change the picture at the same read', async () => {
   await page.until(() => document.querySelectorAll('.stage .slot').length === 1);
 });
 
-test('a story opens where its promise is broken, and the list names it', async () => {
+test('a story opens where its promise is broken, and the page names it', async () => {
   await page.open(`${site.url}#double-transfer?at=broken`);
-  await page.until(() => document.querySelector('.story option:checked')?.textContent === 'The double transfer');
+  await page.until(() => document.querySelector('.topbar .story')?.textContent === 'The double transfer');
   await page.until(() => document.querySelector('.offer .best'));
 });
 

@@ -74,6 +74,12 @@ const OTHERS: &[Term] = &[
         means: "The person or program that made the write has heard “done”. How safe the write is depends on how many copies had it at that moment.",
     },
     Term {
+        id: "ack-mode",
+        name: "acknowledgement mode",
+        also: &["write concern", "synchronous_commit"],
+        means: "The rule for how many replicas must have a write before its client hears “done”. MongoDB calls it write concern, and Kafka calls it acks.",
+    },
+    Term {
         id: "all-to-all",
         name: "all-to-all",
         also: &[],
@@ -227,6 +233,24 @@ const OTHERS: &[Term] = &[
         means: "Without a leader, the coordinator takes an operation from a client, sends it to the replicas, and counts their answers. It is a proxy, or one of the replicas.",
     },
     Term {
+        id: "cross-device",
+        name: "cross-device consistency",
+        also: &[],
+        means: "Read your writes for a person with several devices. The laptop does not know what the phone has written, so a session token has to be kept in one place for both. It is not simulated here.",
+    },
+    Term {
+        id: "delayed-replica",
+        name: "delayed replica",
+        also: &[],
+        means: "A follower that applies the log late on purpose, for example by an hour. After a mistake, it still has the old data for that long.",
+    },
+    Term {
+        id: "dual-writes",
+        name: "dual writes",
+        also: &[],
+        means: "An application writes to two stores by itself. One write may fail, or the stores may get two writes in different orders. Then they differ, and nothing repairs them.",
+    },
+    Term {
         id: "durability",
         name: "durability",
         also: &["durable"],
@@ -274,6 +298,12 @@ const OTHERS: &[Term] = &[
         means: "It considers a node down if nothing comes from it until a timeout. A short timeout mistakes slow nodes for dead ones. A long one makes each outage longer.",
     },
     Term {
+        id: "failure-model",
+        name: "failure model",
+        also: &["crash-stop", "fail-stop", "crash-recovery"],
+        means: "The faults that a protocol expects. With crash-stop, a node that fails never returns. With crash-recovery, as here, it may return with what is on its disk.",
+    },
+    Term {
         id: "fault-tolerance",
         name: "fault tolerance",
         also: &["fault-tolerant", "high availability"],
@@ -310,10 +340,22 @@ const OTHERS: &[Term] = &[
         means: "The call that makes the operating system put written data on the disk. Before that, a power failure loses the data.",
     },
     Term {
+        id: "geo-replication",
+        name: "geo-replication",
+        also: &["geo-distributed", "replica placement"],
+        means: "Keeping copies in several regions. They are near their users, and survive the loss of a region. But a write either waits for a distant copy, or reaches it late.",
+    },
+    Term {
         id: "gossip",
         name: "gossip",
         also: &["epidemic protocol", "rumor spreading"],
         means: "Each node tells its news to a few random others, again and again. So news reaches all nodes without a leader. Systems use it for anti-entropy, and to learn which nodes are up.",
+    },
+    Term {
+        id: "group-communication",
+        name: "group communication",
+        also: &["view synchrony", "virtual synchrony", "reliable multicast"],
+        means: "A service that delivers messages to all members of a group, and tells them who is in it. With view synchrony, all members that go on have the same messages when the group changes.",
     },
     Term {
         id: "happens-before",
@@ -331,6 +373,12 @@ const OTHERS: &[Term] = &[
         name: "heartbeat",
         also: &["heartbeats"],
         means: "A message that only says “I am here”. If none arrives for some time, the sender is considered down, even if it is only slow or cut off.",
+    },
+    Term {
+        id: "hedged",
+        name: "hedged request",
+        also: &["speculative retry"],
+        means: "If an answer takes long, the client also asks another replica, and takes the first answer. This shortens the slowest reads.",
     },
     Term {
         id: "high-water-mark",
@@ -372,7 +420,7 @@ const OTHERS: &[Term] = &[
         id: "last-write-wins",
         name: "last write wins",
         also: &["last-write-wins", "LWW"],
-        means: "If two writes conflict, the one with the later timestamp stays. The other one is dropped, and nobody is told. The clocks decide which one is later.",
+        means: "If two writes conflict, the one with the later timestamp stays. The other one is dropped, and nobody is told. The clocks decide which one is later. An older name is the Thomas write rule.",
     },
     Term {
         id: "latency",
@@ -551,7 +599,13 @@ const OTHERS: &[Term] = &[
         id: "raft",
         name: "Raft",
         also: &[],
-        means: "A protocol for consensus. A majority elects a leader, and an entry of its log is committed when a majority has it. The mode “Majority”, with elections, follows these rules. It is not a whole Raft: the group of replicas never changes.",
+        means: "A protocol for consensus, used by etcd, Consul and CockroachDB. A majority elects a leader, and an entry of its log is committed when a majority has it. The mode “Majority”, with elections, works like this. But it is not a whole Raft: for example, its group of replicas never changes.",
+    },
+    Term {
+        id: "read-concern",
+        name: "read concern",
+        also: &["read preference"],
+        means: "MongoDB’s settings for reads. The read preference says which replica answers. The read concern says which writes it may show, for example only those that a majority has.",
     },
     Term {
         id: "rowa",
@@ -570,6 +624,12 @@ const OTHERS: &[Term] = &[
         name: "read scaling",
         also: &["read replica", "read replicas"],
         means: "Followers answer reads, so more followers can answer more of them. Their answers may be stale. Writes get no faster, because each follower applies all of them.",
+    },
+    Term {
+        id: "read-after-write",
+        name: "read-after-write consistency",
+        also: &["reading your own writes", "read my writes"],
+        means: "Another name for read your writes: after a client has heard “done”, its own reads show that write, or something newer.",
     },
     Term {
         id: "recovery-point",
@@ -683,7 +743,7 @@ const OTHERS: &[Term] = &[
         id: "siblings",
         name: "siblings",
         also: &["sibling"],
-        means: "Conflicting values that are both kept until the application decides.",
+        means: "Conflicting values that are both kept until the application decides. Riak and CouchDB keep such values.",
     },
     Term {
         id: "single-leader",
@@ -711,7 +771,7 @@ const OTHERS: &[Term] = &[
         id: "snapshot",
         name: "snapshot",
         also: &["snapshots"],
-        means: "All data up to one position of the log. A replica gets it if it needs log entries that its leader no longer has.",
+        means: "All data up to one position of the log. A replica gets it if it needs log entries that its leader no longer has. Dropping the log before a snapshot, or checkpoint, is called log compaction.",
     },
     Term {
         id: "split-brain",
@@ -729,7 +789,7 @@ const OTHERS: &[Term] = &[
         id: "standby",
         name: "standby",
         also: &["standbys"],
-        means: "PostgreSQL’s word for a follower. A synchronous standby is one that the leader waits for.",
+        means: "PostgreSQL’s word for a follower. A synchronous standby is one that the leader waits for. A hot standby answers reads, and a warm standby does not.",
     },
     Term {
         id: "state-machine",
@@ -830,6 +890,12 @@ const OTHERS: &[Term] = &[
         name: "W",
         also: &["write quorum W", "write quorum"],
         means: "The number of replicas that must have a write before its client hears “done”.",
+    },
+    Term {
+        id: "weighted-voting",
+        name: "weighted voting",
+        also: &["quorum consensus"],
+        means: "Each replica has some votes. A read needs R votes and a write needs W, and R + W is more than all votes together. Here, each replica has one vote.",
     },
     Term {
         id: "witness",

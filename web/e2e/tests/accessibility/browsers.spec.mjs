@@ -1,7 +1,7 @@
 // Differences between browsers: older ones, small windows, Windows' high contrast, slow machines.
 import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, drawFrames, open, unfoldKnobs } from '../../helpers.mjs';
+import { choose, drawFrames, open, storyTitle, turnTo, unfoldKnobs } from '../../helpers.mjs';
 
 /** Rewrites every style sheet before the page gets it. */
 async function restyle(page, change) {
@@ -13,26 +13,24 @@ async function restyle(page, change) {
 
 const colour = (page, selector, property) => page.locator(selector).first().evaluate((element, property) => getComputedStyle(element)[property], property);
 
-test.describe('lists name what runs', { tag: '@once' }, () => {
-  const list = 'select.story';
-  const chosen = (page) => page.locator(`${list} option:checked`);
+test.describe('the top of the page names what runs', { tag: '@once' }, () => {
   const runs = (page, title) => expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', title);
 
   test('the story, after each step back', async ({ page }) => {
     await page.goto('./');
     await runs(page, 'Playground');
-    await expect(chosen(page)).toHaveText('Stories');
-    await page.locator(list).selectOption('leader-crash-async');
+    await expect(storyTitle(page)).toHaveCount(0);
+    await turnTo(page, 'leader-crash-async');
     await runs(page, 'The leader crashes: async');
-    await page.locator(list).selectOption('split-brain');
+    await turnTo(page, 'split-brain');
     await expect(page.locator('[data-run-title]')).not.toHaveAttribute('data-run-title', 'The leader crashes: async');
 
     await page.goBack();
     await runs(page, 'The leader crashes: async');
-    await expect(chosen(page)).toHaveText('The leader crashes: async');
+    await expect(storyTitle(page)).toHaveText('The leader crashes: async');
     await page.goBack();
     await runs(page, 'Playground');
-    await expect(chosen(page)).toHaveText('Stories');
+    await expect(storyTitle(page)).toHaveCount(0);
   });
 });
 

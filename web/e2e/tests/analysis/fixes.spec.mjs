@@ -1,7 +1,7 @@
 // "What would fix it?": a worker tries each change that theory proposes, in this run and then with other seeds. A click
 // runs one.
 import { test, expect } from '../../fixtures.mjs';
-import { drawFrames, load, now_us, open, openAllPanels, playFast, scrub, search, unfoldKnobs } from '../../helpers.mjs';
+import { drawFrames, load, now_us, open, openAllPanels, playFast, scrub, search, storyTitle, unfoldKnobs } from '../../helpers.mjs';
 
 const READ_YOUR_WRITES = /Read your writes/;
 
@@ -51,7 +51,7 @@ test.describe('where the promise of the opening story is broken', () => {
     expect(await now_us(page)).toBe(1_187_520);
     await expect(page.locator('.stage [data-place=c0]')).toContainText(/sees.*\$40/);
     await expect(page.locator('.notice-words', { hasText: /With one change: “Read from the leader”/ })).toBeVisible();
-    await expect(page.getByRole('combobox', { name: 'Story' }).locator('option:checked')).toHaveText('The double transfer · Read from the leader');
+    await expect(storyTitle(page)).toHaveText('The double transfer · Read from the leader');
     await expect(page.locator('.play')).toBeFocused();
     await axe();
     await scrub(page, 1);

@@ -1,7 +1,7 @@
 // A broken promise for each kind of replication: the card, the evidence and the tried fixes. A test in
 // `crates/controls` has a story for every promise.
 import { test, expect } from '../../fixtures.mjs';
-import { open, scrub, search } from '../../helpers.mjs';
+import { open, scrub, search, turnTo } from '../../helpers.mjs';
 
 /**
  * The promise, the story that breaks it, the sentence on the card, a change that keeps the promise, and one that does
@@ -19,7 +19,7 @@ const CASES = [
 for (const [promise, story, sentence, keeps, fails] of CASES) {
   test(`${promise}: the card, its evidence and its fixes`, { tag: '@once' }, async ({ page, axe }) => {
     await open(page);
-    await page.getByRole('combobox', { name: 'Story' }).selectOption(story);
+    await turnTo(page, story);
     await expect(page.locator('[data-run-title]')).not.toHaveAttribute('data-run-title', 'The double transfer');
     await scrub(page, 1);
     await page.locator('button.promise.broken', { has: page.getByText(promise, { exact: true }) }).click();

@@ -1,6 +1,6 @@
 // Changes to the run: knobs, crashes, the visitor's own writes, another seed, another text.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, load, now_us, open, scrub, stageInWords, unfoldKnobs } from '../../helpers.mjs';
+import { choose, load, now_us, open, scrub, stageInWords, storyTitle, unfoldKnobs } from '../../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
@@ -156,7 +156,7 @@ test('a bad text is refused with its field, and the last good one runs on', { ta
   await text.fill(good.replace('The double transfer', 'My own story'));
   await page.getByRole('button', { name: 'Run this' }).click();
   await expect(page.getByRole('dialog')).toHaveCount(0);
-  await expect(page.getByRole('combobox', { name: 'Story' }).locator('option:checked')).toHaveText('My own story');
+  await expect(storyTitle(page)).toHaveText('My own story');
 });
 
 test('a name in two spellings is doubted once, and then the text runs', { tag: '@once' }, async ({ page }) => {
@@ -168,7 +168,7 @@ test('a name in two spellings is doubted once, and then the text runs', { tag: '
   await run.click();
   await expect(page.getByRole('dialog').getByRole('alert')).toContainText('Clients read "coment", but nobody writes it.');
   await run.click();
-  await expect(page.getByRole('combobox', { name: 'Story' }).locator('option:checked')).toHaveText('Mine');
+  await expect(storyTitle(page)).toHaveText('Mine');
 });
 
 test('a typed scenario outlives a reload, and keeps its comments after the run', { tag: '@once' }, async ({ page }) => {
@@ -185,7 +185,7 @@ test('a typed scenario outlives a reload, and keeps its comments after the run',
   await expect(page).not.toHaveURL(before);
   for (const again of [() => {}, () => page.reload()]) {
     await again();
-    await expect(page.getByRole('combobox', { name: 'Story' }).locator('option:checked')).toHaveText('My own story');
+    await expect(storyTitle(page)).toHaveText('My own story');
     await choose(page, 'Open or edit…');
     await expect(text).toHaveValue(mine);
     await page.keyboard.press('Escape');
@@ -274,10 +274,8 @@ test('names from right to left leave the sentence around them as it is', { tag: 
   await expect(page.getByRole('dialog')).toBeVisible();
 });
 
-test('own stories stay in the list of stories', { tag: '@once' }, async ({ page }) => {
+test('own stories stay in the gallery', { tag: '@once' }, async ({ page }) => {
   const text = page.getByRole('textbox', { name: 'Scenario, as JSON' });
-  const list = page.getByRole('combobox', { name: 'Story' });
-  const chosen = list.locator('option:checked');
   await choose(page, 'Open or edit…');
   const shipped = await text.inputValue();
   const mine = shipped.replace('{', '{ // my comment').replace('The double transfer', 'My own story');
@@ -289,15 +287,12 @@ test('own stories stay in the list of stories', { tag: '@once' }, async ({ page 
     await choose(page, 'Open or edit…');
   }
   await page.keyboard.press('Escape');
-  await list.selectOption('split-brain');
-  await expect(page).toHaveURL(/#split-brain/);
-  await page.reload();
-  await expect(list).toHaveValue('split-brain');
-  const own = list.locator('optgroup[label="Your stories"] option');
+  await choose(page, 'Stories');
+  const own = page.locator('h2:text("Your stories") + ul').getByRole('link');
   await expect(own).toHaveText(['The double transfer', 'My own story']);
-  await list.selectOption('My own story');
+  await own.last().click();
   await expect(page).toHaveURL(/#\?story=/);
-  await expect(chosen).toHaveText('My own story');
+  await expect(storyTitle(page)).toHaveText('My own story');
   await choose(page, 'Open or edit…');
   await expect(text).toHaveValue(mine);
 });

@@ -1,6 +1,6 @@
 // Earlier runs are kept, and the visitor can name them and go back to them. Keys go to broken promises.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, documentOf, fingerprints, now_us, open, scrub, stageInWords } from '../../helpers.mjs';
+import { choose, documentOf, fingerprints, now_us, open, scrub, stageInWords, turnTo } from '../../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
@@ -85,7 +85,7 @@ test('runs and their names come back after a reload, another story, and another 
   };
   await page.reload();
   await same();
-  await page.getByRole('combobox', { name: 'Story' }).selectOption('split-brain');
+  await turnTo(page, 'split-brain');
   await expect(runs(page)).toHaveCount(0);
   await page.goBack();
   await same();

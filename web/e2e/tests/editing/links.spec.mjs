@@ -1,6 +1,6 @@
 // Links: the address says which run is open, and opens it again.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, now_us, open, scrub } from '../../helpers.mjs';
+import { choose, now_us, open, scrub, storyTitle, turnTo } from '../../helpers.mjs';
 
 const policy = (page) => page.locator('input[name=reads]:checked');
 
@@ -9,16 +9,16 @@ test('the address follows the visitor, and back, forward and reload lead to the 
   await scrub(page, 0.5);
   await expect(page).toHaveURL(/#double-transfer\?at=2000&made=/);
   const first = await page.evaluate(() => history.length);
-  const story = page.getByRole('combobox', { name: 'Story' });
-  await story.selectOption('split-brain');
+  const story = storyTitle(page);
+  await turnTo(page, 'split-brain');
   await expect(page).toHaveURL(/#split-brain$/);
   await page.goBack();
-  await expect(story).toHaveValue('double-transfer');
+  await expect(story).toHaveText('The double transfer');
   await expect(page.locator('[data-now-us]')).toHaveAttribute('data-now-us', '2000000');
   await page.reload();
   await expect(page.locator('[data-now-us]')).toHaveAttribute('data-now-us', '2000000');
   await page.goForward();
-  await expect(story).toHaveValue('split-brain');
+  await expect(story).toHaveText('Split brain');
   expect(await page.evaluate(() => history.length)).toBe(first + 1);
 });
 
@@ -43,14 +43,14 @@ test('a damaged link says what is wrong, and the story opens', { tag: '@once' },
   const alert = page.getByRole('alert');
   await expect(alert).toContainText('The problem: seed=');
   await expect(alert.locator('b')).toHaveCount(0);
-  await expect(page.getByRole('combobox', { name: 'Story' })).toHaveValue('split-brain');
+  await expect(storyTitle(page)).toHaveText('Split brain');
 });
 
 test('a full stop behind a link belongs to the sentence around it', { tag: '@once' }, async ({ page }) => {
   for (const link of ['split-brain.', 'split-brain?seed=7.']) {
     await page.goto('about:blank');
     await page.goto(`./#${link}`);
-    await expect(page.getByRole('combobox', { name: 'Story' })).toHaveValue('split-brain');
+    await expect(storyTitle(page)).toHaveText('Split brain');
     await expect(page.getByRole('alert')).toHaveCount(0);
   }
 });

@@ -20,7 +20,11 @@ test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ pa
   await expect(page.locator('input[name=reads]:checked')).toHaveValue('leader');
   await scrub(page, 1);
   await expect(page.locator('.promise.broken')).toHaveCount(0);
-  await page.getByRole('combobox', { name: 'Story' }).selectOption('quorum-no-overlap');
+  await choose(page, 'Stories');
+  const gallery = page.getByRole('dialog', { name: 'Stories' });
+  await gallery.getByRole('searchbox').pressSequentially('partial quorum');
+  await gallery.getByRole('listitem').filter({ has: page.locator('[data-picture=quorum-no-overlap] svg') }).getByRole('link').click();
+  await expect(gallery).toHaveCount(0);
   await expect(page.locator('[data-run-title]')).not.toHaveAttribute('data-run-title', 'The double transfer');
   // The other pages are not there.
   await choose(page, 'Share');

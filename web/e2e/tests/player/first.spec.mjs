@@ -114,8 +114,8 @@ test.describe('with all panels', () => {
     await expect(play).toHaveText('Go on');
     await play.click();
     await expect(play).toHaveText('Play again');
-    await page.reload();
-    await expect(page.getByRole('option', { name: '✓ The double transfer' })).toHaveCount(1);
+    await choose(page, 'Stories');
+    await expect(page.getByRole('listitem').filter({ hasText: '✓ Seen' }).getByRole('link')).toHaveText(['The double transfer']);
   });
 });
 

@@ -1,12 +1,11 @@
 // The story as a visitor sees it: one sentence, one button, a broken promise and its card.
-import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
-import { now_us, open, playFast, scrub, stageInWords } from '../../helpers.mjs';
+import { now_us, open, playFast, scrub, stageInWords, storyTitle, turnTo } from '../../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
 test('opens on the double transfer, with one sentence and one button', async ({ page, axe }) => {
-  await expect(page.getByRole('combobox', { name: 'Story' })).toHaveValue('double-transfer');
+  await expect(storyTitle(page)).toHaveText('The double transfer');
   await expect(page.locator('.caption h2')).not.toBeEmpty();
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
   await expect(page.getByRole('button', { name: /Alice/ }).first()).toBeVisible();
@@ -141,35 +140,14 @@ test('a chip is drawn where its record says', { tag: '@desk' }, async ({ page })
   }
 });
 
-// A test in `crates/controls` opens every story, and compares the menu with the scenarios.
-test('the menu has the whole catalogue, and a story of each chapter opens', { tag: '@once' }, async ({ page }) => {
-  const { chapters } = JSON.parse(await readFile(new URL('../../../stories/index.json', import.meta.url), 'utf8'));
-  const story = page.getByRole('combobox', { name: 'Story' });
-  await expect(story.locator('optgroup')).toHaveCount(chapters.length);
-  const listed = await story.locator('optgroup').evaluateAll((/** @type {HTMLOptGroupElement[]} */ chapters) => chapters.map((chapter) => ({
-    chapter: chapter.label,
-    stories: [...chapter.querySelectorAll('option')].map((option) => ({ file: option.value, title: option.textContent })),
-  })));
-  expect(listed).toEqual(chapters);
-  for (const { stories: [{ file, title }] } of listed) {
-    await story.selectOption(file);
-    // The text of a story is a file. The list shows the chosen story before its run is loaded.
-    await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', title);
-    await expect(story).toHaveValue(file);
-    await expect(page.getByRole('alert')).toHaveCount(0);
-    await scrub(page, 0.6);
-    expect(await now_us(page)).toBeGreaterThan(0);
-  }
-});
-
 test('the address names the story, and a link to it opens it', { tag: '@once' }, async ({ page }) => {
-  const story = page.getByRole('combobox', { name: 'Story' });
-  await story.selectOption('two-titles');
+  const story = storyTitle(page);
+  await turnTo(page, 'two-titles');
   await expect(page).toHaveURL(/#two-titles$/);
-  await expect(story).toHaveValue('two-titles');
+  await expect(story).toHaveText(/^Two titles/);
   await page.goBack();
   await page.goto('./#split-brain');
-  await expect(story).toHaveValue('split-brain');
+  await expect(story).toHaveText('Split brain');
 });
 
 test('paused, nothing runs', { tag: '@once' }, async ({ page }) => {

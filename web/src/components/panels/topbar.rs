@@ -48,6 +48,10 @@ pub fn Topbar(props: &Props) -> Html {
 pub fn Ways(props: &AppProps) -> Html {
     let app = &props.app;
     let is_open = use_menu();
+    // When the list of stories is read, `web/offline.js` keeps the stories that the host has added to it.
+    use_effect_with((), |()| {
+        platform::read_file(&catalogue::address_of("index"), Callback::noop());
+    });
     // This is read again for each drawing, because a link can change the theme too.
     let dark = platform::is_dark();
     let redraw = use_force_update();
