@@ -111,13 +111,13 @@ function wordsOf(text) {
  */
 function stem(word) {
   return word
-    .replace(/(?<=..)ies$/, 'y')
-    .replace(/(?<=..[^su])s$/, '')
-    .replace(/is(?=(e|ed|ation|able|ability)$)/, 'iz')
+    .replace(/(..)ies$/, '$1y')
+    .replace(/(..[^su])s$/, '$1')
+    .replace(/is(e|ed|ation|able|ability)$/, 'iz$1')
     .replace(/ability$/, 'able')
     .replace(/centre$/, 'center')
-    .replace(/(?<=....)[ae]n(t|ce|cy)$/, 'ent')
-    .replace(/(?<=....)(ing|ed)$|(?<=...)e$/, '');
+    .replace(/(....)[ae]n(t|ce|cy)$/, '$1ent')
+    .replace(/(....)(?:ing|ed)$|(...)e$/, '$1$2');
 }
 
 /**

@@ -4,7 +4,7 @@ import { showGallery } from '../gallery/gallery.js';
 
 document.addEventListener('click', (event) => {
   if (!(/** @type {Element} */ (event.target).closest('.ways .stories'))) return;
-  const close = element('button', { type: 'button', onclick: () => dialog.close() }, 'Close');
+  const close = element('button', { onclick: () => dialog.close() }, 'Close');
   const dialog = element('dialog', { className: 'gallery', onclose: () => dialog.remove() }, close, element('h1', {}, 'Stories'));
   dialog.setAttribute('aria-label', 'Stories');
   dialog.addEventListener('click', ({ target }) => /** @type {Element} */ (target).closest('a') && dialog.close());
