@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from './chromium.mjs';
-import { load, open, openAllPanels, settled } from './helpers.mjs';
+import { load, open, settled } from './helpers.mjs';
 import { serve } from './server.mjs';
 
 const [folder] = process.argv.slice(2);
@@ -39,21 +39,16 @@ const PICTURES = {
     return page.locator('.stage').first();
   },
   async survey(page) {
-    await openAllPanels(page.context());
-    await open(page);
-    await page.getByRole('button', { name: 'How often?' }).click();
-    await page.getByRole('button', { name: 'Keep these to compare' }).click();
-    await page.locator('#reads input[value=leader]').check({ force: true });
-    await page.getByRole('status').getByText('20000 runs').waitFor({ timeout: 120_000 });
-    await page.locator('.often').evaluate((often) => often.scrollIntoView());
-    return page;
+    await page.goto('./#everyone-reads-and-writes?often=designs');
+    await page.getByRole('status').getByText('4000 runs').waitFor({ timeout: 120_000 });
+    return page.locator('.charts');
   },
   async history(page) {
     await page.goto('./#history');
     const lines = (await manual('histories')).match(/(?<=^ {4})\{.*/gm) ?? [];
     await page.getByRole('textbox', { name: 'The history' }).fill(lines.join('\n'));
     await page.getByRole('button', { name: 'Judge it' }).click();
-    return page.locator('.verdicts > li').first();
+    return page.locator('.overall');
   },
 };
 

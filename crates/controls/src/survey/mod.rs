@@ -6,6 +6,7 @@
 mod conditions;
 mod control_names;
 mod link;
+mod real_systems;
 mod settings;
 
 use std::iter;
@@ -26,6 +27,7 @@ use crate::editing::presets::holds;
 use crate::store::PageState;
 
 pub use control_names::control_name;
+pub use real_systems::REAL_SYSTEMS;
 pub use settings::{Note, settings};
 
 /// How many settings can be compared.
@@ -88,6 +90,8 @@ pub struct Lab {
     crashes: bool,
     /// What a link says about the current settings: their name, and the seeds to run first.
     current: Option<(String, Option<SeedSet>)>,
+    /// The title of the story in which the lab has put real systems side by side, if it has.
+    offered_in: Option<String>,
     /// Batches that were handed out and given back without a result.
     given_back: Vec<SeedBatch>,
 }
@@ -101,6 +105,7 @@ impl Lab {
     /// Makes the last line follow the current settings. It replaces the line before, unless the visitor keeps that.
     /// Lines that are kept stay until the visitor removes them, even if another story is opened.
     pub fn follow(&mut self, scenario: &Arc<Scenario>, name: &str) {
+        self.leave_real_systems(scenario);
         let is_it = |line: &Line| is_same(&line.settings, scenario);
         if self.lines.last().is_some_and(is_it) {
             return;
@@ -379,7 +384,7 @@ impl Lab {
     /// How many runs there are, in words. `goes_on` is whether more are being made.
     pub fn status(&self, goes_on: bool) -> String {
         let (made, of) = self.progress();
-        match (self.has_more(), made < of) {
+        match (self.has_more() && self.offered_in.is_none(), made < of) {
             (true, true) if goes_on => format!(
                 "{made} of the {} that the sender of this link had. Until then, the numbers can change.",
                 counted(of, "run", "runs")

@@ -1,11 +1,12 @@
-//! How often things happen: the results of many runs of one to four settings, as sentences, a table and a chart.
+//! How often things happen: the results of many runs of one to four settings, as sentences, a table and charts.
 
 mod against;
 mod caveats;
 mod cells;
-mod curves;
+mod charts;
 mod designs;
 pub mod figures;
+mod scale;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -19,8 +20,9 @@ pub use against::against;
 pub use caveats::{assumptions, warnings};
 pub use cells::{Cell, share};
 use cells::{after, lasted, percent};
-pub use curves::{Curves, curves};
+pub use charts::{Bar, Chart, Curve, Plot, Reading, charts};
 pub use designs::{DESIGNS, designs};
+pub use scale::Tick;
 pub use table::{RowGroup, SurveyRow, table};
 
 /// What the runs say about these settings, in a few sentences. If there are several settings, all sentences are about

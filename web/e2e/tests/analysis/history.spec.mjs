@@ -23,11 +23,26 @@ test('is reached from the top; the example is broken, and drawn; the run is wher
   // Bob's read of 12 had ended before Carol's read began, but she read 10.
   const linearizable = page.locator('.verdicts > li').first();
   await expect(linearizable).toHaveAttribute('data-verdict', 'no');
-  await expect(linearizable).toContainText('Lines 2, 3, 4 prove it together.');
-  await expect(linearizable.getByRole('img')).toHaveAccessibleName(/line 2, Alice: price = 12; line 3, Bob: reads price: 12; line 4, Carol: reads price: 10/);
+  const verdict = page.getByRole('region', { name: '“Linearizable” is broken' });
+  await expect(verdict).toBeFocused();
+  await expect(verdict).toContainText('Lines 2, 3, 4 prove it together.');
+  // The verdict and its whole picture are at the top of the window.
+  const picture = verdict.getByRole('img');
+  await expect(picture).toBeInViewport({ ratio: 0.99 });
+  expect((await verdict.getByRole('heading').boundingBox())?.y).toBeLessThan(200);
+  expect(await picture.evaluate((lanes) => lanes.scrollWidth - lanes.clientWidth)).toBe(0);
+  await expect(picture).toHaveAccessibleName(/line 2, Alice: price = 12; line 3, Bob: reads price: 12; line 4, Carol: reads price: 10/);
   await expect(page.locator('.verdicts > li').nth(1)).toHaveAttribute('data-verdict', 'yes');
   await axe();
   expect(await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBe(0);
+
+  // The text is beside the verdict, or one step away. The next verdict brings the top back.
+  const change = page.getByRole('button', { name: 'Change the history' });
+  if (await change.isVisible()) await change.click();
+  await expect(page.getByRole('textbox', { name: 'The history' })).toBeInViewport();
+  await page.getByRole('button', { name: 'Judge it' }).click();
+  await expect(verdict).toBeFocused();
+  await expect(picture).toBeInViewport({ ratio: 0.99 });
 
   await page.getByRole('link', { name: 'Back to the run' }).click();
   await expect(page.locator('[data-stage-ready]')).toBeVisible();
@@ -38,7 +53,7 @@ test('the history of the run is judged as its monitors judge the run', { tag: '@
   await open(page);
   await choose(page, 'Judge a history');
   await page.getByRole('button', { name: 'This run’s history' }).click();
-  await expect(page.getByRole('status').first()).toHaveText(/The double transfer, to its end\./);
+  await expect(page.locator('.given').getByRole('status')).toHaveText(/The double transfer, to its end\./);
   const row = (name) => page.locator('.verdicts > li', { hasText: name });
   await expect(row('Linearizable')).toHaveAttribute('data-verdict', 'no');
   await expect(row('Read your writes')).toHaveAttribute('data-verdict', 'no');
@@ -68,7 +83,7 @@ test('a file is judged', { tag: '@once' }, async ({ page }) => {
   await page.locator('input[type=file]').setInputFiles({ name: 'mine.jsonl', mimeType: 'text/plain', buffer: Buffer.from(text) });
   await expect(page.locator('.verdicts > li').nth(4)).toHaveAttribute('data-verdict', 'no');
   await expect(page.locator('.verdicts > li').nth(4)).toContainText('Lines 2, 3 prove it together.');
-  await expect(page.getByRole('status').first()).toHaveText('mine.jsonl');
+  await expect(page.locator('.given').getByRole('status')).toHaveText('mine.jsonl');
 });
 
 /** Makes the page's worker run this script instead of its own. */
@@ -107,7 +122,7 @@ test('“Judge it” judges a file again that is still being judged', { tag: '@o
   await page.unrouteAll();
   await page.getByRole('button', { name: 'Judge it' }).click();
   await expect(page.locator('.verdicts > li')).toHaveCount(NAMES.length);
-  await expect(page.getByRole('status').first()).toHaveText('mine.jsonl');
+  await expect(page.locator('.given').getByRole('status')).toHaveText('mine.jsonl');
 });
 
 test('a judge that stops early says so, and the next one judges', { tag: '@once' }, async ({ page }) => {

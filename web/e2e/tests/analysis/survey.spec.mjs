@@ -198,7 +198,7 @@ test('four settings fit on one page of paper', { tag: '@once' }, async ({ page }
     await page.locator(`#reads input[value=${policy}]`).check({ force: true });
   }
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(50);
-  await expect(page.getByText('To keep these too, remove one.')).toBeVisible();
+  await expect(page.getByText('To add another, remove one.')).toBeVisible();
   expect(await sheets(page)).toBe(1);
   await page.getByRole('button', { name: 'Remove all other columns' }).click();
   await expect(page.getByLabel('Name of these settings')).toHaveCount(0);
@@ -253,6 +253,38 @@ test('the page counts the same as the command line', { tag: '@once' }, async ({ 
     return JSON.stringify(survey, (_, value) => (typeof value === 'bigint' ? Number(value) : (value ?? null)));
   }, read('survey-scenario.json'));
   expect(JSON.parse(counted)).toEqual(JSON.parse(read('survey.json')).surveys[0].counts);
+});
+
+test('“Compare designs” opens with real systems, and leads with four charts', { tag: '@firefox' }, async ({ page, axe, isMobile }) => {
+  await open(page);
+  await choose(page, 'Compare designs');
+  const charts = page.locator('.often').getByRole('figure');
+  await expect(charts.locator('figcaption b')).toHaveText(['Stale reads', 'Latency', 'Writes lost', 'Time without service']);
+  const plot = (/** @type {number} */ chart, /** @type {string} */ design) => charts.nth(chart).locator('.plot', { hasText: design });
+  await expect(plot(0, 'PostgreSQL, asynchronous').getByRole('img')).toHaveAccessibleName(/, [1-9][\d.]* % of reads miss the write \(/, { timeout: 20_000 });
+  await expect(plot(0, 'etcd')).toContainText(/all reads 0 % 0 to [\d.]+ %/, { timeout: 20_000 });
+  await expect(plot(1, 'PostgreSQL, sync')).toContainText(/writes \d+ ms p99 \d+ ms/);
+  await expect(plot(2, 'PostgreSQL, asynchronous')).toContainText(/runs with a loss [1-9]/, { timeout: 20_000 });
+  await expect(plot(3, 'Cassandra')).toContainText('no writes never');
+  await expect(plot(3, 'etcd (Raft)')).toContainText(/no writes \d+ ms/);
+  await expect(charts.first().locator('figcaption')).toBeInViewport();
+  if (!isMobile) for (const chart of await charts.all()) await expect(chart).toBeInViewport({ ratio: 0.99 });
+  expect(await charts.evaluateAll((all) => all.filter((chart) => chart.getBoundingClientRect().right > innerWidth).length)).toBe(0);
+  await stop(page);
+  await axe();
+});
+
+test('real systems come back with their tab, and don’t follow the visitor to another story', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#everyone-reads-and-writes?often=designs');
+  const designs = page.getByRole('figure', { name: 'Stale reads' }).locator('.design');
+  await expect(designs).toHaveText([/^PostgreSQL/, /^PostgreSQL/, /^Cassandra/, 'etcd (Raft)']);
+  await page.locator('#preset').selectOption('dynamodb');
+  await expect(designs).toHaveText([/^PostgreSQL/, /^PostgreSQL/, /^Cassandra/, /^DynamoDB/]);
+  await choose(page, 'Compare designs');
+  await expect(designs).toHaveText([/^PostgreSQL/, /^PostgreSQL/, /^Cassandra/, 'etcd (Raft)']);
+  await ask(page);
+  await expect(designs).toHaveCount(0);
+  await expect(page.getByLabel('In each run, a replica crashes')).not.toBeChecked();
 });
 
 test('the way to compare designs is still there once all panels are shown', { tag: '@once' }, async ({ page }) => {

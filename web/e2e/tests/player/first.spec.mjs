@@ -126,7 +126,7 @@ test('an engineer finds many runs of people who read and write all the time', { 
   await expect(page.getByRole('slider', { name: 'Everyone writes' })).toBeEnabled();
   for (const after of ['50 to 63 ms', '200 to 250 ms', '1 to 1.25 s']) {
     const row = page.getByRole('row', { name: `the reader’s own write, after ${after}` });
-    await expect(row.getByRole('cell')).toContainText('%');
+    await expect(row.getByRole('cell').first()).toContainText('%', { timeout: 20_000 });
   }
   await page.goBack();
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();

@@ -7,5 +7,6 @@ pub mod lamps;
 pub mod offer;
 pub mod seed;
 pub mod survey;
+mod survey_charts;
 pub mod toolbar;
 pub mod topbar;

@@ -4,27 +4,21 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use controls::edits::NEW_RUN;
-use controls::survey::{LINES_MAX, Lab, Line, Note, control_name, name_of, settings};
+use controls::survey::{LINES_MAX, Lab, Line, Note, REAL_SYSTEMS, control_name, name_of, settings};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::survey::Survey;
-use scene::survey::{
-    DESIGNS, RowGroup, against, assumptions, curves, designs, sentences, table, warnings,
-};
+use scene::survey::{DESIGNS, RowGroup, against, assumptions, designs, sentences, table, warnings};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 use crate::app::late::{self, Later};
 use crate::app::links;
 use crate::components::panels::explore::Ever;
-use crate::paint::{number, shapes};
+use crate::components::panels::survey_charts;
 use crate::platform;
 use crate::platform::files;
-use crate::platform::observers::use_size;
 use crate::workers::pool::{WorkerPool, with_lab};
-
-/// The height of the chart, in pixels.
-const HEIGHT: f64 = 260.0;
 
 /// The state of the work.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -38,12 +32,11 @@ enum Work {
 /// What is shown beside the name of each column.
 #[derive(Clone, Copy)]
 struct Shown {
-    has_curve: bool,
     is_going: bool,
     has_sentences: bool,
 }
 
-/// Sentences, a chart and a table, which are updated while the runs are made.
+/// Charts, sentences and a table, which are updated while the runs are made.
 #[component]
 pub fn SurveyPanel(props: &AppProps) -> Html {
     let app = &props.app;
@@ -54,12 +47,11 @@ pub fn SurveyPanel(props: &AppProps) -> Html {
         let has_details = has_details.clone();
         Callback::from(move |_: Event| has_details.set(!*has_details))
     };
-    let area = use_node_ref();
-    let (width, _) = use_size(&area, |_| ());
-    open_link(app);
+    let opened = open_link(app);
     // If the visitor comes back from an example, its added crash is not one of the settings.
-    let behind = with_lab(|lab| lab.without_crash(&app.store().scenario));
-    let scenario = behind.as_ref().unwrap_or(&app.store().scenario);
+    let shown = opened.as_ref().unwrap_or(&app.store().scenario);
+    let behind = with_lab(|lab| lab.without_crash(shown));
+    let scenario = behind.as_ref().unwrap_or(shown);
     let address = use_address(app, scenario, *work == Work::Going);
     {
         let app = app.clone();
@@ -79,13 +71,11 @@ pub fn SurveyPanel(props: &AppProps) -> Html {
         let surveys: Vec<&Survey> = lines.iter().map(|line| &line.survey).collect();
         let names = lines.iter().map(|line| format!("“{}”", line.name));
         let warnings = warnings(&surveys, &Vec::from_iter(names));
-        let chart = curves(&surveys, (width, HEIGHT));
         let scenarios = lines.iter().map(|line| (&*line.scenario, &line.survey));
         let groups = (lines.len() > 1).then(|| designs(&scenarios.collect::<Vec<_>>()));
         let groups = groups.into_iter().chain(table(&surveys, *has_details));
         let groups = groups.chain(assumptions(&surveys));
         let shown = Shown {
-            has_curve: chart.is_some(),
             is_going: *work == Work::Going,
             // About more columns, a table is easier to read.
             has_sentences: *has_details || lines.len() <= 2,
@@ -100,22 +90,19 @@ pub fn SurveyPanel(props: &AppProps) -> Html {
                     </span>
                 </div>
                 <a class="address" href={address}>{ format!("Open this comparison at {} (in a PDF, click here)", platform::site()) }</a>
-                <p>{ "These settings run again and again. Each run has other delays, drawn by chance. Change a setting, and the runs begin anew." }</p>
-                if let Some(note) = replication::promise::single_runs_only(scenario) { <p>{ note }</p> }
-                if let Some(notice) = notice { <p role="status">{ notice }</p> }
                 { buttons(lab, &work, &redraw) }
                 // Screen readers tell what appears in an element that was there before.
                 <p role="status">{ if lab.keeps && lines.len() < LINES_MAX { "Kept. Now change a setting: the new results appear beside these." } else { "" } }</p>
+                { survey_charts::all(lines, &surveys) }
+                <p class="quiet-words">{ "Shorter and lower is better. Thin lines and bands are 95 % confidence intervals. This is a model, not a benchmark: times follow from its delays and timeouts." }</p>
+                if let Some(note) = replication::promise::single_runs_only(scenario) { <p>{ note }</p> }
+                if let Some(notice) = notice { <p role="status">{ notice }</p> }
+                { column_buttons(lab, &work, &redraw) }
                 <ul class="lines">
                     for place in 0..lines.len() {
                         { in_words(lab, place, &surveys, shown, &redraw, app) }
                     }
                 </ul>
-                <div class="chart-area" ref={area}>
-                    if let Some(chart) = chart {
-                        <svg class="scene" width={number(width)} height={number(HEIGHT)} role="img" aria-label="Reads that miss a write, by the time since. The table below has the numbers.">{ shapes(&chart.shapes) }</svg>
-                    }
-                </div>
                 <label class="flip details"><input type="checkbox" checked={*has_details} onchange={ondetails}/><span>{ "Show all numbers and settings" }</span></label>
                 <table>
                     if lines.len() > 1 {
@@ -138,7 +125,7 @@ pub fn SurveyPanel(props: &AppProps) -> Html {
                     <h3>{ "Settings of these runs" }</h3>
                     { listed(settings(lines)) }
                 }
-                <p class="quiet-words">{ "The small numbers are the 95 % confidence interval: the true value is likely in that range. The address of this page leads to the same settings. Once the runs have stopped, it leads to the same numbers too." }</p>
+                <p class="quiet-words">{ "Each run has other delays, drawn by chance. A small range is the 95 % confidence interval: the true value is likely in it. The address of this page leads to the same settings. Once the runs have stopped, it leads to the same numbers too." }</p>
             </section>
         }
     })
@@ -243,24 +230,7 @@ fn buttons(lab: &Lab, work: &UseStateHandle<Work>, redraw: &UseForceUpdateHandle
             redraw.force_update();
         })
     };
-    // These changes need new runs.
-    let anew = |change: fn(&mut Lab)| {
-        let (work, redraw) = (work.setter(), redraw.clone());
-        Callback::from(move |()| {
-            with_lab(change);
-            work.set(Work::Going);
-            redraw.force_update();
-        })
-    };
-    let forget_others = {
-        let redraw = redraw.clone();
-        Callback::from(move |_: MouseEvent| {
-            with_lab(Lab::forget_others);
-            redraw.force_update();
-        })
-    };
     let (made, of) = lab.progress();
-    let columns = lab.lines().len();
     let go = match **work {
         Work::Going => Some("Stop"),
         Work::Done => lab.has_more().then_some("Make more runs"),
@@ -274,14 +244,44 @@ fn buttons(lab: &Lab, work: &UseStateHandle<Work>, redraw: &UseForceUpdateHandle
             }
             // While it counts, the number changes faster than anybody can hear it.
             <span role={(**work != Work::Going).then_some("status")}>{ status(**work, lab) }</span>
-            <button type="button" disabled={columns == LINES_MAX} onclick={keep}>{ if lab.keeps { "Don’t keep these" } else { "Keep these to compare" } }</button>
-            if columns == LINES_MAX { <em>{ format!("There is room for {LINES_MAX} columns. To keep these too, remove one.") }</em> }
-            if columns > 2 { <button type="button" onclick={forget_others}>{ "Remove all other columns" }</button> }
-            if lab.other_reads() > 0 { <button type="button" onclick={anew(Lab::each_read).reform(drop)}>{ "A column for each kind of read" }</button> }
-            if lab.has_other_conditions() { <button type="button" onclick={anew(Lab::share_conditions).reform(drop)}>{ "Use this network and these clients in all columns" }</button> }
-            <label class="flip"><input type="checkbox" checked={lab.crashes()} onchange={anew(|lab| lab.crash(!lab.crashes())).reform(drop)}/><span>{ "In each run, a replica crashes: the leader, if there is one" }</span></label>
+            if lab.lines().len() < LINES_MAX { <button type="button" onclick={keep}>{ if lab.keeps { "Don’t keep these" } else { "Keep these to compare" } }</button> }
+            <label class="flip"><input type="checkbox" checked={lab.crashes()} onchange={anew(work, redraw, |lab| lab.crash(!lab.crashes())).reform(drop)}/><span>{ "In each run, a replica crashes: the leader, if there is one" }</span></label>
         </div>
     }
+}
+
+/// What the visitor can do with all columns.
+fn column_buttons(lab: &Lab, work: &UseStateHandle<Work>, redraw: &UseForceUpdateHandle) -> Html {
+    let forget_others = {
+        let redraw = redraw.clone();
+        Callback::from(move |_: MouseEvent| {
+            with_lab(Lab::forget_others);
+            redraw.force_update();
+        })
+    };
+    let columns = lab.lines().len();
+    html! {
+        <div class="column-buttons">
+            if lab.has_other_conditions() { <button type="button" onclick={anew(work, redraw, Lab::share_conditions).reform(drop)}>{ "Use this network and these clients in all columns" }</button> }
+            if lab.other_reads() > 0 { <button type="button" onclick={anew(work, redraw, Lab::each_read).reform(drop)}>{ "A column for each kind of read" }</button> }
+            if columns > 2 { <button type="button" onclick={forget_others}>{ "Remove all other columns" }</button> }
+            if columns == LINES_MAX { <em>{ "The settings change the last design. To add another, remove one." }</em> }
+        </div>
+    }
+}
+
+/// A change that needs new runs.
+fn anew(
+    work: &UseStateHandle<Work>,
+    redraw: &UseForceUpdateHandle,
+    change: fn(&mut Lab),
+) -> Callback<()> {
+    let (work, redraw) = (work.setter(), redraw.clone());
+    Callback::from(move |()| {
+        with_lab(change);
+        work.set(Work::Going);
+        redraw.force_update();
+    })
 }
 
 /// The results of one column in words, and what these settings cost compared with the first column.
@@ -325,8 +325,7 @@ fn in_words(
     }
     said.extend(line.warning(first).map(str::to_owned));
     html! {
-        <li key={id}>
-            if shown.has_curve { <svg width="28" height="10" aria-hidden="true"><path class={format!("curve c{place}")} d="M0 5H28"/></svg> }
+        <li key={id} class={format!("c{place}")}>
             if surveys.len() > 1 { <input type="text" aria-label="Name of these settings" title="Type another name" size={line.name.chars().count().max(12).to_string()} value={line.name.clone()} oninput={rename}/>{ " " } }
             if shown.is_going && shown.has_sentences && !line.survey.seeds.is_empty() && lab.is_early(line) { <em>{ "So far: " }</em> }
             { said.join(" ") }{ " " }
@@ -338,20 +337,24 @@ fn in_words(
     }
 }
 
-/// Starts with the settings from the page's address, if a link led here.
-fn open_link(app: &AppContext) {
-    let Some(link) = links::take_often() else {
-        return;
-    };
+/// Starts with the settings from the page's address, if a link led here. If that opens other settings than the story's,
+/// it returns them: the store has them only from the next drawing on.
+fn open_link(app: &AppContext) -> Option<Arc<Scenario>> {
+    let link = links::take_often()?;
     let opened = with_lab(|lab| {
-        lab.open_link(&link)?;
+        let current = match link.as_str() {
+            REAL_SYSTEMS => Some(lab.open_real_systems(&app.store().scenario)?),
+            _ => lab.open_link(&link).map(|()| None)?,
+        };
         let kept = lab.lines().iter();
-        Ok(kept.map(|line| Arc::clone(&line.scenario)).collect())
+        Ok((
+            kept.map(|line| Arc::clone(&line.scenario)).collect(),
+            current,
+        ))
     });
-    match opened {
-        Ok(kept) => app.compared(kept),
-        Err(why) => app.complain(damaged(why)),
-    }
+    let (kept, current) = opened.map_err(|why| app.complain(damaged(why))).ok()?;
+    app.compared(kept);
+    current.inspect(|settings| app.rewrite(Ok(Scenario::clone(settings))))
 }
 
 fn damaged(why: String) -> String {

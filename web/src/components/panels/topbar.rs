@@ -76,7 +76,7 @@ pub fn Ways(props: &AppProps) -> Html {
             <button type="button" class="more-ways" aria-label="Menu" aria-expanded={pressed(*is_open)} onclick={ontoggle}>{ "⋯" }</button>
             <div class="listed">
                 <a class="tab learn" href="learn.html">{ "Learn" }</a>
-                <a class="tab" href="#everyone-reads-and-writes?often=">{ "Compare designs" }</a>
+                <a class="tab" href="#everyone-reads-and-writes?often=designs">{ "Compare designs" }</a>
                 <button type="button" class="tab" aria-haspopup="dialog" onclick={shows(Open::Document)}>{ "Open or edit…" }</button>
                 <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ "Share" }</button>
                 <div class="other-ways">

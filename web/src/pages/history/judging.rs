@@ -41,6 +41,8 @@ pub struct Judging {
     pub long: UseStateHandle<Option<JsValue>>,
     /// Whether another text has taken the place of one that the visitor has typed.
     pub is_replaced: UseStateHandle<bool>,
+    /// Whether there is a verdict that the page has not shown yet.
+    is_new: Rc<RefCell<bool>>,
     /// If the worker is dropped, it stops.
     worker: Rc<RefCell<Option<Worker>>>,
     /// What it judges now. It is not in the box yet.
@@ -58,6 +60,7 @@ pub fn use_judging(app: &AppContext) -> Judging {
         has_one_primary: use_state_eq(|| false),
         long: use_state_eq(|| None),
         is_replaced: use_state_eq(|| false),
+        is_new: use_mut_ref(|| false),
         worker: use_mut_ref(|| None),
         at_hand: use_mut_ref(|| None),
     };
@@ -68,6 +71,12 @@ pub fn use_judging(app: &AppContext) -> Judging {
                 HISTORY.turn();
             }
             judging.show_own();
+        }
+    });
+    let is_new = Rc::clone(&judging.is_new);
+    use_effect(move || {
+        if is_new.take() {
+            platform::go_to("verdict");
         }
     });
     judging
@@ -155,6 +164,7 @@ impl Judging {
             HISTORY.set_aside();
             self.is_replaced.set(HISTORY.has_replaced());
         }
+        self.is_new.replace(judged.is_ok());
         self.outcome.set(Some(match judged {
             Ok(judged) => Ok((judged, name)),
             Err(why) if name.is_empty() => Err(FileError::Text(why)),

@@ -9,6 +9,8 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 use crate::components::widgets::text_file::{FileError, read_chosen};
 use crate::pages::Page;
+use crate::paint::number;
+use crate::platform;
 use judging::{Judging, bytes_of, use_judging};
 
 const EXAMPLE: &str = r#"{"initial":{"price":10}}
@@ -65,13 +67,18 @@ pub fn HistoryPage(props: &Props) -> Html {
         said
     };
     html! {
-        <main class="history" id="history" tabindex="-1">
-            <nav><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
-            <h2>{ Page::History.title() }</h2>
-            <p class="intro">
-                { "What did the clients of your store do, and what were they told? Give that as one JSON object a line, as Jepsen’s history.edn or as a table, and see which promises it keeps. Nothing leaves this page." }
-            </p>
-            <div class="given">
+        <main class={classes!("history", judged.map(|_| "judged"))} id="history" tabindex="-1">
+            <div class="history-head">
+                <h2>{ Page::History.title() }</h2>
+                <nav><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
+            </div>
+            if let Some(judged) = judged { { verdicts(judged, *judging.is_judging) } }
+            <div class="given" id="given" tabindex="-1">
+                if judged.is_none() {
+                    <p class="intro">
+                        { "What did the clients of your store do, and what were they told? Give that as one JSON object a line, as Jepsen’s history.edn or as a table, and see which promises it keeps. Nothing leaves this page." }
+                    </p>
+                }
                 <label for="history-text">{ "The history" }</label>
                 <textarea
                     id="history-text"
@@ -104,7 +111,6 @@ pub fn HistoryPage(props: &Props) -> Html {
                 </div>
                 { format_help() }
             </div>
-            if let Some(judged) = judged { { verdicts(judged, *judging.is_judging) } }
         </main>
     }
 }
@@ -133,25 +139,34 @@ fn format_help() -> Html {
     }
 }
 
-/// `is_old` says that another text is being judged now.
+/// The verdict with the proof of the first broken promise, and then all promises. `is_old` says that another text is being
+/// judged now.
 fn verdicts(judged: &Judged, is_old: bool) -> Html {
+    let first = judged.rows.iter().find(|row| row.proof.is_some());
     html! {
-        <section aria-labelledby="verdicts-title" aria-busy={is_old.then_some("true")}>
-            <h3 id="verdicts-title">{ "What it keeps" }</h3>
-            <p class={if judged.said.contains('\n') { "of doubted" } else { "of" }} role="status">{ &judged.said }</p>
-            <ul class="verdicts">{ for judged.rows.iter().map(row) }</ul>
+        <section id="verdict" tabindex="-1" aria-labelledby="verdict-title" aria-busy={is_old.then_some("true")}>
+            <div class={classes!("overall", first.map(|_| "no"))}>
+                <h3 id="verdict-title">
+                    if let Some(row) = first { <span aria-hidden="true">{ &row.mark }{ " " }</span> }
+                    { &judged.headline }
+                </h3>
+                { for first.iter().flat_map(|row| &row.proof).map(proof) }
+                <p class={if judged.said.contains('\n') { "of doubted" } else { "of" }} role="status">{ &judged.said }</p>
+                <button type="button" class="to-given" onclick={|_| platform::go_to("given")}>{ "Change the history" }</button>
+            </div>
+            <ul class="verdicts">{ for judged.rows.iter().map(|it| row(it, first != Some(it))) }</ul>
         </section>
     }
 }
 
-fn row(row: &VerdictRow) -> Html {
+fn row(row: &VerdictRow, with_proof: bool) -> Html {
     html! {
         <li key={row.title.clone()} class={row.verdict.clone()} data-verdict={row.verdict.clone()}>
             <span class="sign" aria-hidden="true">{ &row.mark }</span>
             <span class="title">{ &row.title }</span>
             <span class="state">{ &row.state }</span>
             <span class="ask">{ &row.meaning }</span>
-            { for row.proof.iter().map(proof) }
+            { for row.proof.iter().filter(|_| with_proof).map(proof) }
             for note in &row.notes { <span class="ask">{ note }</span> }
         </li>
     }
@@ -161,10 +176,9 @@ fn row(row: &VerdictRow) -> Html {
 fn proof(proof: &Proof) -> Html {
     html! {
         <div class="proof">
-            <p>{ &proof.said }</p>
-            { for proof.drawing.iter().map(drawn) }
+            { drawn(&proof.drawing) }
             <details>
-                <summary>{ "The lines" }</summary>
+                <summary>{ &proof.said }</summary>
                 <ol>
                     for (line, text) in &proof.lines { <li key={*line} value={line.to_string()}><code>{ text }</code></li> }
                 </ol>
@@ -174,27 +188,40 @@ fn proof(proof: &Proof) -> Html {
 }
 
 fn drawn(drawing: &Drawing) -> Html {
-    let width = drawing.width.to_string();
     html! {
         <div class="lanes-of-proof" tabindex="0" role="img" aria-label={drawing.words.clone()}>
-            <svg width={width.clone()} height={drawing.height.to_string()} aria-hidden="true">
-                for (name, y) in &drawing.lanes {
-                    <text class="who" x="0" y={(y + 33).to_string()}>{ name }</text>
-                    <line class="lane" x1="84" x2={width.clone()} y1={(y + 29).to_string()} y2={(y + 29).to_string()}/>
-                }
-                { for drawing.bars.iter().map(bar) }
-            </svg>
+            for lane in &drawing.lanes {
+                <b>{ &lane.name }</b>
+                <div>
+                    for row in &lane.rows {
+                        <svg width={drawing.width_min.to_string()} height="46">
+                            <line x2="100%" y1="32" y2="32"/>
+                            { for row.iter().map(bar) }
+                        </svg>
+                    }
+                </div>
+            }
+            <small>{ "time →" }</small>
         </div>
     }
 }
 
 fn bar(bar: &JudgedOperation) -> Html {
-    let class = if bar.is_open { "bar open" } else { "bar" };
+    let class = classes!(
+        format!("v{}", bar.hue),
+        bar.is_open.then_some("open"),
+        bar.writes.then_some("writes")
+    );
+    let percent = |at: f64| number(at) + "%";
+    let (at, anchor, inset) = match bar.has_words_at_end {
+        true => (percent(bar.to), "end", "-6"),
+        false => (percent(bar.from), "start", "6"),
+    };
     html! {
-        <g>
-            <rect {class} x={bar.x.to_string()} y={(bar.y + 22).to_string()} width={bar.width.to_string()} height="14" rx="4"/>
-            <text x={(bar.x + 2).to_string()} y={(bar.y + 16).to_string()}>{ &bar.words }</text>
-            <text class="number" x={(bar.x + 6).to_string()} y={(bar.y + 33).to_string()}>{ bar.line }</text>
+        <g {class} text-anchor={anchor}>
+            <rect x={percent(bar.from)} y="22" width={percent(bar.to - bar.from)} height="20" rx="5"/>
+            <text x={at.clone()} y="16">{ &bar.words }</text>
+            <text class="number" x={at} dx={inset} y="36">{ bar.line }</text>
         </g>
     }
 }

@@ -266,16 +266,36 @@ fn latencies_are_told_by_the_region_of_the_clients() {
 #[test]
 fn few_points_are_no_curve_and_many_are() {
     let two = survey(&reads_after(50), 5);
-    assert_eq!(curves(&[&two], (600.0, 260.0)), None);
+    assert_eq!(charts(&[&two])[0].plots[0].curve, None);
     let random = r#""random": { "writes_per_s": 5, "reads_per_s": 50, "keys": ["x"] }"#;
     let many = survey(random, 200);
-    let chart = curves(&[&many, &two], (600.0, 260.0)).expect("a curve");
-    let paths = |class: &str| {
-        let of = chart.shapes.iter().filter(|shape| shape.class == class);
-        of.filter(|shape| matches!(&shape.form, crate::Form::Path(d) if d.len() > 20))
-            .count()
-    };
-    assert_eq!((paths("curve c0"), paths("range c0")), (1, 1));
+    let stale = &charts(&[&many, &two])[0];
+    let [drawn, empty] = [0, 1].map(|place| stale.plots[place].curve.as_ref().expect("a curve"));
+    assert!(drawn.line.len() > 20 && drawn.band.len() > drawn.line.len());
+    assert!(drawn.words.contains("% of reads miss the write ("));
+    assert_eq!(empty.line, "");
+}
+
+#[test]
+fn bars_share_a_scale_and_show_how_uncertain_they_are() {
+    let (early, late) = (survey(&reads_after(1), 50), survey(&reads_after(5000), 50));
+    let charts = charts(&[&early, &late]);
+    // Nothing fails in these runs, so they say nothing about losses and outages.
+    let titles: Vec<&str> = charts.iter().map(|chart| chart.title).collect();
+    assert_eq!(titles, ["Stale reads", "Latency"]);
+    let [often, never] = [0, 1].map(|place| &charts[0].plots[place].readings[0]);
+    assert_eq!(charts[0].ticks[2].label, "100 %");
+    let bar = often.bar.expect("there are reads");
+    assert_eq!(
+        bar.end,
+        early.stale.estimate().expect("reads").value * 100.0
+    );
+    assert_eq!((&*never.value, &*never.note), ("0 %", "0 to 7.1 %"));
+    let bar = never.bar.expect("there are reads");
+    assert_eq!((bar.end, bar.high.round()), (0.0, 7.0));
+    // Fifty writes don't tell how high the 99th percentile can be.
+    let writes = &charts[1].plots[0].readings[0];
+    assert_eq!(writes.tail.expect("there are writes").high, 100.0);
 }
 
 #[test]

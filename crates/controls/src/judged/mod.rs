@@ -2,10 +2,15 @@
 //!
 //! It is plain data: a worker judges the history, and the page draws the result.
 
+mod drawing;
+
 use history::{Budget, History, Report, Verdict};
 use replication::scenario::text_of;
 use serde::{Deserialize, Serialize};
 use text::file_kind::no_text;
+
+use drawing::drawing;
+pub use drawing::{Drawing, JudgedOperation, Lane};
 
 /// The largest file that the page takes, in bytes. The command line takes more.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
@@ -13,24 +18,11 @@ pub const FILE_BYTES_MAX: usize = 32 << 20;
 /// The most steps for one promise: about half a second. The command line does more.
 const STEPS: u64 = 40_000_000;
 
-/// How wide a column of a drawing is, in pixels. If long names need more room, and there are few columns, they are wider,
-/// up to the second width.
-const COLUMN: [usize; 2] = [62, 150];
-/// How wide the columns are together, if these widths allow it.
-const COLUMNS: usize = 640;
-/// How high a lane is, in pixels.
-const LANE: usize = 46;
-/// The room for the names on the left, in pixels.
-const MARGIN: usize = 84;
-/// How many characters of a name fit into that room.
-const NAME_CHARS: usize = 11;
-/// How wide a character is, in pixels. The words above a bar have room until the next one of the session, and that begins at
-/// least two columns later.
-const CHARACTER: usize = 7;
-
 /// A history that was judged.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Judged {
+    /// The verdict on the whole history, in a few words.
+    pub headline: String,
     /// How much was judged, in a sentence or two. Each further line is a warning.
     pub said: String,
     /// The verdict on each promise.
@@ -61,42 +53,10 @@ pub struct VerdictRow {
 pub struct Proof {
     /// The numbers of their lines, in a sentence.
     pub said: String,
-    /// The operations over time, unless there are too many.
-    pub drawing: Option<Drawing>,
+    /// The operations over time.
+    pub drawing: Drawing,
     /// The first of the lines, each with its number.
     pub lines: Vec<(usize, String)>,
-}
-
-/// Operations as bars over time, in pixels.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Drawing {
-    /// The same in words.
-    pub words: String,
-    /// The width of the drawing.
-    pub width: usize,
-    /// Its height.
-    pub height: usize,
-    /// For each session, its name and the upper edge of its lane.
-    pub lanes: Vec<(String, usize)>,
-    /// The operations.
-    pub bars: Vec<JudgedOperation>,
-}
-
-/// An operation.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct JudgedOperation {
-    /// The number of its line.
-    pub line: usize,
-    /// Its left edge.
-    pub x: usize,
-    /// The upper edge of its lane.
-    pub y: usize,
-    /// Its width.
-    pub width: usize,
-    /// Whether its outcome is unknown, so that it has no end.
-    pub is_open: bool,
-    /// What it did.
-    pub words: String,
 }
 
 /// What each promise is called, and what it means, in the order of the report.
@@ -213,9 +173,27 @@ fn judged(history: &History, text: &str, has_one_primary: bool) -> Judged {
             notes: notes(history, &report, name, verdict),
         }
     });
+    let rows: Vec<VerdictRow> = rows.collect();
     Judged {
+        headline: headline(&rows),
         said: said(history, &report, text),
-        rows: rows.collect(),
+        rows,
+    }
+}
+
+/// It never says more than the verdicts do: a promise that was not tested, or can't be told, is not kept.
+fn headline(rows: &[VerdictRow]) -> String {
+    let mut broken = rows.iter().filter(|row| row.proof.is_some());
+    let kept = rows.iter().filter(|row| row.verdict == "yes").count();
+    match (broken.next(), broken.count(), kept) {
+        (Some(row), 0, _) => format!("“{}” is broken", row.title),
+        (Some(row), more, _) => format!("“{}” and {more} more are broken", row.title),
+        (None, _, 0) => "No verdict".to_owned(),
+        _ if kept == rows.len() => format!("All {kept} promises are kept"),
+        _ => format!(
+            "Kept: {kept} of {} promises. No verdict on the rest",
+            rows.len()
+        ),
     }
 }
 
@@ -266,50 +244,8 @@ fn proof_of(history: &History, lines: &[&str], proof: &[u32], more: usize, title
             }
             _ => format!("Lines {} prove it together.", numbers.join(", ")),
         },
-        drawing: Some(drawing(history, proof, title)),
+        drawing: drawing(history, proof, title),
         lines: proof.iter().filter_map(text_of).collect(),
-    }
-}
-
-/// Bars over time, a lane for each session.
-fn drawing(history: &History, proof: &[u32], title: &str) -> Drawing {
-    let picture = history::picture(history, proof);
-    let [least, most] = COLUMN;
-    let most = (COLUMNS / (picture.columns + 1)).clamp(least, most);
-    let words = picture.bars.iter().map(|bar| bar.words.chars().count());
-    let column = (words.max().unwrap_or(0) * CHARACTER / 2).clamp(least, most);
-    let short = history::short_picture(history, proof, 2 * column / CHARACTER);
-    let width = MARGIN + picture.columns * column + column + 40;
-    let told = picture.bars.iter().map(|bar| {
-        let open = match bar.to {
-            None => ", outcome unknown",
-            Some(_) => "",
-        };
-        let who = &picture.lanes[bar.lane];
-        format!("line {}, {who}: {}{open}", bar.line, bar.words)
-    });
-    let told: Vec<String> = told.collect();
-    let lanes = picture.lanes.iter().enumerate();
-    let bars = short.bars.into_iter().map(|bar| {
-        let x = MARGIN + bar.from * column;
-        let end = bar.to.map_or(width - 12, |to| MARGIN + to * column);
-        JudgedOperation {
-            line: bar.line as usize,
-            x,
-            y: bar.lane * LANE,
-            width: end - x,
-            is_open: bar.to.is_none(),
-            words: bar.words,
-        }
-    });
-    Drawing {
-        words: format!("{title}, the operations over time: {}", told.join("; ")),
-        width,
-        height: picture.lanes.len() * LANE + 8,
-        lanes: lanes
-            .map(|(number, name)| (text::phrase::cut(name, NAME_CHARS), number * LANE))
-            .collect(),
-        bars: bars.collect(),
     }
 }
 
@@ -335,24 +271,48 @@ mod tests {
         let proof = row.proof.as_ref().unwrap();
         assert_eq!(proof.said, "Lines 2, 3, 4 prove it together.");
         assert!(proof.lines[1].1.contains("Bob"));
-        let drawing = proof.drawing.as_ref().unwrap();
+        let drawing = &proof.drawing;
         assert!(drawing.words.contains("line 3, Bob: reads price: 12"));
-        assert_eq!(drawing.lanes[2], ("Carol…Third".to_owned(), 2 * LANE));
-        let ends = drawing.bars.iter().map(|bar| bar.x + bar.width);
-        assert!(ends.max().unwrap() <= drawing.width);
+        assert_eq!(drawing.lanes[2].name, "Carol the Third");
+        // Bob reads what Alice wrote, and Carol reads something else.
+        let hues = drawing.lanes.iter().map(|lane| lane.rows[0][0].hue);
+        assert_eq!(Vec::from_iter(hues), [0, 0, 1]);
+    }
+
+    #[test]
+    fn the_headline_says_no_more_than_the_verdicts() {
+        let headline = |text: &str| judge(text, false).unwrap().headline;
+        assert_eq!(headline(STALE), "“Linearizable” is broken");
+        let alone = STALE.replace("Carol the Third", "Bob");
+        assert!(headline(&alone).ends_with(" more are broken"));
+        let fresh = STALE.replace(r#""value":10"#, r#""value":12"#);
+        assert_eq!(
+            headline(&fresh),
+            "Kept: 4 of 8 promises. No verdict on the rest"
+        );
+        assert_eq!(headline(""), "No verdict");
+    }
+
+    fn drawn(text: &str) -> Drawing {
+        let mut rows = judge(text, false).unwrap().rows;
+        rows.remove(0).proof.unwrap().drawing
     }
 
     #[test]
     fn a_drawing_shows_the_value_of_a_key_with_a_long_name() {
-        let long = STALE.replace("price", "price_of_the_latest_offer");
-        let judged = judge(&long, false).unwrap();
-        let drawing = judged.rows[0].proof.as_ref().unwrap().drawing.as_ref();
-        let words = drawing.unwrap().bars.iter().map(|bar| bar.words.as_str());
-        assert!(
-            words.clone().any(|words| words.ends_with(": 10")),
-            "{:?}",
-            words.collect::<Vec<_>>()
-        );
+        let drawing = drawn(&STALE.replace("price", "price_of_the_latest_offer_of_this_shop"));
+        let words = &drawing.lanes[2].rows[0][0].words;
+        assert!(words.ends_with(": 10"), "{words}");
+    }
+
+    #[test]
+    fn operations_of_a_session_share_a_row_unless_their_words_would_touch() {
+        let own = |key: &str| {
+            let text = r#"{"session":"A","op":"write","key":"KEY","value":1,"invoke":0,"return":1}
+{"session":"A","op":"read","key":"KEY","value":null,"invoke":2,"return":3}"#;
+            drawn(&text.replace("KEY", key)).lanes[0].rows.len()
+        };
+        assert_eq!([own("x"), own("customer:1001:balance")], [1, 2]);
     }
 
     #[test]
@@ -366,14 +326,9 @@ mod tests {
 
     #[test]
     fn only_long_names_widen_the_drawing() {
-        let width = |key: &str| {
-            let judged = judge(&STALE.replace("price", key), false).unwrap();
-            let mut proofs = judged.rows[0].proof.iter();
-            let drawing = proofs.next().and_then(|proof| proof.drawing.as_ref());
-            drawing.map(|drawing| drawing.width)
-        };
+        let width = |key: &str| drawn(&STALE.replace("price", key)).width_min;
         assert_eq!(width("price"), width("x"));
-        assert!(width("customer:1001:balance") > width("price"));
+        assert!(width("customer:1001:balance:eur") > width("price"));
     }
 
     #[test]

@@ -1,0 +1,154 @@
+//! The operations of a proof as bars over time. Places are in percent of the width, so a drawing fits a phone too.
+
+use history::{Action, History};
+use serde::{Deserialize, Serialize};
+
+/// The width that a small phone has for a drawing, in pixels.
+const WIDTH_MIN: f64 = 280.0;
+/// How wide a character is, in pixels.
+const CHARACTER: f64 = 7.6;
+/// The least room between the words of two bars, in pixels.
+const GAP: f64 = 8.0;
+/// How many characters the name of a session and the words of a bar have at most.
+const NAME_CHARS: usize = 16;
+const WORDS_CHARS: usize = 42;
+/// How many colours there are for values.
+const HUES: usize = 8;
+
+/// Operations as bars over time.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Drawing {
+    /// The same in words.
+    pub words: String,
+    /// The least width at which all words have room, in pixels.
+    pub width_min: usize,
+    /// A lane for each session.
+    pub lanes: Vec<Lane>,
+}
+
+/// The operations of a session.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Lane {
+    /// Its name.
+    pub name: String,
+    /// Its operations. Where two would touch, the second one is in another row.
+    pub rows: Vec<Vec<JudgedOperation>>,
+}
+
+/// An operation.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct JudgedOperation {
+    /// The number of its line.
+    pub line: usize,
+    /// Its left edge, in percent.
+    pub from: f64,
+    /// Its right edge, in percent.
+    pub to: f64,
+    /// Whether its outcome is unknown, so that it has no end.
+    pub is_open: bool,
+    /// Whether it writes.
+    pub writes: bool,
+    /// The number of its value's colour.
+    pub hue: usize,
+    /// What it did.
+    pub words: String,
+    /// Whether the words end with the bar, because there is more room on its left. If not, they begin with it.
+    pub has_words_at_end: bool,
+}
+
+impl JudgedOperation {
+    fn words_width(&self) -> f64 {
+        self.words.chars().count() as f64 * CHARACTER
+    }
+
+    /// The width of a drawing in which the words just reach the edge, in pixels.
+    fn needs(&self) -> f64 {
+        self.words_width() * 100.0 / self.to.max(100.0 - self.from)
+    }
+
+    /// From where to where the bar and its words reach in a drawing of this width, in pixels.
+    fn reach(&self, width: f64) -> (f64, f64) {
+        let [from, to] = [self.from, self.to].map(|at| at * width / 100.0);
+        match self.has_words_at_end {
+            true => (from.min(to - self.words_width()), to),
+            false => (from, to.max(from + self.words_width())),
+        }
+    }
+}
+
+/// Draws these lines of a history, which prove that the promise of this title is broken.
+pub fn drawing(history: &History, proof: &[u32], title: &str) -> Drawing {
+    let picture = history::picture(history, proof);
+    let told = picture.bars.iter().map(|bar| {
+        let open = match bar.to {
+            None => ", outcome unknown",
+            Some(_) => "",
+        };
+        let who = &picture.lanes[bar.lane];
+        format!("line {}, {who}: {}{open}", bar.line, bar.words)
+    });
+    let told: Vec<String> = told.collect();
+    let bars = bars(history, proof);
+    let needs = bars.iter().map(|(_, bar)| bar.needs());
+    let width = needs.fold(WIDTH_MIN, f64::max);
+    let lanes = picture.lanes.iter().map(|name| Lane {
+        name: text::phrase::cut(name, NAME_CHARS),
+        rows: Vec::new(),
+    });
+    let mut lanes: Vec<Lane> = lanes.collect();
+    for (lane, bar) in bars {
+        let (from, to) = bar.reach(width);
+        let is_clear = |other: &JudgedOperation| {
+            let other = other.reach(width);
+            other.1 + GAP <= from || to + GAP <= other.0
+        };
+        let rows = &mut lanes[lane].rows;
+        match rows.iter_mut().find(|row| row.iter().all(is_clear)) {
+            Some(row) => row.push(bar),
+            None => rows.push(vec![bar]),
+        }
+    }
+    Drawing {
+        words: format!("{title}, the operations over time: {}", told.join("; ")),
+        width_min: width.ceil() as usize,
+        lanes,
+    }
+}
+
+/// The bars, each with the number of its lane.
+fn bars(history: &History, proof: &[u32]) -> Vec<(usize, JudgedOperation)> {
+    let picture = history::short_picture(history, proof, WORDS_CHARS);
+    // An open bar goes on after all others have ended.
+    let has_open = picture.bars.iter().any(|bar| bar.to.is_none());
+    let columns = picture.columns + usize::from(has_open);
+    let at = |column: usize| column as f64 * 100.0 / columns as f64;
+    let operations = history.operations.iter();
+    let operations = operations.filter(|operation| proof.contains(&operation.line));
+    let mut values = Vec::new();
+    let bars = picture.bars.into_iter().zip(operations);
+    let bars = bars.map(|(bar, operation)| {
+        let (value, writes) = match operation.action {
+            Action::Write(value) | Action::Swap(_, value) => (value, true),
+            Action::Read(value) | Action::NoSwap(value) => (value, false),
+        };
+        let value = (operation.key, value);
+        let known = values.iter().position(|other| *other == value);
+        let hue = known.unwrap_or_else(|| {
+            values.push(value);
+            values.len() - 1
+        });
+        let (from, to) = (bar.from, bar.to.unwrap_or(columns));
+        let drawn = JudgedOperation {
+            line: bar.line as usize,
+            from: at(from),
+            to: at(to),
+            is_open: bar.to.is_none(),
+            writes,
+            hue: hue % HUES,
+            words: bar.words,
+            has_words_at_end: from + to > columns,
+        };
+        (bar.lane, drawn)
+    });
+    bars.collect()
+}

@@ -1,0 +1,328 @@
+//! What designs cost, as four charts: stale reads, latency, lost writes and time without service.
+//!
+//! Each design has a plot of its own in each chart, and the plots of a chart share their scales. So no curve hides
+//! another, and none needs a legend.
+
+use replication::survey::{Estimate, PerRun, Period, Proportion, StalenessPoint, Survey, Timed};
+
+use super::cells::{lasted, percent, time};
+use super::scale::{Linear, Logarithmic, Tick, Unit};
+use crate::picture::geometry::path;
+
+/// How many points a curve needs. With fewer, bars are easier to read.
+const POINTS_MIN: usize = 3;
+/// Where curves begin, in microseconds. Nobody reads sooner than this after hearing "done".
+const FROM_US: u64 = 1_000;
+/// A point with a wider interval than this is not drawn. With few reads, the interval would fill the chart.
+const INTERVAL_MAX: f64 = 0.2;
+
+/// One question about all designs. Less is always better.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Chart {
+    /// "Stale reads".
+    pub title: &'static str,
+    /// What exactly it shows, in a few words.
+    pub subtitle: String,
+    /// A plot for each design.
+    pub plots: Vec<Plot>,
+    /// The horizontal scale.
+    pub ticks: Vec<Tick>,
+}
+
+/// One design in a chart.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Plot {
+    /// Its numbers.
+    pub readings: Vec<Reading>,
+    /// Its stale reads by the time since the write.
+    pub curve: Option<Curve>,
+}
+
+/// A number, in words and as a bar.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Reading {
+    /// What it is about: "writes".
+    pub label: &'static str,
+    /// "11 ms". Empty if no run has measured it.
+    pub value: String,
+    /// Its confidence interval if it is a share, and its 99th percentile if it is a median.
+    pub note: String,
+    /// The value on the chart's scale.
+    pub bar: Option<Bar>,
+    /// The 99th percentile on that scale.
+    pub tail: Option<Bar>,
+}
+
+/// A value with its 95 % confidence interval, in percent of the scale.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Bar {
+    /// The value.
+    pub end: f64,
+    /// The lower end of the interval.
+    pub low: f64,
+    /// Its upper end, or the end of the scale.
+    pub high: f64,
+}
+
+/// Paths in a square of 100 by 100.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Curve {
+    /// The share of reads that miss the write.
+    pub line: String,
+    /// Its 95 % confidence interval.
+    pub band: String,
+    /// The share at the top of the square: "100 %".
+    pub top: String,
+    /// The curve in words.
+    pub words: String,
+}
+
+/// The charts for these surveys. If nothing fails, "0 %" would look like a promise, so the last two may be left out.
+pub fn charts(surveys: &[&Survey]) -> Vec<Chart> {
+    let any = |holds: fn(&Survey) -> bool| surveys.iter().any(|survey| holds(survey));
+    let fails = any(Survey::has_faults);
+    let until = if fails { ", until something fails" } else { "" };
+    let mut charts = vec![
+        stale_by_time(surveys, until).unwrap_or_else(|| stale(surveys)),
+        latency(surveys, until),
+    ];
+    if fails || any(|it| it.lost_writes.some.hits + it.dropped.hits > 0) {
+        charts.push(lost(surveys));
+    }
+    if fails || any(|it| it.outage_us.some.hits > 0) {
+        charts.push(outage(surveys));
+    }
+    charts
+}
+
+/// `None` if the reads come at too few different times for a curve.
+fn stale_by_time(surveys: &[&Survey], until: &str) -> Option<Chart> {
+    let points = |survey: &&Survey| {
+        let mut points = survey.seen(Period::Usual).any_reads.curve();
+        points.retain(|point| middle_us(point) >= FROM_US);
+        points
+    };
+    let mut lines: Vec<_> = surveys.iter().map(points).collect();
+    let has_runs = surveys.iter().any(|survey| survey.ended.whole > 0);
+    if has_runs && lines.iter().all(|line| line.len() < POINTS_MIN) {
+        return None;
+    }
+    // The scale has room for the points that are still too uncertain, so it stays while the curves fill in.
+    let all = || lines.iter().flatten();
+    let from_us = all().map(|point| point.from_us).min().unwrap_or(FROM_US);
+    let to_us = all().map(middle_us).max().unwrap_or(1_000 * FROM_US);
+    let x = Logarithmic::between(10_u64.pow(from_us.max(FROM_US).ilog10()), to_us);
+    for line in &mut lines {
+        line.retain(|point| point.share.high - point.share.low <= INTERVAL_MAX);
+    }
+    let shares = lines.iter().flatten().map(|point| point.share.high);
+    let y = Linear::around(Unit::Share, shares);
+    let plots = surveys.iter().zip(&lines).map(|(survey, line)| Plot {
+        readings: vec![share("all reads", survey.seen(Period::Usual).stale).reading],
+        curve: Some(curve(line, &x, &y)),
+    });
+    Some(Chart {
+        title: "Stale reads",
+        subtitle: format!("by the time since the write{until}"),
+        plots: plots.collect(),
+        ticks: x.ticks(),
+    })
+}
+
+fn curve(line: &[StalenessPoint], x: &Logarithmic, y: &Linear) -> Curve {
+    let places = |of: fn(Estimate) -> f64| {
+        let place = |point: &StalenessPoint| {
+            path(
+                "# #",
+                &[x.at(middle_us(point)), 100.0 - y.at(of(point.share))],
+            )
+        };
+        line.iter().map(place).collect::<Vec<_>>()
+    };
+    let through = |places: &[String]| match places {
+        [] => String::new(),
+        _ => format!("M{}", places.join("L")),
+    };
+    let mut band = places(|share| share.high);
+    band.extend(places(|share| share.low).into_iter().rev());
+    let told = line.iter().step_by(line.len() / 5 + 1).map(|point| {
+        let (missed, interval) = percent(Some(point.share));
+        let after = super::after(point);
+        format!("After {after}, {missed} of reads miss the write ({interval}).")
+    });
+    Curve {
+        line: through(&places(|share| share.value)),
+        band: through(&band),
+        top: y.label(100.0),
+        words: match line {
+            [] => "There are too few reads for a curve.".to_owned(),
+            _ => told.collect::<Vec<_>>().join(" "),
+        },
+    }
+}
+
+/// The time that a point stands for: the geometric mean of its ends.
+fn middle_us(point: &StalenessPoint) -> u64 {
+    let (from, to) = (point.from_us.max(1) as f64, point.to_us.max(1) as f64);
+    (from * to).sqrt().max(1.0) as u64
+}
+
+fn stale(surveys: &[&Survey]) -> Chart {
+    let subtitle = "reads that miss a write after “done”".to_owned();
+    bars("Stale reads", subtitle, Unit::Share, surveys, &|survey| {
+        vec![
+            share("anybody’s write", &survey.stale),
+            share("their own write", &survey.missed_own),
+        ]
+    })
+}
+
+fn latency(surveys: &[&Survey], until: &str) -> Chart {
+    // The median of all regions together can be a time that no client sees.
+    let place = match surveys.iter().any(|survey| !survey.regions.is_empty()) {
+        true => " in the slowest region",
+        false => "",
+    };
+    let subtitle = format!("median and p99{place}{until}");
+    bars(
+        "Latency",
+        subtitle,
+        Unit::Microseconds,
+        surveys,
+        &|survey| {
+            let timed = |label, timed| {
+                let regions = Survey::regions_of(&[survey]).into_iter();
+                let all = regions.map(|region| survey.latency(timed, region));
+                let all = all.map(|it| [0.5, 0.99].map(|rank| it.quantile(rank)));
+                let slowest = all.max_by_key(|[median, _]| median.map(|it| it.value as u64));
+                let words = |estimate| time(survey, Some(estimate)).value;
+                median(label, slowest.unwrap_or_default(), &words)
+            };
+            vec![timed("writes", Timed::Writes), timed("reads", Timed::Reads)]
+        },
+    )
+}
+
+fn lost(surveys: &[&Survey]) -> Chart {
+    let subtitle = "after the client heard “done”".to_owned();
+    bars("Writes lost", subtitle, Unit::Share, surveys, &|survey| {
+        let mut all = vec![share("runs with a loss", &survey.lost_writes.some)];
+        if survey.dropped.hits > 0 {
+            all.push(share("writes, in conflicts", &survey.dropped));
+        }
+        all
+    })
+}
+
+fn outage(surveys: &[&Survey]) -> Chart {
+    let subtitle = "the longest of each run: median and p99".to_owned();
+    let title = "Time without service";
+    bars(title, subtitle, Unit::Microseconds, surveys, &|survey| {
+        let who = match survey.premises.client_regions > 1 {
+            true => "a region can’t write",
+            false => "no writes",
+        };
+        vec![
+            per_run(who, &survey.longest_outage_us),
+            per_run("a client waits", &survey.longest_wait_us),
+        ]
+    })
+}
+
+/// A reading whose scale is not known yet.
+struct Measured {
+    reading: Reading,
+    value: Option<Estimate>,
+    tail: Option<Estimate>,
+}
+
+fn share(label: &'static str, of: &Proportion) -> Measured {
+    let (value, note) = percent(of.estimate());
+    Measured {
+        reading: Reading {
+            label,
+            value,
+            note,
+            ..Reading::default()
+        },
+        value: of.estimate(),
+        tail: None,
+    }
+}
+
+fn median(
+    label: &'static str,
+    [value, tail]: [Option<Estimate>; 2],
+    words: &dyn Fn(Estimate) -> String,
+) -> Measured {
+    let [said, p99] = [value, tail].map(|it| it.map(words).unwrap_or_default());
+    Measured {
+        reading: Reading {
+            label,
+            note: match p99 == said {
+                true => String::new(),
+                false => format!("p99 {p99}"),
+            },
+            value: said,
+            ..Reading::default()
+        },
+        value,
+        tail,
+    }
+}
+
+fn per_run(label: &'static str, runs: &PerRun) -> Measured {
+    // A quantile is the middle of its bucket, which may be above the largest value.
+    let most = runs.worst.map_or(0.0, |worst| worst.value as f64);
+    let quantile = |rank| {
+        let estimate = runs.quantile(rank)?;
+        let [value, low] = [estimate.value, estimate.low].map(|us| us.min(most));
+        Some(Estimate {
+            value,
+            low,
+            ..estimate
+        })
+    };
+    let words = |estimate: Estimate| match estimate.value as u64 {
+        0 => "never".to_owned(),
+        us => lasted(runs, us),
+    };
+    median(label, [0.5, 0.99].map(quantile), &words)
+}
+
+fn bars(
+    title: &'static str,
+    subtitle: String,
+    unit: Unit,
+    surveys: &[&Survey],
+    measure: &dyn Fn(&Survey) -> Vec<Measured>,
+) -> Chart {
+    let all: Vec<_> = surveys.iter().map(|survey| measure(survey)).collect();
+    let estimates = all.iter().flatten().flat_map(|it| [it.value, it.tail]);
+    // The interval of a percentile may have no upper end.
+    let ends = estimates.flatten().map(|it| match it.high.is_finite() {
+        true => it.high,
+        false => it.value,
+    });
+    let scale = Linear::around(unit, ends);
+    let bar = |estimate: Estimate| Bar {
+        end: scale.at(estimate.value),
+        low: scale.at(estimate.low),
+        high: scale.at(estimate.high),
+    };
+    let reading = |measured: Measured| Reading {
+        bar: measured.value.map(bar),
+        tail: measured.tail.map(bar),
+        ..measured.reading
+    };
+    let plots = all.into_iter().map(|measured| Plot {
+        readings: measured.into_iter().map(reading).collect(),
+        curve: None,
+    });
+    Chart {
+        title,
+        subtitle,
+        plots: plots.collect(),
+        ticks: scale.ticks(),
+    }
+}

@@ -1,0 +1,91 @@
+//! The charts of a survey. Names and numbers are text, and places are in percent, so they fit any screen or paper.
+
+use controls::survey::Line;
+use replication::survey::Survey;
+use scene::survey::{Bar, Chart, Curve, Reading, Tick, charts};
+use yew::prelude::*;
+
+use crate::paint::number;
+
+/// All charts, each with a plot for each line.
+pub fn all(lines: &[Line], surveys: &[&Survey]) -> Html {
+    let charts = charts(surveys);
+    html! {
+        <div class="charts" data-charts={charts.len().to_string()} data-designs={lines.len().to_string()}>
+            for it in &charts { { chart(it, lines) } }
+        </div>
+    }
+}
+
+fn chart(chart: &Chart, lines: &[Line]) -> Html {
+    html! {
+        <figure key={chart.title} class="chart" aria-label={chart.title}>
+            <figcaption><b>{ chart.title }</b>{ " " }<span>{ &chart.subtitle }</span></figcaption>
+            for (place, (plot, line)) in chart.plots.iter().zip(lines).enumerate() {
+                <div class={format!("plot c{place}")}>
+                    if lines.len() > 1 { <b class="design">{ &line.name }</b> }
+                    <div class="readings">
+                        for it in &plot.readings { { reading(it, line) } }
+                        if let Some(it) = &plot.curve { { curve(it, &chart.ticks) } }
+                    </div>
+                </div>
+            }
+            <svg class="ticks" aria-hidden="true">{ for chart.ticks.iter().map(tick) }</svg>
+        </figure>
+    }
+}
+
+fn reading(reading: &Reading, line: &Line) -> Html {
+    let value = match reading.value.as_str() {
+        "" if line.survey.seeds.is_empty() => "…",
+        "" => "–",
+        value => value,
+    };
+    html! {
+        <div class="reading">
+            <span>{ reading.label }{ " " }<b>{ value }</b>{ " " }<small>{ &reading.note }</small></span>
+            if let Some(value) = reading.bar {
+                <svg aria-hidden="true">
+                    if let Some(tail) = reading.tail { { bar("p99", tail) } }
+                    { bar("estimate", value) }
+                </svg>
+            }
+        </div>
+    }
+}
+
+/// The interval is below its bar, where it can be seen on any colour.
+fn bar(class: &'static str, Bar { end, low, high }: Bar) -> Html {
+    html! {
+        <>
+            <rect {class} width={percent(end)} height="12"/>
+            <line class="interval" x1={percent(low)} x2={percent(high)} y1="15" y2="15"/>
+        </>
+    }
+}
+
+fn curve(curve: &Curve, ticks: &[Tick]) -> Html {
+    html! {
+        <div class="by-time" role="img" aria-label={curve.words.clone()}>
+            <svg viewBox="0 0 100 100" preserveAspectRatio="none">
+                <path class="grid" d={ticks.iter().fold("M0 0H100M0 100H100".to_owned(), |d, tick| d + "M" + &number(tick.at) + " 0V100")}/>
+                <path class="band" d={curve.band.clone()}/>
+                <path class="curve" d={curve.line.clone()}/>
+            </svg>
+            if !curve.line.is_empty() { <small>{ &curve.top }</small> }
+        </div>
+    }
+}
+
+fn tick(tick: &Tick) -> Html {
+    let anchor = match tick.at {
+        ..5.0 => "start",
+        92.0.. => "end",
+        _ => "middle",
+    };
+    html! { <text x={percent(tick.at)} y="14" text-anchor={anchor}>{ &tick.label }</text> }
+}
+
+fn percent(at: f64) -> String {
+    number(at) + "%"
+}
