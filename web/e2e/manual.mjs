@@ -41,7 +41,7 @@ const PICTURES = {
   async survey(page) {
     await page.goto('./#everyone-reads-and-writes?often=designs');
     await page.getByRole('status').getByText('4000 runs').waitFor({ timeout: 120_000 });
-    return page.locator('.charts');
+    return page.locator('.cost-charts');
   },
   async history(page) {
     await page.goto('./#history');

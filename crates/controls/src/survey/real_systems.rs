@@ -15,9 +15,9 @@ pub const REAL_SYSTEMS: &str = "designs";
 /// Their presets and names. Each of them pays another price.
 const SYSTEMS: [(&str, &str); LINES_MAX] = [
     ("postgresql", "PostgreSQL, asynchronous"),
-    ("postgresql-remote-apply", "PostgreSQL, sync (remote apply)"),
     ("cassandra-quorum", "Cassandra, QUORUM"),
     ("etcd", "etcd (Raft)"),
+    ("postgresql-remote-apply", "PostgreSQL, sync (remote apply)"),
 ];
 
 /// The runs of each system until the visitor asks for more. They tell the systems apart, and spare a phone's battery.
@@ -91,11 +91,11 @@ mod tests {
             panic!("{charts:?}");
         };
         assert_ne!(stale.plots[0].readings[0].value, "0 %");
-        assert_eq!(stale.plots[3].readings[0].value, "0 %");
-        assert!(first_bar(&latency.plots[1]) > 5.0 * first_bar(&latency.plots[0]));
-        assert!(first_bar(&lost.plots[0]) > 0.0 && first_bar(&lost.plots[3]) == 0.0);
-        assert_eq!(lost.plots[2].readings[1].label, "writes, in conflicts");
-        assert!(first_bar(&outage.plots[3]) > 0.0 && first_bar(&outage.plots[2]) == 0.0);
+        assert_eq!(stale.plots[2].readings[0].value, "0 %");
+        assert!(first_bar(&latency.plots[3]) > 5.0 * first_bar(&latency.plots[0]));
+        assert!(first_bar(&lost.plots[0]) > 0.0 && first_bar(&lost.plots[2]) == 0.0);
+        assert_eq!(lost.plots[1].readings[1].label, "writes lost in conflicts");
+        assert!(first_bar(&outage.plots[2]) > 0.0 && first_bar(&outage.plots[1]) == 0.0);
     }
 
     #[test]

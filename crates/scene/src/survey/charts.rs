@@ -208,23 +208,23 @@ fn lost(surveys: &[&Survey]) -> Chart {
     bars("Writes lost", subtitle, Unit::Share, surveys, &|survey| {
         let mut all = vec![share("runs with a loss", &survey.lost_writes.some)];
         if survey.dropped.hits > 0 {
-            all.push(share("writes, in conflicts", &survey.dropped));
+            all.push(share("writes lost in conflicts", &survey.dropped));
         }
         all
     })
 }
 
 fn outage(surveys: &[&Survey]) -> Chart {
-    let subtitle = "the longest of each run: median and p99".to_owned();
+    let subtitle = "longest in a run: median and p99".to_owned();
     let title = "Time without service";
     bars(title, subtitle, Unit::Microseconds, surveys, &|survey| {
         let who = match survey.premises.client_regions > 1 {
-            true => "a region can’t write",
-            false => "no writes",
+            true => "outage in a region",
+            false => "write outage",
         };
         vec![
             per_run(who, &survey.longest_outage_us),
-            per_run("a client waits", &survey.longest_wait_us),
+            per_run("a client’s wait", &survey.longest_wait_us),
         ]
     })
 }
@@ -284,7 +284,7 @@ fn per_run(label: &'static str, runs: &PerRun) -> Measured {
         })
     };
     let words = |estimate: Estimate| match estimate.value as u64 {
-        0 => "never".to_owned(),
+        0 => "none".to_owned(),
         us => lasted(runs, us),
     };
     median(label, [0.5, 0.99].map(quantile), &words)

@@ -260,13 +260,13 @@ test('“Compare designs” opens with real systems, and leads with four charts'
   await choose(page, 'Compare designs');
   const charts = page.locator('.often').getByRole('figure');
   await expect(charts.locator('figcaption b')).toHaveText(['Stale reads', 'Latency', 'Writes lost', 'Time without service']);
-  const plot = (/** @type {number} */ chart, /** @type {string} */ design) => charts.nth(chart).locator('.plot', { hasText: design });
+  const plot = (/** @type {number} */ chart, /** @type {string} */ design) => charts.nth(chart).locator('.design-plot', { hasText: design });
   await expect(plot(0, 'PostgreSQL, asynchronous').getByRole('img')).toHaveAccessibleName(/, [1-9][\d.]* % of reads miss the write \(/, { timeout: 20_000 });
   await expect(plot(0, 'etcd')).toContainText(/all reads 0 % 0 to [\d.]+ %/, { timeout: 20_000 });
   await expect(plot(1, 'PostgreSQL, sync')).toContainText(/writes \d+ ms p99 \d+ ms/);
   await expect(plot(2, 'PostgreSQL, asynchronous')).toContainText(/runs with a loss [1-9]/, { timeout: 20_000 });
-  await expect(plot(3, 'Cassandra')).toContainText('no writes never');
-  await expect(plot(3, 'etcd (Raft)')).toContainText(/no writes \d+ ms/);
+  await expect(plot(3, 'Cassandra')).toContainText('write outage none');
+  await expect(plot(3, 'etcd (Raft)')).toContainText(/write outage \d+ ms/);
   await expect(charts.first().locator('figcaption')).toBeInViewport();
   if (!isMobile) for (const chart of await charts.all()) await expect(chart).toBeInViewport({ ratio: 0.99 });
   expect(await charts.evaluateAll((all) => all.filter((chart) => chart.getBoundingClientRect().right > innerWidth).length)).toBe(0);
@@ -277,11 +277,11 @@ test('“Compare designs” opens with real systems, and leads with four charts'
 test('real systems come back with their tab, and don’t follow the visitor to another story', { tag: '@once' }, async ({ page }) => {
   await page.goto('./#everyone-reads-and-writes?often=designs');
   const designs = page.getByRole('figure', { name: 'Stale reads' }).locator('.design');
-  await expect(designs).toHaveText([/^PostgreSQL/, /^PostgreSQL/, /^Cassandra/, 'etcd (Raft)']);
+  await expect(designs).toHaveText([/^PostgreSQL/, /^Cassandra/, /^etcd/, 'PostgreSQL, sync (remote apply)']);
   await page.locator('#preset').selectOption('dynamodb');
-  await expect(designs).toHaveText([/^PostgreSQL/, /^PostgreSQL/, /^Cassandra/, /^DynamoDB/]);
+  await expect(designs).toHaveText([/^PostgreSQL/, /^Cassandra/, /^etcd/, /^DynamoDB/]);
   await choose(page, 'Compare designs');
-  await expect(designs).toHaveText([/^PostgreSQL/, /^PostgreSQL/, /^Cassandra/, 'etcd (Raft)']);
+  await expect(designs).toHaveText([/^PostgreSQL/, /^Cassandra/, /^etcd/, 'PostgreSQL, sync (remote apply)']);
   await ask(page);
   await expect(designs).toHaveCount(0);
   await expect(page.getByLabel('In each run, a replica crashes')).not.toBeChecked();

@@ -11,7 +11,7 @@ use crate::paint::number;
 pub fn all(lines: &[Line], surveys: &[&Survey]) -> Html {
     let charts = charts(surveys);
     html! {
-        <div class="charts" data-charts={charts.len().to_string()} data-designs={lines.len().to_string()}>
+        <div class="cost-charts" data-charts={charts.len().to_string()} data-designs={lines.len().to_string()}>
             for it in &charts { { chart(it, lines) } }
         </div>
     }
@@ -19,10 +19,10 @@ pub fn all(lines: &[Line], surveys: &[&Survey]) -> Html {
 
 fn chart(chart: &Chart, lines: &[Line]) -> Html {
     html! {
-        <figure key={chart.title} class="chart" aria-label={chart.title}>
+        <figure key={chart.title} class="cost-chart" aria-label={chart.title}>
             <figcaption><b>{ chart.title }</b>{ " " }<span>{ &chart.subtitle }</span></figcaption>
             for (place, (plot, line)) in chart.plots.iter().zip(lines).enumerate() {
-                <div class={format!("plot c{place}")}>
+                <div class={format!("design-plot c{place}")}>
                     if lines.len() > 1 { <b class="design">{ &line.name }</b> }
                     <div class="readings">
                         for it in &plot.readings { { reading(it, line) } }
@@ -57,17 +57,17 @@ fn reading(reading: &Reading, line: &Line) -> Html {
 /// The interval is below its bar, where it can be seen on any colour.
 fn bar(class: &'static str, Bar { end, low, high }: Bar) -> Html {
     html! {
-        <>
-            <rect {class} width={percent(end)} height="12"/>
-            <line class="interval" x1={percent(low)} x2={percent(high)} y1="15" y2="15"/>
-        </>
+        <g {class}>
+            <rect width={percent(end)} height="12"/>
+            <line x1={percent(low)} x2={percent(high)} y1="15" y2="15"/>
+        </g>
     }
 }
 
 fn curve(curve: &Curve, ticks: &[Tick]) -> Html {
     html! {
         <div class="by-time" role="img" aria-label={curve.words.clone()}>
-            <svg viewBox="0 0 100 100" preserveAspectRatio="none">
+            <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
                 <path class="grid" d={ticks.iter().fold("M0 0H100M0 100H100".to_owned(), |d, tick| d + "M" + &number(tick.at) + " 0V100")}/>
                 <path class="band" d={curve.band.clone()}/>
                 <path class="curve" d={curve.line.clone()}/>

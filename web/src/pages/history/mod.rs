@@ -194,7 +194,7 @@ fn drawn(drawing: &Drawing) -> Html {
                 <b>{ &lane.name }</b>
                 <div>
                     for row in &lane.rows {
-                        <svg width={drawing.width_min.to_string()} height="46">
+                        <svg width={drawing.width_min.to_string()} height="46" aria-hidden="true">
                             <line x2="100%" y1="32" y2="32"/>
                             { for row.iter().map(bar) }
                         </svg>
