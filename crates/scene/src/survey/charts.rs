@@ -298,13 +298,12 @@ fn bars(
     measure: &dyn Fn(&Survey) -> Vec<Measured>,
 ) -> Chart {
     let all: Vec<_> = surveys.iter().map(|survey| measure(survey)).collect();
-    let estimates = all.iter().flatten().flat_map(|it| [it.value, it.tail]);
-    // The interval of a percentile may have no upper end.
-    let ends = estimates.flatten().map(|it| match it.high.is_finite() {
-        true => it.high,
-        false => it.value,
+    // The interval of a 99th percentile can be so wide that it would leave no room for the bars. So it may run off the scale.
+    let ends = all.iter().flatten().flat_map(|it| {
+        let high = it.value.map(|it| it.high).filter(|high| high.is_finite());
+        [high, it.tail.or(it.value).map(|it| it.value)]
     });
-    let scale = Linear::around(unit, ends);
+    let scale = Linear::around(unit, ends.flatten());
     let bar = |estimate: Estimate| Bar {
         end: scale.at(estimate.value),
         low: scale.at(estimate.low),

@@ -290,9 +290,9 @@ fn bars_share_a_scale_and_show_how_uncertain_they_are() {
         bar.end,
         early.stale.estimate().expect("reads").value * 100.0
     );
-    assert_eq!((&*never.value, &*never.note), ("0 %", "0 to 7.1 %"));
+    assert_eq!((&*never.value, &*never.note), ("0 %", "0 to 7.5 %"));
     let bar = never.bar.expect("there are reads");
-    assert_eq!((bar.end, bar.high.round()), (0.0, 7.0));
+    assert_eq!((bar.end, (bar.high * 10.0).round()), (0.0, 75.0));
     // Fifty writes don't tell how high the 99th percentile can be.
     let writes = &charts[1].plots[0].readings[0];
     assert_eq!(writes.tail.expect("there are writes").high, 100.0);
