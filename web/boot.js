@@ -22,8 +22,10 @@
   const [visit] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
   /** @param {string} name */
   const key = (name) => `${name}:${location.pathname.replace(/[^/]*$/, '')}`;
+  /** @type {Promise<unknown> | undefined} */
+  let styling;
   // For the program: see `web/src/platform/mod.rs` and `web/part.js`.
-  globalThis.replicascopeSite = { read, key, renew };
+  globalThis.replicascopeSite = { read, key, renew, loadStyles };
   // The browser has taken the page from its cache, without asking the server.
   if (visit?.transferSize === 0) renew();
 
@@ -115,6 +117,26 @@
     await new Promise(() => {});
   }
 
+  // Loads the style sheets that `index.html` has disabled, each in its place in the cascade. The next call tries again
+  // those that have failed.
+  function loadStyles() {
+    const load = (/** @type {Element} */ disabled) => new Promise((done, fail) => {
+      // Not every browser says when a link has loaded that was disabled before.
+      const link = document.createElement('link');
+      link.rel = 'stylesheet';
+      link.href = disabled.getAttribute('href');
+      link.onload = done;
+      link.onerror = () => {
+        link.replaceWith(disabled);
+        styling = undefined;
+        fail(new Error(`${link.href} did not load`));
+      };
+      disabled.replaceWith(link);
+    });
+    styling ??= Promise.all([...document.querySelectorAll('link[disabled]')].map(load));
+    return styling;
+  }
+
   async function start() {
     if (!hasWebAssembly) throw new Error('WebAssembly is not available');
     if (!isRecent) throw new Error('WebAssembly is too old here');
@@ -122,6 +144,8 @@
     const answer = await fetch(new URL(wasm, document.baseURI));
     if (!answer.ok) throw new Error(`${answer.status} ${answer.statusText}`);
     count(answer.clone()).catch(() => {});
+    // Only the built site has its program in parts. In one piece, it can draw any view at once.
+    if (!globalThis.IS_BUILT) await loadStyles();
     await page.default({ module_or_path: answer });
   }
 

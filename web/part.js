@@ -1,18 +1,26 @@
 // The build adds this to the script that loads the later parts of the program: see `crates/xtask/src/site/parts.rs`.
 
 /**
- * Starts a part, whatever type the server has given it.
+ * Starts a part as soon as the style sheets of its views are there too. A worker has none.
  * @param {Promise<Response>} coming
  * @param {WebAssembly.Imports} imports
  */
 export async function startPart(coming, imports) {
   try {
-    const answer = await coming;
-    if (answer.headers.get('content-type') === 'application/wasm') return await WebAssembly.instantiateStreaming(answer, imports);
-    return await WebAssembly.instantiate(await answer.arrayBuffer(), imports);
+    const [module] = await Promise.all([coming.then(compilePart), globalThis.replicascopeSite?.loadStyles()]);
+    return { module, instance: await WebAssembly.instantiate(module, imports) };
   } catch (error) {
     // The site may have been updated since this page was opened.
     await globalThis.replicascopeSite?.renew();
     throw error;
   }
+}
+
+/**
+ * Compiles a part, whatever type the server has given it.
+ * @param {Response} answer
+ */
+async function compilePart(answer) {
+  if (answer.headers.get('content-type') === 'application/wasm') return WebAssembly.compileStreaming(answer);
+  return WebAssembly.compile(await answer.arrayBuffer());
 }

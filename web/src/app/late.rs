@@ -8,6 +8,8 @@
 //! contains only the code that no other part refers to. So the first part must never call a panel directly: it draws
 //! [`Late`]. `cargo xtask test --only size` shows what is in which part.
 //!
+//! A later part starts only when the style sheets that `index.html` disables are there. The first part can't use those.
+//!
 //! Code in other crates that only later parts should contain is behind a [`replication::primitives::late::Late`].
 //!
 //! Without the feature `parts`, as in a plain `trunk serve`, the program is a single part.

@@ -104,6 +104,8 @@ pub fn loaded(dist: &Path) -> Result<Vec<Loaded>, String> {
     }
     let parts = files.iter().find(|path| path.ends_with("/parts.js"));
     let parts = parts.and_then(|path| fs::read_to_string(dist.join(path)).ok());
+    let page =
+        fs::read_to_string(dist.join(&start)).map_err(|error| format!("{start}: {error}"))?;
     let mut seen = BTreeSet::from([start.clone()]);
     let mut waiting = vec![start];
     let mut loaded = Vec::new();
@@ -118,7 +120,7 @@ pub fn loaded(dist: &Path) -> Result<Vec<Loaded>, String> {
             }
         }
         loaded.push(Loaded {
-            until: until(&path, parts.as_deref().unwrap_or_default()),
+            until: until(&path, &page, parts.as_deref().unwrap_or_default()),
             raw_bytes: content.len(),
             gzip_bytes: gzip_bytes(&content),
             path,
@@ -135,9 +137,11 @@ pub fn loaded(dist: &Path) -> Result<Vec<Loaded>, String> {
 }
 
 /// The stage that needs a file. The later parts have a folder of their own. If several parts share a file, `parts`
-/// has a comment before it that says which: `/* judge, pages */`.
-fn until(path: &str, parts: &str) -> Until {
-    let is_later = path.contains('/');
+/// has a comment before it that says which: `/* judge, pages */`. The style sheets that `page` disables load with them.
+fn until(path: &str, page: &str, parts: &str) -> Until {
+    let mut tags = page.split(['<', '>']);
+    let is_disabled = |tag: &str| tag.split([' ', '=']).any(|word| word == "disabled");
+    let is_later = path.contains('/') || tags.any(|tag| tag.contains(path) && is_disabled(tag));
     let shared_by = parts.find(&format!("./{}", name_of(path))).and_then(|at| {
         let before = &parts[..at];
         Some(before[before.rfind("/*")?..].split("*/").next()?.to_owned())
@@ -250,9 +254,16 @@ mod tests {
     fn what_only_later_parts_share_is_asked_for() {
         let parts =
             "/* judge, pages */ fetch('./chunk_6.wasm') /* judge, rest */ fetch('./chunk_7.wasm')";
-        assert_eq!(until("web-1/chunk_6.wasm", parts), Until::Asked);
-        assert_eq!(until("web-1/chunk_7.wasm", parts), Until::Whole);
-        assert_eq!(until("web-1/split_judge.wasm", parts), Until::Asked);
+        assert_eq!(until("web-1/chunk_6.wasm", "", parts), Until::Asked);
+        assert_eq!(until("web-1/chunk_7.wasm", "", parts), Until::Whole);
+        assert_eq!(until("web-1/split_judge.wasm", "", parts), Until::Asked);
+    }
+
+    #[test]
+    fn a_disabled_style_sheet_comes_with_the_later_parts() {
+        let page = "<link href=./stage-1.css rel=stylesheet><link disabled href=./often-2.css rel=stylesheet>";
+        assert_eq!(until("stage-1.css", page, ""), Until::Seen);
+        assert_eq!(until("often-2.css", page, ""), Until::Whole);
     }
 
     #[test]

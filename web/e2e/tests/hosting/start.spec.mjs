@@ -1,5 +1,6 @@
 // The page starts from a folder of a static host, under its policy, or says plainly why it can't.
 import { test, expect } from '../../fixtures.mjs';
+import { drawFrames } from '../../helpers.mjs';
 
 test.use({ cold: true });
 
@@ -51,6 +52,41 @@ test('shows the still while the code is on its way', { tag: '@firefox' }, async 
 
   deliver();
   await expect(page.locator('#app .still')).toHaveCount(0);
+});
+
+test('the style sheets of later views come after the stage, and before those views', { tag: ['@once', '@firefox'] }, async ({ page }) => {
+  const sheets = () => page.locator('link[rel=stylesheet]').evaluateAll((links) => links.map((link) => link.getAttribute('href')));
+  let deliver;
+  const delivery = new Promise((resolve) => { deliver = resolve; });
+  await page.route('**/diagram-*.css', async (route) => {
+    await delivery;
+    await route.continue();
+  });
+  const part = page.waitForResponse('**/split_rest.wasm');
+  await page.goto('./', { waitUntil: 'commit' });
+  await expect(page.locator('[data-stage-ready]')).toBeVisible();
+  await (await part).finished();
+  await drawFrames(page);
+  await expect(page.locator('.strip')).toHaveCount(0);
+
+  deliver();
+  await expect(page.locator('.strip')).toBeAttached();
+  const written = await (await page.request.get('./')).text();
+  expect(await sheets(), 'the order of the cascade').toEqual(written.match(/\.\/[\w-]+\.css/g));
+});
+
+test('a style sheet that did not load can be tried again', { tag: '@once' }, async ({ page, complaints }) => {
+  complaints.expect(/^failed: .*ERR_FAILED/);
+  complaints.expect(/^console: /);
+  let isCut = true;
+  await page.route('**/diagram-*.css', (route) => (isCut ? route.abort() : route.continue()));
+  await page.goto('./');
+  await expect(page.getByRole('alert')).toContainText('A part of the page did not load');
+
+  isCut = false;
+  await page.getByRole('button', { name: 'Try again' }).click();
+  await expect(page.locator('.strip')).toBeAttached();
+  await expect(page.locator('link[disabled]')).toHaveCount(0);
 });
 
 test.describe('without JavaScript', { tag: '@once' }, () => {
