@@ -50,3 +50,23 @@ test('a presenter’s keys go from one thing worth saying to the next, and back'
   await page.keyboard.press('Escape');
   await expect(page.locator('.knobs')).toBeVisible();
 });
+
+for (const [width, height, least_px] of [[1024, 768, 16], [1440, 900, 24], [1920, 1080, 30]]) {
+  test(`at ${width} by ${height}, the stage fills the window, and no type is under ${least_px} px`, { tag: '@once' }, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await page.goto('./#double-transfer?at=broken');
+    await expect(page.locator('.lamp.lit')).toBeVisible();
+    await page.keyboard.press('l');
+    await expect(page.locator('.lecture-bar')).toBeInViewport({ ratio: 0.99 });
+    await expect(page.locator('.stage')).toBeInViewport({ ratio: 0.99 });
+    expect((await page.locator('.stage').boundingBox()).height).toBeGreaterThan(0.75 * height);
+    await expect(page.locator('.time')).toBeHidden();
+
+    const smallest_px = () => page.locator('.lecture *').evaluateAll((all) => {
+      const hasText = (element) => [...element.childNodes].some((node) => node instanceof Text && node.data.trim());
+      const seen = all.filter((element) => hasText(element) && element.getClientRects().length && !element.closest('.unseen'));
+      return Math.min(...seen.map((element) => Number.parseFloat(getComputedStyle(element).fontSize) * element.currentCSSZoom));
+    });
+    await expect.poll(smallest_px).toBeGreaterThanOrEqual(least_px);
+  });
+}

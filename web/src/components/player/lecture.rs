@@ -16,8 +16,7 @@ pub fn lecture(app: &AppContext) -> Html {
             <button type="button" aria-disabled={idle(before.is_none())} onclick={app.does(AppContext::previous_beat)}>{ "◂ Back" }</button>
             <button type="button" class="primary on" aria-disabled={idle(is_last && !app.store().playing)} onclick={app.does(AppContext::next_beat)}>{ "Next ▸" }</button>
             <button type="button" onclick={app.does(AppContext::restart)}>{ "Start again" }</button>
-            <span class="space"></span>
-            <button type="button" class="quiet" onclick={app.does(AppContext::toggle_lecture)}>{ "Leave the lecture view" }</button>
+            <button type="button" class="quiet" aria-label="Leave the lecture view" onclick={app.does(AppContext::toggle_lecture)}>{ "Leave" }</button>
         </div>
     }
 }

@@ -144,10 +144,10 @@ pub fn Stage(props: &Turning) -> Html {
             let Some(area) = area.cast::<Element>() else {
                 return;
             };
-            let at = area.get_bounding_client_rect();
+            let (at, zoom) = (platform::place_of(&area), platform::zoom(&area));
             let point = Point::new(
-                f64::from(event.client_x()) - at.left(),
-                f64::from(event.client_y()) - at.top(),
+                (f64::from(event.client_x()) - at.left) / zoom,
+                (f64::from(event.client_y()) - at.top) / zoom,
             );
             let message = painter
                 .borrow()
