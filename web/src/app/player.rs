@@ -167,9 +167,19 @@ impl Player {
         let at = self.now();
         self.put_beside(beside.as_deref());
         self.0.beside.replace(beside);
+        self.0.watched.align();
         match self.is_waiting() {
             true => self.0.put_down(at),
             false => self.arrive(at),
+        }
+    }
+
+    /// Aligns the run beside this one, if both have become known since it was put there.
+    pub fn align(&self) {
+        let at = self.now();
+        if self.0.watched.align() {
+            self.0.put_down(at);
+            self.0.show(false);
         }
     }
 
@@ -655,6 +665,10 @@ impl Inner {
         self.again.set(Again::Turn);
         self.each(|of| {
             if let Some(paint) = of.paint.borrow_mut().as_mut() {
+                let pace = match std::ptr::eq(of, self) {
+                    true => pace,
+                    false => pace.map(|pace| self.watched.pace_of_second(pace)),
+                };
                 let again = of.watched.with(|run, index| paint(run, index, pace));
                 self.again.set(self.again.get().min(again));
             }

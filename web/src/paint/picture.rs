@@ -18,8 +18,8 @@ pub const RUN: &str = ".stage";
 pub const DIAGRAM: &str = ".lanes:not(.as-text)";
 /// The name of each run that is compared.
 const NAMES: &str = ".side .field option:checked";
-/// All that is said of the parts: these names, and the sentences.
-const SAID: &str = ".field option:checked, .words > *, .says";
+/// All that is said of the parts: these names, the verdict on each, and the sentences.
+const SAID: &str = ".field option:checked, .standing .lamp, .words > *, .says";
 
 /// What decides where a shape is.
 const PLACE: [&str; 11] = [

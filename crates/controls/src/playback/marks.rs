@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use replication::primitives::time::SimTime;
 use scene::quantity::moment;
 use scene::timeline::{Marker, MarkerKind};
 use scene::{Branches, Course};
@@ -48,7 +49,7 @@ impl MarkShape {
 /// A mark.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mark {
-    /// Its moment, in microseconds.
+    /// The place of the cursor at its moment, in microseconds.
     pub at_us: u64,
     /// Whether it belongs to the right one of two runs. Then it is below the line.
     pub below: bool,
@@ -75,7 +76,10 @@ pub fn marks(watched: &Watched, branches: &Branches, all: bool) -> Vec<Mark> {
             (true, _) => "Right: ",
         };
         let mark = |marker: &Marker| Mark {
-            at_us: marker.at_us,
+            at_us: match place {
+                0 => marker.at_us,
+                _ => watched.cursor(SimTime(marker.at_us)).0,
+            },
             below: place > 0,
             shape: match marker.kind {
                 MarkerKind::Violation(_) => MarkShape::Broken,

@@ -1,5 +1,7 @@
 //! What the visitor watches: a run, or two runs side by side with one cursor. It finds the moments that are worth
 //! seeing, and moves the cursor there.
+//!
+//! All moments here are places of the cursor, which is the first run's time. The second run has a time of its own.
 
 use std::cell::{Ref, RefCell, RefMut};
 use std::iter;
@@ -7,10 +9,11 @@ use std::rc::Rc;
 
 use replication::primitives::time::SimTime;
 use replication::run::{End, Run};
-use scene::timeline::{Marker, Pacing};
+use scene::timeline::{Alignment, Marker, Pacing};
 use scene::{Course, SceneIndex};
 
 use crate::playback::cached_run::{CachedRun, Known};
+use crate::playback::clock::Pace;
 use crate::playback::stops::Stopped;
 use crate::playback::violations::{next_violation, previous_violation};
 
@@ -21,6 +24,9 @@ const STEPS_MAX: u32 = 500;
 /// How long looking ahead may take, in milliseconds.
 const LOOK_AHEAD_MS: f64 = 60.0;
 
+/// Looks for a moment of a run, before or after a given one.
+type Find = dyn Fn(&dyn Run, &SceneIndex, SimTime) -> Option<SimTime>;
+
 /// A run, and the second run beside it, if there is one.
 pub struct Watched {
     own: Rc<RefCell<CachedRun>>,
@@ -28,6 +34,8 @@ pub struct Watched {
     /// Where the two runs diverge, and how much of both was known when that was computed.
     course: RefCell<Option<((Known, Known), Course)>>,
     pacing: RefCell<Pacing>,
+    /// `None` until the runs are aligned. So long they share a clock.
+    alignment: RefCell<Option<Alignment>>,
 }
 
 impl Watched {
@@ -38,14 +46,14 @@ impl Watched {
             beside: RefCell::default(),
             course: RefCell::default(),
             pacing: RefCell::default(),
+            alignment: RefCell::default(),
         }
     }
 
     /// Replaces the run. The cursor is where the new run has it.
     pub fn replace(&self, run: Box<dyn Run>) {
         self.own.borrow_mut().replace(run);
-        self.course.take();
-        self.pacing.take();
+        self.forget_pair();
     }
 
     /// Compares this run with the story that a link has changed, so that the narration says what is different.
@@ -57,8 +65,80 @@ impl Watched {
     /// the second run has a cursor of its own so far.
     pub fn put_beside(&self, other: Option<&Watched>) {
         self.beside.replace(other.map(|other| other.own.clone()));
+        self.forget_pair();
+    }
+
+    fn forget_pair(&self) {
         self.course.take();
         self.pacing.take();
+        self.alignment.take();
+    }
+
+    /// Aligns the two runs by what their people do, once both are known to their ends. Returns whether that has
+    /// happened just now. Then call [`seek`](Self::seek).
+    pub fn align(&self) -> bool {
+        if self.alignment.borrow().is_some() || !self.is_known() {
+            return false;
+        }
+        let parting = self.parting();
+        let of = |first: &dyn Run| self.with_beside(|it, _| Alignment::of(first, it, parting));
+        let Some(alignment) = self.with(|first, _| of(first)) else {
+            return false;
+        };
+        self.pacing.replace(Pacing::aligned(alignment.clone()));
+        self.alignment.replace(Some(alignment));
+        // The time line is drawn again when it gets new markers.
+        self.cached_mut().forget_markers();
+        true
+    }
+
+    /// The moment of the second run at a place of the cursor.
+    fn second(&self, cursor: SimTime) -> SimTime {
+        let alignment = self.alignment.borrow();
+        alignment.as_ref().map_or(cursor, |it| it.second(cursor))
+    }
+
+    /// The first place of the cursor at which a moment of the second run has come.
+    pub fn cursor(&self, second: SimTime) -> SimTime {
+        let alignment = self.alignment.borrow();
+        alignment.as_ref().map_or(second, |it| it.cursor(second))
+    }
+
+    /// How the second run's time passes while the cursor moves at a pace.
+    pub fn pace_of_second(&self, pace: Pace) -> Pace {
+        let now = self.now();
+        let until = self.second(pace.until);
+        let second_us = until.0.saturating_sub(self.second(now).0);
+        let cursor_us = pace.until.0.saturating_sub(now.0).max(1);
+        Pace {
+            us_per_ms: pace.us_per_ms * second_us as f64 / cursor_us as f64,
+            until,
+            ..pace
+        }
+    }
+
+    /// The first moment after `from` that `find` returns for either run. It gets the run's own time.
+    fn first_after(&self, from: SimTime, find: &Find) -> Option<SimTime> {
+        let own = self.with(|run, index| find(run, index, from));
+        let other = self.with_beside(|run, index| find(run, index, self.second(from)));
+        let other = other.flatten().map(|at| self.cursor(at));
+        own.into_iter().chain(other).min()
+    }
+
+    /// The last moment before the cursor that `find` returns for either run. It gets the run's own time.
+    fn last_before(&self, find: &Find) -> Option<SimTime> {
+        let now = self.now();
+        // One microsecond of the cursor may be several of the second run. None of those is before the cursor.
+        let second = self.second(SimTime(now.0.checked_sub(1)?)).after_us(1);
+        let own = self.with(|run, index| find(run, index, now));
+        let other = self.with_beside(|run, index| find(run, index, second));
+        own.max(other.flatten().map(|at| self.cursor(at)))
+    }
+
+    /// The later of two moments, one of each run.
+    fn later(&self, of: fn(&dyn Run) -> SimTime) -> SimTime {
+        let other = self.with_beside(|run, _| self.cursor(of(run)));
+        self.with(|run, _| of(run)).max(other.unwrap_or_default())
     }
 
     /// The run, with what the screen caches about it.
@@ -106,15 +186,14 @@ impl Watched {
 
     /// The cursor. If one of two runs ends earlier, this is the cursor of the longer one.
     pub fn now(&self) -> SimTime {
-        let cursors = self.each(|run, _| run.now());
-        cursors.max().unwrap_or_default()
+        self.later(|run| run.now())
     }
 
     /// Moves the cursor.
     pub fn seek(&self, to: SimTime) {
         self.own.borrow_mut().seek(to);
         if let Some(beside) = &*self.beside.borrow() {
-            beside.borrow_mut().seek(to);
+            beside.borrow_mut().seek(self.second(to));
         }
     }
 
@@ -158,7 +237,8 @@ impl Watched {
         let beside = self.beside.borrow();
         let other = beside
             .as_ref()
-            .and_then(|beside| beside.borrow().next_break(after));
+            .and_then(|beside| beside.borrow().next_break(self.second(after)))
+            .map(|at| self.cursor(at));
         own.into_iter().chain(other).min()
     }
 
@@ -187,29 +267,22 @@ impl Watched {
 
     /// The next moment at which any promise is broken, as far as the runs are known.
     pub fn violation_ahead(&self) -> Option<SimTime> {
-        let now = self.now();
-        self.each(|run, _| next_violation(run, now)).flatten().min()
+        self.first_after(self.now(), &|run, _, at| next_violation(run, at))
     }
 
     /// The last moment before the cursor at which any promise was broken.
     pub fn violation_behind(&self) -> Option<SimTime> {
-        let now = self.now();
-        self.each(|run, _| previous_violation(run, now))
-            .flatten()
-            .max()
+        self.last_before(&|run, _, at| previous_violation(run, at))
     }
 
     /// The next moment at which something worth telling happens, as far as the runs are known.
     pub fn next_event(&self, from: SimTime) -> Option<SimTime> {
-        let next = self.each(|run, index| scene::next_event(run, index, from));
-        next.flatten().min()
+        self.first_after(from, &scene::next_event)
     }
 
     /// The last moment before the cursor at which something worth telling happened, or the start.
     pub fn previous_event(&self) -> SimTime {
-        let now = self.now();
-        let last = self.each(|run, index| scene::previous_event(run, index, now));
-        last.flatten().max().unwrap_or_default()
+        self.last_before(&scene::previous_event).unwrap_or_default()
     }
 
     /// Where a step leads: to the next event worth telling, however far ahead. `None` if nothing is left to play.
@@ -243,7 +316,13 @@ impl Watched {
     pub fn beats(&self) -> (Option<SimTime>, Option<SimTime>) {
         let (now, own) = (self.now(), self.with(scene::beats));
         let beats = match self.with_beside(scene::beats) {
-            Some(other) => scene::beats_of_both(own, self.parting(), other),
+            Some(other) => {
+                let other = other.into_iter().map(|at| self.cursor(at)).collect();
+                let mut beats = scene::beats_of_both(own, self.parting(), other);
+                // The end always is one, even if it is close to the end of the first run.
+                beats.extend(self.is_known().then(|| SimTime(self.length_us())));
+                beats
+            }
             None => own,
         };
         let before = beats.iter().rev().find(|at| **at < now);
@@ -283,8 +362,7 @@ impl Watched {
 
     /// The length of the time line, in microseconds. It is that of the longer run.
     pub fn length_us(&self) -> u64 {
-        let lengths = self.each(|run, _| scene::length_us(run));
-        lengths.max().unwrap_or_default()
+        self.later(|run| SimTime(scene::length_us(run))).0
     }
 }
 
@@ -292,7 +370,11 @@ impl Watched {
 mod tests {
     use std::sync::Arc;
 
+    use replication::promise::{PromiseId, State};
     use replication::run;
+    use replication::trace::Kind;
+    use scene::narration::compare;
+    use scene::timeline::hop_us;
     use serde_json::json;
 
     use super::*;
@@ -322,6 +404,109 @@ mod tests {
         one.seek(SimTime(u64::MAX));
         assert!(one.over().is_some());
         assert!(one.length_us() >= 40_000);
+    }
+
+    /// A story, aligned with the same story after a change.
+    fn pair(story: &str, place: &str, value: serde_json::Value) -> Option<(Watched, Watched)> {
+        let scenario = shipped::one(story);
+        let changed = Arc::new(scenario.with(place, value).ok()?);
+        let [one, other] =
+            [scenario, changed].map(|it| Watched::of(run::open(it.clone(), it.seed)));
+        one.put_beside(Some(&other));
+        assert!(!one.align(), "nothing is known yet");
+        one.look_ahead(STILL);
+        assert!(one.align() && !one.align());
+        Some((one, other))
+    }
+
+    fn beside_sync(story: &str) -> Option<(Watched, Watched)> {
+        pair(story, "/protocol/ack", json!({ "mode": "sync" }))
+    }
+
+    fn verdicts(watched: &Watched) -> [(PromiseId, State); 2] {
+        let both =
+            watched.with(|first, _| watched.with_beside(|it, _| compare::verdicts(first, it)));
+        both.expect("there are two runs")
+    }
+
+    #[test]
+    fn where_one_run_breaks_a_promise_the_other_shows_the_same_read() {
+        let (one, other) = beside_sync("double-transfer").expect("it has a leader");
+        let promise = PromiseId::ReadYourWrites;
+        assert_eq!(verdicts(&one), [(promise, State::Unknown); 2]);
+        assert_eq!(one.advance(SimTime(u64::MAX)), Some(Stopped::Violation));
+        let read = |run: &dyn Run, _: &SceneIndex| {
+            let mut now = run.records().iter().filter(|it| it.at == run.now());
+            now.find_map(|record| match record.kind {
+                Kind::Saw { op, .. } => Some(op),
+                _ => None,
+            })
+        };
+        assert!(one.with(read).is_some());
+        assert_eq!(one.with(read), other.with(read));
+        assert_eq!(one.now(), one.with(|run, _| run.now()));
+        assert!(other.now() > one.now());
+        assert_eq!(
+            verdicts(&one),
+            [(promise, State::Broken), (promise, State::Kept)]
+        );
+    }
+
+    #[test]
+    fn the_same_crash_happens_in_both_runs_at_once() {
+        let semi_sync = json!({ "mode": "semi_sync", "k": 1, "timeout_ms": 1000 });
+        let (one, other) = pair("leader-crash-async", "/protocol/ack", semi_sync).expect("a pair");
+        let crash = |run: &dyn Run, _: &SceneIndex| {
+            let mut records = run.records().iter();
+            records.find_map(|it| matches!(it.kind, Kind::Crashed { .. }).then_some(it.at))
+        };
+        one.seek(one.with(crash).expect("the leader crashes"));
+        assert_eq!(Some(other.now()), other.with(crash));
+    }
+
+    #[test]
+    fn aligned_stories_stop_at_each_broken_promise_of_the_second_run_and_end() {
+        let (mut pairs, mut stops) = (0, 0);
+        for (story, _) in shipped::all() {
+            let Some((first, second)) = beside_sync(&story) else {
+                continue;
+            };
+            // The story is the second run here, so that this one breaks promises.
+            first.put_beside(None);
+            second.put_beside(Some(&first));
+            assert!(second.align());
+            let (watched, story_run) = (second, first);
+            pairs += 1;
+            let mut after = SimTime::ZERO;
+            while let Some(at) = story_run.next_break(after) {
+                watched.seek(watched.cursor(at));
+                assert_eq!(story_run.now(), at, "{story}");
+                (after, stops) = (at, stops + 1);
+            }
+            let first_hop = story_run.with(|run, _| {
+                let mut records = run.records().iter();
+                records.find_map(|it| Some([it.at, it.at.after_us(hop_us(it, run.scenario())?)]))
+            });
+            let screen_ms = |at| watched.with_pacing(|it| it.screen_ms(watched.cursor(at)));
+            if let Some([from, until]) = first_hop {
+                assert!(screen_ms(until) - screen_ms(from) > 400.0, "{story}");
+            }
+            watched.seek(SimTime(watched.length_us()));
+            assert!(watched.over().is_some(), "{story}");
+        }
+        assert!(pairs > 10 && stops > 10, "{pairs} pairs, {stops} stops");
+    }
+
+    #[test]
+    fn steps_through_aligned_runs_lead_back_the_same_way() {
+        let (one, _other) = beside_sync("double-transfer").expect("it has a leader");
+        let mut before = one.now();
+        while let Some(to) = one.next_event(before) {
+            one.seek(to);
+            assert_eq!((one.now(), one.previous_event()), (to, before));
+            before = to;
+        }
+        assert!(before > SimTime::ZERO);
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The time line: its markers, its strip, its pacing, and stepping from event to event.
 
+mod alignment;
 mod pacing;
 mod strip;
 
@@ -16,6 +17,7 @@ use crate::picture::tone::Tone;
 use crate::quantity::moment;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
+pub use alignment::Alignment;
 pub use pacing::{Pacing, hop_us};
 pub use strip::{BARS_MAX, BarKind, Scale, Strip, StripBar, StripLane, Stripe};
 

@@ -14,6 +14,7 @@ use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind, Record};
 
+use super::Alignment;
 use crate::layout::draws_proxy;
 use crate::records::{Message, is_chatter};
 
@@ -31,7 +32,7 @@ const EVEN_MS_PER_US: f64 = 0.002;
 const BUSY_HOPS: usize = 200;
 const BUSY_US: u64 = 4_000_000;
 
-/// A mapping between model time and screen time, for one run or for several that share a cursor.
+/// A mapping between model time and screen time, for one run or for two that share a cursor.
 ///
 /// Screen time is in milliseconds since the start of the run, at the usual speed.
 #[derive(Clone, Debug, Default)]
@@ -47,6 +48,8 @@ pub struct Pacing {
     recent_us: VecDeque<u64>,
     /// For each run: how many records were read, and the last of them.
     read: Vec<(usize, Option<Record>)>,
+    /// Where the cursor is at each moment of the second run.
+    alignment: Alignment,
 }
 
 /// A stretch of constant pace, by its end.
@@ -72,13 +75,29 @@ impl Pacing {
         pacing
     }
 
+    /// A pacing for two runs with this alignment. It has not read their records yet.
+    pub fn aligned(alignment: Alignment) -> Self {
+        Pacing {
+            alignment,
+            ..Pacing::default()
+        }
+    }
+
+    /// Where the cursor is at a moment of the run with this number.
+    pub(super) fn cursor(&self, run: usize, at: SimTime) -> SimTime {
+        match run {
+            0 => at,
+            _ => self.alignment.cursor(at),
+        }
+    }
+
     /// Takes in the records that are new since the last call. If it is shown other runs, it starts again.
     pub fn update(&mut self, runs: &[&dyn Run]) {
         let is_same = |(run, (count, last)): (&&dyn Run, &(usize, Option<Record>))| {
             last.is_none() || run.records().get(count - 1) == last.as_ref()
         };
         if runs.len() != self.read.len() || !runs.iter().zip(&self.read).all(is_same) {
-            *self = Pacing::default();
+            *self = Pacing::aligned(std::mem::take(&mut self.alignment));
             self.read.resize(runs.len(), (0, None));
         }
         let (count, last) = self.settled;
@@ -87,19 +106,26 @@ impl Pacing {
         while let Some((number, record)) = self.next_record(runs) {
             self.read[number] = (record.seq.index() + 1, Some(*record));
             if let Some(flight_us) = hop_us(record, runs[number].scenario()) {
-                self.add_hop(record.at.0, flight_us, BUSY_HOPS * runs.len());
+                let sent_us = self.cursor(number, record.at).0;
+                let end_us = self.cursor(number, record.at.after_us(flight_us)).0;
+                let span = (sent_us, end_us.max(sent_us + 1));
+                self.add_hop(span, flight_us, BUSY_HOPS * runs.len());
             }
         }
         self.settled = (self.segments.len(), self.last());
 
         // The rest holds only until more records are known.
-        let known_us = runs.iter().map(|run| match run.ended() {
-            Some((_, end)) => end.0,
-            None => run.records().last().map_or(0, |record| record.at.0),
+        let known_us = runs.iter().enumerate().map(|(number, run)| {
+            let known = match run.ended() {
+                Some((_, end)) => end,
+                None => run.records().last().map_or(SimTime::ZERO, |last| last.at),
+            };
+            self.cursor(number, known).0
         });
         let on_wire = self.on_wire.clone();
         let landed_us = on_wire.last().map_or(0, |hop| hop.end_us);
-        self.extend_to(known_us.fold(landed_us, u64::max));
+        let until_us = known_us.fold(landed_us, u64::max);
+        self.extend_to(until_us);
         self.on_wire = on_wire;
     }
 
@@ -140,31 +166,36 @@ impl Pacing {
     /// The earliest record that was not read yet, and the number of its run. `None` if a run may still get an earlier
     /// one.
     fn next_record<'a>(&self, runs: &[&'a dyn Run]) -> Option<(usize, &'a Record)> {
-        let mut earliest: Option<(usize, &Record)> = None;
+        let mut earliest: Option<(usize, &Record, SimTime)> = None;
         for (number, run) in runs.iter().enumerate() {
             match run.records().get(self.read[number].0) {
-                Some(record) if earliest.is_none_or(|(_, other)| record.at < other.at) => {
-                    earliest = Some((number, record));
+                Some(record) => {
+                    let at = self.cursor(number, record.at);
+                    if earliest.is_none_or(|(.., other)| at < other) {
+                        earliest = Some((number, record, at));
+                    }
                 }
                 None if run.ended().is_none() => return None,
-                _ => {}
+                None => {}
             }
         }
-        earliest
+        earliest.map(|(number, record, _)| (number, record))
     }
 
-    fn add_hop(&mut self, sent_us: u64, flight_us: u64, busy_hops: usize) {
+    /// Adds a hop between two places of the cursor. It takes `flight_us` by the clock of its own run.
+    fn add_hop(&mut self, (sent_us, end_us): (u64, u64), flight_us: u64, busy_hops: usize) {
         self.extend_to(sent_us);
         self.recent_us.push_back(sent_us);
         let is_full = self.recent_us.len() > busy_hops;
         let oldest_us = is_full.then(|| self.recent_us.pop_front()).flatten();
         let is_busy = oldest_us.is_some_and(|oldest_us| sent_us - oldest_us < BUSY_US);
-        let length_us = flight_us as f64;
+        let length_us = (end_us - sent_us) as f64;
+        let wanted_ms = (flight_us as f64 * HOP_MS_PER_US).clamp(HOP_MS_MIN, HOP_MS_MAX);
         let hop = Hop {
-            end_us: sent_us + flight_us,
+            end_us,
             ms_per_us: match is_busy {
                 true => EVEN_MS_PER_US.min(HOP_MS_MAX / length_us),
-                false => (length_us * HOP_MS_PER_US).clamp(HOP_MS_MIN, HOP_MS_MAX) / length_us,
+                false => wanted_ms / length_us,
             },
         };
         let covers = |a: &Hop, b: &Hop| a.end_us >= b.end_us && a.ms_per_us >= b.ms_per_us;

@@ -31,6 +31,8 @@ const PADDING_PX: f64 = 4.0;
 pub struct Scale<'a> {
     pacing: &'a Pacing,
     length_ms: f64,
+    /// The number of the run whose moments it places.
+    run: usize,
 }
 
 /// The operations of a run, and what its copies hold.
@@ -94,15 +96,25 @@ impl<'a> Scale<'a> {
     /// The scale of a time line that ends at a moment.
     pub fn new(pacing: &'a Pacing, end: SimTime) -> Self {
         let length_ms = pacing.screen_ms(end).max(f64::MIN_POSITIVE);
-        Scale { pacing, length_ms }
+        Scale {
+            pacing,
+            length_ms,
+            run: 0,
+        }
+    }
+
+    /// The same scale, to place the moments of the second run.
+    #[must_use]
+    pub fn of_second(self) -> Self {
+        Scale { run: 1, ..self }
     }
 
     /// The place of a moment, from 0 to 1.
     pub fn place(self, at: SimTime) -> f64 {
-        (self.pacing.screen_ms(at) / self.length_ms).min(1.0)
+        (self.pacing.screen_ms(self.pacing.cursor(self.run, at)) / self.length_ms).min(1.0)
     }
 
-    /// The moment at a place.
+    /// The cursor at a place.
     pub fn moment(self, place: f64) -> SimTime {
         self.pacing.moment(place.clamp(0.0, 1.0) * self.length_ms)
     }

@@ -17,6 +17,26 @@ async function beside(page, name) {
 
 const sides = (page, selector) => page.locator(`.side ${selector}`);
 
+/** The time of each run, in microseconds, once the last action is drawn. */
+async function clocks_us(page) {
+  await now_us(page);
+  return sides(page, '.time').evaluateAll((clocks) => clocks.map((clock) => Number(clock.dataset.clockUs)));
+}
+
+test('both runs show the same read, each with its own clock and its verdict', async ({ page, axe }) => {
+  await page.goto('./#double-transfer?beside=/protocol/ack:(mode:sync)&at=1190');
+  await expect(sides(page, '.time').first()).toHaveText('1.190 s');
+  await page.goto('./#double-transfer?beside=/protocol/ack:(mode:sync)&at=broken');
+  await expect(sides(page, '.lamp')).toHaveText(['✗ Read your writes: broken', '✓ Read your writes: kept']);
+  const [first_us, second_us] = await clocks_us(page);
+  expect(first_us).toBe(await now_us(page));
+  expect(second_us).toBeGreaterThan(first_us);
+  // On the time line, each step of the second run is below the same step of the first.
+  const ends = (lane) => page.locator('.track').nth(lane).locator('rect').evaluateAll((bars) => bars.map((bar) => Math.round(bar.getBoundingClientRect().right)));
+  expect(await ends(1)).toEqual((await ends(0)).slice(0, 3));
+  await axe();
+});
+
 test('async beside semi-sync, under the same crash, in two clicks', { tag: '@firefox' }, async ({ page, axe }) => {
   const story = await documentOf(page);
   await choose(page, 'Compare');
@@ -50,7 +70,7 @@ test('both are on one cursor: played, stepped and scrubbed', { tag: '@desk' }, a
   await scrub(page, 0.15);
   const words = () => sides(page, '.stage .unseen').allTextContents();
   const settled = async () => {
-    for (const twin of await sides(page, '.stage .unseen').all()) await expect(twin).toHaveAttribute('data-at-us', String(await now_us(page)));
+    for (const [side, at_us] of (await clocks_us(page)).entries()) await expect(sides(page, '.stage .unseen').nth(side)).toHaveAttribute('data-at-us', String(at_us));
     return words();
   };
   const at_first = await settled();
@@ -64,7 +84,7 @@ test('both are on one cursor: played, stepped and scrubbed', { tag: '@desk' }, a
   await expect.poll(words).not.toEqual(at_first);
   // Time stops when the left run breaks its first promise, which the right one keeps.
   await expect(page.getByText('Paused: a promise was broken.')).toBeVisible();
-  await expect(page.getByText(/First run: “.+” was broken\. Second run: No promise was broken\./)).toBeVisible();
+  await expect(sides(page, '.lamp')).toHaveText([/: broken$/, /: kept$/]);
   await expect(sides(page, '.node.bad, .person.bad').first()).toBeVisible();
 });
 
@@ -79,22 +99,23 @@ test('both stages are seen at once, above the player', async ({ page }) => {
   expect(Math.max(...boxes.map(({ y, height }) => y + height))).toBeLessThan(player.y);
 });
 
-test('the player shows its whole clock and its whole slider', { tag: '@desk' }, async ({ page }) => {
+test('each run shows its whole clock, and the player its whole slider', { tag: '@desk' }, async ({ page }) => {
   await beside(page, /^Semi-sync/);
   await scrub(page, 1);
   const player = page.locator('.compare .player');
   const room = await player.boundingBox();
-  const text = await player.locator('.time').evaluate((time) => {
+  const time = sides(page, '.time').last();
+  const text = await time.evaluate((time) => {
     const range = document.createRange();
     range.selectNodeContents(time);
     return range.getBoundingClientRect().toJSON();
   });
-  await expect(player.locator('.time')).toHaveText(/^[\d.]+ s$/);
+  await expect(time).toHaveText(/^[\d.]+ s$/);
   const slider = await player.getByRole('slider', { name: 'Moment of the run' }).boundingBox();
   const right = Math.min(room.x + room.width, page.viewportSize().width);
   expect(text.right).toBeLessThanOrEqual(right);
   // Half a pixel is less than a letter.
-  const clock = await player.locator('.time').boundingBox();
+  const clock = await time.boundingBox();
   expect(text.right).toBeLessThanOrEqual(clock.x + clock.width + 0.5);
   expect(slider.x + slider.width).toBeLessThanOrEqual(right);
 });
@@ -145,7 +166,7 @@ test('the lecture view shows both runs, and in the end what came of them', { tag
 test('one goes on with the right one, and finds the left one among the branches', { tag: '@desk' }, async ({ page }) => {
   await beside(page, /^Sync/);
   await scrub(page, 0.1);
-  const at_us = await now_us(page);
+  const [, at_us] = await clocks_us(page);
   await page.getByRole('button', { name: /^Go on with “/ }).click();
   await expect(page.locator('[data-stage-ready]')).toHaveCount(1);
   expect(await now_us(page)).toBe(at_us);

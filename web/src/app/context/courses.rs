@@ -152,7 +152,11 @@ impl AppContext {
 
     /// Continues in the run beside this one, from the same moment.
     pub fn go_on_with_rival(&self) {
-        if let Some(edit) = edits::go_on_with_rival(&self.store, self.player.now()) {
+        if let Some(mut edit) = edits::go_on_with_rival(&self.store, self.player.now()) {
+            edit.at = self
+                .player
+                .with_beside(|run, _| run.now())
+                .unwrap_or(edit.at);
             self.compare_no_more();
             self.enter(edit);
         }

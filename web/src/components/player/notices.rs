@@ -44,7 +44,7 @@ pub fn notices(app: &AppContext) -> Html {
 fn status(app: &AppContext) -> Html {
     let (store, player) = (app.store(), app.player());
     if store.stopped == Some(Stopped::Violation) && player.is_pair() {
-        return html! { <><strong class="paused-note">{ "Paused: a promise was broken." }</strong>{ ended(app) }</> };
+        return html! { <strong class="paused-note">{ "Paused: a promise was broken." }</strong> };
     }
     // The narration already says how the story ended.
     let is_said = !store.explores && app.with(scene::is_told);

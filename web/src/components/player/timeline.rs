@@ -118,16 +118,18 @@ fn Tracks(props: &TracksProps) -> Html {
 fn strip(app: &AppContext, scale: Scale<'_>) -> Strip {
     let player = app.player();
     let lanes_max = if player.is_pair() { 1 } else { LANES_MAX };
-    let of_run = |run: &dyn Run, index: &SceneIndex| {
+    let of_run = |run: &dyn Run, index: &SceneIndex, scale: Scale<'_>| {
         let is_shown = |violation: &AnyViolation| {
             !app.is_exam && (shows_all(app) || scene::is_about(run, violation.promise))
         };
         Strip::of(run, index, scale, lanes_max, &is_shown)
     };
-    if !player.is_pair() {
-        return player.with(of_run);
-    }
-    let sides = player.each(of_run).zip(["First", "Second"]);
+    let first = player.with(|run, index| of_run(run, index, scale));
+    let Some(second) = player.with_beside(|run, index| of_run(run, index, scale.of_second()))
+    else {
+        return first;
+    };
+    let sides = [(first, "First"), (second, "Second")].into_iter();
     let lanes = sides.filter_map(|(mut strip, name)| {
         let (name, bars) = (name.to_owned(), strip.lanes.pop()?.bars);
         Some(StripLane { name, bars })

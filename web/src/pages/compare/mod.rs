@@ -1,10 +1,11 @@
 //! Two runs side by side, with one cursor and one difference. With the same seed, both have the same random delays.
 //!
 //! The left run is on the visitor's context. The right one has its own context, and the left player moves the right one's
-//! cursor.
+//! cursor, so that the people in both are at the same step.
 
 mod choose;
 mod results;
+mod standing;
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -28,6 +29,7 @@ use crate::components::widgets::in_turn::in_turn;
 use crate::platform;
 use choose::Choose;
 use results::{Results, use_outcomes};
+use standing::Standing;
 
 const TITLE: &str = "Two runs side by side";
 
@@ -58,7 +60,7 @@ pub fn Compare(props: &AppProps) -> Html {
         </div>
     };
     let title = app.store().scenario.title.clone();
-    let lecture = app.store().lecture && !app.is_choosing();
+    let lecture = is_lecture(app);
     html! {
         <main class={classes!("compare", lecture.then_some("lecture"))} id="compare" tabindex="-1" data-figure="" data-run-title={title} aria-label="Compare">
             if lecture {
@@ -74,6 +76,11 @@ pub fn Compare(props: &AppProps) -> Html {
             }
         </main>
     }
+}
+
+/// Whether the runs are shown in the lecture view. A figure has none, because it has no window to fill.
+fn is_lecture(app: &AppContext) -> bool {
+    app.store().lecture && !app.is_choosing() && !stories::is_small()
 }
 
 #[derive(PartialEq, Properties)]
@@ -99,7 +106,12 @@ fn Pair(props: &PairProps) -> Html {
         });
     }
     let outcomes = use_outcomes(&app, &other);
-    let lecture = app.store().lecture;
+    {
+        // Long runs become known later. The outcomes then draw this again.
+        let player = app.player().clone();
+        use_effect(move || player.align());
+    }
+    let lecture = is_lecture(&app);
     let over = app.player().over().is_some();
     let results = use_node_ref();
     {
@@ -129,11 +141,13 @@ fn Pair(props: &PairProps) -> Html {
             <div class="pair" onclick={pauses_for_words(&app)}>
                 <section class="side" aria-label="First run">
                     { pick_left(&app, as_it_is.as_deref()) }
+                    <Standing app={app.clone()} other={other.clone()} side=0/>
                     { in_turn(&app, Part::Said, says) }
                     <Stage app={app.clone()} part={Part::Stage}/>
                 </section>
                 <section class="side" aria-label="Second run">
                     { pick_right(&app, rival, &props.offers) }
+                    <Standing app={app.clone()} other={other.clone()} side=1/>
                     { in_turn(&other, Part::Said, says) }
                     <Stage app={other.clone()} part={Part::Stage}/>
                 </section>
@@ -163,7 +177,7 @@ fn says(app: &AppContext) -> Html {
     let headline = AttrValue::from(caption.headline);
     html! {
         <p class="says">
-            <strong><Prose text={headline.clone()}/></strong>{ " " }<Prose text={caption.text} after={headline}/>
+            <strong><Prose text={headline.clone()}/></strong>{ " " }<span><Prose text={caption.text} after={headline}/></span>
         </p>
     }
 }

@@ -3,6 +3,8 @@
 //! It compares only events that are worth telling. Nobody could see that a heartbeat was answered in only one run, or
 //! that a record has another number.
 
+mod verdict;
+
 use replication::fixes::Trial;
 use replication::measure::{Metrics, measure_run};
 use replication::promise::{Promise, State};
@@ -15,6 +17,7 @@ use crate::phrases::events::words;
 use crate::quantity::{duration, moment, uncapitalised};
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
+pub use verdict::verdicts;
 
 /// How two runs compare over time.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,13 +42,12 @@ impl Course {
     /// The comparison, in a sentence or two.
     pub fn words(&self) -> String {
         match self {
-            Course::Apart => {
-                "They are set up differently from the start: nothing can be lined up moment for moment."
-                    .to_owned()
-            }
+            Course::Apart => "They are set up differently from the start.".to_owned(),
             Course::Same { to_the_end: true } => "The same from the start to the end.".to_owned(),
             Course::Same { to_the_end: false } => "The same, as far as both are known.".to_owned(),
-            Course::Parted { at_us: 0, words } => format!("The runs differ from the start. {words}"),
+            Course::Parted { at_us: 0, words } => {
+                format!("The runs differ from the start. {words}")
+            }
             Course::Parted { at_us, words } => {
                 format!("The same until {}. {words}", moment(*at_us))
             }

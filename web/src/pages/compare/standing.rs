@@ -1,0 +1,44 @@
+//! Above each stage: whether its run keeps the promise, and the run's own clock.
+
+use replication::promise::State;
+use scene::narration::compare::verdicts;
+use scene::quantity::clock;
+use yew::prelude::*;
+
+use crate::app::context::{AppContext, Part, use_turns};
+
+#[derive(PartialEq, Properties)]
+pub struct Props {
+    /// The context with the first run. Its player has both.
+    pub app: AppContext,
+    /// The context with the second run.
+    pub other: AppContext,
+    /// 0 for the first run, and 1 for the second.
+    pub side: usize,
+}
+
+/// The lamp and the clock of one run.
+#[component]
+pub fn Standing(props: &Props) -> Html {
+    let app = use_turns(&props.app, Part::Player);
+    let ((promise, state), now) = app.with(|first, _| {
+        props.other.with(|second, _| {
+            let run = [first, second][props.side];
+            (verdicts(first, second)[props.side], run.now())
+        })
+    });
+    let (class, sign, word) = match state {
+        State::Unknown => ("unknown", "–", "not tested yet"),
+        State::Kept => ("kept", "✓", "kept"),
+        State::AtRisk => ("unknown", "!", "at risk"),
+        State::Broken => ("broken lit", "✗", "broken"),
+    };
+    html! {
+        <div class="standing">
+            if !app.is_exam {
+                <p class={classes!("lamp", class)}><i aria-hidden="true">{ sign }</i>{ format!(" {}: {word}", promise.title()) }</p>
+            }
+            <span class="time" data-clock-us={now.0.to_string()}>{ clock(now.0) }</span>
+        </div>
+    }
+}
