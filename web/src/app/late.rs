@@ -199,6 +199,7 @@ fn rest() -> Result<Offered, Failure> {
     controls::playback::cached_run::arrive();
     controls::texts::bidi::arrive();
     scene::phrases::events::arrive();
+    scene::stage::arrive();
     Ok(Offered {
         draw,
         act: watch::act_more,

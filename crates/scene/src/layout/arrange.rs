@@ -3,15 +3,14 @@
 //! Each node gets a cell of the stage. All cylinders then get the size that fits into the smallest cell.
 
 use super::seats::{self, Edge};
-use super::sizes::is_phone;
 use super::{Cast, Layout, Seat, Sizes, Stand};
 use crate::picture::geometry::{Point, Rect};
 
 /// The most keys for which a cylinder gets taller.
 const ROWS_MAX: usize = 3;
 
-/// The layout at these sizes, and whether everything fits.
-pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect) -> (Layout, bool) {
+/// The layout at these sizes, and whether everything fits. If it `is_wide`, the people stand at the side.
+pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect, is_wide: bool) -> (Layout, bool) {
     let m = &metrics;
     let rows = cast.keys.clamp(1, ROWS_MAX) as f64;
     let (w, least_w) = if cast.is_wordy {
@@ -36,6 +35,7 @@ pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect) -> (Layout, bool) {
             (least_w * m.small).max(0.45 * w * m.scale),
             least_h.max(46.0 * m.scale),
         ),
+        is_wide,
         fits: true,
     };
     match cast.regions > 1 {
@@ -53,21 +53,17 @@ struct Plan {
     size: Point,
     /// The smallest cylinder whose value can be read.
     least: Point,
+    is_wide: bool,
     fits: bool,
 }
 
 impl Plan {
-    fn is_wide(&self) -> bool {
-        let stage = self.layout.stage;
-        stage.w >= 1.25 * stage.h && !is_phone(stage.w)
-    }
-
     /// The people, then the leader or the proxy, then the other copies.
     fn in_one_place(&mut self) {
         let (cast, m, stage) = (self.layout.cast, self.layout.metrics, self.layout.stage);
         let nodes: Vec<usize> = (0..cast.replicas + cast.extras).collect();
         let people: Vec<usize> = (0..cast.clients).collect();
-        let is_wide = self.is_wide();
+        let is_wide = self.is_wide;
         let mut area = stage.grown(-0.8 * m.gap);
         if is_wide {
             area = area.inset((0.06 * (stage.w - 800.0)).max(0.0), 0.0);
@@ -121,7 +117,7 @@ impl Plan {
     /// Regions around the middle of the stage, clockwise. Each has its people on the outside.
     fn in_regions(&mut self) {
         let (cast, m, stage) = (self.layout.cast, self.layout.metrics, self.layout.stage);
-        let is_wide = self.is_wide();
+        let is_wide = self.is_wide;
         let (columns, rows) = (2, cast.regions.div_ceil(2));
         let air = Point::new(
             if is_wide { 0.02 * stage.w } else { 0.4 * m.gap },
@@ -182,6 +178,8 @@ impl Plan {
         let Layout { metrics, cast, .. } = &self.layout;
         let region = cast.region_by_node[node];
         match cast.has_many_leaders {
+            // Many leaders wait for nobody. That is the first thing to leave out.
+            true if metrics.button_h == 0.0 => 0.0,
             true if !cast.region_by_node[..node].contains(&region) => metrics.line,
             false if node == 0 && !cast.is_leaderless => metrics.line + 1.2 * metrics.slot,
             _ => 0.0,

@@ -88,9 +88,15 @@ impl Layout {
             0
         };
         loop {
-            let (layout, fits) = arrange::at(cast, Sizes::at(level, stage.w), stage);
-            if fits || level == LEVEL_MAX {
-                return layout;
+            let sizes = Sizes::at(level, stage.w);
+            let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w);
+            // Before the type shrinks, a crowd on a low stage tries a row in place of a column.
+            let has_row = is_wide && sizes.button_h == 0.0 && cast.regions == 1;
+            for has_column in [is_wide, false].into_iter().take(1 + usize::from(has_row)) {
+                let (layout, fits) = arrange::at(cast, sizes, stage, has_column);
+                if fits || level == LEVEL_MAX {
+                    return layout;
+                }
             }
             level += 1;
         }

@@ -1,13 +1,15 @@
 //! How large things are.
 
 /// The scale and the three sizes of type at each level, the largest first.
-const LEVELS: [[f64; 4]; 6] = [
+/// At the last one, people have no buttons and lines are close together. Their menus offer the same.
+const LEVELS: [[f64; 4]; 7] = [
     [1.35, 16.0, 20.0, 36.0],
     [1.15, 14.0, 17.0, 30.0],
     [1.0, 13.0, 16.0, 26.0],
     [0.85, 12.0, 15.0, 22.0],
     [0.7, 12.0, 14.0, 20.0],
     [0.56, 12.0, 13.0, 19.0],
+    [0.45, 12.0, 12.0, 17.0],
 ];
 
 /// Beyond these levels, each further one shrinks everything by this factor, the type too.
@@ -61,10 +63,11 @@ impl Sizes {
         let zoom = (last..level).fold(1.0, |zoom, _| zoom * SHRINK);
         let small = zoom * if is_phone { 11.0 } else { small };
         let scale = zoom * scale;
-        let line = 1.5 * small;
+        let is_compact = level >= last;
+        let line = if is_compact { 1.3 } else { 1.5 } * small;
         Sizes {
             scale,
-            is_tight: level >= last,
+            is_tight: level + 1 >= last,
             small,
             name: zoom * name,
             value: zoom * value,
@@ -72,9 +75,9 @@ impl Sizes {
             gap: 10.0 * scale,
             person_r: 28.0 * scale,
             screen_h: line + 2.0 * line.max(29.0 * scale) + 12.0 * scale,
-            button_h: match level <= last {
-                true => (30.0 * scale).max(TARGET),
-                false => 0.0,
+            button_h: match is_compact {
+                false => (30.0 * scale).max(TARGET),
+                true => 0.0,
             },
             slot: 26.0 * scale,
             chip_r: (12.5 * scale).max(0.86 * small),

@@ -206,7 +206,10 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
         _ => String::new(),
     };
     let aria = aria(moment, shape, write, &text, &message);
-    let text = fit(&text, Face::Title, m.small, TEXT_MAX * m.small);
+    // On a long wire, a chip may be longer.
+    let room = (wire.from.distance(wire.to) - 2.0 * m.chip_r).min(2.0 * TEXT_MAX * m.small);
+    let room = room.max(TEXT_MAX * m.small);
+    let text = fit(&text, Face::Title, m.small, room);
     let (half_width, half_height) = half_size(shape, &text, m.chip_r, m.small);
     // A chip begins and ends beside its places, so that it does not cover their values.
     let (start, end) = (layout.body(from)?, layout.body(to)?);

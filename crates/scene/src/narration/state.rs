@@ -9,7 +9,7 @@ use crate::phrases::places::{ahead, cut_off, cuts, places};
 use crate::quantity::{count, duration, listed, moment};
 use crate::query::moment::Moment;
 use crate::query::trace_index::Acked;
-use crate::stage::facts::lease_over;
+use crate::stage::notes::health::lease_over;
 
 /// How long a recent event still counts as what is going on, in microseconds.
 const NEWS_US: u64 = 1_500_000;

@@ -10,7 +10,7 @@ use crate::query::behind::Behind;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::query::truth::truth;
-use crate::stage::facts::facts;
+use crate::stage::notes::health;
 use crate::stage::people;
 
 /// The stage in plain lines, for screen readers and terminals.
@@ -121,8 +121,8 @@ fn node_line(now: &Moment<'_>, node: &NodeView) -> String {
         parts.push("holds no copy".to_owned());
     }
     let mut line = format!("{name} {}.", listed(&parts));
-    for fact in facts(now, node) {
-        line += &format!(" Also, {}.", fact.said);
+    for note in health::notes(now, node) {
+        line += &format!(" Also, {}.", note.said);
     }
     line
 }

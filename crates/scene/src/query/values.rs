@@ -6,6 +6,9 @@ use replication::scenario::ShownAs;
 use crate::picture::tone::Hue;
 use crate::query::moment::Moment;
 
+/// The most characters of a set whose items are listed.
+const LISTED_MAX: usize = 32;
+
 /// The class that gives something the colour of a write, or the grey of no write.
 pub(crate) fn hue_class(write: Option<WriteId>) -> &'static str {
     write.map_or("v-none", |write| Hue::of(write).class())
@@ -21,6 +24,9 @@ impl Moment<'_> {
                 let sign = if number < 0 { "−" } else { "" };
                 format!("{sign}${}", number.unsigned_abs())
             }
+            Value::Set(items) if self.is_counted(value) => {
+                format!("{} items", items.iter().count())
+            }
             Value::Set(items) if items.iter().next().is_some() => {
                 let items: Vec<&str> = items.iter().map(|item| self.item(item)).collect();
                 items.join(", ")
@@ -28,6 +34,14 @@ impl Moment<'_> {
             Value::Absent | Value::Set(_) => "empty".to_owned(),
             _ => self.value(value),
         }
+    }
+
+    /// Whether a value is a set that is too long to be listed.
+    pub fn is_counted(&self, value: Value) -> bool {
+        let (count, chars) = (value.items().iter()).fold((0, 0), |(count, chars), item| {
+            (count + 1, chars + self.item(item).chars().count() + 2)
+        });
+        count > 1 && chars > LISTED_MAX
     }
 
     /// What a write asks for: "$40", "−$60", "+ milk".

@@ -1,6 +1,7 @@
 //! What is written on wires: where they are cut, how slow they are, and how far apart their ends are.
 
 use replication::primitives::ids::{Place, Places};
+use replication::scenario::Topology;
 use replication::trace::Kind;
 
 use super::Context;
@@ -22,8 +23,8 @@ const TAG_AT: [f64; 7] = [0.5, 0.38, 0.62, 0.27, 0.73, 0.16, 0.84];
 /// The most distances that are written.
 const DISTANCES_MAX: usize = 3;
 
-/// Draws the cuts and the tags. A tag for which there is no free place is left out.
-pub(super) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+/// Draws the cuts.
+pub(super) fn draw_crosses(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
     let (now, m) = (context.now, signs.pen.m);
     for wire in wires.iter().filter(|wire| wire.is_cut) {
         let at = wire.curve.at(0.5);
@@ -32,15 +33,22 @@ pub(super) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>)
         // The button that heals it is beside the cross.
         signs.reserve(Rect::around(wire.curve.at(0.38), TARGET, TARGET));
     }
+    for (from, to, both) in cuts(&now.run.links()) {
+        if both && let Some(line) = frontier(context, from, to) {
+            signs.pen.path("frontier", line);
+        }
+    }
+}
+
+/// Writes the tags. A tag for which there is no free place is left out.
+pub(super) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+    let now = context.now;
     let links = now.run.links();
     for (from, to, both) in cuts(&links) {
         let parts = |wire: &&Wire| {
             let (a, b) = wire.link;
             (from.contains(a) && to.contains(b)) || (from.contains(b) && to.contains(a))
         };
-        if both && let Some(line) = frontier(context, from, to) {
-            signs.pen.path("frontier", line);
-        }
         let words = words(now, from, to, both);
         _ = wires
             .iter()
@@ -48,6 +56,8 @@ pub(super) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>)
             .any(|wire| tag(signs, wire, "t-warn", &words));
     }
     let (structure, network) = (now.structure, &now.run.settings().network);
+    let is_ring =
+        now.has_many_leaders() && structure.topology == Topology::Ring && structure.regions > 2;
     let mut told: Vec<(Place, Place)> = Vec::new();
     let mut distances = 0_u64;
     for wire in wires.iter().filter(|wire| !wire.is_cut) {
@@ -63,7 +73,15 @@ pub(super) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>)
             {
                 told.push(wire.link);
             }
-        } else if one != other && far_us >= FAR_US && wire.stands && joins_nodes && is_new {
+        } else if is_ring && one != other && wire.stands && distances == 0 {
+            distances |= u64::from(tag(signs, wire, "t-muted", "ring: one way round"));
+        } else if !is_ring
+            && one != other
+            && far_us >= FAR_US
+            && wire.stands
+            && joins_nodes
+            && is_new
+        {
             // This is only the distance. A message may take longer, because its lag is added.
             if tag(
                 signs,

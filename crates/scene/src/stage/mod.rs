@@ -3,12 +3,13 @@
 //! Everything has its position: a renderer draws the shapes, and needs to measure nothing. The positions depend only on
 //! the cast and the size, so nothing jumps when roles change.
 
+mod arrows;
 pub(crate) mod backups;
 mod buttons;
 mod cells;
 mod cuts;
 mod exchange;
-pub(crate) mod facts;
+pub(crate) mod notes;
 mod pen;
 pub(crate) mod people;
 mod picture;
@@ -21,6 +22,7 @@ mod spoken;
 mod waits;
 mod wires;
 
+use replication::primitives::late::Late;
 use replication::promise::AnyViolation;
 use replication::run::Run;
 
@@ -39,6 +41,23 @@ pub use crate::layout::draws_proxy;
 pub use buttons::{Button, Press};
 pub use cells::CellState;
 pub use picture::{Actor, Group, Stage, Wire};
+
+/// Draws the mechanisms of a run onto the nodes and the people, the ground and the signs.
+type Mechanisms = fn(&Context<'_>, [&mut [Actor]; 2], &[Wire], &mut Pen<'_>, &mut Signs<'_>);
+
+static MECHANISMS: Late<Mechanisms> = Late::new();
+
+/// Call this when all code is loaded. The first seconds of the playground have no mechanism to draw.
+pub fn arrive() {
+    MECHANISMS.set(|context, [nodes, people], wires, ground, signs| {
+        quorums::draw(context, nodes, ground, signs);
+        notes::outline_in_sync_set(context.now, nodes, ground);
+        arrows::draw(context, wires, signs);
+        cuts::draw_crosses(context, wires, signs);
+        notes::draw(context, [nodes, people], wires, signs);
+        cuts::draw_tags(context, wires, signs);
+    });
+}
 
 /// The stage at the run's cursor, for a size in pixels. `focus` is the violation to highlight.
 ///
@@ -88,8 +107,21 @@ fn drawn(
     let now = &Moment::of(run, index);
     let layout = index.layout(Cast::of(run.scenario()), (width, height));
     let focus = Focus::on(run, violation);
-    let last = now.clients().iter();
-    let last = last.map(|client| Exchange::of(now, now.last_op(client.id)?.invoked, None));
+    // Where time has stopped for a violation, its victim's screen shows it, even if that person has gone on.
+    let is_now = violation
+        .and_then(|it| now.record(it.at))
+        .is_some_and(|record| record.at == run.now());
+    let lost = focus
+        .lost
+        .and_then(|write| Some(now.index.write(write)?.op));
+    let harmed = focus.op.or(lost).filter(|_| is_now && !is_exam);
+    let last = now.clients().iter().map(|client| {
+        let invoked = match harmed.filter(|op| op.client == client.id) {
+            Some(op) => now.index.op(op)?.invoked,
+            None => now.last_op(client.id)?.invoked,
+        };
+        Exchange::of(now, invoked, None)
+    });
     let context = &Context {
         now,
         layout: &layout,
@@ -101,9 +133,9 @@ fn drawn(
     };
     let m = &layout.metrics;
     let shown = now.nodes().iter().take(layout.nodes.len());
-    let nodes: Vec<Actor> = shown.map(|node| replicas::node(context, node)).collect();
+    let mut nodes: Vec<Actor> = shown.map(|node| replicas::node(context, node)).collect();
     let people = now.clients().iter();
-    let people: Vec<Actor> = people
+    let mut people: Vec<Actor> = people
         .map(|client| people::person(context, client))
         .collect();
     let mut grounds = Pen::new(m);
@@ -119,9 +151,16 @@ fn drawn(
         let w = signs.pen.text(style, line, TextAnchor::Start, name);
         signs.reserve(Rect { w, ..line });
     }
-    quorums::draw(context, &nodes, &mut grounds, &mut signs);
     let wires = wires::wires(context);
-    cuts::draw(context, &wires, &mut signs);
+    if let Some(draw) = MECHANISMS.get(arrive) {
+        draw(
+            context,
+            [&mut nodes, &mut people],
+            &wires,
+            &mut grounds,
+            &mut signs,
+        );
+    }
     Stage {
         width,
         height,

@@ -9,7 +9,6 @@ use super::pen::{Pen, classes};
 use super::picture::Actor;
 use super::waits::Wait;
 use super::{Context, screen};
-use crate::picture::geometry::Point;
 use crate::picture::glyphs;
 use crate::picture::label::TextAnchor;
 use crate::quantity::listed;
@@ -46,19 +45,6 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
     if let Some(wait) = Wait::of_writer(context, client.id) {
         wait.draw(&mut pen, seat.wait, at.x);
     }
-    // Only clients of a leader carry or avoid anything, and those have no slots.
-    if let Some((texts, said)) = aside(now, client) {
-        aria += &format!(", {said}");
-        if let Some(text) = texts.iter().find(|text| pen.tag_w(text) <= seat.wait.w) {
-            let half = 0.5 * pen.tag_w(text);
-            let x = at.x.min(seat.wait.right() - half).max(seat.wait.x + half);
-            pen.tag(
-                "t-client",
-                Point::new(x, seat.wait.bottom() - 0.6 * m.line),
-                text,
-            );
-        }
-    }
     if let Some(violation) = harm {
         aria += &format!(", broken promise: {}", violation.promise.title());
     }
@@ -73,7 +59,7 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
     }
 }
 
-/// What a client carries or avoids: texts for its tag, the longest first, and the same as a phrase.
+/// What a client carries or avoids: texts for its note, the longest first, and the same as a phrase.
 pub(crate) fn aside(moment: &Moment<'_>, client: &ClientView) -> Option<(Vec<String>, String)> {
     if client.evicted != 0 {
         let nodes = moment

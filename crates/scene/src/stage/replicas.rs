@@ -1,11 +1,10 @@
 //! A copy is a cylinder in the colour of the version that it holds. A proxy or a failover manager is a box.
 
-use replication::primitives::ids::{KeyId, Place, Value};
+use replication::primitives::ids::{Held, KeyId, Place, Value};
 use replication::run::{NodeView, Role};
 
 use super::Context;
 use super::cells::{self, Cell, CellState};
-use super::facts::{Fact, facts};
 use super::pen::{Pen, classes};
 use super::picture::Actor;
 use super::spoken::{aria, keys_of};
@@ -14,8 +13,6 @@ use crate::layout::Stand;
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
-use crate::picture::tone::Tone;
-use crate::query::leaders::entry_at;
 use crate::query::moment::Moment;
 use crate::query::values::hue_class;
 
@@ -46,10 +43,11 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         pen.path("crown", glyphs::crown(Rect::around(at, 1.6 * h, h)));
     }
     if !node.up {
-        pen.path(
-            "crashed",
-            glyphs::cross(body.centre(), 0.42 * body.h.min(body.w)),
-        );
+        // The cross is on the rim, so that the value can still be read.
+        let at = Point::new(body.x + 0.5 * m.gap, body.y + 0.5 * m.gap);
+        let r = (0.22 * body.h).max(0.8 * m.small);
+        pen.circle("badge dark", at, r);
+        pen.path("crashed", glyphs::cross(at, 0.42 * r));
     } else if is_paused {
         let at = Point::new(body.x + 0.5 * m.gap, body.y + 0.5 * m.gap);
         pen.circle("badge", at, 0.8 * m.small);
@@ -70,23 +68,12 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     rows.retain(|row| !row.is_empty());
     let is_doomed = |(state, _): &&Cell| *state == CellState::Discarded;
     let discarded = rows.iter().flatten().flatten().filter(is_doomed).count();
-    let facts = facts(now, node);
-    let mut aria = aria(now, node, &facts, discarded);
+    let mut aria = aria(now, node, discarded);
     if !waits_for.is_empty() {
         aria += &format!(", a write {waits_for}");
     }
-    let mut tags = states(context, node);
-    tags.extend(facts);
     let name_below = Some(name).filter(|_| is_copy);
-    notes(
-        &mut pen,
-        stand,
-        name_below,
-        &tags,
-        wait,
-        &rows,
-        context.is_exam,
-    );
+    captions(&mut pen, stand, name_below, wait, &rows, context.is_exam);
     let looks = [
         (!node.up, "down"),
         (is_bad, "bad"),
@@ -122,14 +109,17 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
         let disc = side.cell(1, rows, row);
         let mut parts = Vec::new();
         match keys.get(row) {
-            None => parts.push(("no copy".to_owned(), None, false)),
+            None => parts.push(match node.hints.last() {
+                Some(hint) => (now.written(hint.write), Some(hint.write), false),
+                None => ("no copy".to_owned(), None, false),
+            }),
             Some(_) if row + 1 == rows && keys.len() > rows && rows > 1 => {
                 parts.push((format!("+{} more", keys.len() - row), None, false));
             }
             Some(key) => {
                 for held in Moment::all_held(&node.held, &node.siblings, *key) {
                     let is_lost = held.version.is_some_and(|it| now.is_left_behind(*key, it));
-                    let text = words(now, *key, held.value, m.small, body.w - m.gap);
+                    let text = words(now, *key, held, m.small, body.w - m.gap);
                     parts.push((text, held.write, is_lost && !context.is_exam));
                 }
             }
@@ -141,7 +131,7 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
             let (y0, y1) = (at.y + sag(left), at.y + sag(right));
             let numbers = [left, y0, rx, ry, right, y1, at.h, rx, ry, left, y0 + at.h];
             let d = path("M# #A# # 0 0 0 # #v#A# # 0 0 1 # #z", &numbers);
-            let hue = classes(hue, &[(*is_lost, "doomed")]);
+            let hue = classes(hue, &[(*is_lost, "doomed"), (keys.is_empty(), "parked")]);
             pen.path(&format!("disc {hue}"), d);
             let face = Rect {
                 y: at.y + 0.85 * ry,
@@ -156,13 +146,17 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
     }
     let numbers = [body.x, side.y, rx, ry, body.w, rx, ry, -body.w];
     let lid = path("M# #a# # 0 0 0 # 0a# # 0 0 0 # 0z", &numbers);
-    pen.path(&format!("lid {}", top.unwrap_or_default()), lid);
+    let top = classes(top.unwrap_or_default(), &[(keys.is_empty(), "parked")]);
+    pen.path(&format!("lid {top}"), lid);
 }
 
 /// A value on a disc. If there are several keys, it has its key's name as far as there is room.
-fn words(now: &Moment<'_>, key: KeyId, value: Value, size: f64, room: f64) -> String {
-    let shown = now.shown(key, value);
-    let named = match value {
+fn words(now: &Moment<'_>, key: KeyId, held: Held, size: f64, room: f64) -> String {
+    let shown = now.shown(key, held.value);
+    let named = match held.value {
+        Value::Absent if now.structure.keys == 1 && held.write.is_some() => {
+            return "deleted".to_owned();
+        }
         _ if now.structure.keys == 1 => return shown,
         Value::Absent => format!("no {}", now.names.key(key)),
         _ => format!("{}: {shown}", now.names.key(key)),
@@ -174,62 +168,16 @@ fn words(now: &Moment<'_>, key: KeyId, value: Value, size: f64, room: f64) -> St
     }
 }
 
-/// The tags about a node's part in replication, the most urgent first.
-fn states(context: &Context<'_>, node: &NodeView) -> Vec<Fact> {
-    let now = context.now;
-    let mut all = Vec::new();
-    let mut tag = |tone, texts: &[&str]| all.push(Fact::new(tone, texts, ""));
-    if !node.up {
-        return all;
-    }
-    if node.paused {
-        tag(Tone::Warn, &["paused"]);
-    }
-    if now.is_deposed(node) {
-        tag(Tone::Warn, &["old leader", "old"]);
-    } else if node.role == Role::Candidate {
-        tag(Tone::Warn, &["asks for votes", "asks"]);
-    } else if now.is_leader(node.id) {
-        let mut acked = (0..now.structure.keys).filter_map(|key| now.truth(KeyId(key)));
-        if let Some(lost) = acked.find(|acked| now.is_abandoned(acked) && !context.is_exam) {
-            let value = now.written(lost.write);
-            tag(Tone::Bad, &[&format!("lost: {value}"), "write lost"]);
-        }
-        if node.logs.iter().any(|log| log.fallen_back) {
-            tag(Tone::Warn, &["fell back to async", "async"]);
-        }
-        if now.has_many_leaders() && node.logs.iter().any(|log| log.role == Role::Leader) {
-            tag(Tone::Muted, &["sets the order", "order"]);
-        }
-    } else if let Some(log) = node.logs.iter().find(|log| log.persisted > log.applied)
-        && let Some(write) = entry_at(log, log.persisted).and_then(|entry| entry.write)
-    {
-        // The write has arrived, but the colour does not change until reads show it.
-        let value = now.written(write);
-        tag(
-            Tone::Muted,
-            &[&format!("{value} not shown yet"), &format!("{value} next")],
-        );
-    }
-    all
-}
-
-/// The name, the tags, the slots of a promoted follower and the cells, line by line as far as there is room.
-fn notes(
+/// The name, the slots of a promoted follower and the cells, line by line as far as there is room.
+fn captions(
     pen: &mut Pen<'_>,
     stand: &Stand,
     name: Option<&str>,
-    tags: &[Fact],
     wait: Option<Wait>,
     rows: &[Vec<Option<Cell>>],
     is_exam: bool,
 ) {
     let (m, room) = (pen.m, stand.notes);
-    let mut texts: Vec<(&str, Tone)> = Vec::new();
-    for fact in tags {
-        let text = fact.short.iter().find(|text| pen.tag_w(text) <= room.w);
-        texts.extend(text.map(|text| (text.as_str(), fact.tone)));
-    }
     let name_h = name.map_or(0.0, |_| m.name_h());
     let mut left = ((room.h - name_h) / m.line + 0.01).floor().max(0.0);
     let mut take = |lines: f64| {
@@ -237,10 +185,9 @@ fn notes(
         left -= taken;
         taken
     };
-    let tag_lines = take(texts.len() as f64);
     let cell_lines = take(rows.len() as f64);
     let wait_lines = take(wait.as_ref().map_or(0.0, Wait::lines));
-    let h = name_h + (tag_lines + cell_lines + wait_lines) * m.line;
+    let h = name_h + (cell_lines + wait_lines) * m.line;
     let (anchor, mut y) = match stand.is_beside {
         true => (TextAnchor::Start, room.centre().y - 0.5 * h),
         false => (TextAnchor::Middle, room.y),
@@ -254,13 +201,6 @@ fn notes(
     }
     for row in &rows[..cell_lines as usize] {
         cells::draw(pen, line(m.line), anchor, row, is_exam);
-    }
-    for (text, tone) in &texts[..tag_lines as usize] {
-        let mut at = line(m.line).centre();
-        if stand.is_beside {
-            at.x = room.x + 0.5 * pen.tag_w(text);
-        }
-        pen.tag(tone.class(), at, text);
     }
     if let Some(wait) = wait.filter(|_| wait_lines > 0.0) {
         let x = if stand.is_beside {

@@ -13,6 +13,7 @@ use super::pen::{Pen, Style};
 use crate::picture::geometry::{Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
+use crate::query::beats::is_about;
 use crate::query::moment::Moment;
 use crate::query::values::hue_class;
 
@@ -55,7 +56,10 @@ pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a Any
         .take_while(|it| ended.is_none_or(|(ended, _)| it.at <= ended));
     let mut best: Option<&AnyViolation> = None;
     let rank = |it: &AnyViolation| (!PICTURED.contains(&it.promise), it.promise);
-    for violation in during.filter(is_its) {
+    // A story does not blame a system for a promise that it is not about.
+    let is_told =
+        |it: &&AnyViolation| PICTURED.contains(&it.promise) || is_about(now.run, it.promise);
+    for violation in during.filter(is_its).filter(is_told) {
         best = best
             .filter(|best| rank(best) <= rank(violation))
             .or(Some(violation));

@@ -33,9 +33,14 @@ impl<'a> Signs<'a> {
         self.taken.push(at);
     }
 
+    /// Whether a place is on the stage, and nothing is there.
+    pub fn is_free(&self, at: Rect) -> bool {
+        self.stage.holds(at) && !self.taken.iter().any(|other| other.overlaps(at))
+    }
+
     /// Takes a place if it is free.
     pub fn take(&mut self, at: Rect) -> bool {
-        let is_free = self.stage.holds(at) && !self.taken.iter().any(|other| other.overlaps(at));
+        let is_free = self.is_free(at);
         if is_free {
             self.reserve(at);
         }

@@ -3,7 +3,6 @@
 use replication::primitives::ids::{KeyId, Place, Value};
 use replication::run::{NodeView, Role};
 
-use super::facts::Fact;
 use crate::quantity::{count, duration, listed};
 use crate::query::behind::Behind;
 use crate::query::moment::Moment;
@@ -16,12 +15,7 @@ pub(super) fn keys_of(moment: &Moment<'_>, node: &NodeView) -> Vec<KeyId> {
 }
 
 /// What a screen reader says. `discarded` is the number of its entries that the leader will discard.
-pub(super) fn aria(
-    moment: &Moment<'_>,
-    node: &NodeView,
-    facts: &[Fact],
-    discarded: usize,
-) -> String {
+pub(super) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> String {
     let name = moment.names.node(node.id);
     let crown = moment.is_leader(node.id);
     let epoch = node.logs.iter().map(|log| log.epoch).max().unwrap_or(0);
@@ -83,7 +77,6 @@ pub(super) fn aria(
             _ => format!("{says} {name} {}{stale}", listed(&all)),
         });
     }
-    parts.extend(facts.iter().map(|fact| fact.said.clone()));
     if let Some(waiting) = node.waiting.last().filter(|_| node.up) {
         let what = waiting
             .write

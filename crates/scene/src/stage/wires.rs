@@ -127,8 +127,12 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
             .iter()
             .filter(|it| it.cut && joins(it, link.0, link.1))
             .count();
+        let stands = standing.contains(&(from, to)) || standing.contains(&(to, from));
+        let is_apart = now.structure.region_of(from) != now.structure.region_of(to);
+        let is_cable = stands && is_apart && matches!(to, Place::Node(_));
         let looks = [
             (why == Use::Plain && now.is_leaderless(), "quiet"),
+            (is_cable, "cable"),
             (why == Use::Write, "write"),
             (
                 why == Use::Write,
@@ -152,7 +156,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
             to,
             link,
             curve,
-            stands: standing.contains(&(from, to)) || standing.contains(&(to, from)),
+            stands,
             is_cut: ways_cut > 0,
             line: Shape::path(classes("wire", &looks), d),
         })
@@ -214,8 +218,8 @@ fn standing(context: &Context<'_>) -> Vec<(Place, Place)> {
             pairs.extend(copies.map(|copy| (copy, client)));
         }
         // One cable stands for all links between two regions.
-        let first = |region| Place::Node(structure.leader_of(RegionId(region)));
-        pairs.extend((1..structure.regions).map(|region| (first(region - 1), first(region))));
+        let firsts = (1..structure.regions).map(|region| structure.leader_of(RegionId(region)));
+        pairs.extend(firsts.map(|first| (Place::Node(NodeId(first.0 - 1)), Place::Node(first))));
         return pairs;
     }
     let entrances: Vec<NodeId> = match (structure.kind, structure.proxy()) {

@@ -1,0 +1,224 @@
+//! Two writes meet at a copy: both values, the rule that chooses, what the rule looks at, and the loser struck out.
+
+use replication::primitives::ids::{KeyId, NodeId, Value, Version, WriteId};
+use replication::run::NodeView;
+use replication::trace::{Kept, Kind, Record};
+
+use super::icons::Icon;
+use super::timers::reading;
+use super::{Fate, Note, Piece};
+use crate::picture::tone::Tone;
+use crate::quantity::count;
+use crate::query::moment::Moment;
+
+/// The most items of a merged set that are listed.
+const ITEMS_MAX: usize = 5;
+
+/// The last meeting of two writes.
+struct Meeting {
+    node: NodeId,
+    key: KeyId,
+    there: WriteId,
+    came: WriteId,
+    kept: Kept,
+    /// Whether neither writer had seen the other's write.
+    is_conflict: bool,
+}
+
+impl Meeting {
+    fn of(now: &Moment<'_>, record: &Record) -> Option<Meeting> {
+        match record.kind {
+            Kind::Conflict {
+                node,
+                key,
+                there,
+                came,
+                kept,
+            } => Some(Meeting {
+                node,
+                key,
+                there,
+                came,
+                kept,
+                is_conflict: true,
+            }),
+            // A write may also lose because it comes late, or because its clock was behind.
+            Kind::Stored {
+                node,
+                key,
+                write: came,
+                newest: false,
+                ..
+            } => {
+                let there = now.nodes()[usize::from(node.0)]
+                    .held
+                    .get(usize::from(key.0))?
+                    .write?;
+                (there != came).then_some(Meeting {
+                    node,
+                    key,
+                    there,
+                    came,
+                    kept: Kept::There,
+                    is_conflict: false,
+                })
+            }
+            _ => None,
+        }
+    }
+}
+
+/// The last meeting of two writes, if it was at this node.
+pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if !now.is_leaderless() && !now.has_many_leaders() {
+        return None;
+    }
+    let meeting = now
+        .since_last_write()
+        .find_map(|record| Meeting::of(now, record));
+    let Meeting {
+        key,
+        there,
+        came,
+        kept,
+        is_conflict,
+        ..
+    } = meeting.filter(|it| it.node == node.id)?;
+    let [first, second] = if kept == Kept::Came {
+        [came, there]
+    } else {
+        [there, came]
+    };
+    let row = |write, fate| {
+        let mut row = vec![Piece::of(now, write, fate)];
+        row.extend(version(now, write).map_or(Vec::new(), |it| grounds(now, it)));
+        row
+    };
+    let (one, other) = (now.number(first), now.number(second));
+    let (tone, wordings, rows, said) = match kept {
+        Kept::There | Kept::Came => {
+            let wordings = match version(now, first) {
+                Some(Version::Revision { .. }) => ["conflict: more edits win", "more edits win"],
+                _ if is_conflict => ["conflict: the later timestamp wins", "the later one wins"],
+                _ if second > first => {
+                    ["newer, but its timestamp is older", "the later clock wins"]
+                }
+                _ => ["came late, and is ignored", "came late"],
+            };
+            let tone = if is_conflict || second > first {
+                Tone::Bad
+            } else {
+                Tone::Muted
+            };
+            let rows = vec![row(first, Fate::Kept), row(second, Fate::Lost)];
+            (
+                tone,
+                wordings,
+                rows,
+                format!("it has kept {one} and dropped {other}"),
+            )
+        }
+        Kept::Refused => {
+            let rows = [(first, Fate::Kept), (second, Fate::Lost)]
+                .map(|(write, fate)| vec![Piece::of(now, write, fate)]);
+            let wordings = ["conflict: the second is refused", "refused"];
+            (
+                Tone::Warn,
+                wordings,
+                rows.into(),
+                format!("it has kept {one} and refused {other}"),
+            )
+        }
+        Kept::Both => {
+            let rows = vec![row(first, Fate::Kept), row(second, Fate::Kept)];
+            let wordings = ["conflict: both stay, as siblings", "both stay"];
+            (
+                Tone::Warn,
+                wordings,
+                rows,
+                format!("it keeps both {one} and {other}"),
+            )
+        }
+        Kept::Merged => {
+            let rows = merged(now, node, key, [first, second]);
+            (
+                Tone::Ok,
+                ["conflict: both changes merge", "merged"],
+                rows,
+                format!("it has merged {one} and {other}"),
+            )
+        }
+    };
+    Some(
+        Note {
+            rows,
+            ..Note::new("conflict", tone, &wordings)
+        }
+        .said(said)
+        .verdict(),
+    )
+}
+
+/// Both changes, and the value that they make. A long set has a line for each item.
+fn merged(now: &Moment<'_>, node: &NodeView, key: KeyId, writes: [WriteId; 2]) -> Vec<Vec<Piece>> {
+    let held = node.held[usize::from(key.0)];
+    let changes = writes.map(|write| Piece::Value(now.requested(write), Some(write), Fate::Kept));
+    if now.is_counted(held.value)
+        && let Value::Set(items) = held.value
+    {
+        let line = |item| {
+            let name = now.item(item);
+            let mut brought = writes
+                .into_iter()
+                .filter(|write| now.requested(*write) == format!("+ {name}"));
+            vec![match brought.next() {
+                Some(write) => Piece::Value(name.to_owned(), Some(write), Fate::Kept),
+                None => Piece::Words(name.to_owned()),
+            }]
+        };
+        return items.iter().take(ITEMS_MAX).map(line).collect();
+    }
+    let result = Piece::Value(now.shown(key, held.value), held.write, Fate::Kept);
+    vec![changes.into(), vec![Piece::Words("=".to_owned()), result]]
+}
+
+fn version(now: &Moment<'_>, of: WriteId) -> Option<Version> {
+    now.recent().find_map(|record| match record.kind {
+        Kind::Stored { write, version, .. } if write == of => Some(version),
+        _ => None,
+    })
+}
+
+/// What the rule looks at: a timestamp, a count of edits or a version vector.
+fn grounds(now: &Moment<'_>, version: Version) -> Vec<Piece> {
+    match version {
+        Version::Stamp { at_us, .. } => {
+            vec![Piece::Icon(Icon::Clock), Piece::Words(reading(at_us))]
+        }
+        Version::Revision { count: edits, .. } => {
+            vec![
+                Piece::Icon(Icon::Pencil),
+                Piece::Words(count(edits.into(), "edit", "edits")),
+            ]
+        }
+        Version::Dotted { dot, seen } => {
+            let counts = now.nodes().iter().zip(seen.0).filter_map(|(node, count)| {
+                let name = now.names.node(node.id);
+                match (node.id == dot.node, count) {
+                    // The writes between those that it had seen and its own are the ones that it does not replace.
+                    (true, 1..) if count + 1 < dot.counter => {
+                        Some(format!("{name}: {count} and {}", dot.counter))
+                    }
+                    (true, _) => Some(format!("{name}: {}", dot.counter.max(count))),
+                    (false, 0) => None,
+                    (false, _) => Some(format!("{name}: {count}")),
+                }
+            });
+            vec![Piece::Words(format!(
+                "[{}]",
+                counts.collect::<Vec<String>>().join(", ")
+            ))]
+        }
+        Version::Log(_) => Vec::new(),
+    }
+}

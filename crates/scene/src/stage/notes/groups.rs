@@ -1,0 +1,171 @@
+//! A node's part in a group: who leads and why, the in-sync set, partitions, the hub of a star, and a key's home.
+
+use replication::primitives::ids::{KeyId, PartitionId, Place};
+use replication::run::{NodeView, Role};
+use replication::scenario::{Ack, Promotion, Topology, WritePolicy};
+use replication::trace::{Kind, MessageKind};
+
+use super::icons::Icon;
+use super::{Note, Piece};
+use crate::picture::geometry::Rect;
+use crate::picture::shape::Shape;
+use crate::picture::tone::Tone;
+use crate::quantity::listed;
+use crate::query::moment::Moment;
+use crate::stage::pen::Pen;
+use crate::stage::picture::Actor;
+
+/// The most partitions that are listed.
+const PARTITIONS_MAX: usize = 4;
+
+/// The notes on a node's part in replication, the most urgent first.
+pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
+    let mut all = Vec::from_iter(hub(now, node));
+    if !node.up {
+        return all;
+    }
+    if now.is_deposed(node) {
+        all.push(Note::new(
+            "deposed",
+            Tone::Warn,
+            &["old leader, and does not know", "old leader", "old"],
+        ));
+    } else if node.role == Role::Candidate {
+        all.push(votes(now, node));
+    } else if now.is_leader(node.id) {
+        all.extend(promoted(now, node));
+        all.extend(partitions(now, node));
+        all.extend(home(now, node));
+        if now.has_many_leaders() && node.logs.iter().any(|log| log.role == Role::Leader) {
+            all.push(Note::new(
+                "order",
+                Tone::Muted,
+                &["sets the order", "order"],
+            ));
+        }
+    }
+    all
+}
+
+/// A place for each vote that a candidate needs. It has its own from the start.
+fn votes(now: &Moment<'_>, node: &NodeView) -> Note {
+    let began = |kind: &Kind| matches!(kind, Kind::Suspected { node: of, .. } if *of == node.id);
+    let since = now.recent().take_while(|record| !began(&record.kind));
+    let votes = since.filter_map(|record| now.delivered(record));
+    let votes =
+        votes.filter(|(_, it)| it.kind == MessageKind::Vote && it.to == Place::Node(node.id));
+    let have = 1 + votes.count();
+    let places =
+        (0..=usize::from(now.structure.nodes / 2)).map(|place| Piece::Ballot(place < have));
+    places.fold(
+        Note::new("votes", Tone::Leader, &["asks for votes", "votes"]),
+        Note::with,
+    )
+}
+
+/// How a follower has become the leader. This stays until it has said "done" for the first time.
+fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let epoch = now.log_of(node, PartitionId(0))?.epoch;
+    let has_served = now
+        .index
+        .last_acked(now.happened)
+        .is_some_and(|acked| acked.by == node.id);
+    let is_ordered = now
+        .last_turn(|kind| matches!(kind, Kind::Ordered { .. }))
+        .is_some();
+    if epoch < 2 || has_served || is_ordered || now.has_many_leaders() {
+        return None;
+    }
+    Some(match now.structure.promotion {
+        Promotion::Reachable => {
+            Note::new("votes", Tone::Leader, &["chosen by the manager", "chosen"])
+        }
+        Promotion::Majority => {
+            let votes = (0..=now.structure.nodes / 2).map(|_| Piece::Ballot(true));
+            votes.fold(Note::new("votes", Tone::Leader, &["elected"]), Note::with)
+        }
+    })
+}
+
+/// Which keys share a log. Each log is copied by itself.
+fn partitions(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if now.structure.partitions < 2 || now.leader(PartitionId(0))?.0 != node.id {
+        return None;
+    }
+    let row = |partition: PartitionId| {
+        let keys = (0..)
+            .zip(&now.structure.partition_by_key)
+            .filter(|(_, its)| **its == partition);
+        let names: Vec<&str> = keys.map(|(key, _)| now.names.key(KeyId(key))).collect();
+        (!names.is_empty()).then(|| vec![Piece::Icon(Icon::Log), Piece::Words(listed(&names))])
+    };
+    let mut rows: Vec<Vec<Piece>> = now.partitions().filter_map(row).collect();
+    let wordings = match rows.len() {
+        1 => [
+            "one partition, one order".to_owned(),
+            "1 partition".to_owned(),
+        ],
+        many => [
+            format!("{many} partitions, copied apart"),
+            format!("{many} partitions"),
+        ],
+    };
+    rows.truncate(PARTITIONS_MAX);
+    Some(Note {
+        rows,
+        ..Note::new("partitions", Tone::Muted, &[&wordings[0], &wordings[1]])
+    })
+}
+
+fn hub(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let is_star = now.has_many_leaders() && now.structure.topology == Topology::Star;
+    (is_star && node.id.0 == 0).then(|| Note::new("hub", Tone::Leader, &["hub of the star", "hub"]))
+}
+
+fn home(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let WritePolicy::Home { homes } = &now.run.settings().writes else {
+        return None;
+    };
+    let region = now.structure.region_of(Place::Node(node.id));
+    let keys = (0..)
+        .zip(homes)
+        .filter(|(_, home)| now.has_many_leaders() && **home == region);
+    let names: Vec<&str> = keys.map(|(key, _)| now.names.key(KeyId(key))).collect();
+    let long = format!("home of {}", listed(&names));
+    let note = Note::new("home", Tone::Leader, &[&long, "home"]).icon(Icon::Home);
+    (!names.is_empty()).then(|| note.said(format!("it is the {long}")))
+}
+
+/// The members of the in-sync set as bits, as its leader knows them. `None` if there is no such set.
+pub(super) fn in_sync_set(now: &Moment<'_>) -> Option<u16> {
+    if !matches!(now.run.settings().ack, Ack::InSync { .. }) || !now.has_logs() {
+        return None;
+    }
+    let set = now.last_turn(|kind| matches!(kind, Kind::InSync { .. }));
+    Some(match set.map(|record| record.kind) {
+        Some(Kind::InSync { members, .. }) => members,
+        _ => (1 << now.structure.nodes) - 1,
+    })
+}
+
+/// Draws an outline around each member of the in-sync set.
+pub(in crate::stage) fn outline_in_sync_set(
+    now: &Moment<'_>,
+    nodes: &[Actor],
+    ground: &mut Pen<'_>,
+) {
+    let (members, m) = (in_sync_set(now).unwrap_or(0), ground.m);
+    for (_, node) in (0..)
+        .zip(nodes)
+        .filter(|(number, _)| members & (1 << number) != 0)
+    {
+        let names = node
+            .shapes
+            .iter()
+            .filter(|shape| shape.class.ends_with(" name"));
+        let extent = names
+            .filter_map(Shape::bounds)
+            .fold(node.rect, Rect::joined);
+        ground.rect("in-sync", extent.grown(0.8 * m.gap), 1.6 * m.gap);
+    }
+}

@@ -1,0 +1,93 @@
+//! The small line drawings of notes.
+
+use crate::picture::geometry::{Point, path};
+
+/// A thing that a note is about.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Icon {
+    Again,
+    Check,
+    Clock,
+    Cross,
+    Disk,
+    Home,
+    Log,
+    Memory,
+    Pencil,
+    Pin,
+    Repair,
+    Rewind,
+    Token,
+    Tombstone,
+    Unequal,
+}
+
+impl Icon {
+    /// Its path, in a square of 16 units around the pen's place. All commands are relative.
+    fn strokes(self) -> &'static str {
+        match self {
+            Icon::Again => "m 5.5 -3 a 6 6 0 1 0 .5 4 m .5 -8 v 4.5 h -4.5",
+            Icon::Check => "m -5.5 .5 l 4 4 l 7 -9",
+            Icon::Clock => "m -7 0 a 7 7 0 1 0 14 0 a 7 7 0 1 0 -14 0 m 7 -4 v 4 l 3 2",
+            Icon::Cross => "m -5 -5 l 10 10 m 0 -10 l -10 10",
+            Icon::Disk => {
+                "m -7 -4 a 7 2.6 0 1 0 14 0 a 7 2.6 0 1 0 -14 0 v 8 a 7 2.6 0 0 0 14 0 v -8"
+            }
+            Icon::Home => "m -7 0 l 7 -7 l 7 7 m -12 -1.5 v 8 h 10 v -8",
+            Icon::Log => "m -7.5 -3.5 h 15 v 7 h -15 v -7 m 5 0 v 7 m 5 0 v -7",
+            Icon::Memory => {
+                "m -5 -5 h 10 v 10 h -10 v -10 m 3 0 v -2.5 m 4 0 v 2.5 m 0 10 v 2.5 m -4 0 v -2.5 \
+                 m -3 -3 h -2.5 m 0 -4 h 2.5 m 10 0 h 2.5 m 0 4 h -2.5"
+            }
+            Icon::Pencil => "m -6.5 6.5 l 1 -4 l 9 -9 l 3 3 l -9 9 l -4 1",
+            Icon::Pin => "m 0 7 v -5 m -5 0 h 10 l -2.5 -3 v -6 h -5 v 6 l -2.5 3",
+            Icon::Repair => "m -6 0 h 12 m -6 -6 v 12",
+            Icon::Rewind => "m 0 -5 l -7 5 l 7 5 v -10 m 7 0 l -7 5 l 7 5 v -10",
+            Icon::Token => {
+                "m -7.5 -5 h 15 v 3 a 2 2 0 0 0 0 4 v 3 h -15 v -3 a 2 2 0 0 0 0 -4 v -3"
+            }
+            Icon::Tombstone => "m -5 7 v -9 a 5 5 0 0 1 10 0 v 9 m 2 0 h -14 m 4.5 -8 h 5",
+            Icon::Unequal => "m -6 -2.5 h 12 m 0 5 h -12 m 3 4.5 l 6 -14",
+        }
+    }
+
+    /// The `d` of its path in a square with this side.
+    pub fn path(self, centre: Point, side: f64) -> String {
+        let mut d = path("M# #", &[centre.x, centre.y]);
+        let mut since_arc = usize::MAX;
+        for word in self.strokes().split_whitespace() {
+            since_arc = if word == "a" {
+                0
+            } else {
+                since_arc.saturating_add(1)
+            };
+            // An arc's angle and its two flags are no lengths.
+            match units(word).filter(|_| !(3..=5).contains(&since_arc)) {
+                Some(length) => d += &path(" #", &[length * side / 16.0]),
+                None => d.extend([" ", word]),
+            }
+        }
+        d
+    }
+}
+
+/// A number with at most one decimal. The standard reader of floats is large: see
+/// `docs/adr/0004-the-size-of-the-page.md`.
+fn units(word: &str) -> Option<f64> {
+    let digits: i32 = word.replace('.', "").parse().ok()?;
+    Some(f64::from(digits) / if word.contains('.') { 10.0 } else { 1.0 })
+}
+
+/// The `d` of an arc that begins at the top of a circle, and goes this share of the way round.
+pub(super) fn arc(centre: Point, r: f64, share: f64) -> String {
+    // Turning a point step by step needs no trigonometry. A step is a 48th of the circle.
+    const COS: f64 = 0.991_444_861;
+    const SIN: f64 = 0.130_526_192;
+    let (mut x, mut y) = (0.0, -r);
+    let mut d = path("M# #", &[centre.x, centre.y + y]);
+    for _ in 0..(48.0 * share.min(1.0)).ceil() as u8 {
+        (x, y) = (x * COS - y * SIN, x * SIN + y * COS);
+        d += &path("L# #", &[centre.x + x, centre.y + y]);
+    }
+    d
+}

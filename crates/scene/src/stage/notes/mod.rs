@@ -1,0 +1,155 @@
+//! What decides a run, drawn as an object beside the copy or the person that it belongs to.
+//!
+//! Every mechanism is a [`Note`], made of the same few [`Piece`]s. Each module here reads one subject from the run,
+//! and `drawing` finds room for the notes.
+
+mod conflicts;
+mod drawing;
+mod groups;
+pub(crate) mod health;
+mod icons;
+mod past;
+mod sessions;
+mod storage;
+mod timers;
+
+use replication::primitives::ids::WriteId;
+
+use super::Context;
+use super::picture::{Actor, Wire};
+use super::signs::Signs;
+use crate::picture::tone::Tone;
+use crate::query::moment::Moment;
+use icons::Icon;
+
+pub(super) use groups::outline_in_sync_set;
+
+/// One mechanism at one copy or person.
+pub(crate) struct Note {
+    /// What it is about: its class in style sheets and tests.
+    subject: &'static str,
+    tone: Tone,
+    /// What stands before its words.
+    pieces: Vec<Piece>,
+    /// Its words. The first wording for which there is room is taken.
+    wordings: Vec<String>,
+    /// More lines, below the words.
+    rows: Vec<Vec<Piece>>,
+    /// The phrase after its owner's name, for screen readers: "its clock is 200 ms ahead". It is empty if other
+    /// words say the same.
+    pub said: String,
+    /// Whether it would give away the answer to an exam's question.
+    is_verdict: bool,
+}
+
+/// A part of a line of a note.
+#[derive(Clone)]
+enum Piece {
+    Icon(Icon),
+    Words(String),
+    /// A value in the colour of its write.
+    Value(String, Option<WriteId>, Fate),
+    /// A timer, with the share of its time that is left.
+    Ring(f64),
+    /// An amount, as a multiple of its limit.
+    Bar(f64),
+    /// One place of several, and whether it is filled.
+    Ballot(bool),
+}
+
+/// What has become of a value.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fate {
+    /// It is there: filled.
+    Kept,
+    /// It is not there yet: outlined.
+    Awaited,
+    /// It is gone: struck out.
+    Lost,
+}
+
+impl Piece {
+    /// The value of a write.
+    fn of(now: &Moment<'_>, write: WriteId, fate: Fate) -> Piece {
+        Piece::Value(now.written(write), Some(write), fate)
+    }
+}
+
+impl Note {
+    fn new(subject: &'static str, tone: Tone, wordings: &[&str]) -> Note {
+        Note {
+            subject,
+            tone,
+            pieces: Vec::new(),
+            wordings: wordings.iter().map(|&words| words.to_owned()).collect(),
+            rows: Vec::new(),
+            said: String::new(),
+            is_verdict: false,
+        }
+    }
+
+    fn with(mut self, piece: Piece) -> Note {
+        self.pieces.push(piece);
+        self
+    }
+
+    fn icon(self, icon: Icon) -> Note {
+        self.with(Piece::Icon(icon))
+    }
+
+    fn said(self, said: impl Into<String>) -> Note {
+        let said = said.into();
+        Note { said, ..self }
+    }
+
+    fn verdict(self) -> Note {
+        Note {
+            is_verdict: true,
+            ..self
+        }
+    }
+}
+
+/// Adds the notes to the nodes and the people. If room is short, everybody's most urgent note comes first.
+pub(super) fn draw(
+    context: &Context<'_>,
+    [nodes, people]: [&mut [Actor]; 2],
+    wires: &[Wire],
+    signs: &mut Signs<'_>,
+) {
+    let now = context.now;
+    let of_nodes = now.nodes().iter().take(nodes.len()).map(|node| {
+        let mut notes = Vec::from_iter(conflicts::note(now, node));
+        notes.extend(storage::notes(now, node));
+        notes.extend(health::notes(now, node));
+        notes.extend(timers::of_node(now, node));
+        notes.extend(groups::notes(now, node));
+        notes.extend(sessions::of_node(context, node));
+        notes
+    });
+    let of_people = now.clients().iter().map(|client| {
+        let mut notes = sessions::of_client(context, client);
+        notes.extend(timers::of_client(context, client.id));
+        notes
+    });
+    let mut notes: Vec<Vec<Note>> = of_nodes.chain(of_people).collect();
+    let mut actors: Vec<&mut Actor> = nodes.iter_mut().chain(people).collect();
+    for (actor, notes) in actors.iter_mut().zip(&mut notes) {
+        notes.retain(|note| !(context.is_exam && note.is_verdict));
+        for note in notes.iter().filter(|note| !note.said.is_empty()) {
+            actor.aria += &format!(", {}", note.said);
+        }
+    }
+    let ranks = notes.iter().map(Vec::len).max().unwrap_or(0);
+    if ranks == 0 {
+        return;
+    }
+    let mut room = drawing::Room::of(context.layout, &actors, wires, signs);
+    for rank in 0..ranks {
+        for (owner, notes) in notes.iter().enumerate() {
+            if let Some(note) = notes.get(rank) {
+                actors[owner].shapes.extend(room.place(owner, note));
+            }
+        }
+    }
+}

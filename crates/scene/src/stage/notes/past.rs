@@ -1,0 +1,73 @@
+//! Questions about the recent past that only notes ask.
+
+use replication::primitives::ids::{NodeId, Place, WriteId};
+use replication::trace::{Action, Kind, Record};
+
+use crate::query::moment::Moment;
+use crate::records::Message;
+
+/// How many records a note looks back.
+const RECORDS_MAX: usize = 4_000;
+
+impl<'a> Moment<'a> {
+    /// The last records before the cursor, the newest first.
+    pub(super) fn recent(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
+        self.run.records()[..self.happened]
+            .iter()
+            .rev()
+            .take(RECORDS_MAX)
+    }
+
+    /// The same, back to the beginning of the newest write. A note about an event stays until somebody writes again.
+    pub(super) fn since_last_write(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
+        self.recent().take_while(|record| {
+            !matches!(
+                record.kind,
+                Kind::Invoked {
+                    action: Action::Write { .. },
+                    ..
+                }
+            )
+        })
+    }
+
+    /// The message that a record delivers, with its sending.
+    pub(super) fn delivered(&self, record: &Record) -> Option<(&'a Record, Message)> {
+        self.message(record.cause.filter(|_| record.kind == Kind::Delivered)?)
+    }
+
+    /// The message that has led to a record, with its sending.
+    pub(super) fn prompted_by(&self, record: &Record) -> Option<(&'a Record, Message)> {
+        self.delivered(self.record(record.cause?)?)
+    }
+
+    /// The last arrival of a message that passes a test.
+    pub(super) fn last_heard(
+        &self,
+        from: NodeId,
+        to: Place,
+        is: impl Fn(&Message) -> bool,
+    ) -> Option<&'a Record> {
+        self.recent().find(|record| {
+            self.delivered(record).is_some_and(|(_, message)| {
+                (message.from, message.to) == (Place::Node(from), to) && is(&message)
+            })
+        })
+    }
+
+    /// When a write reached a node's log.
+    pub(super) fn appended_us(&self, at: NodeId, of: WriteId) -> Option<u64> {
+        let is_it = |record: &&Record| matches!(record.kind, Kind::Appended { node, write, .. } if (node, write) == (at, Some(of)));
+        self.recent().find(is_it).map(|record| record.at.0)
+    }
+
+    /// The time since a moment.
+    pub(super) fn since_us(&self, us: u64) -> u64 {
+        self.now_us.saturating_sub(us)
+    }
+
+    /// Whether a node is down or paused, or a link is cut or slow.
+    pub(super) fn has_fault(&self) -> bool {
+        self.nodes().iter().any(|node| !node.up || node.paused) || !self.run.links().is_empty()
+    }
+}

@@ -1,0 +1,250 @@
+//! What a client holds against the copies: a token, a budget for lag, a copy that it stays with, a write sent again.
+
+use replication::primitives::ids::{ClientId, NodeId, OpId, Place, Position, WriteId};
+use replication::run::{ClientView, NodeView, Role};
+use replication::scenario::{Does, ReadPath, ReadPolicy};
+use replication::trace::{Action, Kind, MessageKind, Outcome};
+
+use super::icons::Icon;
+use super::timers::ring;
+use super::{Fate, Note, Piece};
+use crate::picture::tone::Tone;
+use crate::quantity::{duration, listed};
+use crate::query::leaders::entry_at;
+use crate::query::moment::Moment;
+use crate::query::trace_index::OpFacts;
+use crate::stage::Context;
+use crate::stage::people::aside;
+
+/// How many of a client's operations are searched for its last writes.
+const OPS_BACK_MAX: usize = 8;
+
+/// The notes of a client.
+pub(super) fn of_client(context: &Context<'_>, client: &ClientView) -> Vec<Note> {
+    let now = context.now;
+    let carried = aside(now, client).map(|(texts, said)| {
+        let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
+        let note = Note::new("session", Tone::Client, &texts).said(said);
+        match token(now, client).filter(|_| client.evicted == 0) {
+            Some((write, _)) => note
+                .icon(Icon::Token)
+                .with(Piece::of(now, write, Fate::Kept)),
+            None => note,
+        }
+    });
+    let all = [
+        sent_again(now, client.id),
+        carried,
+        routing(now, client.id),
+        budget(context, client.id),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+/// The token and the budget of the client that has acted last, held against a replica's log.
+pub(super) fn of_node(context: &Context<'_>, node: &NodeView) -> Option<Note> {
+    let now = context.now;
+    if !node.up || node.logs.is_empty() {
+        return None;
+    }
+    let last = context.last.iter().flatten();
+    if matches!(now.run.settings().reads, ReadPolicy::SessionToken { .. }) {
+        let client = last.max_by_key(|it| it.invoked)?.op.client;
+        let (_, position) = token(now, &now.clients()[usize::from(client.0)])?;
+        let log = node.logs.first().filter(|_| node.logs.len() == 1)?;
+        // An entry before the visible end of the log is old enough.
+        let is_same = entry_at(log, position.index).is_none_or(|entry| entry.position == position);
+        let (tone, icon, wordings) = match log.applied >= position.index && is_same {
+            true => (Tone::Ok, Icon::Check, ["has it, and may answer", "has it"]),
+            false => (
+                Tone::Warn,
+                Icon::Cross,
+                ["lacks it, and may not answer", "lacks it"],
+            ),
+        };
+        return Some(
+            Note::new("token", tone, &wordings)
+                .icon(Icon::Token)
+                .icon(icon)
+                .verdict(),
+        );
+    }
+    let reads =
+        last.filter(|it| it.write().is_none() && limit_us(now, it.op).is_some_and(|us| us > 0));
+    let read = reads.max_by_key(|it| (context.focus.op == Some(it.op), it.invoked))?;
+    let late_us = now.behind(node).filter(|_| node.role == Role::Follower)?.us;
+    let limit_us = limit_us(now, read.op)?;
+    let tone = if late_us > limit_us {
+        Tone::Warn
+    } else {
+        Tone::Ok
+    };
+    let words = if late_us == 0 {
+        "up to date".to_owned()
+    } else {
+        format!("{} late", duration(late_us))
+    };
+    let mut note =
+        Note::new("budget", tone, &[&words]).with(Piece::Bar(late_us as f64 / limit_us as f64));
+    if now.asks_for_lag() && late_us > limit_us {
+        let report = now.last_heard(node.id, Place::Client(read.op.client), |it| {
+            it.kind == MessageKind::Told
+        });
+        let words =
+            report.map(|it| format!("last report: {} ago", duration(now.since_us(it.at.0))));
+        note.rows
+            .extend(words.map(|words| vec![Piece::Words(words)]));
+    }
+    Some(note.verdict())
+}
+
+/// The write that a client's token names, and its position.
+fn token(now: &Moment<'_>, client: &ClientView) -> Option<(WriteId, Position)> {
+    let tokens = now.partitions().zip(&client.tokens);
+    let (partition, position) = tokens.max_by_key(|(_, position)| **position)?;
+    Some((now.index.appended(partition, *position)?.write?, *position))
+}
+
+/// The read path of an operation, if the scenario has any.
+fn read_path<'a>(now: &Moment<'a>, op: OpId) -> Option<&'a ReadPath> {
+    let scenario = now.run.scenario();
+    if !now.asks_for_lag() && scenario.document.pointer("/reads/paths").is_none() {
+        return None;
+    }
+    // A client without steps uses the first path. The path of an operation in the script is not shown.
+    let path = match &scenario.clients[usize::from(op.client.0)].does {
+        _ if op.number >= OpId::SCRIPTED => return None,
+        Does::Steps(steps) => steps.get(op.number as usize)?.act.path,
+        Does::Random { .. } => 0,
+    };
+    now.run.settings().paths.get(usize::from(path))
+}
+
+fn limit_us(now: &Moment<'_>, op: OpId) -> Option<u64> {
+    read_path(now, op)?.max_us
+}
+
+/// How old the answer to a client's last read may be.
+fn budget(context: &Context<'_>, client: ClientId) -> Option<Note> {
+    let read = context.last[usize::from(client.0)].filter(|last| last.write().is_none())?;
+    let path = read_path(context.now, read.op)?;
+    let limit = match path.max_us? {
+        0 => "must be the newest".to_owned(),
+        us => format!("may be {} old", duration(us)),
+    };
+    let long = format!("{}: {limit}", path.name);
+    Some(
+        Note::new("budget", Tone::Client, &[&long, &limit])
+            .icon(Icon::Clock)
+            .said(format!("the answer {limit}")),
+    )
+}
+
+/// A client's last writes, the newest first.
+fn writes<'a>(now: &Moment<'a>, client: ClientId) -> impl Iterator<Item = (WriteId, &'a OpFacts)> {
+    let ops = now.index.ops_back(client, now.happened).take(OPS_BACK_MAX);
+    ops.filter_map(|facts| match facts.action {
+        Action::Write { write, .. } => Some((write, facts)),
+        Action::Read { .. } => None,
+    })
+}
+
+/// How an operation has ended up to the cursor, and when.
+fn outcome(now: &Moment<'_>, facts: &OpFacts) -> Option<(Outcome, u64)> {
+    let (seq, outcome) = facts.ended.filter(|(seq, _)| seq.index() < now.happened)?;
+    Some((outcome, now.record(seq)?.at.0))
+}
+
+/// What has become of a write that got no answer: it was sent again, or a copy has it anyway.
+fn sent_again(now: &Moment<'_>, client: ClientId) -> Option<Note> {
+    let mut writes = writes(now, client);
+    let (write, facts) = writes.next()?;
+    let is_unanswered =
+        |facts| outcome(now, facts).is_some_and(|(outcome, _)| outcome == Outcome::Unknown);
+    let change = |write| {
+        now.index
+            .write(write)
+            .map(|facts| (facts.key, facts.change))
+    };
+    if is_unanswered(facts) {
+        let has_it = |node: &&NodeView| {
+            now.is_leaderless() && node.held.iter().any(|held| held.write == Some(write))
+        };
+        let names: Vec<&str> = now
+            .replicas()
+            .filter(has_it)
+            .map(|node| now.names.node(node.id))
+            .collect();
+        let long = format!("no “done”, but it is on {}", listed(&names));
+        let note = Note::new("unanswered", Tone::Warn, &[&long, "no “done”, but stored"]);
+        return (!names.is_empty())
+            .then(|| note.with(Piece::of(now, write, Fate::Awaited)).verdict());
+    }
+    let (first, _) = writes
+        .next()
+        .filter(|(first, facts)| is_unanswered(facts) && change(*first) == change(write))?;
+    let is_acked = |of| {
+        now.recent()
+            .any(|record| matches!(record.kind, Kind::Acknowledged { write, .. } if write == of))
+    };
+    let (tone, fate, wordings) = match now.index.repeats(write, now.happened) {
+        Some(_) => (
+            Tone::Ok,
+            Fate::Lost,
+            ["same key: counted once", "counted once"],
+        ),
+        None if is_acked(first) && is_acked(write) => (
+            Tone::Warn,
+            Fate::Kept,
+            ["sent again: counted twice", "counted twice"],
+        ),
+        None => (Tone::Client, Fate::Awaited, ["sent again", "again"]),
+    };
+    let value = |write, fate| Piece::Value(now.requested(write), Some(write), fate);
+    let note = Note::new("retry", tone, &wordings).with(value(first, Fate::Kept));
+    Some(
+        note.icon(Icon::Again)
+            .with(value(write, fate))
+            .said(wordings[0])
+            .verdict(),
+    )
+}
+
+/// Where a client's reads go, if that depends on what it did before.
+fn routing(now: &Moment<'_>, client: ClientId) -> Option<Note> {
+    match now.run.settings().reads {
+        ReadPolicy::LeaderAfterWrite { window_us } => {
+            let passed_us = now.since_us(outcome(now, writes(now, client).next()?.1)?.1);
+            let (open, over) = (
+                ["reads from the leader", "leader only"],
+                format!("the {} at the leader are over", duration(window_us)),
+            );
+            let wordings = if passed_us < window_us {
+                open
+            } else {
+                [&*over, "any copy again"]
+            };
+            Some(Note::new("session", Tone::Client, &wordings).with(ring(passed_us, window_us)))
+        }
+        ReadPolicy::Sticky if !now.is_leaderless() => {
+            let mut copies = now
+                .recent()
+                .filter_map(|record| answered_by(&record.kind, client));
+            let copy = copies.next()?;
+            let name = now.names.node(copy);
+            let long = match copies.find(|before| *before != copy) {
+                Some(before) => format!("had to move from {} to {name}", now.names.node(before)),
+                None => format!("always reads from {name}"),
+            };
+            Some(Note::new("session", Tone::Client, &[&long, name]).icon(Icon::Pin))
+        }
+        _ => None,
+    }
+}
+
+fn answered_by(kind: &Kind, client: ClientId) -> Option<NodeId> {
+    match *kind {
+        Kind::Saw { op, from, .. } if op.client == client => Some(from),
+        _ => None,
+    }
+}

@@ -1,0 +1,289 @@
+//! Inside a copy: what is received, on disk or visible, what a crash took, and what a repair or a backup brought.
+
+use replication::primitives::ids::{Change, KeyId, NodeId, Value, WriteId};
+use replication::run::{LogView, NodeView, Role};
+use replication::scenario::Repair;
+use replication::trace::{Kind, MessageKind, Record};
+
+use super::icons::Icon;
+use super::timers::ring;
+use super::{Fate, Note, Piece};
+use crate::picture::tone::Tone;
+use crate::quantity::duration;
+use crate::query::leaders::entry_at;
+use crate::query::moment::Moment;
+
+/// A write that reaches the disk sooner than this is not worth a note, in microseconds.
+const SLOW_DISK_US: u64 = 30_000;
+
+/// The notes on what a node stores, the most urgent first.
+pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
+    if node.held.is_empty() {
+        return Vec::new();
+    }
+    let all = [
+        last_event(now, node),
+        lost_by_leader(now, node),
+        diverged(now, node),
+        on_its_way_in(now, node),
+        tombstone(now, node),
+        missed(now, node),
+        backups(now, node),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+/// The last thing that happened to a node's data, other than an ordinary write.
+fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let lost = |write| Piece::of(now, write, Fate::Lost);
+    now.since_last_write().find_map(|record| match record.kind {
+        Kind::Restored { node: at, .. } if at == node.id && record.cause.is_some() => {
+            let write = last_on_disk(now, at, record)?;
+            let wordings = ["never reached the disk", "not on disk"];
+            let note = Note::new("crash", Tone::Bad, &wordings)
+                .icon(Icon::Memory)
+                .with(lost(write));
+            Some(
+                note.said(format!(
+                    "the crash took {} from its cache",
+                    now.number(write)
+                ))
+                .verdict(),
+            )
+        }
+        Kind::Restored { node: at, as_of } if at == node.id => {
+            let when = duration(as_of.0);
+            let wordings = [&*format!("restored to {when}"), "restored"];
+            let note = Note::new("restore", Tone::Warn, &wordings).icon(Icon::Rewind);
+            Some(note.said(format!("it was restored to {when}")))
+        }
+        Kind::Discarded {
+            node: at,
+            write: Some(write),
+            ..
+        } if at == node.id => {
+            let note = Note::new("discard", Tone::Warn, &["thrown away"]).with(lost(write));
+            Some(
+                note.said(format!("it has thrown {} away", now.number(write)))
+                    .verdict(),
+            )
+        }
+        Kind::Installed { node: at, .. } if at == node.id => {
+            let note = Note::new("snapshot", Tone::Ok, &["got a snapshot", "snapshot"]);
+            Some(note.icon(Icon::Disk).said("it has installed a snapshot"))
+        }
+        Kind::HintGone {
+            node: at,
+            home,
+            write,
+            expired: true,
+            ..
+        } if at == node.id => {
+            let home = now.names.node(home);
+            let note = Note::new(
+                "hint",
+                Tone::Warn,
+                &[&format!("hint for {home} expired"), "expired"],
+            );
+            Some(
+                note.with(Piece::Ring(0.0))
+                    .with(lost(write))
+                    .said(format!("its hint for {home} has expired")),
+            )
+        }
+        Kind::Stored {
+            node: at,
+            write,
+            newest: true,
+            ..
+        } if at == node.id => repaired(now, record, write),
+        Kind::TombstoneGone { node: at, .. } if at == node.id => {
+            let note = Note::new("tombstone", Tone::Warn, &["tombstone expired", "expired"]);
+            Some(
+                note.with(Piece::Ring(0.0))
+                    .icon(Icon::Tombstone)
+                    .said("it has forgotten a deletion"),
+            )
+        }
+        _ => None,
+    })
+}
+
+/// The newest write that a node had persisted before a record.
+fn last_on_disk(now: &Moment<'_>, at: NodeId, before: &Record) -> Option<WriteId> {
+    let mut earlier = now.recent().skip_while(|record| record.seq >= before.seq);
+    earlier.find_map(|record| match record.kind {
+        Kind::Persisted { node, write, .. } if node == at => Some(write),
+        Kind::Stored {
+            node,
+            write,
+            newest: true,
+            ..
+        } if node == at => Some(Some(write)),
+        _ => None,
+    })?
+}
+
+fn repaired(now: &Moment<'_>, stored: &Record, write: WriteId) -> Option<Note> {
+    let (_, message) = now.prompted_by(stored)?;
+    let from = now.place(message.from);
+    let (long, short) = match (message.kind, now.run.settings().repair) {
+        (MessageKind::Repair, Repair::Background) => {
+            ("repaired after a read".to_owned(), "read repair")
+        }
+        (MessageKind::Repair, _) => ("repaired before the answer".to_owned(), "read repair"),
+        (MessageKind::Compare | MessageKind::Differ, _) => {
+            (format!("found by comparing with {from}"), "by comparing")
+        }
+        (MessageKind::Handoff, _) => (format!("handed over by {from}"), "handed over"),
+        _ => return None,
+    };
+    let note = Note::new("repair", Tone::Ok, &[&long, short]).icon(Icon::Repair);
+    Some(
+        note.with(Piece::of(now, write, Fate::Kept))
+            .said(format!("{} was {long}", now.number(write))),
+    )
+}
+
+/// An acknowledged write that the leader does not have.
+fn lost_by_leader(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if !node.up || !now.is_leader(node.id) {
+        return None;
+    }
+    let mut acked = (0..now.structure.keys).filter_map(|key| now.truth(KeyId(key)));
+    let lost = Piece::of(
+        now,
+        acked.find(|acked| now.is_abandoned(acked))?.write,
+        Fate::Lost,
+    );
+    Some(
+        Note::new("lost-write", Tone::Bad, &["never came here", "lost"])
+            .with(lost)
+            .verdict(),
+    )
+}
+
+/// The same write has another value here than at another copy. Both have one colour, so nothing else would show it.
+fn diverged(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let write = node.held.iter().enumerate().find_map(|(key, own)| {
+        let mut others = now.replicas().filter_map(|other| other.held.get(key));
+        let differs = others.any(|other| other.write == own.write && other.value != own.value);
+        let is_call = matches!(now.index.write(own.write?)?.change, Change::Call(_));
+        own.write.filter(|_| differs && is_call)
+    })?;
+    let call = now.requested(write);
+    let note = Note::new(
+        "diverged",
+        Tone::Bad,
+        &[&format!("its own {call}"), "differs"],
+    );
+    Some(
+        note.icon(Icon::Unequal)
+            .said(format!("it has its own result of {call}"))
+            .verdict(),
+    )
+}
+
+/// A write has arrived at a follower, but its colour does not change until reads show it.
+fn on_its_way_in(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let write_at = |log: &LogView, index| entry_at(log, index)?.write;
+    let mut logs = node
+        .logs
+        .iter()
+        .filter(|log| node.up && !log.stopped && log.role == Role::Follower);
+    logs.find_map(|log| {
+        let (icon, write, wordings) =
+            match write_at(log, log.persisted).filter(|_| log.persisted > log.applied) {
+                Some(write) => (
+                    Icon::Disk,
+                    write,
+                    ["on disk, not shown yet", "not shown yet"],
+                ),
+                None => {
+                    let write = write_at(log, log.length).filter(|_| log.length > log.persisted)?;
+                    now.appended_us(node.id, write)
+                        .filter(|us| now.since_us(*us) >= SLOW_DISK_US)?;
+                    (
+                        Icon::Memory,
+                        write,
+                        ["received, not on disk yet", "received"],
+                    )
+                }
+            };
+        let note = Note::new("inside", Tone::Muted, &wordings).icon(icon);
+        Some(note.with(Piece::of(now, write, Fate::Awaited)))
+    })
+}
+
+/// Without a leader, a copy remembers a deletion, perhaps only for a while.
+fn tombstone(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let mut deleted = node
+        .held
+        .iter()
+        .filter(|held| now.is_leaderless() && held.value == Value::Absent);
+    let of = deleted.find_map(|held| held.write)?;
+    let note = Note::new("tombstone", Tone::Muted, &["tombstone"]).icon(Icon::Tombstone);
+    let is_it = |record: &&Record| matches!(record.kind, Kind::Stored { node: at, write, newest: true, .. } if (at, write) == (node.id, of));
+    let timer = now
+        .run
+        .settings()
+        .tombstone_expires_us
+        .zip(now.recent().find(is_it));
+    let timer = timer.map(|(expires_us, stored)| ring(now.since_us(stored.at.0), expires_us));
+    Some(
+        timer
+            .into_iter()
+            .fold(note, Note::with)
+            .said("it keeps a tombstone"),
+    )
+}
+
+/// Without a leader, a copy that was down lacks a write, and nothing brings it by itself.
+fn missed(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if !now.is_leaderless() || !node.up {
+        return None;
+    }
+    let back = now.last_turn(|kind| *kind == Kind::Restarted { node: node.id })?;
+    let keys = (0..now.structure.keys).map(KeyId);
+    let mut stale = keys.filter(|key| {
+        now.copies(*key).contains(&node.id) && now.is_stale(*key, &node.held, &node.siblings)
+    });
+    let acked = stale.find_map(|key| now.truth(key).filter(|acked| acked.seq < back.seq))?;
+    let note = Note::new(
+        "missed",
+        Tone::Warn,
+        &["missed while it was down", "missed"],
+    );
+    Some(
+        note.with(Piece::of(now, acked.write, Fate::Awaited))
+            .verdict(),
+    )
+}
+
+/// The shelf of backups. It stands at the first replica.
+fn backups(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    const SHOWN: usize = 3;
+    let kept = if node.id.0 == 0 {
+        now.run.backups()
+    } else {
+        Vec::new()
+    };
+    let (tone, wordings) = match kept.last()?.worked {
+        true => (Tone::Muted, ["backups", "backups"]),
+        false => (Tone::Bad, ["backups failed, unnoticed", "backups failed"]),
+    };
+    let row = kept[kept.len().saturating_sub(SHOWN)..]
+        .iter()
+        .flat_map(|backup| {
+            let icon = if backup.worked {
+                Icon::Disk
+            } else {
+                Icon::Cross
+            };
+            [Piece::Icon(icon), Piece::Words(duration(backup.at.0))]
+        });
+    Some(Note {
+        rows: vec![row.collect()],
+        ..Note::new("backups", tone, &wordings)
+    })
+}
