@@ -66,8 +66,6 @@ pub fn previous_violation(run: &dyn Run, now: SimTime) -> Option<SimTime> {
 #[cfg(test)]
 mod tests {
     use replication::run;
-
-    use replication::scenario::Scenario;
     use scene::{first_of, own_violation};
 
     use super::*;

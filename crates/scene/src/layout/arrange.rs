@@ -69,7 +69,8 @@ impl Plan {
             area = area.inset((0.06 * (stage.w - 800.0)).max(0.0), 0.0);
             self.seat(&mut area, Edge::Left, &people);
         } else {
-            let (upper, lower) = people.split_at(cast.clients.div_ceil(2));
+            let is_low = stage.w > 2.0 * stage.h;
+            let (upper, lower) = people.split_at(cast.clients.div_ceil(if is_low { 1 } else { 2 }));
             self.seat(&mut area, Edge::Top, upper);
             self.seat(&mut area, Edge::Bottom, lower);
         }
@@ -95,7 +96,10 @@ impl Plan {
         let air = if cast.is_leaderless { 0.6 * m.gap } else { 0.0 };
         self.grid(far.inset(0.0, air), copies, true);
         area.w -= far_w;
-        let first_w = self.size.x.max(10.8 * m.small);
+        let first_w = match cast.is_leaderless && m.is_tight {
+            true => 8.0 * m.small,
+            false => self.size.x.max(10.8 * m.small),
+        };
         let wires = if is_wide && !first.is_empty() {
             2.0
         } else {
@@ -141,7 +145,8 @@ impl Plan {
             };
             let people = its(&cast.region_by_client[..cast.clients]);
             let nodes = its(&cast.region_by_node[..cast.replicas + cast.extras]);
-            let is_beside = is_wide && (area.w > 540.0 || area.w > 1.9 * area.h);
+            let is_roomy = area.w > 540.0 && !cast.is_a_pair();
+            let is_beside = is_wide && (is_roomy || area.w > 1.9 * area.h);
             let edge = match (is_beside, column, row) {
                 (true, 0, _) => Edge::Left,
                 (true, ..) => Edge::Right,
@@ -149,7 +154,7 @@ impl Plan {
                 (false, ..) => Edge::Bottom,
             };
             self.seat(&mut area, edge, &people);
-            if is_beside {
+            if is_beside && m.button_h > 0.0 {
                 area = area.inset(0.1 * area.w, 0.0);
             }
             let has_leader = nodes.first().is_some_and(|node| self.wait_h(*node) > 0.0);

@@ -70,6 +70,11 @@ impl Cast {
         }
         cast
     }
+
+    /// Whether there are just two leaders, each alone in its region.
+    pub fn is_a_pair(&self) -> bool {
+        self.has_many_leaders && self.replicas == 2
+    }
 }
 
 /// Whether the stage draws a proxy.

@@ -82,16 +82,18 @@ impl Layout {
     pub fn of(cast: Cast, width: f64, height: f64) -> Layout {
         let stage = Rect::new(0.0, 0.0, width.max(LEAST.0), height.max(LEAST.1));
         // Each region has only a part of the stage, and the largest sizes would leave no room for its wires.
-        let mut level = if cast.regions > 1 && !is_phone(stage.w) {
-            2
-        } else {
-            0
+        // Two leaders fill a desk. On a low stage, they leave room for their conflicts.
+        let mut level = match (cast.regions > 1 && !is_phone(stage.w), cast.is_a_pair()) {
+            (false, _) => 0,
+            (true, true) if stage.h < 340.0 => 4,
+            (true, true) if stage.w > 900.0 => 0,
+            (true, _) => 2,
         };
         loop {
             let sizes = Sizes::at(level, stage.w);
             let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w);
             // Before the type shrinks, a crowd on a low stage tries a row in place of a column.
-            let has_row = is_wide && sizes.button_h == 0.0 && cast.regions == 1;
+            let has_row = is_wide && sizes.button_h == 0.0 && cast.regions <= 1;
             for has_column in [is_wide, false].into_iter().take(1 + usize::from(has_row)) {
                 let (layout, fits) = arrange::at(cast, sizes, stage, has_column);
                 if fits || level == LEVEL_MAX {

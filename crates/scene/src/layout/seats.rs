@@ -26,7 +26,8 @@ pub(super) fn along(
     }
     let figure_w =
         (2.0 * m.person_r + m.gap).max(0.76 * m.small * cast.name_chars.clamp(6, 12) as f64);
-    let screen_w = (if cast.is_wordy { 210.0 } else { 176.0 } * m.scale).max(12.4 * m.small);
+    let least_w = if m.button_h > 0.0 { 12.4 } else { 11.2 } * m.small;
+    let screen_w = (if cast.is_wordy { 210.0 } else { 176.0 } * m.scale).max(least_w);
     let card_w = screen_w + figure_w + 0.5 * m.gap;
     let card_h = m.screen_h + m.button_h.max(1.6 * m.small) + 0.6 * m.gap;
     let is_column = matches!(edge, Edge::Left | Edge::Right);
@@ -83,7 +84,9 @@ pub(super) fn along(
     }
     let is_one_line = if is_column { columns == 1 } else { rows == 1 };
     let fits = area.w > 0.0 && area.h > 0.0 && (!is_column || card_h <= area.h);
-    (fits && (is_one_line || m.is_tight)).then_some(seats)
+    // A second column stands in the way of the wires, so the buttons go first.
+    let may_wrap = m.is_tight && (!is_column || m.button_h == 0.0);
+    (fits && (is_one_line || may_wrap)).then_some(seats)
 }
 
 /// The screen above the buttons, and the figure beside both, on the side of the copies.

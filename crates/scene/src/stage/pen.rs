@@ -99,6 +99,20 @@ impl<'a> Pen<'a> {
         }
     }
 
+    /// The columns and rows for values that share a place: side by side, or else one above the other if only that
+    /// shows them whole.
+    pub fn grid_for<'t>(
+        &self,
+        within: Rect,
+        texts: impl ExactSizeIterator<Item = &'t str>,
+    ) -> (usize, usize) {
+        let (count, small) = (texts.len(), self.m.small);
+        let widest = texts.fold(0.0, |most, text| width(text, Face::Plain, small).max(most));
+        let is_stacked = (widest + self.m.gap) * count as f64 > within.w
+            && within.h >= 1.15 * small * count as f64;
+        if is_stacked { (1, count) } else { (count, 1) }
+    }
+
     /// The width of a tag with this text.
     pub fn tag_w(&self, text: &str) -> f64 {
         width(text, Face::Plain, self.m.small) + 0.8 * self.m.small

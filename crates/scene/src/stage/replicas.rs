@@ -124,8 +124,9 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
                 }
             }
         }
+        let (across, down) = pen.grid_for(disc, parts.iter().map(|(text, ..)| text.as_str()));
         for (i, (text, write, is_lost)) in parts.iter().enumerate() {
-            let at = disc.cell(parts.len(), 1, i);
+            let at = disc.cell(across, down, i);
             let (left, right, hue) = (at.x, at.right(), hue_class(*write));
             top = top.or(Some(hue));
             let (y0, y1) = (at.y + sag(left), at.y + sag(right));

@@ -122,7 +122,12 @@ pub(super) fn draw(
             } else {
                 now.requested(write)
             };
-            let at = body.inset(0.08 * body.w, 0.12 * body.h);
+            let is_long = width(&text, Face::Plain, m.small) > 0.7 * body.w;
+            let at = if is_long {
+                body
+            } else {
+                body.inset(0.08 * body.w, 0.12 * body.h)
+            };
             pill(pen, at, &(text, Some(write)), is_saved && harm.is_none());
             if harm.is_some() {
                 pen.path("hatch", glyphs::hatch(at));
@@ -167,7 +172,15 @@ pub(super) fn draw(
             let keys: Vec<KeyId> = keys.iter().take(KEYS_MAX).collect();
             let rows = keys.len().min(2);
             let body = match rows {
-                1 => body.inset(0.08 * body.w, 0.06 * body.h),
+                1 if keys
+                    .iter()
+                    .flat_map(|key| seen(*key))
+                    .map(|(text, _)| text.len())
+                    .sum::<usize>()
+                    < 12 =>
+                {
+                    body.inset(0.08 * body.w, 0.06 * body.h)
+                }
                 _ => body,
             };
             for (i, key) in keys.iter().enumerate() {
@@ -308,10 +321,11 @@ fn row(pen: &mut Pen<'_>, mut at: Rect, word: &str, values: &[Shown]) {
         pen.note("t-ink", Rect { w, ..at }, TextAnchor::Start, word);
         at = Rect::new(at.x + w, at.y, at.w - w, at.h);
     }
+    let (across, down) = pen.grid_for(at, values.iter().map(|(text, _)| text.as_str()));
     for (i, value) in values.iter().enumerate() {
         pill(
             pen,
-            at.cell(values.len(), 1, i).grown(-0.15 * m.gap),
+            at.cell(across, down, i).grown(-0.15 * m.gap),
             value,
             true,
         );

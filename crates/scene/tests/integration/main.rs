@@ -6,6 +6,7 @@ mod diagram;
 mod explains;
 mod flights;
 mod geometry;
+mod key_moments;
 mod pictures;
 mod screens;
 mod stage;

@@ -264,12 +264,11 @@ fn what_is_the_matter_with_a_replica_is_on_its_tags() {
     let mut watched = Watched::new(MANAGED);
     watched.seek_ms(1100);
     let stage = look(&watched, (1440.0, 590.0));
-    assert_eq!(texts(&stage.nodes[1].shapes, "tag"), ["clock −200 ms"]);
-    assert!(
-        texts(&stage.nodes[0].shapes, "tag")
-            .iter()
-            .any(|tag| tag.ends_with("trimmed"))
+    assert_eq!(
+        texts(&stage.nodes[1].shapes, "tag"),
+        ["0.900 s: clock 200 ms behind", "has it, and may answer"]
     );
+    assert_eq!(having(&stage.nodes[0].shapes, "trimmed").len(), 1);
     let paused = &stage.nodes[3];
     assert_eq!(having(&paused.shapes, "bars").len(), 1);
     assert!(paused.aria.contains("paused"));

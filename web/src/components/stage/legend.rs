@@ -44,8 +44,8 @@ pub fn Legend() -> Html {
     }
 }
 
-/// The signs of waiting, of quorums and of reads: what each looks like, what it means, and its picture.
-fn signs() -> [(&'static str, &'static str, Html); 4] {
+/// The signs of waiting, of quorums, of reads and of mechanisms: what each looks like, what it means, and its picture.
+fn signs() -> [(&'static str, &'static str, Html); 7] {
     let outline = |class: &'static str| html! { <rect {class} x="-22" y="-10" width="44" height="20" rx="7"/> };
     let slots = html! {
         <>
@@ -74,6 +74,21 @@ fn signs() -> [(&'static str, &'static str, Html); 4] {
             "Dashed line",
             "The path of a read.",
             html! { <path class="wire read" d="M-24 0h48"/> },
+        ),
+        (
+            "Ring",
+            "A timeout or a lease. When the ring is empty, its time is over.",
+            html! { <><circle class="ring" r="7"/><path class="ring left t-warn" d="M0 -7a7 7 0 1 1-7 7"/></> },
+        ),
+        (
+            "Value with a line through it",
+            "A write that is lost here, or has lost a conflict.",
+            html! { <>{ outline("pill hollow v7") }<path class="struck" d="M-22 3l44-6"/></> },
+        ),
+        (
+            "Arrow on a wire",
+            "Writes go this way. A red arrow ends at a cut.",
+            html! { <><path class="wire" d="M-24 0h48"/><path class="arrow t-ink" d="M7 0l-14 6v-12z"/></> },
         ),
     ]
 }

@@ -60,7 +60,7 @@ impl Meeting {
                     there,
                     came,
                     kept: Kept::There,
-                    is_conflict: false,
+                    is_conflict: overlap(now, there, came),
                 })
             }
             _ => None,
@@ -68,14 +68,29 @@ impl Meeting {
     }
 }
 
+/// Whether each of two writes began before the other one had ended.
+fn overlap(now: &Moment<'_>, one: WriteId, other: WriteId) -> bool {
+    let facts = |write| now.index.op(now.index.write(write)?.op);
+    let began_during = |one, other| {
+        let both = facts(one).zip(facts(other));
+        both.is_some_and(|(one, other)| other.ended.is_none_or(|(ended, _)| one.invoked < ended))
+    };
+    began_during(one, other) && began_during(other, one)
+}
+
 /// The last meeting of two writes, if it was at this node.
 pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if !now.is_leaderless() && !now.has_many_leaders() {
         return None;
     }
-    let meeting = now
-        .since_last_write()
-        .find_map(|record| Meeting::of(now, record));
+    // A conflict tells more than the late copies of its loser that follow it.
+    let meetings = || {
+        now.since_last_write()
+            .filter_map(|record| Meeting::of(now, record))
+    };
+    let meeting = meetings()
+        .find(|it| it.is_conflict)
+        .or_else(|| meetings().next());
     let Meeting {
         key,
         there,
@@ -166,8 +181,9 @@ fn merged(now: &Moment<'_>, node: &NodeView, key: KeyId, writes: [WriteId; 2]) -
     if now.is_counted(held.value)
         && let Value::Set(items) = held.value
     {
-        let line = |item| {
-            let name = now.item(item);
+        let mut names: Vec<&str> = items.iter().map(|item| now.item(item)).collect();
+        names.sort_unstable();
+        let line = |name: &str| {
             let mut brought = writes
                 .into_iter()
                 .filter(|write| now.requested(*write) == format!("+ {name}"));
@@ -176,7 +192,7 @@ fn merged(now: &Moment<'_>, node: &NodeView, key: KeyId, writes: [WriteId; 2]) -
                 None => Piece::Words(name.to_owned()),
             }]
         };
-        return items.iter().take(ITEMS_MAX).map(line).collect();
+        return names.into_iter().take(ITEMS_MAX).map(line).collect();
     }
     let result = Piece::Value(now.shown(key, held.value), held.write, Fate::Kept);
     vec![changes.into(), vec![Piece::Words("=".to_owned()), result]]

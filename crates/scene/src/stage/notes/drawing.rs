@@ -21,7 +21,7 @@ const SAMPLES: u8 = 24;
 pub(super) struct Room<'a, 'b> {
     layout: &'a Layout,
     signs: &'a mut Signs<'b>,
-    /// For each actor, what a note may point at: its body, and a person's screen.
+    /// For each actor, what a note may point at: its body, and a node with its name or a person's screen.
     owners: Vec<[Rect; 2]>,
     /// Points of the wires that should stay in sight.
     wires: Vec<Point>,
@@ -35,8 +35,17 @@ impl<'a, 'b> Room<'a, 'b> {
         signs: &'a mut Signs<'b>,
     ) -> Self {
         let m = &layout.metrics;
+        let extent = |node: &&mut Actor| {
+            node.shapes
+                .iter()
+                .filter_map(Shape::bounds)
+                .fold(node.rect, Rect::joined)
+        };
         let screens = layout.people.iter().map(|seat| seat.screen);
-        let seconds = layout.nodes.iter().map(|stand| stand.body).chain(screens);
+        let seconds = actors[..layout.nodes.len()]
+            .iter()
+            .map(extent)
+            .chain(screens);
         let owners = actors.iter().zip(seconds);
         for stand in &layout.nodes {
             // The crown and the button that crashes a node have no bounds of their own.
@@ -106,7 +115,7 @@ impl<'a, 'b> Room<'a, 'b> {
         } else {
             second
         };
-        if gap(at, near) > 1.6 * m.line {
+        if gap(at, near) > 0.3 * m.line {
             let to = closest(near, at.centre());
             let from = closest(at, to);
             pen.path(
@@ -127,8 +136,10 @@ impl<'a, 'b> Room<'a, 'b> {
         let middle = self.owners[owner][0].centre();
         let step = Point::new((0.12 * w).max(m.line), (0.12 * h).max(0.5 * m.line));
         let mut best: Option<(f64, Rect)> = None;
-        for row in (-STEPS..=STEPS).rev() {
-            for column in (-STEPS..=STEPS).rev() {
+        // Near places come first, so that most far ones need no test. Below and to the right are preferred.
+        let outwards = || (0..=2 * STEPS).map(|i| if i % 2 == 1 { i / 2 + 1 } else { -i / 2 });
+        for row in outwards() {
+            for column in outwards() {
                 let centre = middle.moved(f64::from(column) * step.x, f64::from(row) * step.y);
                 let mut at = Rect::around(centre, w, h);
                 at.x = at.x.min(stage.right() - w).max(stage.x);
@@ -147,7 +158,7 @@ impl<'a, 'b> Room<'a, 'b> {
                 let hidden = self
                     .wires
                     .iter()
-                    .filter(|point| at.grown(3.0).contains(**point));
+                    .filter(|point| at.grown(m.chip_r).contains(**point));
                 cost += m.line * (0.7 * hidden.count() as f64).min(5.0);
                 if best.is_none_or(|(least, _)| cost < least) {
                     best = Some((cost, at));
@@ -173,7 +184,10 @@ fn forms(note: &Note) -> Vec<Vec<Vec<Piece>>> {
             forms.push([&[note.pieces.clone(), vec![words]][..], &note.rows].concat());
         }
     }
-    // With least room, the values stand alone in one line.
+    // With less room, the rows stand alone. With least, only their values do.
+    if note.rows.len() > 1 {
+        forms.extend([note.rows.clone(), vec![note.rows.concat()]]);
+    }
     let values = note
         .rows
         .iter()

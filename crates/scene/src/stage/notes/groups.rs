@@ -25,11 +25,7 @@ pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
         return all;
     }
     if now.is_deposed(node) {
-        all.push(Note::new(
-            "deposed",
-            Tone::Warn,
-            &["old leader, and does not know", "old leader", "old"],
-        ));
+        all.push(Note::new("deposed", Tone::Warn, &["old leader", "old"]));
     } else if node.role == Role::Candidate {
         all.push(votes(now, node));
     } else if now.is_leader(node.id) {

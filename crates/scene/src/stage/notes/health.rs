@@ -1,6 +1,6 @@
 //! What is wrong with a replica, or special about it. The stage in words says these too.
 
-use replication::primitives::ids::{ClientId, NodeId, WriteId};
+use replication::primitives::ids::{ClientId, NodeId};
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Stream};
 use replication::trace::Kind;
@@ -81,7 +81,12 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
             reading(moment.now_us as i64 + node.skew_us),
             ahead(node.skew_us),
         );
-        let wordings = [&*format!("{shows}: {by}"), &by, &skew(node.skew_us)];
+        let off = skew(node.skew_us);
+        let wordings = [
+            &*format!("{shows}: clock {by}"),
+            &format!("clock {off}"),
+            &off,
+        ];
         let note = Note::new("clock", Tone::Warn, &wordings).icon(Icon::Clock);
         notes.push(note.said(format!("its clock is {by}")));
     }
@@ -134,33 +139,37 @@ fn unsent(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
 }
 
 /// The hints that are parked at a node, with the time that is left until the first one expires.
-fn hints(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
-    let mut homes: Vec<(NodeId, Vec<WriteId>)> = Vec::new();
+fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let first = node.hints.first()?;
+    let (mut homes, mut numbers): (Vec<&str>, Vec<String>) = Default::default();
     for hint in &node.hints {
-        match homes.iter_mut().find(|(home, _)| *home == hint.home) {
-            Some((_, writes)) => writes.push(hint.write),
-            None => homes.push((hint.home, vec![hint.write])),
-        }
+        let (home, number) = (moment.names.node(hint.home), moment.number(hint.write));
+        homes.extend((!homes.contains(&home)).then_some(home));
+        numbers.extend((!numbers.contains(&number)).then_some(number));
     }
-    let note = |(home, writes): (NodeId, Vec<WriteId>)| {
-        let name = moment.names.node(home);
-        let numbers: Vec<String> = writes.iter().map(|write| moment.number(*write)).collect();
-        let long = match writes.len() {
-            1 => format!("hint for {name}"),
-            many => format!("{many} hints for {name}"),
-        };
-        let mut note = Note::new("hint", Tone::Warn, &[&long, &format!("for {name}")]);
-        let kept = moment.last_turn(|kind| matches!(*kind, Kind::HintKept { node: at, home: of, write, .. } if (at, of, write) == (node.id, home, writes[0])));
-        if let Some((kept, sloppy)) = kept.zip(moment.run.settings().sloppy) {
-            note = note.with(ring(moment.since_us(kept.at.0), sloppy.hint_expires_us));
-        }
-        // A node without a copy of its own shows the hint in its cylinder.
-        if !keys_of(moment, node).is_empty() {
-            note = note.with(Piece::of(moment, writes[0], Fate::Awaited));
-        }
-        note.said(format!("it keeps {} for {name}", listed(&numbers)))
+    let homes = listed(&homes);
+    let long = match node.hints.len() {
+        1 => format!("hint for {homes}"),
+        many => format!("{many} hints for {homes}"),
     };
-    homes.into_iter().map(note).collect()
+    let mut note = Note::new("hint", Tone::Warn, &[&long, &format!("for {homes}")]);
+    let kept = Kind::HintKept {
+        node: node.id,
+        home: first.home,
+        key: first.key,
+        write: first.write,
+    };
+    if let Some((kept, sloppy)) = moment
+        .last_turn(|kind| *kind == kept)
+        .zip(moment.run.settings().sloppy)
+    {
+        note = note.with(ring(moment.since_us(kept.at.0), sloppy.hint_expires_us));
+    }
+    // A node without a copy of its own shows the hint in its cylinder.
+    if !keys_of(moment, node).is_empty() {
+        note = note.with(Piece::of(moment, first.write, Fate::Awaited));
+    }
+    Some(note.said(format!("it keeps {} for {homes}", listed(&numbers))))
 }
 
 fn evicted(moment: &Moment<'_>, node: NodeId) -> Option<Note> {

@@ -24,6 +24,9 @@ use icons::Icon;
 
 pub(super) use groups::outline_in_sync_set;
 
+/// A stage has one note for so many square pixels. More would hide the copies on a phone.
+const AREA_PER_NOTE: f64 = 45_000.0;
+
 /// One mechanism at one copy or person.
 pub(crate) struct Note {
     /// What it is about: its class in style sheets and tests.
@@ -145,10 +148,14 @@ pub(super) fn draw(
         return;
     }
     let mut room = drawing::Room::of(context.layout, &actors, wires, signs);
+    let stage = context.layout.stage;
+    let mut left = (stage.w * stage.h / AREA_PER_NOTE) as usize + 1;
     for rank in 0..ranks {
         for (owner, notes) in notes.iter().enumerate() {
-            if let Some(note) = notes.get(rank) {
-                actors[owner].shapes.extend(room.place(owner, note));
+            if let Some(note) = notes.get(rank).filter(|_| left > 0) {
+                let shapes = room.place(owner, note);
+                left -= usize::from(!shapes.is_empty());
+                actors[owner].shapes.extend(shapes);
             }
         }
     }

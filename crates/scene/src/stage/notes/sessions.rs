@@ -24,13 +24,14 @@ pub(super) fn of_client(context: &Context<'_>, client: &ClientView) -> Vec<Note>
     let now = context.now;
     let carried = aside(now, client).map(|(texts, said)| {
         let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
-        let note = Note::new("session", Tone::Client, &texts).said(said);
-        match token(now, client).filter(|_| client.evicted == 0) {
-            Some((write, _)) => note
-                .icon(Icon::Token)
-                .with(Piece::of(now, write, Fate::Kept)),
-            None => note,
+        // A copy says itself who avoids it.
+        if client.evicted != 0 {
+            return Note::new("session", Tone::Client, &[]).said(said);
         }
+        let note = Note::new("session", Tone::Client, &texts).icon(Icon::Token);
+        let value =
+            token(now, client).and_then(|(write, _)| Some(Piece::of(now, write?, Fate::Kept)));
+        value.into_iter().fold(note, Note::with).said(said)
     });
     let all = [
         sent_again(now, client.id),
@@ -98,11 +99,11 @@ pub(super) fn of_node(context: &Context<'_>, node: &NodeView) -> Option<Note> {
     Some(note.verdict())
 }
 
-/// The write that a client's token names, and its position.
-fn token(now: &Moment<'_>, client: &ClientView) -> Option<(WriteId, Position)> {
+/// The write that a client's token names, unless that is a new leader's first entry, and its position.
+fn token(now: &Moment<'_>, client: &ClientView) -> Option<(Option<WriteId>, Position)> {
     let tokens = now.partitions().zip(&client.tokens);
     let (partition, position) = tokens.max_by_key(|(_, position)| **position)?;
-    Some((now.index.appended(partition, *position)?.write?, *position))
+    Some((now.index.appended(partition, *position)?.write, *position))
 }
 
 /// The read path of an operation, if the scenario has any.
@@ -187,7 +188,14 @@ fn sent_again(now: &Moment<'_>, client: ClientId) -> Option<Note> {
         now.recent()
             .any(|record| matches!(record.kind, Kind::Acknowledged { write, .. } if write == of))
     };
-    let (tone, fate, wordings) = match now.index.repeats(write, now.happened) {
+    let fate = |write| {
+        if is_acked(write) {
+            Fate::Kept
+        } else {
+            Fate::Awaited
+        }
+    };
+    let (tone, second, wordings) = match now.index.repeats(write, now.happened) {
         Some(_) => (
             Tone::Ok,
             Fate::Lost,
@@ -196,18 +204,15 @@ fn sent_again(now: &Moment<'_>, client: ClientId) -> Option<Note> {
         None if is_acked(first) && is_acked(write) => (
             Tone::Warn,
             Fate::Kept,
-            ["sent again: counted twice", "counted twice"],
+            ["sent again: done twice", "done twice"],
         ),
-        None => (Tone::Client, Fate::Awaited, ["sent again", "again"]),
+        None => (Tone::Client, fate(write), ["sent again", "again"]),
     };
     let value = |write, fate| Piece::Value(now.requested(write), Some(write), fate);
-    let note = Note::new("retry", tone, &wordings).with(value(first, Fate::Kept));
-    Some(
-        note.icon(Icon::Again)
-            .with(value(write, fate))
-            .said(wordings[0])
-            .verdict(),
-    )
+    let note = Note::new("retry", tone, &wordings)
+        .with(value(first, fate(first)))
+        .icon(Icon::Again);
+    Some(note.with(value(write, second)).said(wordings[0]).verdict())
 }
 
 /// Where a client's reads go, if that depends on what it did before.

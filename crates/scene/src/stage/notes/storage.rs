@@ -22,6 +22,7 @@ pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
         return Vec::new();
     }
     let all = [
+        forgotten(now, node),
         last_event(now, node),
         lost_by_leader(now, node),
         diverged(now, node),
@@ -97,14 +98,6 @@ fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             newest: true,
             ..
         } if at == node.id => repaired(now, record, write),
-        Kind::TombstoneGone { node: at, .. } if at == node.id => {
-            let note = Note::new("tombstone", Tone::Warn, &["tombstone expired", "expired"]);
-            Some(
-                note.with(Piece::Ring(0.0))
-                    .icon(Icon::Tombstone)
-                    .said("it has forgotten a deletion"),
-            )
-        }
         _ => None,
     })
 }
@@ -238,17 +231,32 @@ fn tombstone(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     )
 }
 
+fn forgotten(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let is_it = |record: &Record| matches!(record.kind, Kind::TombstoneGone { node: at, .. } if at == node.id);
+    now.since_last_write().any(is_it).then(|| {
+        let note = Note::new("tombstone", Tone::Warn, &["tombstone expired", "expired"]);
+        note.with(Piece::Ring(0.0))
+            .icon(Icon::Tombstone)
+            .said("it has forgotten a deletion")
+    })
+}
+
 /// Without a leader, a copy that was down lacks a write, and nothing brings it by itself.
 fn missed(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if !now.is_leaderless() || !node.up {
         return None;
     }
     let back = now.last_turn(|kind| *kind == Kind::Restarted { node: node.id })?;
+    let down =
+        now.last_turn(|kind| matches!(kind, Kind::Crashed { node: at, .. } if *at == node.id))?;
     let keys = (0..now.structure.keys).map(KeyId);
     let mut stale = keys.filter(|key| {
         now.copies(*key).contains(&node.id) && now.is_stale(*key, &node.held, &node.siblings)
     });
-    let acked = stale.find_map(|key| now.truth(key).filter(|acked| acked.seq < back.seq))?;
+    let acked = stale.find_map(|key| {
+        now.truth(key)
+            .filter(|acked| (down.seq..back.seq).contains(&acked.seq))
+    })?;
     let note = Note::new(
         "missed",
         Tone::Warn,
@@ -269,8 +277,11 @@ fn backups(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         Vec::new()
     };
     let (tone, wordings) = match kept.last()?.worked {
-        true => (Tone::Muted, ["backups", "backups"]),
-        false => (Tone::Bad, ["backups failed, unnoticed", "backups failed"]),
+        true => (Tone::Muted, &["backups"][..]),
+        false => (
+            Tone::Bad,
+            &["backups failed, unnoticed", "backups failed"][..],
+        ),
     };
     let row = kept[kept.len().saturating_sub(SHOWN)..]
         .iter()
@@ -284,6 +295,6 @@ fn backups(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         });
     Some(Note {
         rows: vec![row.collect()],
-        ..Note::new("backups", tone, &wordings)
+        ..Note::new("backups", tone, wordings)
     })
 }

@@ -1,0 +1,185 @@
+//! Every story at its key moment: it can be read, and what decides it is drawn.
+
+use replication::primitives::time::SimTime;
+use scene::export::still::Still;
+use scene::stage::{Stage, for_exam};
+use scene::{Form, SceneIndex, Shape};
+use serde_json::Value as Json;
+
+use crate::common::reading::{faults, having, texts};
+use crate::common::shipped;
+
+/// The stage on a desk, on a phone and in a figure of 700 px, each with the smallest type that it may have.
+const STAGES: [(f64, f64, f64); 3] = [
+    (1440.0, 568.0, 12.0),
+    (390.0, 420.0, 11.0),
+    (700.0, 271.0, 12.0),
+];
+
+/// The stories that need more than copies, wires and screens, with the classes of the shape that shows their point.
+#[rustfmt::skip]
+const OBJECTS: &[(&str, &str)] = &[
+    ("leader-crash-async", "lost-write"), ("leader-crash-quorum", "ballot cast"), ("two-titles", "struck"),
+    ("quorum-overlap", "overlap"), ("semi-sync-falls-back", "timeout"), ("sync-one-dead-follower", "waiting"),
+    ("standby-takes-its-place", "standby t-ok"), ("in-sync-set-of-one", "in-sync"), ("power-cut", "crash"),
+    ("the-lost-done", "retry t-warn"), ("the-lost-done", "retry t-ok"), ("persisted-is-not-visible", "inside"),
+    ("leader-after-write", "ring"), ("session-token", "token t-ok"), ("position-lost", "token t-warn"),
+    ("the-reported-lag", "amount used t-warn"), ("five-budgets", "amount used t-ok"), ("sticky-replica-dies", "session"),
+    ("answer-before-question", "partitions"), ("question-and-answer-together", "partitions"), ("split-brain", "deposed"),
+    ("fencing-stops-the-old-leader", "lease t-bad"), ("fencing-stops-the-old-leader", "ring left"), ("long-pause", "pause"),
+    ("snapshot-after-trim", "snapshot"), ("thirty-seconds", "ring left"), ("statement-diverges", "diverged"),
+    ("other-storage-version", "stream t-bad"), ("not-a-backup", "backups"), ("backups-fail-silently", "backups t-bad"),
+    ("the-clock-decides", "clock t-warn"), ("the-clock-decides", "struck"), ("highest-version", "struck"),
+    ("the-cart-merges", "conflict t-ok"), ("two-people-type", "conflict t-ok"), ("ask-the-user", "conflict t-warn"),
+    ("ring-with-a-gap", "arrow"), ("star-hub", "hub"), ("home-region", "home"), ("cut-ocean", "cable is-cut"),
+    ("read-repair-background", "repair"), ("write-back", "repair"), ("anti-entropy", "repair"),
+    ("hinted-handoff", "hint"), ("dynamo-stale-read", "disc parked"), ("hint-expires", "struck"),
+    ("repaired-only-where-read", "missed"), ("deleted-and-back", "tombstone"), ("two-carts", "conflict t-warn"),
+    ("failed-but-there", "unanswered"), ("trap-two-writes", "conflict t-bad"), ("trap-restored-replica", "restore"),
+    ("slow-replica", "waiting"), ("one-way-cut", "arrow t-bad"), ("duplicates-and-reordering", "conflict t-muted"),
+];
+
+fn stills() -> Vec<(String, Still)> {
+    let list = include_str!("../../../../web/stories/index.json");
+    let list: Json = serde_json::from_str(list).expect("the list of stories");
+    let all = |of: &Json| of.as_array().cloned().expect("a list");
+    let stories: Vec<Json> = all(&list["chapters"])
+        .iter()
+        .flat_map(|chapter| all(&chapter["stories"]))
+        .collect();
+    let still = |(name, scenario): (String, _)| {
+        let story = stories
+            .iter()
+            .find(|story| story["file"] == name)
+            .expect("it is listed");
+        let at = story["at_ms"]
+            .as_f64()
+            .map(|ms| SimTime((1000.0 * ms).round() as u64));
+        (name, Still::of(scenario, at))
+    };
+    shipped().into_iter().map(still).collect()
+}
+
+fn shapes(stage: &Stage) -> Vec<Shape> {
+    stage
+        .groups()
+        .into_iter()
+        .flat_map(|group| group.shapes)
+        .collect()
+}
+
+/// A story at a moment, on a desk.
+fn story_at(story: &str, ms: u64) -> Stage {
+    let (_, scenario) = shipped()
+        .into_iter()
+        .find(|(name, _)| name == story)
+        .expect("a story");
+    Still::of(scenario, Some(SimTime(1000 * ms))).stage(1440.0, 568.0)
+}
+
+#[test]
+fn no_label_touches_another_and_none_is_clipped_or_small() {
+    let mut found = Vec::new();
+    for (name, still) in stills() {
+        for (width, height, least) in STAGES {
+            let stage = still.stage(width, height);
+            let mut its = faults(&stage);
+            for shape in shapes(&stage) {
+                let Form::Text(_, _, size, words) = shape.form else {
+                    continue;
+                };
+                let is_cut = words.contains('…') && !["saving…", "reading…"].contains(&&*words);
+                if size < least || is_cut {
+                    its.push(format!("{words:?} at {size} px"));
+                }
+            }
+            found.extend(
+                its.iter()
+                    .map(|what| format!("{name} on {width}x{height}: {what}")),
+            );
+        }
+    }
+    assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
+#[test]
+fn what_decides_a_story_is_drawn_at_every_size() {
+    let stills = stills();
+    let mut missing = Vec::new();
+    for (story, classes) in OBJECTS {
+        let (_, still) = stills
+            .iter()
+            .find(|(name, _)| name == story)
+            .expect("a story");
+        for (width, height, _) in STAGES {
+            if having(&shapes(&still.stage(width, height)), classes).is_empty() {
+                missing.push(format!("{story} on {width}x{height}: {classes}"));
+            }
+        }
+    }
+    assert!(missing.is_empty(), "{}", missing.join("\n"));
+}
+
+#[test]
+fn a_conflict_shows_what_the_rule_looks_at_and_strikes_the_loser_out() {
+    let tokyo = |story, ms| story_at(story, ms).nodes.remove(1).shapes;
+    let by_clock = tokyo("the-clock-decides", 1900);
+    assert_eq!(texts(&by_clock, "noted gone"), ["Quarterly report"]);
+    // Nora's write was stored at 515 ms. Taro's was stored at 1,871 ms, by a clock that is 2 s behind.
+    assert_eq!(texts(&by_clock, "tag t-bad")[1..], ["0.515 s", "−0.129 s"]);
+    let by_edits = tokyo("highest-version", 1312);
+    assert_eq!(texts(&by_edits, "noted gone"), ["We agreed on May 5."]);
+    assert_eq!(texts(&by_edits, "tag t-bad")[1..], ["2 edits", "1 edit"]);
+}
+
+#[test]
+fn a_lease_drains_until_the_moment_at_which_the_leader_stops() {
+    let left = |ms| {
+        let leader = story_at("fencing-stops-the-old-leader", ms).nodes.remove(0);
+        match having(&leader.shapes, "ring left")
+            .first()
+            .map(|arc| &arc.form)
+        {
+            Some(Form::Path(d)) => d.matches('L').count(),
+            _ => 0,
+        }
+    };
+    // The links are cut at 1,000 ms, and the engine ends the lease at 1,200 ms.
+    assert!(left(1010) > left(1100) && left(1100) > left(1199));
+    assert_eq!((left(1199), left(1200)), (1, 0));
+}
+
+#[test]
+fn a_hint_is_parked_in_its_substitute_until_it_is_handed_over() {
+    let parked = story_at("hinted-handoff", 1900);
+    assert_eq!(texts(&parked.nodes[3].shapes, "value parked"), ["beach"]);
+    let after = story_at("hinted-handoff", 5000);
+    assert_eq!(texts(&after.nodes[3].shapes, "value"), ["no copy"]);
+    assert_eq!(texts(&after.nodes[2].shapes, "tag"), ["handed over by D"]);
+}
+
+#[test]
+fn a_restored_copy_is_not_said_to_have_been_down() {
+    let stage = story_at("trap-restored-replica", 5200);
+    let has = |node: usize, class| !having(&stage.nodes[node].shapes, class).is_empty();
+    assert_eq!(
+        [has(1, "restore"), has(1, "missed"), has(2, "missed")],
+        [true, false, true]
+    );
+}
+
+#[test]
+fn an_exam_strikes_nothing_out_that_was_done() {
+    for story in ["two-titles", "leader-crash-async", "power-cut"] {
+        let (_, scenario) = shipped()
+            .into_iter()
+            .find(|(name, _)| name == story)
+            .expect("a story");
+        let still = Still::of(scenario, None);
+        assert!(!having(&shapes(&still.stage(1440.0, 568.0)), "struck").is_empty());
+        let mut index = SceneIndex::new();
+        index.update(still.run());
+        let exam = for_exam(still.run(), &index, (1440.0, 568.0), None);
+        assert!(having(&shapes(&exam), "struck").is_empty(), "{story}");
+    }
+}
