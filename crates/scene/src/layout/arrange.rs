@@ -3,15 +3,14 @@
 //! Each node gets a cell of the stage. All cylinders then get the size that fits into the smallest cell.
 
 use super::seats::{self, Edge};
-use super::sizes::is_phone;
 use super::{Cast, Layout, Seat, Sizes, Stand};
 use crate::picture::geometry::{Point, Rect};
 
 /// The most keys for which a cylinder gets taller.
 const ROWS_MAX: usize = 3;
 
-/// The layout at these sizes, and whether everything fits.
-pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect) -> (Layout, bool) {
+/// The layout at these sizes, and whether everything fits. If it `is_wide`, the people stand at the side.
+pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect, is_wide: bool) -> (Layout, bool) {
     let m = &metrics;
     let rows = cast.keys.clamp(1, ROWS_MAX) as f64;
     let (w, least_w) = if cast.is_wordy {
@@ -36,6 +35,7 @@ pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect) -> (Layout, bool) {
             (least_w * m.small).max(0.45 * w * m.scale),
             least_h.max(46.0 * m.scale),
         ),
+        is_wide,
         fits: true,
     };
     match cast.regions > 1 {
@@ -53,27 +53,24 @@ struct Plan {
     size: Point,
     /// The smallest cylinder whose value can be read.
     least: Point,
+    is_wide: bool,
     fits: bool,
 }
 
 impl Plan {
-    fn is_wide(&self) -> bool {
-        let stage = self.layout.stage;
-        stage.w >= 1.25 * stage.h && !is_phone(stage.w)
-    }
-
     /// The people, then the leader or the proxy, then the other copies.
     fn in_one_place(&mut self) {
         let (cast, m, stage) = (self.layout.cast, self.layout.metrics, self.layout.stage);
         let nodes: Vec<usize> = (0..cast.replicas + cast.extras).collect();
         let people: Vec<usize> = (0..cast.clients).collect();
-        let is_wide = self.is_wide();
+        let is_wide = self.is_wide;
         let mut area = stage.grown(-0.8 * m.gap);
         if is_wide {
             area = area.inset((0.06 * (stage.w - 800.0)).max(0.0), 0.0);
             self.seat(&mut area, Edge::Left, &people);
         } else {
-            let (upper, lower) = people.split_at(cast.clients.div_ceil(2));
+            let is_low = stage.w > 2.0 * stage.h;
+            let (upper, lower) = people.split_at(cast.clients.div_ceil(if is_low { 1 } else { 2 }));
             self.seat(&mut area, Edge::Top, upper);
             self.seat(&mut area, Edge::Bottom, lower);
         }
@@ -99,7 +96,10 @@ impl Plan {
         let air = if cast.is_leaderless { 0.6 * m.gap } else { 0.0 };
         self.grid(far.inset(0.0, air), copies, true);
         area.w -= far_w;
-        let first_w = self.size.x.max(10.8 * m.small);
+        let first_w = match cast.is_leaderless && m.is_tight {
+            true => 8.0 * m.small,
+            false => self.size.x.max(10.8 * m.small),
+        };
         let wires = if is_wide && !first.is_empty() {
             2.0
         } else {
@@ -121,7 +121,7 @@ impl Plan {
     /// Regions around the middle of the stage, clockwise. Each has its people on the outside.
     fn in_regions(&mut self) {
         let (cast, m, stage) = (self.layout.cast, self.layout.metrics, self.layout.stage);
-        let is_wide = self.is_wide();
+        let is_wide = self.is_wide;
         let (columns, rows) = (2, cast.regions.div_ceil(2));
         let air = Point::new(
             if is_wide { 0.02 * stage.w } else { 0.4 * m.gap },
@@ -145,7 +145,8 @@ impl Plan {
             };
             let people = its(&cast.region_by_client[..cast.clients]);
             let nodes = its(&cast.region_by_node[..cast.replicas + cast.extras]);
-            let is_beside = is_wide && (area.w > 540.0 || area.w > 1.9 * area.h);
+            let is_roomy = area.w > 540.0 && !cast.is_a_pair();
+            let is_beside = is_wide && (is_roomy || area.w > 1.9 * area.h);
             let edge = match (is_beside, column, row) {
                 (true, 0, _) => Edge::Left,
                 (true, ..) => Edge::Right,
@@ -153,7 +154,7 @@ impl Plan {
                 (false, ..) => Edge::Bottom,
             };
             self.seat(&mut area, edge, &people);
-            if is_beside {
+            if is_beside && m.button_h > 0.0 {
                 area = area.inset(0.1 * area.w, 0.0);
             }
             let has_leader = nodes.first().is_some_and(|node| self.wait_h(*node) > 0.0);
@@ -182,6 +183,8 @@ impl Plan {
         let Layout { metrics, cast, .. } = &self.layout;
         let region = cast.region_by_node[node];
         match cast.has_many_leaders {
+            // Many leaders wait for nobody. That is the first thing to leave out.
+            true if metrics.button_h == 0.0 => 0.0,
             true if !cast.region_by_node[..node].contains(&region) => metrics.line,
             false if node == 0 && !cast.is_leaderless => metrics.line + 1.2 * metrics.slot,
             _ => 0.0,
