@@ -16,8 +16,8 @@ use crate::tests::shipped;
 
 const CATALOGUE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../web/stories/index.json");
 
-/// The title of each story in the menu, by the name of its file.
-fn listed() -> BTreeMap<String, String> {
+/// The chapter and the title of each story in the menu, by the name of its file.
+fn listed() -> BTreeMap<String, (String, String)> {
     let text = fs::read_to_string(CATALOGUE).expect("the menu can be read");
     let chapters: Json = serde_json::from_str(&text).expect("the menu is JSON");
     assert_eq!(chapters["version"], 1);
@@ -25,7 +25,8 @@ fn listed() -> BTreeMap<String, String> {
     let mut listed = BTreeMap::new();
     for chapter in chapters["chapters"].as_array().expect("a list") {
         for story in chapter["stories"].as_array().expect("a list") {
-            let twice = listed.insert(written(&story["file"]), written(&story["title"]));
+            let entry = (written(&chapter["chapter"]), written(&story["title"]));
+            let twice = listed.insert(written(&story["file"]), entry);
             assert_eq!(twice, None, "{}", story["file"]);
         }
     }
@@ -33,9 +34,15 @@ fn listed() -> BTreeMap<String, String> {
 }
 
 #[test]
-fn every_shipped_scenario_is_in_the_menu_under_its_title() {
-    let shipped = shipped::all().into_iter();
-    let shipped = shipped.map(|(file, scenario)| (file, scenario.title.clone()));
+fn every_shipped_scenario_is_in_the_menu_under_its_chapter_and_title() {
+    let shipped = shipped::all().into_iter().map(|(file, scenario)| {
+        let written = |field: &str| scenario.document[field].as_str().map(str::to_owned);
+        let entry = (written("chapter"), written("title"));
+        (
+            file,
+            (entry.0.expect("a chapter"), entry.1.expect("a title")),
+        )
+    });
     assert_eq!(listed(), shipped.collect());
 }
 
@@ -44,7 +51,7 @@ fn every_story_of_the_menu_opens_and_can_be_played() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
     let first = shipped::one("double-transfer");
     let mut store = PageState::open(first.clone(), first.seed, "".into());
-    for (file, title) in listed() {
+    for (file, (_, title)) in listed() {
         let text = fs::read_to_string(format!("{folder}/{file}.json")).expect("a file");
         let edit = edits::load(&text).unwrap_or_else(|why| panic!("{file}: {why}"));
         store = store.after(edit.action);
