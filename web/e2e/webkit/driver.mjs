@@ -16,7 +16,9 @@ export class WebKit {
 
   /** @param {number} port */
   constructor(port) {
-    this.#driver = spawn('WebKitWebDriver', [`--port=${port}`], { stdio: 'ignore' });
+    // Without a graphics card, WebKit paints through Mesa's software OpenGL, which now and then corrupts its memory.
+    const env = { ...process.env, WEBKIT_SKIA_ENABLE_CPU_RENDERING: '1' };
+    this.#driver = spawn('WebKitWebDriver', [`--port=${port}`], { env, stdio: 'ignore' });
     this.url = `http://127.0.0.1:${port}`;
   }
 
@@ -125,7 +127,7 @@ async function eventually(what, attempt) {
       wrong = error;
     }
   }
-  throw new Error(`this never came: ${what}`, { cause: wrong });
+  throw new Error(`this never came: ${what}${wrong ? `\n${wrong}` : ''}`);
 }
 
 /** @returns {Promise<number>} */
