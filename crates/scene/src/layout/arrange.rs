@@ -3,7 +3,7 @@
 //! Each node gets a cell of the stage. All cylinders then get the size that fits into the smallest cell.
 
 use super::seats::{self, Edge};
-use super::{Cast, Layout, Seat, Sizes, Stand};
+use super::{Cast, Layout, Seat, Sizes, Stand, is_low};
 use crate::picture::geometry::{Point, Rect};
 
 /// The most keys for which a cylinder gets taller.
@@ -69,8 +69,8 @@ impl Plan {
             area = area.inset((0.06 * (stage.w - 800.0)).max(0.0), 0.0);
             self.seat(&mut area, Edge::Left, &people);
         } else {
-            let is_low = stage.w > 2.0 * stage.h;
-            let (upper, lower) = people.split_at(cast.clients.div_ceil(if is_low { 1 } else { 2 }));
+            let (upper, lower) =
+                people.split_at(cast.clients.div_ceil(if is_low(stage) { 1 } else { 2 }));
             self.seat(&mut area, Edge::Top, upper);
             self.seat(&mut area, Edge::Bottom, lower);
         }

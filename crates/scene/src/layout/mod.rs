@@ -71,6 +71,11 @@ pub struct Seat {
     pub wait: Rect,
 }
 
+/// Whether a stage is as low as that of a figure in a course page.
+fn is_low(stage: Rect) -> bool {
+    stage.w > 2.0 * stage.h
+}
+
 impl PartialEq for Layout {
     fn eq(&self, other: &Layout) -> bool {
         (self.cast, self.stage) == (other.cast, other.stage)
@@ -93,7 +98,7 @@ impl Layout {
             let sizes = Sizes::at(level, stage.w);
             let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w);
             // Before the type shrinks, a crowd on a low stage tries a row in place of a column.
-            let has_row = is_wide && sizes.button_h == 0.0 && cast.regions <= 1;
+            let has_row = is_wide && is_low(stage) && sizes.button_h == 0.0 && cast.regions <= 1;
             for has_column in [is_wide, false].into_iter().take(1 + usize::from(has_row)) {
                 let (layout, fits) = arrange::at(cast, sizes, stage, has_column);
                 if fits || level == LEVEL_MAX {
