@@ -3,7 +3,7 @@
 //! Each node gets a cell of the stage. All cylinders then get the size that fits into the smallest cell.
 
 use super::seats::{self, Edge};
-use super::{Cast, Layout, Seat, Sizes, Stand, is_low};
+use super::{Cast, LINE_MAX, Layout, Seat, Sizes, Stand, is_low};
 use crate::picture::geometry::{Point, Rect};
 
 /// The most keys for which a cylinder gets taller.
@@ -90,13 +90,13 @@ impl Plan {
             (true, false) => between(0.1 * stage.w, 6.0, 12.0),
             (false, _) => 5.5 * m.small,
         };
-        let columns = if copies.len() > 7 { 2.0 } else { 1.0 };
+        let columns = if copies.len() > LINE_MAX { 2.0 } else { 1.0 };
         let far_w = (columns * (self.size.x + notes_w)).min(0.56 * area.w);
         let far = Rect::new(area.right() - far_w, area.y, far_w, area.h);
         let air = if cast.is_leaderless { 0.6 * m.gap } else { 0.0 };
         self.grid(far.inset(0.0, air), copies, true);
         area.w -= far_w;
-        let first_w = match cast.is_leaderless && m.is_tight {
+        let first_w = match cast.is_leaderless && m.is_compact {
             true => 8.0 * m.small,
             false => self.size.x.max(10.8 * m.small),
         };
@@ -154,7 +154,7 @@ impl Plan {
                 (false, ..) => Edge::Bottom,
             };
             self.seat(&mut area, edge, &people);
-            if is_beside && m.button_h > 0.0 {
+            if is_beside && !m.is_compact {
                 area = area.inset(0.1 * area.w, 0.0);
             }
             let has_leader = nodes.first().is_some_and(|node| self.wait_h(*node) > 0.0);
@@ -184,7 +184,7 @@ impl Plan {
         let region = cast.region_by_node[node];
         match cast.has_many_leaders {
             // Many leaders wait for nobody. That is the first thing to leave out.
-            true if metrics.button_h == 0.0 => 0.0,
+            true if metrics.is_compact => 0.0,
             true if !cast.region_by_node[..node].contains(&region) => metrics.line,
             false if node == 0 && !cast.is_leaderless => metrics.line + 1.2 * metrics.slot,
             _ => 0.0,

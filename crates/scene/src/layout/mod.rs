@@ -21,6 +21,9 @@ pub use sizes::{Sizes, TARGET};
 /// The smallest size that is laid out. A smaller stage shows only a part of this one.
 const LEAST: (f64, f64) = (240.0, 200.0);
 
+/// The most copies that stand in one line.
+const LINE_MAX: usize = 7;
+
 /// The last level that is tried. The largest cast fits on the smallest stage before it.
 const LEVEL_MAX: usize = 30;
 
@@ -95,10 +98,10 @@ impl Layout {
             (true, _) => 2,
         };
         loop {
-            let sizes = Sizes::at(level, stage.w);
+            let sizes = Sizes::at(level, stage.w, cast.replicas > LINE_MAX);
             let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w);
             // Before the type shrinks, a crowd on a low stage tries a row in place of a column.
-            let has_row = is_wide && is_low(stage) && sizes.button_h == 0.0 && cast.regions <= 1;
+            let has_row = is_wide && is_low(stage) && sizes.is_compact && cast.regions <= 1;
             for has_column in [is_wide, false].into_iter().take(1 + usize::from(has_row)) {
                 let (layout, fits) = arrange::at(cast, sizes, stage, has_column);
                 if fits || level == LEVEL_MAX {

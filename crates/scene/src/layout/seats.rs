@@ -1,6 +1,6 @@
 //! Where the people are: in a column at the side of an area, or in a band along its upper or lower edge.
 
-use super::{Cast, Seat, Sizes};
+use super::{Cast, LINE_MAX, Seat, Sizes};
 use crate::picture::geometry::{Point, Rect};
 
 /// An edge of an area.
@@ -26,7 +26,7 @@ pub(super) fn along(
     }
     let figure_w =
         (2.0 * m.person_r + m.gap).max(0.76 * m.small * cast.name_chars.clamp(6, 12) as f64);
-    let least_w = if m.button_h > 0.0 { 12.4 } else { 11.2 } * m.small;
+    let least_w = if m.is_compact { 11.2 } else { 12.4 } * m.small;
     let screen_w = (if cast.is_wordy { 210.0 } else { 176.0 } * m.scale).max(least_w);
     let card_w = screen_w + figure_w + 0.5 * m.gap;
     let card_h = m.screen_h + m.button_h.max(1.6 * m.small) + 0.6 * m.gap;
@@ -85,7 +85,7 @@ pub(super) fn along(
     let is_one_line = if is_column { columns == 1 } else { rows == 1 };
     let fits = area.w > 0.0 && area.h > 0.0 && (!is_column || card_h <= area.h);
     // A second column stands in the way of the wires, so the buttons go first.
-    let may_wrap = m.is_tight && (!is_column || m.button_h == 0.0);
+    let may_wrap = m.is_tight && (!is_column || m.is_compact || cast.replicas > LINE_MAX);
     (fits && (is_one_line || may_wrap)).then_some(seats)
 }
 

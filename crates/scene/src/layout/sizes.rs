@@ -1,7 +1,6 @@
 //! How large things are.
 
 /// The scale and the three sizes of type at each level, the largest first.
-/// At the last one, people have no buttons and lines are close together. Their menus offer the same.
 const LEVELS: [[f64; 4]; 7] = [
     [1.35, 16.0, 20.0, 36.0],
     [1.15, 14.0, 17.0, 30.0],
@@ -11,6 +10,9 @@ const LEVELS: [[f64; 4]; 7] = [
     [0.56, 12.0, 13.0, 19.0],
     [0.45, 12.0, 12.0, 17.0],
 ];
+
+/// The level at which people have no buttons, and lines are close together. Their menus offer the same.
+const COMPACT: usize = LEVELS.len() - 1;
 
 /// Beyond these levels, each further one shrinks everything by this factor, the type too.
 const SHRINK: f64 = 0.9;
@@ -31,6 +33,8 @@ pub struct Sizes {
     pub scale: f64,
     /// Whether the type would have to shrink next. Before that, people and copies may stand in several lines.
     pub is_tight: bool,
+    /// Whether gaps and screens have shrunk, so that the type need not.
+    pub is_compact: bool,
     /// The font size of notes.
     pub small: f64,
     /// The font size of names.
@@ -54,20 +58,22 @@ pub struct Sizes {
 }
 
 impl Sizes {
-    /// The sizes at a level, from 0 for the largest, on a stage of this width.
-    pub fn at(level: usize, width: f64) -> Sizes {
-        let last = LEVELS.len() - 1;
+    /// The sizes at a level, from 0 for the largest, on a stage of this width. A `crowd` of copies needs the room
+    /// for its wires, so its type shrinks before its gaps do.
+    pub fn at(level: usize, width: f64, crowd: bool) -> Sizes {
+        let last = if crowd { COMPACT - 1 } else { COMPACT };
         let is_phone = is_phone(width);
         let level = level + if is_phone { PHONE_LEVEL } else { 0 };
         let [scale, small, name, value] = LEVELS[level.min(last)];
         let zoom = (last..level).fold(1.0, |zoom, _| zoom * SHRINK);
         let small = zoom * if is_phone { 11.0 } else { small };
         let scale = zoom * scale;
-        let is_compact = level >= last;
+        let is_compact = level >= COMPACT && !crowd;
         let line = if is_compact { 1.3 } else { 1.5 } * small;
         Sizes {
             scale,
-            is_tight: level + 1 >= last,
+            is_tight: level + 1 >= COMPACT,
+            is_compact,
             small,
             name: zoom * name,
             value: zoom * value,
@@ -75,7 +81,7 @@ impl Sizes {
             gap: 10.0 * scale,
             person_r: 28.0 * scale,
             screen_h: line + 2.0 * line.max(29.0 * scale) + 12.0 * scale,
-            button_h: match is_compact {
+            button_h: match level >= COMPACT {
                 false => (30.0 * scale).max(TARGET),
                 true => 0.0,
             },
