@@ -8,7 +8,7 @@ use replication::run::{self, Run};
 use replication::scenario::Scenario;
 
 use super::svg::svg;
-use crate::messages::{flights, marks};
+use crate::messages::{Flight, flights, marks};
 use crate::query::beats::own_violation;
 use crate::query::index::SceneIndex;
 use crate::stage::{Stage, stage};
@@ -52,10 +52,15 @@ impl Still {
         stage(self.run(), &self.index, width, height, self.violation())
     }
 
+    /// The messages that are on their way on this stage.
+    pub fn flights(&self, stage: &Stage) -> Vec<Flight> {
+        flights(self.run(), &self.index, stage, self.violation())
+    }
+
     /// The stage with its messages, as SVG text.
     pub fn svg(&self, width: f64, height: f64) -> String {
         let (run, stage) = (self.run(), self.stage(width, height));
-        let flights = flights(run, &self.index, &stage, self.violation());
+        let flights = self.flights(&stage);
         svg(
             &stage,
             &flights,

@@ -23,7 +23,7 @@ mod waits;
 mod wires;
 
 use replication::primitives::late::Late;
-use replication::promise::AnyViolation;
+use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 
 use crate::layout::{Cast, Layout};
@@ -125,7 +125,11 @@ fn drawn(
     let context = &Context {
         now,
         layout: &layout,
-        quorums: Quorums::of(now, &focus),
+        quorums: Quorums::of(
+            now,
+            &focus,
+            violation.is_some_and(|it| it.promise == PromiseId::MonotonicReads),
+        ),
         focus,
         violation,
         is_exam,

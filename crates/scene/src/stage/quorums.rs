@@ -26,8 +26,9 @@ pub(super) struct Quorums {
 }
 
 impl Quorums {
-    /// The last write and the last read. If a read is in focus, that read and the last write that was done before it.
-    pub fn of(now: &Moment<'_>, focus: &Focus) -> Quorums {
+    /// The last write and the last read. If a read is in focus, that read and the last write that was done before it. A read
+    /// that `went_back` has missed a write that need not be done.
+    pub fn of(now: &Moment<'_>, focus: &Focus, went_back: bool) -> Quorums {
         if !now.is_leaderless() {
             return Quorums::default();
         }
@@ -41,7 +42,10 @@ impl Quorums {
                 .ops_back(client.id, now.happened)
                 .take(OPS_BACK_MAX)
             {
-                let is_before = |read| facts.ended.is_some_and(|(ended, _)| ended < read);
+                let is_before = |read| match went_back {
+                    true => facts.invoked < read,
+                    false => facts.ended.is_some_and(|(ended, _)| ended < read),
+                };
                 match facts.action {
                     Action::Read { .. } => read = read.max(Some(facts.invoked)),
                     Action::Write { .. } if wrong.is_none_or(is_before) => {

@@ -10,7 +10,7 @@ use replication::trace::{Action, Kind, Outcome};
 use super::Context;
 use super::exchange::Exchange;
 use super::pen::{Pen, Style};
-use crate::picture::geometry::{Rect, path};
+use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::beats::is_about;
@@ -114,6 +114,11 @@ pub(super) fn draw(
         TextAnchor::Middle,
         status,
     );
+    // The name of a promise alone does not say that it is broken.
+    if harm.is_some() && width(status, face, m.small) + 2.0 * m.small <= head.w {
+        let at = Point::new(head.x + 0.4 * m.small, head.centre().y);
+        pen.path("broken", glyphs::cross(at, 0.3 * m.small));
+    }
     let keys = match last.action {
         Action::Write { write, .. } => {
             let is_saved = matches!(last.ended, Some(Outcome::Written { .. }));

@@ -2,8 +2,9 @@
 
 use replication::primitives::time::SimTime;
 use scene::export::still::Still;
+use scene::picture::geometry::Rect;
 use scene::stage::{Stage, for_exam};
-use scene::{Form, SceneIndex, Shape};
+use scene::{Form, SceneIndex, Shape, position};
 use serde_json::Value as Json;
 
 use crate::common::reading::{faults, having, texts};
@@ -77,6 +78,39 @@ fn story_at(story: &str, ms: u64) -> Stage {
     Still::of(scenario, Some(SimTime(1000 * ms))).stage(1440.0, 568.0)
 }
 
+/// The messages whose value lies on a label, or on the value of another message.
+fn covering(still: &Still, stage: &Stage) -> Vec<String> {
+    let is_text = |shape: &&Shape| matches!(shape.form, Form::Text(..));
+    let mut labels: Vec<Rect> = shapes(stage)
+        .iter()
+        .filter(is_text)
+        .filter_map(Shape::bounds)
+        .collect();
+    let mut found = Vec::new();
+    for flight in still.flights(stage) {
+        let at = position(&flight, still.run().now().0 as f64);
+        let its = flight.shapes(stage.chip_radius);
+        let value = its
+            .iter()
+            .filter(is_text)
+            .filter_map(Shape::bounds)
+            .next_back();
+        let Some(value) = value.filter(|_| !flight.text.is_empty()) else {
+            continue;
+        };
+        let value = Rect {
+            x: value.x + at.x,
+            y: value.y + at.y,
+            ..value
+        };
+        if labels.iter().any(|label| label.overlaps(value)) {
+            found.push(format!("the message {:?} lies on a label", flight.text));
+        }
+        labels.push(value);
+    }
+    found
+}
+
 #[test]
 fn no_label_touches_another_and_none_is_clipped_or_small() {
     let mut found = Vec::new();
@@ -84,6 +118,7 @@ fn no_label_touches_another_and_none_is_clipped_or_small() {
         for (width, height, least) in STAGES {
             let stage = still.stage(width, height);
             let mut its = faults(&stage);
+            its.extend(covering(&still, &stage));
             for shape in shapes(&stage) {
                 let Form::Text(_, _, size, words) = shape.form else {
                     continue;

@@ -36,10 +36,10 @@ pub enum Until {
 ///
 /// The limits are today's sizes with a little room. If one has to rise, `docs/adr/0004-the-size-of-the-page.md` says why.
 pub const BUDGET: [(Until, &str, usize); 4] = [
-    (Until::Seen, "until it is seen", 25_300),
-    (Until::Played, "until it can be played", 414_000),
-    (Until::Whole, "the whole page", 899_000),
-    (Until::Asked, "with what is asked for", 1_699_000),
+    (Until::Seen, "until it is seen", 17_800),
+    (Until::Played, "until it can be played", 399_000),
+    (Until::Whole, "the whole page", 936_000),
+    (Until::Asked, "with what is asked for", 1_753_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.

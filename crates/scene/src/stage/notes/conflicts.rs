@@ -223,7 +223,7 @@ fn grounds(now: &Moment<'_>, version: Version) -> Vec<Piece> {
                 match (node.id == dot.node, count) {
                     // The writes between those that it had seen and its own are the ones that it does not replace.
                     (true, 1..) if count + 1 < dot.counter => {
-                        Some(format!("{name}: {count} and {}", dot.counter))
+                        Some(format!("{name}: {}, had seen {count}", dot.counter))
                     }
                     (true, _) => Some(format!("{name}: {}", dot.counter.max(count))),
                     (false, 0) => None,

@@ -131,7 +131,7 @@ pub(super) fn draw(
         notes
     });
     let of_people = now.clients().iter().map(|client| {
-        let mut notes = sessions::of_client(context, client);
+        let mut notes = sessions::of_client(now, client);
         notes.extend(timers::of_client(context, client.id));
         notes
     });

@@ -20,8 +20,7 @@ use crate::stage::people::aside;
 const OPS_BACK_MAX: usize = 8;
 
 /// The notes of a client.
-pub(super) fn of_client(context: &Context<'_>, client: &ClientView) -> Vec<Note> {
-    let now = context.now;
+pub(super) fn of_client(now: &Moment<'_>, client: &ClientView) -> Vec<Note> {
     let carried = aside(now, client).map(|(texts, said)| {
         let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
         // A copy says itself who avoids it.
@@ -37,7 +36,7 @@ pub(super) fn of_client(context: &Context<'_>, client: &ClientView) -> Vec<Note>
         sent_again(now, client.id),
         carried,
         routing(now, client.id),
-        budget(context, client.id),
+        budget(now, client.id),
     ];
     all.into_iter().flatten().collect()
 }
@@ -70,8 +69,7 @@ pub(super) fn of_node(context: &Context<'_>, node: &NodeView) -> Option<Note> {
                 .verdict(),
         );
     }
-    let reads =
-        last.filter(|it| it.write().is_none() && limit_us(now, it.op).is_some_and(|us| us > 0));
+    let reads = last.filter(|it| it.write().is_none() && limit_us(now, it.op).is_some());
     let read = reads.max_by_key(|it| (context.focus.op == Some(it.op), it.invoked))?;
     let late_us = now.behind(node).filter(|_| node.role == Role::Follower)?.us;
     let limit_us = limit_us(now, read.op)?;
@@ -85,8 +83,8 @@ pub(super) fn of_node(context: &Context<'_>, node: &NodeView) -> Option<Note> {
     } else {
         format!("{} late", duration(late_us))
     };
-    let mut note =
-        Note::new("budget", tone, &[&words]).with(Piece::Bar(late_us as f64 / limit_us as f64));
+    let mut note = Note::new("budget", tone, &[&words])
+        .with(Piece::Bar(late_us as f64 / limit_us.max(1) as f64));
     if now.asks_for_lag() && late_us > limit_us {
         let report = now.last_heard(node.id, Place::Client(read.op.client), |it| {
             it.kind == MessageKind::Told
@@ -126,9 +124,15 @@ fn limit_us(now: &Moment<'_>, op: OpId) -> Option<u64> {
 }
 
 /// How old the answer to a client's last read may be.
-fn budget(context: &Context<'_>, client: ClientId) -> Option<Note> {
-    let read = context.last[usize::from(client.0)].filter(|last| last.write().is_none())?;
-    let path = read_path(context.now, read.op)?;
+fn budget(now: &Moment<'_>, client: ClientId) -> Option<Note> {
+    let mut ops = now.index.ops_back(client, now.happened).take(OPS_BACK_MAX);
+    let path = ops.find_map(|facts| match now.record(facts.invoked)?.kind {
+        Kind::Invoked {
+            op,
+            action: Action::Read { .. },
+        } => Some(read_path(now, op)),
+        _ => None,
+    })??;
     let limit = match path.max_us? {
         0 => "must be the newest".to_owned(),
         us => format!("may be {} old", duration(us)),
