@@ -205,15 +205,26 @@ pub(super) fn draw(
             signs.pen.text(style, at, TextAnchor::Middle, &name);
         }
     }
-    for (node, rect) in boxes.iter().enumerate() {
-        if has(&quorums.write, node) && has(&quorums.read, node) && quorums.share_a_key() {
-            ground.rect(
-                "overlap",
-                padded(*rect, 0.16, 1.2)
-                    .within(layout.stage.grown(-2.0))
-                    .grown(-1.2),
-                1.5 * m.gap,
-            );
+    let is_in_both = |node: &usize| {
+        has(&quorums.write, *node) && has(&quorums.read, *node) && quorums.share_a_key()
+    };
+    for (count, node) in (0..boxes.len()).filter(is_in_both).enumerate() {
+        let lit = padded(boxes[node], 0.16, 1.2).within(layout.stage.grown(-2.0));
+        ground.rect("overlap", lit.grown(-1.2), 1.5 * m.gap);
+        // Beside a column, there is room to say what the light means.
+        let (words, beside) = ("in both", all.right() + 3.9 * m.gap);
+        let at = Rect::new(
+            beside,
+            lit.centre().y - 0.5 * m.line,
+            signs.pen.tag_w(words),
+            m.line,
+        );
+        if count == 0
+            && is_column
+            && let Some(at) = signs.take_near(at)
+        {
+            signs.pen.rect("overlap-name", at, 0.5 * at.h);
+            signs.pen.note("t-ink", at, TextAnchor::Middle, words);
         }
     }
 }

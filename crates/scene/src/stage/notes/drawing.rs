@@ -1,5 +1,7 @@
 //! Finds a free place for a note near its owner, and draws it there.
 
+use replication::primitives::ids::Place;
+
 use super::icons::{Icon, arc};
 use super::{Fate, Note, Piece};
 use crate::layout::{Layout, TARGET};
@@ -61,10 +63,10 @@ impl<'a, 'b> Room<'a, 'b> {
                 TARGET,
             ));
         }
-        // Other wires come and go with each message, and the notes would jump.
+        // Other wires between copies come and go with each message, and the notes would jump.
         let lasting = wires
             .iter()
-            .filter(|wire| wire.stands || wire.line.class.contains("bad"));
+            .filter(|wire| wire.stands || wire.is_cut || matches!(wire.to, Place::Client(_)));
         let points = |wire: &Wire| {
             let curve = wire.curve;
             (0..=SAMPLES).map(move |i| curve.at(f64::from(i) / f64::from(SAMPLES)))
@@ -159,7 +161,7 @@ impl<'a, 'b> Room<'a, 'b> {
                     .wires
                     .iter()
                     .filter(|point| at.grown(m.chip_r).contains(**point));
-                cost += m.line * (0.7 * hidden.count() as f64).min(5.0);
+                cost += m.line * (hidden.count() as f64).min(7.0);
                 if best.is_none_or(|(least, _)| cost < least) {
                     best = Some((cost, at));
                 }

@@ -9,7 +9,7 @@ use super::icons::Icon;
 use super::timers::ring;
 use super::{Fate, Note, Piece};
 use crate::picture::tone::Tone;
-use crate::quantity::duration;
+use crate::quantity::{count, duration};
 use crate::query::leaders::entry_at;
 use crate::query::moment::Moment;
 
@@ -276,8 +276,9 @@ fn backups(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     } else {
         Vec::new()
     };
+    let all = count(kept.len() as u64, "backup", "backups");
     let (tone, wordings) = match kept.last()?.worked {
-        true => (Tone::Muted, &["backups"][..]),
+        true => (Tone::Muted, &[&*all][..]),
         false => (
             Tone::Bad,
             &["backups failed, unnoticed", "backups failed"][..],
