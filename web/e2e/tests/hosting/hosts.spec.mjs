@@ -18,6 +18,9 @@ const [FIRST, SECOND] = ['web-1111111111111111', 'web-2222222222222222'];
 /** A host that caches, redirects `.html`, and does not know `.wasm`. */
 const AWKWARD = { maxAge: 3600, dropsHtml: true, knowsNoWasm: true };
 
+/** @type {{ host?: Host, folder: string }[]} */
+const used = [];
+
 const test = /** @type {typeof base.extend<{ hostWith: (habits: Habits) => Promise<Host> }>} */ (base.extend)({
   /** Starts a host that has the first version of the site in `a/`. */
   hostWith: async ({ complaints }, use) => {
@@ -30,9 +33,16 @@ const test = /** @type {typeof base.extend<{ hostWith: (habits: Habits) => Promi
       await publish(host, 'a', FIRST);
       return host;
     });
+    used.push({ host, folder });
+  },
+});
+
+// A page may still be loading a part when its test ends. So its host stays until the page is closed.
+test.afterAll(async () => {
+  for (const { host, folder } of used.splice(0)) {
     await host?.close();
     await rm(folder, { recursive: true });
-  },
+  }
 });
 
 test.use({ cold: true, serviceWorkers: 'allow' });
