@@ -34,12 +34,15 @@ impl Below {
         }
         // On a phone, each setting has a row, and so has what leads to the others.
         let rows = 66 * self.knobs.min(IN_A_FIGURE) + 36 * usize::from(self.knobs > IN_A_FIGURE);
-        let (height, narrow) = match self.has_goal {
+        let (height, narrow, most) = match self.has_goal {
             // With what it says about the settings that were tried.
-            true => (690, 1210 + rows),
-            false => (480, 988 + rows),
+            true => (690, 1210 + rows, 950 + rows),
+            false => (480, 988 + rows, 675 + rows),
         };
-        (height, format!("max({height}px, {narrow}px - 92cqw)"))
+        (
+            height,
+            format!("clamp({height}px, {narrow}px - 92cqw, {most}px)"),
+        )
     }
 }
 
@@ -152,7 +155,7 @@ mod tests {
         assert_eq!(
             shared.frame,
             format!(
-                "<div style=\"{AROUND}\"><iframe src=\"https://example.org/sim/index.html#double-transfer?{parts}&amp;view=figure&amp;theme=light&amp;made=1.0000000a\" title=\"{title}\" loading=\"lazy\" height=\"480\" style=\"width: 100%; height: max(480px, 1120px - 92cqw); border: 0\"></iframe></div>"
+                "<div style=\"{AROUND}\"><iframe src=\"https://example.org/sim/index.html#double-transfer?{parts}&amp;view=figure&amp;theme=light&amp;made=1.0000000a\" title=\"{title}\" loading=\"lazy\" height=\"480\" style=\"width: 100%; height: clamp(480px, 1120px - 92cqw, 807px); border: 0\"></iframe></div>"
             )
         );
         assert_eq!(
