@@ -206,7 +206,10 @@ fn latency(surveys: &[&Survey], until: &str) -> Chart {
 fn lost(surveys: &[&Survey]) -> Chart {
     let subtitle = "after the client heard “done”".to_owned();
     bars("Writes lost", subtitle, Unit::Share, surveys, &|survey| {
-        let mut all = vec![share("runs with a loss", &survey.lost_writes.some)];
+        let mut all = vec![share(
+            "runs with a loss by failure",
+            &survey.lost_writes.some,
+        )];
         if survey.dropped.hits > 0 {
             all.push(share("writes lost in conflicts", &survey.dropped));
         }

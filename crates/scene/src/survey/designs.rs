@@ -44,7 +44,12 @@ fn replicas(
     _: &Survey,
 ) -> Vec<String> {
     if structure.regions < 2 {
-        return vec![structure.nodes.to_string()];
+        let per_key = structure.copies < structure.nodes;
+        let per_key = per_key.then(|| format!("{} for each key", structure.copies));
+        return [structure.nodes.to_string()]
+            .into_iter()
+            .chain(per_key)
+            .collect();
     }
     let regions = names.regions.iter().zip(0..).map(|(name, region)| {
         let is_there = |node: &u8| structure.region_of(Place::Node(NodeId(*node))).0 == region;

@@ -264,7 +264,7 @@ test('“Compare designs” opens with real systems, and leads with four charts'
   await expect(plot(0, 'PostgreSQL, asynchronous').getByRole('img')).toHaveAccessibleName(/, [1-9][\d.]* % of reads miss the write \(/, { timeout: 20_000 });
   await expect(plot(0, 'etcd')).toContainText(/all reads 0 % 0 to [\d.]+ %/, { timeout: 20_000 });
   await expect(plot(1, 'PostgreSQL, sync')).toContainText(/writes \d+ ms p99 \d+ ms/);
-  await expect(plot(2, 'PostgreSQL, asynchronous')).toContainText(/runs with a loss [1-9]/, { timeout: 20_000 });
+  await expect(plot(2, 'PostgreSQL, asynchronous')).toContainText(/runs with a loss by failure [1-9]/, { timeout: 20_000 });
   await expect(plot(3, 'Cassandra')).toContainText('write outage none');
   await expect(plot(3, 'etcd (Raft)')).toContainText(/write outage \d+ ms/);
   await expect(charts.first().locator('figcaption')).toBeInViewport();

@@ -88,9 +88,16 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         now.since_last_write()
             .filter_map(|record| Meeting::of(now, record))
     };
-    let meeting = meetings()
+    let last = meetings()
         .find(|it| it.is_conflict)
-        .or_else(|| meetings().next());
+        .or_else(|| meetings().next())?;
+    // The same two writes meet at other copies too. The note stays where they met first.
+    let is_same = |it: &Meeting| {
+        [(it.there, it.came), (it.came, it.there)].contains(&(last.there, last.came))
+    };
+    let meeting = meetings()
+        .filter(|it| is_same(it) && it.is_conflict == last.is_conflict)
+        .last();
     let Meeting {
         key,
         there,
@@ -116,7 +123,7 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
                 Some(Version::Revision { .. }) => ["conflict: more edits win", "more edits win"],
                 _ if is_conflict => ["conflict: the later timestamp wins", "the later one wins"],
                 _ if second > first => {
-                    ["newer, but its timestamp is older", "the later clock wins"]
+                    ["the newer write has the older time", "the later clock wins"]
                 }
                 _ => ["came late, and is ignored", "came late"],
             };
