@@ -20,7 +20,10 @@ pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect, is_wide: bool) -> (Lay
     };
     // On a low stage the people have to be small, but the copies need not be.
     let scale = m.scale.max(0.066 * m.small);
-    let least_h = (1.3 * rows + 1.2) * m.small;
+    let least_h = match m.is_compact {
+        true => (1.45 * rows).max(2.5),
+        false => 1.3 * rows + 1.2,
+    } * m.small;
     let mut plan = Plan {
         layout: Layout {
             cast,
@@ -108,7 +111,12 @@ impl Plan {
         let spare = area.w - if first.is_empty() { 0.0 } else { first_w };
         self.fits &= spare >= wires * if is_wide { 110.0 } else { 50.0 } * m.scale;
         self.fits &= m.is_tight || !is_wide || spare >= 0.3 * stage.w;
-        let x = area.x + if is_wide { 0.42 * spare } else { 0.0 };
+        let x = area.x
+            + if is_wide || is_low(stage) {
+                0.42 * spare
+            } else {
+                0.0
+            };
         let mut middle = Rect::new(x, area.y, first_w, area.h);
         if !managers.is_empty() {
             let h = (managers.len() as f64 * 3.4 * m.line).min(0.45 * area.h);

@@ -51,7 +51,7 @@ pub struct Layout {
 pub struct Stand {
     /// Its cylinder, or its box.
     pub body: Rect,
-    /// The room for its name, its tags and its log.
+    /// The room for its name and its log.
     pub notes: Rect,
     /// Whether that room is to the right of the body. If not, it is below.
     pub is_beside: bool,

@@ -115,7 +115,11 @@ fn covering(still: &Still, stage: &Stage) -> Vec<String> {
 fn no_label_touches_another_and_none_is_clipped_or_small() {
     let mut found = Vec::new();
     for (name, still) in stills() {
-        for (width, height, least) in STAGES {
+        // In a figure, the many settings of these two leave a lower stage.
+        let lower = ["five-budgets", "lag-budget"]
+            .contains(&&*name)
+            .then_some((700.0, 209.0, 12.0));
+        for (width, height, least) in STAGES.into_iter().chain(lower) {
             let stage = still.stage(width, height);
             let mut its = faults(&stage);
             its.extend(covering(&still, &stage));
