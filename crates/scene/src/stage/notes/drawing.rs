@@ -19,6 +19,9 @@ const STEPS: i32 = 14;
 /// At how many points a wire is checked.
 const SAMPLES: u8 = 24;
 
+/// The most hidden points of wires that count against a place.
+const HIDDEN_MAX: usize = 7;
+
 /// What the places of notes depend on.
 pub(super) struct Room<'a, 'b> {
     layout: &'a Layout,
@@ -140,29 +143,44 @@ impl<'a, 'b> Room<'a, 'b> {
         let mut best: Option<(f64, Rect)> = None;
         // Near places come first, so that most far ones need no test. Below and to the right are preferred.
         let outwards = || (0..=2 * STEPS).map(|i| if i % 2 == 1 { i / 2 + 1 } else { -i / 2 });
+        let mut in_band: Vec<f64> = Vec::new();
         for row in outwards() {
+            let top = middle.y + f64::from(row) * step.y - 0.5 * h;
+            let top = top.min(stage.bottom() - h).max(stage.y);
+            let band = Rect { y: top, h, ..stage };
+            if best.is_some_and(|(least, _)| least <= apart(band, self.owners[owner])) {
+                continue;
+            }
+            let reach = band.grown(m.chip_r);
+            in_band.clear();
+            for point in &self.wires {
+                if reach.contains(*point) {
+                    in_band.push(point.x);
+                }
+            }
             for column in outwards() {
-                let centre = middle.moved(f64::from(column) * step.x, f64::from(row) * step.y);
-                let mut at = Rect::around(centre, w, h);
-                at.x = at.x.min(stage.right() - w).max(stage.x);
-                at.y = at.y.min(stage.bottom() - h).max(stage.y);
+                let left = middle.x + f64::from(column) * step.x - 0.5 * w;
+                let at = Rect::new(left.min(stage.right() - w).max(stage.x), top, w, h);
                 let own = apart(at, self.owners[owner]);
                 // In line with its owner, a note looks as if it belongs there.
                 let off = at.centre().moved(-middle.x, -middle.y);
                 let mut cost = own + 0.35 * off.x.abs().min(2.0 * off.y.abs());
-                if best.is_some_and(|(least, _)| least <= cost)
-                    || !self.signs.is_free(at.grown(1.5))
-                {
+                let least = best.map_or(f64::MAX, |(least, _)| least);
+                if least <= cost {
+                    continue;
+                }
+                let hides = at.x - m.chip_r..=at.right() + m.chip_r;
+                let hidden = in_band
+                    .iter()
+                    .filter(|x| hides.contains(x))
+                    .take(HIDDEN_MAX);
+                cost += m.line * hidden.count() as f64;
+                if least <= cost || !self.signs.is_free(at.grown(1.5)) {
                     continue;
                 }
                 let others = self.owners.iter().map(|other| apart(at, *other));
                 cost += 2.0 * (own - others.fold(own, f64::min));
-                let hidden = self
-                    .wires
-                    .iter()
-                    .filter(|point| at.grown(m.chip_r).contains(**point));
-                cost += m.line * (hidden.count() as f64).min(7.0);
-                if best.is_none_or(|(least, _)| cost < least) {
+                if cost < least {
                     best = Some((cost, at));
                 }
             }
