@@ -51,6 +51,7 @@ pub fn change(store: &PageState, now: SimTime, change: &KnobChange) -> Edited {
         KnobChange::Set(changes) => {
             let scenario =
                 untold(&store.scenario).and_then(|scenario| with_all(&scenario, changes));
+            let scenario = scenario.map(Scenario::with_time_for_failover);
             let notice = is_over(store, now).then_some(NEW_RUN);
             from_start(store, now, scenario, store.seed, notice)
         }
@@ -181,7 +182,7 @@ pub fn act(store: &PageState, now: SimTime, interventions: &[Json]) -> Edited {
     let changed = entries.try_fold(untold(&store.scenario).map_err(text)?, |scenario, entry| {
         scenario.with_intervention(at, as_written(entry))
     });
-    let scenario = changed.map_err(text)?;
+    let scenario = changed.map_err(text)?.with_time_for_failover();
     Ok(Edit {
         action: Intent::Replace {
             new: NewRun {

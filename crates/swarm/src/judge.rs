@@ -8,9 +8,9 @@ use replication::promise::monitors::linearizable::{Judgement, linearizable};
 use replication::promise::{Promise, State, Violation};
 use replication::run::{self, Run};
 use replication::scenario::{
-    Ack, AckWhen, ClientOperation, Conflicts, Does, Intervention, LeaderReads, Promotion,
-    ProtocolKind, QuorumScope, ReadPolicy, Repair, ReplacedLeader, Scenario, Settings, Step,
-    Stream, Token, Versions, Visible,
+    Ack, AckWhen, Backlog, ClientOperation, Conflicts, Does, Intervention, LeaderReads, Options,
+    Promotion, ProtocolKind, QuorumScope, ReadPolicy, Repair, ReplacedLeader, Scenario, Settings,
+    Step, Stream, Token, Versions, Visible,
 };
 use replication::trace::{Action, Kind, Outcome, fingerprint, first_divergence};
 
@@ -75,6 +75,7 @@ pub fn judge(scenario: &Arc<Scenario>, seed: u64) -> Outcomes {
 struct Facts<'a> {
     scenario: &'a Scenario,
     settings: Vec<&'a Settings>,
+    options: Vec<Options>,
     disks_lost: bool,
     skewed: bool,
     crashes: bool,
@@ -85,13 +86,17 @@ impl<'a> Facts<'a> {
         let mut facts = Facts {
             scenario,
             settings: vec![&scenario.settings],
+            options: vec![scenario.options(SimTime::ZERO)],
             disks_lost: false,
             skewed: false,
             crashes: false,
         };
         for entry in &scenario.script {
             match &entry.does {
-                Intervention::Set(settings) => facts.settings.push(settings),
+                Intervention::Set(settings) => {
+                    facts.settings.push(settings);
+                    facts.options.push(scenario.options(entry.at));
+                }
                 Intervention::Crash { lose_disk, .. } => {
                     facts.crashes = true;
                     facts.disks_lost |= lose_disk;
@@ -103,7 +108,18 @@ impl<'a> Facts<'a> {
         }
         // A crash loses everything that was not flushed.
         facts.disks_lost |= facts.crashes && !facts.always(|s| s.flush_us.is_none());
+        // A new leader that throws its backlog away loses a part of its disk.
+        facts.disks_lost |= facts.ever(|o| o.backlog == Backlog::Discarded);
         facts
+    }
+
+    fn ever(&self, holds: impl Fn(&Options) -> bool) -> bool {
+        self.options.iter().any(holds)
+    }
+
+    /// Whether a leader shows all that its predecessors have committed, before it answers a read.
+    fn leaders_are_fresh(&self) -> bool {
+        !self.ever(|o| o.backlog == Backlog::ServedStale)
     }
 
     fn always(&self, holds: impl Fn(&Settings) -> bool) -> bool {
@@ -133,6 +149,7 @@ impl<'a> Facts<'a> {
     fn in_sync(&self) -> bool {
         self.kind(ProtocolKind::SingleLeader)
             && !self.disks_lost
+            && !self.ever(|o| o.ack_leader_alone)
             && self.always(|s| {
                 matches!(s.ack, Ack::InSync { unclean: false, .. })
                     && s.ack_when != AckWhen::Received
@@ -225,8 +242,10 @@ fn guarantees(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
             outcomes.wrong.push(format!("broken: {what}"));
         }
     };
-    let leader_reads =
-        |how: LeaderReads| facts.always(|s| s.reads == ReadPolicy::Leader && s.leader_reads == how);
+    let leader_reads = |how: LeaderReads| {
+        facts.leaders_are_fresh()
+            && facts.always(|s| s.reads == ReadPolicy::Leader && s.leader_reads == how)
+    };
     if facts.safe_log() {
         must(
             "quorum, majority and on_commit lose no acknowledged write",
@@ -245,6 +264,14 @@ fn guarantees(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
         if leader_reads(LeaderReads::Confirmed) && facts.writes_one_value() {
             must(
                 "confirmed leader reads are linearizable",
+                not_linearizable(run).is_none(),
+            );
+        }
+        let all_confirm = !facts.ever(|o| !o.followers_confirm)
+            && facts.always(|s| s.leader_reads == LeaderReads::Confirmed);
+        if all_confirm && facts.writes_one_value() {
+            must(
+                "reads at any replica are linearizable if followers confirm them",
                 not_linearizable(run).is_none(),
             );
         }
@@ -381,7 +408,7 @@ fn implications(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
     }
     let confirmed =
         |s: &Settings| s.reads == ReadPolicy::Leader && s.leader_reads == LeaderReads::Confirmed;
-    if one_leader && facts.safe_log() && facts.always(confirmed) {
+    if one_leader && facts.safe_log() && facts.leaders_are_fresh() && facts.always(confirmed) {
         must(
             "confirmed leader reads are within every budget",
             !broken(run, Promise::BoundedStaleness),

@@ -51,7 +51,7 @@ pub fn on_its_kind(preset: &Preset, scenario: &Scenario) -> Result<Scenario, Sce
         let document = of_regions(&scenario, regions.into(), least);
         scenario = Scenario::from_document(document)?;
     }
-    preset.applied_to(&scenario)
+    Ok(preset.applied_to(&scenario)?.with_time_for_failover())
 }
 
 /// The kind of replication of this name in files.

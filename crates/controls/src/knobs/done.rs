@@ -128,7 +128,10 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
         Ack::SemiSync { k, timeout_us } => {
             let followers = u32::from(board.structure().nodes.saturating_sub(1)).max(1);
             let change = |timeout_ms: u64| with("timeout_ms", timeout_ms.into());
-            let note = "Then the leader alone is enough, until they have caught up.";
+            let note = match fields::ACK_EACH_WRITE.get(&board.document) {
+                true => "Then the leader alone is enough for that write.",
+                false => "Then the leader alone is enough, until they have caught up.",
+            };
             let (id, name) = ("semi-sync-timeout", "Give up after");
             vec![
                 count("semi-sync-k", "Followers to wait for", "k", k, followers),
@@ -137,6 +140,7 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                     is_told: board.is_told(&fields::ACK_TIMEOUT_MS),
                     ..scaled(id, name, TIMEOUTS_MS, timeout_us / 1000, ms, change)
                 }),
+                board.knob(&fields::ACK_EACH_WRITE),
             ]
         }
         Ack::Standbys {
@@ -215,6 +219,8 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                     is_told: board.is_told(&fields::ACK_UNCLEAN),
                     ..Choice::default()
                 }),
+                board.knob(&fields::ACK_HIGH_WATERMARK),
+                board.knob(&fields::ACK_LEADER_ALONE),
             ]
         }
         _ => Vec::new(),

@@ -12,15 +12,31 @@ pub fn knobs(board: &Board) -> Knob {
         knobs.push(managers(board));
         knobs.extend(manager(board));
         knobs.push(board.knob(&fields::REPLACED_LEADER));
+        knobs.push(board.knob(&fields::RESTARTED_LEADER));
+    } else {
+        knobs.push(board.knob(&fields::PRE_VOTE));
     }
+    knobs.push(board.knob(&fields::BACKLOG));
+    knobs.push(board.knob(&fields::STEPS_DOWN));
     knobs.push(fencing(board));
     if let Some(leases) = board.settings.fencing {
         knobs.push(board.knob_at(&fields::LEASE_MS, leases.lease_us / 1000));
         knobs.push(board.knob(&fields::CLOCK_ERROR_MS));
     }
-    knobs.push(board.knob(&fields::FAILURE_TIMEOUT_MS));
-    knobs.push(board.knob(&fields::HEARTBEAT_MS));
+    knobs.extend(timers(board));
+    knobs.push(board.knob(&fields::NOTICE_CRASHES));
+    if fields::NOTICE_CRASHES.get(&board.document) {
+        knobs.push(board.knob(&fields::CRASH_TIMEOUT_MS));
+    }
     fold("Failover", knobs)
+}
+
+/// The failure timeout, and the time between two heartbeats.
+pub(super) fn timers(board: &Board) -> [Knob; 2] {
+    [
+        board.knob(&fields::FAILURE_TIMEOUT_MS),
+        board.knob_at(&fields::HEARTBEAT_MS, board.settings.heartbeat_us / 1000),
+    ]
 }
 
 /// The leases that a visitor gets by turning fencing on.

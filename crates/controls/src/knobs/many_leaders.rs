@@ -16,9 +16,10 @@ pub fn knobs(board: &Board) -> Vec<Knob> {
         board.knob(&fields::APPLY_MS),
     ];
     folded.extend(board.options(false));
-    knobs.extend([
-        board.knob(&fields::WRITE_TO_HOME),
-        Knob::Folds(vec![fold("Disks and applying", folded)]),
-    ]);
+    let mut folds = vec![fold("Disks and applying", folded)];
+    if board.structure().has_one_log() {
+        folds.push(fold("Failover", super::failover::timers(board).into()));
+    }
+    knobs.extend([board.knob(&fields::WRITE_TO_HOME), Knob::Folds(folds)]);
     knobs
 }

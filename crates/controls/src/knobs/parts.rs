@@ -347,11 +347,26 @@ impl<'a> Board<'a> {
         let is_shown = move |field: &&Field| {
             field.is_for(self.kind())
                 && field.pointer.starts_with("/network/") == of_network
+                && (self.kind() != ProtocolKind::SingleLeader || !is_placed(field))
                 && !matches!(spec_of(field).control, Control::Custom | Control::Absent)
         };
         let shown = fields::options().filter(is_shown);
         shown.map(|field| self.knob(field))
     }
+}
+
+/// With one leader: whether an option stands beside the setting that it depends on.
+fn is_placed(field: &Field) -> bool {
+    let placed: [&Field; 7] = [
+        &fields::FOLLOWERS_CONFIRM,
+        &fields::NOTICE_CRASHES,
+        &fields::CRASH_TIMEOUT_MS,
+        &fields::RESTARTED_LEADER,
+        &fields::BACKLOG,
+        &fields::STEPS_DOWN,
+        &fields::PRE_VOTE,
+    ];
+    field.object() == fields::ACK.pointer || placed.iter().any(|it| it.pointer == field.pointer)
 }
 
 fn spec_of(field: &Field) -> &'static KnobSpec {

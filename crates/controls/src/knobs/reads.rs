@@ -142,6 +142,10 @@ fn leader_reads(board: &Board) -> Knob {
         chosen: chosen.to_owned(),
         means: Some(means.to_owned()),
         is_told: board.is_told(&fields::LEADER_READS),
+        more: match reads == LeaderReads::Confirmed && board.is(ProtocolKind::SingleLeader) {
+            true => vec![board.knob(&fields::FOLLOWERS_CONFIRM)],
+            false => Vec::new(),
+        },
         ..Choice::default()
     })
 }

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use replication::explore::{Answer, Bounds, FaultBounds, Search};
+use replication::primitives::time::SimTime;
 use replication::promise::{Promise, PromiseId, SearchRequest};
 use replication::scenario::{Promotion, ProtocolKind, ReadPolicy, Scenario, Token};
 use serde::{Deserialize, Serialize};
@@ -165,7 +166,11 @@ fn small(scenario: &Scenario, promise: Promise) -> Result<Scenario, String> {
     if scenario.structure.promotion == Promotion::Reachable {
         // The timeout is long enough for other events before it. One heartbeat is enough to notice that a leader is
         // silent.
-        let timeout_ms = (scenario.settings.failure_timeout_us / 1000).max(MANAGER_MS);
+        let timeout_ms = match scenario.options(SimTime::ZERO).long_timeouts {
+            // Other timers would go off too often within a real system's timeout.
+            true => MANAGER_MS,
+            false => (scenario.settings.failure_timeout_us / 1000).max(MANAGER_MS),
+        };
         document["protocol"]["failure_timeout_ms"] = timeout_ms.into();
         document["protocol"]["heartbeat_ms"] = (timeout_ms - 1).into();
     }

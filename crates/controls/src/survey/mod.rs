@@ -15,10 +15,13 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
+use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::limits::RUN_MS;
 use replication::scenario::presets::presets;
-use replication::scenario::{ClientPlan, Does, ProtocolKind, Scenario};
+use replication::scenario::{
+    ClientPlan, Does, Intervention, ProtocolKind, Scenario, Scripted, Target,
+};
 use replication::survey::{Asked, SeedSet, Survey, Surveyor};
 use scene::quantity::count as counted;
 use serde_json::{Value as Json, json};
@@ -526,15 +529,31 @@ fn count(seeds: &Range<u64>) -> u64 {
 /// not restart. The run is longer by the time until a failover, so that all designs take writes for equally long. It
 /// also has time for random clients to give up on the dead replica, and to go on elsewhere.
 fn with_crash(settings: &Arc<Scenario>) -> Arc<Scenario> {
-    let (who, outage_us) = match settings.structure.kind {
-        ProtocolKind::SingleLeader => ("leader", settings.settings.failure_timeout_us),
-        _ => (settings.names.nodes[0].as_str(), 0),
+    let who = match settings.structure.kind {
+        ProtocolKind::SingleLeader => "leader",
+        _ => settings.names.nodes[0].as_str(),
     };
     let half_us = settings.limits.time.0 / 2;
     let is_random = |client: &ClientPlan| matches!(client.does, Does::Random { .. });
     let more_us = match settings.clients.iter().any(is_random) {
         true => (settings.settings.client_timeout_us * 5 / 2).saturating_sub(half_us),
         false => 0,
+    };
+    let crash = Scripted {
+        entry: 0,
+        at: SimTime(half_us),
+        does: Intervention::Crash {
+            node: Target::Leader,
+            lose_disk: false,
+            within_us: 0,
+        },
+    };
+    let is_long = settings.options(crash.at).long_timeouts;
+    let outage_us = match settings.patience_us(&crash) {
+        // An election may begin up to half a timeout later.
+        Some(us) if is_long && settings.structure.managers == 0 => us * 3 / 2,
+        Some(us) if who == "leader" => us,
+        _ => 0,
     };
     let time_ms = (settings.limits.time.0 + outage_us + more_us) / 1000;
     let mut script = settings.document["script"]

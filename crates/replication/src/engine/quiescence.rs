@@ -12,11 +12,14 @@
 //! shorter than a second. Each step of a longer repair starts it again. If messages are often lost, it is so long
 //! that a repair is hardly ever missed by chance.
 //!
+//! Real systems wait for up to a minute. With `long_timeouts`, their timeouts count only from the last fault, since
+//! nothing else lets one run out.
+//!
 //! If nothing at all is left to happen, the cluster rests at once. Later entries of the script don't count, since
 //! they disturb the cluster whenever they come.
 
 use crate::primitives::time::SimTime;
-use crate::scenario::{ProtocolKind, Settings, Structure};
+use crate::scenario::{Options, ProtocolKind, Settings, Structure, Visible};
 use crate::trace::{Kind, MessageKind};
 
 /// Whether the cluster is at rest, or since when nothing has changed.
@@ -25,6 +28,9 @@ pub struct Rest {
     /// When something last changed, or will change for certain.
     stirred: SimTime,
     settle_us: u64,
+    /// When the last fault happened, and the settling time after one.
+    troubled: Option<SimTime>,
+    after_fault_us: u64,
     /// How many operations clients wait for.
     open: u32,
     /// Whether the rest was already recorded, or nothing has happened yet.
@@ -37,6 +43,8 @@ impl Rest {
         Rest {
             stirred: SimTime::ZERO,
             settle_us,
+            troubled: None,
+            after_fault_us: settle_us,
             open: 0,
             is_told: true,
         }
@@ -44,7 +52,28 @@ impl Rest {
 
     /// Sets the settling time.
     pub fn takes(&mut self, settle_us: u64) {
-        self.settle_us = settle_us;
+        (self.settle_us, self.after_fault_us) = (settle_us, settle_us);
+    }
+
+    /// Sets the settling times that follow from the settings. `slow_us` is the delay that the slowest link adds.
+    pub(crate) fn adapt(
+        &mut self,
+        settings: &Settings,
+        options: &Options,
+        structure: &Structure,
+        slow_us: u64,
+    ) {
+        self.takes(settle_us(settings, structure, slow_us));
+        if options.long_timeouts && settings.network.loss_ppm == 0 {
+            // A heartbeat may still bring the news of a commit.
+            let brings_news = settings.visible == Visible::OnCommit;
+            let heartbeat_us = if brings_news {
+                settings.heartbeat_us
+            } else {
+                0
+            };
+            self.settle_us = settle_with_us((heartbeat_us, 0), settings, structure, slow_us);
+        }
     }
 
     /// Takes note of an event.
@@ -64,6 +93,9 @@ impl Rest {
             _ => {}
         }
         self.is_told = false;
+        if is_fault(kind) {
+            self.troubled = Some(at);
+        }
         self.stir(at);
     }
 
@@ -85,7 +117,10 @@ impl Rest {
         match self.is_told || self.open > 0 {
             true => None,
             false if is_over => Some(now),
-            false => Some(self.stirred.after_us(self.settle_us).max(now)),
+            false => {
+                let settled = self.stirred.after_us(self.settle_us).max(now);
+                Some(settled).max(self.troubled.map(|at| at.after_us(self.after_fault_us)))
+            }
         }
     }
 
@@ -113,10 +148,17 @@ fn is_change(kind: &Kind) -> bool {
             | Kind::Stored { .. }
             | Kind::HintKept { .. }
             | Kind::HintGone { .. }
-            | Kind::Suspected { .. }
             | Kind::Promoted { .. }
-            | Kind::SteppedDown { .. }
             | Kind::Serving { .. }
+    ) || is_fault(kind)
+}
+
+/// Whether a timeout may run out after the event.
+fn is_fault(kind: &Kind) -> bool {
+    matches!(
+        kind,
+        Kind::Suspected { .. }
+            | Kind::SteppedDown { .. }
             | Kind::Crashed { .. }
             | Kind::Restored { .. }
             | Kind::Restarted { .. }
@@ -157,6 +199,16 @@ fn carries_data(message: MessageKind) -> bool {
 
 /// The settling time, in microseconds. `slow_us` is the delay that the slowest link adds.
 pub fn settle_us(settings: &Settings, structure: &Structure, slow_us: u64) -> u64 {
+    let timers_us = (settings.heartbeat_us, settings.failure_timeout_us);
+    settle_with_us(timers_us, settings, structure, slow_us)
+}
+
+fn settle_with_us(
+    (heartbeat_us, timeout_us): (u64, u64),
+    settings: &Settings,
+    structure: &Structure,
+    slow_us: u64,
+) -> u64 {
     let (s, network) = (settings, &settings.network);
     let far_us = slow_us
         + network.distances_us.iter().max().unwrap_or(&0)
@@ -169,10 +221,7 @@ pub fn settle_us(settings: &Settings, structure: &Structure, slow_us: u64) -> u6
     // `again_us` is for work that is repeated until it succeeds, `once_us` for work that takes a fixed time.
     let (again_us, once_us) = match structure.kind {
         // A follower waits up to one and a half times the timeout before it stands for election.
-        _ if structure.has_one_log() => (
-            s.heartbeat_us + s.resend_us,
-            s.failure_timeout_us + s.failure_timeout_us / 2,
-        ),
+        _ if structure.has_one_log() => (heartbeat_us + s.resend_us, timeout_us + timeout_us / 2),
         ProtocolKind::SingleLeader | ProtocolKind::MultiLeader => (0, 0),
         // In each interval, every replica compares itself with one other.
         ProtocolKind::Leaderless => {

@@ -200,7 +200,9 @@ impl<R: Replica> Machine<R> {
             timers: Vec::new(),
         };
         let (structure, settings) = (&around.scenario.structure, &around.scenario.settings);
-        let (time_us, has_clock) = (around.bounds.time_us, R::minds_clock(&around.horizon()));
+        let (time_us, options) = (around.bounds.time_us, &around.options);
+        let has_clock = R::minds_clock(&around.horizon())
+            || time_us > 0 && (options.steps_down || options.pre_vote);
         match input {
             Input::Crash => {
                 self.replica = None;

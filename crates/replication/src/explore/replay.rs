@@ -268,6 +268,10 @@ impl<'a> Plan<'a> {
         let protocol = &mut document["protocol"];
         // In the search, a disk has written everything before the next event.
         protocol["disk_ms"] = 0.into();
+        // In the search, a crash takes the whole machine, which closes no connection.
+        if let Some(notice_crashes) = protocol.get_mut("notice_crashes") {
+            *notice_crashes = false.into();
+        }
         if original.structure.kind != ProtocolKind::Leaderless {
             protocol["apply_ms"] = 0.into();
         }

@@ -1,4 +1,4 @@
-//! What the first part of the page does not have: the monitors, and two of the three protocols.
+//! What the first part of the page does not have: the monitors, failovers, and two of the three protocols.
 //!
 //! Other programs need nothing from here: see [`primitives::late`](crate::primitives::late).
 
@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use crate::primitives::late::Late;
 use crate::promise::{AnyViolation, PromiseId, Verdict, Violation, Watch};
-use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
+use crate::protocol::{Replica, single_leader};
 use crate::run::Run;
 use crate::run::session::Session;
 use crate::scenario::Scenario;
@@ -33,6 +33,7 @@ static LATER: Late<Later> = Late::new();
 /// The page calls this once all code is there. Without the feature `parts`, it makes no difference.
 pub fn arrive() {
     systems::arrive();
+    single_leader::arrive();
     LATER.set(Later {
         multi_leader: open_as::<MultiLeader>,
         leaderless: open_as::<Leaderless>,

@@ -10,6 +10,7 @@ use crate::primitives::ids::{KeyId, PartitionId};
 use crate::primitives::names::Promise;
 use crate::primitives::time::SimTime;
 
+pub(crate) mod failover_time;
 pub mod fields;
 pub mod limits;
 mod pointer;

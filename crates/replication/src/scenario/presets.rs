@@ -1,7 +1,7 @@
 //! Presets: the settings of real systems, by name, with texts about them.
 //!
-//! A preset says what a system does about acknowledgements, visibility, promotion, copies and repair. It leaves
-//! delays, timeouts and clients as they are, so that two systems can be compared under the same conditions.
+//! A preset says what a system does about acknowledgements, visibility, timeouts, promotion, copies and repair. It
+//! leaves delays and clients as they are, so that two systems can be compared under the same conditions.
 //!
 //! The settings are in `presets.json`, which `systems` reads for scenario files too. The texts are in
 //! `preset_texts.json`, in the same order.
@@ -197,9 +197,13 @@ mod tests {
                 // If a preset has no read policy, the policy of the last one stays.
                 let mut settings = here.settings.clone();
                 settings.reads = direct.settings.reads;
-                let both = (&settings, &here.structure);
+                let both = (&settings, &here.structure, here.first_options());
                 let (from, to) = (&other.id, &preset.id);
-                assert_eq!(both, (&direct.settings, &direct.structure), "{from}, {to}");
+                assert_eq!(
+                    both,
+                    (&direct.settings, &direct.structure, direct.first_options()),
+                    "{from}, {to}"
+                );
             }
         }
     }

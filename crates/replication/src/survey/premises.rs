@@ -303,10 +303,12 @@ fn median_us(delay: &Delay) -> Option<u64> {
 fn rest_us(scenario: &Scenario) -> Option<u64> {
     let crashes = scenario.script.iter().filter_map(|entry| match entry.does {
         // At a random moment: half-way, on average.
-        Intervention::Crash { within_us, .. } => Some(entry.at.0 + within_us / 2),
+        Intervention::Crash { within_us, .. } => {
+            Some(entry.at.0 + within_us / 2 + scenario.patience_us(entry)?)
+        }
         _ => None,
     });
-    let over_us = crashes.max()? + scenario.settings.failure_timeout_us;
+    let over_us = crashes.max()?;
     let rest_us = scenario.limits.time.0.saturating_sub(over_us);
     let mut clients = scenario.clients.iter();
     let is_busy = clients.any(|plan| matches!(plan.does, Does::Random { .. }));

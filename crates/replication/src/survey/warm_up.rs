@@ -37,7 +37,13 @@ impl WarmUp {
             .min(evict_us);
         let mut plans = scenario.clients.iter();
         let are_random = plans.all(|plan| matches!(plan.does, Does::Random { .. }));
-        let us = budget_us + report_us + 2 * settings.heartbeat_us;
+        // Real systems' heartbeats are so rare that followers notice their lag by the stream alone.
+        let beats_us = if scenario.first_options().long_timeouts {
+            0
+        } else {
+            2 * settings.heartbeat_us
+        };
+        let us = budget_us + report_us + beats_us;
         let usual = scenario
             .script
             .first()

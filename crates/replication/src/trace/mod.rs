@@ -301,8 +301,8 @@ pub enum Kind {
         epoch: u32,
     },
 
-    /// A new leader has waited until its predecessor's lease has run out, and may now acknowledge
-    /// writes.
+    /// A new leader has waited until its predecessor's lease has run out, or has applied its backlog. It
+    /// may now acknowledge writes.
     Serving {
         /// The replica.
         node: NodeId,

@@ -3,9 +3,10 @@
 use std::fmt;
 
 use super::{Warning, WarningKind};
-use crate::primitives::ids::{Change, KeyId, KeySet, Value};
+use crate::primitives::ids::{Change, KeyId, KeySet, NodeId, Place, Value};
+use crate::scenario::failover_time::LAST_ENTRIES;
 use crate::scenario::read::network::KNOWN;
-use crate::scenario::{Act, ClientOperation, Does, Intervention, Scenario, Step};
+use crate::scenario::{Act, ClientOperation, Does, Intervention, Scenario, Scripted, Step, Target};
 
 /// The first warning of each kind, except those about names.
 pub(super) fn all(scenario: &Scenario) -> Vec<Warning> {
@@ -78,6 +79,10 @@ fn type_after(change: Change) -> Option<&'static str> {
 }
 
 pub(crate) fn too_late(scenario: &Scenario) -> Option<Warning> {
+    never_happens(scenario).or_else(|| unnoticed(scenario))
+}
+
+fn never_happens(scenario: &Scenario) -> Option<Warning> {
     let end_us = scenario.limits.time.0;
     let script = scenario.script.iter();
     let script = script.map(|entry| (Origin::Script(entry.entry.into()), entry.at.0));
@@ -95,6 +100,39 @@ pub(crate) fn too_late(scenario: &Scenario) -> Option<Warning> {
         "{origin} never happens: it waits until {at_ms} ms, but the run ends at {end_ms} ms. Raise “time_ms” in “limits”."
     );
     Some(Warning::new(WarningKind::TooLate, origin.to_string(), said))
+}
+
+/// The first leader fails for good, and the run ends before anybody notices.
+fn unnoticed(scenario: &Scenario) -> Option<Warning> {
+    use Intervention::{Crash, Cut, Heal, Pause, Promote, Restart, Restore, Resume};
+    let first = NodeId(0);
+    let lasts = |entry: &&Scripted| {
+        !matches!(
+            entry.does,
+            Restart(_) | Resume(_) | Heal { .. } | Promote { .. } | Restore { .. }
+        )
+    };
+    let hits_leader = |entry: &&Scripted| match entry.does {
+        Crash { node, .. } | Pause(node) => [Target::Leader, Target::Node(first)].contains(&node),
+        Cut { from, .. } => from.leader || from.places.contains(Place::Node(first)),
+        _ => false,
+    };
+    let last = scenario
+        .script
+        .iter()
+        .rev()
+        .take(LAST_ENTRIES)
+        .take_while(lasts);
+    let entry = last.filter(hits_leader).last()?;
+    let (origin, end_us) = (Origin::Script(entry.entry.into()), scenario.limits.time.0);
+    let (noticed_us, patience_us) = (scenario.noticed_us(entry)?, scenario.patience_us(entry)?);
+    (entry.at.0 <= end_us && end_us < noticed_us).then(|| {
+        let (patience_ms, end_ms) = (patience_us / 1000, end_us / 1000);
+        let said = format!(
+            "After {origin}, a failover begins only {patience_ms} ms later, but the run ends at {end_ms} ms. Raise “time_ms” in “limits”."
+        );
+        Warning::new(WarningKind::TooLate, origin.to_string(), said)
+    })
 }
 
 fn mixed_types(scenario: &Scenario) -> Option<Warning> {

@@ -36,7 +36,7 @@ pub struct Warning {
 pub enum WarningKind {
     /// Runs of a survey stopped at a limit, and no figure includes them.
     StoppedEarly,
-    /// The run ends before a step or an entry of the script. A crash that never happens makes any system look safe.
+    /// The run ends before a step, an entry of the script or a failover. A crash that never happens makes any system look safe.
     TooLate,
     /// An entry of `script` or `deliveries` did not do what it says in any run.
     NoEffect,

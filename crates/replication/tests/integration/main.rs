@@ -13,6 +13,7 @@ mod idempotency;
 mod incidents;
 mod interactions;
 mod lag;
+mod mechanisms;
 mod presets_page;
 mod quorum_staleness;
 mod reference;

@@ -352,6 +352,9 @@ fn leadership_words(now: &Moment<'_>) -> Option<String> {
             true => {
                 format!("{name} can’t reach a majority; its lease is over, and it answers nobody.")
             }
+            false if now.run.settings().fencing.is_none() => {
+                format!("{name} leads, and applies its backlog before it says “done”.")
+            }
             false => format!(
                 "{name} leads, and waits until all older leases are over before it says “done” or serves."
             ),

@@ -8,7 +8,7 @@ use replication::primitives::ids::{
     ClientId, Held, ItemId, KeyId, NodeId, OpId, PartitionId, Place, Value, WriteId,
 };
 use replication::run::{ClientView, NodeView, Run};
-use replication::scenario::{Names, ProtocolKind, ReadPolicy, Structure};
+use replication::scenario::{Names, Options, ProtocolKind, ReadPolicy, Structure};
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 
 use crate::quantity::listed;
@@ -28,6 +28,7 @@ pub(crate) struct Moment<'a> {
     pub happened: usize,
     pub now_us: u64,
     in_flight: OnceCell<Vec<Seq>>,
+    options: OnceCell<Options>,
 }
 
 impl<'a> Moment<'a> {
@@ -44,6 +45,7 @@ impl<'a> Moment<'a> {
             happened: run.happened().min(index.trace.known()),
             now_us: run.now().0,
             in_flight: OnceCell::new(),
+            options: OnceCell::new(),
         }
     }
 
@@ -210,6 +212,12 @@ impl<'a> Moment<'a> {
                 _ => None,
             }
         })
+    }
+
+    /// The options in force.
+    pub fn options(&self) -> &Options {
+        self.options
+            .get_or_init(|| self.run.scenario().options(self.run.now()))
     }
 
     /// The last change to replicas and links that passes a test.

@@ -38,6 +38,7 @@ impl Wait {
             Ack::Sync => (followers, "all "),
             Ack::Quorum => (now.structure.nodes / 2, "a majority"),
             Ack::Standbys { count, .. } => (count, ""),
+            Ack::InSync { .. } if now.options().ack_leader_alone => (0, ""),
             Ack::InSync { min, .. } => {
                 let set = now.last_turn(|kind| matches!(kind, Kind::InSync { .. }));
                 let members = match set.map(|record| record.kind) {

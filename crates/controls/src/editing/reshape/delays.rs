@@ -19,7 +19,7 @@ pub(crate) const LAG: [&str; 5] = [
     "/network/jitter",
 ];
 
-/// Delays and timeouts of one kind of replication. No real system's settings have them.
+/// Delays and timeouts of one kind of replication. A real system's settings have some of them, and those stay.
 const OF_KIND: [&str; 7] = [
     "/protocol/heartbeat_ms",
     "/protocol/failure_timeout_ms",
@@ -90,7 +90,9 @@ pub(crate) fn with_delays_of(earlier: &Scenario, made: Scenario) -> Scenario {
     if has_lag(old) != has_lag(new) {
         return made;
     }
-    let own = OF_KIND.iter().filter(|_| old == new);
+    let own = OF_KIND
+        .iter()
+        .filter(|pointer| old == new && made.document.pointer(pointer).is_none());
     let policy = "/reads/policy";
     let open = made.document.pointer(policy).is_none().then_some(&policy);
     let with = |pointers: &mut dyn Iterator<Item = &&str>| {

@@ -24,7 +24,7 @@ fn with_more_knobs() -> Vec<Scenario> {
     };
     vec![
         scenario(
-            json!({ "kind": "single_leader", "promotion": "reachable", "ack": { "mode": "in_sync" } }),
+            json!({ "kind": "single_leader", "promotion": "reachable", "ack": { "mode": "in_sync" }, "notice_crashes": true }),
         ),
         scenario(json!({ "kind": "leaderless", "reads_sent_to": "r" })),
     ]

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use super::{Event, Node, Step, What, World, index};
 use crate::engine::client::Client;
-use crate::engine::quiescence;
 use crate::faults;
 use crate::primitives::ids::{ClientId, NodeId, Place, Places};
 use crate::primitives::rng::DrawAddress;
@@ -193,6 +192,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             self.world.nodes[index(node)].disk = empty;
         }
         let crashed = self.record(Kind::Crashed { node, disk_lost });
+        self.tell_of_process(node, false, crashed);
         let is_replica = node.0 < self.world.scenario.structure.nodes;
         if !disk_lost && is_replica {
             self.lose_cache(node, crashed);
@@ -237,7 +237,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let machine = &mut self.world.nodes[index(node)];
         if machine.replica.is_none() {
             machine.replica = Some(R::recover(node, structure, settings, &machine.disk));
-            self.cause = Some(self.record(Kind::Restarted { node }));
+            let restarted = self.record(Kind::Restarted { node });
+            self.cause = Some(restarted);
+            self.tell_of_process(node, true, restarted);
             self.replica(node, |replica, ctx| replica.on_start(ctx));
         }
     }
@@ -276,9 +278,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
 impl<R: Replica> World<R> {
     /// Updates the settling time, which depends on the settings and on slow links.
     fn mind_rest(&mut self) {
-        let slow_us = self.faults.slowest_us();
-        let settle_us = quiescence::settle_us(&self.settings, &self.scenario.structure, slow_us);
-        self.rest.takes(settle_us);
+        let (structure, slow_us) = (&self.scenario.structure, self.faults.slowest_us());
+        self.rest
+            .adapt(&self.settings, &self.options, structure, slow_us);
     }
 
     /// The leader of the first partition. If several running replicas believe that they lead, it is the one with the

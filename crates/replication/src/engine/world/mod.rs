@@ -6,6 +6,7 @@
 //!
 //! This file has the state and the event loop. Each file in the folder `world` does one part of a step.
 
+mod connections;
 mod interventions;
 mod machines;
 pub(crate) mod messages;
@@ -21,7 +22,7 @@ use messages::{describe_reply, describe_request};
 use crate::engine::backups::BackupStore;
 use crate::engine::client::{Client, ClientCtx, ClientEffect};
 use crate::engine::queue::Queue;
-use crate::engine::quiescence::{self, Rest};
+use crate::engine::quiescence::Rest;
 use crate::faults::Faults;
 use crate::primitives::ids::{ClientId, Held, NodeId, OpId, PartitionId, Place};
 use crate::primitives::ordered::Ordered;
@@ -93,11 +94,13 @@ pub(crate) struct Fresh {
 impl Fresh {
     /// Computes the start for a scenario.
     pub fn of(scenario: &Scenario) -> Self {
-        let (settings, structure) = (&scenario.settings, &scenario.structure);
+        let (settings, options) = (&scenario.settings, scenario.first_options());
+        let mut rest = Rest::new(0);
+        rest.adapt(settings, &options, &scenario.structure, 0);
         Fresh {
             settings: Arc::new(settings.clone()),
-            options: scenario.first_options(),
-            rest: Rest::new(quiescence::settle_us(settings, structure, 0)),
+            options,
+            rest,
         }
     }
 }
@@ -198,6 +201,12 @@ enum What<R: Replica> {
         node: NodeId,
         change: <R::Disk as Disk>::Change,
     },
+    /// A node learns that the process of another has crashed, or has restarted.
+    Connection {
+        from: NodeId,
+        to: NodeId,
+        is_open: bool,
+    },
     BackUp,
     /// A crash whose moment was drawn.
     Crash {
@@ -258,9 +267,14 @@ impl<R: Replica> World<R> {
         let clients = (0..scenario.clients.len())
             .map(|i| Client::new(ClientId(i as u8), structure))
             .collect();
+        let Fresh {
+            settings,
+            options,
+            rest,
+        } = Fresh::of(&scenario);
         World {
-            settings: Arc::new(scenario.settings.clone()),
-            options: scenario.first_options(),
+            settings,
+            options,
             chance: Rng::new(seed),
             now: SimTime::ZERO,
             queue: Queue::new(),
@@ -269,7 +283,7 @@ impl<R: Replica> World<R> {
             streams: Streams::default(),
             faults: Faults::default(),
             backups: BackupStore::default(),
-            rest: Rest::new(quiescence::settle_us(&scenario.settings, structure, 0)),
+            rest,
             backup_queued: false,
             era: 0,
             scripted: 0,
@@ -542,6 +556,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 }
             }
             What::PersistedMeanwhile { node, change } => self.persisted(node, change),
+            What::Connection { from, to, is_open } => self.connection(from, to, is_open),
             What::BackUp => self.back_up(),
             What::Crash { node, lose_disk } => self.crash_target(node, lose_disk),
             What::ClientWake { client } => self.client(client, Client::on_wake),

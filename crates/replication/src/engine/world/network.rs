@@ -159,7 +159,13 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// How long a message takes between two places that are next to each other, in microseconds.
-    fn way_us(&mut self, from: Place, to: Place, message: MessageKind, draw: Draw) -> u64 {
+    pub(super) fn way_us(
+        &mut self,
+        from: Place,
+        to: Place,
+        message: MessageKind,
+        draw: Draw,
+    ) -> u64 {
         let network = &self.world.settings.network;
         let delay = delay(network, message);
         if is_leg(message) {
@@ -172,7 +178,13 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// What distance and slow links add to a message's delay, in microseconds.
-    fn far_us(&mut self, from: Place, to: Place, message: MessageKind, op: Option<OpId>) -> u64 {
+    pub(super) fn far_us(
+        &mut self,
+        from: Place,
+        to: Place,
+        message: MessageKind,
+        op: Option<OpId>,
+    ) -> u64 {
         let world = &mut *self.world;
         let (structure, network) = (&world.scenario.structure, &world.settings.network);
         let mut far_us = world.faults.slow_us(from, to);

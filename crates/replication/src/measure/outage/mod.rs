@@ -5,7 +5,7 @@
 //! repair, is not accepted. An **outage** is a time in which all clients of some region can't write some key:
 //!
 //! - *one leader*: they don't reach the leader of the key's partition, or there is none. Or the leader is
-//!   paused, has no valid lease, or reaches too few followers for its acknowledgement rule. Semi-sync needs no
+//!   paused, has no valid lease, applies its backlog first, or reaches too few followers for its acknowledgement rule. Semi-sync needs no
 //!   followers if its timeout is shorter than that of clients, or once it has fallen back;
 //! - *many leaders*: they reach no region's leader. If all leaders agree on one order of writes, the nearest
 //!   leader that they reach must also reach a majority;
@@ -22,7 +22,8 @@ use crate::primitives::ids::{ClientId, KeyId, NodeId, PartitionId, Place, Region
 use crate::primitives::time::SimTime;
 use crate::protocol::routing;
 use crate::scenario::{
-    Ack, AckWhen, Intervention, ProtocolKind, Quorum, Scenario, Settings, Structure,
+    Ack, AckWhen, Backlog, Intervention, Options, ProtocolKind, Quorum, Scenario, Settings,
+    Structure,
 };
 use crate::trace::{Kind, Record};
 
@@ -68,6 +69,8 @@ struct Lead {
     epoch: u32,
     /// Whether its lease allows it to acknowledge writes.
     serves: bool,
+    /// In-sync set: whether "done" does not wait for it.
+    is_alone: bool,
     /// Semi-sync: whether the leader acknowledges writes alone.
     fallen_back: bool,
     /// The standbys that it considers down, or the replicas outside its in-sync set, as bits.
@@ -142,6 +145,13 @@ impl Outages {
                 let counts_standbys =
                     settings.is_some_and(|settings| matches!(settings.ack, Ack::Standbys { .. }));
                 let is_first = record.at == SimTime::ZERO;
+                let is_set =
+                    settings.is_some_and(|settings| matches!(settings.ack, Ack::InSync { .. }));
+                // Reading the options takes time, and most runs have only their first leader.
+                let options = scenario.filter(|_| !is_first || is_set);
+                let options =
+                    options.map_or(Options::DEFAULT, |scenario| scenario.options(record.at));
+                let waits = fencing.is_some() || options.backlog == Backlog::AppliedFirst;
                 self.partitions = self.partitions.max(partition.0 + 1);
                 self.resign(node, Some(partition));
                 self.leaders.push(Lead {
@@ -149,7 +159,8 @@ impl Outages {
                     partition,
                     epoch,
                     // The first leader has no predecessor whose lease it would have to wait for.
-                    serves: fencing.is_none() || is_first,
+                    serves: !waits || is_first,
+                    is_alone: options.ack_leader_alone,
                     fallen_back: false,
                     // A later leader counts a standby only after it has answered.
                     disconnected: match counts_standbys && !is_first {
@@ -210,6 +221,11 @@ impl Outages {
                     let leaders = self.leaders.iter_mut();
                     leaders.for_each(|lead| lead.fallen_back = false);
                 }
+                let is_alone =
+                    scenario.is_some_and(|scenario| scenario.options(record.at).ack_leader_alone);
+                self.leaders
+                    .iter_mut()
+                    .for_each(|lead| lead.is_alone = is_alone);
             }
             _ => return false,
         }
@@ -339,7 +355,8 @@ impl Outages {
             }
             Ack::InSync { min, .. } => {
                 let members = || others().filter(|node| lead.disconnected & bit(*node) == 0);
-                members().count() + 1 >= min.into() && members().all(|node| answers(&node))
+                members().count() + 1 >= min.into()
+                    && (lead.is_alone || members().all(|node| answers(&node)))
             }
         }
     }

@@ -70,7 +70,7 @@ impl Leaderless {
         }
     }
 
-    fn ping(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
+    pub(super) fn ping(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
         ctx.send(node, Envelope(Leg::Ping(self.doubt.pings)));
         self.doubt.pings += 1;
         ctx.set_timer(Timer::Ping(node), ping_after_us(ctx.settings));

@@ -173,6 +173,13 @@ impl Replica for Leaderless {
         self.plan_forgetting(ctx);
     }
 
+    fn on_connection(&mut self, node: NodeId, is_open: bool, ctx: &mut Ctx<'_, Self>) {
+        match is_open {
+            true => self.ping(node, ctx),
+            false => self.doubt(node, ctx),
+        }
+    }
+
     fn on_message(&mut self, from: NodeId, Envelope(message): Envelope, ctx: &mut Ctx<'_, Self>) {
         self.hear_from(from, ctx);
         match message {

@@ -4,28 +4,11 @@ use super::in_sync::{Agreed, InSync};
 use super::lease::Lease;
 use super::{Body, Candidacy, Group, GroupCtx, Leading, Progress, Timer, WhatChanged};
 use crate::primitives::ids::{NodeId, Position};
-use crate::primitives::rng::DrawAddress;
 use crate::scenario::Promotion;
 use crate::trace::Kind;
 use crate::view::Role;
 
 impl Group {
-    /// Stands for election unless it hears from a leader in time. If a manager promotes leaders, nobody stands.
-    pub(super) fn wait_for_leader(&mut self, ctx: GroupCtx<'_, '_>) {
-        if ctx.structure.promotion == Promotion::Reachable {
-            return;
-        }
-        let base = ctx.settings.failure_timeout_us;
-        let draw = ctx.draw(DrawAddress::election(
-            self.id,
-            self.partition,
-            self.candidate.round,
-        ));
-        // The wait is up to half as long again, so that two followers seldom stand at once.
-        let spread = ((u128::from(draw.size) * u128::from(base / 2)) >> 64) as u64;
-        ctx.set_timer(Timer::Election(self.partition), base + spread);
-    }
-
     pub(super) fn stand(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.role == Role::Leader {
             return;
@@ -140,6 +123,8 @@ impl Group {
     }
 
     pub(super) fn lead(&mut self, in_sync: InSync, ctx: GroupCtx<'_, '_>) {
+        let backlog = self.take_stock(ctx);
+        self.candidate.missing = 0;
         // It has to evaluate its whole log before it takes new writes.
         self.evaluate(self.length(), ctx);
         self.role = Role::Leader;
@@ -149,6 +134,7 @@ impl Group {
         self.leading = Leading {
             lease: Lease::of_new_leader(ctx),
             agreed: Agreed::of(in_sync, false),
+            backlog,
             ..Leading::of(last, ctx.structure, ctx.settings)
         };
         let heard = |progress: &mut Progress| progress.heard = ctx.now;

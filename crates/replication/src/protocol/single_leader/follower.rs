@@ -238,7 +238,7 @@ impl Group {
     }
 
     /// Removes entries that the leader does not have.
-    fn truncate(&mut self, keep: u32, ctx: GroupCtx<'_, '_>) {
+    pub(super) fn truncate(&mut self, keep: u32, ctx: GroupCtx<'_, '_>) {
         let (node, partition) = (self.id, self.partition);
         for entry in self.log.range(keep as usize..self.log.len()) {
             ctx.note(Kind::Discarded {

@@ -111,6 +111,20 @@ impl Group {
         asked.members | members | joining | bit(self.id)
     }
 
+    /// How many entries all members have: Kafka's high watermark. 0 until the keepers have its set.
+    pub(super) fn high_watermark(&self, settings: &Settings) -> u32 {
+        let members = self.in_sync_set() & !bit(self.id);
+        let progress = self.leading.progress.iter().enumerate();
+        let of_members = progress.filter(|(node, _)| members & 1 << node != 0);
+        let counted = of_members.map(|(_, progress)| progress.counted(settings.ack_when));
+        let own = if self.leading.agreed.is_agreed() {
+            self.persisted
+        } else {
+            0
+        };
+        counted.fold(own, u32::min)
+    }
+
     /// Counts the previous leader's silence from when this replica last heard from it, so that a dead leader leaves
     /// the set now. One more heartbeat is added, since whoever ordered the change may have heard from it that much
     /// earlier.
@@ -152,7 +166,10 @@ impl Group {
         if members != asked.members && asked.epoch == self.epoch {
             return;
         }
-        let acked = self.leading.acked;
+        let acked = match ctx.options().ack_leader_alone {
+            true => self.committed,
+            false => self.leading.acked,
+        };
         let progress = self.leading.progress.iter().enumerate();
         let wanted = progress.filter(|(node, progress)| {
             let has_all = progress.counted(ctx.settings.ack_when) >= acked;

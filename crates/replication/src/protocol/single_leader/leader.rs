@@ -5,7 +5,7 @@ use smallvec::SmallVec;
 use super::log::{Entry, Row};
 use super::wire::{Pulse, Reached};
 use super::{Body, Group, GroupCtx, Pending, Progress, Timer, WhatChanged};
-use crate::primitives::ids::{NodeId, OpId, Position, Version, WriteId};
+use crate::primitives::ids::{KeyId, NodeId, OpId, Position, Version, WriteId};
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::{KnownLeader, Reply};
 use crate::scenario::{Ack, AckWhen, Conflicts, LeaderReads, NodeList, Settings};
@@ -41,6 +41,9 @@ impl Group {
         {
             return ctx.reply(op.client, Reply::Refused { op });
         }
+        if ctx.options().row_locks && self.is_locked(key) {
+            return self.leading.blocked.push(row);
+        }
         row.value = self.value_of(key, change, op, ctx);
         let index = self.append(Some(row), ctx);
         self.leading.pending.push_back(Pending {
@@ -50,6 +53,16 @@ impl Group {
             since: ctx.now,
         });
         self.watch_the_oldest(ctx);
+    }
+
+    /// Whether a write to this key waits for "done".
+    fn is_locked(&self, key: KeyId) -> bool {
+        let mut waiting = self.leading.pending.iter();
+        waiting.any(|pending| {
+            self.log[pending.index as usize - 1]
+                .row
+                .is_some_and(|row| row.key == key)
+        })
     }
 
     /// Finds the entry of the same write, if the client has sent it before. Returns its earlier number and its index.
@@ -128,6 +141,7 @@ impl Group {
         self.send_heartbeats(self.leading.beats, false, ctx);
         ctx.set_timer(Timer::Heartbeat(self.partition), ctx.settings.heartbeat_us);
         self.mind_standbys(ctx);
+        self.watch_majority(ctx);
         // The rules may have changed since the last time.
         self.settle(ctx);
     }
@@ -152,6 +166,7 @@ impl Group {
         };
         let settings = ctx.settings;
         let answer = for_read
+            || ctx.options().steps_down
             || settings.fencing.is_some()
             || settings.leader_reads != LeaderReads::Local
             || ctx.structure.conflicts == Conflicts::Refuse
@@ -215,7 +230,12 @@ impl Group {
             true => i64::from(progress.next) - 1,
             false => i64::from(progress.matched),
         };
-        let held = self.reached_by_majority(persisted, i64::from(self.persisted)) as u32;
+        let held = match ctx.settings.ack {
+            Ack::InSync { .. } if ctx.options().ack_high_watermark => {
+                self.high_watermark(ctx.settings)
+            }
+            _ => self.reached_by_majority(persisted, i64::from(self.persisted)) as u32,
+        };
         let commits = held > self.committed && self.position(held).epoch == epoch;
         if commits {
             self.committed = held;
@@ -226,9 +246,10 @@ impl Group {
             });
         }
         self.consider_coming_back(ctx);
+        let waited = self.leading.pending.len();
         while self.leading.lease.is_held()
             && let Some(oldest) = self.leading.pending.front()
-            && self.enough(oldest.index, ctx.settings)
+            && self.enough(oldest.index, ctx)
         {
             let Pending {
                 op, write, index, ..
@@ -248,7 +269,12 @@ impl Group {
             self.apply(ctx);
             ctx.reply(op.client, Reply::Done { op, version });
         }
-        self.pass_what_nobody_waits_for(ctx.settings);
+        self.pass_what_nobody_waits_for(ctx);
+        if self.leading.pending.len() < waited {
+            for row in std::mem::take(&mut self.leading.blocked) {
+                self.write(row, ctx);
+            }
+        }
         self.watch_the_oldest(ctx);
         self.apply(ctx);
         self.trim(ctx);
@@ -261,22 +287,25 @@ impl Group {
     }
 
     /// Counts entries that no client waits for, such as no-ops. The same rule decides when they are shown.
-    fn pass_what_nobody_waits_for(&mut self, settings: &Settings) {
+    fn pass_what_nobody_waits_for(&mut self, ctx: GroupCtx<'_, '_>) {
         let oldest = self.leading.pending.front();
         let before = oldest.map_or(self.length(), |oldest| oldest.index - 1);
-        while self.leading.acked < before && self.enough(self.leading.acked + 1, settings) {
+        while self.leading.acked < before && self.enough(self.leading.acked + 1, ctx) {
             self.leading.acked += 1;
         }
     }
 
     /// Whether the ack rule is met for an entry of its own log.
-    fn enough(&self, index: u32, settings: &Settings) -> bool {
+    fn enough(&self, index: u32, ctx: GroupCtx<'_, '_>) -> bool {
+        let settings = ctx.settings;
         let counted = self.have(index, settings) >= self.need(settings);
         self.persisted >= index
             && match settings.ack {
                 Ack::Quorum => {
                     self.committed >= index && (counted || settings.ack_when != AckWhen::Applied)
                 }
+                Ack::SemiSync { .. } => counted || index <= self.leading.timed_out,
+                Ack::InSync { .. } if ctx.options().ack_leader_alone => true,
                 Ack::InSync { .. } => counted && self.leading.agreed.is_agreed(),
                 _ => counted,
             }
@@ -444,7 +473,8 @@ impl Group {
         match (settings.ack, self.leading.pending.front()) {
             (Ack::SemiSync { k, .. }, Some(oldest)) => {
                 let have = self.followers_with(oldest.index, u16::MAX, settings);
-                !self.leading.fallen_back && have < usize::from(k)
+                let waits = !self.leading.fallen_back && oldest.index > self.leading.timed_out;
+                waits && have < usize::from(k)
             }
             _ => false,
         }
@@ -453,7 +483,12 @@ impl Group {
     pub(super) fn consider_falling_back(&mut self, ctx: GroupCtx<'_, '_>) {
         let (node, partition) = (self.id, self.partition);
         if self.role == Role::Leader && self.waits_for_followers(ctx.settings) {
-            self.leading.fallen_back = true;
+            match self.leading.pending.front() {
+                Some(oldest) if ctx.options().ack_each_write => {
+                    self.leading.timed_out = oldest.index
+                }
+                _ => self.leading.fallen_back = true,
+            }
             ctx.note(Kind::FellBack { node, partition });
             self.settle(ctx);
         }

@@ -14,7 +14,7 @@ use super::{Group, GroupCtx, Progress, Timer};
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
-use crate::scenario::Promotion;
+use crate::scenario::{Backlog, Promotion};
 use crate::trace::Kind;
 use crate::view::Role;
 
@@ -35,7 +35,7 @@ enum State {
     /// It may serve: it holds a lease, or needs none.
     #[default]
     Held,
-    /// Its predecessor may still hold one.
+    /// Its predecessor may still hold one, or it applies its backlog first.
     Waiting,
     /// A majority has been silent for too long.
     Lost,
@@ -45,7 +45,14 @@ impl Lease {
     /// The lease of a leader that is promoted now.
     pub(super) fn of_new_leader(ctx: GroupCtx<'_, '_>) -> Self {
         let Some(fencing) = ctx.settings.fencing else {
-            return Lease::default();
+            let state = match ctx.options().backlog {
+                Backlog::AppliedFirst => State::Waiting,
+                _ => State::Held,
+            };
+            return Lease {
+                state,
+                ..Lease::default()
+            };
         };
         let promised = ctx.structure.promotion == Promotion::Majority;
         let wait_us = (fencing.lease_us + fencing.clock_error_us) as i64;
@@ -111,6 +118,9 @@ impl Group {
             }
         } else {
             (lease.fenced, lease.state) = (false, State::Held);
+        }
+        if before == State::Waiting && self.waits_for_backlog(ctx) {
+            lease.state = State::Waiting;
         }
         self.leading.lease = lease;
         let changed = match (before, lease.state) {

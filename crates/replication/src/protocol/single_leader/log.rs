@@ -100,13 +100,19 @@ impl Group {
             }
         }
         if self.role == Role::Leader {
-            self.ready = self.persisted;
+            self.work_off_backlog();
             if self.goes_on(ctx.structure, ctx.settings) {
                 self.stream_to_all(ctx);
             }
             return self.settle(ctx);
         }
         self.acknowledge(ctx);
+        self.apply_later(ctx);
+    }
+
+    /// Shows what is on its disk, once that has waited as long as applying takes.
+    pub(super) fn apply_later(&mut self, ctx: GroupCtx<'_, '_>) {
+        let (node, partition) = (self.id, self.partition);
         let from = self.leader.unwrap_or(node);
         match ctx.unapplied_us((from, node, partition)) {
             0 => self.ready_up_to(self.persisted, ctx),
@@ -135,12 +141,17 @@ impl Group {
 impl Group {
     pub(super) fn ready_up_to(&mut self, index: u32, ctx: GroupCtx<'_, '_>) {
         self.ready = self.ready.max(index.min(self.persisted));
+        if self.leading.backlog > 0 {
+            self.work_off_backlog();
+            return self.settle(ctx);
+        }
         self.apply(ctx);
     }
 
     /// How many entries may be shown by now.
     pub(super) fn limit(&self, settings: &Settings) -> u32 {
         match settings.visible {
+            Visible::OnAck if self.leading.backlog > 0 => self.ready,
             Visible::OnAck if self.role == Role::Leader => self.leading.acked.min(self.persisted),
             Visible::OnAppend | Visible::OnAck => self.ready,
             Visible::OnCommit => self.committed.min(self.ready),

@@ -10,7 +10,10 @@
 //!
 //! A leader that answers is not replaced. If a new leader stays silent, everything starts again.
 //!
-//! If there are several managers, see `mandate.rs`.
+//! A leader that restarts can say so. If it was not replaced yet, the manager then chooses at once, and prefers it. It
+//! leads in a new epoch, so its followers discard whatever it has lost.
+//!
+//! If there are several managers, see `manager_quorum.rs`.
 
 use super::disk::DiskLog;
 use super::in_sync::InSync;
@@ -19,7 +22,7 @@ use super::{Body, Envelope, GroupCtx, LogChange, Timer, WhatChanged};
 use crate::primitives::ids::{NodeId, PartitionId, Place, Position};
 use crate::primitives::ordered::Ordered;
 use crate::protocol::KnownLeader;
-use crate::scenario::{Settings, Structure};
+use crate::scenario::{RestartedLeader, Settings, Structure};
 use crate::trace::Kind;
 
 /// A manager's part in one partition.
@@ -80,6 +83,7 @@ impl Watch {
             Body::Inspected { leads: true, .. } if epoch >= self.epoch => {
                 self.hear_of_leader(from, epoch, ctx)
             }
+            Body::Inspected { round: 0, .. } if self.is_content_with(from) => self.ask(ctx),
             Body::Inspected { round, last, .. } => self.count(from, round, last, epoch, ctx),
             Body::VoteRequest => self.consider(from, epoch, ctx),
             Body::Vote { in_sync, .. } => {
@@ -137,6 +141,22 @@ impl Watch {
     pub(super) fn wait(&mut self, ctx: GroupCtx<'_, '_>) {
         let patience_us = ctx.settings.failure_timeout_us;
         ctx.set_timer(Timer::Silence(self.partition), patience_us);
+    }
+
+    /// The process of a node has crashed.
+    pub(super) fn on_closed(&mut self, node: NodeId, ctx: GroupCtx<'_, '_>) {
+        if self.is_content_with(node) {
+            let wait_us = ctx
+                .options()
+                .crash_timeout_us
+                .min(ctx.settings.failure_timeout_us);
+            ctx.set_timer(Timer::Silence(self.partition), wait_us);
+        }
+    }
+
+    /// Whether this is its leader, and it does not look for another one yet.
+    fn is_content_with(&self, node: NodeId) -> bool {
+        self.leader == Some(node) && self.asking_since.is_none()
     }
 
     pub(super) fn known_leader(&self) -> KnownLeader {
@@ -217,17 +237,31 @@ impl Watch {
         if self.asking_since.is_none() {
             return;
         }
-        let logs = self.answers.iter().map(|(node, (last, _))| (node, *last));
-        let Some(to) = self.in_sync.choose(logs, self.id, ctx.settings) else {
+        let heard = self.answers.iter().map(|(_, (_, epoch))| *epoch).max();
+        let heard = heard.unwrap_or(0);
+        let Some(to) = self.best(heard, ctx) else {
             // Nobody who may lead has answered yet.
             let later_us = ctx.settings.heartbeat_us;
             return ctx.set_timer(Timer::Choose(self.partition), later_us);
         };
-        let heard = self.answers.iter().map(|(_, (_, epoch))| *epoch).max();
-        let heard = heard.unwrap_or(0);
         if self.is_agreed(heard, ctx) {
             self.appoint(to, heard, ctx);
         }
+    }
+
+    /// The next leader, of those that have answered. `heard` is their highest epoch.
+    fn best(&self, heard: u32, ctx: GroupCtx<'_, '_>) -> Option<NodeId> {
+        let rule = ctx.options().restarted_leader;
+        let last = self
+            .leader
+            .filter(|_| rule != RestartedLeader::Waits && heard <= self.epoch);
+        let among = |only: Option<NodeId>| {
+            let logs = self.answers.iter().map(|(node, (last, _))| (node, *last));
+            let logs = logs.filter(|(node, _)| only.is_none_or(|only| *node == only));
+            self.in_sync
+                .choose(logs, last.unwrap_or(self.id), ctx.settings)
+        };
+        among(last.filter(|_| rule == RestartedLeader::Overwrites)).or_else(|| among(None))
     }
 
     /// This replica does not lead. If it did and has restarted since, the manager may not have noticed yet.

@@ -20,7 +20,7 @@
 //! So if a failover discards an entry, or a restored disk lacks it, the write is appended again.
 //!
 //! A replica that hears of a higher epoch follows it. But an old leader that hears nothing goes on saying "done",
-//! unless a lease stops it: see `lease.rs`.
+//! unless a lease stops it, or it steps down by itself: see `lease.rs` and `silence.rs`.
 
 use std::collections::VecDeque;
 
@@ -35,17 +35,20 @@ use crate::scenario::{Ack, Promotion, ReplacedLeader, Settings, Structure};
 use crate::trace::{Action, Kind};
 use crate::view::{EntryView, LogView, NodeView, Role, Waiting};
 
+mod backlog;
 mod disk;
 mod election;
 mod follower;
 mod handover;
 mod in_sync;
+mod later;
 mod leader;
 mod lease;
 mod log;
 mod manager;
 mod manager_quorum;
 mod reads;
+mod silence;
 mod state_reduction;
 mod stream;
 #[cfg(test)]
@@ -57,6 +60,8 @@ pub use crate::compat::protocol_single_leader::*;
 use disk::{DiskLog, WhatChanged};
 pub use disk::{LogChange, Logs};
 use in_sync::{Agreed, InSync};
+pub(crate) use later::arrive;
+use later::later;
 use lease::Lease;
 use log::{Entry, Row};
 use manager::Watch;
@@ -109,7 +114,7 @@ struct Group {
     evaluated: u32,
     /// The values after those entries, by key.
     tip: Vec<Value>,
-    /// Reads whose session token names an entry that it does not show yet.
+    /// Reads that wait for an entry that it does not show yet.
     parked: Vec<Read>,
     follower: Following,
     candidate: Candidacy,
@@ -118,6 +123,8 @@ struct Group {
     refusals: u32,
     /// The latest in-sync set that is on its disk.
     in_sync: InSync,
+    /// Whether an option needs to know when it last heard from others. A search forgets that otherwise.
+    minds_silence: bool,
 }
 
 /// What only matters to a follower.
@@ -148,6 +155,8 @@ struct Following {
 struct Candidacy {
     /// How often it has waited for a leader: the address of its random wait.
     round: u32,
+    /// Pre-vote: who misses the leader in this round, as bits. 0 unless it has asked.
+    missing: u16,
     /// Who has promised, and how far their logs go.
     votes: Ordered<NodeId, Position>,
     /// The latest in-sync set that one of them keeps.
@@ -161,6 +170,14 @@ struct Leading {
     progress: Vec<Progress>,
     /// Writes whose clients wait, oldest first.
     pending: VecDeque<Pending>,
+    /// Writes that wait for the lock on their key, oldest first.
+    blocked: Vec<Row>,
+    /// The length of its log at its promotion, while it has not applied that much. Otherwise 0.
+    backlog: u32,
+    /// Semi-sync with a timeout for each write: how many entries have waited for long enough.
+    timed_out: u32,
+    /// Since when it has watched whether a majority answers.
+    counts_since: Option<LocalTime>,
     /// How many entries meet the ack rule. Entries from before its promotion count too.
     acked: u32,
     /// Semi-sync: whether it no longer waits for followers.
@@ -239,7 +256,7 @@ struct Pending {
 pub enum Timer {
     /// The leader says that it is alive.
     Heartbeat(PartitionId),
-    /// The replica has not heard from a leader for too long.
+    /// The replica has not heard from a leader for too long, or the leader from a majority.
     Election(PartitionId),
     /// A follower has not acknowledged what was sent.
     Resend(PartitionId, NodeId),
@@ -285,7 +302,7 @@ impl Replica for SingleLeader {
             )
         } else {
             Part::Replica(
-                logs.map(|(p, disk)| Group::recover(id, p, structure, settings, disk))
+                logs.map(|(p, disk)| (later().recover)(id, p, structure, settings, disk))
                     .collect(),
             )
         };
@@ -303,7 +320,9 @@ impl Replica for SingleLeader {
         let at = usize::from(envelope.partition.0);
         match &mut self.part {
             Part::Replica(groups) => groups[at].on_message(from, envelope, ctx),
-            Part::Manager(watches) => watches[at].on_message(from, envelope, ctx),
+            Part::Manager(watches) => {
+                (later().manager_message)(&mut watches[at], from, envelope, ctx)
+            }
         }
     }
 
@@ -372,19 +391,12 @@ impl Replica for SingleLeader {
     }
 
     fn on_order(&mut self, to: NodeId, forced: bool, ctx: &mut Ctx<'_, Self>) {
-        let elects = ctx.structure.promotion == Promotion::Majority;
-        match &mut self.part {
-            Part::Replica(groups) if !forced => {
-                groups.iter_mut().for_each(|group| group.hand_over(to, ctx));
-            }
-            Part::Replica(groups) if elects && to == self.id => {
-                groups.iter_mut().for_each(|group| group.stand(ctx));
-            }
-            // If there are several managers, one is enough.
-            Part::Manager(watches) if forced && ctx.structure.manager() == Some(self.id) => {
-                watches.iter_mut().for_each(|watch| watch.obey(to, ctx));
-            }
-            _ => {}
+        (later().on_order)(self, to, forced, ctx);
+    }
+
+    fn on_connection(&mut self, node: NodeId, is_open: bool, ctx: &mut Ctx<'_, Self>) {
+        if !is_open {
+            (later().on_closed)(self, node, ctx);
         }
     }
 
@@ -407,7 +419,7 @@ impl Replica for SingleLeader {
         let at = usize::from(p.0);
         match &mut self.part {
             Part::Replica(groups) => groups[at].on_timer(timer, ctx),
-            Part::Manager(watches) => watches[at].on_timer(timer, ctx),
+            Part::Manager(watches) => (later().manager_timer)(&mut watches[at], timer, ctx),
         }
     }
 
@@ -439,7 +451,9 @@ impl Replica for SingleLeader {
         let at = usize::from(change.partition.0);
         match &mut self.part {
             Part::Replica(groups) => groups[at].on_persisted(change.what, ctx),
-            Part::Manager(watches) => watches[at].on_persisted(change.what, ctx),
+            Part::Manager(watches) => {
+                (later().manager_persisted)(&mut watches[at], change.what, ctx)
+            }
         }
     }
 
@@ -516,6 +530,7 @@ impl Group {
             leading: Leading::default(),
             refusals: 0,
             in_sync: InSync::all(structure),
+            minds_silence: false,
         };
         if id == first {
             group.role = Role::Leader;
@@ -576,6 +591,7 @@ impl Group {
     }
 
     fn start(&mut self, ctx: GroupCtx<'_, '_>) {
+        self.minds_silence = ctx.options().steps_down || ctx.options().pre_vote;
         if self.role == Role::Leader {
             let (node, partition, epoch) = (self.id, self.partition, self.epoch);
             ctx.note(Kind::Promoted {
@@ -593,12 +609,15 @@ impl Group {
             // It may have stopped before it had evaluated all statements.
             self.apply(ctx);
         }
+        if self.epoch_at_restart > 0 {
+            self.say_that_it_is_back(ctx);
+        }
     }
 
     fn on_message(&mut self, from: NodeId, envelope: Envelope, ctx: GroupCtx<'_, '_>) {
         let Envelope { epoch, body, .. } = envelope;
-        if let Body::Inspect { round } = body {
-            return self.tell_how_far(from, round, ctx);
+        if body.is_of_any_epoch() {
+            return (later().rare_message)(self, from, epoch, body, ctx);
         }
         if epoch < self.epoch {
             return self.refuse(from, body, ctx);
@@ -618,13 +637,6 @@ impl Group {
                     self.append_from_leader(previous, &entries, committed, ctx);
                 }
             }
-            Body::Snapshot {
-                entries, committed, ..
-            } => {
-                if self.follow(from, epoch, ctx) {
-                    self.install(entries, committed, ctx);
-                }
-            }
             Body::Heartbeat {
                 pulse,
                 committed,
@@ -637,66 +649,24 @@ impl Group {
                 }
             }
             Body::Ack { upto, .. } if to_this_leader => self.count_ack(from, upto, ctx),
-            Body::Reject {
-                try_after, asks, ..
-            } if to_this_leader => self.step_back(from, try_after, asks, ctx),
-            Body::Alive(pulse, kept) if to_this_leader => {
-                if !ctx.structure.is_manager(from) {
-                    self.count_answer(from, pulse, ctx);
-                }
-                // That answer may have completed a handover. Then the in-sync set is the next leader's.
-                if self.role == Role::Leader {
-                    self.count_kept(from, kept, ctx);
-                }
-            }
-            Body::VoteRequest => self.promise(from, epoch, ctx),
-            Body::Vote { last, in_sync } => self.count_vote(from, epoch, (last, in_sync), ctx),
-            Body::Appoint(in_sync) => self.accept_appointment(epoch, in_sync, ctx),
-            Body::HandOver(_) => self.stand(ctx),
-            Body::Deposed { .. } => self.hear_of_epoch(epoch, ctx),
-            Body::Ack { .. } | Body::Reject { .. } | Body::Alive(..) => {}
-            Body::Inspect { .. } | Body::Inspected { .. } => {}
+            _ => (later().rare_message)(self, from, epoch, body, ctx),
         }
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: GroupCtx<'_, '_>) {
         match timer {
             Timer::Heartbeat(_) => self.beat(ctx),
-            Timer::Election(_) => self.stand(ctx),
             Timer::Resend(_, follower) => self.resend(follower, ctx),
-            Timer::FallBack(_) => self.consider_falling_back(ctx),
             Timer::Apply(_, index) => self.ready_up_to(index, ctx),
-            Timer::Lease(_) => self.settle(ctx),
-            Timer::Parked(_, op) => self.give_up_on(op, ctx),
-            Timer::Silence(_) | Timer::Choose(_) => {}
+            _ => (later().rare_timer)(self, timer, ctx),
         }
     }
 
     fn on_persisted(&mut self, what: WhatChanged, ctx: GroupCtx<'_, '_>) {
         match what {
             WhatChanged::Append(entries) => self.on_entries_persisted(&entries, ctx),
-            WhatChanged::Snapshot { entries, there } => {
-                self.on_entries_persisted(&entries[there as usize..], ctx)
-            }
-            WhatChanged::Promise { epoch, to } => {
-                self.epoch_on_disk = self.epoch_on_disk.max(epoch);
-                self.on_promise_persisted(epoch, to, ctx);
-            }
-            WhatChanged::Epoch(epoch) => self.epoch_on_disk = self.epoch_on_disk.max(epoch),
-            WhatChanged::InSync { asked, by } => {
-                self.in_sync = self.in_sync.max(asked);
-                match by {
-                    Some((leader, pulse)) => {
-                        self.send(leader, Body::Alive(pulse, self.in_sync), ctx)
-                    }
-                    None if self.role == Role::Leader => self.count_kept(self.id, asked, ctx),
-                    None => {}
-                }
-            }
-            WhatChanged::Truncate(_)
-            | WhatChanged::Applied(_)
-            | WhatChanged::Evaluated(_)
-            | WhatChanged::Leads(_) => {}
+            WhatChanged::Applied(_) | WhatChanged::Evaluated(_) => {}
+            _ => (later().rare_persisted)(self, what, ctx),
         }
     }
 
@@ -733,7 +703,7 @@ impl Group {
         if self.leading.on_disk {
             ctx.persist(self.change(WhatChanged::Leads(false)));
         }
-        self.leading = Leading::default();
+        let has_backlog = std::mem::take(&mut self.leading).backlog > 0;
         self.parked.retain(|read| !read.by_leader);
         self.role = Role::Follower;
         let (node, partition, epoch) = (self.id, self.partition, self.epoch);
@@ -747,6 +717,10 @@ impl Group {
         ctx.cancel_timer(Timer::Lease(partition));
         for follower in ctx.structure.replicas() {
             ctx.cancel_timer(Timer::Resend(partition, follower));
+        }
+        if has_backlog {
+            // What it has appended as a leader has no timer yet.
+            self.apply_later(ctx);
         }
         self.wait_for_leader(ctx);
     }
@@ -851,6 +825,12 @@ impl Group {
             have: self.confirmed_by(read),
             need: (self.leading.progress.len() / 2 + 1) as u8,
         });
-        writes.chain(reads).collect()
+        let blocked = self.leading.blocked.iter().map(|row| Waiting {
+            op: row.op,
+            write: Some(row.write),
+            have: 0,
+            need: self.need(settings),
+        });
+        writes.chain(blocked).chain(reads).collect()
     }
 }

@@ -1,6 +1,6 @@
 //! Reads: who may answer one, what a leader does first, and session tokens.
 
-use super::{Group, GroupCtx, Progress, Timer};
+use super::{Body, Group, GroupCtx, Progress, Timer};
 use crate::primitives::ids::{Held, KeyId, KeySet, NodeId, OpId, Position, Version};
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::{Items, Reply};
@@ -19,7 +19,17 @@ pub(super) struct Read {
     token: Position,
     /// The round of heartbeats that a majority must have answered.
     round: u32,
+    /// The entry that the leader has named, if followers confirm reads. The replica has to show it first.
+    read_index: Position,
+    /// The follower that has the read, if the leader only confirms it.
+    asker: Option<NodeId>,
 }
+
+/// The read index of a read at a follower, until the leader has named one.
+const UNKNOWN: Position = Position {
+    epoch: u32::MAX,
+    index: u32::MAX,
+};
 
 impl Read {
     pub(super) fn new(op: OpId, keys: KeySet, by_leader: bool, token: Option<Position>) -> Self {
@@ -29,6 +39,8 @@ impl Read {
             by_leader,
             token: token.unwrap_or_default(),
             round: 0,
+            read_index: Position::default(),
+            asker: None,
         }
     }
 }
@@ -45,17 +57,60 @@ impl Group {
             if self.leading.lease.is_lost() || (needs_lease && ctx.settings.fencing.is_none()) {
                 return self.not_leader(read.op, self.nobody_known(), ctx);
             }
-            if ctx.settings.leader_reads == LeaderReads::Confirmed {
-                // A round of heartbeats that began before the read would prove nothing.
-                self.leading.beats_for_reads += 1;
-                self.send_heartbeats(self.leading.beats_for_reads, true, ctx);
-                read.round = self.leading.rounds;
+        }
+        let is_confirmed = ctx.settings.leader_reads == LeaderReads::Confirmed
+            && (read.by_leader || ctx.options().followers_confirm);
+        if is_confirmed && leads {
+            // A round of heartbeats that began before the read would prove nothing.
+            self.leading.beats_for_reads += 1;
+            self.send_heartbeats(self.leading.beats_for_reads, true, ctx);
+            read.round = self.leading.rounds;
+        } else if is_confirmed {
+            read.read_index = UNKNOWN;
+            if let Some(leader) = self.leader {
+                self.send(leader, Body::AskReadIndex(read.op), ctx);
             }
         }
-        if leads && self.must_wait(&read, ctx.settings) {
+        match leads {
+            true => self.answer_or_wait(read, ctx),
+            false => self.answer(read, ctx),
+        }
+    }
+
+    /// A follower asks how much it has to show for a read.
+    pub(super) fn confirm_for(&mut self, follower: NodeId, op: OpId, ctx: GroupCtx<'_, '_>) {
+        let read = Read {
+            asker: Some(follower),
+            ..Read::new(op, KeySet::default(), false, None)
+        };
+        self.read(read, ctx);
+    }
+
+    pub(super) fn take_read_index(&mut self, op: OpId, upto: Position, ctx: GroupCtx<'_, '_>) {
+        let is_it = |read: &Read| read.op == op && read.read_index == UNKNOWN;
+        if let Some(place) = self.parked.iter().position(is_it) {
+            let mut read = self.parked.remove(place);
+            read.read_index = upto;
+            self.answer(read, ctx);
+        }
+    }
+
+    /// What a leader does with a read.
+    fn answer_or_wait(&mut self, mut read: Read, ctx: GroupCtx<'_, '_>) {
+        if self.must_wait(&read, ctx.settings) {
             return self.leading.reads.push(read);
         }
-        self.answer(read, ctx);
+        if read.round > 0 && ctx.options().followers_confirm {
+            // A follower may have shown a committed entry that the leader does not show yet.
+            read.read_index = self.position(match ctx.settings.visible {
+                Visible::OnCommit => self.committed,
+                Visible::OnAppend | Visible::OnAck => self.applied,
+            });
+        }
+        match read.asker {
+            Some(follower) => self.send(follower, Body::ReadIndex(read.op, read.read_index), ctx),
+            None => self.answer(read, ctx),
+        }
     }
 
     /// Whether a leader can't answer yet: it does not know what the previous leader had acknowledged, or can't be
@@ -88,15 +143,17 @@ impl Group {
     /// Answers the waiting reads that a leader can answer by now.
     pub(super) fn answer_waiting(&mut self, ctx: GroupCtx<'_, '_>) {
         for read in std::mem::take(&mut self.leading.reads) {
-            if self.must_wait(&read, ctx.settings) {
-                self.leading.reads.push(read);
-            } else {
-                self.answer(read, ctx);
-            }
+            self.answer_or_wait(read, ctx);
         }
     }
 
     fn answer(&mut self, read: Read, ctx: GroupCtx<'_, '_>) {
+        if !self.has(read.read_index, self.applied) {
+            // A client waits for one read at a time, so it has given up on earlier ones.
+            self.parked
+                .retain(|parked| parked.op.client != read.op.client);
+            return self.parked.push(read);
+        }
         if !self.satisfies(read.token, ctx.settings)
             && !defect::is(ctx.structure, Defect::TokenIgnored)
         {
@@ -194,7 +251,7 @@ impl Group {
     /// Answers waiting reads, now that it shows more than before.
     pub(super) fn answer_parked(&mut self, ctx: GroupCtx<'_, '_>) {
         for read in std::mem::take(&mut self.parked) {
-            if self.satisfies(read.token, ctx.settings) {
+            if self.satisfies(read.token, ctx.settings) && self.has(read.read_index, self.applied) {
                 ctx.cancel_timer(Timer::Parked(self.partition, read.op));
                 self.answer(read, ctx);
             } else {

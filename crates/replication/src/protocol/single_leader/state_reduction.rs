@@ -67,6 +67,7 @@ impl SingleLeader {
 impl Group {
     fn tidy_up(&mut self, horizon: &Horizon<'_>) {
         let settings = horizon.settings;
+        let has_timeouts = self.minds_silence && horizon.time_us > 0;
         // These only number messages.
         (self.refusals, self.follower.ack_repeats) = (0, 0);
         (self.leading.beats, self.leading.beats_for_reads) = (0, 0);
@@ -81,11 +82,12 @@ impl Group {
         }
         if !matches!(settings.reads, ReadPolicy::LagBudget { .. }) {
             self.follower.news.clear();
-            if !matches!(settings.ack, Ack::InSync { .. }) {
+            if !matches!(settings.ack, Ack::InSync { .. }) && !has_timeouts {
                 (self.follower.heard, self.follower.last_leader) = (None, None);
             }
         }
-        let minds_silence = matches!(settings.ack, Ack::Standbys { .. } | Ack::InSync { .. });
+        let minds_silence =
+            has_timeouts || matches!(settings.ack, Ack::Standbys { .. } | Ack::InSync { .. });
         for progress in &mut self.leading.progress {
             progress.attempt = 0;
             progress.out &= progress.probing;
@@ -110,7 +112,7 @@ impl Group {
 
     fn ignores(&self, from: NodeId, envelope: &Envelope, horizon: &Horizon<'_>) -> bool {
         let Envelope { epoch, body, .. } = envelope;
-        if matches!(body, Body::Inspect { .. }) {
+        if body.is_of_any_epoch() {
             return false;
         }
         if *epoch != self.epoch {

@@ -6,7 +6,7 @@ use smallvec::SmallVec;
 
 use super::in_sync::InSync;
 use super::log::Entry;
-use crate::primitives::ids::{NodeId, PartitionId, Position};
+use crate::primitives::ids::{NodeId, OpId, PartitionId, Position};
 use crate::primitives::rng::Topic;
 use crate::primitives::time::LocalTime;
 use crate::protocol::Message;
@@ -56,6 +56,14 @@ pub(super) enum Body {
     },
     /// I have heard this heartbeat, and keep this in-sync set on disk.
     Alive(Pulse, InSync),
+    /// Do you miss the leader too? This changes no epoch.
+    PreVoteRequest { round: u32 },
+    /// I do.
+    PreVote { round: u32 },
+    /// How much do I have to show before I answer this read?
+    AskReadIndex(OpId),
+    /// This much. A majority has confirmed that I lead.
+    ReadIndex(OpId, Position),
     /// Promise me this epoch.
     VoteRequest,
     /// I promise the epoch, and have that on disk. This is the end of my log.
@@ -68,7 +76,7 @@ pub(super) enum Body {
     Deposed { count: u32 },
     /// The manager: how far are you?
     Inspect { round: u32 },
-    /// This is the end of my log, and whether I lead.
+    /// This is the end of my log, and whether I lead. In round 0, nobody has asked: I have just restarted.
     Inspected {
         round: u32,
         last: Position,
@@ -77,6 +85,14 @@ pub(super) enum Body {
 }
 
 impl Body {
+    /// Whether it counts whatever the epochs of its sender and its receiver are.
+    pub(super) fn is_of_any_epoch(&self) -> bool {
+        matches!(
+            self,
+            Body::Inspect { .. } | Body::PreVoteRequest { .. } | Body::PreVote { .. }
+        )
+    }
+
     /// Whether its sender leads, or wants to. Such a sender stops if it is told of a higher epoch.
     pub(super) fn wants_a_follower(&self) -> bool {
         matches!(
@@ -127,11 +143,11 @@ impl Message for Envelope {
             Body::Ack { .. } | Body::Reject { .. } | Body::Deposed { .. } => MessageKind::Ack,
             Body::Heartbeat { .. } => MessageKind::Heartbeat,
             Body::Alive(..) => MessageKind::Alive,
-            Body::VoteRequest => MessageKind::VoteRequest,
-            Body::Vote { .. } => MessageKind::Vote,
+            Body::VoteRequest | Body::PreVoteRequest { .. } => MessageKind::VoteRequest,
+            Body::Vote { .. } | Body::PreVote { .. } => MessageKind::Vote,
             Body::Appoint(_) | Body::HandOver(_) => MessageKind::Appoint,
-            Body::Inspect { .. } => MessageKind::Inspect,
-            Body::Inspected { .. } => MessageKind::Inspected,
+            Body::Inspect { .. } | Body::AskReadIndex(_) => MessageKind::Inspect,
+            Body::Inspected { .. } | Body::ReadIndex(..) => MessageKind::Inspected,
         }
     }
 
@@ -176,6 +192,11 @@ impl Message for Envelope {
                 counted(self.epoch, 0)
             }
             Body::Inspect { round } | Body::Inspected { round, .. } => counted(*round, 0),
+            Body::PreVoteRequest { round } | Body::PreVote { round } => counted(*round, 1),
+            Body::AskReadIndex(op) | Body::ReadIndex(op, _) => Topic {
+                partition: self.partition,
+                ..Topic::of(*op)
+            },
         }
     }
 
@@ -200,6 +221,10 @@ impl Message for Envelope {
             Body::Snapshot { entries: all, .. } => entries(all),
             Body::Ack { upto: reached, .. } => upto(&reached.acknowledged),
             Body::Vote { last, .. } | Body::Inspected { last, .. } => upto(last),
+            Body::AskReadIndex(op) | Body::ReadIndex(op, _) => Carries {
+                op: Some(*op),
+                ..of_partition
+            },
             _ => of_partition,
         }
     }

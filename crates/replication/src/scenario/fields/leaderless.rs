@@ -144,7 +144,7 @@ settings! {
 
     /// Silence before a coordinator considers a replica down.
     DOUBT_AFTER_MS: u64 = "/protocol/doubt_after_ms", ms(limits::TIMEOUT_MS).or(150).only(NONE),
-        knob: slider("doubt-after", "Copy considered down after", &[20, 50, 100, 150, 200, 300, 500, 1000, 2000])
+        knob: slider("doubt-after", "Copy considered down after", &[20, 50, 100, 150, 200, 300, 500, 1000, 2000, 60_000])
             .note("How long a coordinator waits for its answer."),
         swarm: between(60, 200);
 

@@ -4,6 +4,7 @@
 //! shows up by itself, in a fold of the panel. A protocol reads the option with `ctx.options()`.
 
 use super::declaration::*;
+use crate::scenario::{Backlog, RestartedLeader};
 
 options! {
     /// Version vectors: whether "done" carries the [siblings](#siblings) that the writer must know before it can
@@ -20,5 +21,121 @@ options! {
             .note("If this is off, they hear of it with the next write or heartbeat. That matters if readers see only \
                 committed writes."),
         change: ["followers hear of a commit with the next message", "followers hear of a commit at once"],
+        swarm: EACH.in_percent(50);
+
+    /// Whether a follower that gets a read first asks the leader how much is committed, and answers once it shows that
+    /// much. It only matters with `"leader": "confirmed"` in `reads`. Then reads at any replica are linearizable, as in
+    /// etcd.
+    followers_confirm, FOLLOWERS_CONFIRM: bool = "/protocol/followers_confirm", flag(false).only(ONE),
+        knob: switch("followers-confirm", "Followers confirm a read with the leader"),
+        change: ["followers answer reads without asking", "followers confirm each read with the leader"],
+        swarm: EACH.in_percent(70);
+
+    /// Whether a write waits until the last write to its key is "done". The leader appends it only then.
+    row_locks, ROW_LOCKS: bool = "/protocol/row_locks", flag(false).only(ONE),
+        knob: switch("row-locks", "Writes to one key wait for each other"),
+        change: ["writes to one key do not wait for each other", "a write locks its key until it is “done”"],
+        swarm: EACH.in_percent(40);
+
+    /// `semi_sync`: whether each write waits for `timeout_ms` anew, as with Redis's `WAIT`. Otherwise the leader stops
+    /// waiting until followers have caught up.
+    ack_each_write, ACK_EACH_WRITE: bool = "/protocol/ack/each_write", flag(false).only(ONE),
+        knob: switch("each-write", "Each write waits anew"),
+        change: ["after a timeout, no write waits for followers", "each write has a timeout of its own"],
+        swarm: EACH.in_percent(50);
+
+    /// `in_sync`: whether an entry is committed once all members have it, and not once a majority has it. With
+    /// `"visible": "on_commit"`, readers then see only what the whole set has, as in Kafka.
+    ack_high_watermark, ACK_HIGH_WATERMARK: bool = "/protocol/ack/high_watermark", flag(false).only(ONE),
+        knob: switch("high-watermark", "Committed means: the whole set has it"),
+        change: ["a write is committed once a majority has it", "a write is committed once the in-sync set has it"],
+        swarm: EACH.in_percent(50);
+
+    /// `in_sync`: whether "done" waits for the leader alone, as with Kafka's `acks=1`. The set still decides who may
+    /// lead.
+    ack_leader_alone, ACK_LEADER_ALONE: bool = "/protocol/ack/leader_alone", flag(false).only(ONE),
+        knob: switch("leader-alone", "“Done” does not wait for the set"),
+        change: ["“done” waits for the in-sync set", "“done” does not wait for the in-sync set"],
+        swarm: EACH.in_percent(30);
+
+    /// Whether the others notice at once that a process has crashed, since its connections close. A leader stops
+    /// waiting for that standby or member, and a coordinator considers that replica down. A pause, or a crash behind a
+    /// cut, is still noticed only after the timeout.
+    notice_crashes, NOTICE_CRASHES: bool = "/protocol/notice_crashes", flag(false).only(ONE | NONE),
+        knob: switch("notice-crashes", "A crash is noticed at once")
+            .note("Its connections close. After a cut or a pause, only the timeout helps."),
+        change: ["a crash is noticed after the timeout", "a crash is noticed at once"],
+        swarm: EACH.in_percent(50);
+
+    /// With `notice_crashes`: how long a crashed leader may take to come back, before a failover begins. It is never
+    /// longer than `failure_timeout_ms`.
+    crash_timeout_us, CRASH_TIMEOUT_MS: u64 = "/protocol/crash_timeout_ms", ms(limits::WAIT_MS).or(0).only(ONE),
+        knob: slider("crash-timeout", "A crashed leader is replaced after", &[0, 100, 500, 1000, 2000, 5000, 10_000]),
+        change: ["a crashed leader is replaced after {}"],
+        swarm: between(0, 100).in_percent(50);
+
+    /// `reachable`: what becomes of a leader that restarts before it was replaced: `waits`, it follows whoever is
+    /// promoted after the timeout; `resumes`, it leads again at once, unless a follower has more; `overwrites`, it
+    /// leads again even if it has lost its data, and its followers copy that, as in Redis.
+    restarted_leader, RESTARTED_LEADER: RestartedLeader = "/protocol/restarted_leader",
+        one_of![
+            "waits" => RestartedLeader::Waits, "resumes" => RestartedLeader::Resumes,
+            "overwrites" => RestartedLeader::Overwrites; or "waits"
+        ].only(ONE),
+        knob: pick("restarted-leader", "A leader that restarts in time", &[
+            ("waits", "Waits", "It no longer leads. The failover comes after the timeout."),
+            ("resumes", "Resumes", "It leads again at once, unless a follower has more writes."),
+            ("overwrites", "Overwrites", "It leads again even if it is empty, and its followers copy that, as in \
+                 Redis."),
+        ]),
+        change: [
+            "a restarted leader waits for the failover",
+            "a restarted leader leads again, unless a follower has more",
+            "a restarted leader leads again, even if it is empty",
+        ],
+        swarm: EACH.in_percent(70);
+
+    /// What a promoted follower does with entries that it has not applied yet: `instant`, it applies them in no time;
+    /// `applied_first`, "done" and reads that need the leader wait for them; `served_stale`, it serves at once, and shows
+    /// old data meanwhile; `discarded`, it throws them away.
+    backlog, BACKLOG: Backlog = "/protocol/backlog",
+        one_of![
+            "instant" => Backlog::Instant, "applied_first" => Backlog::AppliedFirst,
+            "served_stale" => Backlog::ServedStale, "discarded" => Backlog::Discarded; or "instant"
+        ].only(ONE),
+        knob: pick("backlog", "A new leader’s backlog", &[
+            ("instant", "Takes no time", "A new leader shows at once all that it has. Real systems need time for that."),
+            ("applied_first", "Comes first", "Clients wait until the new leader has applied all that it has."),
+            ("served_stale", "Comes later", "The new leader answers at once, with old data."),
+            ("discarded", "Is dropped", "The new leader throws away what it has not applied yet."),
+        ]),
+        change: [
+            "a new leader’s backlog takes no time",
+            "a new leader applies its backlog first",
+            "a new leader serves before it has applied its backlog",
+            "a new leader throws its backlog away",
+        ],
+        swarm: EACH.in_percent(60);
+
+    /// Whether a leader steps down if no majority has answered it for `failure_timeout_ms`. With a failover manager, it
+    /// does so one heartbeat earlier, so that it stops before it is replaced.
+    steps_down, STEPS_DOWN: bool = "/protocol/steps_down", flag(false).only(ONE),
+        knob: switch("steps-down", "A leader without a majority steps down"),
+        change: ["a leader without a majority goes on", "a leader without a majority steps down"],
+        swarm: EACH.in_percent(50);
+
+    /// `majority`: whether a follower starts an election only after a majority has said that it misses the leader too.
+    /// So a replica that was cut off does not unseat a working leader when it returns.
+    pre_vote, PRE_VOTE: bool = "/protocol/pre_vote", flag(false).only(ONE),
+        knob: switch("pre-vote", "Ask before an election (pre-vote)")
+            .note("So a replica that was cut off does not unseat a working leader."),
+        change: ["an election starts without a pre-vote", "an election starts only after a pre-vote"],
+        swarm: EACH.in_percent(50);
+
+    /// Adapts to the timeouts of real systems, which take seconds. Unless a fault is recent, the replicas count as at
+    /// rest without waiting for a timeout. And if `failure_timeout_ms` is lowered to `heartbeat_ms` or below, a heartbeat
+    /// comes four times in a timeout.
+    long_timeouts, LONG_TIMEOUTS: bool = "/protocol/long_timeouts", flag(false).only(ONE | MANY),
+        knob: no_knob("Presets turn it on. It changes nothing that a replica decides."),
         swarm: EACH.in_percent(50);
 }

@@ -45,12 +45,13 @@ settings! {
         ]);
 
     /// How often the leader says that it is alive. It is less than `failure_timeout_ms`.
-    HEARTBEAT_MS: u64 = "/protocol/heartbeat_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE),
-        knob: slider("heartbeat", "A heartbeat every", &[20, 50, 100, 150, 200, 300, 500, 1000]),
+    HEARTBEAT_MS: u64 = "/protocol/heartbeat_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE | MANY),
+        knob: slider("heartbeat", "A heartbeat every", &[20, 50, 100, 150, 200, 300, 500, 1000, 2000, 10_000]),
         swarm: among(&[40]);
 
-    /// Silence before a failover, or before a leader considers a follower down.
-    FAILURE_TIMEOUT_MS: u64 = "/protocol/failure_timeout_ms", ms(limits::TIMEOUT_MS).or(400).only(ONE),
+    /// Silence before a failover, or before a leader considers a follower down. With many leaders, this and
+    /// `heartbeat_ms` matter only if they [refuse conflicts](#conflicts-that-are-refused).
+    FAILURE_TIMEOUT_MS: u64 = "/protocol/failure_timeout_ms", ms(limits::TIMEOUT_MS).or(400).only(ONE | MANY),
         knob: slider("failure-timeout", "Leader considered down after",
             &[150, 200, 300, 400, 600, 800, 1000, 1500, 2000, 3000, 5000, 10_000, 15_000, 20_000, 30_000, 60_000])
             .note("A slow or paused leader looks the same as one that is down."),

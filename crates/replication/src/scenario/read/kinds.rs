@@ -108,6 +108,7 @@ pub(crate) fn read(
         client_timeout_us: fields::CLIENT_TIMEOUT_MS.get(document),
         rates: Vec::new(),
     };
+    heartbeat(document, &mut settings)?;
     match kind {
         ProtocolKind::SingleLeader => single_leader(document, nodes, &mut settings)?,
         ProtocolKind::MultiLeader => multi_leader(&mut structure, &mut settings),
@@ -160,26 +161,35 @@ fn disk(document: &Json, network: &NetworkSettings) -> Delay {
     }
 }
 
+/// Checks that a heartbeat comes within each timeout.
+fn heartbeat(document: &Json, settings: &mut Settings) -> Read<()> {
+    let heartbeat_ms = settings.heartbeat_us / 1000;
+    let timeout_ms = settings.failure_timeout_us / 1000;
+    if heartbeat_ms < timeout_ms {
+        return Ok(());
+    }
+    if fields::LONG_TIMEOUTS.get(document) {
+        settings.heartbeat_us = settings.failure_timeout_us / 4;
+        return Ok(());
+    }
+    // If only the heartbeat is given, the error is about that one.
+    Err(match fields::FAILURE_TIMEOUT_MS.place(document) {
+        Some(at) => at.refuse(format_args!(
+            "more than heartbeat_ms, which is {heartbeat_ms}"
+        )),
+        None => fields::HEARTBEAT_MS.refuse(
+            document,
+            &format_args!("less than failure_timeout_ms, which is {timeout_ms} unless given"),
+        ),
+    })
+}
+
 fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()> {
     settings.ack = ack(document, nodes)?;
     settings.visible = (fields::VISIBLE.given(document)).unwrap_or(match settings.ack {
         Ack::Quorum => Visible::OnCommit,
         _ => Visible::OnAck,
     });
-    let heartbeat_ms = settings.heartbeat_us / 1000;
-    let timeout_ms = settings.failure_timeout_us / 1000;
-    if timeout_ms <= heartbeat_ms {
-        // If only the heartbeat is given, the error is about that one.
-        return Err(match fields::FAILURE_TIMEOUT_MS.place(document) {
-            Some(at) => at.refuse(format_args!(
-                "more than heartbeat_ms, which is {heartbeat_ms}"
-            )),
-            None => fields::HEARTBEAT_MS.refuse(
-                document,
-                &format_args!("less than failure_timeout_ms, which is {timeout_ms} unless given"),
-            ),
-        });
-    }
     settings.fencing = fencing(document, settings.heartbeat_us)?;
     if let Some(at) = fields::UPGRADED.place(document) {
         for node in replicas(&at, nodes, 0)? {

@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 use super::network::PEER_MS;
 use super::reader::{self, At, Read, ScenarioError};
 use crate::primitives::late::Late;
-use crate::scenario::pointer;
+use crate::scenario::{fields, pointer};
 
 /// The code that `preset` needs. The first part of the page does not have it: see `run::later`.
 #[derive(Clone, Copy, Debug)]
@@ -29,6 +29,9 @@ pub(crate) fn arrive() {
 
 /// Where a document says how many replicas there are, unless it has regions.
 pub(crate) const NODES: &str = "/protocol/nodes";
+
+/// Where a document says when a run ends.
+const TIME: &str = "/limits/time_ms";
 
 /// The settings of a real system.
 #[derive(Clone)]
@@ -87,11 +90,20 @@ fn with_its_settings(mut document: Json) -> Read<Json> {
     if let Some(fields) = document.as_object_mut() {
         fields.remove("preset");
     }
+    // Not each system has leases, but a file may read by them.
+    if fields::LEADER_READS.chosen(&document) == Some("lease")
+        && document.pointer(fields::FENCING.pointer).is_none()
+    {
+        let _ = pointer::put(&mut document, fields::FENCING.pointer, true.into());
+    }
     for (pointer, value) in settings(system, &document) {
         if document.pointer(&pointer).is_none() {
             // If there is a plain value on the way, the reader refuses that.
             let _ = pointer::put(&mut document, &pointer, value);
         }
+    }
+    if document.pointer(TIME).is_none() && document.get("script").is_some() {
+        return Ok(super::read(document)?.with_time_for_failover().document);
     }
     Ok(document)
 }
@@ -123,7 +135,10 @@ fn remove_system(document: &mut Json) {
     let has_regions = document.get("regions").is_some();
     let kind = document.pointer("/protocol/kind");
     let is_there = |(pointer, value): &(String, Json)| {
-        document.pointer(pointer) == Some(value) || (has_regions && pointer == NODES)
+        let is_equal = document
+            .pointer(pointer)
+            .map_or(may_be_missing(pointer), |own| own == value);
+        is_equal || (has_regions && pointer == NODES)
     };
     let systems = systems().into_iter();
     let there = systems
@@ -133,6 +148,19 @@ fn remove_system(document: &mut Json) {
         let pointers = system.changes.iter().map(|(pointer, _)| pointer);
         pointers.for_each(|pointer| pointer::remove(document, pointer));
     }
+}
+
+/// Whether a document can have a system's settings without this one. Released presets had no timeouts and no options.
+pub(crate) fn may_be_missing(pointer: &str) -> bool {
+    let timeouts = [
+        fields::HEARTBEAT_MS,
+        fields::FAILURE_TIMEOUT_MS,
+        fields::DOUBT_AFTER_MS,
+    ];
+    let timeouts = timeouts.iter().map(|field| field.pointer);
+    timeouts
+        .chain(fields::options().map(|field| field.pointer))
+        .any(|it| it == pointer)
 }
 
 fn named(at: &At<'_>) -> Read<System> {

@@ -21,7 +21,8 @@ pub use reads::{ReadPath, ReadPolicy, Token};
 pub use script::{Intervention, Limits, OnTheWire, Scripted, Target, Targets};
 pub use settings::{Backups, Rates, Settings};
 pub use single_leader::{
-    Ack, AckWhen, Fencing, LeaderReads, NodeList, Promotion, ReplacedLeader, Stream, Visible,
+    Ack, AckWhen, Backlog, Fencing, LeaderReads, NodeList, Promotion, ReplacedLeader,
+    RestartedLeader, Stream, Visible,
 };
 pub use story::{Expect, Goal, Names, Narration, NarrationEvent};
 pub use structure::{ProtocolKind, Structure};

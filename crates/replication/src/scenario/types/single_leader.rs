@@ -145,3 +145,29 @@ pub enum LeaderReads {
     /// A majority confirms that it still leads.
     Confirmed,
 }
+
+/// What a failover manager does if the leader restarts before it was replaced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RestartedLeader {
+    /// Nothing: the replica is a follower until the next failover.
+    Waits,
+    /// It goes on leading, unless a follower has more of the log.
+    Resumes,
+    /// It goes on leading, whatever it has lost. Its followers copy that.
+    Overwrites,
+}
+
+/// What a promoted follower does with entries that it has, but has not applied yet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Backlog {
+    /// Applying them takes no time.
+    Instant,
+    /// It applies them before it serves as a leader.
+    AppliedFirst,
+    /// It serves at once, and shows old data until it has applied them.
+    ServedStale,
+    /// It throws them away.
+    Discarded,
+}

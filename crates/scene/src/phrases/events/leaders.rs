@@ -1,17 +1,22 @@
 //! Who leads, who stops leading, and for whom a leader waits.
 
 use replication::primitives::ids::{NodeId, PartitionId, Place};
-use replication::scenario::Ack;
-use replication::trace::Kind;
+use replication::scenario::{Ack, Backlog};
+use replication::trace::{Kind, MessageKind, Record};
 
-use super::logs::of;
+use super::logs::{entry, of};
 use crate::quantity::{duration, listed};
 use crate::query::moment::Moment;
 
-pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
+pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
     let name = |node| moment.names.node(node);
     let of = |partition| of(moment, partition);
-    let sentence = match *kind {
+    let cause = record.cause.and_then(|cause| moment.record(cause));
+    let crashed = cause.and_then(|cause| match cause.kind {
+        Kind::Crashed { node, .. } => Some(name(node)),
+        _ => None,
+    });
+    let sentence = match record.kind {
         Kind::Suspected { node, .. } if moment.has_many_leaders() => format!(
             "{} can’t reach the node that puts writes in order, and asks to take over.",
             name(node)
@@ -22,6 +27,22 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
         Kind::SteppedDown { node, .. } if moment.has_many_leaders() => {
             format!("{} no longer keeps the order of the writes.", name(node))
         }
+        Kind::Suspected { node, .. } if crashed.is_some() && moment.options().notice_crashes => {
+            let who = if moment.structure.is_manager(node) {
+                "The "
+            } else {
+                ""
+            };
+            format!(
+                "{who}{} has noticed that {} crashed, and starts a failover.",
+                name(node),
+                crashed?
+            )
+        }
+        Kind::Suspected { node, .. } if is_told_of_restart(moment, cause) => format!(
+            "The {} hears that the leader has restarted, and asks the replicas which writes they have.",
+            name(node)
+        ),
         Kind::Suspected { node, .. } if moment.structure.is_manager(node) => {
             let then = match moment.structure.managers {
                 1 => "asks the other replicas which writes they have",
@@ -57,8 +78,12 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             partition,
             epoch,
         } if led(moment, node, partition, epoch) => {
+            let why = match has_stepped_down(moment, record) {
+                true => "has not heard from a majority for too long",
+                false => "hands over",
+            };
             format!(
-                "{} hands over, and no longer leads{}.",
+                "{} {why}, and no longer leads{}.",
                 name(node),
                 of(partition)
             )
@@ -72,6 +97,33 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             name(node),
             of(partition)
         ),
+        Kind::Discarded {
+            node,
+            partition,
+            write,
+            ..
+        } => {
+            let is_promoted = |later: &Record| matches!(later.kind, Kind::Promoted { node: it, partition: of, .. } if (it, of) == (node, partition));
+            let mut at_once = moment.run.records()[record.seq.index()..]
+                .iter()
+                .take_while(|later| later.cause == record.cause);
+            let why = match at_once.any(is_promoted) {
+                true => "it has not applied it, and leads from now on",
+                false => "its new leader does not have it",
+            };
+            format!("{} discards {}: {why}.", name(node), entry(moment, write))
+        }
+        Kind::Serving {
+            node, partition, ..
+        } if moment.run.settings().fencing.is_none()
+            && moment.options().backlog == Backlog::AppliedFirst =>
+        {
+            format!(
+                "{}{} has applied all that it had, and answers clients.",
+                name(node),
+                of(partition)
+            )
+        }
         Kind::Serving {
             node,
             partition,
@@ -96,6 +148,11 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             name(node),
             of(partition)
         ),
+        Kind::FellBack { node, partition } if moment.options().ack_each_write => format!(
+            "{}{} stops waiting for its followers for one write, and says “done” alone.",
+            name(node),
+            of(partition)
+        ),
         Kind::FellBack { node, partition } => format!(
             "{}{} stops waiting for its followers: from now on, it says “done” alone.",
             name(node),
@@ -115,6 +172,9 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             let (node, of, standby) = (name(node), of(partition), name(standby));
             match connected {
                 true => format!("{node}{of} considers {standby} connected."),
+                false if crashed == Some(standby) => {
+                    format!("{node}{of} considers {standby} down: its connection has closed.")
+                }
                 false => format!(
                     "{node}{of} considers {standby} down: it has not answered for too long."
                 ),
@@ -136,7 +196,9 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
                 Ack::InSync { min, .. } if members.count_ones() < u32::from(min) => {
                     format!("That is too few: {leader} takes no writes.")
                 }
-                _ if names.len() == 1 => format!("{leader} says “done” alone."),
+                _ if names.len() == 1 || moment.options().ack_leader_alone => {
+                    format!("{leader} says “done” alone.")
+                }
                 _ => "“Done” waits for each of them.".to_owned(),
             };
             format!("The in-sync set{of} is now {}. {then}", listed(&names))
@@ -144,6 +206,37 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
         _ => return None,
     };
     Some(sentence)
+}
+
+/// Whether this record is the arrival of a restarted replica's word to a manager.
+fn is_told_of_restart(moment: &Moment<'_>, arrival: Option<&Record>) -> bool {
+    let arrival = arrival.filter(|record| record.kind == Kind::Delivered);
+    let sent = arrival.and_then(|record| moment.message(record.cause?));
+    sent.is_some_and(|(_, message)| message.kind == MessageKind::Inspected)
+}
+
+/// Whether a leader has stopped leading in its own epoch because it missed a majority. If it hands over, it says so
+/// to somebody just before.
+pub(crate) fn has_stepped_down(moment: &Moment<'_>, record: &Record) -> bool {
+    let Kind::SteppedDown {
+        node,
+        partition,
+        epoch,
+    } = record.kind
+    else {
+        return false;
+    };
+    let before = moment.run.records()[..record.seq.index()].last();
+    let hands_over = before.is_some_and(|before| {
+        matches!(
+            before.kind,
+            Kind::Sent {
+                message: MessageKind::Appoint,
+                ..
+            }
+        )
+    });
+    moment.options().steps_down && !hands_over && led(moment, node, partition, epoch)
 }
 
 /// Whether leases run out although nothing is wrong.

@@ -1,6 +1,7 @@
 //! What happens to a log: entries are persisted, shown, committed and discarded.
 
 use replication::primitives::ids::{PartitionId, Position, WriteId};
+use replication::scenario::Ack;
 use replication::trace::Kind;
 
 use crate::query::moment::Moment;
@@ -25,13 +26,14 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             position,
         } => {
             let upto = up_to(moment, partition, position);
-            format!("{} knows that a majority has {upto}.", name(node))
+            let is_set = matches!(moment.run.settings().ack, Ack::InSync { .. });
+            let who = if is_set && moment.options().ack_high_watermark {
+                "the in-sync set"
+            } else {
+                "a majority"
+            };
+            format!("{} knows that {who} has {upto}.", name(node))
         }
-        Kind::Discarded { node, write, .. } => format!(
-            "{} discards {}: its new leader does not have it.",
-            name(node),
-            entry(moment, write)
-        ),
         Kind::Trimmed {
             node,
             partition,
@@ -116,7 +118,7 @@ fn write_at(moment: &Moment<'_>, partition: PartitionId, position: Position) -> 
     moment.index.appended(partition, position)?.write
 }
 
-fn entry(moment: &Moment<'_>, write: Option<WriteId>) -> String {
+pub(super) fn entry(moment: &Moment<'_>, write: Option<WriteId>) -> String {
     match write {
         Some(write) => format!("#{}", write.0),
         None if moment.has_many_leaders() => "an empty entry".to_owned(),

@@ -2,7 +2,7 @@
 
 use replication::primitives::late::Late;
 use replication::run::Run;
-use replication::trace::{Kind, Seq};
+use replication::trace::{Kind, Record, Seq};
 
 use crate::phrases::settings::changed;
 use crate::quantity::duration;
@@ -18,15 +18,25 @@ mod logs;
 mod messages;
 mod requests;
 
+pub(crate) use leaders::has_stepped_down;
 pub(crate) use messages::{kind_words, what};
 
-/// The function that says which settings an entry of the script has changed. [`arrive`] sets it.
-static CHANGED: Late<fn(&Moment<'_>, u16) -> String> = Late::new();
+/// The sentences that the page's first run does not need: it has one leader, no fault and no change of a setting.
+struct Later {
+    changed: fn(&Moment<'_>, u16) -> String,
+    leaders: fn(&Moment<'_>, &Record) -> Option<String>,
+    faults: fn(&Moment<'_>, &Kind) -> Option<String>,
+}
 
-/// Call this when all code is loaded. The page's first part has no words for settings, because nothing can change
-/// them yet.
+static LATER: Late<Later> = Late::new();
+
+/// Call this when all code is loaded.
 pub fn arrive() {
-    CHANGED.set(changed);
+    LATER.set(Later {
+        changed,
+        leaders: leaders::words,
+        faults: faults::words,
+    });
 }
 
 /// What happened, in one sentence. `None` if the sentence of a later record covers it.
@@ -132,7 +142,6 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         Kind::Persisted { .. }
         | Kind::Applied { .. }
         | Kind::Committed { .. }
-        | Kind::Discarded { .. }
         | Kind::Trimmed { .. }
         | Kind::Installed { .. }
         | Kind::Stopped { .. }
@@ -147,7 +156,8 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         | Kind::FellBack { .. }
         | Kind::BackInSync { .. }
         | Kind::Standby { .. }
-        | Kind::InSync { .. } => leaders::words(moment, kind),
+        | Kind::Discarded { .. }
+        | Kind::InSync { .. } => (LATER.get(arrive)?.leaders)(moment, record),
         Kind::Stored { .. }
         | Kind::Served { .. }
         | Kind::Acknowledged { .. }
@@ -167,8 +177,8 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         | Kind::BackedUp { .. }
         | Kind::Restored { .. }
         | Kind::NothingToRestore { .. }
-        | Kind::Ordered { .. } => faults::words(moment, kind),
-        Kind::Changed { script } => CHANGED.get(arrive).map(|changed| changed(moment, *script)),
+        | Kind::Ordered { .. } => (LATER.get(arrive)?.faults)(moment, kind),
+        Kind::Changed { script } => Some((LATER.get(arrive)?.changed)(moment, *script)),
         Kind::Rested { since } => {
             let quiet = duration(record.at.since_us(*since));
             Some(format!("Nothing has changed for {quiet}."))

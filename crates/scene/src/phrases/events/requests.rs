@@ -13,7 +13,7 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
         Kind::Sent { .. } => asked(moment, &Message::of(record)?),
         Kind::Delivered => turned_away(moment, &moment.message(record.cause?)?.1),
         // Says who leads at the start.
-        Kind::Promoted { .. } => leaders::words(moment, &record.kind),
+        Kind::Promoted { .. } => leaders::words(moment, record),
         _ => None,
     }
 }

@@ -59,6 +59,22 @@ fn votes(now: &Moment<'_>, node: &NodeView) -> Note {
     )
 }
 
+/// Whether a leader was its own predecessor, with a restart in between.
+fn has_led_before(now: &Moment<'_>, node: &NodeView) -> bool {
+    let mut steps = now.turns().rev().filter_map(|record| match record.kind {
+        Kind::Promoted {
+            node,
+            partition: PartitionId(0),
+            ..
+        } => Some((node, true)),
+        Kind::Restarted { node: it } if it == node.id => Some((it, false)),
+        _ => None,
+    });
+    [true, false, true]
+        .into_iter()
+        .all(|leads| steps.next() == Some((node.id, leads)))
+}
+
 /// How a follower has become the leader. This stays until it has said "done" for the first time.
 fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let epoch = now.log_of(node, PartitionId(0))?.epoch;
@@ -73,6 +89,15 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         return None;
     }
     Some(match now.structure.promotion {
+        Promotion::Reachable if has_led_before(now, node) => {
+            let note = Note::new(
+                "restart",
+                Tone::Leader,
+                &["restarted, still leads", "still leads"],
+            );
+            note.icon(Icon::Again)
+                .said("it has restarted, and still leads")
+        }
         Promotion::Reachable => {
             Note::new("votes", Tone::Leader, &["chosen by the manager", "chosen"])
         }

@@ -67,14 +67,14 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
                     .said("its lease is over, and it answers nobody"),
             );
         }
-        Some(false) => {
+        Some(false) if moment.run.settings().fencing.is_some() => {
             let note = Note::new("lease", Tone::Warn, &["waits for old lease", "waits"]);
             notes.push(
                 note.icon(Icon::Clock)
                     .said("it waits until older leases are over"),
             );
         }
-        None => {}
+        _ => {}
     }
     if node.skew_us != 0 {
         let (shows, by) = (

@@ -11,6 +11,7 @@ pub(super) enum Icon {
     Cross,
     Disk,
     Home,
+    Lock,
     Log,
     Memory,
     Pencil,
@@ -34,6 +35,7 @@ impl Icon {
                 "m -7 -4 a 7 2.6 0 1 0 14 0 a 7 2.6 0 1 0 -14 0 v 8 a 7 2.6 0 0 0 14 0 v -8"
             }
             Icon::Home => "m -7 0 l 7 -7 l 7 7 m -12 -1.5 v 8 h 10 v -8",
+            Icon::Lock => "m -5.5 -1 h 11 v 8 h -11 v -8 m 2 0 v -2.5 a 3.5 3.5 0 0 1 7 0 v 2.5",
             Icon::Log => "m -7.5 -3.5 h 15 v 7 h -15 v -7 m 5 0 v 7 m 5 0 v -7",
             Icon::Memory => {
                 "m -5 -5 h 10 v 10 h -10 v -10 m 3 0 v -2.5 m 4 0 v 2.5 m 0 10 v 2.5 m -4 0 v -2.5 \

@@ -9,6 +9,7 @@ mod groups;
 pub(crate) mod health;
 mod icons;
 mod past;
+mod queues;
 mod sessions;
 mod storage;
 mod timers;
@@ -124,6 +125,7 @@ pub(super) fn draw(
     let of_nodes = now.nodes().iter().take(nodes.len()).map(|node| {
         let mut notes = Vec::from_iter(conflicts::note(now, node));
         notes.extend(storage::notes(now, node));
+        notes.extend(queues::notes(now, node));
         notes.extend(health::notes(now, node));
         notes.extend(timers::of_node(now, node));
         notes.extend(groups::notes(now, node));

@@ -7,6 +7,7 @@ use replication::trace::{Kind, MessageKind};
 
 use super::icons::Icon;
 use super::{Note, Piece};
+use crate::phrases::events::has_stepped_down;
 use crate::picture::tone::Tone;
 use crate::quantity::{clock, duration};
 use crate::query::moment::Moment;
@@ -14,6 +15,9 @@ use crate::stage::Context;
 
 /// A shorter wait of a client is not worth a note, in microseconds.
 const LONG_WAIT_US: u64 = 400_000;
+
+/// Silence of this length is worth a note, even if heartbeats are rarer, in microseconds.
+const NOTICEABLE_US: u64 = 1_000_000;
 
 /// A ring for a timer of this length, of which so much has passed.
 pub(super) fn ring(passed_us: u64, length_us: u64) -> Piece {
@@ -39,6 +43,7 @@ pub(super) fn of_node(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
         semi_sync(now, node),
         lease(now, node),
         silence(now, node),
+        stepping_down(now, node),
         right_clock(now, node),
     ];
     all.into_iter().flatten().collect()
@@ -123,6 +128,9 @@ fn silence(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         return None;
     }
     let settings = now.run.settings();
+    if let Some(note) = crash(now, leader, node.id) {
+        return Some(note);
+    }
     let silent_us = now.since_us(now.last_heard(leader, Place::Node(node.id), |_| true)?.at.0);
     let (name, silent) = (now.names.node(leader), duration(silent_us));
     let wordings = [
@@ -132,19 +140,87 @@ fn silence(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     ];
     let note = Note::new("timeout", Tone::Warn, &wordings)
         .with(ring(silent_us, settings.failure_timeout_us));
-    (silent_us > settings.heartbeat_us).then(|| note.said(format!("it hears nothing from {name}")))
+    (silent_us > settings.heartbeat_us.min(NOTICEABLE_US))
+        .then(|| note.said(format!("it hears nothing from {name}")))
+}
+
+/// The time that a leader has to come back, once its connection has closed.
+fn crash(now: &Moment<'_>, leader: NodeId, watcher: NodeId) -> Option<Note> {
+    let down_us = now.since_us(now.down_since_us(leader)?);
+    if !now.options().notice_crashes || is_cut(now, leader, watcher) {
+        return None;
+    }
+    let wait_us = now
+        .options()
+        .crash_timeout_us
+        .min(now.run.settings().failure_timeout_us);
+    let (name, left) = (
+        now.names.node(leader),
+        duration(wait_us.saturating_sub(down_us)),
+    );
+    let wordings = [
+        &*format!("{name} crashed: failover in {left}"),
+        &format!("failover in {left}"),
+        &left,
+    ];
+    let note = Note::new("timeout", Tone::Warn, &wordings).with(ring(down_us, wait_us));
+    Some(note.said(format!("it has noticed that {name} crashed")))
+}
+
+/// A leader that misses a majority, before and after it steps down.
+fn stepping_down(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if !now.has_fault() || node.paused || node.logs.is_empty() || !now.options().steps_down {
+        return None;
+    }
+    let others = || now.replicas().filter(|other| other.id != node.id);
+    let needed = usize::from(now.structure.nodes / 2);
+    if others()
+        .filter(|other| !is_out_of_reach(now, other.id, node.id))
+        .count()
+        >= needed
+    {
+        return None;
+    }
+    if node.role != Role::Leader {
+        let last = now.last_turn(|kind| matches!(kind, Kind::SteppedDown { node: it, .. } | Kind::Crashed { node: it, .. } if *it == node.id))?;
+        let note = Note::new(
+            "step-down",
+            Tone::Warn,
+            &["no majority: stepped down", "stepped down"],
+        );
+        return has_stepped_down(now, last)
+            .then(|| note.with(Piece::Ring(0.0)).said("it has stepped down"));
+    }
+    let heard = |other: &NodeView| now.last_heard(other.id, Place::Node(node.id), |_| true);
+    let mut heard: Vec<u64> = others()
+        .filter_map(heard)
+        .map(|record| record.at.0)
+        .collect();
+    heard.sort_unstable();
+    let silent_us = now.since_us(*heard.iter().nth_back(needed - 1)?);
+    let silent = duration(silent_us);
+    let note = Note::new(
+        "step-down",
+        Tone::Warn,
+        &[&format!("no majority for {silent}"), "no majority"],
+    );
+    Some(
+        note.with(ring(silent_us, now.run.settings().failure_timeout_us))
+            .said("it misses a majority"),
+    )
+}
+
+fn is_cut(now: &Moment<'_>, from: NodeId, to: NodeId) -> bool {
+    let ends = (Place::Node(from), Place::Node(to));
+    now.run
+        .links()
+        .iter()
+        .any(|link| link.cut && (link.from, link.to) == ends)
 }
 
 fn is_out_of_reach(now: &Moment<'_>, from: NodeId, to: NodeId) -> bool {
     let sender = &now.nodes()[usize::from(from.0)];
-    let ends = (Place::Node(from), Place::Node(to));
-    !sender.up
-        || sender.paused
-        || now
-            .run
-            .links()
-            .iter()
-            .any(|link| link.cut && (link.from, link.to) == ends)
+    !sender.up || sender.paused || is_cut(now, from, to)
 }
 
 /// A leader's clock that is right, beside one that is off.

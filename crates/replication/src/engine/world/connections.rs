@@ -1,0 +1,47 @@
+//! Connections between nodes. If a process crashes, its machine closes them, and the others notice that at once.
+
+use super::{Event, Step, What, index};
+use crate::primitives::ids::{NodeId, Place};
+use crate::primitives::rng::Draw;
+use crate::protocol::Replica;
+use crate::trace::{MessageKind, Seq, Sink};
+
+/// The shortest wait for messages that are still on a closed connection, in microseconds.
+const DRAIN_US: u64 = 1_000;
+
+impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
+    /// Tells all nodes that a node's process has crashed or restarted, unless a cut keeps that from them.
+    pub(super) fn tell_of_process(&mut self, from: NodeId, is_open: bool, cause: Seq) {
+        if !self.world.options.notice_crashes {
+            return;
+        }
+        for to in (0..self.world.nodes.len() as u8).map(NodeId) {
+            if to != from && !self.world.faults.is_cut(Place::Node(from), Place::Node(to)) {
+                let way_us = self.between_us(from, to);
+                self.later(way_us, What::Connection { from, to, is_open }, Some(cause));
+            }
+        }
+    }
+
+    /// The news arrives. A connection closes only after all that was sent on it.
+    pub(super) fn connection(&mut self, from: NodeId, to: NodeId, is_open: bool) {
+        let nodes = &self.world.nodes;
+        if nodes[index(from)].replica.is_some() != is_open || nodes[index(to)].paused {
+            return;
+        }
+        let is_on_it = |event: &Event<R>| {
+            let ends = (Place::Node(from), Place::Node(to));
+            matches!(event.what, What::Deliver { way, .. } if (way.from, way.to) == ends)
+        };
+        if !is_open && self.world.queue.events().any(is_on_it) {
+            let way_us = self.between_us(from, to).max(DRAIN_US);
+            return self.later(way_us, What::Connection { from, to, is_open }, self.cause);
+        }
+        self.replica(to, |replica, ctx| replica.on_connection(from, is_open, ctx));
+    }
+
+    fn between_us(&mut self, from: NodeId, to: NodeId) -> u64 {
+        let (from, to, message) = (Place::Node(from), Place::Node(to), MessageKind::Alive);
+        self.way_us(from, to, message, Draw::default()) + self.far_us(from, to, message, None)
+    }
+}

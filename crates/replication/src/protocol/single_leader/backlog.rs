@@ -1,0 +1,35 @@
+//! A new leader's backlog: entries that are on its disk, and that it has not applied yet.
+//!
+//! Each of them keeps the timer that it got when the replica was a follower. Reads show a prefix of the log, so new
+//! entries are shown only after the backlog.
+
+use super::{Group, GroupCtx};
+use crate::scenario::Backlog;
+
+impl Group {
+    /// Deals with its backlog just before it leads. Returns how many entries it has to apply, or 0 if none.
+    pub(super) fn take_stock(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
+        match ctx.options().backlog {
+            Backlog::AppliedFirst | Backlog::ServedStale if self.ready < self.persisted => {
+                self.persisted
+            }
+            Backlog::Discarded if self.ready < self.length() => {
+                self.truncate(self.ready, ctx);
+                0
+            }
+            _ => 0,
+        }
+    }
+
+    /// Whether it may not serve yet because of its backlog.
+    pub(super) fn waits_for_backlog(&self, ctx: GroupCtx<'_, '_>) -> bool {
+        self.leading.backlog > 0 && ctx.options().backlog == Backlog::AppliedFirst
+    }
+
+    /// A leader can show what is on its disk, unless a backlog comes first.
+    pub(super) fn work_off_backlog(&mut self) {
+        if self.ready >= self.leading.backlog {
+            (self.ready, self.leading.backlog) = (self.persisted, 0);
+        }
+    }
+}

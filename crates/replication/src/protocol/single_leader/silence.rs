@@ -1,0 +1,135 @@
+//! What a replica does if others fall silent, or if their connections close.
+//!
+//! A follower that misses its leader stands for election. With a pre-vote, it first asks whether a majority misses the
+//! leader too. (Ongaro, "Consensus: bridging theory and practice", 2014, sections 9.6 and 6.2.) A leader that misses a
+//! majority may step down. That is no lease: a paused leader does not notice its pause.
+
+use super::{Body, Group, GroupCtx, Timer};
+use crate::primitives::ids::NodeId;
+use crate::primitives::rng::DrawAddress;
+use crate::primitives::time::LocalTime;
+use crate::scenario::{Backlog, Promotion, RestartedLeader};
+use crate::trace::Kind;
+use crate::view::Role;
+
+/// When a node was last heard from, if its connection has closed.
+const NEVER: LocalTime = LocalTime(i64::MIN);
+
+impl Group {
+    /// Stands for election unless it hears from a leader in time.
+    pub(super) fn wait_for_leader(&mut self, ctx: GroupCtx<'_, '_>) {
+        let timeout_us = ctx.settings.failure_timeout_us;
+        self.stand_after(timeout_us, timeout_us / 2, ctx);
+    }
+
+    /// The wait is longer by a random part of `spread_us`, so that two followers seldom stand at once. If a manager
+    /// promotes leaders, nobody stands.
+    fn stand_after(&mut self, least_us: u64, spread_us: u64, ctx: GroupCtx<'_, '_>) {
+        if ctx.structure.promotion == Promotion::Reachable {
+            return;
+        }
+        self.candidate.missing = 0;
+        let round = self.candidate.round;
+        let draw = ctx.draw(DrawAddress::election(self.id, self.partition, round));
+        let more_us = ((u128::from(draw.size) * u128::from(spread_us)) >> 64) as u64;
+        ctx.set_timer(Timer::Election(self.partition), least_us + more_us);
+    }
+
+    pub(super) fn on_silence(&mut self, ctx: GroupCtx<'_, '_>) {
+        if self.role == Role::Leader {
+            if self.watch_majority(ctx) {
+                self.step_down(ctx);
+                self.follow_anew(None);
+            }
+        } else if ctx.structure.promotion == Promotion::Reachable {
+            // The timer is from its time as a leader.
+        } else if ctx.options().pre_vote {
+            self.ask_for_pre_votes(ctx);
+        } else {
+            self.stand(ctx);
+        }
+    }
+
+    /// Sets a timer for when it has to step down, unless a majority answers. Returns whether that is now.
+    pub(super) fn watch_majority(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
+        if !ctx.options().steps_down {
+            self.leading.counts_since = None;
+            return false;
+        }
+        let since = *self.leading.counts_since.get_or_insert(ctx.now);
+        let heard = self.reached_by_majority(|progress| progress.heard.0, ctx.now.0);
+        let (mut patience_us, heartbeat_us) =
+            (ctx.settings.failure_timeout_us, ctx.settings.heartbeat_us);
+        // A manager counts from the last heartbeat, which may be that much older than the last answer.
+        if ctx.structure.managers > 0 && patience_us >= 3 * heartbeat_us {
+            patience_us -= heartbeat_us;
+        }
+        let left_us = heard.max(since.0) + patience_us as i64 - ctx.now.0;
+        ctx.set_timer(Timer::Election(self.partition), left_us.max(0) as u64);
+        left_us <= 0
+    }
+
+    fn ask_for_pre_votes(&mut self, ctx: GroupCtx<'_, '_>) {
+        self.candidate.round += 1;
+        let (id, round) = (self.id, self.candidate.round);
+        self.wait_for_leader(ctx);
+        for other in ctx.structure.replicas().filter(|other| *other != id) {
+            self.send(other, Body::PreVoteRequest { round }, ctx);
+        }
+        self.candidate.missing = 1 << id.0;
+        self.count_pre_vote(id, round, ctx);
+    }
+
+    pub(super) fn pre_vote(&self, asker: NodeId, round: u32, ctx: GroupCtx<'_, '_>) {
+        let is_recent = |at: LocalTime| ctx.now.0 - at.0 < ctx.settings.failure_timeout_us as i64;
+        let has_leader = self.leader.is_some() && self.follower.heard.is_some_and(is_recent);
+        if self.role != Role::Leader && !has_leader {
+            self.send(asker, Body::PreVote { round }, ctx);
+        }
+    }
+
+    pub(super) fn count_pre_vote(&mut self, voter: NodeId, round: u32, ctx: GroupCtx<'_, '_>) {
+        let candidate = &mut self.candidate;
+        if candidate.missing != 0 && candidate.round == round {
+            candidate.missing |= 1 << voter.0;
+            if candidate.missing.count_ones() as usize >= ctx.structure.majority() {
+                self.stand(ctx);
+            }
+        }
+    }
+
+    /// The process of a node has crashed.
+    pub(super) fn on_closed(&mut self, node: NodeId, ctx: GroupCtx<'_, '_>) {
+        if let Some(progress) = self.leading.progress.get_mut(usize::from(node.0)) {
+            progress.heard = NEVER;
+            self.mind_standbys(ctx);
+            self.settle(ctx);
+        } else if self.leader == Some(node) {
+            let timeout_us = ctx.settings.failure_timeout_us;
+            let wait_us = ctx.options().crash_timeout_us.min(timeout_us);
+            // For a pre-vote, and for the in-sync set if it leads next, the silence is over by then.
+            let silent_us = (timeout_us - wait_us) as i64;
+            self.follower.heard = Some(LocalTime(ctx.now.0 - silent_us));
+            self.stand_after(wait_us, ctx.settings.heartbeat_us, ctx);
+        }
+    }
+
+    /// After a restart. A manager that has not replaced it yet may let it lead again.
+    pub(super) fn say_that_it_is_back(&mut self, ctx: GroupCtx<'_, '_>) {
+        let (node, partition, epoch) = (self.id, self.partition, self.epoch);
+        if self.role != Role::Leader {
+            if ctx.options().restarted_leader != RestartedLeader::Waits {
+                for manager in ctx.structure.managers() {
+                    self.tell_how_far(manager, 0, ctx);
+                }
+            }
+        } else if ctx.options().backlog == Backlog::AppliedFirst {
+            // With this option, each later leader says when it serves.
+            ctx.note(Kind::Serving {
+                node,
+                partition,
+                epoch,
+            });
+        }
+    }
+}

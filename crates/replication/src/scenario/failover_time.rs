@@ -1,0 +1,119 @@
+//! How long a run must be to show a failover. Real systems wait for longer than most scenarios last.
+
+use super::{Intervention, Promotion, Scenario, Scripted, fields, limits};
+
+/// How long a run goes on after the last timeout, in microseconds: for the failover itself, and for what it breaks.
+const AFTERWARDS_US: u64 = 5_000_000;
+
+impl Scenario {
+    /// How long the others wait after this entry of the script before they give up on a node, in microseconds. An
+    /// election may begin up to half as much later. `None` if the entry is no fault, or if there is no log to take over.
+    pub fn patience_us(&self, entry: &Scripted) -> Option<u64> {
+        use Intervention::{Crash, Cut, Pause};
+        if !matches!(entry.does, Crash { .. } | Pause(_) | Cut { .. })
+            || !self.structure.has_one_log()
+        {
+            return None;
+        }
+        let in_force = self.in_force(entry.at);
+        let timeout_us = fields::FAILURE_TIMEOUT_MS.get(&in_force);
+        Some(match entry.does {
+            Crash { .. } if fields::NOTICE_CRASHES.get(&in_force) => {
+                timeout_us.min(fields::CRASH_TIMEOUT_MS.get(&in_force))
+            }
+            _ => timeout_us,
+        })
+    }
+
+    /// When the timeout after a fault has run out at the latest, in microseconds. `None` without `long_timeouts`.
+    pub(crate) fn noticed_us(&self, entry: &Scripted) -> Option<u64> {
+        let patience_us = self.patience_us(entry)?;
+        let elects = self.structure.promotion == Promotion::Majority;
+        let later_us = match entry.does {
+            Intervention::Crash { within_us, .. } => within_us,
+            _ => 0,
+        };
+        let spread_us = if elects { patience_us / 2 } else { 0 };
+        let is_long = self.options(entry.at).long_timeouts;
+        is_long.then_some(entry.at.0 + later_us + patience_us + spread_us)
+    }
+
+    /// The same scenario, made longer if it would end while a real system's timeout runs after its last faults.
+    pub fn with_time_for_failover(self) -> Self {
+        let script = self.script.iter().rev().take(LAST_ENTRIES);
+        let noticed_us = script.filter_map(|entry| self.noticed_us(entry)).max();
+        let end_ms = noticed_us.map_or(0, |us| (us + AFTERWARDS_US).div_ceil(1_000_000) * 1000);
+        let end_ms = end_ms.min(*limits::RUN_MS.end());
+        if end_ms * 1000 <= self.limits.time.0 {
+            return self;
+        }
+        self.with("/limits/time_ms", end_ms.into()).unwrap_or(self)
+    }
+}
+
+/// How many entries at the end of a script are looked at. Each costs as much as reading the script.
+pub(crate) const LAST_ENTRIES: usize = 16;
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value as Json, json};
+
+    use crate::scenario::Scenario;
+
+    fn read(preset: &str, fault: &str, more: &Json) -> Scenario {
+        let mut document = json!({
+            "version": 1, "title": "T", "preset": preset, "script": [{ "at_ms": 2000, fault: "L" }],
+            "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }] }],
+        });
+        document
+            .as_object_mut()
+            .unwrap()
+            .extend(more.as_object().unwrap().clone());
+        Scenario::from_document(document).unwrap()
+    }
+
+    #[test]
+    fn a_file_with_a_preset_and_no_end_runs_until_the_failover() {
+        let end_s = |preset, fault| read(preset, fault, &json!({})).limits.time.0 / 1_000_000;
+        assert_eq!(end_s("redis-sentinel", "crash"), 37);
+        assert_eq!(end_s("mongodb", "crash"), 22);
+        assert_eq!(end_s("postgresql", "crash"), 12);
+        assert_eq!(end_s("postgresql", "pause"), 67);
+        assert_eq!(end_s("etcd", "crash"), 10);
+    }
+
+    #[test]
+    fn a_file_that_ends_before_the_failover_is_told_so() {
+        let short = read(
+            "redis-sentinel",
+            "crash",
+            &json!({ "limits": { "time_ms": 9000 } }),
+        );
+        assert_eq!(short.limits.time.0, 9_000_000);
+        assert!(
+            short.slips()[0].contains("/script/0"),
+            "{:?}",
+            short.slips()
+        );
+        assert_eq!(short.with_time_for_failover().slips(), [""; 0]);
+    }
+
+    #[test]
+    fn a_short_timeout_on_top_of_a_preset_brings_heartbeats_that_fit() {
+        let own = json!({ "protocol": { "failure_timeout_ms": 400 } });
+        assert_eq!(read("mysql", "crash", &own).settings.heartbeat_us, 100_000);
+        let set =
+            read("mysql", "crash", &json!({})).with("/protocol/failure_timeout_ms", 800.into());
+        assert_eq!(set.unwrap().settings.heartbeat_us, 200_000);
+    }
+
+    #[test]
+    fn patroni_still_takes_reads_by_lease() {
+        let scenario = read(
+            "patroni",
+            "crash",
+            &json!({ "reads": { "leader": "lease" } }),
+        );
+        assert!(scenario.settings.fencing.is_some());
+    }
+}

@@ -1,0 +1,134 @@
+//! What waits at a replica: a new leader's backlog, writes behind a lock, writes that readers can't see yet, and reads
+//! that a follower has confirmed first.
+
+use replication::primitives::ids::{Place, WriteId};
+use replication::run::{LogView, NodeView, Role};
+use replication::scenario::{Ack, Backlog, Visible};
+use replication::trace::{Kind, MessageKind};
+
+use super::icons::Icon;
+use super::{Fate, Note, Piece};
+use crate::picture::tone::Tone;
+use crate::quantity::count;
+use crate::query::moment::Moment;
+
+/// How many writes of a queue are drawn.
+const DRAWN_MAX: usize = 3;
+
+pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
+    if !node.up || node.logs.is_empty() || now.has_many_leaders() {
+        return Vec::new();
+    }
+    let all = [
+        backlog(now, node),
+        locked(now, node),
+        hidden(now, node),
+        confirming(now, node),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+/// A note with the first writes of a queue. `None` if it is empty. The words for screen readers follow their number.
+fn queue(now: &Moment<'_>, note: Note, writes: &[WriteId], said: &str) -> Option<Note> {
+    let drawn = writes.iter().take(DRAWN_MAX);
+    let drawn = drawn.map(|write| Piece::of(now, *write, Fate::Awaited));
+    let said = format!("{} {said}", count(writes.len() as u64, "write", "writes"));
+    (!writes.is_empty()).then(|| drawn.fold(note, Note::with).said(said))
+}
+
+/// The writes of a log that reads don't show yet, up to an index.
+fn unshown(log: &LogView, upto: u32) -> Vec<WriteId> {
+    let entries = log.tail.iter();
+    let unshown = entries.filter(|entry| (log.applied + 1..=upto).contains(&entry.position.index));
+    unshown.filter_map(|entry| entry.write).collect()
+}
+
+fn led(node: &NodeView) -> Option<&LogView> {
+    node.logs.iter().find(|log| log.role == Role::Leader)
+}
+
+fn backlog(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let log = led(node).filter(|log| log.epoch > 1)?;
+    let (tone, wordings) = match now.options().backlog {
+        Backlog::AppliedFirst if !log.serving => {
+            (Tone::Warn, ["backlog first: clients wait", "backlog"])
+        }
+        Backlog::ServedStale => (Tone::Bad, ["backlog: shows old data", "backlog"]),
+        _ => return None,
+    };
+    let inherited = now.turns().rev().find_map(|record| match record.kind {
+        Kind::Promoted {
+            node: it,
+            partition,
+            last,
+            ..
+        } if (it, partition) == (node.id, log.partition) => Some(last.index),
+        _ => None,
+    })?;
+    let note = Note::new("backlog", tone, &wordings).icon(Icon::Log);
+    (log.applied < inherited).then(|| {
+        let drawn = unshown(log, inherited).into_iter().take(DRAWN_MAX);
+        let drawn = drawn.map(|write| Piece::of(now, write, Fate::Awaited));
+        let entries = count(u64::from(inherited - log.applied), "entry", "entries");
+        drawn
+            .fold(note, Note::with)
+            .said(format!("its backlog has {entries}"))
+    })
+}
+
+fn locked(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    // Such a write is in no log yet.
+    let waiting = node.waiting.iter().filter(|waiting| waiting.have == 0);
+    let writes = waiting.filter_map(|waiting| waiting.write);
+    let is_appended = |write: &WriteId| {
+        node.logs
+            .iter()
+            .flat_map(|log| &log.tail)
+            .any(|entry| entry.write == Some(*write))
+    };
+    let writes: Vec<WriteId> = writes.filter(|write| !is_appended(write)).collect();
+    let note = Note::new("lock", Tone::Warn, &["waits for the lock", "waits"]).icon(Icon::Lock);
+    queue(now, note, &writes, "behind a lock").filter(|_| now.options().row_locks)
+}
+
+/// Kafka: what is above the high watermark.
+fn hidden(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let (log, settings) = (led(node)?, now.run.settings());
+    let is_set =
+        matches!(settings.ack, Ack::InSync { .. }) && settings.visible == Visible::OnCommit;
+    if !is_set || !now.options().ack_high_watermark {
+        return None;
+    }
+    let note = Note::new(
+        "watermark",
+        Tone::Muted,
+        &["hidden until the set has it", "hidden"],
+    );
+    queue(now, note, &unshown(log, log.length), "hidden from readers")
+}
+
+fn confirming(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let busy = now.clients().iter().filter_map(|client| client.busy);
+    let reads: Vec<_> = busy.filter(|op| now.write_of(*op).is_none()).collect();
+    if reads.is_empty() || !now.options().followers_confirm {
+        return None;
+    }
+    let last = now.recent().find_map(|record| match record.kind {
+        Kind::Sent {
+            from,
+            message,
+            carries,
+            ..
+        } if from == Place::Node(node.id) && carries.op.is_some_and(|op| reads.contains(&op)) => {
+            Some(message)
+        }
+        _ => None,
+    });
+    let note = Note::new(
+        "confirm",
+        Tone::Leader,
+        &["asks the leader first", "asks first"],
+    )
+    .icon(Icon::Clock);
+    (last == Some(MessageKind::Inspect)).then(|| note.said("it confirms a read with the leader"))
+}
