@@ -81,8 +81,8 @@ pub enum Command {
     Explore(ExploreArguments),
     /// Try the known fixes for the promises that a run breaks
     ///
-    /// It tries each fix in this run, under other seeds and with other timings, and says what the fix costs. The exit code
-    /// is 0 even if no fix helps.
+    /// It tries each fix in this run, under other seeds and with other timings, and says what the fix costs. With a
+    /// preset, it names the real setting, or says that the system has none. The exit code is 0 even if no fix helps.
     Fixes(FixesArguments),
     /// Judge a history from another system: is it linearizable, sequential, causal?
     ///

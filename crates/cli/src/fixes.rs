@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use replication::fixes::{
-    self, Comparison, Finding, Fix, FixSearch, Given, Seeds, Task, Trial, price_changes,
+    self, Comparison, Finding, Fix, FixSearch, Given, InSystem, RealSystem, Seeds, SiblingPile,
+    Task, Trial, price_changes,
 };
 use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
@@ -30,9 +31,20 @@ pub struct Fixes {
     /// What was tried, for each broken promise that was asked for. The changes that hold come first, the
     /// cheapest at the top.
     pub tried: ByPromise<Vec<Tried>>,
+    /// Siblings that pile up. That breaks no promise, so it is left out if only one promise was asked for.
+    pub siblings: Option<Pile>,
     /// The promise that was asked for, if it was only one.
     #[serde(skip)]
     asked: Option<Promise>,
+}
+
+/// A pile of siblings, and its fix.
+#[derive(Debug, Serialize)]
+pub struct Pile {
+    #[serde(flatten)]
+    pile: SiblingPile,
+    /// What the fix is in the scenario's real system.
+    in_system: Vec<InSystem>,
 }
 
 /// A fix, and what it did.
@@ -52,6 +64,8 @@ pub struct Tried {
     pub other_timing: Option<OtherTiming>,
     /// The real system of the scenario's preset, if it does not have this fix.
     pub not_in: Option<String>,
+    /// What the fix is in that system, if that is known. If the scenario may be one of several, each has an entry.
+    pub in_system: Vec<InSystem>,
     /// Promises that it breaks under other seeds, at least twice as often as they are broken without it.
     pub breaks: Vec<Promise>,
     /// What the fix costs over all seeds that were tried, with a phrase for each difference.
@@ -74,7 +88,12 @@ pub struct OtherTiming {
 
 impl Fixes {
     /// Tries the known fixes for each broken promise, or only for the given one.
-    pub fn of(scenario: &Arc<Scenario>, seed: u64, asked: Option<Promise>) -> Self {
+    pub fn of(
+        scenario: &Arc<Scenario>,
+        system: &RealSystem,
+        seed: u64,
+        asked: Option<Promise>,
+    ) -> Self {
         let before = fixes::trial(scenario, seed);
         let broken = Promise::ALL.into_iter().filter(|promise| {
             before.of(*promise).state == State::Broken
@@ -84,7 +103,9 @@ impl Fixes {
         let mut search: Option<FixSearch> = None;
         let progress = spinner("");
         for promise in broken {
-            let search = search.get_or_insert_with(|| FixSearch::new(scenario, seed, promise));
+            let search = search.get_or_insert_with(|| {
+                FixSearch::new(scenario, seed, promise).with_system(system.clone())
+            });
             search.turn_to(promise);
             while let Some(task) = search.next_task() {
                 let (title, settled, of) = (promise.title(), search.settled(), search.of());
@@ -94,7 +115,14 @@ impl Fixes {
             before_seeds.push((promise, search.before_seeds()));
             tried.push((promise, found(search, scenario, &before)));
         }
+        let pile = asked
+            .is_none()
+            .then(|| SiblingPile::of(scenario, seed, &before));
         Fixes {
+            siblings: pile.flatten().map(|pile| Pile {
+                in_system: system.says_of(&pile.fix),
+                pile,
+            }),
             scenario: scenario.title.clone(),
             seed,
             before_seeds: ByPromise(before_seeds),
@@ -102,6 +130,16 @@ impl Fixes {
             before,
             asked,
         }
+    }
+}
+
+/// The system of the last preset that `--set` or the file names. Without one, the settings have to tell.
+pub fn real_system(scenario: &Scenario, file: &[u8], changes: &[(String, Json)]) -> RealSystem {
+    let set = changes.iter().rfind(|(pointer, _)| pointer == "/preset");
+    let set = set.and_then(|(_, name)| Some(name.as_str()?.to_owned()));
+    match set.or_else(|| RealSystem::preset_in(file)) {
+        Some(preset) => RealSystem::named(scenario, &preset),
+        None => RealSystem::of(scenario),
     }
 }
 
@@ -127,6 +165,7 @@ fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<Tried> 
                 seed,
             }),
             not_in: search.not_in(tried.number),
+            in_system: search.in_system(tried.number),
             price: price_changes(now, then),
             fix: tried.fix.clone(),
             after: tried.after.clone(),
@@ -147,7 +186,7 @@ impl Fixes {
         text.styled(TITLE, &self.scenario);
         writeln!(text, "\nseed {}", self.seed);
         match self.asked {
-            _ if !self.tried.0.is_empty() => {}
+            _ if !self.tried.0.is_empty() || self.siblings.is_some() => {}
             None => writeln!(
                 text,
                 "\nno standard promise is broken: there is nothing to fix"
@@ -183,7 +222,31 @@ impl Fixes {
             }
             tried.iter().for_each(|tried| tried.write(&mut text));
         }
+        if let Some(pile) = &self.siblings {
+            pile.write(&mut text);
+        }
         text
+    }
+}
+
+impl Pile {
+    fn write(&self, text: &mut Text) {
+        let pile = &self.pile;
+        writeln!(text);
+        text.styled(TITLE, "Siblings pile up");
+        writeln!(text, ": {} ends with {} values", pile.key, pile.values);
+        writeln!(text, "{}", pile.fix.why);
+        write!(text, "  ");
+        text.label(GOOD, "helps", 10);
+        writeln!(text, "{}", pile.fix.name);
+        let (left, runs) = (pile.values_with_fix, pile.runs);
+        writeln!(
+            text,
+            "            It ends with at most {left} in {runs} runs"
+        );
+        for in_system in &self.in_system {
+            writeln!(text, "            {in_system}");
+        }
     }
 }
 
@@ -202,7 +265,7 @@ impl Tried {
         text.label(style, word, 10);
         writeln!(text, "{}", row.name);
         let result = [&row.verdict, &row.breaks, &row.not_in].into_iter();
-        let details = result.chain(&self.price).chain(&row.truth);
+        let details = result.chain(&row.how).chain(&self.price).chain(&row.truth);
         for detail in details.filter(|detail| !detail.is_empty()) {
             writeln!(text, "            {detail}");
         }

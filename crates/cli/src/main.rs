@@ -197,7 +197,7 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
 
 /// Tries the known fixes for the promises that a run breaks. The command succeeds even if no fix helps.
 fn fix(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String> {
-    let loaded = load(&arguments.file)?;
+    let (loaded, bytes) = load_with_bytes(&arguments.file)?;
     let scenario = changed(&loaded, &arguments.changes)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
     warn(&shown(&arguments.file), &scenario, &Seeds::One(seed));
@@ -208,7 +208,8 @@ fn fix(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String
         replication::promise::single_runs_only(&scenario),
     );
     let scenario = audience.scenario(scenario)?;
-    let fixes = Fixes::of(&scenario, seed, arguments.promise);
+    let system = fixes::real_system(&scenario, &bytes, &arguments.changes);
+    let fixes = Fixes::of(&scenario, &system, seed, arguments.promise);
     Ok(Outcome::fine(if arguments.json {
         json(&fixes).into()
     } else {
@@ -290,6 +291,11 @@ fn run_to_the_end(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {
 
 /// Reads a scenario from a file or a story, but no more bytes than a scenario may have.
 fn load(file: &OsStr) -> Result<Scenario, String> {
+    Ok(load_with_bytes(file)?.0)
+}
+
+/// The same, with what the file holds.
+fn load_with_bytes(file: &OsStr) -> Result<(Scenario, Vec<u8>), String> {
     let bytes = match stories::instead_of(file) {
         Some(story) => story.into(),
         None => bytes_of(file, FILE_BYTES).map_err(|error| error + &stories::advice(file))?,
@@ -306,7 +312,7 @@ fn load(file: &OsStr) -> Result<Scenario, String> {
     if let Some(doubt) = text_of(&bytes).and_then(|text| warning::of_text(&text)) {
         complain(&format!("{}: {doubt}", shown(file)));
     }
-    Ok(scenario)
+    Ok((scenario, bytes))
 }
 
 /// The scenario with the changes of `--set`.

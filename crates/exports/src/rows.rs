@@ -626,6 +626,11 @@ impl RowBuilder<'_> {
         let words = match version {
             Version::Log(Position { epoch, index }) => format!("epoch {epoch}, entry {index}"),
             Version::Stamp {
+                at_us, coordinator, ..
+            } if version.wins_by_arrival() => {
+                format!("{} ms by the clock of {}", ms(at_us), name(coordinator))
+            }
+            Version::Stamp {
                 at_us,
                 coordinator,
                 counter,
@@ -634,7 +639,10 @@ impl RowBuilder<'_> {
                 ms(at_us),
                 name(coordinator)
             ),
-            Version::Revision { count, node } => format!("revision {count} by {}", name(node)),
+            Version::Revision { node, .. } => {
+                let edits = version.edits().unwrap_or(0);
+                format!("revision {edits} by {}", name(node))
+            }
             Version::Dotted { dot, seen } => {
                 let seen = (0..)
                     .map(NodeId)

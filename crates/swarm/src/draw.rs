@@ -424,6 +424,13 @@ fn multi_leader(dice: &mut Dice, seed: u64) -> Json {
         "refuse",
         "refuse",
     ]);
+    // The finer rules have dice of their own, so they leave the rest of a seed's scenario as it is.
+    let is_finer = Dice::of(!seed).percent(40);
+    let conflicts = match conflicts {
+        "last_write_wins" if is_finer => "last_to_arrive",
+        "highest_version" if is_finer => "edit_wins",
+        other => other,
+    };
     let protocol = json!({ "kind": "multi_leader", "conflicts": conflicts });
     let changes: &[&str] = match conflicts {
         "merge" => &["write", "add", "items"],
@@ -453,7 +460,27 @@ fn multi_leader(dice: &mut Dice, seed: u64) -> Json {
     }
     let may_lose = dice.percent(50);
     faults(dice, &mut document, &names, false, may_lose);
+    if conflicts == "edit_wins" {
+        erasers(dice, &mut document, regions);
+    }
     document
+}
+
+/// Two clients edit and delete one value, each in a region of its own.
+fn erasers(dice: &mut Dice, document: &mut Json, regions: &[&str]) {
+    for region in &regions[..2] {
+        let step = |number: u64| match dice.below(3) {
+            0 => json!({ "wait_ms": dice.below(150), "read": ["gone"] }),
+            1 => json!({ "wait_ms": dice.below(150), "write": { "gone": null } }),
+            _ => json!({ "wait_ms": dice.below(150), "write": { "gone": number } }),
+        };
+        let does: Vec<Json> = (0..8).map(step).collect();
+        let client = json!({ "name": format!("Eraser {region}"), "region": region, "does": does });
+        document["clients"]
+            .as_array_mut()
+            .expect("a list")
+            .push(client);
+    }
 }
 
 fn clients(dice: &mut Dice, changes: &[&str]) -> Vec<Json> {

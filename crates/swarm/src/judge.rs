@@ -10,7 +10,7 @@ use replication::run::{self, Run};
 use replication::scenario::{
     Ack, AckWhen, ClientOperation, Conflicts, Does, Intervention, LeaderReads, Promotion,
     ProtocolKind, QuorumScope, ReadPolicy, Repair, ReplacedLeader, Scenario, Settings, Step,
-    Stream, Token, Versions, Visible,
+    Stream, Token, Versions, Visible, Winner,
 };
 use replication::trace::{Action, Kind, Outcome, fingerprint, first_divergence};
 
@@ -121,6 +121,11 @@ impl<'a> Facts<'a> {
             && self.scenario.structure.promotion == Promotion::Majority
             && !self.disks_lost
             && self.always(|s| s.ack == Ack::Quorum && s.visible == Visible::OnCommit && applies(s))
+    }
+
+    /// Whether each copy keeps the write that reached it last.
+    fn by_arrival(&self) -> bool {
+        self.scenario.first_options().winner == Winner::LastToArrive
     }
 
     /// Whether many leaders refuse conflicting writes, and no disk is lost.
@@ -468,6 +473,10 @@ fn denials(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
             not_linearizable(run).is_some(),
         );
     }
+    denied(
+        "if the last to arrive wins, copies stay different",
+        facts.by_arrival() && safe_disks && broken(run, Promise::Convergence),
+    );
     let leaderless =
         facts.kind(ProtocolKind::Leaderless) && safe_disks && !facts.skewed && facts.overlap();
     let stamped = structure.versions == Versions::Timestamps;
@@ -583,7 +592,7 @@ fn convergence(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
         ProtocolKind::SingleLeader => {
             facts.deterministic() && facts.always(|s| s.replaced_leader == ReplacedLeader::Follows)
         }
-        ProtocolKind::MultiLeader => true,
+        ProtocolKind::MultiLeader => !facts.by_arrival(),
         ProtocolKind::Leaderless => facts.always(|s| s.anti_entropy_us.is_some()),
     };
     outcomes

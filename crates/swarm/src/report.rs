@@ -134,6 +134,7 @@ const MUST_OCCUR: &[&str] = &[
     "denied: W = N, R = 1 with contacted repair is not linearizable",
     "denied: W + R > N without repair is not linearizable",
     "denied: a deleted value returns once its tombstones are gone",
+    "denied: if the last to arrive wins, copies stay different",
     "denied: skewed last write wins drops the later write",
 ];
 

@@ -39,6 +39,8 @@ struct Inner<W> {
     piece: RefCell<Option<Timeout>>,
     listener: Callback<()>,
     version: Cell<u32>,
+    /// The place of the preset that the visitor chose last. Two systems may have the same settings.
+    preset: Cell<Option<usize>>,
 }
 
 /// A runner of the component's own. The component is drawn again when there are new results.
@@ -50,6 +52,11 @@ pub fn use_runner<W: Work + 'static>() -> Runner<W> {
 }
 
 impl<W: Work + 'static> Runner<W> {
+    /// The place in the list of the preset that the visitor chose last.
+    pub fn preset(&self) -> &Cell<Option<usize>> {
+        &self.0.preset
+    }
+
     /// A runner without work. `listener` is called when there are new results.
     pub fn new(listener: Callback<()>) -> Self {
         Runner(Rc::new(Inner {
@@ -57,6 +64,7 @@ impl<W: Work + 'static> Runner<W> {
             worker: RefCell::default(),
             piece: RefCell::default(),
             listener,
+            preset: Cell::new(None),
             version: Cell::new(0),
         }))
     }

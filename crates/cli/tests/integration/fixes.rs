@@ -179,3 +179,39 @@ fn bad_input_is_one_sentence_and_nothing_else() {
             .starts_with("replicascope: --promise: \"quick\" is not allowed: read_your_writes, ")
     );
 }
+
+#[test]
+fn the_preset_of_the_file_names_the_system_although_another_has_the_same_settings() {
+    let writes = r#"{ "write": { "x": 1 } }, { "write": { "x": 2 } }, { "write": { "x": 3 } }"#;
+    let file = format!(
+        r#"{{ version: 1, title: "T", preset: "riak", protocol: {{ blind_writes: true }},
+            clients: [{{ name: "App", does: [{writes}] }}], limits: {{ time_ms: 2000 }} }}"#
+    );
+    let given = replicascope(&["fixes", "-"], file.as_bytes());
+    let pile = "Siblings pile up: x ends with 3 values\n";
+    assert!(given.stdout.contains(pile), "{}", given.stdout);
+    assert!(given.stdout.contains("In the application, with Riak: "));
+    let arguments = ["fixes", "-", "--json", "--set=/preset=dynamo"];
+    let given: Json =
+        serde_json::from_str(&replicascope(&arguments, file.as_bytes()).stdout).expect("JSON");
+    let in_system = &given["siblings"]["in_system"];
+    assert_eq!(in_system.as_array().map(Vec::len), Some(1));
+    assert_eq!(in_system[0]["system"], "Dynamo");
+    assert_eq!(in_system[0]["support"], "application");
+}
+
+#[test]
+fn a_fix_names_the_real_setting() {
+    let arguments = [
+        TRANSFER,
+        "--promise=read_your_writes",
+        "--set=/preset=postgresql",
+    ];
+    let text = fixes(&arguments).stdout;
+    let setting = "            In PostgreSQL: synchronous_commit = remote_apply, ";
+    assert!(text.contains(setting), "{text}");
+    assert!(
+        text.contains("            Not available in PostgreSQL\n"),
+        "{text}"
+    );
+}

@@ -1,6 +1,6 @@
 //! What a run can be compared with: its other branches, and itself with one change.
 
-use replication::fixes::{self, Fix};
+use replication::fixes::{self, Fix, SiblingPile, Trial};
 use replication::promise::PromiseId;
 use replication::run::Run;
 use replication::scenario::Scenario;
@@ -70,6 +70,8 @@ pub fn offers(store: &PageState, run: &dyn Run) -> Vec<Offer> {
             changes,
         );
     }
+    let pile = SiblingPile::fix_for(&store.scenario, &Trial::of_run(run));
+    add("If siblings pile up".to_owned(), Vec::from_iter(pile));
     offers.retain(|offer| !offer.rivals.is_empty());
     offers
 }

@@ -6,7 +6,7 @@ use crate::primitives::ids::KeySet;
 use crate::scenario::limits;
 use crate::scenario::{
     Ack, AckWhen, ClientOperation, Does, Intervention, QuorumScope, ReadPolicy, Scenario, Settings,
-    When,
+    Visible, When,
 };
 
 type Changes = Vec<(String, Json)>;
@@ -71,6 +71,7 @@ pub(super) fn changes(id: &str, scenario: &Scenario) -> Option<(u64, Changes)> {
                 timeout(4 * settings.failure_timeout_us),
             )
         }
+        "read_first" => Some((0, super::siblings::read_first(scenario))),
         "together" => together(scenario),
         "idempotency_key" => idempotency_key(scenario),
         "working_backups" => {
@@ -106,8 +107,9 @@ pub(super) fn changes(id: &str, scenario: &Scenario) -> Option<(u64, Changes)> {
 }
 
 /// A time after a write by which every follower that works shows it, in whole seconds. It is twice the 99.9th percentile
-/// of the lag, and what distances, spikes and slow links add.
+/// of the lag, and what distances, spikes, slow links and heartbeats add.
 fn window_us(scenario: &Scenario) -> u64 {
+    let announces = scenario.first_options().announce_commits;
     let longest_us = |settings: &Settings| {
         let network = &settings.network;
         let spike_us = network.lag.spikes.map_or(0, |spikes| {
@@ -115,7 +117,10 @@ fn window_us(scenario: &Scenario) -> u64 {
         });
         let distance_us = network.distances_us.iter().copied().max().unwrap_or(0);
         let usual_us = network.replication.seldom_more_us() + settings.disk.seldom_more_us();
-        2 * usual_us + settings.apply_us + spike_us + distance_us
+        // Followers may hear of a commit only with the next heartbeat.
+        let is_told_late = settings.visible == Visible::OnCommit && !announces;
+        let untold_us = u64::from(is_told_late) * settings.heartbeat_us;
+        2 * usual_us + settings.apply_us + spike_us + distance_us + untold_us
     };
     let (mut lag_us, mut slower_us) = (longest_us(&scenario.settings), 0);
     for entry in &scenario.script {

@@ -42,6 +42,7 @@ mod pairs;
 mod retimed;
 mod sample;
 mod search;
+mod siblings;
 mod systems;
 mod timing;
 mod trial;
@@ -54,7 +55,8 @@ pub use compare::{Comparison, FixEffect, compare, price_changes};
 pub use retimed::Retimed;
 pub use sample::{Sample, sample};
 pub use search::{Finding, FixSearch, Given, SEEDS, Seeds, Task, Tried};
-pub use systems::RealSystem;
+pub use siblings::SiblingPile;
+pub use systems::{InSystem, RealSystem, Support};
 pub use timing::Timing;
 pub use trial::{Load, Price, Standing, Trial, Truth, trial};
 pub use variants::{Variants, variant_to, variants};
@@ -145,7 +147,7 @@ fn offered(scenario: &Scenario, promise: PromiseId, run: Option<&dyn Run>) -> Ve
     fixes
 }
 
-/// The changes, and the real systems that lack some.
+/// The changes.
 fn data() -> Json {
     serde_json::from_str(include_str!("../../fixes.json"))
         .expect("the fixes are JSON: a test reads them")
@@ -189,6 +191,7 @@ fn read(
 pub fn differs(one: &Scenario, other: &Scenario) -> bool {
     one.structure != other.structure
         || one.settings != other.settings
+        || one.first_options() != other.first_options()
         || one.clients != other.clients
         || one.script != other.script
 }

@@ -17,7 +17,7 @@ use text::number::grouped;
 use super::pairs::{self, PAIRS_OFFERED};
 use super::retimed::Retimed;
 use super::sample::{Sample, sample};
-use super::systems::RealSystem;
+use super::systems::{InSystem, RealSystem};
 use super::timing::Timing;
 use super::trial::{Price, Standing, Trial, trial};
 use super::{Fix, candidates_under, differs};
@@ -223,6 +223,12 @@ impl FixSearch {
         };
         search.turn_to(promise);
         search
+    }
+
+    /// The same search, if the scenario's real system is known better than its settings tell.
+    #[must_use]
+    pub fn with_system(self, system: RealSystem) -> Self {
+        FixSearch { system, ..self }
     }
 
     /// Continues with another promise of the same run, and uses earlier results again.
@@ -537,6 +543,11 @@ impl FixSearch {
     /// The name of the scenario's real system, if that does not have the change with this number.
     pub fn not_in(&self, number: usize) -> Option<String> {
         self.system.lacking(self.fix(number))
+    }
+
+    /// What the change with this number is in the scenario's real system.
+    pub fn in_system(&self, number: usize) -> Vec<InSystem> {
+        self.system.says_of(self.fix(number))
     }
 
     /// As [`Tried::verdict`], and it names the timing that breaks the promise.

@@ -1,96 +1,407 @@
-//! Tells which fixes a real system does not have.
+//! What a fix is in a real system: one of its settings, work for the application, or impossible.
 //!
-//! A scenario keeps the settings of its preset, and not the name. So the system is recognised by these settings.
+//! The table is `real_settings.json`. There, a system has one of these for a fix:
+//!
+//! | Entry | Meaning |
+//! |---|---|
+//! | a text | its setting. `filled_in` lists the numbers that can stand in it |
+//! | `{"application": "how"}` | the application does it |
+//! | `false` | it can't do that |
+//! | `null` | we don't know |
+//! | none | as in the system that it is `like`. Otherwise the application does it if only clients change |
+//!
+//! A scenario keeps the settings of its preset, and not the name. Without the name, the system is recognised by them.
 
+use serde::Serialize;
 use serde_json::Value as Json;
 
-use super::{Fix, data};
-use crate::scenario::Scenario;
+use super::Fix;
+use crate::primitives::time::SimTime;
+use crate::scenario::read::lenient_json;
+use crate::scenario::{Scenario, text_of};
 
-/// How many settings of a preset may have other values, before it no longer counts as that system.
-const CHANGED_MAX: usize = 3;
+/// Of so many settings of a preset, one may have another value, and it still counts as that system.
+const SETTINGS_PER_CHANGE: usize = 3;
 
 /// The real system whose settings a scenario has. Some systems have the same settings: then it is any of them.
+#[derive(Clone, Debug)]
 pub struct RealSystem {
-    /// Their entries in `fixes.json`; none if the scenario has no preset.
+    /// Their entries in the table; none if the scenario has no preset.
     entries: Vec<Json>,
+    nodes: u8,
+    copies: u8,
+}
+
+/// What a fix is in one real system. As text, it is a sentence without its full stop.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct InSystem {
+    /// The name of the system.
+    pub system: String,
+    /// Whether it has the fix.
+    pub support: Support,
+    /// The setting, or what the application does: "synchronous_commit = remote_apply".
+    pub how: Option<String>,
+}
+
+/// Whether a real system has a fix.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Support {
+    /// It has a setting for it.
+    Setting,
+    /// The application has to do it.
+    Application,
+    /// It can't do that.
+    Lacking,
 }
 
 impl RealSystem {
-    /// The system of a scenario.
+    /// The system of a scenario, by its settings at the end of its script.
     pub fn of(scenario: &Scenario) -> Self {
+        let document = scenario.in_force(SimTime(u64::MAX));
         let presets: Json = serde_json::from_str(include_str!("../../presets.json"))
             .expect("the presets are JSON: a test reads them");
         let presets = presets.as_array().into_iter().flatten();
-        let near =
-            presets.filter_map(|preset| Some((preset["id"].as_str()?, changed(preset, scenario)?)));
-        let mut near: Vec<(&str, usize)> = near.collect();
-        let least = near.iter().map(|(_, changed)| *changed).min();
-        near.retain(|(_, changed)| Some(*changed) == least && *changed <= CHANGED_MAX);
-        if near.is_empty() {
-            let entries = Vec::new();
-            return RealSystem { entries };
+        let near = presets
+            .filter_map(|preset| Some((preset["id"].as_str()?, distance(preset, &document)?)));
+        let mut near: Vec<(&str, _)> = near.collect();
+        let least = near.iter().map(|(_, distance)| *distance).min();
+        near.retain(|(_, distance)| Some(*distance) == least);
+        let ids: Vec<&str> = near.iter().map(|(id, _)| *id).collect();
+        Self::with_presets(scenario, &ids)
+    }
+
+    /// The system of this preset, whatever the scenario has changed.
+    pub fn named(scenario: &Scenario, preset: &str) -> Self {
+        Self::with_presets(scenario, &[preset])
+    }
+
+    /// The preset that a scenario's file names, if it does.
+    pub fn preset_in(file: &[u8]) -> Option<String> {
+        let text = text_of(file)?;
+        let document: Json = serde_json::from_str(&lenient_json::as_json(&text).ok()?).ok()?;
+        Some(document["preset"].as_str()?.to_owned())
+    }
+
+    /// If it may be any of several systems, and this preset is of one of them: only that one.
+    #[must_use]
+    pub fn preferring(mut self, preset: &str) -> Self {
+        if self.entries.iter().any(|entry| has_preset(entry, preset)) {
+            self.entries.retain(|entry| has_preset(entry, preset));
         }
-        let is_near = |entry: &&Json| near.iter().any(|(id, _)| lists(&entry["presets"], id));
-        let data = data();
-        let all = data["systems"].as_array().into_iter().flatten();
-        RealSystem {
-            entries: all.filter(is_near).cloned().collect(),
-        }
+        self
+    }
+
+    /// What a fix is in the system, or in each that it may be. Systems of which that is not known are left out.
+    pub fn says_of(&self, fix: &Fix) -> Vec<InSystem> {
+        let entries = self.entries.iter();
+        entries.filter_map(|of| self.in_system(of, fix)).collect()
     }
 
     /// The name of the system, if it is known not to have this fix, or one half of this pair.
     pub fn lacking(&self, fix: &Fix) -> Option<String> {
-        let lacks = |entry: &Json| fix.id.split('+').any(|id| lists(&entry["lacks"], id));
-        let names = self
-            .entries
-            .iter()
-            .filter_map(|entry| entry["name"].as_str());
-        (!self.entries.is_empty() && self.entries.iter().all(lacks))
-            .then(|| names.collect::<Vec<_>>().join(" or "))
+        let mut said = self.says_of(fix);
+        said.retain(|said| said.support == Support::Lacking);
+        let names: Vec<&str> = said.iter().map(|said| &*said.system).collect();
+        (!names.is_empty() && names.len() == self.entries.len()).then(|| names.join(" or "))
     }
-}
 
-/// How many settings of a preset have another value in the scenario. `None` if one is missing: a preset leaves all of
-/// them in the document, even those that are `null`.
-fn changed(preset: &Json, scenario: &Scenario) -> Option<usize> {
-    let document = &scenario.document;
-    let mut changed = 0;
-    for (pointer, value) in preset["changes"].as_object()? {
-        // Regions decide the number of replicas instead.
-        if pointer != "/protocol/nodes" {
-            changed += usize::from(document.pointer(pointer)? != value);
+    fn with_presets(scenario: &Scenario, presets: &[&str]) -> Self {
+        let mut entries = if presets.is_empty() {
+            Vec::new()
+        } else {
+            table()
+        };
+        entries.retain(|entry| presets.iter().any(|id| has_preset(entry, id)));
+        RealSystem {
+            entries,
+            nodes: scenario.structure.nodes,
+            copies: scenario.structure.copies,
         }
     }
-    (document["protocol"]["kind"] == preset["kind"]).then_some(changed)
+
+    fn in_system(&self, entry: &Json, fix: &Fix) -> Option<InSystem> {
+        let halves: Vec<_> = fix.id.split('+').map(|id| cell(entry, id, fix)).collect();
+        let has = |support| halves.iter().flatten().any(|half| half.0 == support);
+        let support = match halves.contains(&None) {
+            _ if has(Support::Lacking) => Support::Lacking,
+            true => return None,
+            false if has(Support::Setting) => Support::Setting,
+            false => Support::Application,
+        };
+        let said = halves.iter().flatten().filter_map(|half| match *half {
+            _ if support == Support::Lacking => None,
+            (Support::Application, None) if support == Support::Setting => {
+                Some("a change in the application")
+            }
+            (_, how) => how,
+        });
+        let how = said.collect::<Vec<_>>().join("; ");
+        Some(InSystem {
+            system: entry["name"].as_str()?.to_owned(),
+            support,
+            how: (!how.is_empty()).then(|| self.filled_in(how, fix)),
+        })
+    }
+
+    /// Puts the numbers of the scenario and the fix into a setting.
+    fn filled_in(&self, how: String, fix: &Fix) -> String {
+        let set = |pointer: &str| {
+            let change = fix.changes.iter().find(|(place, _)| place == pointer);
+            change.and_then(|(_, value)| value.as_u64()).unwrap_or(0)
+        };
+        let (nodes, copies) = (u64::from(self.nodes), u64::from(self.copies));
+        let level = |count: u64| match count {
+            _ if count == copies => "ALL",
+            1 => "ONE",
+            _ if count == copies / 2 + 1 => "QUORUM",
+            2 => "TWO",
+            3 => "THREE",
+            // There is no level for this number. The next one that is high enough stands for it.
+            _ if count <= copies / 2 => "QUORUM",
+            _ => "ALL",
+        };
+        let (w, r) = (set("/protocol/w"), set("/protocol/r"));
+        let timeout_ms = set("/protocol/failure_timeout_ms");
+        let numbers = [
+            ("{nodes}", nodes),
+            ("{followers}", nodes - 1),
+            // The followers that make a majority together with their leader.
+            ("{half}", nodes / 2),
+            ("{timeout_ms}", timeout_ms),
+            ("{timeout_s}", timeout_ms.div_ceil(1000)),
+            ("{w}", w),
+            ("{r}", r),
+        ];
+        let how = how
+            .replace("{w_level}", level(w))
+            .replace("{r_level}", level(r));
+        let put = |how: String, (name, number): (&str, u64)| how.replace(name, &number.to_string());
+        numbers.into_iter().fold(how, put)
+    }
 }
 
-fn lists(list: &Json, id: &str) -> bool {
-    list.as_array()
-        .into_iter()
-        .flatten()
-        .any(|other| other == id)
+impl std::fmt::Display for InSystem {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let system = &self.system;
+        match (self.support, &self.how) {
+            (Support::Lacking, _) => write!(f, "Not available in {system}"),
+            (_, None) => write!(f, "In the application"),
+            (Support::Application, Some(how)) => {
+                write!(f, "In the application, with {system}: {how}")
+            }
+            (Support::Setting, Some(how)) => write!(f, "In {system}: {how}"),
+        }
+    }
+}
+
+/// The table. Each system also has the entries of the earlier one that it is like.
+fn table() -> Vec<Json> {
+    let table = serde_json::from_str(include_str!("../../real_settings.json"));
+    let Ok(Json::Array(mut systems)) = table else {
+        unreachable!("the real settings are a list in JSON: a test reads them")
+    };
+    for place in 0..systems.len() {
+        let (earlier, [system, ..]) = systems.split_at_mut(place) else {
+            break;
+        };
+        let like = earlier.iter().find(|other| other["name"] == system["like"]);
+        let inherited = like.and_then(|like| like["fixes"].as_object());
+        for (id, cell) in inherited.into_iter().flatten() {
+            if system["fixes"].get(id).is_none() {
+                system["fixes"][id] = cell.clone();
+            }
+        }
+    }
+    systems
+}
+
+/// What a system has for the fix with this id, which is `whole` or one half of it.
+fn cell<'a>(system: &'a Json, id: &str, whole: &Fix) -> Option<(Support, Option<&'a str>)> {
+    match system["fixes"].get(id) {
+        Some(Json::String(how)) => Some((Support::Setting, Some(how))),
+        Some(Json::Bool(false)) => Some((Support::Lacking, None)),
+        Some(other) => Some((Support::Application, Some(other["application"].as_str()?))),
+        None => changes_only_clients(id, whole).then_some((Support::Application, None)),
+    }
+}
+
+/// Whether a fix only changes what clients do, and where they send it.
+fn changes_only_clients(id: &str, whole: &Fix) -> bool {
+    let is_of_clients = |pointer: &String| {
+        let mut parts = ["/clients", "/script", "/reads", "/writes"].into_iter();
+        parts.any(|part| pointer.starts_with(part)) && pointer != "/reads/leader"
+    };
+    let mut places = whole.changes.iter().map(|(pointer, _)| pointer);
+    if id == whole.id {
+        return places.all(is_of_clients);
+    }
+    // A pair does not say which change is whose. If this half has no changes in the data, the pair's all count.
+    let data = super::data();
+    let mut all = data["fixes"].as_array().into_iter().flatten();
+    match all.find(|fix| fix["id"] == id).map(|fix| &fix["changes"]) {
+        Some(Json::Object(changes)) => changes.keys().all(is_of_clients),
+        _ => places.all(is_of_clients),
+    }
+}
+
+/// How many settings of a preset have another value in a document, and then how many of its times, which everybody tunes.
+/// `None` if these are too many, or if one is missing: a preset leaves all of them in the document, even those that are `null`.
+fn distance(preset: &Json, document: &Json) -> Option<(usize, usize)> {
+    let (mut settings, mut changed, mut retimed) = (0, 0, 0);
+    for (pointer, value) in preset["changes"].as_object()? {
+        // Regions decide the number of replicas instead.
+        if pointer == "/protocol/nodes" {
+            continue;
+        }
+        let differs = usize::from(document.pointer(pointer)? != value);
+        if pointer.ends_with("_ms") {
+            retimed += differs;
+        } else {
+            settings += 1;
+            changed += differs;
+        }
+    }
+    let is_near = changed * SETTINGS_PER_CHANGE <= settings;
+    (is_near && document["protocol"]["kind"] == preset["kind"]).then_some((changed, retimed))
+}
+
+fn has_preset(system: &Json, id: &str) -> bool {
+    let mut presets = system["presets"].as_array().into_iter().flatten();
+    presets.any(|other| other == id)
 }
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
+    use crate::fixes::{candidates, data};
+    use crate::promise::Promise;
     use crate::scenario::presets::presets;
 
+    fn like(preset: &str) -> Scenario {
+        let document = json!({
+            "version": 1, "title": "T", "preset": preset, "limits": { "time_ms": 600_000 },
+            "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }, { "read": ["x"] }] }],
+            "script": [{ "at_ms": 100, "cut": "Ann" }]
+        });
+        Scenario::from_document(document).unwrap()
+    }
+
+    fn said(system: &RealSystem, scenario: &Scenario, id: &str) -> Vec<String> {
+        let mut all = Promise::ALL
+            .into_iter()
+            .flat_map(|promise| candidates(scenario, promise));
+        let fix = all.find(|fix| fix.id == id).expect(id);
+        let said = system.says_of(&fix);
+        said.iter().map(InSystem::to_string).collect()
+    }
+
     #[test]
-    fn each_preset_has_one_system_and_what_that_lacks_is_a_fix() {
-        let data = data();
-        let systems = data["systems"].as_array().unwrap();
+    fn each_preset_has_one_system_and_each_entry_is_about_a_fix() {
+        let (data, systems) = (data(), table());
         for preset in presets() {
-            let has_it = |system: &&Json| lists(&system["presets"], &preset.id);
+            let has_it = |system: &&Json| has_preset(system, &preset.id);
             assert_eq!(systems.iter().filter(has_it).count(), 1, "{}", preset.id);
         }
         let fixes = data["fixes"].as_array().unwrap();
-        for id in systems
-            .iter()
-            .flat_map(|of| of["lacks"].as_array().unwrap())
-        {
-            assert!(fixes.iter().any(|fix| fix["id"] == *id), "{id}");
+        for system in &systems {
+            let is_like = |other: &Json| other["name"] == system["like"];
+            assert!(system["like"].is_null() || systems.iter().any(is_like));
+            for (id, cell) in system["fixes"].as_object().unwrap() {
+                assert!(fixes.iter().any(|fix| fix["id"] == *id), "{id}");
+                let is_text = cell.is_string() || cell["application"].is_string();
+                assert!(is_text || cell.is_null() || *cell == false, "{id}");
+            }
         }
+    }
+
+    #[test]
+    fn each_preset_is_recognised_and_its_settings_get_their_numbers() {
+        for preset in presets() {
+            let scenario = like(&preset.id);
+            let system = RealSystem::of(&scenario).preferring(&preset.id);
+            assert_eq!(
+                system.entries,
+                RealSystem::named(&scenario, &preset.id).entries
+            );
+            let fixes = Promise::ALL.map(|promise| candidates(&scenario, promise));
+            let said = fixes.iter().flatten().flat_map(|fix| system.says_of(fix));
+            let hows: Vec<String> = said.filter_map(|said| said.how).collect();
+            assert!(!hows.is_empty(), "{}", preset.id);
+            let is_open = |how: &String| how.replace("{'", "").contains('{');
+            assert!(!hows.iter().any(is_open), "{hows:?}");
+        }
+    }
+
+    #[test]
+    fn a_fix_is_a_setting_or_in_the_application_or_impossible_or_unknown() {
+        let five = like("postgresql-on").with("/protocol/nodes", json!(5));
+        let scenario = five.unwrap();
+        let of = |id| said(&RealSystem::of(&scenario), &scenario, id);
+        assert_eq!(
+            of("remote_apply"),
+            ["In PostgreSQL: synchronous_commit = remote_apply"]
+        );
+        assert_eq!(
+            of("quorum"),
+            ["In PostgreSQL: synchronous_standby_names = 'ANY 2 (*)'"]
+        );
+        assert_eq!(of("sticky"), ["In the application"]);
+        assert_eq!(of("semi_sync"), ["Not available in PostgreSQL"]);
+        assert_eq!(of("lease_reads"), [""; 0]);
+    }
+
+    #[test]
+    fn systems_with_the_same_settings_are_all_named_until_one_is_preferred() {
+        let scenario = like("riak");
+        let both = RealSystem::of(&scenario);
+        assert_eq!(
+            said(&both, &scenario, "higher_r"),
+            ["In Dynamo: R = 3", "In Riak: r=3"]
+        );
+        let one = both.preferring("etcd").preferring("riak");
+        assert_eq!(said(&one, &scenario, "higher_r"), ["In Riak: r=3"]);
+    }
+
+    #[test]
+    fn other_times_and_a_preset_that_is_chosen_during_the_run_are_recognised() {
+        let times = ["flush_ms", "heartbeat_ms", "failure_timeout_ms"];
+        let pointers = times.map(|name| format!("/protocol/{name}"));
+        let changes = pointers.iter().zip([7, 8, 99]);
+        let changes = changes.map(|(pointer, ms)| (pointer.as_str(), json!(ms)));
+        let tuned = like("redis-sentinel").with_all(changes).unwrap();
+        assert_eq!(RealSystem::of(&tuned).entries[0]["name"], "Redis");
+        let mysql = presets().into_iter().find(|preset| preset.id == "mysql");
+        let set = Json::Object(mysql.unwrap().changes.into_iter().collect());
+        let later = like("postgresql").with_intervention(SimTime(500), json!({ "set": set }));
+        assert_eq!(RealSystem::of(&later.unwrap()).entries[0]["name"], "MySQL");
+    }
+
+    #[test]
+    fn a_pair_needs_both_halves() {
+        let scenario = like("postgresql");
+        let of = |id: &str| {
+            let pair = Fix {
+                id: id.to_owned(),
+                name: String::new(),
+                why: String::new(),
+                changes: vec![("/protocol/ack".to_owned(), json!({}))],
+            };
+            let said = RealSystem::of(&scenario).says_of(&pair);
+            said.first().map(InSystem::to_string)
+        };
+        assert_eq!(
+            of("sticky+remote_apply").unwrap(),
+            "In PostgreSQL: a change in the application; synchronous_commit = remote_apply"
+        );
+        assert_eq!(
+            of("quorum+majority_promotion").unwrap(),
+            "Not available in PostgreSQL"
+        );
+        assert_eq!(of("quorum+lease_reads"), None);
     }
 }

@@ -67,15 +67,18 @@ impl Timing {
         paces.into_iter().map(timing).collect()
     }
 
-    /// The same timing with patient clients. If the leader waits for its followers even longer than they do, there
-    /// is a second one, in which they see what it does then.
+    /// The same timing with patient clients. If the leader waits for its followers even longer than they do, or a failover
+    /// takes longer, there is a second one, in which they see what happens then.
     pub(super) fn patient(self, scenario: &Scenario) -> Vec<Timing> {
         let mut timeouts_us = vec![PATIENCE * scenario.settings.client_timeout_us];
-        if let Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } =
-            scenario.settings.ack
-            && 2 * timeout_us > timeouts_us[0]
-        {
-            timeouts_us.push(2 * timeout_us);
+        let settings = &scenario.settings;
+        let waits_us = match settings.ack {
+            Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } => timeout_us,
+            _ => 0,
+        };
+        let longest_us = waits_us.max(settings.failure_timeout_us);
+        if 2 * longest_us > timeouts_us[0] {
+            timeouts_us.push(2 * longest_us);
         }
         let timing = |us: u64| Timing {
             client_timeout_ms: Some((us / 1000).min(*limits::TIMEOUT_MS.end())),

@@ -95,7 +95,7 @@ pub struct Truth {
     /// The key's name.
     pub key: String,
     /// Its value in words. With one leader, this is the leader's value. Otherwise it is the newest version on
-    /// any replica. Several values are siblings.
+    /// any replica. Several values are siblings, or those of copies that stay different.
     pub values: Vec<String>,
 }
 
@@ -183,6 +183,7 @@ fn newest(nodes: &[NodeView], key: KeyId) -> Vec<Held> {
         let siblings = node.siblings.iter().filter(|(other, _)| *other == key);
         for held in held.into_iter().chain(siblings.map(|(_, held)| *held)) {
             let covers = |one: &Held, other: &Held| match (one.version, other.version) {
+                (Some(one), Some(other)) if one.wins_by_arrival() => one == other,
                 (Some(one), Some(other)) => one.covers(&other),
                 (_, None) => true,
                 (None, Some(_)) => false,

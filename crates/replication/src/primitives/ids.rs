@@ -318,12 +318,12 @@ pub enum Version {
         at_us: i64,
         /// The coordinator.
         coordinator: NodeId,
-        /// Distinguishes writes that one coordinator stamped in the same microsecond.
+        /// Distinguishes writes that one coordinator stamped in the same microsecond. See also [`Version::wins_by_arrival`].
         counter: u32,
     },
     /// Highest version wins: ordered by how many times the value was edited, then by the node.
     Revision {
-        /// One more than the count of the value that was edited.
+        /// One more than the count of the value that was edited. It may hold a [hash](Version::revision_hash) too.
         count: u32,
         /// The node that took the write. The higher number wins a tie.
         node: NodeId,
@@ -340,6 +340,35 @@ pub enum Version {
 }
 
 impl Version {
+    /// The counter of a timestamp that replicas do not compare.
+    pub(crate) const BY_ARRIVAL: u32 = u32::MAX;
+    /// A revision with a hash has it in so many low bits of its count. No run has enough writes to count that far.
+    pub(crate) const HASH_BITS: u32 = 16;
+
+    /// Whether its write replaces whatever a replica holds when it arrives: `last_to_arrive`.
+    pub fn wins_by_arrival(self) -> bool {
+        matches!(self, Version::Stamp { counter, .. } if counter == Self::BY_ARRIVAL)
+    }
+
+    /// For a revision: how often the value was edited.
+    pub fn edits(self) -> Option<u32> {
+        let Version::Revision { count, .. } = self else {
+            return None;
+        };
+        Some(match count >> Self::HASH_BITS {
+            0 => count,
+            edits => edits,
+        })
+    }
+
+    /// For a revision of `edit_wins`: the hash of its value, which decides a tie. It is 0 for a deletion.
+    pub fn revision_hash(self) -> Option<u16> {
+        match self {
+            Version::Revision { count, .. } if count >> Self::HASH_BITS > 0 => Some(count as u16),
+            _ => None,
+        }
+    }
+
     /// Whether a value of this version equals or supersedes one of the other version, in the protocol's
     /// order. Of two dotted versions, perhaps neither does.
     pub fn covers(&self, other: &Version) -> bool {

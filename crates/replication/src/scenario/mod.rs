@@ -159,7 +159,7 @@ impl Scenario {
     }
 
     /// The options that a run starts with.
-    pub(crate) fn first_options(&self) -> Options {
+    pub fn first_options(&self) -> Options {
         Options::of(&self.document)
     }
 

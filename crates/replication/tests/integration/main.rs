@@ -17,5 +17,6 @@ mod presets_page;
 mod quorum_staleness;
 mod reference;
 mod regressions;
+mod reported;
 mod targets;
 mod time_travel;

@@ -26,6 +26,9 @@ pub struct FixRow {
     pub verdict: String,
     /// "Not available in SQL Server"; empty unless the scenario's real system lacks the change.
     pub not_in: String,
+    /// How to make the change in that system: "In PostgreSQL: synchronous_commit = remote_apply". If the scenario may be
+    /// one of several systems, each has its line.
+    pub how: Vec<String>,
     /// Which promises it breaks: "It breaks Monotonic reads"; empty if there are none.
     pub breaks: String,
     /// Which other promises it keeps; empty if there are none.
@@ -109,6 +112,12 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
         _ => format!("The promise is {}", tried.verdict()),
     };
     let [now, then] = &tried.prices;
+    let not_in = search.not_in(tried.number);
+    let in_system = search.in_system(tried.number);
+    let mut how: Vec<String> = in_system.iter().map(ToString::to_string).collect();
+    how.dedup();
+    // Nobody needs the setting for a change that does not help.
+    how.retain(|_| not_in.is_none() && finding <= Finding::Luck);
     Some(FixRow {
         number: tried.number,
         finding,
@@ -116,9 +125,8 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
         name: tried.fix.name.clone(),
         why: tried.fix.why.clone(),
         verdict,
-        not_in: search
-            .not_in(tried.number)
-            .map_or_else(String::new, |system| format!("Not available in {system}")),
+        not_in: not_in.map_or_else(String::new, |system| format!("Not available in {system}")),
+        how,
         breaks: breaks(&tried.breaks, &comparison.now_broken),
         also_keeps: titles(&comparison.also_kept),
         still: standing.first.clone(),
@@ -393,6 +401,7 @@ mod tests {
             why: String::new(),
             verdict: String::new(),
             not_in: String::new(),
+            how: Vec::new(),
             breaks: String::new(),
             also_keeps: String::new(),
             still: None,

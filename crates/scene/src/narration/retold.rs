@@ -60,6 +60,7 @@ fn retold(
     let (old, new) = (before.run.scenario(), now.run.scenario());
     // A change during the run is no difference at the start.
     let is_from_start = old.script.len() == new.script.len() && old.settings != new.settings
+        || old.first_options() != new.first_options()
         || old.structure != new.structure;
     let start = is_from_start.then(|| {
         let seeds = (now.run.seed(), now.run.seed());

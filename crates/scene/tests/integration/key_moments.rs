@@ -222,3 +222,52 @@ fn an_exam_strikes_nothing_out_that_was_done() {
         assert!(having(&shapes(&exam), "struck").is_empty(), "{story}");
     }
 }
+
+#[test]
+fn each_rule_for_conflicts_and_a_pile_of_siblings_are_drawn() {
+    use serde_json::json;
+    let two = |rule: &str, second: Json| {
+        let client = |name: &str, value| json!({ "name": name, "region": name.to_lowercase(), "does": [{ "write": { "x": value } }] });
+        json!({
+            "version": 1, "title": "T", "regions": [{ "name": "a" }, { "name": "b" }],
+            "protocol": { "kind": "multi_leader", "conflicts": rule },
+            "clients": [client("A", json!(1)), client("B", second)]
+        })
+    };
+    let writes = (1..=6).map(|number| json!({ "write": { "x": number } }));
+    let blind = json!({
+        "version": 1, "title": "T", "protocol": { "kind": "leaderless", "versions": "dotted", "blind_writes": true },
+        "clients": [{ "name": "App", "does": Vec::from_iter(writes) }]
+    });
+    for (document, rule, grounds) in [
+        (
+            two("edit_wins", Json::Null),
+            "an edit beats a deletion",
+            "deleted",
+        ),
+        (
+            two("edit_wins", json!(2)),
+            "the higher hash wins",
+            "1 edit, hash",
+        ),
+        (
+            two("highest_version", json!(2)),
+            "the later region wins",
+            "1 edit",
+        ),
+        (
+            two("last_to_arrive", json!(2)),
+            "the last to arrive wins",
+            "came last",
+        ),
+        (blind, "siblings pile up", "6 in all"),
+    ] {
+        let scenario = replication::scenario::Scenario::from_document(document).expect("valid");
+        let still = Still::of(scenario.into(), Some(SimTime(2_000_000)));
+        let words = format!("{:?}", texts(&shapes(&still.stage(1440.0, 568.0)), ""));
+        assert!(words.contains(rule) && words.contains(grounds), "{words}");
+        for (width, height, _) in STAGES {
+            assert_eq!(faults(&still.stage(width, height)), [""; 0], "{rule}");
+        }
+    }
+}

@@ -17,6 +17,7 @@ use replication::fixes::{self, Fix};
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, Promise};
 use replication::run::Run;
+use replication::scenario::presets::presets;
 use replication::scenario::{Scenario, ScenarioError};
 use scene::SceneIndex;
 use serde_json::Value as Json;
@@ -512,9 +513,19 @@ impl AppContext {
     /// The same, for the part that has the code.
     pub fn find_fixes(&self, promise: Promise) {
         let store = &self.store;
-        let search = fixes::FixSearch::new(&store.scenario, store.seed, promise);
+        let mut system = fixes::RealSystem::of(&store.scenario);
+        if let Some(place) = self.last_preset().get() {
+            system = system.preferring(&presets()[place].id);
+        }
+        let search =
+            fixes::FixSearch::new(&store.scenario, store.seed, promise).with_system(system);
         self.search
             .start(Job::new(&store.scenario, store.seed, search));
+    }
+
+    /// The place in the list of the preset that the visitor chose last.
+    pub fn last_preset(&self) -> &std::cell::Cell<Option<usize>> {
+        self.search.preset()
     }
 
     /// Whether there is a search for this run, or its results.

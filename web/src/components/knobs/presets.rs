@@ -16,21 +16,23 @@ pub fn Presets(props: &AppProps) -> Html {
     let scenario = &app.store().scenario;
     let document = app.with(|run, _| scenario.in_force(run.now()));
     // Two systems may have the same settings. Then the one that the visitor chose last is shown.
-    let last = use_state(|| None::<String>);
-    let is_last = |preset: &&Preset| last.as_ref() == Some(&preset.id);
+    let last = app.last_preset().get().map(|place| &presets[place].id);
+    let redraw = use_force_update();
+    let is_last = |preset: &&Preset| last == Some(&preset.id);
     let mut fitting = presets.iter().filter(|preset| holds(preset, &document));
     let chosen = fitting.clone().find(is_last).or_else(|| fitting.next());
     let kind = scenario.structure.kind;
     let onchange = {
-        let (app, presets, last) = (app.clone(), presets.clone(), last.setter());
+        let (app, presets) = (app.clone(), presets.clone());
         Callback::from(move |event: Event| {
             let id = platform::changed::<String>(&event);
-            if let Some(preset) = presets
+            if let Some(place) = presets
                 .iter()
-                .find(|preset| id.as_ref() == Some(&preset.id))
+                .position(|preset| id.as_ref() == Some(&preset.id))
             {
-                last.set(Some(preset.id.clone()));
-                apply(&app, preset);
+                app.last_preset().set(Some(place));
+                redraw.force_update();
+                apply(&app, &presets[place]);
             }
         })
     };

@@ -172,6 +172,7 @@ fn view(
                 <button type="button" class="link run" aria-label={format!("Run it like this: {}", row.name)} onclick={run}>{ "Run it like this" }</button>
             }
             if !row.not_in.is_empty() { <span class="breaks">{ &row.not_in }</span> }
+            for how in &row.how { <span class="how">{ how }</span> }
             if !row.breaks.is_empty() { <span class="breaks">{ &row.breaks }</span> }
             if helps { <span class="costs">{ &row.price }</span> }
             // A change that does not keep the promise may still change the data at the end. The visitor may want just

@@ -415,6 +415,8 @@ fn the_knobs_of_many_leaders() {
         &many_leaders(),
         &[
             choose("conflicts", "highest_version").writes("/protocol/conflicts", "highest_version"),
+            choose("conflicts", "edit_wins").writes("/protocol/conflicts", "edit_wins"),
+            choose("conflicts", "last_to_arrive").writes("/protocol/conflicts", "last_to_arrive"),
             choose("conflicts", "siblings").writes("/protocol/conflicts", "siblings"),
             choose("conflicts", "merge").writes("/protocol/conflicts", "merge"),
             choose("writes", "home").writes("/writes/policy", "home"),

@@ -65,6 +65,8 @@ pub(crate) enum Cause {
     DiskLost { persisted: Seq, crashed: Seq },
     /// The replica had the write, but its disk was replaced by an older copy.
     DiskReplaced { had: Seq, restored: Seq },
+    /// The replica had stored the write, but its rule for conflicts chose an older one.
+    Outranked { had: Seq, by: Seq },
     /// The message arrived while the replica was down.
     Undelivered { sent: Seq, undelivered: Seq },
     /// The message was still on the wire. Somebody may have delayed it.
@@ -174,9 +176,16 @@ impl Missing {
             Kind::Persisted { position, .. } if self.is_at(position) => {
                 Some(Cause::NotShown { persisted: seq })
             }
-            Kind::Stored { write, .. } if write == self.write => {
-                Some(Cause::NotShown { persisted: seq })
+            Kind::Stored { write, newest, .. } if write == self.write => {
+                Some(match newest || self.version.revision_hash() != Some(0) {
+                    true => Cause::NotShown { persisted: seq },
+                    false => Cause::Outranked { had: seq, by: seq },
+                })
             }
+            Kind::Stored { .. } if self.is_held_after(record) == Some(false) => match so_far {
+                Cause::NotShown { persisted: had } => Some(Cause::Outranked { had, by: seq }),
+                _ => None,
+            },
             Kind::Discarded { position, .. } if self.is_at(position) => {
                 Some(Cause::Discarded { discarded: seq })
             }
@@ -350,7 +359,7 @@ impl Cause {
             Cause::Lost { .. } | Cause::Cut { .. } | Cause::Dropped { .. } => 1,
             Cause::Undelivered { .. } => 1,
             Cause::KeptElsewhere { .. } | Cause::Expired { .. } | Cause::Waited { .. } => 1,
-            Cause::TombstoneGone { .. } => 1,
+            Cause::TombstoneGone { .. } | Cause::Outranked { .. } => 1,
             Cause::DiskLost { .. } | Cause::DiskReplaced { .. } => 1,
             Cause::LeftBehind { .. } | Cause::Discarded { .. } | Cause::Forgotten { .. } => 1,
             Cause::Gap { .. } => 1,
@@ -381,6 +390,7 @@ impl Cause {
                 | Cause::Forgotten { .. }
                 | Cause::DiskLost { .. }
                 | Cause::DiskReplaced { .. }
+                | Cause::Outranked { .. }
                 | Cause::TombstoneGone { .. }
         )
     }
@@ -421,6 +431,7 @@ impl Cause {
                 persisted: one,
                 crashed: two,
             }
+            | Cause::Outranked { had: one, by: two }
             | Cause::DiskReplaced {
                 had: one,
                 restored: two,
@@ -540,6 +551,12 @@ impl Cause {
             }
             Cause::DiskReplaced { restored, .. } => {
                 write!(f, "{}, without {write}", words::restored(case, restored))
+            }
+            Cause::Outranked { .. } => {
+                write!(
+                    f,
+                    "{replica} had got {write}, but let another write win over it"
+                )
             }
             Cause::Undelivered { .. } => write!(f, "{write} had arrived while {replica} was down"),
             Cause::InFlight {

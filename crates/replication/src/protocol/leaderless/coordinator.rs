@@ -107,7 +107,10 @@ impl Leaderless {
                 }
                 Version::Dotted {
                     dot: self.next_dot(key, &seen),
-                    seen,
+                    seen: match ctx.options().blind_writes {
+                        true => Default::default(),
+                        false => seen,
+                    },
                 }
             }
         };

@@ -1,7 +1,7 @@
 //! Many leaders: each region has one. It takes the region's writes, says "done" once they are on its own disk, and
 //! sends them on.
 //!
-//! Guarantees: replicas converge once every update has reached all of them. That is all. An acknowledged write is
+//! Guarantees: replicas converge once every update has reached all of them, unless the last to arrive wins. That is all. An acknowledged write is
 //! only on one disk, and writes that two leaders take at the same time are in conflict.
 //!
 //! Each leader numbers the updates that it takes, and every replica takes them in that order. So a count for each
@@ -44,7 +44,7 @@ use crate::protocol::multi_leader::wire::{
 use crate::protocol::single_leader::total_order::OneOrder;
 use crate::protocol::single_leader::{self, SingleLeader};
 use crate::protocol::{Ctx, Disk, Items, KnownLeader, Replica, Reply, Request, Terms};
-use crate::scenario::{Conflicts, Settings, Structure};
+use crate::scenario::{Conflicts, Settings, Structure, Winner};
 use crate::trace::{Action, DetailKind, Kind};
 use crate::view::{NodeView, Role};
 
@@ -54,6 +54,7 @@ pub mod peers;
 pub mod state;
 #[cfg(test)]
 mod tests;
+mod versions;
 pub mod wire;
 
 /// A replica of a system with many leaders: a region's leader, or a follower.
@@ -438,7 +439,14 @@ impl MultiLeader {
             }
             _ => Payload::Put(edit.applied_to(held.value)),
         };
+        let winner = ctx.options().winner;
+        // A key that has a revision with a hash goes on with them, since no other revision would be higher.
+        let is_hashed = held.version.and_then(Version::revision_hash).is_some();
         let version = match (conflicts, payload) {
+            _ if winner == Winner::LastToArrive => versions::by_arrival(held, ctx.now, self.id),
+            (_, Payload::Put(value)) if winner == Winner::Edit || is_hashed => {
+                versions::hashed_revision(held, value, self.id)
+            }
             (Conflicts::LastWriteWins, _) | (Conflicts::Merge, Payload::Put(_)) => {
                 self.stamp(ctx.now)
             }
@@ -562,6 +570,8 @@ impl MultiLeader {
     /// An update is on its disk.
     fn keep(&mut self, update: &Arc<Update>, ctx: &mut Ctx<'_, Self>) {
         let (node, key, write) = (self.id, update.key, update.write);
+        let shown = |store: &Store| store.keys[usize::from(key.0)].winner().cloned();
+        let before = shown(&self.store);
         let taken = self.store.take(update);
         ctx.note(Kind::Stored {
             node,
@@ -570,6 +580,20 @@ impl MultiLeader {
             write,
             newest: taken.newest,
         });
+        // A deletion removes the value that had won, and one that had lost takes its place.
+        if let Some(back) = shown(&self.store)
+            && update.version.revision_hash().is_some()
+            && !taken.newest
+            && before.is_some_and(|before| before.write != back.write)
+        {
+            ctx.note(Kind::Stored {
+                node,
+                key,
+                version: back.version,
+                write: back.write,
+                newest: true,
+            });
+        }
         if !self.leads() {
             let waits_us = ctx.unapplied_us((self.leader, node, PartitionId(0)));
             ctx.set_timer(Timer::Show(self.store.log.len() as u32), waits_us);

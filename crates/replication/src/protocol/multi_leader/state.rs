@@ -1,12 +1,14 @@
 //! What a key holds, and how conflicts between writes are resolved.
 //!
 //! A key's state depends only on which updates it has taken, never on their order. That is why replicas converge,
-//! whatever the topology, the delays and the crashes.
+//! whatever the topology, the delays and the crashes. The one exception is "the last to arrive wins".
 //!
 //! - Last write wins, highest version wins: the write with the highest version stays. If clocks are skewed, a writer
 //!   may have seen a write with a higher version than its own. There is no conflict then, but its later write is
 //!   dropped. (If a write won because it had seen the other, the result would depend on the order as soon as there is
 //!   a third write.)
+//! - Edit wins: of the writes that no other writer had seen, the highest one that is no deletion stays, if there is one.
+//!   These writes are the leaves of CouchDB's revision tree.
 //! - Merge: a counter is a sum. A set is an observed-remove set (Shapiro et al., "A comprehensive study of convergent
 //!   and commutative replicated data types", 2011): a removal only cancels the insertions that its writer had seen.
 //!   So if an insertion and a removal did not know of each other, the insertion wins. Any other key is a register,
@@ -32,6 +34,8 @@ pub struct KeyState {
     pub seen: Vector,
     /// The winner, or all writes that no other writer had seen, in order.
     heads: SmallVec<[Arc<Update>; 1]>,
+    /// Edit wins: all writes that no other writer had seen. The winner is one of them.
+    leaves: Vec<Arc<Update>>,
     merged: Merged,
 }
 
@@ -71,6 +75,9 @@ impl KeyState {
     pub fn take(&mut self, update: &Arc<Update>, conflicts: Conflicts) -> UpdateEffect {
         self.taken.cover(update.dot);
         self.seen.join(&update.seen);
+        if update.version.revision_hash().is_some() {
+            return self.branch(update);
+        }
         let merges = match (conflicts, update.payload) {
             (Conflicts::LastWriteWins | Conflicts::HighestVersion | Conflicts::Refuse, _) => {
                 return self.contend(update);
@@ -96,7 +103,7 @@ impl KeyState {
             conflicts: SmallVec::new(),
         };
         if let Some(there) = self.heads.first() {
-            taken.newest = rank(update) > rank(there);
+            taken.newest = update.version.wins_by_arrival() || rank(update) > rank(there);
             if !update.seen.covers(there.dot) && !there.seen.covers(update.dot) {
                 let kept = if taken.newest {
                     Kept::Came
@@ -111,6 +118,31 @@ impl KeyState {
             self.heads.push(Arc::clone(update));
         }
         taken
+    }
+
+    /// Adds the update to the leaves, and lets the best of them win.
+    fn branch(&mut self, update: &Arc<Update>) -> UpdateEffect {
+        self.leaves.retain(|leaf| !update.seen.covers(leaf.dot));
+        let best = |leaves: &[Arc<Update>]| {
+            let is_edit = |leaf: &Update| leaf.payload != Payload::Put(Value::Absent);
+            let leaves = leaves.iter().cloned();
+            leaves.max_by_key(|leaf| (is_edit(leaf), rank(leaf)))
+        };
+        let is_leaf = !self.seen.covers(update.dot);
+        let rival = best(&self.leaves).filter(|_| is_leaf);
+        self.leaves.extend(is_leaf.then(|| Arc::clone(update)));
+        self.heads = best(&self.leaves).into_iter().collect();
+        let newest = self.winner().is_some_and(|it| Arc::ptr_eq(it, update));
+        let kept = if newest { Kept::Came } else { Kept::There };
+        UpdateEffect {
+            newest,
+            conflicts: rival.map(|it| (it.write, kept)).into_iter().collect(),
+        }
+    }
+
+    /// The write that a read shows, under a rule that keeps only one.
+    pub(super) fn winner(&self) -> Option<&Arc<Update>> {
+        self.heads.first()
     }
 
     /// Keeps all writes that no other writer had seen, side by side.
@@ -219,7 +251,7 @@ impl KeyState {
             Merged::Set(items) => items.len(),
             _ => 0,
         };
-        size_of::<Self>() + items * size_of::<Item>()
+        size_of::<Self>() + items * size_of::<Item>() + size_of_val(&self.leaves[..])
     }
 }
 

@@ -69,15 +69,17 @@ macro_rules! options {
         #[non_exhaustive]
         pub struct Options {
             $($(#[doc = $meaning])+ pub $field: $type,)*
+            /// Many leaders: which of two conflicting writes stays. It follows from [`CONFLICTS`](super::CONFLICTS).
+            pub winner: crate::scenario::Winner,
         }
 
         impl Options {
             /// The options of a scenario that names none.
-            pub const DEFAULT: Options = Options { $($field: $name.usual,)* };
+            pub const DEFAULT: Options = Options { $($field: $name.usual,)* winner: crate::scenario::Winner::ByConflicts };
 
             /// The options of a document that the reader has accepted.
             pub(crate) fn of(document: &serde_json::Value) -> Self {
-                Options { $($field: $name.get(document),)* }
+                Options { $($field: $name.get(document),)* winner: super::protocol::winner(document) }
             }
         }
     };

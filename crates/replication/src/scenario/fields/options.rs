@@ -13,6 +13,15 @@ options! {
         change: ["“done” carries no siblings", "“done” carries the siblings"],
         swarm: EACH.in_percent(30);
 
+    /// Version vectors: whether clients write without their context. Such a write replaces nothing, so
+    /// [siblings](#siblings) pile up.
+    blind_writes, BLIND_WRITES: bool = "/protocol/blind_writes", flag(false).only(NONE),
+        knob: switch("blind-writes", "Writes carry no context")
+            .note("With version vectors, a write replaces only the values that its context names. Without a context, \
+                siblings pile up."),
+        change: ["writes carry their context", "writes carry no context"],
+        swarm: EACH.in_percent(6);
+
     /// Whether a leader tells its followers at once that entries are committed, with an extra heartbeat. Otherwise they
     /// hear of it with the next entry or heartbeat. With `"visible": "on_commit"`, followers then show a write sooner.
     announce_commits, ANNOUNCE_COMMITS: bool = "/protocol/announce_commits", flag(false).only(ONE),

@@ -1,7 +1,7 @@
 //! The fields of `protocol` that several kinds have, and those of many leaders.
 
 use super::declaration::*;
-use crate::scenario::{Conflicts, ProtocolKind, Topology};
+use crate::scenario::{Conflicts, ProtocolKind, Topology, Winner};
 
 settings! {
     /// Kind of replication.
@@ -66,11 +66,13 @@ settings! {
 
     /// What happens to conflicting writes: `last_write_wins`, the higher timestamp by each leader's clock;
     /// `highest_version`, the value edited more often; `merge`, sets and counters merge, other keys as
-    /// `last_write_wins`; `siblings`, all are kept; `refuse`, [the later one is refused](#conflicts-that-are-refused).
+    /// `last_write_wins`; `siblings`, all are kept; `refuse`, [the later one is refused](#conflicts-that-are-refused);
+    /// `edit_wins`, as in CouchDB; `last_to_arrive`, at each replica. See [which write stays](#which-write-stays).
     CONFLICTS: Conflicts = "/protocol/conflicts",
         one_of![
             "last_write_wins" => Conflicts::LastWriteWins, "highest_version" => Conflicts::HighestVersion,
-            "merge" => Conflicts::Merge, "siblings" => Conflicts::Siblings, "refuse" => Conflicts::Refuse;
+            "merge" => Conflicts::Merge, "siblings" => Conflicts::Siblings, "refuse" => Conflicts::Refuse,
+            "edit_wins" => Conflicts::HighestVersion, "last_to_arrive" => Conflicts::LastWriteWins;
             or "last_write_wins"
         ].only(MANY).fixed(),
         knob: pick("conflicts", "If two leaders change the same thing", &[
@@ -86,5 +88,18 @@ settings! {
             ("refuse", "Refuse one", "The first one stands. The other one is refused, and its client can try \
                  again. For that, all leaders agree on one order of writes before they say “done”, as in Galera. \
                  Without a majority, a leader refuses everything."),
+            ("edit_wins", "Edit wins", "An edit wins over a deletion, as in CouchDB. Of two edited values, the one with \
+                 more edits wins. If they have as many, a hash of the value decides."),
+            ("last_to_arrive", "Last to arrive", "Each copy keeps the write that reached it last. Writes can reach \
+                 the copies in different orders, and then the copies stay different."),
         ]);
+}
+
+/// What [`CONFLICTS`] says beyond its [`Conflicts`].
+pub(super) fn winner(document: &serde_json::Value) -> Winner {
+    match CONFLICTS.chosen(document) {
+        Some("edit_wins") => Winner::Edit,
+        Some("last_to_arrive") => Winner::LastToArrive,
+        _ => Winner::ByConflicts,
+    }
 }

@@ -676,7 +676,7 @@ pub(super) fn full() -> [Json; 3] {
         "/protocol/quorum": "sloppy", "/protocol/hint_expires_ms": 9, "/protocol/doubt_after_ms": 9,
         "/protocol/anti_entropy_ms": 9, "/protocol/tombstone_expires_ms": 9, "/protocol/speculative_retry_ms": 9,
         "/protocol/versions": "dotted",
-        "/protocol/legs": "wan", "/protocol/return_siblings": false,
+        "/protocol/legs": "wan", "/protocol/return_siblings": false, "/protocol/blind_writes": true,
         "/protocol/write_quorum": "each_region", "/protocol/read_quorum": "own_region",
         "/clients/0/does/0/w": 1, "/clients/0/does/1/r": 2
     });

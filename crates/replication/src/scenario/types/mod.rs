@@ -15,7 +15,7 @@ mod structure;
 pub use clients::{Act, ClientOperation, ClientPlan, Does, RandomChanges, Step, When};
 pub use deliveries::Delivery;
 pub use leaderless::{Coordinator, Quorum, QuorumScope, ReadsSentTo, Repair, Sloppy, Versions};
-pub use multi_leader::{Conflicts, Topology, WritePolicy};
+pub use multi_leader::{Conflicts, Topology, Winner, WritePolicy};
 pub use network::{LagPlaces, LagSpikes, NetworkSettings};
 pub use reads::{ReadPath, ReadPolicy, Token};
 pub use script::{Intervention, Limits, OnTheWire, Scripted, Target, Targets};

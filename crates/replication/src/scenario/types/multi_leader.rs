@@ -28,6 +28,18 @@ pub enum Conflicts {
     Refuse,
 }
 
+/// Many leaders: which write stays, for the rules that [`Conflicts`] has no variant for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Winner {
+    /// As [`Conflicts`] says.
+    ByConflicts,
+    /// `edit_wins`: as [`Conflicts::HighestVersion`], but an edit wins over a deletion, and a hash decides a tie.
+    Edit,
+    /// `last_to_arrive`: as [`Conflicts::LastWriteWins`], but "last" is by arrival at each replica.
+    LastToArrive,
+}
+
 /// Many leaders: which leader a write goes to.
 #[derive(Clone, Debug, PartialEq)]
 pub enum WritePolicy {

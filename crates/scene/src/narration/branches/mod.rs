@@ -8,7 +8,7 @@ use replication::primitives::ids::Place;
 use replication::primitives::time::SimTime;
 use replication::scenario::{
     ClientOperation, Conflicts, Intervention, OnTheWire, Promotion, ProtocolKind, Scenario,
-    Scripted, Target, Targets, Topology, Versions,
+    Scripted, Target, Targets, Topology, Versions, Winner,
 };
 use replication::trace::MessageKind;
 
@@ -268,7 +268,7 @@ pub fn change_words(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> S
     if before.title != after.title && before.clients != after.clients {
         return after.title.clone();
     }
-    if before.structure != after.structure {
+    if before.structure != after.structure || winner(before) != winner(after) {
         return structure_words(before, after);
     }
     let is_known = |entry: &Scripted| {
@@ -313,6 +313,10 @@ pub fn protocol_words(kind: ProtocolKind) -> &'static str {
     }
 }
 
+fn winner(scenario: &Scenario) -> Winner {
+    scenario.first_options().winner
+}
+
 fn structure_words(before: &Scenario, after: &Scenario) -> String {
     let (was, is) = (&before.structure, &after.structure);
     if was.kind != is.kind {
@@ -333,8 +337,10 @@ fn structure_words(before: &Scenario, after: &Scenario) -> String {
     if was.keys != is.keys {
         return count(is.keys.into(), "key", "keys");
     }
-    let words = if was.conflicts != is.conflicts {
+    let words = if was.conflicts != is.conflicts || winner(before) != winner(after) {
         match is.conflicts {
+            _ if winner(after) == Winner::Edit => "an edit wins over a deletion",
+            _ if winner(after) == Winner::LastToArrive => "the last to arrive wins",
             Conflicts::LastWriteWins => "the last write wins",
             Conflicts::HighestVersion => "the highest version wins",
             Conflicts::Merge => "changes are merged",

@@ -13,6 +13,8 @@ use crate::query::moment::Moment;
 
 /// The most items of a merged set that are listed.
 const ITEMS_MAX: usize = 5;
+/// From how many siblings on they are drawn as a pile. So many of them are listed.
+const PILE_MIN: usize = 4;
 
 /// The last meeting of two writes.
 struct Meeting {
@@ -113,13 +115,30 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     };
     let row = |write, fate| {
         let mut row = vec![Piece::of(now, write, fate)];
-        row.extend(version(now, write).map_or(Vec::new(), |it| grounds(now, it)));
+        row.extend(version(now, write).map_or(Vec::new(), |it| grounds(now, it, write == came)));
         row
     };
+    let siblings = Moment::all_held(&node.held, &node.siblings, key).filter_map(|held| held.write);
+    let siblings: Vec<WriteId> = siblings.collect();
     let (one, other) = (now.number(first), now.number(second));
     let (tone, wordings, rows, said) = match kept {
         Kept::There | Kept::Came => {
-            let wordings = match version(now, first) {
+            let [won, lost] = [first, second].map(|write| version(now, write));
+            let hashes = [won, lost].map(|it| it.and_then(Version::revision_hash));
+            let is_tie = won.and_then(Version::edits) == lost.and_then(Version::edits);
+            let wordings = match won {
+                Some(won) if won.wins_by_arrival() => {
+                    ["conflict: the last to arrive wins", "last to arrive"]
+                }
+                _ if hashes[0] > Some(0) && hashes[1] == Some(0) => {
+                    ["conflict: an edit beats a deletion", "the edit wins"]
+                }
+                Some(Version::Revision { .. }) if is_tie && hashes[0] > hashes[1] => {
+                    ["a tie: the higher hash wins", "the hash decides"]
+                }
+                Some(Version::Revision { .. }) if is_tie => {
+                    ["a tie: the later region wins", "a tie"]
+                }
                 Some(Version::Revision { .. }) => ["conflict: more edits win", "more edits win"],
                 _ if is_conflict => ["conflict: the later timestamp wins", "the later one wins"],
                 _ if second > first => {
@@ -151,6 +170,12 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
                 format!("it has kept {one} and refused {other}"),
             )
         }
+        Kept::Both if siblings.len() >= PILE_MIN => {
+            let size = count(siblings.len() as u64, "sibling", "siblings");
+            let rows = pile(now, &siblings);
+            let wordings = ["siblings pile up", "siblings"];
+            (Tone::Bad, wordings, rows, format!("it keeps {size}"))
+        }
         Kept::Both => {
             let rows = vec![row(first, Fate::Kept), row(second, Fate::Kept)];
             let wordings = ["conflict: both stay, as siblings", "both stay"];
@@ -179,6 +204,14 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .said(said)
         .verdict(),
     )
+}
+
+/// A line for each of the last siblings, and how many there are in all.
+fn pile(now: &Moment<'_>, siblings: &[WriteId]) -> Vec<Vec<Piece>> {
+    let last = siblings.iter().rev().take(PILE_MIN);
+    let lines = last.map(|write| vec![Piece::of(now, *write, Fate::Kept)]);
+    let all = vec![Piece::Words(format!("{} in all", siblings.len()))];
+    lines.chain([all]).collect()
 }
 
 /// Both changes, and the value that they make. A long set has a line for each item.
@@ -212,17 +245,28 @@ fn version(now: &Moment<'_>, of: WriteId) -> Option<Version> {
     })
 }
 
-/// What the rule looks at: a timestamp, a count of edits or a version vector.
-fn grounds(now: &Moment<'_>, version: Version) -> Vec<Piece> {
+/// What the rule looks at: the order of arrival, a timestamp, a count of edits or a version vector.
+fn grounds(now: &Moment<'_>, version: Version, came_last: bool) -> Vec<Piece> {
     match version {
+        _ if version.wins_by_arrival() => {
+            let place = if came_last { "came last" } else { "came first" };
+            vec![Piece::Words(place.to_owned())]
+        }
+        _ if version.revision_hash() == Some(0) => {
+            vec![
+                Piece::Icon(Icon::Tombstone),
+                Piece::Words("deleted".to_owned()),
+            ]
+        }
         Version::Stamp { at_us, .. } => {
             vec![Piece::Icon(Icon::Clock), Piece::Words(reading(at_us))]
         }
-        Version::Revision { count: edits, .. } => {
-            vec![
-                Piece::Icon(Icon::Pencil),
-                Piece::Words(count(edits.into(), "edit", "edits")),
-            ]
+        Version::Revision { .. } => {
+            let mut words = count(version.edits().unwrap_or(0).into(), "edit", "edits");
+            if let Some(hash) = version.revision_hash() {
+                words += &format!(", hash {}", hash - 1);
+            }
+            vec![Piece::Icon(Icon::Pencil), Piece::Words(words)]
         }
         Version::Dotted { dot, seen } => {
             let counts = now.nodes().iter().zip(seen.0).filter_map(|(node, count)| {

@@ -81,6 +81,8 @@ impl Declared for Convergence {
             ("all_to_all", "Each leader sends its writes directly to every other leader."),
             ("merge", "The same writes give the same value, in any order."),
             ("highest_version", "The versions decide, and not the order in which the writes arrive."),
+            ("last_write_wins", "The timestamps decide, and not the order in which the writes arrive."),
+            ("edit_wins", "The revisions decide, and not the order in which the writes arrive."),
             ("home_region", "The same leader takes all writes of a key, so there is only one order."),
             ("dotted", "Copies that have the same versions show the same siblings."),
         ],

@@ -50,7 +50,8 @@ pub(super) fn explain(finding: &Finding, case: &Case<'_>) -> Violation {
         }
         Collision::Kept => (finding.at, None),
     };
-    let mut sentence = match finding.reversed && matches!(lost.version, Version::Stamp { .. }) {
+    let by_clock = matches!(lost.version, Version::Stamp { .. }) && !kept.version.wins_by_arrival();
+    let mut sentence = match finding.reversed && by_clock {
         true => reversed(&lost, &kept, case, &mut evidence),
         false => overlapped(&lost, &kept, finding, case, &mut evidence),
     };
@@ -72,7 +73,13 @@ pub(super) fn explain(finding: &Finding, case: &Case<'_>) -> Violation {
 
 /// The rule by which the other write was kept.
 fn why(lost: &Side<'_>, kept: &Side<'_>) -> &'static str {
+    let hashes = [lost, kept].map(|side| side.version.revision_hash());
     match (lost.version, kept.version) {
+        _ if kept.version.wins_by_arrival() => "which arrived last",
+        _ if hashes[0] == Some(0) && hashes[1] > Some(0) => "since an edit wins over a deletion",
+        _ if hashes[0] < hashes[1] && lost.version.edits() == kept.version.edits() => {
+            "edited as often and with the higher hash"
+        }
         (Version::Revision { count: lost, .. }, Version::Revision { count: kept, .. })
             if lost == kept =>
         {

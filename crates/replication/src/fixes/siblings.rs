@@ -1,0 +1,111 @@
+//! Siblings that pile up, because writes do not say which values they replace.
+//!
+//! No promise is broken by that: nothing is lost. But each read gets larger, so it has a fix too.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+use serde_json::{Value as Json, json};
+
+use super::trial::{Trial, trial};
+use super::{Fix, data, differs, read};
+use crate::scenario::{ClientOperation, Does, ProtocolKind, Scenario, Step, Versions, When};
+
+/// From how many values of one key on they are a pile. Two are an ordinary conflict.
+const PILE_MIN: usize = 3;
+/// Under how many other seeds the fix is tried.
+const SEEDS: u64 = 20;
+
+/// A key that ends with many siblings, and the fix that leaves fewer.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct SiblingPile {
+    /// The name of the key.
+    pub key: String,
+    /// How many values it has at the end of the run.
+    pub values: usize,
+    /// The fix.
+    pub fix: Fix,
+    /// The most values that it ends with under the fix, in any of the runs.
+    pub values_with_fix: usize,
+    /// How many runs were made with the fix.
+    pub runs: u32,
+}
+
+impl SiblingPile {
+    /// The largest pile of a run that has given `before`. `None` if there is none, or if the fix does not make it smaller.
+    pub fn of(scenario: &Scenario, seed: u64, before: &Trial) -> Option<Self> {
+        let (place, fix) = largest(before).zip(Self::fix_for(scenario, before))?;
+        let changed = Arc::new(fix.applied_to(scenario).ok()?);
+        let seeds = [seed].into_iter().chain(0..SEEDS);
+        let left = seeds.map(|seed| trial(&changed, seed).truth[place].values.len());
+        let (values_with_fix, truth) = (left.max()?, &before.truth[place]);
+        (values_with_fix < truth.values.len()).then(|| SiblingPile {
+            key: truth.key.clone(),
+            values: truth.values.len(),
+            fix,
+            values_with_fix,
+            runs: 1 + SEEDS as u32,
+        })
+    }
+
+    /// The change that theory suggests if a run has a pile. It is not tried.
+    pub fn fix_for(scenario: &Scenario, before: &Trial) -> Option<Fix> {
+        let structure = &scenario.structure;
+        largest(before).filter(|_| {
+            structure.kind == ProtocolKind::Leaderless && structure.versions == Versions::Dotted
+        })?;
+        let (id, data) = ("read_first", data());
+        let entry = data["fixes"].as_array()?.iter().find(|of| of["id"] == id)?;
+        let why = "A write replaces only the values that its context names.";
+        let fix = read(id, entry, why, scenario, None)?;
+        differs(&fix.applied_to(scenario).ok()?, scenario).then_some(fix)
+    }
+}
+
+/// The number of the key with the most values, if these are a pile.
+fn largest(trial: &Trial) -> Option<usize> {
+    let sizes = trial.truth.iter().map(|truth| truth.values.len());
+    let (place, size) = sizes.enumerate().max_by_key(|(_, size)| *size)?;
+    (size >= PILE_MIN).then_some(place)
+}
+
+/// Writes carry their context, and each write in a list comes after a read of its key.
+pub(super) fn read_first(scenario: &Scenario) -> Vec<(String, Json)> {
+    let mut changes = Vec::new();
+    if scenario.first_options().blind_writes {
+        changes.push(("/protocol/blind_writes".to_owned(), json!(false)));
+    }
+    for (client, plan) in scenario.clients.iter().enumerate() {
+        let pointer = format!("/clients/{client}/does");
+        let written = scenario.document.pointer(&pointer).and_then(Json::as_array);
+        if let (Does::Steps(steps), Some(written)) = (&plan.does, written) {
+            let does = with_reads(scenario, steps, written);
+            if does.len() > written.len() {
+                changes.push((pointer, Json::Array(does)));
+            }
+        }
+    }
+    changes
+}
+
+fn with_reads(scenario: &Scenario, steps: &[Step], written: &[Json]) -> Vec<Json> {
+    let mut does = Vec::new();
+    let mut last = None;
+    for (step, mut json) in steps.iter().zip(written.iter().cloned()) {
+        // A read would change what the condition of a step is about.
+        if let ClientOperation::Write(key, _) = step.act.deed
+            && step.when == When::default()
+            && !matches!(last, Some(ClientOperation::Read(keys)) if keys.contains(key))
+        {
+            let mut read = json!({ "read": [scenario.names.key(key)] });
+            if let Some(wait_ms) = json.as_object_mut().and_then(|it| it.remove("wait_ms")) {
+                read["wait_ms"] = wait_ms;
+            }
+            does.push(read);
+        }
+        does.push(json);
+        last = Some(step.act.deed);
+    }
+    does
+}
