@@ -7,10 +7,13 @@ use std::fmt;
 
 use serde_json::{Value as Json, json};
 
+use crate::primitives::time::SimTime;
 use crate::scenario::{Ack, ClientOperation, Does, ReadPolicy, Scenario, limits};
 
 /// How many times as long a patient client waits for an answer.
 const PATIENCE: u64 = 10;
+/// How many pauses of a script get longer, at most. Each makes the run longer.
+const PAUSES_MAX: usize = 3;
 
 /// How the times of a story are changed. As text, it is a condition: "clients wait half as long between their steps".
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,6 +34,10 @@ enum Pace {
     /// After a write, a client's next read comes when it has just stopped reading from the leader.
     AfterWindow {
         window_us: u64,
+    },
+    /// The first pauses between the entries of the script are longer by this much.
+    LongFaults {
+        by_us: u64,
     },
 }
 
@@ -60,6 +67,12 @@ impl Timing {
                 paces.push(Pace::Story(halves));
             }
         }
+        // A leader that stops waiting for its followers may only be saved by faults that are over before then.
+        let waits_us = waits_for_followers_us(changed);
+        if waits_us > waits_for_followers_us(story) && script_times(changed).len() > 1 {
+            let by_us = 4 * waits_us;
+            paces.push(Pace::LongFaults { by_us });
+        }
         let timing = |pace| Timing {
             pace,
             client_timeout_ms: None,
@@ -71,12 +84,7 @@ impl Timing {
     /// takes longer, there is a second one, in which they see what happens then.
     pub(super) fn patient(self, scenario: &Scenario) -> Vec<Timing> {
         let mut timeouts_us = vec![PATIENCE * scenario.settings.client_timeout_us];
-        let settings = &scenario.settings;
-        let waits_us = match settings.ack {
-            Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } => timeout_us,
-            _ => 0,
-        };
-        let longest_us = waits_us.max(settings.failure_timeout_us);
+        let longest_us = waits_for_followers_us(scenario).max(scenario.settings.failure_timeout_us);
         if 2 * longest_us > timeouts_us[0] {
             timeouts_us.push(2 * longest_us);
         }
@@ -96,6 +104,9 @@ impl Timing {
             move_script(scenario, halves, &mut changes);
             let last_us = scenario.script.last().map_or(0, |entry| entry.at.0);
             later_us = later_us.max((last_us * halves / 2).saturating_sub(last_us));
+        }
+        if let Pace::LongFaults { by_us } = self.pace {
+            later_us = spread_script(scenario, by_us, &mut changes);
         }
         if let Some(ms) = self.client_timeout_ms {
             changes.push(("/network/client_timeout_ms".to_owned(), json!(ms)));
@@ -160,6 +171,38 @@ impl Pace {
     }
 }
 
+/// After how long a leader goes on without a follower; 0 if it has no such timer.
+fn waits_for_followers_us(scenario: &Scenario) -> u64 {
+    match scenario.settings.ack {
+        Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } => timeout_us,
+        _ => 0,
+    }
+}
+
+/// The different times in the script, in order.
+fn script_times(scenario: &Scenario) -> Vec<SimTime> {
+    let mut times: Vec<SimTime> = scenario.script.iter().map(|entry| entry.at).collect();
+    times.dedup();
+    times
+}
+
+/// Adds the changes that make the first pauses of the script longer. Returns how much later it ends.
+fn spread_script(scenario: &Scenario, by_us: u64, changes: &mut Vec<(String, Json)>) -> u64 {
+    let (times, mut later_us) = (script_times(scenario), 0);
+    for entry in &scenario.script {
+        let pauses = times.partition_point(|at| *at < entry.at).min(PAUSES_MAX);
+        later_us = pauses as u64 * by_us;
+        for (name, per_ms) in [("at_ms", 1), ("at_us", 1000)] {
+            let pointer = format!("/script/{}/{name}", entry.entry);
+            if let Some(time) = scenario.document.pointer(&pointer).and_then(Json::as_f64) {
+                let time = time as u64 + later_us / 1000 * per_ms;
+                changes.push((pointer, json!(time.min(limits::TIME_MS.end() * per_ms))));
+            }
+        }
+    }
+    later_us
+}
+
 /// Adds the changes of all times in the script and the deliveries.
 fn move_script(scenario: &Scenario, halves: u64, changes: &mut Vec<(String, Json)>) {
     for list in ["script", "deliveries"] {
@@ -202,6 +245,7 @@ impl fmt::Display for Timing {
             Pace::AfterWindow { window_us } => {
                 write!(f, "a client reads {} ms after its write", window_us / 1000)?;
             }
+            Pace::LongFaults { by_us } => write!(f, "faults last {} ms longer", by_us / 1000)?,
         }
         match (self.client_timeout_ms, self.pace) {
             (None, _) => Ok(()),

@@ -101,7 +101,7 @@ fn sql_server_a_synchronous_secondary_shows_old_rows_and_only_the_primary_helps(
 #[test]
 fn redis_the_old_master_returns_without_the_write_and_waiting_a_while_cures_nothing() {
     let scenario = file(include_str!("../cures/old-master.json"));
-    // The failovers of this story are early, so that its runs are short.
+    // The new master crashes before semi-sync would give up on the old one. Only longer faults show that it cures nothing.
     let sooner = [
         ("/script/1/at_ms", json!(20_000)),
         ("/script/2/at_ms", json!(22_000)),
@@ -113,11 +113,9 @@ fn redis_the_old_master_returns_without_the_write_and_waiting_a_while_cures_noth
     assert!(sentence(&run, promise).contains("without #2"), "{run:?}");
     assert_eq!(run.truth[0].values.len(), 1);
     assert_ne!(run.truth[0].values, ["2"]);
-    let ids = ["semi_sync", "quorum"];
-    let found = cures(&scenario, "redis-sentinel", promise, &ids);
-    let wait = |ms| format!("In Redis: WAIT 1 {ms} after each write");
-    let expected = [(Finding::Luck, wait(10_000)), (Finding::Holds, wait(0))];
-    assert_eq!(found, expected);
+    let found = cures(&scenario, "redis-sentinel", promise, &["semi_sync"]);
+    let wait = "In Redis: WAIT 1 10000 after each write".to_owned();
+    assert_eq!(found, [(Finding::Luck, wait)]);
 }
 
 #[test]

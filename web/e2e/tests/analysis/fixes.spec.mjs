@@ -224,3 +224,19 @@ test('where there are no workers, the page finds the same by itself', { tag: '@o
   await expect(alone.locator('.fixes [role=status]')).toHaveText(/^Cancelled/);
   await context.close();
 });
+
+test('with a preset, a fix names the real setting, or says that the system has none', { tag: '@once' }, async ({ page, axe }) => {
+  await open(page);
+  await load(page, {
+    version: 1, title: 'Like PostgreSQL', preset: 'postgresql', protocol: { nodes: 2 },
+    network: { replication_lag_ms: 300 }, reads: { policy: 'any' }, limits: { time_ms: 1500 },
+    clients: [{ name: 'Ann', does: [{ write: { x: 1 } }, { read: ['x'] }, { read: ['x'] }, { read: ['x'] }, { read: ['x'] }] }],
+  });
+  await playFast(page);
+  await search(page);
+  await page.getByRole('button', { name: /more that help/ }).click();
+  const fix = (name) => page.locator('.fix', { hasText: name }).first();
+  await expect(fix('Wait until every follower shows it').locator('.how')).toContainText('In PostgreSQL: synchronous_commit = remote_apply');
+  await expect(fix('Read from a leader that a majority confirms')).toContainText('Not available in PostgreSQL');
+  await axe();
+});
