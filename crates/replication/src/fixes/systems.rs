@@ -331,7 +331,9 @@ mod tests {
             let fixes = Promise::ALL.map(|promise| candidates(&scenario, promise));
             let said = fixes.iter().flatten().flat_map(|fix| system.says_of(fix));
             let hows: Vec<String> = said.filter_map(|said| said.how).collect();
-            assert!(!hows.is_empty(), "{}", preset.id);
+            // That one already has every setting of its system.
+            let has_all = preset.id == "galera-sync-wait";
+            assert!(has_all || !hows.is_empty(), "{}", preset.id);
             let is_open = |how: &String| how.replace("{'", "").contains('{');
             assert!(!hows.iter().any(is_open), "{hows:?}");
         }

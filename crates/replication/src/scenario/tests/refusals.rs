@@ -312,7 +312,7 @@ fn a_refusal_of_a_field_of_many_leaders_names_what_is_allowed() {
 /protocol/topology = "line"
     /protocol/topology: "line" is not allowed: all_to_all, ring, star
 /protocol/conflicts = "first"
-    /protocol/conflicts: "first" is not allowed: last_write_wins, highest_version, merge, siblings, refuse
+    /protocol/conflicts: "first" is not allowed: last_write_wins, highest_version, merge, siblings, refuse, edit_wins, last_to_arrive
 /protocol/ack = {"mode":"sync"}
     /protocol/ack: unknown field here: it belongs to the kind single_leader; allowed: …
 /writes/policy = "leader"
