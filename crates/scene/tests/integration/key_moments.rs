@@ -263,7 +263,7 @@ fn each_rule_for_conflicts_and_a_pile_of_siblings_are_drawn() {
         (blind, "siblings pile up", "6 in all"),
     ] {
         let scenario = replication::scenario::Scenario::from_document(document).expect("valid");
-        let still = Still::of(scenario.into(), Some(SimTime(2_000_000)));
+        let still = Still::of(scenario, Some(SimTime(2_000_000)));
         let words = format!("{:?}", texts(&shapes(&still.stage(1440.0, 568.0)), ""));
         assert!(words.contains(rule) && words.contains(grounds), "{words}");
         for (width, height, _) in STAGES {
