@@ -10,7 +10,7 @@ use replication::run::{self, Run};
 use replication::scenario::{
     Ack, AckWhen, Backlog, ClientOperation, Conflicts, Does, Intervention, LeaderReads, Options,
     Promotion, ProtocolKind, QuorumScope, ReadPolicy, Repair, ReplacedLeader, Scenario, Settings,
-    Step, Stream, Token, Versions, Visible,
+    Step, Stream, Token, Versions, Visible, Winner,
 };
 use replication::trace::{Action, Kind, Outcome, fingerprint, first_divergence};
 
@@ -137,6 +137,11 @@ impl<'a> Facts<'a> {
             && self.scenario.structure.promotion == Promotion::Majority
             && !self.disks_lost
             && self.always(|s| s.ack == Ack::Quorum && s.visible == Visible::OnCommit && applies(s))
+    }
+
+    /// Whether each copy keeps the write that reached it last.
+    fn by_arrival(&self) -> bool {
+        self.scenario.first_options().winner == Winner::LastToArrive
     }
 
     /// Whether many leaders refuse conflicting writes, and no disk is lost.
@@ -495,6 +500,10 @@ fn denials(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
             not_linearizable(run).is_some(),
         );
     }
+    denied(
+        "if the last to arrive wins, copies stay different",
+        facts.by_arrival() && safe_disks && broken(run, Promise::Convergence),
+    );
     let leaderless =
         facts.kind(ProtocolKind::Leaderless) && safe_disks && !facts.skewed && facts.overlap();
     let stamped = structure.versions == Versions::Timestamps;
@@ -610,7 +619,7 @@ fn convergence(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
         ProtocolKind::SingleLeader => {
             facts.deterministic() && facts.always(|s| s.replaced_leader == ReplacedLeader::Follows)
         }
-        ProtocolKind::MultiLeader => true,
+        ProtocolKind::MultiLeader => !facts.by_arrival(),
         ProtocolKind::Leaderless => facts.always(|s| s.anti_entropy_us.is_some()),
     };
     outcomes
