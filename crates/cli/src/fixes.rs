@@ -30,6 +30,9 @@ pub struct Fixes {
     /// What was tried, for each broken promise that was asked for. The changes that hold come first, the
     /// cheapest at the top.
     pub tried: ByPromise<Vec<Tried>>,
+    /// The broken promises beyond the standard ones, with their fixes.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub extra: Vec<fixes::ExtraPromise>,
     /// The promise that was asked for, if it was only one.
     #[serde(skip)]
     asked: Option<Promise>,
@@ -99,6 +102,7 @@ impl Fixes {
             seed,
             before_seeds: ByPromise(before_seeds),
             tried: ByPromise(tried),
+            extra: asked.map_or_else(|| fixes::extra_promises(scenario, seed), |_| Vec::new()),
             before,
             asked,
         }
@@ -147,7 +151,7 @@ impl Fixes {
         text.styled(TITLE, &self.scenario);
         writeln!(text, "\nseed {}", self.seed);
         match self.asked {
-            _ if !self.tried.0.is_empty() => {}
+            _ if !self.tried.0.is_empty() || !self.extra.is_empty() => {}
             None => writeln!(
                 text,
                 "\nno standard promise is broken: there is nothing to fix"
@@ -182,6 +186,9 @@ impl Fixes {
                 writeln!(text, "  theory has nothing to offer here");
             }
             tried.iter().for_each(|tried| tried.write(&mut text));
+        }
+        for extra in &self.extra {
+            crate::fixes_extra::write(extra, &mut text);
         }
         text
     }

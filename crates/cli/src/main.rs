@@ -8,6 +8,7 @@ mod arguments;
 mod excerpt;
 mod explore;
 mod fixes;
+mod fixes_extra;
 mod history;
 mod manual;
 mod no_effect;
@@ -203,10 +204,6 @@ fn fix(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String
     warn(&shown(&arguments.file), &scenario, &Seeds::One(seed));
     let idle = no_effect::of_changes(&loaded, &arguments.changes, &[], &Seeds::One(seed));
     warn_of(&shown(&arguments.file), idle);
-    warn_of(
-        &shown(&arguments.file),
-        replication::promise::single_runs_only(&scenario),
-    );
     let scenario = audience.scenario(scenario)?;
     let fixes = Fixes::of(&scenario, seed, arguments.promise);
     Ok(Outcome::fine(if arguments.json {

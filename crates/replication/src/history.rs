@@ -9,6 +9,7 @@
 //! - If the outcome is unknown, or the operation is still open, it has `"return":null`.
 //! - Refused operations are left out, because they had no effect.
 //! - A view of several keys is one read for each key.
+//! - A hand-over is a key of its own. The sender writes it, and the receiver reads it. So any checker sees the cause.
 //!
 //! Checkers tell writes apart by their values. If the values of a key repeat or are unknown, as after
 //! additions, every value of the key carries the number of its write: `"40 (#2)"`. Keys that are not
@@ -19,6 +20,7 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::primitives::ids::{Change, Held, KeyId, KeySet, OpId, Value, Version, WriteId, covers};
 use crate::primitives::ordered::{Ordered, sort_by_key};
+use crate::promise::handovers::Handovers;
 use crate::scenario::{Names, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record};
 
@@ -54,6 +56,8 @@ struct Operation {
     write: Option<WriteId>,
     invoked: u64,
     returned: Option<u64>,
+    /// If it is one end of a hand-over: the operation that hands over. Then `key` and `write` mean nothing.
+    handover: Option<OpId>,
 }
 
 /// The value that stands for each write in a history. No two writes to a key have the same one.
@@ -68,7 +72,10 @@ pub struct Values<'a> {
 impl<'a> Values<'a> {
     /// The values for these records, which must be the beginning of a run.
     pub fn of(scenario: &'a Scenario, records: &[Record]) -> Self {
-        let mut told = Told::default();
+        let mut told = Told {
+            handovers: Handovers::of(scenario),
+            ..Told::default()
+        };
         records.iter().for_each(|record| told.take(record));
         let keys = (0..scenario.structure.keys).map(KeyId);
         Self {
@@ -108,14 +115,26 @@ pub fn history(scenario: &Scenario, records: &[Record]) -> History {
     let mut text = json!({ "version_order": orders }).to_string();
     text.push('\n');
     for operation in told.operations.iter().flatten() {
-        if left_out.contains(&operation.key) {
-            continue;
-        }
+        let names = &scenario.names;
+        let (key, value) = match operation.handover {
+            Some(OpId { client, number }) => {
+                let giver = names.client(client);
+                (
+                    format!("hand-over after step {number} of {giver}"),
+                    json!(1),
+                )
+            }
+            None if left_out.contains(&operation.key) => continue,
+            None => (
+                names.key(operation.key).to_owned(),
+                values.made_by(operation.write),
+            ),
+        };
         let line = json!({
             "session": scenario.names.client(operation.op.client),
             "op": if operation.wrote { "write" } else { "read" },
-            "key": scenario.names.key(operation.key),
-            "value": values.made_by(operation.write),
+            "key": key,
+            "value": value,
             "invoke": operation.invoked,
             "return": operation.returned,
         });
@@ -142,6 +161,7 @@ struct Told {
     no_register: KeySet,
     /// The time of the last record of a client.
     latest: Option<u64>,
+    handovers: Handovers,
 }
 
 impl Told {
@@ -156,6 +176,34 @@ impl Told {
     }
 
     fn take(&mut self, record: &Record) {
+        if let Kind::Invoked { op, .. } = record.kind
+            && let Some(giver) = self.handovers.giver_of(op)
+        {
+            self.hand_over(giver, op, record);
+        }
+        self.take_operation(record);
+        if let Kind::Ended { op, outcome } = record.kind
+            && self.handovers.leaves(op, outcome)
+        {
+            self.hand_over(op, op, record);
+        }
+    }
+
+    /// Adds the end of a hand-over that belongs to the operation `op`.
+    fn hand_over(&mut self, giver: OpId, op: OpId, record: &Record) {
+        let at = self.moment(record);
+        self.operations.push(Some(Operation {
+            op,
+            key: KeyId(0),
+            wrote: op == giver,
+            write: None,
+            invoked: at,
+            returned: Some(at),
+            handover: Some(giver),
+        }));
+    }
+
+    fn take_operation(&mut self, record: &Record) {
         let at = self.moment(record);
         match record.kind {
             Kind::Invoked { op, action } => {
@@ -180,6 +228,7 @@ impl Told {
                             write: Some(write),
                             invoked: at,
                             returned: None,
+                            handover: None,
                         }));
                         Some(self.operations.len() - 1)
                     }
@@ -197,6 +246,7 @@ impl Told {
                         write: held.write,
                         invoked: *invoked,
                         returned: Some(at),
+                        handover: None,
                     }));
                 }
             }
@@ -206,7 +256,8 @@ impl Told {
                 // Searches `operations`, because the client may have given up and the operation is no longer
                 // open.
                 let is_it = |other: &Option<Operation>| {
-                    other.is_some_and(|other| other.op == op && other.wrote)
+                    other
+                        .is_some_and(|other| other.op == op && other.wrote && other.write.is_some())
                 };
                 if let Some(place) = self.operations.iter().rposition(is_it) {
                     self.operations[place] = None;

@@ -28,7 +28,61 @@ pub fn document(seed: u64) -> Json {
             json!({ "to_ms": dice.between(50, 500), "every_ms": dice.between(500, 3000) });
     }
     declared(&mut document, seed);
+    applications(&mut document, seed);
     document
+}
+
+/// Sometimes adds hand-overs, a refill, own routing and a pool. They have their own dice.
+fn applications(document: &mut Json, seed: u64) {
+    let mut dice = Dice::of(!seed);
+    if !dice.percent(15) {
+        return;
+    }
+    let one = document["protocol"]["kind"] == "single_leader";
+    let policies = [
+        "leader",
+        "any",
+        "sticky",
+        "nearest",
+        "leader_after_write",
+        "session_token",
+        "lag_budget",
+    ];
+    let policies = &policies[..if one { policies.len() } else { 4 }];
+    let (has_token, has_routing) = (one && dice.percent(60), dice.percent(40));
+    let mut step = |after: Option<(&str, u32)>, mut step: Json| {
+        step["wait_ms"] = dice.between(0, 250).into();
+        if let Some((client, number)) = after {
+            step["after"] = json!({ "client": client, "step": number, "token": has_token });
+        }
+        if has_routing && step.get("read").is_some() && dice.percent(50) {
+            step["read_policy"] = dice.pick(policies).into();
+        }
+        step
+    };
+    let web = [
+        step(None, json!({ "write": { "job": 1 } })),
+        step(None, json!({ "write": { "job": 2 } })),
+        step(Some(("Worker", 1)), json!({ "read": ["job", "cache"] })),
+        step(None, json!({ "write": { "job": 3 } })),
+    ];
+    let worker = [
+        step(Some(("Web", 0)), json!({ "read": ["job"] })),
+        step(None, json!({ "write": { "cache": { "saw": "job" } } })),
+        step(Some(("Web", 2)), json!({ "write": { "cache": 4 } })),
+        step(Some(("Web", 3)), json!({ "read": ["job", "cache"] })),
+    ];
+    let clients = document["clients"].as_array_mut().expect("a list");
+    if has_routing {
+        clients[0]["read_policy"] = dice.pick(policies).into();
+    }
+    if one && dice.percent(50) {
+        let lifetime_ms = dice.pick(&[None, None, Some(400)]);
+        clients[0]["pool"] =
+            json!({ "reconnect_on_refusal": dice.percent(30), "lifetime_ms": lifetime_ms });
+    }
+    clients.push(json!({ "name": "Web", "does": web }));
+    clients.push(json!({ "name": "Worker", "does": worker }));
 }
 
 /// Draws the settings that declare how, unless the scenario has them already.

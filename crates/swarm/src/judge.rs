@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
-use replication::primitives::ids::{Change, Held, KeyId, NodeId, Value, Version, WriteId};
+use replication::primitives::ids::{
+    Change, ClientId, Held, KeyId, NodeId, Value, Version, WriteId,
+};
 use replication::primitives::time::SimTime;
 use replication::promise::monitors::linearizable::{Judgement, linearizable};
-use replication::promise::{Promise, State, Violation};
+use replication::promise::{Promise, PromiseId, State, Violation};
 use replication::run::{self, Run};
 use replication::scenario::{
     Ack, AckWhen, ClientOperation, Conflicts, Does, Intervention, LeaderReads, Promotion,
@@ -75,6 +77,8 @@ pub fn judge(scenario: &Arc<Scenario>, seed: u64) -> Outcomes {
 struct Facts<'a> {
     scenario: &'a Scenario,
     settings: Vec<&'a Settings>,
+    /// The first settings, with each policy that a client or a read has for itself.
+    routed: Vec<Settings>,
     disks_lost: bool,
     skewed: bool,
     crashes: bool,
@@ -82,7 +86,14 @@ struct Facts<'a> {
 
 impl<'a> Facts<'a> {
     fn of(scenario: &'a Scenario) -> Self {
+        let clients = (0..scenario.clients.len() as u8).map(ClientId);
+        let policies = clients.flat_map(|client| scenario.own_read_policies(client));
+        let routed = policies.map(|reads| Settings {
+            reads,
+            ..scenario.settings.clone()
+        });
         let mut facts = Facts {
+            routed: routed.collect(),
             scenario,
             settings: vec![&scenario.settings],
             disks_lost: false,
@@ -107,7 +118,7 @@ impl<'a> Facts<'a> {
     }
 
     fn always(&self, holds: impl Fn(&Settings) -> bool) -> bool {
-        self.settings.iter().all(|settings| holds(settings))
+        self.settings.iter().copied().chain(&self.routed).all(holds)
     }
 
     fn kind(&self, kind: ProtocolKind) -> bool {
@@ -372,7 +383,8 @@ fn implications(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
             "one log that loses nothing shows no effect without its cause",
             !broken(run, Promise::ConsistentPrefix),
         );
-        if facts.always(names_entries) {
+        let handovers = facts.scenario.handovers();
+        if facts.always(names_entries) && handovers.iter().all(|it| it.carries_token) {
             must(
                 "a session token on one log that loses nothing is causal",
                 !broken(run, Promise::Causal),
@@ -693,8 +705,20 @@ fn counts(scenario: &Scenario, run: &dyn Run) -> Vec<(String, u64)> {
     if promoted > u32::from(scenario.structure.partitions) {
         count("failover".to_owned());
     }
-    for promise in Promise::ALL {
-        if broken(run, promise) {
+    let is_begun = |op| {
+        let mut records = run.records().iter();
+        records.any(|record| matches!(record.kind, Kind::Invoked { op: begun, .. } if begun == op))
+    };
+    for handover in scenario.handovers() {
+        let fate = if is_begun(handover.to) {
+            "taken"
+        } else {
+            "skipped"
+        };
+        count(format!("hand-over {fate}"));
+    }
+    for promise in PromiseId::all() {
+        if run.verdict_of(promise).state == State::Broken {
             count(format!("violation: {}", promise.name()));
         }
     }

@@ -37,13 +37,24 @@ fn a_run_reports_it_and_compares_it_with_what_is_expected() {
 }
 
 #[test]
+fn fixes_tries_what_would_keep_it() {
+    let story = include_bytes!("../../../../scenarios/stuck-pool.json");
+    let given = replicascope(&["fixes", "-"], story);
+    let said = Vec::from_iter(given.stdout.split_whitespace()).join(" ");
+    let cure = "kept Connect again after a refusal kept in 100 of 100 runs";
+    assert!(
+        said.contains(cure) && !said.contains("nothing to fix"),
+        "{said}"
+    );
+}
+
+#[test]
 fn commands_that_leave_it_out_say_so() {
     for (_, story) in stories("broken") {
         let note = single_runs_only(&story).expect("a note");
         for arguments in [
             &["run", "-", "--seeds", "0..2"][..],
             &["survey", "-", "--seeds", "0..2"],
-            &["fixes", "-", "--promise", "one_leader_at_a_time"],
             &["explore", "-", "--promise", "convergence"],
         ] {
             let given = replicascope(arguments, story.to_text().as_bytes());

@@ -120,6 +120,12 @@ pub(super) fn check(scenario: &Scenario, sought: Sought, bounds: &Bounds) -> Res
     if scenario.settings.flush_us.is_some() && bounds.faults.crashes > 0 {
         return refuse("a search can't have crashes together with flush_ms".to_owned());
     }
+    if let Some(client) = scenario.applications().iter().position(|has| *has) {
+        let name = &scenario.clients[client].name;
+        return refuse(format!(
+            "a search can't have hand-overs, a read_policy, a pool or a write of what was seen, and {name} has one"
+        ));
+    }
     let mut operations = 0;
     for client in &scenario.clients {
         let Does::Steps(steps) = &client.does else {

@@ -32,10 +32,12 @@ use crate::promise::{Promise, PromiseId};
 use crate::run::{self, Run};
 use crate::scenario::{ProtocolKind, Scenario, ScenarioError};
 
+mod applications;
 mod attempt;
 mod compare;
 mod computed;
 mod cost;
+mod extra_promises;
 mod one_read;
 mod overlap;
 mod pairs;
@@ -51,6 +53,7 @@ mod verdict;
 pub use crate::compat::fixes::*;
 pub use attempt::{Attempt, AttemptOutcome, from_the_start};
 pub use compare::{Comparison, FixEffect, compare, price_changes};
+pub use extra_promises::{ExtraPromise, Tally, extra_promises};
 pub use retimed::Retimed;
 pub use sample::{Sample, sample};
 pub use search::{Finding, FixSearch, Given, SEEDS, Seeds, Task, Tried};
@@ -168,6 +171,7 @@ fn read(
                 computed::fitted(id, changes.collect(), scenario)?,
             )
         }
+        _ if let Some(changes) = applications::changes(id, scenario) => (String::new(), changes),
         _ if id == "one_read" => {
             broken.and_then(|(run, promise)| one_read::changes(run, promise))?
         }
@@ -191,4 +195,5 @@ pub fn differs(one: &Scenario, other: &Scenario) -> bool {
         || one.settings != other.settings
         || one.clients != other.clients
         || one.script != other.script
+        || applications::differ(one, other)
 }

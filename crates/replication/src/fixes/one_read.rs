@@ -1,13 +1,11 @@
 //! Sends only the reads that broke a promise to the leader. Applications often do this for one page or one job.
-//!
-//! It uses a read path with a budget of 0 ms, which only the leader answers.
 
 use serde_json::{Value as Json, json};
 
 use crate::primitives::ids::{ClientId, KeySet, OpId};
 use crate::promise::Promise;
 use crate::run::Run;
-use crate::scenario::{ClientOperation, Does, Intervention, ReadPolicy, Scenario, limits};
+use crate::scenario::{ClientOperation, Does, Intervention, ReadPolicy, Scenario};
 use crate::trace::Kind;
 
 /// How many reads the name of the fix lists.
@@ -21,13 +19,20 @@ struct Read {
     place: String,
 }
 
-/// Whether the scenario has a read that could get a path of its own, and that may go to a follower now.
+/// Whether the scenario has a read that could get a policy of its own, and that may go to a follower now.
 pub(super) fn is_possible(scenario: &Scenario) -> bool {
-    scenario.settings.reads != ReadPolicy::Leader && !reads(scenario).is_empty()
+    let policy = |read: &Read| {
+        scenario
+            .own_read_policy(read.op)
+            .unwrap_or(scenario.settings.reads)
+    };
+    reads(scenario)
+        .iter()
+        .any(|read| policy(read) != ReadPolicy::Leader)
 }
 
 /// The words for these reads, and the changes. If a client reads the same keys several times, that counts as one read:
-/// it is one place in an application. `None` if a random client broke the promise, since its reads have no path.
+/// it is one place in an application. `None` if a random client broke the promise, since its reads have no policy of their own.
 pub(super) fn changes(run: &dyn Run, promise: Promise) -> Option<(String, Vec<(String, Json)>)> {
     let scenario = run.scenario();
     if !is_possible(scenario) {
@@ -46,10 +51,10 @@ pub(super) fn changes(run: &dyn Run, promise: Promise) -> Option<(String, Vec<(S
             stale.push((op.client, read.keys));
         }
     }
-    let (path, mut changes) = leader_path(scenario);
+    let mut changes = Vec::new();
     for read in reads {
         if stale.contains(&(read.op.client, read.keys)) {
-            changes.push((read.place + "/path", json!(path)));
+            changes.push((read.place + "/read_policy", json!("leader")));
         }
     }
     let names = &scenario.names;
@@ -65,37 +70,6 @@ pub(super) fn changes(run: &dyn Run, promise: Promise) -> Option<(String, Vec<(S
         _ => format!("these reads to the leader ({named}; …)"),
     };
     Some((words, changes))
-}
-
-/// The name of a new path that only the leader answers, and the changes that add it.
-fn leader_path(scenario: &Scenario) -> (String, Vec<(String, Json)>) {
-    let settings = &scenario.settings;
-    let has_budgets = matches!(settings.reads, ReadPolicy::LagBudget { .. });
-    let written = scenario.document.pointer("/reads/paths");
-    let mut paths = written
-        .and_then(Json::as_array)
-        .cloned()
-        .unwrap_or_else(|| {
-            let own_ms = settings.paths[0].max_us.filter(|_| has_budgets);
-            let max_ms = own_ms.map_or(*limits::TIME_MS.end(), |us| us / 1000);
-            vec![json!({ "name": settings.paths[0].name, "max_ms": max_ms })]
-        });
-    let mut name = "leader".to_owned();
-    while settings.paths.iter().any(|path| path.name == name) {
-        name.push('+');
-    }
-    paths.push(json!({ "name": name, "max_ms": 0 }));
-    let mut changes = vec![("/reads/paths".to_owned(), Json::Array(paths))];
-    if !has_budgets {
-        changes.push(("/reads/policy".to_owned(), json!("lag_budget")));
-    }
-    // Then the other reads go to any replica, so nobody needs to know the lag.
-    if !has_budgets && written.is_none() {
-        for pointer in ["/reads/report_ms", "/reads/evict_ms"] {
-            changes.push((pointer.to_owned(), json!(limits::TIMEOUT_MS.end())));
-        }
-    }
-    (name, changes)
 }
 
 /// The reads in the clients' lists and in the script.

@@ -23,6 +23,8 @@ macro_rules! with_promises {
             one_leader_at_a_time: OneLeaderAtATime,
             convergence: Convergence,
             at_most_once: AtMostOnce,
+            no_stale_refill: NoStaleRefill,
+            writes_resume: WritesResume,
         }
     };
 }

@@ -135,5 +135,5 @@ pub fn single_runs_only(scenario: &Scenario) -> Option<String> {
     let titles: Vec<String> = extra.map(|it| format!("“{}”", it.title())).collect();
     let titles = titles.join(", ");
     (!titles.is_empty())
-        .then(|| format!("Only a single run judges {titles}. Surveys, searches and fixes do not."))
+        .then(|| format!("Only a single run judges {titles}. Surveys and searches do not."))
 }

@@ -1,4 +1,4 @@
-//! Records what happened before what: by session order and reads-from, never by real time.
+//! Records what happened before what: by session order, reads-from and hand-overs, never by real time.
 //!
 //! A session knows of a write when the write was acknowledged to it, or when it saw the write. Then it also
 //! knows everything that the writer knew when it made the write. Everything that a session knows when it
@@ -7,6 +7,8 @@
 //! If the outcome of a session's write is unknown, the write is not *before* the session's next operations
 //! until the session has seen it. It may take effect later, or never. Even a linearizable system may then
 //! show the next write alone.
+//!
+//! A session that takes over from another one knows everything that the other knew when it handed over.
 //!
 //! What a session learns in an operation counts from its next operation on.
 //!
@@ -19,13 +21,15 @@
 use std::mem;
 use std::num::NonZeroU32;
 
-use crate::primitives::ids::{KeyId, Version, WriteId, covers};
+use crate::primitives::ids::{KeyId, OpId, Version, WriteId, covers};
+use crate::primitives::ordered::Ordered;
 use crate::promise::Case;
 use crate::promise::explain::cause::Missing;
+use crate::promise::handovers::Handovers;
 use crate::promise::read_value;
 use crate::promise::sessions::{Again, Open};
 use crate::scenario::Scenario;
-use crate::trace::{Action, Kind, Record, Seq};
+use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 /// What each session knows of, and what happened before each write.
 #[derive(Clone, Debug)]
@@ -45,6 +49,9 @@ pub(crate) struct Past {
     after: Vec<After>,
     /// By write, from #1.
     writes: Vec<Write>,
+    handovers: Handovers,
+    /// For each operation that has handed over: its end, and by key what its session knew then.
+    handed: Ordered<OpId, (Seq, Vec<Option<Known>>)>,
 }
 
 /// A write that a session knows of.
@@ -52,8 +59,8 @@ pub(crate) struct Past {
 pub(crate) struct Known {
     /// The write.
     pub write: WriteId,
-    /// The record from which the session knows it: the end of its own write, or a read that showed this write
-    /// or a later one.
+    /// The record from which the session knows it: the end of its own write, a read that showed this write
+    /// or a later one, or the beginning of an operation that had waited for a hand-over.
     pub by: Seq,
     /// A sibling: its number in `Past::beside`, from 1.
     beside: Option<NonZeroU32>,
@@ -100,6 +107,8 @@ pub(crate) struct Step {
     pub invoked: Option<Seq>,
     /// Set if the request was a repetition.
     pub again: Option<Again>,
+    /// If it learns of the write by a hand-over: the end of the operation after which that left.
+    pub handed: Option<Seq>,
 }
 
 impl Step {
@@ -110,13 +119,16 @@ impl Step {
             write,
             invoked,
             again: None,
+            handed: None,
         }
     }
 
     /// The records of this step.
     pub fn evidence(&self) -> impl Iterator<Item = Seq> + use<> {
         let again = self.again.map(|again| again.seq);
-        [Some(self.by), self.invoked, again].into_iter().flatten()
+        [Some(self.by), self.invoked, again, self.handed]
+            .into_iter()
+            .flatten()
     }
 }
 
@@ -133,6 +145,8 @@ impl Past {
             beside: Vec::new(),
             after: Vec::new(),
             writes: Vec::new(),
+            handovers: Handovers::of(scenario),
+            handed: Ordered::default(),
         }
     }
 
@@ -141,22 +155,63 @@ impl Past {
         self.keys
     }
 
-    /// A session begins an operation. It now knows what it learnt in earlier ones.
-    pub fn begin(&mut self, client: usize) {
+    /// A session begins an operation. It now knows what it learnt in earlier ones, and what was handed over.
+    pub fn begin(&mut self, op: OpId, invoked: Seq) {
+        let client = usize::from(op.client.0);
+        self.take_news(client);
+        for key in 0..self.handed_to(op).map_or(0, |_| self.keys) {
+            let known = self.handed_to(op).and_then(|(_, known)| known[key]);
+            self.inherit(client, key, known, invoked);
+        }
+    }
+
+    /// An operation ends, and [`Past::told_done`] has been called. Its session may hand over now.
+    pub fn end(&mut self, op: OpId, outcome: Outcome, ended: Seq) {
+        if self.handovers.leaves(op, outcome) {
+            let client = usize::from(op.client.0);
+            self.take_news(client);
+            let known = self.known[client * self.keys..][..self.keys].to_vec();
+            self.handed.insert(op, (ended, known));
+        }
+    }
+
+    fn handed_to(&self, op: OpId) -> Option<&(Seq, Vec<Option<Known>>)> {
+        self.handed.get(self.handovers.giver_of(op)?)
+    }
+
+    /// If a session learnt of a write by a hand-over: that step, and how the other session knew of the write.
+    fn handover(&self, by: Seq, of: Missing, case: &Case<'_>) -> Option<(Step, Known)> {
+        let Kind::Invoked { op, .. } = case.record(by)?.kind else {
+            return None;
+        };
+        let (ended, known) = self.handed_to(op)?;
+        let step = Step {
+            handed: Some(*ended),
+            ..Step::sees(by, of.write, None)
+        };
+        Some((step, self.among(known[usize::from(of.key.0)], of.write)?))
+    }
+
+    /// A session comes to know what another one knew of a key.
+    fn inherit(&mut self, client: usize, key: usize, mut next: Option<Known>, by: Seq) {
+        while let Some(known) = next {
+            self.raise(client, key, known.write, by);
+            if let Some(After { write, .. }) = self.after(known) {
+                self.put_after(client, key, known.write, After { write, by });
+            }
+            next = self.beside(known);
+        }
+    }
+
+    fn take_news(&mut self, client: usize) {
         if self.news[client].is_empty() {
             return;
         }
         let mut news = mem::take(&mut self.news[client]);
         for News { key, write, by } in news.drain(..) {
             for other in 0..self.keys {
-                let mut next = self.before[place(write) * self.keys + other];
-                while let Some(before) = next {
-                    self.raise(client, other, before.write, by);
-                    if let Some(After { write, .. }) = self.after(before) {
-                        self.put_after(client, other, before.write, After { write, by });
-                    }
-                    next = self.beside(before);
-                }
+                let before = self.before[place(write) * self.keys + other];
+                self.inherit(client, other, before, by);
             }
             self.raise(client, usize::from(key.0), write, by);
         }
@@ -305,11 +360,10 @@ impl Past {
         None
     }
 
-    /// How the session that made a write knew of an earlier one.
-    fn way_to(&self, write: WriteId, earlier: Missing) -> Option<Known> {
-        let mut next = self.before(write, earlier.key);
+    /// A write among a known one and its siblings.
+    fn among(&self, mut next: Option<Known>, write: WriteId) -> Option<Known> {
         while let Some(known) = next
-            && known.write != earlier.write
+            && known.write != write
         {
             next = self.beside(known);
         }
@@ -333,6 +387,11 @@ impl Past {
         // Each step goes back in the trace, so this loop ends.
         loop {
             let by = known.by;
+            if let Some((step, of_giver)) = self.handover(by, missing, case) {
+                chain.push(step);
+                known = of_giver;
+                continue;
+            }
             let Some(Record {
                 kind: Kind::Saw { key, held, .. },
                 ..
@@ -354,7 +413,7 @@ impl Past {
                 return (found, chain);
             }
             chain.push(Step::sees(by, write, self.invoked(write)));
-            match self.way_to(write, missing) {
+            match self.among(self.before(write, missing.key), missing.write) {
                 Some(before) => known = before,
                 None => return (missing, chain),
             }
@@ -386,6 +445,14 @@ impl Past {
         let mut after = self.after(newest)?;
         // Each step goes back in the trace, so this loop ends.
         let write = loop {
+            if let Some((step, of_giver)) = self.handover(after.by, missing(newest.write)?, case) {
+                chain.push(Step {
+                    write: after.write,
+                    ..step
+                });
+                after = self.after(of_giver)?;
+                continue;
+            }
             let seen = match case.record(after.by)?.kind {
                 Kind::Saw { held, .. } => held.write?,
                 _ => {
@@ -416,6 +483,7 @@ impl Past {
                 write,
                 invoked: Some(invoked),
                 again: Some(again),
+                handed: None,
             },
             None => Step::sees(by, write, self.invoked(write)),
         }

@@ -19,6 +19,7 @@ pub(crate) mod counted;
 pub(crate) mod counters;
 pub(crate) mod declaration;
 pub mod explain;
+pub(crate) mod handovers;
 mod happens_before;
 pub mod monitors;
 pub(crate) mod read_value;

@@ -32,6 +32,20 @@ pub struct Knows<'a> {
 pub fn target(
     op: OpId,
     act: Act,
+    part: (PartitionId, KeyId),
+    knows: Knows<'_>,
+    structure: &Structure,
+    settings: &Settings,
+    chance: &mut Rng,
+) -> (NodeId, bool) {
+    let routed = (act, settings.reads);
+    target_under(op, routed, part, knows, structure, settings, chance)
+}
+
+/// As [`target`], for a read that may have a policy of its own.
+pub(crate) fn target_under(
+    op: OpId,
+    (act, reads): (Act, ReadPolicy),
     (partition, key): (PartitionId, KeyId),
     knows: Knows<'_>,
     structure: &Structure,
@@ -46,7 +60,7 @@ pub fn target(
     let writes = matches!(act.deed, ClientOperation::Write(..));
     match structure.kind {
         ProtocolKind::SingleLeader if writes => return (knows.leader, true),
-        ProtocolKind::MultiLeader if writes || settings.reads == ReadPolicy::Leader => {
+        ProtocolKind::MultiLeader if writes || reads == ReadPolicy::Leader => {
             let own = structure.region_of(Place::Client(knows.client));
             return (
                 regional_leader(key, own, knows.silent, structure, settings),
@@ -63,7 +77,7 @@ pub fn target(
     let mut any = || drawn(chance.draw(address), structure);
     let one_leader = structure.kind == ProtocolKind::SingleLeader;
     let to_leader = (knows.leader, true);
-    match settings.reads {
+    match reads {
         ReadPolicy::Leader if one_leader => to_leader,
         ReadPolicy::LeaderAfterWrite { window_us }
             if one_leader && knows.since_write_us.is_some_and(|us| us < window_us) =>

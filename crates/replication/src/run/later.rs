@@ -1,10 +1,11 @@
-//! What the first part of the page does not have: the monitors, and two of the three protocols.
+//! What the first part of the page does not have: the monitors, two of the three protocols, and applications.
 //!
 //! Other programs need nothing from here: see [`primitives::late`](crate::primitives::late).
 
 use std::fmt::Debug;
 use std::sync::Arc;
 
+use crate::engine::client::application;
 use crate::primitives::late::Late;
 use crate::promise::{AnyViolation, PromiseId, Verdict, Violation, Watch};
 use crate::protocol::Replica;
@@ -13,7 +14,7 @@ use crate::protocol::multi_leader::MultiLeader;
 use crate::run::Run;
 use crate::run::session::Session;
 use crate::scenario::Scenario;
-use crate::scenario::read::systems;
+use crate::scenario::read::{applications, systems};
 use crate::trace::Record;
 
 /// Opens a run of one protocol.
@@ -33,6 +34,8 @@ static LATER: Late<Later> = Late::new();
 /// The page calls this once all code is there. Without the feature `parts`, it makes no difference.
 pub fn arrive() {
     systems::arrive();
+    applications::arrive();
+    application::arrive();
     LATER.set(Later {
         multi_leader: open_as::<MultiLeader>,
         leaderless: open_as::<Leaderless>,

@@ -86,7 +86,11 @@ pub(crate) fn too_late(scenario: &Scenario) -> Option<Warning> {
         if matches!(origin, Origin::Step { step: 0, .. }) {
             waited_us = 0;
         }
-        waited_us += step.wait_us;
+        // A hand-over travels while its receiver does other things.
+        waited_us = match scenario.document.pointer(&format!("{origin}/after")) {
+            Some(_) => waited_us.max(step.wait_us),
+            None => waited_us + step.wait_us,
+        };
         (origin, waited_us)
     });
     let (origin, at_us) = script.chain(steps).find(|(_, at_us)| *at_us > end_us)?;
@@ -119,7 +123,15 @@ fn never_seen(scenario: &Scenario) -> Option<Warning> {
         let mut plans = scenario.clients.iter();
         plans.any(|plan| matches!(&plan.does, Does::Random { keys, .. } if keys.contains(key)))
     };
+    let is_refilled = |key: &KeyId| {
+        let mut all = scenario.step_ops().zip(steps(scenario));
+        all.any(|(op, (_, step))| {
+            matches!(step.act.deed, ClientOperation::Write(written, _) if written == *key)
+                && scenario.refill_source(op).is_some()
+        })
+    };
     let keys = (0..scenario.structure.keys).map(KeyId);
+    let keys = keys.filter(|key| !is_refilled(key));
     let (origin, key, value, wanted) = keys.filter(|key| !is_random(key)).find_map(|key| {
         let changes = changes(scenario, key);
         steps(scenario).find_map(|(origin, step)| {

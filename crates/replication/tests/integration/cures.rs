@@ -417,7 +417,7 @@ fn only_the_read_that_was_stale_goes_to_the_leader() {
         assert_eq!(finding, Finding::Holds, "{read}");
         let places = fix.changes.iter();
         let steps: Vec<&str> = places
-            .filter_map(|(place, _)| place.strip_suffix("/path"))
+            .filter_map(|(place, _)| place.strip_suffix("/read_policy"))
             .collect();
         assert_eq!(steps, [step]);
     }

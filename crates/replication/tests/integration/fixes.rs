@@ -84,6 +84,7 @@ fn what_is_offered_is_valid_differs_and_is_offered_once() {
                 let runs_otherwise = |other: &Scenario| {
                     (&fixed.settings, &fixed.structure, &fixed.clients)
                         != (&other.settings, &other.structure, &other.clients)
+                        || fixed.document["clients"] != other.document["clients"]
                 };
                 assert!(runs_otherwise(scenario), "{place}");
                 assert!(results.iter().all(runs_otherwise), "{place}");

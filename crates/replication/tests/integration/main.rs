@@ -1,6 +1,7 @@
 //! Tests of the core, through its public API. They are one program, because each program takes time to link.
 
 mod any_bytes;
+mod applications;
 mod claims;
 mod corners;
 mod corrections;

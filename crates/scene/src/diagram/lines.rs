@@ -121,7 +121,41 @@ pub(super) fn lines(now: &Moment<'_>, plan: &Plan<'_>, focus: &Focus) -> Vec<Sla
     };
     let mut lines: Vec<Slant> = sent[begin..end].iter().filter_map(slant).collect();
     thin_out(&mut lines);
+    let room = LINES_MAX - lines.len();
+    lines.extend(handovers(now, plan, focus).take(room));
     lines
+}
+
+/// Hand-overs between clients. They have no sending, so each has the record in which its receiver begins.
+fn handovers(now: &Moment<'_>, plan: &Plan<'_>, focus: &Focus) -> impl Iterator<Item = Slant> {
+    let window = plan.axis.window();
+    let all = now.run.scenario().handovers().into_iter();
+    all.filter_map(move |handover| {
+        let (handed, seq) = (now.handed(handover)?, now.index.op(handover.to)?.invoked);
+        let during = Window::new(handed.left_us, now.record(seq)?.at.0);
+        if during.to_us < window.from_us || during.from_us > window.to_us {
+            return None;
+        }
+        let (from, to) = plan.clipped(
+            plan.point(during.from_us, Place::Client(handover.from.client))?,
+            plan.point(during.to_us, Place::Client(handover.to.client))?,
+        );
+        Some(Slant {
+            seq,
+            during,
+            from,
+            to,
+            write: None,
+            hue: None,
+            label: None,
+            tone: Tone::Ink,
+            reply: false,
+            lost: false,
+            bad: [handed.left, seq]
+                .iter()
+                .all(|it| focus.evidence.contains(it)),
+        })
+    })
 }
 
 /// Removes numbers that would overlap others.

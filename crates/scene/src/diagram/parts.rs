@@ -88,7 +88,7 @@ pub struct Break {
 /// A message, as a slanted line.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Slant {
-    /// The record of its sending, which is its key.
+    /// The record of its sending, which is its key. For a hand-over, the record in which its receiver begins.
     pub seq: Seq,
     /// When it left, and when it arrived or was lost.
     pub during: Window,

@@ -135,6 +135,7 @@ fn tell(now: &Moment<'_>, about: What) -> String {
             .map_or(String::new(), |record| moment(record.at.0))
     };
     match about {
+        What::Message(seq) if let Some(said) = handing_over(now, seq) => said,
         What::Message(seq) => format!("{}: {}", at(seq), sending(now, seq).unwrap_or_default()),
         What::Event(seq) => format!("{}: {}", at(seq), words(now, seq).unwrap_or_default()),
         What::Violation(number) => match now.run.all_violations().get(number) {
@@ -147,6 +148,20 @@ fn tell(now: &Moment<'_>, about: What) -> String {
             None => String::new(),
         },
     }
+}
+
+/// Who hands over to whom, if the operation that begins in this record has waited for that.
+fn handing_over(now: &Moment<'_>, seq: Seq) -> Option<String> {
+    let record = now.record(seq)?;
+    let Kind::Invoked { op, .. } = record.kind else {
+        return None;
+    };
+    let handed = now.handed_to(op)?;
+    let [from, to] = [handed.plan.from, op].map(|op| now.names.client(op.client));
+    let (left, taken) = (moment(handed.left_us), moment(record.at.0));
+    Some(format!(
+        "{left}: {from} hands over; {to} takes over at {taken}."
+    ))
 }
 
 /// Who sends what to whom, and what happens to the message.

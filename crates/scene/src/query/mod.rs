@@ -5,6 +5,7 @@ pub(crate) mod behind;
 pub(crate) mod copies;
 pub(crate) mod discards;
 pub(crate) mod focus;
+pub(crate) mod handovers;
 pub mod index;
 pub(crate) mod leaders;
 pub(crate) mod moment;

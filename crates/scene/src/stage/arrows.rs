@@ -55,7 +55,7 @@ pub(super) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>)
 }
 
 /// An arrowhead on a curve, pointing along it.
-fn arrow(signs: &mut Signs<'_>, tone: &str, curve: Curve, t: f64) {
+pub(super) fn arrow(signs: &mut Signs<'_>, tone: &str, curve: Curve, t: f64) {
     let r = 0.7 * signs.pen.m.chip_r;
     let (at, ahead) = (curve.at(t), curve.at(t + 0.01));
     let scale = r / length(ahead.x - at.x, ahead.y - at.y).max(1e-9);

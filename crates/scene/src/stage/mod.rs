@@ -54,7 +54,9 @@ pub fn arrive() {
         notes::outline_in_sync_set(context.now, nodes, ground);
         arrows::draw(context, wires, signs);
         cuts::draw_crosses(context, wires, signs);
-        notes::draw(context, [nodes, people], wires, signs);
+        let handovers = notes::handovers(context.now);
+        notes::draw_handovers(context, &handovers, ground, signs);
+        notes::draw(context, [nodes, people], wires, &handovers, signs);
         cuts::draw_tags(context, wires, signs);
     });
 }

@@ -304,3 +304,20 @@ fn no_label_runs_into_a_fold() {
     }
     assert!(labels > 10, "only {labels} labels");
 }
+
+#[test]
+fn a_hand_over_is_a_line_between_two_clients_and_says_so() {
+    let mut stories = shipped().into_iter();
+    let story = stories.find(|(name, _)| name == "job-before-its-row");
+    let watched = Watched::of(story.expect("a story").1).at_ms(2000);
+    let diagram = diagram(&watched, &Axis::even(Window::new(0, 2_000_000)));
+    let lanes = (diagram.lanes[0].y, diagram.lanes[1].y);
+    let mut lines = diagram.lines.iter();
+    let line = lines.find(|line| (line.from.y, line.to.y) == lanes);
+    let line = line.expect("a line from Web to Worker");
+    assert_eq!(line.during.to_us - line.during.from_us, 300_000);
+    let said = told(watched.run(), &watched.index, What::Message(line.seq));
+    assert!(said.contains("Web hands over; Worker takes over"), "{said}");
+    let said = told(watched.run(), &watched.index, What::Event(line.seq));
+    assert!(said.ends_with("Web has handed over to Worker."), "{said}");
+}

@@ -38,6 +38,7 @@ const OBJECTS: &[(&str, &str)] = &[
     ("repaired-only-where-read", "missed"), ("deleted-and-back", "tombstone"), ("two-carts", "conflict t-warn"),
     ("failed-but-there", "unanswered"), ("trap-two-writes", "conflict t-bad"), ("trap-restored-replica", "restore"),
     ("slow-replica", "waiting"), ("one-way-cut", "arrow t-bad"), ("duplicates-and-reordering", "conflict t-muted"),
+    ("job-before-its-row", "handover tether"), ("stale-cache", "refill"), ("stuck-pool", "pool t-warn"),
 ];
 
 fn stills() -> Vec<(String, Still)> {
@@ -195,6 +196,17 @@ fn a_hint_is_parked_in_its_substitute_until_it_is_handed_over() {
     let after = story_at("hinted-handoff", 5000);
     assert_eq!(texts(&after.nodes[3].shapes, "value"), ["no copy"]);
     assert_eq!(texts(&after.nodes[2].shapes, "tag"), ["handed over by D"]);
+}
+
+#[test]
+fn a_hand_over_travels_from_one_person_to_the_other() {
+    let away = |ms| {
+        let stage = story_at("job-before-its-row", ms);
+        let envelope = having(&stage.signs, "envelope").first()?.bounds()?;
+        Some(envelope.centre().distance(stage.people[1].rect.centre()))
+    };
+    assert_eq!([away(250), away(900)], [None, None]);
+    assert!(away(350) > away(500) && away(500).is_some());
 }
 
 #[test]

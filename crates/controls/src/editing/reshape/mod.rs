@@ -102,7 +102,7 @@ pub(crate) fn of_kind(scenario: &Scenario, kind: ProtocolKind) -> Json {
             .get("policy")
             .and_then(Json::as_str)
             .unwrap_or_default();
-        if !one && ["leader_after_write", "session_token", "lag_budget"].contains(&policy) {
+        if !one && POLICIES_OF_ONE_LOG.contains(&policy) {
             reads.insert("policy".to_owned(), "leader".into());
         }
     }
@@ -120,6 +120,12 @@ pub(crate) fn of_kind(scenario: &Scenario, kind: ProtocolKind) -> Json {
     {
         cut(limits, "operations", limits::OPERATIONS_OF_VECTORS);
     }
+    if let Some(Json::Array(clients)) = fields.get_mut("clients").filter(|_| !one) {
+        clients
+            .iter_mut()
+            .map(fields_of)
+            .for_each(without_one_leader);
+    }
     let copies = if kind == ProtocolKind::Leaderless {
         nodes
     } else {
@@ -127,6 +133,9 @@ pub(crate) fn of_kind(scenario: &Scenario, kind: ProtocolKind) -> Json {
     };
     for_each_request(&mut document, |request| {
         fit_quorum(request, copies.into());
+        if !one {
+            without_one_leader(request);
+        }
         // Only a single leader evaluates functions. Elsewhere the name of the function is written as a text.
         if let Some(written) = request
             .get_mut("write")
@@ -141,6 +150,21 @@ pub(crate) fn of_kind(scenario: &Scenario, kind: ProtocolKind) -> Json {
         }
     });
     document
+}
+
+const POLICIES_OF_ONE_LOG: [&str; 3] = ["leader_after_write", "session_token", "lag_budget"];
+
+/// Takes from a client or a request what only a single leader can have.
+fn without_one_leader(fields: &mut Map<String, Json>) {
+    fields.remove("pool");
+    if let Some(Json::Object(after)) = fields.get_mut("after") {
+        after.remove("token");
+    }
+    if let Some(policy) = fields.get_mut("read_policy")
+        && POLICIES_OF_ONE_LOG.iter().any(|name| policy == name)
+    {
+        *policy = "leader".into();
+    }
 }
 
 /// Another number of copies.
@@ -327,6 +351,19 @@ fn cut(fields: &mut Map<String, Json>, name: &str, most: u64) {
 mod tests {
     use super::*;
     use crate::tests::shipped;
+
+    #[test]
+    fn a_hand_over_and_its_routing_survive_another_kind() {
+        let job = shipped::one("job-before-its-row").with_all([
+            ("/clients/1/does/0/after/token", json!(true)),
+            ("/clients/1/read_policy", json!("session_token")),
+            ("/clients/0/pool", json!({})),
+        ]);
+        let other = of_kind(&job.expect("valid"), ProtocolKind::MultiLeader);
+        let other = Scenario::from_document(other).expect("valid");
+        assert_eq!(other.handovers().len(), 1);
+        assert_eq!(other.document["clients"][1]["read_policy"], "leader");
+    }
 
     const KINDS: [ProtocolKind; 3] = [
         ProtocolKind::SingleLeader,

@@ -9,6 +9,8 @@
 //! answered. The other replicas then get as much time again to name a newer leader. If nobody can answer
 //! within half of the timeout, the client tries the leader that it knew.
 
+pub(crate) mod application;
+
 use std::collections::VecDeque;
 
 use crate::primitives::ids::{
@@ -25,6 +27,7 @@ use crate::scenario::{
 };
 use crate::trace::{Action, Kind, Outcome};
 use crate::view::ClientView;
+use application::{Application, Hooks};
 
 /// A client, at a moment.
 #[derive(Clone, Debug, PartialEq)]
@@ -64,6 +67,11 @@ pub struct Client {
     reported: Reported,
     /// The idempotency keys of writes for which it was told "done".
     told_done: Vec<IdempotencyKey>,
+    application: Option<Box<Application>>,
+    /// The policy of its current operation, if that is not the one of the settings.
+    own_reads: Option<ReadPolicy>,
+    /// The lag budget, if some of its reads have that as their own policy.
+    own_budget: Option<ReadPolicy>,
 }
 
 /// What replicas have reported about their lag.
@@ -160,6 +168,9 @@ impl Client {
             },
             believes: vec![Value::Absent; usize::from(structure.keys)],
             told_done: Vec::new(),
+            application: None,
+            own_reads: None,
+            own_budget: None,
         }
     }
 
@@ -190,6 +201,9 @@ impl Client {
             tokens,
             reported,
             told_done,
+            application,
+            own_reads,
+            own_budget: _,
         } = self;
         (*step, *due, *last_began, *unanswered) = (0, None, SimTime::ZERO, false);
         scripted.clear();
@@ -209,6 +223,18 @@ impl Client {
         lags.iter_mut().for_each(|lags| lags.fill(None));
         (*evicted, *due) = (0, None);
         told_done.clear();
+        application.iter_mut().for_each(|it| it.renew());
+        *own_reads = None;
+    }
+
+    /// The functions of its application, if it has one.
+    pub(super) fn hooks(&self) -> Option<&'static Hooks> {
+        self.application.as_ref().and_then(|_| application::hooks())
+    }
+
+    /// Where its current read goes.
+    fn reads(&self, ctx: &ClientCtx<'_>) -> ReadPolicy {
+        self.own_reads.unwrap_or(ctx.settings.reads)
     }
 
     /// Whether it will do nothing more, unless the script tells it to.
@@ -475,7 +501,7 @@ impl Client {
             evict_us,
             return_us,
             ..
-        } = ctx.settings.reads
+        } = self.own_budget.unwrap_or(ctx.settings.reads)
         else {
             return;
         };
@@ -498,7 +524,8 @@ impl Client {
 
     /// Lag budget: asks every replica for its lag at intervals.
     fn ask_for_lags(&mut self, ctx: &mut ClientCtx<'_>) {
-        let ReadPolicy::LagBudget { report_us, .. } = ctx.settings.reads else {
+        let ReadPolicy::LagBudget { report_us, .. } = self.own_budget.unwrap_or(ctx.settings.reads)
+        else {
             self.reported.due = None;
             return;
         };
@@ -536,8 +563,14 @@ impl Client {
                 let step = &steps[number as usize];
                 let as_seen = |(key, value): &(KeyId, Value)| self.sees(*key) == *value;
                 let When { saw, unanswered } = &step.when;
-                if saw.iter().all(as_seen) && (self.unanswered || !unanswered) {
-                    self.begin(step.act, number, true, ctx);
+                if saw.iter().all(as_seen)
+                    && (self.unanswered || !unanswered)
+                    && let Some(act) = match self.hooks() {
+                        Some(hooks) => (hooks.prepare)(self, number, step.act, ctx),
+                        None => Some(step.act),
+                    }
+                {
+                    self.begin(act, number, true, ctx);
                 } else {
                     self.plan_next(ctx);
                 }
@@ -603,6 +636,7 @@ impl Client {
     /// Schedules the next step.
     fn plan_next(&mut self, ctx: &mut ClientCtx<'_>) {
         self.due = match &ctx.scenario.clients[usize::from(self.id.0)].does {
+            _ if (self.application.as_ref()).is_some_and(|it| it.holds(self.step)) => None,
             Does::Steps(steps) => steps
                 .get(self.step as usize)
                 .map(|step| ctx.now.after_us(step.wait_us)),
@@ -634,6 +668,9 @@ impl Client {
                 number,
             },
         );
+        if let Some(hooks) = self.hooks() {
+            (hooks.begin)(self, op, ctx);
+        }
         *ctx.operations += 1;
         let action = match act.deed {
             ClientOperation::Write(key, change) => {
@@ -714,9 +751,9 @@ impl Client {
                 lags: &self.reported.lags[usize::from(partition.0)],
                 evicted: self.reported.evicted,
             };
-            let (node, by_leader) = routing::target(
+            let (node, by_leader) = routing::target_under(
                 op,
-                act,
+                (act, self.reads(ctx)),
                 (partition, key),
                 knows,
                 structure,
@@ -753,6 +790,9 @@ impl Client {
             op: busy.op,
             outcome,
         }));
+        if let Some(hooks) = self.hooks() {
+            (hooks.end)(self, &busy, outcome, ctx.now);
+        }
         if busy.planned {
             self.unanswered = outcome == Outcome::Unknown;
             self.plan_next(ctx);
@@ -781,7 +821,7 @@ impl Client {
         };
         let action = match busy.action {
             Action::Read { keys } => {
-                if let ReadPolicy::SessionToken { .. } = ctx.settings.reads
+                if let ReadPolicy::SessionToken { .. } = self.reads(ctx)
                     && structure.kind == ProtocolKind::SingleLeader
                 {
                     terms.token = Some(self.tokens[usize::from(partition.0)]);
@@ -833,7 +873,7 @@ impl Client {
     fn sticky_leader(&mut self, key: KeyId, ctx: &ClientCtx<'_>) -> Option<NodeId> {
         let (structure, settings) = (&ctx.scenario.structure, ctx.settings);
         let applies = structure.kind == ProtocolKind::MultiLeader
-            && settings.reads == ReadPolicy::Sticky
+            && self.reads(ctx) == ReadPolicy::Sticky
             && (self.wrote_at.is_some() || self.plans_to_write(ctx));
         if !applies {
             return None;

@@ -19,7 +19,7 @@ use std::sync::Arc;
 use messages::{describe_reply, describe_request};
 
 use crate::engine::backups::BackupStore;
-use crate::engine::client::{Client, ClientCtx, ClientEffect};
+use crate::engine::client::{Client, ClientCtx, ClientEffect, application};
 use crate::engine::queue::Queue;
 use crate::engine::quiescence::{self, Rest};
 use crate::faults::Faults;
@@ -258,6 +258,7 @@ impl<R: Replica> World<R> {
         let clients = (0..scenario.clients.len())
             .map(|i| Client::new(ClientId(i as u8), structure))
             .collect();
+        let clients = equipped(clients, &scenario);
         World {
             settings: Arc::new(scenario.settings.clone()),
             options: scenario.first_options(),
@@ -465,10 +466,12 @@ impl<R: Replica> World<R> {
 
     /// The same world under a scenario that differs only in the future part of its script.
     pub fn under(&self, scenario: Arc<Scenario>) -> Self {
+        let world = self.clone();
         World {
+            clients: equipped(world.clients, &scenario),
             scenario,
             ended: None,
-            ..self.clone()
+            ..world
         }
     }
 
@@ -626,7 +629,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             operations: &mut world.operations,
             effects: &mut effects,
         };
-        handle(&mut world.clients[usize::from(client.0)], &mut ctx);
+        let acting = usize::from(client.0);
+        handle(&mut world.clients[acting], &mut ctx);
+        let hooks = world.clients[acting].hooks();
+        let woken = hooks.map(|hooks| (hooks.settle)(&mut world.clients, acting, &mut ctx));
         for effect in effects.drain(..) {
             match effect {
                 ClientEffect::Send(to, request) => {
@@ -652,6 +658,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 }
                 ClientEffect::Note(kind) => self.cause = Some(self.record(kind)),
             }
+        }
+        for &(client, after_us) in woken.iter().flatten() {
+            self.later(after_us, What::ClientWake { client }, self.cause);
         }
         self.world.scratch.1 = effects;
     }
@@ -683,6 +692,14 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         });
         self.world.details += 1;
     }
+}
+
+/// The clients, with the applications that a scenario gives them.
+fn equipped(mut clients: Vec<Client>, scenario: &Scenario) -> Vec<Client> {
+    if let Some(hooks) = application::hooks() {
+        (hooks.equip)(&mut clients, scenario);
+    }
+    clients
 }
 
 fn index(node: NodeId) -> usize {

@@ -3,8 +3,8 @@
 //! A view is one read of several keys. It breaks the promise if it shows a write, but for another of its keys
 //! something older than a write that happened before the first one. A write happened before another if the
 //! other's session had been told "done" for it, or had seen it, before it made the other write. The same
-//! holds for everything that happened before what the session had seen. This is session order and reads-from,
-//! never real time.
+//! holds for everything that happened before what the session had seen. This is session order, reads-from
+//! and hand-overs, never real time.
 //!
 //! `happens_before.rs` defines it exactly, also for writes whose outcome is unknown.
 //!
@@ -272,7 +272,7 @@ impl Monitor for ConsistentPrefix {
             Kind::Invoked { op, action } => {
                 self.sessions.begin(op, action, record.seq);
                 let client = usize::from(op.client.0);
-                self.past.begin(client);
+                self.past.begin(op, record.seq);
                 match action {
                     Action::Write { write, .. } => self.past.made(client, write, record.seq),
                     Action::Read { .. } => self.views[client].clear(),
@@ -295,13 +295,12 @@ impl Monitor for ConsistentPrefix {
                 }
             }
             Kind::Ended { op, outcome } => {
-                let Some(open) = self.sessions.end(op) else {
-                    return;
-                };
-                if let Outcome::Written { version } = outcome {
+                if let (Some(open), Outcome::Written { version }) = (self.sessions.end(op), outcome)
+                {
                     let client = usize::from(op.client.0);
                     self.past.told_done(client, open, version, record.seq);
                 }
+                self.past.end(op, outcome, record.seq);
             }
             _ => {}
         }
@@ -411,6 +410,10 @@ fn told_known(case: &Case<'_>, chain: &[Seq], later: WriteId, earlier: WriteId) 
                     words::chip(seen)
                 )
             }
+            Kind::Invoked { .. } => write!(
+                f,
+                " had taken over from somebody who knew of {before} before writing {later}"
+            ),
             Kind::Saw { .. } => write!(f, " had seen {before} before writing {later}"),
             _ => write!(f, " had heard “done” for {before} before writing {later}"),
         }

@@ -128,9 +128,10 @@ fn section(promise: PromiseId) -> String {
     text += &format!("\n**What tests it:** {}\n", promise.tested_by());
     let story = promise.story();
     text += &format!("\n**A story that breaks it:** [`{story}`](../../scenarios/{story}.json)");
-    text += promise
-        .standard()
-        .map_or(", if you add the promise to `watch`\n", |_| "\n");
+    text += match self::story(promise).watches(promise) {
+        true => "\n",
+        false => ", if you add the promise to `watch`\n",
+    };
     text.extend(promise.source().map(|it| format!("\n**Source:** {it}\n")));
     text
 }
@@ -166,10 +167,11 @@ const RULES: &str = r#"
 Every run judges the twelve standard promises. It judges another one only if the scenario lists its name in `watch`. Then
 `expect` can name it too. Watching a promise does not change the run.
 
-Such a promise has its verdict and its violations on the page, and in the commands `run` and `check`. These know only the
-standard promises:
+Such a promise has its verdict and its violations on the page, and in the commands `run` and `check`. The command `fixes`
+tries its fixes under other seeds, but not with other timings. These know only the standard promises:
 
-- surveys and other runs of many seeds, searches, and fixes. They say so;
+- surveys and other runs of many seeds, and searches. They say so;
+- the fixes on the page;
 - the table that compares two runs, and the messages that a figure sends to the page around it;
 - the `goal` of an exercise, and `broken:` in `narration`.
 "#;

@@ -31,6 +31,7 @@ const BY_MS: FieldForm = Either(&[
     Whole(-limits::SKEW_MS as f64, limits::SKEW_MS as f64),
     FieldForm::Number(0.0, *limits::LAG_MS.end()),
 ]);
+const POLICY: FieldForm = super::READ_POLICY.field.form;
 const MESSAGE: FieldForm = Named(|| names(&MessageKind::NAMED));
 
 fn names<T>(named: &[(&str, T)]) -> Vec<String> {
@@ -78,7 +79,7 @@ objects! {
         /// [What is said, and when](#narration).
         "narration": list(0..=limits::NARRATION, &Object), default: "none";
         /// [Promises](promises.md) to judge besides the twelve standard ones, such as `at_most_once`.
-        "watch": form(PROMISES), default: "none";
+        "watch": form(PROMISES), default: "`writes_resume` with a `pool`, `no_stale_refill` with a write of `saw`";
         /// [The verdicts that it must give](#expect).
         "expect": object(), default: "none";
         /// [What visitors are asked to reach](#goal).
@@ -176,11 +177,24 @@ objects! {
         "random": object(), default: "this or `does`";
         /// The name of its region.
         "region": form(NAME), default: "the first";
+        /// Where [its own reads](#own-routing) go.
+        "read_policy": form(POLICY), default: "`/reads/policy`";
+        /// It has a [pool of connections](#clientsnpool), which stays on a replaced leader.
+        "pool": object().only(ONE), default: "it follows the leader";
+    }
+
+    POOL = "/clients/N/pool" {
+        /// After a refusal, the pool connects again.
+        "reconnect_on_refusal": flag(false);
+        /// The pool replaces a connection that is this old.
+        "lifetime_ms": ms(limits::RUN_MS).nullable(), default: "for ever";
     }
 
     STEP = "/clients/N/does/N" {
-        /// How long after the end of the previous step, or after the start.
+        /// How long after the end of the previous step, or after the start. With `after`: how long the hand-over takes.
         "wait_ms": ms(limits::TIME_MS).or(0);
+        /// The step waits for [a hand-over](#clientsndoesnafter) from another client.
+        "after": object(), default: "it waits for nobody";
         /// The step is skipped unless this is true.
         "when": object(), default: "always";
         /// What the page calls the step.
@@ -201,6 +215,8 @@ objects! {
         "r": whole(limits::NODES).only(NONE), default: "that of `protocol`";
         /// The read path of this read: a name in `/reads/paths`.
         "path": form(NAME), default: "the first";
+        /// Where [this read](#own-routing) goes.
+        "read_policy": form(POLICY), default: "that of its client";
         /// If the log already has this key, the write is not applied again. Steps with the same key must be the same
         /// write.
         "idempotency_key": form(NAME).only(ONE), default: "none";
@@ -208,7 +224,19 @@ objects! {
 
     "/clients/N/does/N/write/KEY" {
         /// A function that a `statement` stream evaluates on each replica.
-        "call": form(Choice(&["NOW()", "RAND()", "UUID()", "NEXT_ID()"])).required().only(ONE);
+        "call": form(Choice(&["NOW()", "RAND()", "UUID()", "NEXT_ID()"])).only(ONE), default: "this or `saw`";
+        /// A key that an earlier step of this client reads. The write [stores what that read returned](#refills). Not in
+        /// the script.
+        "saw": form(NAME), default: "this or `call`";
+    }
+
+    AFTER = "/clients/N/does/N/after" {
+        /// The client that hands over. It has steps.
+        "client": form(NAME).required();
+        /// Its step: the name in `as`, or the number, from 0.
+        "step": form(Either(&[NAME, Whole(0.0, (limits::STEPS - 1) as f64)])), default: "its last";
+        /// The hand-over carries the session token. Reads use it if their policy is `session_token`.
+        "token": flag(false).only(ONE);
     }
 
     WHEN = "/clients/N/does/N/when" {
@@ -304,6 +332,8 @@ objects! {
         "r": form(Like("/clients/N/does/N/r"));
         /// `client`: as in a step.
         "path": form(Like("/clients/N/does/N/path"));
+        /// `client`: as in a step, but not `lag_budget`.
+        "read_policy": form(Like("/clients/N/does/N/read_policy"));
         /// `client`: as in a step.
         "idempotency_key": form(Like("/clients/N/does/N/idempotency_key"));
     }

@@ -19,7 +19,7 @@ use crate::scenario::{
 pub(crate) const ACTS: [&str; 5] = ["write", "add", "insert", "remove", "read"];
 
 /// The fields that an operation may also have.
-pub(crate) const TERMS: [&str; 4] = ["w", "r", "path", "idempotency_key"];
+pub(crate) const TERMS: [&str; 5] = ["w", "r", "path", "read_policy", "idempotency_key"];
 
 /// The names given so far, in the order of their first mention, and what operations may say.
 pub(crate) struct Mentioned {
@@ -208,11 +208,16 @@ impl Mentioned {
 
     /// What a write sets a key to.
     fn set_to(&mut self, at: &At<'_>) -> Read<Change> {
-        const CALL: &str = "an object with call";
+        const CALL: &str = "an object with call or saw";
         if !matches!(at.json(), Some(Json::Object(_))) {
             return self.value(at, CALL).map(Change::Set);
         }
-        let call = at.object(&["call"])?.at("call");
+        let object = at.object(&["call", "saw"])?;
+        if object.optional("saw").is_some() {
+            // The client knows the value only in the run: see `applications`.
+            return Ok(Change::Set(Value::Absent));
+        }
+        let call = object.at("call");
         let function = call.one_of(&[
             ("NOW()", Function::Now),
             ("RAND()", Function::Rand),

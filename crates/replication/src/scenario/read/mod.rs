@@ -4,6 +4,7 @@
 //! order of their first mention: the clients come first, then the script. So a new entry of the script changes no
 //! numbers.
 
+pub(crate) mod applications;
 pub(crate) mod clients;
 pub(crate) mod declared;
 pub(crate) mod delays;
@@ -210,7 +211,7 @@ fn read(document: Json) -> Read<Scenario> {
     let expect = promises::expect(&root)?;
     let about = about(&narration, &expect);
     let goal = root.unless_null("goal").map(|at| goal(&at)).transpose()?;
-    Ok(Scenario {
+    let mut scenario = Scenario {
         title,
         story,
         chapter,
@@ -229,7 +230,9 @@ fn read(document: Json) -> Read<Scenario> {
         goal,
         names,
         document,
-    })
+    };
+    applications::finish(&mut scenario)?;
+    Ok(scenario)
 }
 
 fn limits(root: &Object<'_>, structure: &Structure) -> Read<Limits> {

@@ -10,23 +10,10 @@ use crate::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy, Settings}
 /// Reads the policy and its fields. Fields of other policies may be there too, so that a knob can change the policy
 /// and change it back.
 pub(crate) fn read(document: &Json, kind: ProtocolKind, settings: &mut Settings) -> Read<()> {
-    settings.reads = match fields::READ_POLICY.get(document) {
-        "leader" => ReadPolicy::Leader,
-        "any" => ReadPolicy::Any,
-        "sticky" => ReadPolicy::Sticky,
-        "nearest" => ReadPolicy::Nearest,
-        _ if kind != ProtocolKind::SingleLeader => {
-            let allowed = "it needs one leader's log, which only single_leader has; leader, any, sticky, nearest";
-            return Err(fields::READ_POLICY.refuse(document, &allowed));
-        }
-        "leader_after_write" => ReadPolicy::LeaderAfterWrite {
-            window_us: fields::WINDOW_MS.get(document),
-        },
-        "session_token" => ReadPolicy::SessionToken {
-            wait_us: fields::WAIT_MS.get(document),
-        },
-        _ => lag_budget(document)?,
+    let Some(policy) = policy(fields::READ_POLICY.get(document), document, kind)? else {
+        return Err(fields::READ_POLICY.refuse(document, &WITHOUT_ONE_LOG));
     };
+    settings.reads = policy;
     settings.token = fields::TOKEN.get(document);
     if let Some(at) = fields::PATHS.place(document) {
         settings.paths = paths(&at)?;
@@ -37,6 +24,28 @@ pub(crate) fn read(document: &Json, kind: ProtocolKind, settings: &mut Settings)
         return Err(fields::LEADER_READS.refuse(document, &allowed));
     }
     Ok(())
+}
+
+/// Why [`policy`] gave `None`, and what is allowed.
+pub(super) const WITHOUT_ONE_LOG: &str =
+    "it needs one leader's log, which only single_leader has; leader, any, sticky, nearest";
+
+/// The policy of this name, with its times from `reads`. `None` if this kind of protocol can't have it.
+pub(super) fn policy(name: &str, document: &Json, kind: ProtocolKind) -> Read<Option<ReadPolicy>> {
+    Ok(Some(match name {
+        "leader" => ReadPolicy::Leader,
+        "any" => ReadPolicy::Any,
+        "sticky" => ReadPolicy::Sticky,
+        "nearest" => ReadPolicy::Nearest,
+        _ if kind != ProtocolKind::SingleLeader => return Ok(None),
+        "leader_after_write" => ReadPolicy::LeaderAfterWrite {
+            window_us: fields::WINDOW_MS.get(document),
+        },
+        "session_token" => ReadPolicy::SessionToken {
+            wait_us: fields::WAIT_MS.get(document),
+        },
+        _ => lag_budget(document)?,
+    }))
 }
 
 fn lag_budget(document: &Json) -> Read<ReadPolicy> {

@@ -140,7 +140,7 @@ fn a_refusal_of_a_new_field_of_one_leader_names_what_is_allowed() {
 /clients/0/region = "us"
     /clients/0/region: "us" is not allowed: it needs regions, and the scenario has none
 /clients/0/does/0/write/x = ["milk"]
-    /clients/0/does/0/write/x: ["milk"] is not allowed: a whole number, a text, null or an object with call
+    /clients/0/does/0/write/x: ["milk"] is not allowed: a whole number, a text, null or an object with call or saw
 /clients/0/does/0/write/x = {"call":"SYSDATE()"}
     /clients/0/does/0/write/x/call: "SYSDATE()" is not allowed: NOW(), RAND(), UUID(), NEXT_ID()
 /clients/0/does/0/w = 2

@@ -1,6 +1,6 @@
 //! What clients do.
 
-use crate::primitives::ids::{Change, IdempotencyKey, KeyId, KeySet, Value};
+use crate::primitives::ids::{Change, IdempotencyKey, KeyId, KeySet, OpId, Value};
 
 /// What one client does.
 #[derive(Clone, Debug, PartialEq)]
@@ -79,4 +79,27 @@ pub enum ClientOperation {
     Write(KeyId, Change),
     /// Views keys.
     Read(KeySet),
+}
+
+/// One client hands over to another, as with a job, a message or a redirect. It leaves when the step `from` has its
+/// "done" or its answer, and takes as long as the step `to` waits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Handover {
+    /// The step after which it leaves.
+    pub from: OpId,
+    /// The step that waits for it.
+    pub to: OpId,
+    /// Whether the receiver gets the sender's session token.
+    pub carries_token: bool,
+}
+
+/// A client's connections to the leader. They stay where they are when another replica becomes leader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Pool {
+    /// Whether a refusal closes a connection.
+    pub reconnects_on_refusal: bool,
+    /// How long a connection is used at most, in microseconds.
+    pub lifetime_us: Option<u64>,
 }

@@ -12,7 +12,9 @@ mod single_leader;
 mod story;
 mod structure;
 
-pub use clients::{Act, ClientOperation, ClientPlan, Does, RandomChanges, Step, When};
+pub use clients::{
+    Act, ClientOperation, ClientPlan, Does, Handover, Pool, RandomChanges, Step, When,
+};
 pub use deliveries::Delivery;
 pub use leaderless::{Coordinator, Quorum, QuorumScope, ReadsSentTo, Repair, Sloppy, Versions};
 pub use multi_leader::{Conflicts, Topology, WritePolicy};

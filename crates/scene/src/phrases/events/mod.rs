@@ -1,8 +1,9 @@
 //! One plain sentence for a record: for stepping, the live region and the event log.
 
+use replication::primitives::ids::OpId;
 use replication::primitives::late::Late;
 use replication::run::Run;
-use replication::trace::{Kind, Seq};
+use replication::trace::{Action, Kind, Seq};
 
 use crate::phrases::settings::changed;
 use crate::quantity::duration;
@@ -10,6 +11,7 @@ use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::records::is_quiet;
 
+mod applications;
 mod clients;
 mod copies;
 mod faults;
@@ -23,10 +25,14 @@ pub(crate) use messages::{kind_words, what};
 /// The function that says which settings an entry of the script has changed. [`arrive`] sets it.
 static CHANGED: Late<fn(&Moment<'_>, u16) -> String> = Late::new();
 
+/// The function that says what an application adds to an operation. [`arrive`] sets it.
+static APPLICATION: Late<fn(&Moment<'_>, OpId, Action) -> String> = Late::new();
+
 /// Call this when all code is loaded. The page's first part has no words for settings, because nothing can change
 /// them yet.
 pub fn arrive() {
     CHANGED.set(changed);
+    APPLICATION.set(applications::words);
 }
 
 /// What happened, in one sentence. `None` if the sentence of a later record covers it.
@@ -119,11 +125,13 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
             Some(unflushed(moment, *node, *as_of))
         }
         Kind::Sent { .. } | Kind::Appended { .. } => None,
-        Kind::Invoked { .. }
-        | Kind::Saw { .. }
-        | Kind::Ended { .. }
-        | Kind::Evicted { .. }
-        | Kind::LetBack { .. } => clients::words(moment, kind),
+        Kind::Invoked { op, action } => {
+            let more = APPLICATION.get(arrive).map(|it| it(moment, *op, *action));
+            Some(clients::words(moment, kind)? + &more.unwrap_or_default())
+        }
+        Kind::Saw { .. } | Kind::Ended { .. } | Kind::Evicted { .. } | Kind::LetBack { .. } => {
+            clients::words(moment, kind)
+        }
         Kind::Delivered
         | Kind::Lost { .. }
         | Kind::Undelivered

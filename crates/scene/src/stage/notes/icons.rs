@@ -10,6 +10,8 @@ pub(super) enum Icon {
     Clock,
     Cross,
     Disk,
+    /// The flap of an envelope.
+    Flap,
     Home,
     Log,
     Memory,
@@ -33,6 +35,7 @@ impl Icon {
             Icon::Disk => {
                 "m -7 -4 a 7 2.6 0 1 0 14 0 a 7 2.6 0 1 0 -14 0 v 8 a 7 2.6 0 0 0 14 0 v -8"
             }
+            Icon::Flap => "m -7 -4.6 l 7 5.6 l 7 -5.6",
             Icon::Home => "m -7 0 l 7 -7 l 7 7 m -12 -1.5 v 8 h 10 v -8",
             Icon::Log => "m -7.5 -3.5 h 15 v 7 h -15 v -7 m 5 0 v 7 m 5 0 v -7",
             Icon::Memory => {

@@ -3,6 +3,7 @@
 //! Every mechanism is a [`Note`], made of the same few [`Piece`]s. Each module here reads one subject from the run,
 //! and `drawing` finds room for the notes.
 
+mod applications;
 mod conflicts;
 mod drawing;
 mod groups;
@@ -19,9 +20,11 @@ use super::Context;
 use super::picture::{Actor, Wire};
 use super::signs::Signs;
 use crate::picture::tone::Tone;
+use crate::query::handovers::Handed;
 use crate::query::moment::Moment;
 use icons::Icon;
 
+pub(super) use applications::{draw_handovers, handovers};
 pub(super) use groups::outline_in_sync_set;
 
 /// A stage has one note for so many square pixels. More would hide the copies on a phone.
@@ -118,6 +121,7 @@ pub(super) fn draw(
     context: &Context<'_>,
     [nodes, people]: [&mut [Actor]; 2],
     wires: &[Wire],
+    handovers: &[Handed],
     signs: &mut Signs<'_>,
 ) {
     let now = context.now;
@@ -131,7 +135,8 @@ pub(super) fn draw(
         notes
     });
     let of_people = now.clients().iter().map(|client| {
-        let mut notes = sessions::of_client(now, client);
+        let mut notes = applications::of_client(now, client.id, handovers);
+        notes.extend(sessions::of_client(now, client));
         notes.extend(timers::of_client(context, client.id));
         notes
     });

@@ -3,7 +3,7 @@
 //! This is causal convergence, which the judge of histories calls `causal_convergent`. Its `causal` is causal memory, where
 //! each session may have its own order of concurrent writes. This promise is broken if a session knows of a write, its own or one that it saw, and a
 //! later read returns nothing that equals or supersedes another write to the read's key that happened before
-//! that write. "Before" means session order and reads-from (`happens_before.rs`), never real time. Concurrent writes
+//! that write. "Before" means session order, reads-from and hand-overs (`happens_before.rs`), never real time. Concurrent writes
 //! may take effect in any order, as long as the protocol defines it.
 //!
 //! In the smallest cases, the missing write is the session's own (read your writes), or one that it saw
@@ -56,6 +56,7 @@ impl Declared for Causal {
         details: &[
             "It includes a client’s own writes and what it saw. So whatever breaks `read_your_writes` or `monotonic_reads` breaks this promise too.",
             "The store’s own order can contradict what happened before. Then a client may know of a correction and read the value that it corrects. This breaks `causal`, but not the other two, which only ask for a write or a newer one.",
+            "A client that takes over from another one (`after`) knows of every write that the other knew of.",
             "The command `history` calls this promise `causal_convergent`.",
         ],
         source: Some("Ahamad et al., “Causal memory” (1995); for convergence, Bouajjani et al., “On verifying causal consistency” (2017)"),
@@ -65,6 +66,7 @@ impl Declared for Causal {
         counted: ["read", "reads"],
         tally: "{share} broke it",
         fixes: &[
+            ("pass_token", "The token says which writes came before the hand-over. Only a copy that has them may answer."),
             ("session_token", "The session remembers what it has seen. Everything that happened before is earlier in the log."),
             ("leader_reads", "The leader has every write that it said “done” to, and everything that happened before."),
             ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
@@ -178,7 +180,7 @@ impl Monitor for Causal {
             Kind::Invoked { op, action } => {
                 self.sessions.begin(op, action, record.seq);
                 let client = usize::from(op.client.0);
-                self.past.begin(client);
+                self.past.begin(op, record.seq);
                 if let Action::Write { write, .. } = action {
                     self.past.made(client, write, record.seq);
                 }
@@ -207,13 +209,12 @@ impl Monitor for Causal {
                 }
             }
             Kind::Ended { op, outcome } => {
-                let Some(open) = self.sessions.end(op) else {
-                    return;
-                };
-                if let Outcome::Written { version } = outcome {
+                if let (Some(open), Outcome::Written { version }) = (self.sessions.end(op), outcome)
+                {
                     let client = usize::from(op.client.0);
                     self.past.told_done(client, open, version, record.seq);
                 }
+                self.past.end(op, outcome, record.seq);
             }
             _ => {}
         }
@@ -248,6 +249,9 @@ impl Monitor for Causal {
             title = match (&steps[..], case.record(last.by).map(|record| record.kind)) {
                 _ if matches!(finding.lacks, Lacks::Later(_)) => {
                     format!("{reader} read “{}”, and got an old value", names.key(*key))
+                }
+                _ if last.handed.is_some() => {
+                    format!("{reader} took over, but missed what came before")
                 }
                 ([_], Some(Kind::Ended { .. })) => format!("{reader}’s own write was missing"),
                 ([_], _) => format!("{reader} saw an older value than before"),
@@ -322,6 +326,10 @@ fn told(steps: &[Step], case: &Case<'_>) -> impl Display {
             let (is_first, is_last) = (place + 1 == steps.len(), place == 0);
             let record = case.record(step.by).map(|record| record.kind);
             match record {
+                Some(Kind::Invoked { op, .. }) => {
+                    let name = names.client(op.client);
+                    write!(f, " and then handed over; {name} took over")?;
+                }
                 Some(Kind::Ended { op, .. }) => {
                     let write = step
                         .invoked

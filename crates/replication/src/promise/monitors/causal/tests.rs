@@ -1,6 +1,7 @@
+use serde_json::json;
 use trials::try_all;
 
-use crate::primitives::ids::{Held, KeyId, Version, WriteId};
+use crate::primitives::ids::{Change, Held, KeyId, OpId, Position, Version, WriteId};
 use crate::promise::monitors::causal::Causal;
 use crate::promise::tests::brute_force::{
     ALL_VERSIONS, Expected, VersionKind, all_done, all_seen, happened_before, random_history,
@@ -8,7 +9,7 @@ use crate::promise::tests::brute_force::{
 use crate::promise::tests::histories::*;
 use crate::promise::watch::together;
 use crate::promise::{Monitor, Promise, State, Watch};
-use crate::scenario::Scenario;
+use crate::scenario::{Handover, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 const PROMISE: Promise = Promise::Causal;
@@ -278,6 +279,107 @@ fn it_agrees_with_its_definition() {
             "{versions:?} {led_back}"
         );
     }
+}
+
+#[test]
+fn a_hand_over_counts_like_a_write_that_its_receiver_reads() {
+    // A random history numbers the operations of all clients together.
+    let names = ["Alice", "Bob", "Carol"];
+    let client = |client: usize| {
+        let does = (0..70usize).map(|step| match step.checked_sub(1 + step % 3) {
+            Some(earlier) => json!({
+                "read": ["balance", "photo", "likes"],
+                "after": { "client": names[(client + 1 + step % 2) % 3], "step": earlier }
+            }),
+            None => json!({ "read": ["balance", "photo", "likes"] }),
+        });
+        json!({ "name": names[client], "does": Vec::from_iter(does) })
+    };
+    let plain = one_leader(3);
+    let scenario = plain.with("/clients", json!([0, 1, 2].map(client)));
+    let scenario = scenario.expect("valid");
+    let handovers = scenario.handovers();
+    let mut by_hand_over = 0;
+    try_all(900, |case, random| {
+        let versions = ALL_VERSIONS[case as usize % 3];
+        let trace = random_history(random, versions);
+        let (spelled, origins) = spelled_out(&trace, &handovers);
+        let defined = by_definition(&spelled).broken.into_iter();
+        let defined = Vec::from_iter(defined.filter_map(|seq| origins[seq.index()]));
+        let broken = judged(&trace, &scenario).broken;
+        assert_eq!(broken, defined, "{versions:?}: {trace:#?}");
+        if broken != judged(&trace, &plain).broken {
+            by_hand_over += 1;
+            let mut watch = Watch::new(&scenario);
+            watch.observe(&trace, &scenario);
+            let mut found = watch.violations().to_vec();
+            found.retain(|it| [PROMISE, Promise::ConsistentPrefix].contains(&it.promise));
+            found.retain(|it| {
+                ["took over", "taken over"]
+                    .iter()
+                    .any(|words| it.sentence.contains(words))
+            });
+            assert_sound(&found, &trace, &scenario);
+        }
+    });
+    assert!(by_hand_over > 50, "{by_hand_over}");
+}
+
+/// The trace with a write and a read of another key for each hand-over, and the record that each record was before.
+fn spelled_out(trace: &[Record], handovers: &[Handover]) -> (Vec<Record>, Vec<Option<Seq>>) {
+    let (key, number) = (KeyId(3), |op: OpId, more: u32| OpId {
+        number: op.number + more,
+        ..op
+    });
+    let version = Version::Log(Position::default());
+    let (mut all, mut left): (Vec<(Kind, Option<Seq>)>, Vec<OpId>) = (Vec::new(), Vec::new());
+    for record in trace {
+        if let Kind::Invoked { op, .. } = record.kind
+            && let Some(handover) = handovers
+                .iter()
+                .find(|it| it.to == op && left.contains(&it.from))
+        {
+            let (op, keys) = (number(op, 100), [key].into_iter().collect());
+            let held = Held {
+                write: Some(WriteId(100 + handover.from.number)),
+                version: Some(version),
+                ..Held::default()
+            };
+            let action = Action::Read { keys };
+            all.push((Kind::Invoked { op, action }, None));
+            all.push((
+                Kind::Saw {
+                    op,
+                    key,
+                    from: L,
+                    held,
+                },
+                None,
+            ));
+        }
+        all.push((record.kind, Some(record.seq)));
+        if let Kind::Ended {
+            op,
+            outcome: Outcome::Written { .. } | Outcome::Answered,
+        } = record.kind
+        {
+            left.push(op);
+            let (write, change) = (WriteId(100 + op.number), Change::Add(1));
+            let (op, action) = (number(op, 200), Action::Write { write, key, change });
+            all.push((Kind::Invoked { op, action }, None));
+        }
+    }
+    let records = (0..).zip(all).map(|(seq, (kind, origin))| {
+        (
+            Record {
+                seq: Seq(seq),
+                kind,
+                ..trace[0]
+            },
+            origin,
+        )
+    });
+    records.unzip()
 }
 
 /// What the monitor finds.

@@ -65,6 +65,7 @@ impl Declared for Linearizable {
         tally: "{share} broke it",
         fixes: &[
             ("leader_reads", "A single leader always shows the newest data, until another one takes its place."),
+            ("pass_token", "Only a copy that has what came before the hand-over may answer its receiver. Other clients may still see old data."),
             ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
             ("confirmed_reads", "A replaced leader can’t answer with old data: no majority confirms it."),
             ("lease_reads", "A leader answers only while nobody else can lead. This is as reliable as the clocks are."),

@@ -1,0 +1,191 @@
+//! No stale refill: a write that stores what its client read does not store a value that was already replaced.
+//!
+//! It is broken when such a write is acknowledged, if another write to the key that was read had been acknowledged
+//! before the refill began, and the value that was read neither equals nor supersedes it.
+
+use crate::primitives::ids::{Held, KeyId, OpId, Version, WriteId, covers};
+use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
+use crate::promise::explain::evidence::in_order;
+use crate::promise::explain::words;
+use crate::promise::read_value::{self, Shown};
+use crate::promise::sessions::Sessions;
+use crate::promise::{AnyViolation, Case, Monitor, PromiseId, RecordFilter};
+use crate::scenario::Scenario;
+use crate::trace::{Action, Kind, Outcome, Record, Seq};
+
+#[rustfmt::skip]
+impl Declared for NoStaleRefill {
+    type Violation = AnyViolation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "No stale refill",
+        meaning: "A cache is not filled with a value that was already replaced.",
+        term: GlossaryEntry {
+            id: "no-stale-refill", name: "no stale refill", also: &["stale refill"],
+            means: "If a client stores what it has read, as in a cache, that value is still the newest. Otherwise it stays there after all copies have caught up.",
+        },
+        tested_by: "A write of what the client saw, once it is “done”.",
+        details: &[
+            "The value is stale if a newer write to its key was “done” before the client began to store it.",
+            "A scenario with such a write watches this promise, unless it has its own `watch`.",
+        ],
+        source: Some("Nishtala et al., “Scaling Memcache at Facebook” (2013), which calls it a stale set"),
+        story: "stale-cache",
+        harm: "An old value was stored again. It stays there, even after all copies have caught up.",
+        harm_to_reader: None,
+        counted: ["refill", "refills"],
+        tally: "{share} stored an old value",
+        fixes: &[
+            ("refill_from_leader", "The leader has every write that it said “done” to. Other reads may go to any copy."),
+            ("leader_reads", "The leader has every write that it said “done” to."),
+            ("sync_applied", "Every follower shows a write before “done”, so any copy can fill the cache."),
+        ],
+        search: None,
+    };
+}
+
+/// The monitor.
+#[derive(Clone, Debug)]
+pub(crate) struct NoStaleRefill {
+    keys: usize,
+    /// By client and step: the key whose value it stores.
+    sources: Vec<Vec<Option<KeyId>>>,
+    sessions: Sessions,
+    /// By key: the newest acknowledged write.
+    newest: Vec<Option<Done>>,
+    /// By client and key: what it saw last.
+    seen: Vec<Option<(Shown, Vec<Held>)>>,
+    /// By client: what its open refill stores, and the write that this misses.
+    refills: Vec<Option<(Shown, Option<Done>)>>,
+    checked: u32,
+}
+
+/// An acknowledged write.
+#[derive(Clone, Copy, Debug)]
+struct Done {
+    write: WriteId,
+    version: Version,
+    invoked: Seq,
+    ended: Seq,
+}
+
+/// A stale value that was stored.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Finding {
+    read: Shown,
+    missed: Done,
+    refill: Done,
+}
+
+impl NoStaleRefill {
+    /// A monitor that has seen nothing yet.
+    pub fn new(scenario: &Scenario) -> Self {
+        let (clients, keys) = (scenario.clients.len(), usize::from(scenario.structure.keys));
+        let mut sources = vec![Vec::new(); clients];
+        for op in scenario.step_ops() {
+            sources[usize::from(op.client.0)].push(scenario.refill_source(op));
+        }
+        NoStaleRefill {
+            keys,
+            sources,
+            sessions: Sessions::new(clients),
+            newest: vec![None; keys],
+            seen: vec![None; clients * keys],
+            refills: vec![None; clients],
+            checked: 0,
+        }
+    }
+
+    /// If an operation is a refill: what it stores, and the acknowledged write that this misses.
+    fn refill(&self, op: OpId) -> Option<(Shown, Option<Done>)> {
+        let client = usize::from(op.client.0);
+        let key = usize::from((*self.sources[client].get(op.number as usize)?)?.0);
+        let (shown, held) = self.seen[client * self.keys + key].as_ref()?;
+        let is_missed = |done: &Done| !held.iter().any(|it| covers(it.version, Some(done.version)));
+        Some((*shown, self.newest[key].filter(is_missed)))
+    }
+}
+
+impl Monitor<AnyViolation> for NoStaleRefill {
+    type Finding = Finding;
+    const HEARS: RecordFilter = RecordFilter::CLIENTS;
+
+    fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
+        let record = &what[0];
+        match record.kind {
+            Kind::Invoked { op, action } => {
+                self.sessions.begin(op, action, record.seq);
+                self.refills[usize::from(op.client.0)] = self.refill(op);
+            }
+            Kind::Saw { op, key, .. } => {
+                self.seen[usize::from(op.client.0) * self.keys + usize::from(key.0)] =
+                    Some((Shown::of(what), read_value::held(what).collect()));
+            }
+            Kind::Ended { op, outcome } => {
+                let Some(open) = self.sessions.end(op) else {
+                    return;
+                };
+                let (Action::Write { write, key, .. }, Outcome::Written { version }) =
+                    (open.action, outcome)
+                else {
+                    return;
+                };
+                let done = Done {
+                    write,
+                    version,
+                    invoked: open.invoked,
+                    ended: record.seq,
+                };
+                let newest = &mut self.newest[usize::from(key.0)];
+                if newest.is_none_or(|newest| !newest.version.covers(&version)) {
+                    *newest = Some(done);
+                }
+                if let Some((read, missed)) = self.refills[usize::from(op.client.0)].take() {
+                    self.checked += 1;
+                    found.extend(missed.map(|missed| Finding {
+                        read,
+                        missed,
+                        refill: done,
+                    }));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn checked(&self) -> u32 {
+        self.checked
+    }
+
+    fn explain(&self, finding: &Finding, case: &Case<'_>) -> AnyViolation {
+        let (read, missed, refill) = (finding.read, finding.missed, finding.refill);
+        let mut evidence = vec![missed.invoked, missed.ended, refill.invoked, refill.ended];
+        evidence.extend(read.seqs());
+        let (mut title, mut sentence) = (String::new(), String::new());
+        if let Some(Kind::Saw { op, key, from, .. }) = case.record(read.last).map(|it| it.kind)
+            && let Some((_, cache, _)) = case.write(refill.invoked)
+        {
+            let names = case.names();
+            let (client, cache) = (names.client(op.client), names.key(cache));
+            title = format!("{client} stored a stale value again");
+            sentence = format!(
+                "{client} saw {} = {}, from {}, and stored it in {cache} ({}) at {}, although {} was done at {}. \
+                 The stale value stays there until somebody writes {cache} again.",
+                names.key(key),
+                words::all_shown(names, case.held(read)),
+                names.node(from),
+                words::chip(refill.write),
+                words::moment(case.at(refill.invoked)),
+                case.write_in_words(missed.write, missed.invoked),
+                words::moment(case.at(missed.ended)),
+            );
+        }
+        AnyViolation {
+            promise: PromiseId::NoStaleRefill,
+            at: refill.ended,
+            evidence: in_order(evidence),
+            title,
+            sentence,
+        }
+    }
+}

@@ -1,0 +1,182 @@
+//! What applications do: a hand-over on its way, a read with its own routing, a pool, and a stale value stored again.
+
+use replication::primitives::ids::{ClientId, OpId, PartitionId, Place};
+use replication::promise::PromiseId;
+use replication::scenario::ReadPolicy;
+use replication::trace::{Action, Kind, MessageKind};
+
+use super::icons::Icon;
+use super::{Fate, Note, Piece};
+use crate::picture::geometry::{Curve, Point, Rect};
+use crate::picture::tone::Tone;
+use crate::query::handovers::Handed;
+use crate::query::moment::Moment;
+use crate::stage::Context;
+use crate::stage::arrows::arrow;
+use crate::stage::pen::Pen;
+use crate::stage::signs::Signs;
+
+/// For each client, the last hand-over that has left for it, until the client has gone on to another step.
+pub(in crate::stage) fn handovers(now: &Moment<'_>) -> Vec<Handed> {
+    let mut last: Vec<Handed> = Vec::new();
+    for plan in now.run.scenario().handovers() {
+        let is_past = |op: OpId| (plan.to.number + 1..OpId::SCRIPTED).contains(&op.number);
+        let handed = now.handed(plan).filter(|it| it.left.index() < now.happened);
+        if let Some(handed) = handed
+            && !last_op(now, plan.to.client).is_some_and(|(op, _)| is_past(op))
+        {
+            last.retain(|other| other.plan.to.client != plan.to.client);
+            last.push(handed);
+        }
+    }
+    last
+}
+
+/// Draws each hand-over as an arrow from one person to the other, with an envelope on its way.
+pub(in crate::stage) fn draw_handovers(
+    context: &Context<'_>,
+    handovers: &[Handed],
+    ground: &mut Pen<'_>,
+    signs: &mut Signs<'_>,
+) {
+    let (layout, tone) = (context.layout, Tone::Client.class());
+    for handed in handovers {
+        let seat = |op: OpId| layout.people[usize::from(op.client.0)].body;
+        let curve = way(seat(handed.plan.from), seat(handed.plan.to), layout.stage);
+        ground.path(&format!("handover tether {tone}"), curve.path());
+        arrow(signs, tone, curve, 0.96);
+        let (passed_us, whole_us) = (
+            context.now.now_us.saturating_sub(handed.left_us),
+            handed.arrives_us - handed.left_us,
+        );
+        if passed_us < whole_us {
+            let at = curve.at(passed_us as f64 / whole_us as f64);
+            let side = 2.2 * layout.metrics.chip_r;
+            let body = Rect::around(at, side, 0.7 * side);
+            signs
+                .pen
+                .rect(&format!("envelope tag-body {tone}"), body, 2.0);
+            signs
+                .pen
+                .path(&format!("icon {tone}"), Icon::Flap.path(at, side));
+        }
+    }
+}
+
+/// A curve between the edges of two people. It bends away from the middle of the stage, where the copies are.
+fn way(from: Rect, to: Rect, stage: Rect) -> Curve {
+    let (a, b, r) = (from.centre(), to.centre(), 0.5 * from.w);
+    let middle = Point::new(0.5 * (a.x + b.x), 0.5 * (a.y + b.y));
+    let scale = 2.0 * r / a.distance(b).max(1.0);
+    let (dx, dy) = ((b.y - a.y) * scale, (a.x - b.x) * scale);
+    let (one, other) = (middle.moved(dx, dy), middle.moved(-dx, -dy));
+    let is_outer = one.distance(stage.centre()) > other.distance(stage.centre());
+    let bend = if is_outer { one } else { other };
+    let bend = Rect::around(bend, r, r).within(stage).centre();
+    let edge = |of: Point| {
+        let share = 1.15 * r / of.distance(bend).max(1.0);
+        of.moved((bend.x - of.x) * share, (bend.y - of.y) * share)
+    };
+    Curve {
+        from: edge(a),
+        bend,
+        to: edge(b),
+    }
+}
+
+/// The notes of a client.
+pub(super) fn of_client(now: &Moment<'_>, client: ClientId, handovers: &[Handed]) -> Vec<Note> {
+    let mut all = handovers.iter();
+    let handed = all.find(|handed| handed.plan.to.client == client);
+    let all = [
+        stale_refill(now, client),
+        pool(now, client),
+        handed.map(|handed| taken_over(now, handed)),
+        own_routing(now, client),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+fn last_op(now: &Moment<'_>, client: ClientId) -> Option<(OpId, Action)> {
+    match now.record(now.last_op(client)?.invoked)?.kind {
+        Kind::Invoked { op, action } => Some((op, action)),
+        _ => None,
+    }
+}
+
+fn taken_over(now: &Moment<'_>, handed: &Handed) -> Note {
+    let giver = now.names.client(handed.plan.from.client);
+    let long = match now.now_us < handed.arrives_us {
+        true => format!("waits for {giver}"),
+        false => format!("took over from {giver}"),
+    };
+    let note = Note::new("handover", Tone::Client, &[&long, &format!("from {giver}")]);
+    match handed.plan.carries_token {
+        true => note.icon(Icon::Token).said(long + ", with the token"),
+        false => note.said(long),
+    }
+}
+
+fn own_routing(now: &Moment<'_>, client: ClientId) -> Option<Note> {
+    let (op, Action::Read { .. }) = last_op(now, client)? else {
+        return None;
+    };
+    let whom = match now.run.scenario().own_read_policy(op)? {
+        ReadPolicy::Leader if !now.is_leaderless() => "leader only",
+        ReadPolicy::Leader | ReadPolicy::Any => "any copy",
+        ReadPolicy::Sticky => "the same copy",
+        ReadPolicy::Nearest => "nearest copy",
+        ReadPolicy::LeaderAfterWrite { .. } => "leader after a write",
+        ReadPolicy::SessionToken { .. } => "by token",
+        ReadPolicy::LagBudget { .. } => "by lag",
+    };
+    let long = format!("this read: {whom}");
+    let note = Note::new("routing", Tone::Client, &[&long, whom]);
+    Some(note.icon(Icon::Pin).said(&*long))
+}
+
+/// Where a pool has sent its last write.
+fn pool(now: &Moment<'_>, client: ClientId) -> Option<Note> {
+    now.run.scenario().pool(client)?;
+    let (node, partition) = now.recent().find_map(|record| match record.kind {
+        Kind::Sent {
+            from,
+            to: Place::Node(node),
+            message: MessageKind::Write,
+            carries,
+            ..
+        } if from == Place::Client(client) => Some((node, carries.partition)),
+        _ => None,
+    })?;
+    let leader = now.leader(partition.unwrap_or(PartitionId(0)));
+    let (tone, still) = match leader.is_some_and(|(leader, _)| leader != node) {
+        true => (Tone::Warn, "still "),
+        false => (Tone::Client, ""),
+    };
+    let short = format!("{still}on {}", now.names.node(node));
+    let long = format!("pool {short}");
+    let note = Note::new("pool", tone, &[&long, &short]);
+    Some(note.icon(Icon::Pin).said(&*long))
+}
+
+/// A stale value that the client has stored, until a later write replaces it.
+fn stale_refill(now: &Moment<'_>, client: ClientId) -> Option<Note> {
+    let violations = now.run.all_violations().iter().rev();
+    let mut so_far = violations
+        .filter(|it| it.promise == PromiseId::NoStaleRefill && it.at.index() < now.happened);
+    let write = so_far.find_map(|violation| match now.record(violation.at)?.kind {
+        Kind::Ended { op, .. } if op.client == client => now.write_of(op),
+        _ => None,
+    })?;
+    let key = now.index.write(write)?.key;
+    let stays = now.index.newest_acked(key, now.happened)?.write == write;
+    let long = format!("stale, and stays in {}", now.names.key(key));
+    let note = Note::new("refill", Tone::Warn, &[&long, "stale, and stays", "stays"]);
+    let note = note
+        .icon(Icon::Again)
+        .with(Piece::of(now, write, Fate::Kept));
+    stays.then(|| {
+        note.said(format!("has stored a value that is {long}"))
+            .verdict()
+    })
+}
