@@ -335,7 +335,17 @@ fn what_can_not_work_is_refused_with_its_place() {
         ),
     ];
     let errors = cases.map(|(pointer, value)| job().with(pointer, value).unwrap_err().to_string());
-    expect_test::expect![[""]].assert_eq(&errors.join("\n"));
+    expect_test::expect![[r#"
+        /clients/1/does/0/after/client: "Wbe" is not allowed: another client with steps: Web
+        /clients/1/does/0/after/client: "Worker" is not allowed: another client with steps: Web
+        /clients/1/does/0/after/step: "queue" is not allowed: the number of a step of that client, from 0 to 0, or its name: enqueue
+        /clients/1/does/0/after/step: 1 is not allowed: the number of a step of that client, from 0 to 0, or its name: enqueue
+        /clients/1/does/0/after/step: "enqueue" is not allowed: several steps have this name; the number of one, such as 0 or 1
+        /clients/0/does/0/after: a circle of hand-overs is not allowed: step 0 of Web waits for step 0 of Worker, and step 0 of Worker waits for step 0 of Web
+        /clients/0/does/0/read_policy: "leader" is not allowed: only reads have a read_policy
+        /clients/0/read_policy: "primary" is not allowed: leader, any, sticky, nearest, leader_after_write, session_token, lag_budget
+        /clients/0/does/0/write/order/saw: "order" is not allowed: a key that an earlier step of this client reads, and there is none
+        /script/0/write/order/saw: "order" is not allowed: only a client's step can store what the client saw"#]].assert_eq(&errors.join("\n"));
 }
 
 #[test]

@@ -412,7 +412,8 @@ fn told_known(case: &Case<'_>, chain: &[Seq], later: WriteId, earlier: WriteId) 
             }
             Kind::Invoked { .. } => write!(
                 f,
-                " had taken over from somebody who knew of {before} before writing {later}"
+                " had taken over at {} from somebody who knew of {before}, before writing {later}",
+                words::moment(by.at)
             ),
             Kind::Saw { .. } => write!(f, " had seen {before} before writing {later}"),
             _ => write!(f, " had heard “done” for {before} before writing {later}"),
