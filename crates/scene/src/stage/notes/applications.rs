@@ -45,13 +45,17 @@ pub(in crate::stage) fn draw_handovers(
         let curve = way(seat(handed.plan.from), seat(handed.plan.to), layout.stage);
         ground.path(&format!("handover tether {tone}"), curve.path());
         arrow(signs, tone, curve, 0.96);
+        // Notes keep clear of the whole way, so that they stay where they are while the envelope moves.
+        let side = 2.2 * layout.metrics.chip_r;
+        for step in 0..=16 {
+            signs.reserve(Rect::around(curve.at(f64::from(step) / 16.0), side, side));
+        }
         let (passed_us, whole_us) = (
             context.now.now_us.saturating_sub(handed.left_us),
             handed.arrives_us - handed.left_us,
         );
         if passed_us < whole_us {
             let at = curve.at(passed_us as f64 / whole_us as f64);
-            let side = 2.2 * layout.metrics.chip_r;
             let body = Rect::around(at, side, 0.7 * side);
             signs
                 .pen
