@@ -76,13 +76,19 @@ fn applications(document: &mut Json, seed: u64) {
     if has_routing {
         clients[0]["read_policy"] = dice.pick(policies).into();
     }
-    if one && dice.percent(50) {
+    let has_pool = one && dice.percent(50);
+    if has_pool {
         let lifetime_ms = dice.pick(&[None, None, Some(400)]);
         clients[0]["pool"] =
             json!({ "reconnect_on_refusal": dice.percent(30), "lifetime_ms": lifetime_ms });
     }
     clients.push(json!({ "name": "Web", "does": web }));
     clients.push(json!({ "name": "Worker", "does": worker }));
+    // A pool only gets stuck on a leader that is replaced and stays up.
+    if has_pool && document["protocol"]["nodes"] != 1 && dice.percent(60) {
+        let script = document["script"].as_array_mut().expect("a list");
+        script.push(json!({ "at_ms": 200, "promote": "F1" }));
+    }
 }
 
 /// Draws the settings that declare how, unless the scenario has them already.
