@@ -354,7 +354,7 @@ fn there_is_always_a_caption() {
             }
             assert_eq!(
                 promise_rows(watched.run(), &watched.index).len(),
-                Promise::ALL.len()
+                watched.run().scenario().promises().count()
             );
         }
     }
