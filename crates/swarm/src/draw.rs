@@ -84,10 +84,10 @@ fn applications(document: &mut Json, seed: u64) {
     }
     clients.push(json!({ "name": "Web", "does": web }));
     clients.push(json!({ "name": "Worker", "does": worker }));
-    // A pool only gets stuck on a leader that is replaced and stays up.
-    if has_pool && document["protocol"]["nodes"] != 1 && dice.percent(60) {
-        let script = document["script"].as_array_mut().expect("a list");
-        script.push(json!({ "at_ms": 200, "promote": "F1" }));
+    // Faults make a busy pool connect again. This one is idle until they are over, so it stays on the first leader.
+    if has_pool {
+        let does = [MENDED_MS, 1000].map(|ms| json!({ "wait_ms": ms, "write": { "job": ms } }));
+        clients.push(json!({ "name": "Idle", "pool": {}, "does": does }));
     }
 }
 

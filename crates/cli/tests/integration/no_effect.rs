@@ -186,7 +186,10 @@ fn no_shipped_story_gives_a_warning() {
             .any(|entry| text.contains(&format!("\"{entry}\"")))
         {
             for command in [&["run", "-"][..], &["survey", "-", "--seeds", "0..20"]] {
-                let given = replicascope(command, text.as_bytes());
+                // A survey would say that it leaves out what `watch` names.
+                let standard = ["--set", "/watch=[]", "--set", "/expect={}"];
+                let standard = &standard[..4 * usize::from(text.contains("\"watch\""))];
+                let given = replicascope(&[command, standard].concat(), text.as_bytes());
                 assert_eq!(given.stderr, "", "{}", file.display());
             }
             tried += 1;
