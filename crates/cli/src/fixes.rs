@@ -33,6 +33,9 @@ pub struct Fixes {
     pub tried: ByPromise<Vec<Tried>>,
     /// Siblings that pile up. That breaks no promise, so it is left out if only one promise was asked for.
     pub siblings: Option<Pile>,
+    /// The broken promises beyond the standard ones, with their fixes.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub extra: Vec<fixes::ExtraPromise>,
     /// The promise that was asked for, if it was only one.
     #[serde(skip)]
     asked: Option<Promise>,
@@ -127,6 +130,7 @@ impl Fixes {
             seed,
             before_seeds: ByPromise(before_seeds),
             tried: ByPromise(tried),
+            extra: asked.map_or_else(|| fixes::extra_promises(scenario, seed), |_| Vec::new()),
             before,
             asked,
         }
@@ -186,7 +190,7 @@ impl Fixes {
         text.styled(TITLE, &self.scenario);
         writeln!(text, "\nseed {}", self.seed);
         match self.asked {
-            _ if !self.tried.0.is_empty() || self.siblings.is_some() => {}
+            _ if !self.tried.0.is_empty() || self.siblings.is_some() || !self.extra.is_empty() => {}
             None => writeln!(
                 text,
                 "\nno standard promise is broken: there is nothing to fix"
@@ -224,6 +228,9 @@ impl Fixes {
         }
         if let Some(pile) = &self.siblings {
             pile.write(&mut text);
+        }
+        for extra in &self.extra {
+            crate::fixes_extra::write(extra, &mut text);
         }
         text
     }

@@ -1,8 +1,9 @@
 //! One plain sentence for a record: for stepping, the live region and the event log.
 
+use replication::primitives::ids::OpId;
 use replication::primitives::late::Late;
 use replication::run::Run;
-use replication::trace::{Kind, Record, Seq};
+use replication::trace::{Action, Kind, Record, Seq};
 
 use crate::phrases::settings::changed;
 use crate::quantity::duration;
@@ -10,6 +11,7 @@ use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::records::is_quiet;
 
+mod applications;
 mod clients;
 mod copies;
 mod faults;
@@ -24,6 +26,7 @@ pub(crate) use messages::{kind_words, what};
 /// The sentences that the page's first run does not need: it has one leader, no fault and no change of a setting.
 struct Later {
     changed: fn(&Moment<'_>, u16) -> String,
+    application: fn(&Moment<'_>, OpId, Action) -> String,
     leaders: fn(&Moment<'_>, &Record) -> Option<String>,
     faults: fn(&Moment<'_>, &Kind) -> Option<String>,
 }
@@ -34,6 +37,7 @@ static LATER: Late<Later> = Late::new();
 pub fn arrive() {
     LATER.set(Later {
         changed,
+        application: applications::words,
         leaders: leaders::words,
         faults: faults::words,
     });
@@ -129,11 +133,13 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
             Some(unflushed(moment, *node, *as_of))
         }
         Kind::Sent { .. } | Kind::Appended { .. } => None,
-        Kind::Invoked { .. }
-        | Kind::Saw { .. }
-        | Kind::Ended { .. }
-        | Kind::Evicted { .. }
-        | Kind::LetBack { .. } => clients::words(moment, kind),
+        Kind::Invoked { op, action } => {
+            let more = APPLICATION.get(arrive).map(|it| it(moment, *op, *action));
+            Some(clients::words(moment, kind)? + &more.unwrap_or_default())
+        }
+        Kind::Saw { .. } | Kind::Ended { .. } | Kind::Evicted { .. } | Kind::LetBack { .. } => {
+            clients::words(moment, kind)
+        }
         Kind::Delivered
         | Kind::Lost { .. }
         | Kind::Undelivered
