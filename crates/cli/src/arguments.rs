@@ -16,6 +16,7 @@ use exports::Format;
 use replication::explore::{Bounds, Sought};
 use replication::promise::Promise;
 use replication::scenario::limits::INTEGER_MAX;
+use replication::scenario::pg_stat_replication::round_trip_us;
 use serde_json::Value as Json;
 
 pub use values::{ALL_PROMISES, Shape, Shard, TWO_LEADERS};
@@ -89,6 +90,11 @@ pub enum Command {
     /// It also judges the four session guarantees. Each "no" names the lines that prove it. Without `--expect`, the exit
     /// code is 0 whatever the verdicts are.
     History(HistoryArguments),
+    /// Turn rows of PostgreSQL's `pg_stat_replication` into the lag of a scenario
+    ///
+    /// For each standby, it says how much of the lag is not sent yet, on the wire and not applied yet, and prints the field
+    /// `network`. Try `psql -c "TABLE pg_stat_replication" | replicascope lag -` while there are writes.
+    Lag(LagArguments),
     /// List the built-in stories, or print one as a start for your own scenario
     ///
     /// `replicascope stories double-transfer > mine.json` gives you a file to edit. If your changes give other verdicts,
@@ -99,7 +105,7 @@ pub enum Command {
     },
     /// List the settings of real systems, or print those of one
     ///
-    /// To run a story with them, add `--set /preset=NAME` to `run`.
+    /// The list says which were measured against a real server. To run a story with them, add `--set /preset=NAME` to `run`.
     Presets {
         /// The system whose settings to print, as fields of a scenario
         name: Option<String>,
@@ -283,6 +289,19 @@ pub struct HistoryArguments {
         history::PROMISES.join(", "),
     ))]
     pub expect: Vec<Names>,
+    /// Print one JSON object
+    #[arg(long, overrides_with = "json")]
+    pub json: bool,
+}
+
+#[derive(Debug, PartialEq, Args)]
+pub struct LagArguments {
+    /// What psql has printed in any of its usual formats, CSV, JSON, or - for standard input
+    #[arg(value_hint = FilePath)]
+    pub file: OsString,
+    /// The round trip time to the standby, as `ping` shows it. Without it, `write_lag` counts as the round trip, up to 300 ms
+    #[arg(long, value_name = "MS", value_parser = round_trip_us, overrides_with = "rtt")]
+    pub rtt: Option<u64>,
     /// Print one JSON object
     #[arg(long, overrides_with = "json")]
     pub json: bool,

@@ -96,6 +96,7 @@ impl Audience {
             }
             Command::Fixes(fixes) => fixes.json,
             Command::History(history) => history.json,
+            Command::Lag(lag) => lag.json,
             Command::Stories { name } | Command::Presets { name } => name.is_some(),
             Command::Completions { .. } | Command::Man => true,
             Command::Check { .. } => false,

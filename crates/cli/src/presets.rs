@@ -1,6 +1,6 @@
 //! The settings of real systems: a list of the presets, and what each one sets.
 
-use replication::scenario::presets::presets;
+use replication::scenario::presets::{Preset, presets};
 
 use crate::output::Text;
 use crate::suggestion::did_you_mean;
@@ -12,7 +12,13 @@ pub fn names() -> Vec<String> {
 /// All presets by system, a line for each.
 pub fn list() -> Text {
     let presets = presets();
-    let rows = presets.iter().map(|it| [&*it.system, &it.id, &it.name]);
+    let describe = |preset: &Preset| match preset.measured_against() {
+        Some(server) => format!("{}; measured against {server}", preset.name),
+        None => format!("{}; only read from its documentation", preset.name),
+    };
+    let descriptions: Vec<String> = presets.iter().map(describe).collect();
+    let rows = presets.iter().zip(&descriptions);
+    let rows = rows.map(|(it, description)| [&*it.system, &it.id, description]);
     Text::listing(&rows.collect::<Vec<_>>())
 }
 

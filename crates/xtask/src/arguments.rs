@@ -63,6 +63,12 @@ impl Arguments {
         .transpose()
     }
 
+    /// Takes the words that are left and are no options.
+    pub fn names(&mut self) -> Vec<String> {
+        let names = self.words.extract_if(.., |word| !word.starts_with('-'));
+        names.collect()
+    }
+
     /// Refuses the words that are left.
     ///
     /// # Errors

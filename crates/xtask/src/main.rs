@@ -4,6 +4,7 @@
 
 mod arguments;
 mod bench;
+mod conformance;
 mod documents;
 mod english;
 mod fix;
@@ -39,6 +40,10 @@ cargo xtask COMMAND
   bench               measure, and print a table; --only WORD measures one group
   swarm               run random scenarios against what theory says of them
                         --seeds FIRST..END which (0..2000), --document N prints the scenario of a seed
+  conformance [NAME]  measure real servers, and compare the presets with them; takes about 5 minutes
+                        NAME is postgresql, mysql, redis, etcd, mongodb, or one experiment
+                        --delay MS between the nodes (100), --predict writes predictions for it instead
+                        --compare only writes the page again; SERVERS names the folder of conda-forge's servers
   semver              compare the public Rust API with the last release; needs git's history
 
 Each command first installs what it needs and does not find, and says what it does.";
@@ -105,6 +110,21 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
             arguments.done()?;
             let seeds = seeds.as_deref().unwrap_or(swarm::TESTED);
             swarm::swarm(&project, seeds, document.as_deref())
+        }
+        Some("conformance") => {
+            let delay_ms = arguments.number("--delay")?;
+            let delay_ms = delay_ms.unwrap_or(conformance::DELAY_MS);
+            if arguments.flag("--predict") {
+                arguments.done()?;
+                return conformance::predict(&project, delay_ms);
+            }
+            if arguments.flag("--compare") {
+                arguments.done()?;
+                return conformance::compare(&project);
+            }
+            let names = arguments.names();
+            arguments.done()?;
+            conformance::measure(&project, delay_ms, &names)
         }
         Some("semver") => {
             arguments.done()?;

@@ -66,6 +66,11 @@ impl Project {
         self.root.join("target/conda")
     }
 
+    /// Where pip installs Python's packages.
+    pub fn python_packages(&self) -> PathBuf {
+        self.root.join("target/python")
+    }
+
     /// The folder for reports that are needed if something fails.
     pub fn logs(&self) -> PathBuf {
         self.root.join("target/xtask")

@@ -46,6 +46,8 @@ pub enum Kind {
     },
     /// The packages of `web/e2e/package-lock.json`.
     Npm,
+    /// The packages of `conformance/requirements.txt`.
+    Pip,
     /// A program that Debian has a package for.
     Package {
         /// Its possible names or paths. The first one that is found counts.
@@ -126,6 +128,24 @@ pub const NPM: Tool = Tool {
     name: "npm packages",
     takes: "10 seconds",
     kind: Kind::Npm,
+};
+
+/// Runs the rig that measures real servers, and its checks.
+pub const PYTHON: Tool = Tool {
+    name: "python3",
+    takes: "",
+    kind: Kind::Given {
+        program: "python3",
+        major_min: 3,
+        remedy: "install Python 3.11 or newer, with pip: https://www.python.org/",
+    },
+};
+
+/// The databases' clients, ruff and ty.
+pub const PIP: Tool = Tool {
+    name: "Python packages",
+    takes: "15 seconds",
+    kind: Kind::Pip,
 };
 
 /// The browser that runs all tests of the page. `web/e2e/chromium.mjs` looks for the same names.
@@ -227,8 +247,26 @@ impl Tool {
                 Some(found) if found == *wanted => Presence::Ready,
                 Some(found) => Presence::Other(found),
             },
-            Kind::Npm => present(npm_is_current(project)),
+            Kind::Npm | Kind::Pip => {
+                present(self.lock(project).is_some_and(|lock| is_current(&lock)))
+            }
             Kind::Package { .. } => present(self.program(project).is_some()),
+        }
+    }
+
+    /// For a list of packages: its file, and the place for a copy of the one that was last installed. If they are equal,
+    /// there is nothing to install.
+    pub fn lock(&self, project: &Project) -> Option<[PathBuf; 2]> {
+        match self.kind {
+            Kind::Npm => Some([
+                npm_lock(project),
+                project.npm().join("node_modules/.installed-from.json"),
+            ]),
+            Kind::Pip => Some([
+                project.root().join(REQUIREMENTS),
+                project.python_packages().join(".installed-from.txt"),
+            ]),
+            _ => None,
         }
     }
 
@@ -253,20 +291,17 @@ pub fn browser(project: &Project) -> Option<PathBuf> {
     CHROMIUM.program(project)
 }
 
-/// A copy of the lock file from which npm last installed. If it equals the current one, there is nothing to install.
-pub fn npm_installed_from(project: &Project) -> PathBuf {
-    project.npm().join("node_modules/.installed-from.json")
-}
+/// What pip installs, in exact versions.
+pub const REQUIREMENTS: &str = "conformance/requirements.txt";
 
 /// npm's lock file.
 pub fn npm_lock(project: &Project) -> PathBuf {
     project.npm().join("package-lock.json")
 }
 
-fn npm_is_current(project: &Project) -> bool {
-    let read = |path: PathBuf| std::fs::read(path).ok();
-    let installed = read(npm_installed_from(project));
-    installed.is_some() && installed == read(npm_lock(project))
+fn is_current([lock, installed]: &[PathBuf; 2]) -> bool {
+    let installed = std::fs::read(installed).ok();
+    installed.is_some() && installed == std::fs::read(lock).ok()
 }
 
 fn target_folder(project: &Project, target: &str) -> Option<PathBuf> {

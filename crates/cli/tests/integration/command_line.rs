@@ -386,6 +386,14 @@ fn presets_are_listed_and_one_can_be_pasted_into_a_scenario() {
         list.stdout.starts_with("PostgreSQL\n  postgresql "),
         "{list:?}"
     );
+    let line_of = |name: &str| {
+        let mut lines = list.stdout.lines();
+        lines
+            .find(|line| line.starts_with(&format!("  {name} ")))
+            .unwrap()
+    };
+    assert!(line_of("etcd").contains("; measured against etcd 3."));
+    assert!(line_of("dynamo").ends_with("; only read from its documentation"));
     let names = list
         .stdout
         .lines()

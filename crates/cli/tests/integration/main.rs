@@ -6,6 +6,7 @@ mod explore;
 mod fixes;
 mod history;
 mod judged_history;
+mod lag;
 mod merge_limits;
 mod no_effect;
 mod round_trip;

@@ -106,6 +106,9 @@ pub fn knobs(board: &Board) -> Knob {
         }
         knobs.extend(places(board));
     }
+    if board.is(ProtocolKind::SingleLeader) {
+        knobs.push(Knob::PastedLag);
+    }
     let pointer = fields::JITTER.pointer;
     let jitter = scene::quantity::decimal(jitter_tenths, 10);
     let written = |tenths| format!("×{}", scene::quantity::decimal(tenths, 10));

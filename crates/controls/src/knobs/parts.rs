@@ -66,6 +66,8 @@ pub enum Knob {
         /// Its address.
         link: &'static str,
     },
+    /// A place to paste rows of `pg_stat_replication`, which then give the lag.
+    PastedLag,
     /// Knobs that belong together.
     Group(&'static str, Vec<Knob>),
     /// Knobs that are folded away unless the story is about them.

@@ -12,6 +12,8 @@ use crate::primitives::time::SimTime;
 
 pub mod fields;
 pub mod limits;
+mod measured;
+pub mod pg_stat_replication;
 mod pointer;
 pub mod presets;
 pub(crate) mod read;

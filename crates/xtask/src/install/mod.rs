@@ -1,6 +1,6 @@
 //! Installs missing tools, several at a time.
 //!
-//! Programs from crates.io and npm go into the working tree. Debian's packages need root: see `sudo`.
+//! Programs from crates.io, npm and PyPI go into the working tree. Debian's packages need root: see `sudo`.
 
 use std::cell::LazyCell;
 use std::fs;
@@ -143,6 +143,20 @@ fn plan(
             command.current_dir(project.npm());
             Ok(command)
         }
+        Kind::Pip => {
+            let mut command = project.command(tools::PYTHON.name);
+            command.args([
+                "-m",
+                "pip",
+                "install",
+                "--no-compile",
+                "--upgrade",
+                "--requirement",
+                tools::REQUIREMENTS,
+            ]);
+            command.arg("--target").arg(project.python_packages());
+            Ok(command)
+        }
         Kind::Package {
             packages, remedy, ..
         } => match project.find_program(&["apt-get"]) {
@@ -242,11 +256,11 @@ fn install(project: &Project, tool: &Tool, command: Command) -> Option<Missing> 
             );
         }
     });
-    if let Kind::Npm = tool.kind
+    if let Some([lock, installed]) = tool.lock(project)
         && finished.ok
     {
-        // If this fails, npm installs the same again next time.
-        let _ = fs::copy(tools::npm_lock(project), tools::npm_installed_from(project));
+        // If this fails, the same is installed again next time.
+        let _ = fs::copy(lock, installed);
     }
     match (finished.ok, tool.presence(project)) {
         (true, Presence::Ready) => {

@@ -27,6 +27,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("xtask", &["replication"]),
     ("swarm", &["replication", "history"]),
     ("gallery", &["replication", "scene"]),
+    ("conformance", &["replication"]),
     ("parts", &[]),
     ("trials", &[]),
 ];

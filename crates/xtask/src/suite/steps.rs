@@ -10,9 +10,10 @@ use super::schedule::Holds;
 use crate::project::Project;
 use crate::shell::Finished;
 use crate::tools::{
-    CHROMIUM, CLIPPY, FIREFOX, FOR_THE_SITE, NODE, NPM, RUSTFMT, Tool, WASM, WEBKIT, XVFB,
+    CHROMIUM, CLIPPY, FIREFOX, FOR_THE_SITE, NODE, NPM, PIP, PYTHON, RUSTFMT, Tool, WASM, WEBKIT,
+    XVFB,
 };
-use crate::{english, order, shell, site, swarm};
+use crate::{conformance, english, order, shell, site, swarm};
 
 /// One check.
 pub struct Step {
@@ -112,6 +113,15 @@ pub const STEPS: &[Step] = &[
         holds: Holds::Nothing,
         tier: Tier::Both,
         check: lint_scripts,
+    },
+    Step {
+        name: "lint-python",
+        what: "the Python that meets real servers is formatted, has no lints, and uses values as their types allow",
+        needs: &[],
+        tools: &[&PYTHON, &PIP],
+        holds: Holds::Nothing,
+        tier: Tier::Full,
+        check: |project, hear| all(conformance::checks(project), hear),
     },
     Step {
         name: "site",

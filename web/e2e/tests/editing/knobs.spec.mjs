@@ -94,6 +94,31 @@ test.describe('real systems', { tag: '@once' }, () => {
     expect(claims.size).toBe(3);
   });
 
+  test('one says whether it was measured against a real server', async ({ page }) => {
+    await open(page);
+    const presets = page.getByLabel('Like a real system');
+    await presets.selectOption('postgresql-on');
+    await expect(page.locator('#preset-evidence')).toContainText('Measured against a real server, PostgreSQL');
+    await presets.selectOption('dynamo');
+    await expect(page.locator('#preset-evidence')).toContainText('Only read from its documentation');
+  });
+
+  test('a pasted row of pg_stat_replication gives the lag in its three places', async ({ page }) => {
+    await open(page);
+    await load(page, one);
+    await unfoldAll(page);
+    const pasted = page.locator('.pasted-lag');
+    const rows = pasted.getByLabel('Paste rows of pg_stat_replication');
+    await rows.fill('<b> | soon');
+    await expect(pasted.locator('.refused')).toContainText('line 1');
+    await rows.fill('<b> | 00:00:00.25 | 00:00:00.25 | 00:00:00.55');
+    await pasted.getByLabel('Ping to the standby').fill('200');
+    await expect(pasted.locator('td:last-child')).toHaveText(['50 ms', '100 ms', '300 ms']);
+    await pasted.getByRole('button', { name: /^Use the lag of\s+<b>$/ }).click();
+    await expect(page.locator('#lag-split')).toHaveValue('own');
+    expect(JSON.stringify(await documentOf(page))).toMatch(/lag_split":\{"unsent":50,"on_wire":100,"unapplied":300\}/);
+  });
+
   test('one of the same kind acts within the run, one of another applies to the whole run', async ({ page }) => {
     await open(page);
     await load(page, one);

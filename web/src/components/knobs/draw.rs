@@ -5,6 +5,7 @@ use std::rc::Rc;
 use controls::knobs::{Choice, Knob, List, NoteKind, Slider, Switch, Words};
 use yew::prelude::*;
 
+use super::pasted_lag::PastedLag;
 use crate::app::context::AppContext;
 use crate::components::dialogs::terms::Prose;
 use crate::components::widgets::choice::Choice as ChoiceOf;
@@ -32,6 +33,7 @@ pub fn draw(app: &AppContext, knob: Knob) -> Html {
                 { "." }
             </p>
         },
+        Knob::PastedLag => html! { <PastedLag key="pasted-lag" app={app.clone()}/> },
         Knob::Group(legend, knobs) => html! {
             <fieldset key={legend}><legend>{ legend }</legend><>{ for all(knobs) }</></fieldset>
         },

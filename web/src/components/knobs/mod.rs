@@ -1,6 +1,7 @@
 //! The knobs, and what else decides how a run goes: real systems to choose from, the seed, and what one can break.
 
 mod draw;
+mod pasted_lag;
 mod presets;
 
 use controls::knobs::{Board, IN_A_FIGURE, entrance, others, told};

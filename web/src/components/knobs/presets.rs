@@ -6,6 +6,7 @@ use replication::scenario::presets::{Preset, presets};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
+use crate::components::panels::topbar::is_one_file;
 use crate::platform;
 
 /// A list of presets by system, and what the chosen one claims.
@@ -62,8 +63,25 @@ pub fn Presets(props: &AppProps) -> Html {
                     <a href={preset.link.clone()} target="_blank" rel="noopener noreferrer">{ "What its makers say" }</a>
                     { format!(" ({})", preset.version) }
                 </p>
+                { evidence(preset) }
             }
         </fieldset>
+    }
+}
+
+/// Whether a preset has been compared with its system.
+fn evidence(preset: &Preset) -> Html {
+    html! {
+        <p class="why" id="preset-evidence">
+            if let Some(server) = preset.measured_against() {
+                { format!("Measured against a real server, {server}. ") }
+                if !is_one_file() {
+                    <a href="reference-conformance.html" target="_blank" rel="noopener">{ "Predicted and measured" }</a>
+                }
+            } else {
+                { "Only read from its documentation, and not measured against a real server." }
+            }
+        </p>
     }
 }
 

@@ -104,7 +104,7 @@ pub fn Ways(props: &AppProps) -> Html {
 }
 
 /// Whether this is the site in one file. It has no other pages, so `web/one-file/gallery.js` opens the gallery over this one.
-fn is_one_file() -> bool {
+pub fn is_one_file() -> bool {
     let marked = platform::document().and_then(|page| page.query_selector(".alone").ok()?);
     marked.is_some()
 }

@@ -1,0 +1,59 @@
+"""Finds the programs of a server."""
+
+import os
+import pwd
+import re
+import shutil
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+
+
+class RigError(Exception):
+    """Something that a person can put right, in words for that person."""
+
+
+@dataclass(frozen=True)
+class Program:
+    """A server's main program. Its tools are in the same folder."""
+
+    path: Path
+    version: str
+    user: str | None
+    """Who runs it, if that is not the one who runs the rig."""
+
+    def run(self, *arguments: object, tool: str | None = None) -> None:
+        command = [str(word) for word in (self.path.with_name(tool or self.path.name), *arguments)]
+        done = subprocess.run(command, capture_output=True, text=True, user=self.user, cwd="/", timeout=300)
+        if done.returncode != 0:
+            raise RigError(f"{' '.join(command)} failed:\n{done.stdout}{done.stderr}")
+
+    def own(self, folder: Path) -> None:
+        """Gives a folder to the user of the program."""
+        if self.user is not None:
+            owner = pwd.getpwnam(self.user).pw_uid
+            for path in (folder, *folder.rglob("*")):
+                os.chown(path, owner, -1)
+
+
+def find(name: str, package: str, servers: Path, refuses_root: bool) -> Program:
+    """Looks in conda-forge's package under `servers`, then on the path, then where Debian keeps servers."""
+    debian = ["/usr/sbin", *sorted(Path("/usr/lib/postgresql").glob("*/bin"), reverse=True)]
+    folders = [servers / package / "bin", os.environ.get("PATH", ""), *debian]
+    found = shutil.which(name, path=os.pathsep.join(map(str, folders)))
+    install = f"micromamba create -y -p {servers / package} -c conda-forge {package}"
+    if found is None:
+        raise RigError(f"{name} is missing. Install your system's package, or run:\n  {install}")
+
+    user = "nobody" if refuses_root and os.geteuid() == 0 else None
+    try:
+        said = subprocess.run([found, "--version"], capture_output=True, text=True, user=user, cwd="/").stdout
+    except PermissionError:
+        raise RigError(
+            f"{name} does not run as root, and the user {user} may not run {found}. "
+            "Run the suite as another user, or install the server elsewhere and name that folder in SERVERS."
+        ) from None
+    version = re.search(r"\d+(\.\d+)+", said)
+    if version is None or "MariaDB" in said:
+        raise RigError(f"{found} is not the server that is needed: it says {said.strip()!r}. Run:\n  {install}")
+    return Program(Path(found).resolve(), version.group(), user)

@@ -1,0 +1,86 @@
+"""A master with two replicas, and three Sentinels."""
+
+from pathlib import Path
+
+import redis
+from redis.backoff import NoBackoff
+from redis.retry import Retry
+
+from rig.cluster import NODES, Cluster, Session, wait_for
+from rig.network import HOST
+
+MASTER, *REPLICAS = NODES
+
+# The arguments of the `WAIT` that follows each write, if one does.
+PRESETS = {"redis-sentinel": None, "redis-wait": (1, 1000)}
+
+
+class RedisSession(Session):
+    def __init__(self, port: int, wait: tuple[int, int] | None = None) -> None:
+        # `WAIT` is about the writes of its own connection.
+        self.client = redis.Redis(HOST, port, retry=Retry(NoBackoff(), 0), single_connection_client=True, protocol=2)
+        self._wait = wait
+
+    def read(self, key: str) -> int | None:
+        value = self.client.get(key)
+        return None if value is None else int(value)
+
+    def write(self, key: str, value: int) -> None:
+        self.client.set(key, value)
+        self._wait_for_replicas()
+
+    def add(self, key: str, amount: int) -> None:
+        self.client.incrby(key, amount)
+        self._wait_for_replicas()
+
+    def leads(self) -> bool:
+        return self.client.info("replication")["role"] == "master"
+
+    def _wait_for_replicas(self) -> None:
+        if self._wait:
+            self.client.wait(*self._wait)
+
+
+class Redis(Cluster):
+    program_name = "redis-server"
+    package = "redis-server"
+    side_by_side = 14
+
+    def set_up(self, template: Path) -> None:
+        ways = {node: self.network.proxy(node, self.ports[node]) for node in NODES}
+        for node in NODES:
+            settings = [f"dbfilename {node}.rdb", f"replica-announce-ip {HOST}", f"replica-announce-port {ways[node]}"]
+            follows = [] if node == MASTER else [f"replicaof {HOST} {ways[MASTER]}"]
+            self._start_with(node, self.ports[node], settings + follows)
+        wait_for("the replicas", self._replicas_follow)
+
+        for node, port in self.other_ports.items():
+            name = f"sentinel-{node}"
+            settings = [
+                f"sentinel announce-ip {HOST}",
+                f"sentinel announce-port {self.network.proxy(name, port)}",
+                f"sentinel monitor main {HOST} {ways[MASTER]} 2",
+            ]
+            self._start_with(name, port, settings, "--sentinel")
+        for port in self.other_ports.values():
+            wait_for("the Sentinels", lambda port=port: knows_all(port))
+
+    def connect(self, node: str) -> RedisSession:
+        return RedisSession(self.ports[node], PRESETS[self.scenario["preset"]])
+
+    def _start_with(self, name: str, port: int, settings: list[str], *flags: str) -> None:
+        # Sentinel rewrites these files, so the settings can't be arguments.
+        file = self.folder / f"{name}.conf"
+        file.write_text("\n".join((f"bind {HOST}", f"port {port}", *settings, "")))
+        self.commands[name] = [file, *flags]
+        self.start(name)
+
+    def _replicas_follow(self) -> bool:
+        master = self.connect(MASTER).client
+        master.set("ready", 1)
+        return master.wait(len(REPLICAS), 1000) == len(REPLICAS)
+
+
+def knows_all(sentinel_port: int) -> bool:
+    known = RedisSession(sentinel_port).client.info("sentinel")["master0"]
+    return known["slaves"] == 2 and known["sentinels"] == 3

@@ -1,0 +1,73 @@
+//! Turns rows of `pg_stat_replication` into the lag of a scenario.
+
+use replication::scenario::pg_stat_replication::{self, BYTES_MAX, EMPTY, Lag, Standby};
+use serde_json::{Value as Json, json};
+use text::time::duration;
+
+use crate::arguments::LagArguments;
+use crate::output::{self, FAINT, TITLE, Text};
+use crate::{Outcome, bytes_of, shown};
+
+/// The version of what `--json` prints.
+const VERSION: u32 = 1;
+
+pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
+    let bytes = bytes_of(&arguments.file, BYTES_MAX)?;
+    let pasted = text::encoding::decode(&bytes);
+    let pasted = pasted.unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
+    let standbys = match bytes.len() > BYTES_MAX {
+        true => Err(format!("the file is too long: at most {BYTES_MAX} bytes")),
+        false => pg_stat_replication::read(&pasted),
+    };
+    let standbys = standbys.map_err(|why| format!("{}: {why}", shown(&arguments.file)))?;
+    let lags = standbys.iter().map(|it| (it, it.lag(arguments.rtt)));
+    if arguments.json {
+        let standbys: Vec<Json> = lags.map(|(it, lag)| in_json(it, lag)).collect();
+        let all = json!({ "version": VERSION, "standbys": standbys });
+        return Ok(Outcome::fine(crate::json(&all)));
+    }
+    let mut print = Text::default();
+    for (standby, lag) in lags {
+        print.styled(TITLE, &output::line(standby.name()));
+        match lag {
+            Some(lag) => describe(&mut print, lag),
+            None => writeln!(print, " has an empty lag. {EMPTY}."),
+        }
+    }
+    Ok(Outcome::fine(print))
+}
+
+fn describe(print: &mut Text, lag: Lag) {
+    writeln!(print, " shows a write {} later", duration(lag.whole_us));
+    for (place, us) in lag.places() {
+        writeln!(print, "  {place:15}  {}", duration(us));
+    }
+    match network(lag) {
+        Ok(network) => writeln!(print, "  \"network\": {network}"),
+        Err(why) => writeln!(print, "  {why}"),
+    }
+    if let Some(assumption) = lag.assumption() {
+        print.styled(FAINT, &format!("  {assumption}"));
+        writeln!(print);
+    }
+}
+
+/// The field `network` of a scenario.
+fn network(lag: Lag) -> Result<Json, String> {
+    let field = |(pointer, value): (String, Json)| (pointer.replace("/network/", ""), value);
+    Ok(lag.changes()?.into_iter().map(field).collect())
+}
+
+fn in_json(standby: &Standby, lag: Option<Lag>) -> Json {
+    json!({
+        "name": standby.name(),
+        "lag": lag.map(|lag| json!({
+            "whole_us": lag.whole_us,
+            "unsent_us": lag.unsent_us,
+            "on_wire_us": lag.on_wire_us,
+            "unapplied_us": lag.unapplied_us,
+            "round_trip_us": lag.round_trip_us,
+        })),
+        "network": lag.and_then(|lag| network(lag).ok()),
+    })
+}

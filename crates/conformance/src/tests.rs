@@ -1,0 +1,135 @@
+//! The presets against the committed measurements, and the rules by which they are compared.
+
+use std::sync::LazyLock;
+
+use expect_test::expect_file;
+use serde_json::{Value as Json, json};
+
+use crate::comparison::{Row, Table, complaints};
+use crate::experiment::{Experiment, SYSTEMS};
+use crate::figure::{Figure, Samples, Unit};
+use crate::files::{self, Miss};
+use crate::page;
+
+static TABLES: LazyLock<Vec<Table>> = LazyLock::new(|| Table::all().unwrap());
+
+#[test]
+fn each_preset_predicts_what_was_measured_or_the_miss_is_listed() {
+    for (_, system) in SYSTEMS {
+        assert!(TABLES.iter().any(|it| it.system == system), "{system}");
+    }
+    let complaints = complaints(&TABLES, &files::misses().unwrap());
+    assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
+}
+
+#[test]
+fn the_page_shows_what_was_measured() {
+    expect_file![files::whole(files::PAGE)].assert_eq(&page::page(&TABLES));
+}
+
+#[test]
+fn the_presets_that_say_they_were_measured_are_those_that_were() {
+    expect_file![files::whole(files::MEASURED_PRESETS)].assert_eq(&page::measured_presets(&TABLES));
+}
+
+#[test]
+fn an_experiment_leaves_the_protocol_to_its_preset_and_names_each_figure_once() {
+    let mut ids = std::collections::BTreeSet::new();
+    for (system, _) in SYSTEMS {
+        for experiment in Experiment::all(system, 100).unwrap() {
+            assert!(
+                experiment.scenario["protocol"].is_null(),
+                "{}",
+                experiment.id
+            );
+            for figure in &experiment.figures {
+                assert!(ids.insert(experiment.id_of(figure)), "{}", figure.title);
+            }
+        }
+    }
+}
+
+fn samples(unit: Unit, sorted: &[f64]) -> Samples {
+    let sorted = sorted.to_vec();
+    Samples { unit, sorted }
+}
+
+#[test]
+fn a_prediction_agrees_only_within_the_stated_limits() {
+    let one_is_slow = [200.0, 200.0, 200.0, 200.0, 200.0, 200.0, 200.0, 900.0];
+    for (unit, measured, agrees, misses) in [
+        (Unit::Ms, &[200.0][..], 239.0, 241.0),
+        (Unit::Ms, &[3.0], 12.0, 14.0),
+        (Unit::Ms, &[100.0, 100.0, 500.0], 499.0, 501.0),
+        (Unit::Ms, &one_is_slow, 239.0, 241.0),
+        (Unit::Writes, &[0.0, 0.0], 0.0, 1.0),
+        (Unit::Percent, &[0.0, 1.0], 59.0, 61.0),
+        (Unit::Verdict, &[0.0, 1.0], 1.0, 0.0),
+    ] {
+        let measured = samples(unit, measured);
+        assert!(measured.agree_with(Some(agrees)), "{agrees}");
+        assert!(!measured.agree_with(Some(misses)), "{misses}");
+        assert!(!measured.agree_with(None));
+    }
+}
+
+#[test]
+fn a_miss_must_be_listed_and_what_is_listed_must_be_a_miss() {
+    let count = |predicted, is_listed: bool| {
+        let row = Row {
+            id: "a".to_owned(),
+            title: String::new(),
+            preset: String::new(),
+            measured: samples(Unit::Ms, &[200.0]),
+            predicted: Some(predicted),
+            written_down: None,
+            reason: is_listed.then(String::new),
+        };
+        let table = Table {
+            delay_ms: 100,
+            system: "",
+            server: String::new(),
+            cores: 1,
+            load: 0.0,
+            rows: vec![row],
+        };
+        let listed = is_listed.then(|| Miss {
+            figures: vec!["a".to_owned()],
+            delays_ms: vec![100],
+            reason: String::new(),
+        });
+        complaints(&[table], listed.as_slice()).len()
+    };
+    assert_eq!([count(200.0, false), count(900.0, true)], [0, 0]);
+    assert_eq!([count(900.0, false), count(200.0, true)], [1, 1]);
+}
+
+#[test]
+fn each_figure_is_read_from_a_log() {
+    let read = |writes: Json, read: &str, of: &str| {
+        let look = json!({ "read": ["x"], "as": "r" });
+        let scenario = json!({
+            "clients": [{ "name": "A", "does": writes }, { "name": "B", "does": [look, look, look] }],
+            "limits": { "time_ms": 100 }
+        });
+        let log = json!({
+            "A": [[0, 10, true, null], [20, 50, true, null], [60, null, false, null]],
+            "B": [[30, 31, true, 2], [55, 56, true, 1], [70, 80, false, null]]
+        });
+        let figure = json!({ "read": read, "of": of, "title": "" });
+        let figure: Figure = serde_json::from_value(figure).unwrap();
+        figure
+            .samples(&scenario, &[serde_json::from_value(log).unwrap()])
+            .sorted
+    };
+    let writes = || json!([1, 2, 3].map(|value| json!({ "write": { "x": value }, "as": "w" })));
+    assert_eq!(read(writes(), "latency", "w"), [10.0, 30.0, 40.0]);
+    assert_eq!(read(writes(), "duration", "r"), [50.0]);
+    assert_eq!(read(writes(), "outage", "w"), [50.0]);
+    assert_eq!(read(writes(), "answered", "w"), [0.0, 1.0, 1.0]);
+    assert_eq!(read(writes(), "stale", "r"), [0.0, 1.0]);
+    assert_eq!(read(writes(), "unacknowledged", "r"), [0.0, 1.0]);
+    assert_eq!(read(writes(), "goes_back", "r"), [1.0]);
+    let add = json!({ "add": { "x": 1 }, "as": "w" });
+    assert_eq!(read(json!([add, add, add]), "lost", "w"), [1.0]);
+}

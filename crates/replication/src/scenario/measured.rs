@@ -1,0 +1,14 @@
+//! Which presets were measured against a real server. `crates/conformance` generates the list from the measurements.
+
+use super::presets::Preset;
+
+const MEASURED: &str = include_str!("../../measured_presets.txt");
+
+impl Preset {
+    /// The real server that it was measured against, with its version, as `etcd 3.4.16`. `None` if it was only read
+    /// from the documentation.
+    pub fn measured_against(&self) -> Option<&'static str> {
+        let mut lines = MEASURED.lines().filter_map(|line| line.split_once(' '));
+        lines.find_map(|(id, server)| (id == self.id).then_some(server))
+    }
+}

@@ -1,0 +1,74 @@
+//! PostgreSQL's type `interval`, as its clients print it.
+
+const SECOND_US: u64 = 1_000_000;
+const MINUTE_US: u64 = 60 * SECOND_US;
+const HOUR_US: u64 = 60 * MINUTE_US;
+const DAY_US: u64 = 24 * HOUR_US;
+
+/// Reads `00:00:00.000512`, `1 day 02:03:04`, `@ 1 min 0.5 secs` or `PT0.5S` into microseconds. A number alone is in
+/// seconds, as PostgreSQL reads it.
+pub fn us(text: &str) -> Option<u64> {
+    if let Some(iso) = text.strip_prefix("PT") {
+        return iso_8601(iso);
+    }
+    let mut words = text.trim_start_matches('@').split_whitespace().peekable();
+    words.peek()?;
+    let mut sum: u64 = 0;
+    while let Some(word) = words.next() {
+        let us = match word.contains(':') {
+            true => clock(word)?,
+            false => scaled(word, words.next().map_or(Some(SECOND_US), unit_us)?)?,
+        };
+        sum = sum.checked_add(us)?;
+    }
+    Some(sum)
+}
+
+fn unit_us(word: &str) -> Option<u64> {
+    Some(match word.trim_end_matches('s') {
+        "year" => 360 * DAY_US,
+        "mon" => 30 * DAY_US,
+        "day" => DAY_US,
+        "hour" => HOUR_US,
+        "min" => MINUTE_US,
+        "sec" => SECOND_US,
+        _ => return None,
+    })
+}
+
+fn clock(word: &str) -> Option<u64> {
+    let (hours, rest) = word.split_once(':')?;
+    let (minutes, seconds) = rest.split_once(':')?;
+    let us = scaled(hours, HOUR_US)?.checked_add(scaled(minutes, MINUTE_US)?)?;
+    us.checked_add(scaled(seconds, SECOND_US)?)
+}
+
+fn iso_8601(mut rest: &str) -> Option<u64> {
+    let mut sum: Option<u64> = None;
+    for (letter, unit_us) in [('H', HOUR_US), ('M', MINUTE_US), ('S', SECOND_US)] {
+        if let Some((number, after)) = rest.split_once(letter) {
+            sum = Some(sum.unwrap_or(0).checked_add(scaled(number, unit_us)?)?);
+            rest = after;
+        }
+    }
+    sum.filter(|_| rest.is_empty())
+}
+
+/// A decimal number times its unit. What is less than 1 then is dropped.
+pub fn scaled(number: &str, unit: u64) -> Option<u64> {
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    if !whole
+        .bytes()
+        .chain(fraction.bytes())
+        .all(|it| it.is_ascii_digit())
+    {
+        return None;
+    }
+    let digits = fraction.bytes().rev().map(|digit| u64::from(digit - b'0'));
+    let part = digits.fold(0, |part, digit| (part + digit * unit) / 10);
+    whole
+        .parse::<u64>()
+        .ok()?
+        .checked_mul(unit)?
+        .checked_add(part)
+}

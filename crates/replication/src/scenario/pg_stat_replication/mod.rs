@@ -1,0 +1,218 @@
+//! From pasted rows of PostgreSQL's `pg_stat_replication` to the lag in its three places.
+//!
+//! PostgreSQL measures each lag at the primary, so each includes the way back. With the round trip time RTT:
+//!
+//! | | |
+//! |---|---|
+//! | the lag | `replay_lag` − RTT / 2 |
+//! | unsent | `write_lag` − RTT |
+//! | on the wire | RTT / 2 |
+//! | unapplied | `replay_lag` − `flush_lag` |
+//!
+//! ```
+//! use replication::scenario::pg_stat_replication;
+//!
+//! let standbys = pg_stat_replication::read("b | 00:00:00.25 | 00:00:00.25 | 00:00:00.55")?;
+//! let lag = standbys[0].lag(Some(200_000)).expect("the row has lags");
+//! assert_eq!([lag.unsent_us, lag.on_wire_us, lag.unapplied_us], [50_000, 100_000, 300_000]);
+//! # Ok::<(), String>(())
+//! ```
+
+mod interval;
+mod rows;
+#[cfg(test)]
+mod tests;
+
+use serde_json::{Value as Json, json};
+use text::time::duration;
+
+use super::fields;
+
+/// A query whose answer [`read`] takes.
+pub const QUERY: &str =
+    "SELECT application_name, write_lag, flush_lag, replay_lag FROM pg_stat_replication";
+
+/// The longest text that is read.
+pub const BYTES_MAX: usize = 100_000;
+
+/// Why a row has no lags, and what to do.
+pub const EMPTY: &str =
+    "PostgreSQL shows a lag only while there are writes, and only to members of pg_monitor";
+
+/// If nobody has measured the round trip, it is assumed to be no longer than this. A longer `write_lag` is a backlog
+/// at the primary, and that is the part that a crash loses.
+const ASSUMED_ROUND_TRIP_US_MAX: u64 = 300_000;
+
+/// The longest lag that a scenario can have.
+const LAG_US_MAX: u64 = *super::limits::LAG_MS.end() as u64 * 1000;
+
+/// The columns that matter, in the order of the view.
+const COLUMNS: [&str; 3] = ["write_lag", "flush_lag", "replay_lag"];
+
+/// One row.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Standby {
+    name: String,
+    /// Those of [`COLUMNS`], unless one of them is empty.
+    lags_us: Option<[u64; 3]>,
+}
+
+/// The lag of one standby.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Lag {
+    /// How much later the standby shows a write.
+    pub whole_us: u64,
+    /// The part at the primary.
+    pub unsent_us: u64,
+    /// The part on the way.
+    pub on_wire_us: u64,
+    /// The part at the standby.
+    pub unapplied_us: u64,
+    /// The round trip time that these follow from.
+    pub round_trip_us: u64,
+    /// The one that was given, if one was. It can't be longer than `write_lag`.
+    given_round_trip_us: Option<u64>,
+}
+
+/// Reads what psql or another client shows: a table, expanded records, CSV, tabs or JSON, with or without a header.
+///
+/// # Errors
+/// If the text is too long, is no such table, or has no row with all three lags. The sentence says what is needed.
+pub fn read(pasted: &str) -> Result<Vec<Standby>, String> {
+    if pasted.len() > BYTES_MAX {
+        return Err(format!("the text is too long: at most {BYTES_MAX} bytes"));
+    }
+    let rows = rows::of(pasted)?;
+    let standbys = rows
+        .iter()
+        .zip(1..)
+        .map(|(row, number)| Standby::of(row, number));
+    let standbys: Vec<Standby> = standbys.collect::<Result<_, _>>()?;
+    if standbys.is_empty() {
+        return Err(format!("there is no row. Run this on the primary: {QUERY}"));
+    }
+    if standbys.iter().all(|standby| standby.lags_us.is_none()) {
+        return Err(format!("each row has an empty lag. {EMPTY}"));
+    }
+    Ok(standbys)
+}
+
+impl Standby {
+    fn of(row: &rows::Row, number: usize) -> Result<Self, String> {
+        let mut lags_us = Some([0; 3]);
+        for (place, column) in COLUMNS.into_iter().enumerate() {
+            let cell = row.cell(column);
+            let cell =
+                cell.ok_or_else(|| format!("row {number} has no column {column}. Run: {QUERY}"))?;
+            if rows::is_null(cell) {
+                lags_us = None;
+                continue;
+            }
+            let us = interval::us(cell).ok_or_else(|| {
+                let cell = text::escape::quoted(&text::phrase::cut(cell, 40));
+                format!("row {number}, {column}: {cell} is not allowed: an interval, such as 00:00:00.000512")
+            })?;
+            lags_us.iter_mut().for_each(|lags_us| lags_us[place] = us);
+        }
+        // Standbys that were not given a name are all called "walreceiver".
+        let names = ["application_name", "client_addr"].map(|column| row.cell(column));
+        let name = names
+            .into_iter()
+            .flatten()
+            .find(|name| !rows::is_null(name) && *name != "walreceiver");
+        let name = name.map_or_else(
+            || format!("standby {number}"),
+            |name| text::phrase::cut(name, 63),
+        );
+        Ok(Self { name, lags_us })
+    }
+
+    /// Its `application_name`, or else its address or its number. This is the user's text.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Its lag, unless the row has none. The view does not show the round trip time, but `ping` does.
+    pub fn lag(&self, given_round_trip_us: Option<u64>) -> Option<Lag> {
+        let [write_us, flush_us, replay_us] = self.lags_us?;
+        let round_trip_us = write_us.min(given_round_trip_us.unwrap_or(ASSUMED_ROUND_TRIP_US_MAX));
+        // The three are sampled at different moments, so a later step can seem to be the quicker one.
+        Some(Lag {
+            whole_us: replay_us.max(write_us) - round_trip_us / 2,
+            unsent_us: write_us - round_trip_us,
+            on_wire_us: round_trip_us / 2,
+            unapplied_us: replay_us.saturating_sub(flush_us),
+            round_trip_us,
+            given_round_trip_us,
+        })
+    }
+}
+
+impl Lag {
+    /// The three places in words, each with its part.
+    pub fn places(&self) -> [(&'static str, u64); 3] {
+        [
+            ("not sent yet", self.unsent_us),
+            ("on the wire", self.on_wire_us),
+            ("not applied yet", self.unapplied_us),
+        ]
+    }
+
+    /// A sentence about the round trip time, if it is not the one that was given.
+    pub fn assumption(&self) -> Option<String> {
+        let round_trip = duration(self.round_trip_us);
+        match self.given_round_trip_us {
+            None => Some(format!(
+                "This assumes a round trip of {round_trip}. If yours is shorter, more is unsent, and a crash loses that."
+            )),
+            Some(given_us) if given_us > self.round_trip_us => Some(format!(
+                "The round trip can’t be longer than write_lag, so it counts as {round_trip}."
+            )),
+            Some(_) => None,
+        }
+    }
+
+    /// The settings that give a scenario this lag: JSON pointers into `/network`, and their values.
+    ///
+    /// # Errors
+    /// If the lag is longer than a scenario allows.
+    pub fn changes(&self) -> Result<Vec<(String, Json)>, String> {
+        if self.whole_us > LAG_US_MAX {
+            return Err(format!(
+                "A scenario can have a lag of at most {}.",
+                duration(LAG_US_MAX)
+            ));
+        }
+        let ms = |us: u64| json!(us as f64 / 1000.0);
+        // One share has to be above 0.
+        let split = match self.places().iter().all(|(_, us)| *us == 0) {
+            true => json!({ "on_wire": 1 }),
+            false => json!({
+                "unsent": ms(self.unsent_us), "on_wire": ms(self.on_wire_us), "unapplied": ms(self.unapplied_us.min(LAG_US_MAX))
+            }),
+        };
+        Ok(vec![
+            (
+                fields::REPLICATION_LAG_MS.pointer.to_owned(),
+                ms(self.whole_us),
+            ),
+            (fields::LAG_SPLIT.pointer.to_owned(), split),
+            (fields::PEER_MS.pointer.to_owned(), ms(self.on_wire_us)),
+        ])
+    }
+}
+
+/// Reads a round trip time in milliseconds, as `ping` shows it, into microseconds.
+///
+/// # Errors
+/// If it is no such number. The text says what is allowed.
+pub fn round_trip_us(ms: &str) -> Result<u64, &'static str> {
+    let ms = ms
+        .trim()
+        .trim_end_matches("ms")
+        .trim_end()
+        .replace(',', ".");
+    let us = interval::scaled(&ms, 1000).filter(|us| *us <= LAG_US_MAX);
+    us.ok_or("0 to 60000 ms, decimals")
+}

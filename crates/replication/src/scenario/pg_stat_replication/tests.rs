@@ -1,0 +1,169 @@
+use super::*;
+use crate::scenario::Scenario;
+
+fn lags_us(pasted: &str) -> Vec<Option<[u64; 3]>> {
+    let standbys = read(pasted).unwrap_or_else(|why| panic!("{pasted}: {why}"));
+    standbys.iter().map(|standby| standby.lags_us).collect()
+}
+
+fn lag(lags_us: [u64; 3], round_trip_us: Option<u64>) -> Lag {
+    let (name, lags_us) = (String::new(), Some(lags_us));
+    Standby { name, lags_us }.lag(round_trip_us).unwrap()
+}
+
+#[test]
+fn each_format_of_psql_gives_the_same_standbys() {
+    let standby = |name: &str, lags_us| Standby {
+        name: name.to_owned(),
+        lags_us: Some(lags_us),
+    };
+    let expected = vec![
+        standby("n1", [203_181, 203_315, 496_215]),
+        standby("n2", [203_337, 203_426, 496_378]),
+    ];
+    let formats: Vec<&str> = include_str!("psql.txt").split("#### ").skip(1).collect();
+    assert!(formats.len() > 20);
+    for format in formats {
+        let (name, pasted) = format.split_once('\n').unwrap();
+        assert_eq!(read(pasted).as_ref(), Ok(&expected), "{name}");
+        assert_eq!(
+            read(&pasted.replace('\n', "\r\n")).as_ref(),
+            Ok(&expected),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn what_other_clients_show_is_read_too() {
+    let verbose = "0 years 0 mons 0 days 0 hours 0 mins";
+    for pasted in [
+        "00:00:00.000512 00:00:00.0015 00:00:02",
+        "shop=# select write_lag,\n  flush_lag, replay_lag\nshop-# from pg_stat_replication;\n write_lag | flush_lag | replay_lag\n 00:00:00.000512 | 00:00:00.0015 | 00:00:02\n(1 row)\nshop=#",
+        "\"replay_lag\";\"a;b\";\"WRITE_LAG\";\"flush_lag\"\n2;\"x;y\";0.000512;0.0015",
+        "| write_lag | flush_lag | replay_lag |\n|:--|--|--|\n| PT0.000512S | PT0.0015S | PT2S |",
+        "write_lag       00:00:00.000512\nflush_lag       00:00:00.0015\nreplay_lag      00:00:02",
+        &format!("b\t{verbose} 0.000512 secs\t{verbose} 0.0015 secs\t{verbose} 2.0 secs"),
+        r#"{ "rows": [{ "write_lag" : "00:00:00.000512", "flush_lag": 0.0015, "replay_lag": "00:00:02" }] }"#,
+    ] {
+        assert_eq!(lags_us(pasted), [Some([512, 1500, 2_000_000])], "{pasted}");
+    }
+    assert_eq!(interval::us("1 day 02:03:04"), Some(93_784_000_000));
+}
+
+#[test]
+fn a_standby_with_empty_lags_does_not_spoil_the_others() {
+    for pasted in [
+        "a | | |\nb | 00:00:01 | 00:00:02 | 00:00:03",
+        "a,00:00:01,00:00:02,NULL\nb,00:00:01,00:00:02,00:00:03",
+        "name\twrite_lag\tflush_lag\treplay_lag\na\nb\t1\t2\t3",
+        "write_lag |\nflush_lag |\nreplay_lag |\nwrite_lag | 1\nflush_lag | 2\nreplay_lag | 3",
+        r#"[{"write_lag":null,"flush_lag":null,"replay_lag":null},{"write_lag":1,"flush_lag":2,"replay_lag":3}]"#,
+    ] {
+        assert_eq!(
+            lags_us(pasted),
+            [None, Some([1_000_000, 2_000_000, 3_000_000])],
+            "{pasted}"
+        );
+    }
+}
+
+#[test]
+fn a_refusal_names_the_place_and_says_what_is_needed() {
+    for (pasted, start) in [
+        ("", "there is no row. Run this on the primary: SELECT"),
+        (
+            "write_lag | flush_lag | replay_lag\n---\n(0 rows)",
+            "there is no row",
+        ),
+        ("a | | |", "each row has an empty lag. PostgreSQL shows"),
+        ("\nhello", "line 2: it does not have write_lag"),
+        ("write_lag,replay_lag\n1,2", "row 1 has no column flush_lag"),
+        (
+            "write_lag,flush_lag,replay_lag\n1,2",
+            "line 2: it has 2 columns, and the header has 3",
+        ),
+        (
+            "write_lag,flush_lag,replay_lag\n1,-2,3",
+            "row 1, flush_lag: \"-2\" is not allowed: an interval",
+        ),
+        (
+            "write_lag,flush_lag,replay_lag\n1,2,99999999999999999999",
+            "row 1, replay_lag:",
+        ),
+        ("{\"write_lag\": }", "row 1 is not a whole JSON object"),
+        (&" ".repeat(BYTES_MAX + 1), "the text is too long"),
+    ] {
+        let why = read(pasted).unwrap_err();
+        assert!(why.starts_with(start), "{why}");
+    }
+}
+
+#[test]
+fn no_beginning_or_end_of_a_paste_is_a_reason_to_panic() {
+    for format in include_str!("psql.txt")
+        .split("#### ")
+        .filter(|it| it.len() < 1000)
+    {
+        for (at, _) in format.char_indices() {
+            let _ = (read(&format[..at]), read(&format[at..]));
+        }
+    }
+}
+
+#[test]
+fn the_way_back_is_no_part_of_the_lag() {
+    let parts = |lag: Lag| {
+        (
+            lag.whole_us,
+            lag.places().map(|(_, us)| us),
+            lag.assumption().is_some(),
+        )
+    };
+    let row = [201_000, 206_000, 507_000];
+    assert_eq!(
+        parts(lag(row, Some(200_000))),
+        (407_000, [1000, 100_000, 301_000], false)
+    );
+    assert_eq!(
+        parts(lag(row, None)),
+        (406_500, [0, 100_500, 301_000], true)
+    );
+    assert_eq!(parts(lag(row, Some(900_000))), parts(lag(row, None)));
+    assert_eq!(
+        parts(lag([5_000_000; 3], None)),
+        (4_850_000, [4_700_000, 150_000, 0], true)
+    );
+    assert_eq!(["0.8", "0,8 ms"].map(round_trip_us), [Ok(800); 2]);
+    assert!(
+        ["", "-1", "60001", "NaN"]
+            .iter()
+            .all(|ms| round_trip_us(ms).is_err())
+    );
+}
+
+#[test]
+fn a_scenario_takes_each_lag_that_is_offered() {
+    let scenario = Scenario::from_document(json!({
+        "version": 1, "title": "T", "preset": "postgresql", "clients": [{ "name": "A", "does": [{ "read": ["x"] }] }]
+    }));
+    let scenario = scenario.unwrap();
+    for row in [
+        [0; 3],
+        [1; 3],
+        [512, 900, 700],
+        [900, 0, 5],
+        [0, 0, 60_000_000],
+        [60_100_000; 3],
+        [200_000, 0, 60_100_000],
+    ] {
+        let changes = lag(row, None).changes().unwrap();
+        let changes = changes
+            .iter()
+            .map(|(pointer, value)| (pointer.as_str(), value.clone()));
+        scenario
+            .with_all(changes)
+            .unwrap_or_else(|why| panic!("{row:?}: {why}"));
+    }
+    assert!(lag([0, 0, 60_000_001], None).changes().is_err());
+}

@@ -1,0 +1,91 @@
+//! The lag of a real cluster, from pasted rows of `pg_stat_replication`.
+
+use controls::knobs::KnobChange;
+use replication::scenario::pg_stat_replication::{self, EMPTY, Lag, QUERY, Standby};
+use scene::quantity::duration;
+use yew::prelude::*;
+
+use crate::app::context::{AppContext, AppProps};
+use crate::platform;
+
+/// Two fields, and what follows from them for each standby.
+#[component]
+pub fn PastedLag(props: &AppProps) -> Html {
+    let (rows, round_trip) = (use_node_ref(), use_node_ref());
+    let update = use_force_update();
+    let oninput = Callback::from(move |_: InputEvent| update.force_update());
+    let answer = answer(
+        &props.app,
+        &platform::value_of(&rows),
+        &platform::value_of(&round_trip),
+    );
+    html! {
+        <details class="knob pasted-lag">
+            <summary>{ "Take it from PostgreSQL" }</summary>
+            <label for="pasted-rows">{ "Paste rows of pg_stat_replication" }</label>
+            <textarea
+                id="pasted-rows"
+                ref={rows}
+                rows="4"
+                spellcheck="false"
+                autocomplete="off"
+                placeholder={QUERY}
+                oninput={oninput.clone()}
+            />
+            <div class="head">
+                <label for="pasted-ping">{ "Ping to the standby, in ms" }</label>
+                <input id="pasted-ping" ref={round_trip} type="text" inputmode="decimal" size="6" autocomplete="off" {oninput}/>
+            </div>
+            <div aria-live="polite">
+                { answer.unwrap_or_else(|why| html! { <p class="refused">{ why }</p> }) }
+            </div>
+        </details>
+    }
+}
+
+fn answer(app: &AppContext, rows: &str, round_trip: &str) -> Result<Html, String> {
+    if rows.trim().is_empty() {
+        return Ok(Html::default());
+    }
+    let standbys = pg_stat_replication::read(rows).map_err(|why| format!("No lag: {why}."))?;
+    let is_given = !round_trip.trim().is_empty();
+    let round_trip_us = is_given.then(|| pg_stat_replication::round_trip_us(round_trip));
+    let round_trip_us = round_trip_us.transpose();
+    let round_trip_us =
+        round_trip_us.map_err(|allowed| format!("This ping is not allowed: {allowed}."))?;
+    let one = |standby: &Standby| match standby.lag(round_trip_us) {
+        Some(lag) => places(app, standby.name(), lag),
+        None => {
+            html! { <p class="why"><bdi>{ standby.name() }</bdi>{ format!(" has an empty lag. {EMPTY}.") }</p> }
+        }
+    };
+    Ok(standbys.iter().map(one).collect())
+}
+
+/// A bar for each place of the lag, and a button that gives it to the scenario.
+fn places(app: &AppContext, name: &str, lag: Lag) -> Html {
+    let take = match lag.changes() {
+        Ok(changes) => {
+            let change = KnobChange::Set(changes);
+            let onclick: Callback<MouseEvent> = app.does(move |app| app.change(&change));
+            html! { <button type="button" {onclick}>{ "Use the lag of " }<bdi>{ name }</bdi></button> }
+        }
+        Err(why) => html! { <p class="why">{ why }</p> },
+    };
+    html! {
+        <div class="standby">
+            <table>
+                <caption><bdi>{ name }</bdi>{ format!(": {}", duration(lag.whole_us)) }</caption>
+                for (place, us) in lag.places() {
+                    <tr>
+                        <th scope="row">{ place }</th>
+                        <td><meter aria-hidden="true" max={lag.whole_us.to_string()} value={us.to_string()}></meter></td>
+                        <td>{ duration(us) }</td>
+                    </tr>
+                }
+            </table>
+            if let Some(assumption) = lag.assumption() { <p class="why">{ assumption }</p> }
+            { take }
+        </div>
+    }
+}
