@@ -13,8 +13,24 @@ late | 00:00:00.2 | 00:00:00.2 | 01:00:00
 
 #[test]
 fn each_standby_gets_its_lag_in_three_places() {
-    expect![""].assert_eq(&replicascope(&["lag", "-"], ROWS).stdout);
-    expect![""].assert_eq(&replicascope(&["lag", "-", "--rtt", "200", "--json"], ROWS).stdout);
+    expect![[r#"
+        n1 shows a write 395 ms later
+          not sent yet     0 ms
+          on the wire      102 ms
+          not applied yet  293 ms
+          "network": {"replication_lag_ms":394.625,"lag_split":{"unsent":0.0,"on_wire":101.59,"unapplied":292.9},"peer_ms":101.59}
+          This assumes a round trip of 203 ms. If yours is shorter, more is unsent, and a crash loses that.
+        idle\u{1b}[2J has an empty lag. PostgreSQL shows a lag only while there are writes, and only to members of pg_monitor.
+        late shows a write 3599.9 s later
+          not sent yet     0 ms
+          on the wire      100 ms
+          not applied yet  3599.8 s
+          A scenario can have a lag of at most 60 s.
+          This assumes a round trip of 200 ms. If yours is shorter, more is unsent, and a crash loses that.
+    "#]].assert_eq(&replicascope(&["lag", "-"], ROWS).stdout);
+    expect![[r#"
+        {"version":1,"standbys":[{"name":"n1","lag":{"whole_us":396215,"unsent_us":3181,"on_wire_us":100000,"unapplied_us":292900,"round_trip_us":200000},"network":{"replication_lag_ms":396.215,"lag_split":{"unsent":3.181,"on_wire":100.0,"unapplied":292.9},"peer_ms":100.0}},{"name":"idle\u001b[2J","lag":null,"network":null},{"name":"late","lag":{"whole_us":3599900000,"unsent_us":0,"on_wire_us":100000,"unapplied_us":3599800000,"round_trip_us":200000},"network":null}]}
+    "#]].assert_eq(&replicascope(&["lag", "-", "--rtt", "200", "--json"], ROWS).stdout);
 }
 
 #[test]
@@ -49,6 +65,11 @@ fn bad_input_gets_one_sentence() {
         assert_eq!((given.exit, &*given.stdout), (Some(2), ""));
         given.stderr
     };
-    expect![""].assert_eq(&refusal(&["lag", "-"], b"hello"));
-    expect![""].assert_eq(&refusal(&["lag", "-", "--rtt", "-1"], ROWS));
+    expect![[r#"
+        replicascope: standard input: line 1: it does not have write_lag, flush_lag and replay_lag. Paste the answer to: SELECT application_name, write_lag, flush_lag, replay_lag FROM pg_stat_replication
+    "#]].assert_eq(&refusal(&["lag", "-"], b"hello"));
+    expect![[r#"
+        replicascope: --rtt: "-1" is not allowed: 0 to 60000 ms, decimals
+    "#]]
+    .assert_eq(&refusal(&["lag", "-", "--rtt", "-1"], ROWS));
 }
