@@ -10,6 +10,7 @@ mod explore;
 mod fixes;
 mod fixes_extra;
 mod history;
+mod lag;
 mod manual;
 mod no_effect;
 mod output;
@@ -111,6 +112,7 @@ fn carry_out(command: Command, audience: Audience) -> Result<Outcome, Vec<String
         Command::Explore(arguments) => explore::explore(&arguments, audience),
         Command::Fixes(arguments) => fix(&arguments, audience),
         Command::History(arguments) => history::judge(&arguments),
+        Command::Lag(arguments) => lag::lag(&arguments),
         Command::Stories { name: None } => Ok(Outcome::fine(stories::list())),
         Command::Stories { name: Some(name) } => {
             stories::text(&name).map(|text| Outcome::fine(text.to_owned()))

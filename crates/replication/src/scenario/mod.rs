@@ -13,6 +13,8 @@ use crate::primitives::time::SimTime;
 pub(crate) mod failover_time;
 pub mod fields;
 pub mod limits;
+mod measured;
+pub mod pg_stat_replication;
 mod pointer;
 pub mod presets;
 pub(crate) mod read;
