@@ -141,7 +141,7 @@
     if (!hasWebAssembly) throw new Error('WebAssembly is not available');
     if (!isRecent) throw new Error('WebAssembly is too old here');
     const page = program ?? (await import(new URL(js, document.baseURI).href));
-    const answer = await fetch(new URL(wasm, document.baseURI));
+    const answer = await fetch(wasm);
     if (!answer.ok) throw new Error(`${answer.status} ${answer.statusText}`);
     count(answer.clone()).catch(() => {});
     // Only the built site has its program in parts. In one piece, it can draw any view at once.

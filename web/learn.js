@@ -1,7 +1,7 @@
 // The learning path: questions, challenges and the reader's progress. `crates/xtask/src/documents/lesson/` writes the
 // elements that this script looks for.
 //
-// The progress stays in this browser. Nothing is sent anywhere.
+// The progress stays in this browser. Only in a SCORM package does it go to the learning platform instead.
 (() => {
   /** The key under which version 1 kept the progress, for all sites on one origin. Another site may still need it. */
   const SHARED_KEY = 'replicascope.learn';
@@ -20,12 +20,16 @@
    * @property {Record<string, number>} answers The chosen answers, by question.
    * @property {string[]} solved The stories of the solved challenges.
    * @property {boolean} done Whether nothing is left to do.
+   * @property {number} [points] One for each right answer, and one for each solved challenge.
    */
+
+  /** @type {Pick<Storage, 'getItem' | 'setItem'> | undefined} The learning platform's storage: see `scorm/launch.js`. */
+  const course = /** @type {any} */ (window.frameElement)?.progressStorage;
 
   /** @type {Record<string, Progress>} */
   let all = {};
   try {
-    const own = localStorage.getItem(KEY);
+    const own = (course ?? localStorage).getItem(KEY);
     all = JSON.parse(own ?? localStorage.getItem(SHARED_KEY)) ?? {};
     if (own === null) keep();
   } catch {
@@ -35,7 +39,7 @@
   function keep() {
     try {
       // No progress is kept too, so that the site does not go back to the shared one.
-      localStorage.setItem(KEY, JSON.stringify(all));
+      (course ?? localStorage).setItem(KEY, JSON.stringify(all));
     } catch {
       // Without storage, nothing is kept.
     }
@@ -66,6 +70,8 @@
       const isAnswered = [...questions].every((_, at) => at in progress.answers);
       const isSolved = [...challenges].every(({ dataset }) => progress.solved.includes(dataset.challenge));
       progress.done = isAnswered && isSolved;
+      const right = [...questions].filter((question, at) => question.querySelectorAll('button')[progress.answers[at]]?.hasAttribute('data-right'));
+      progress.points = right.length + progress.solved.length;
       keep();
     };
     for (const [at, question] of questions.entries()) {

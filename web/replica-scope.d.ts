@@ -54,7 +54,7 @@ export interface ReplicaScope extends HTMLElement {
 
 /** The attributes of `<replica-scope>`. */
 export interface ReplicaScopeAttributes {
-  /** The address of the site's folder, or of `replicascope.html`. */
+  /** The address of the site's folder, or of `replicascope.html`. Without it, the package's own simulation runs. */
   site?: string;
   /** The name of a story. */
   story?: string;

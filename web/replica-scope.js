@@ -35,6 +35,15 @@
   const HOME = src && new URL('.', src).href;
 
   /**
+   * The simulation that comes with this script, for elements without `site`. `web/package/kit.mjs` fills this in.
+   * @type {{ address?: string, load?: () => Promise<{ default: string }> }}
+   */
+  const OWN = {};
+
+  const DEVICE_IS_DARK = matchMedia('(prefers-color-scheme: dark)');
+  const themeOfDevice = () => (DEVICE_IS_DARK.matches ? 'dark' : 'light');
+
+  /**
    * The story in a file, packed as in an address; nothing if there is no such file.
    * @param {string} src
    */
@@ -56,11 +65,23 @@
    * @param {Element} element
    */
   function themeAround(element) {
-    const [, red, green, blue] = /^rgba?\((\d+), (\d+), (\d+)/.exec(getComputedStyle(element).color) ?? [];
-    if (!red) return undefined;
-    const isDark = 0.3 * Number(red) + 0.6 * Number(green) + 0.1 * Number(blue) > 128;
-    if (isDark === matchMedia('(prefers-color-scheme: dark)').matches) return undefined;
-    return isDark ? 'dark' : 'light';
+    const { color } = getComputedStyle(element);
+    if (!color) return undefined;
+    const [red, green, blue] = channels(color);
+    const theme = 0.3 * red + 0.6 * green + 0.1 * blue > 128 ? 'dark' : 'light';
+    return theme === themeOfDevice() ? undefined : theme;
+  }
+
+  /**
+   * Red, green and blue, from 0 to 255. Only a canvas can convert the other notations, such as `oklch()`.
+   * @param {string} color
+   */
+  function channels(color) {
+    if (color.startsWith('rgb')) return color.match(/[\d.]+/g).map(Number);
+    const canvas = document.createElement('canvas').getContext('2d', { willReadFrequently: true });
+    canvas.fillStyle = color;
+    canvas.fillRect(0, 0, 1, 1);
+    return [...canvas.getImageData(0, 0, 1, 1).data];
   }
 
   class ReplicaScope extends HTMLElement {
@@ -81,17 +102,24 @@
     /** The story of the file that `src` names, packed, if the file is where this page would find it. */
     #packed = '';
 
+    /** @type {string | undefined} The theme that the figure was given. Without one, it follows the device. */
+    #theme;
+
     connectedCallback() {
       // Some servers answer with this very page if there is no site. It must not show itself without end.
       if (window !== window.parent && /^#[^?]*\?(.*&)?view=figure$/.test(location.hash)) return;
       // An empty frame keeps the place while a file is loading.
-      if (this.getAttribute('src')) this.#show();
+      if (this.getAttribute('src') || OWN.load) this.#show();
       this.#open();
       addEventListener('message', this.#hear);
+      DEVICE_IS_DARK.addEventListener('change', this.#followTheme);
+      // What stands in the tag is for pages without this script. The parser may not have added it yet.
+      if (document.readyState === 'loading') document.addEventListener('DOMContentLoaded', () => this.#keepOnlyFrame());
     }
 
     disconnectedCallback() {
       removeEventListener('message', this.#hear);
+      DEVICE_IS_DARK.removeEventListener('change', this.#followTheme);
       this.replaceChildren();
       this.#frame = undefined;
       this.#state = 'silent';
@@ -112,51 +140,81 @@
         if (!this.#frame || src !== this.getAttribute('src')) return;
         this.#packed = packed;
       }
+      if (OWN.load && !OWN.address && !this.hasAttribute('site')) {
+        // Every bundler can bring a module along, but not every one a page.
+        const page = await OWN.load().catch(() => undefined);
+        if (page) OWN.address ??= URL.createObjectURL(new Blob([page.default], { type: 'text/html' }));
+        if (!this.#frame) return;
+        if (!page) return this.#complain('The simulation did not load. Check your connection, and reload the page.');
+      }
       const [site, fragment] = this.address.split(/#(.*)/s);
+      // Some hosts have no page for a folder. And a folder may have only this script and the one file.
+      const others = this.hasAttribute('site') ? ['index.html'] : ['index.html', 'replicascope.html'];
+      const pages = [site, ...(site.endsWith('/') ? others : []).map((name) => site + name)];
       // A new `src` for a frame would add a step to the browser's Back button. Neither of these does.
-      if (this.#state !== 'silent' && [site, `${site}index.html`].includes(this.#page)) {
+      if (this.#state !== 'silent' && pages.includes(this.#page)) {
         this.#frame.contentWindow.location.replace(`${this.#page}#${fragment}`);
       } else {
-        this.#show(site, fragment);
+        this.#show(pages, fragment);
       }
+      this.#theme ??= this.getAttribute('theme') ?? themeAround(this);
+      this.#followTheme();
     }
 
     /**
      * Puts a new frame into the element.
-     * @param {string} [page]
+     * @param {string[]} [pages] The addresses to try, one after the other.
      * @param {string} [fragment]
      */
-    #show(page = '', fragment = '') {
+    #show([page = '', ...others] = [], fragment = '') {
       const frame = document.createElement('iframe');
       frame.loading = 'lazy';
       frame.title = this.getAttribute('title') ?? 'Replicascope: a run of a replicated database';
       // Two runs are higher. Some pages, such as slides, centre the figure before it says how high it is, and limit their frames.
       const height = this.hasAttribute('beside') ? 670 : 480;
       frame.style.cssText = `display:block;width:100%;max-width:none;height:${height}px;max-height:none;border:0`;
+      // Pages change their theme in many ways, but each changes the colour that the frame inherits.
+      frame.style.setProperty('transition', 'color 1ms', 'important');
+      frame.addEventListener('transitionend', this.#followTheme);
       if (page) {
         frame.src = `${page}#${fragment}`;
-        // Some hosts have no page for a folder.
-        const isFolder = page.endsWith('/');
         const giveUp = () => {
           if (frame !== this.#frame || this.#state !== 'silent') return;
-          if (isFolder) this.#show(`${page}index.html`, fragment);
-          else this.#complain();
+          if (others.length > 0) this.#show(others, fragment);
+          else this.#complain(`No figure answers at ${this.address.split('#')[0]}. The attribute “site” must be the address of Replicascope’s folder, or of replicascope.html.`);
         };
-        frame.addEventListener('load', () => setTimeout(giveUp, isFolder ? SHORT_PATIENCE_MS : PATIENCE_MS), { once: true });
+        frame.addEventListener('load', () => setTimeout(giveUp, others.length > 0 ? SHORT_PATIENCE_MS : PATIENCE_MS), { once: true });
       }
       this.#frame = frame;
       this.#page = page;
       this.#state = 'silent';
+      this.#theme = /[?&]theme=(\w+)/.exec(fragment)?.[1];
       this.replaceChildren(frame);
     }
 
-    /** Says that there is no figure. The frame stays, hidden, because a slow one may still answer. */
-    #complain() {
-      const text = `No figure answers at ${this.address.split('#')[0]}. The attribute “site” must be the address of Replicascope’s folder, or of replicascope.html.`;
+    #keepOnlyFrame() {
+      while (this.#frame?.nextSibling) this.#frame.nextSibling.remove();
+    }
+
+    /** Gives the figure the theme of the page. A new address would also undo what the reader has done. */
+    #followTheme = () => {
+      if (this.#state !== 'ready') return;
+      const theme = this.getAttribute('theme') ?? themeAround(this) ?? themeOfDevice();
+      if (theme === (this.#theme ?? themeOfDevice())) return;
+      this.#theme = theme;
+      this.#ask({ type: 'theme', theme });
+    };
+
+    /**
+     * Says that there is no figure. The frame stays, hidden, because a slow one may still answer.
+     * @param {string} text
+     */
+    #complain(text) {
       const notice = document.createElement('p');
       notice.setAttribute('role', 'alert');
       notice.textContent = text;
       this.#frame.style.display = 'none';
+      this.#keepOnlyFrame();
       this.append(notice);
       this.#tell('error', { text });
     }
@@ -176,7 +234,7 @@
       const theme = this.hasAttribute('theme') ? undefined : themeAround(this);
       if (theme) parts.push(`theme=${theme}`);
       parts.push('view=figure');
-      const site = new URL(this.getAttribute('site') ?? HOME ?? 'replicascope/', document.baseURI);
+      const site = new URL(this.getAttribute('site') ?? OWN.address ?? HOME ?? 'replicascope/', document.baseURI);
       site.hash = '';
       return `${site.href}#${encodeURIComponent(this.getAttribute('story') ?? '')}?${parts.join('&')}`;
     }
@@ -239,12 +297,16 @@
       if (this.#state === 'silent' || type === 'loading') {
         this.#state = 'loading';
         this.#frame.style.display = 'block';
-        this.#frame.nextElementSibling?.remove();
+        this.#keepOnlyFrame();
       }
       if (type === 'ready') {
         this.#state = 'ready';
         for (const message of this.#waiting.splice(0)) this.#ask(message);
       }
+      // A hidden frame, as on another slide, has no transitions.
+      if (type === 'ready' || type === 'resize') this.#followTheme();
+      // An older site does not know that message, and the page has not asked for it.
+      if (type === 'error' && String(detail.text).startsWith('type: "theme"')) return;
       const height = `${Math.min(Number(detail.height) || 480, 2000)}px`;
       if (type === 'resize' && height !== this.#frame.style.height) {
         this.#frame.style.height = height;

@@ -21,7 +21,7 @@ use std::process::ExitCode;
 
 use arguments::Arguments;
 use project::Project;
-use site::{dist, pictures, serve};
+use site::{dist, pictures, platforms, serve};
 
 const USAGE: &str = "\
 cargo xtask COMMAND
@@ -31,7 +31,11 @@ cargo xtask COMMAND
                         --quick runs those for everyday work, without the site and the long tests
                         --list names them, --only NAME runs one, --verbose shows all output
   fix                 put right what a program can: formatting, lints, generated files
-  dist                build the site into dist/, which is what a static host gets
+  dist                build the site into dist/, which is what a static host gets, and the downloads:
+                      the npm package in dist-npm/, the site and the kit as zips in dist-zip/
+                        --no-build takes the site that is in dist/
+  platforms [NAME]    follow the recipes for MkDocs, Quarto, Vite and others, and look at each in a browser
+                        --no-build as above; the pictures are in target/platforms/pictures/
   texts               write the manuals and the learning path as pages; only Trunk calls this
   pictures            each scenario at its most telling moment, as PNGs in pictures/
                         --out DIR puts them elsewhere, --scenario NAME takes only that one
@@ -77,8 +81,15 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
             fix::fix(&project)
         }
         Some("dist") => {
+            let builds = !arguments.flag("--no-build");
             arguments.done()?;
-            dist::dist(&project)
+            dist::dist(&project, builds)
+        }
+        Some("platforms") => {
+            let builds = !arguments.flag("--no-build");
+            let name = arguments.command();
+            arguments.done()?;
+            platforms::platforms(&project, builds, name.as_deref())
         }
         Some("texts") => {
             arguments.done()?;

@@ -189,6 +189,30 @@ pub const XVFB: Tool = Tool {
     },
 };
 
+/// The library of Moodle's cleaner.
+pub const HTML_PURIFIER: Tool = Tool {
+    name: "htmlpurifier",
+    takes: "half a minute",
+    kind: Kind::Package {
+        programs: &["/usr/share/php/HTMLPurifier.auto.php"],
+        variable: Some("HTML_PURIFIER"),
+        packages: &["php-htmlpurifier"],
+        remedy: "get HTML Purifier, and name its HTMLPurifier.auto.php in the variable HTML_PURIFIER",
+    },
+};
+
+/// The library of Canvas's cleaner.
+pub const SANITIZE: Tool = Tool {
+    name: "sanitize",
+    takes: "half a minute",
+    kind: Kind::Package {
+        programs: &["/usr/share/doc/ruby-sanitize/copyright"],
+        variable: Some("RUBY"),
+        packages: &["ruby-sanitize"],
+        remedy: "install the gem sanitize, and name its Ruby in the variable RUBY",
+    },
+};
+
 /// The tools that are needed to build the site.
 pub const FOR_THE_SITE: &[&Tool] = &[&WASM, &TRUNK, &WASM_BINDGEN, &NODE, &NPM];
 

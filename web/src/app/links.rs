@@ -1,6 +1,6 @@
 //! Links to runs: the page opens what its address says, and its address says what is open.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 
 use controls::edits::Edit;
 use controls::links::address::{self, Address, Play, Position, StorySource, Theme};
@@ -21,6 +21,14 @@ thread_local! {
     static OFTEN: RefCell<String> = const { RefCell::new(String::new()) };
     /// What a link said of them, until somebody takes it.
     static ASKED: RefCell<Option<String>> = const { RefCell::new(None) };
+    /// The theme that the page around a figure has asked for. It is newer than that of the address.
+    static HOST_THEME: Cell<Option<Theme>> = const { Cell::new(None) };
+}
+
+/// Takes on the theme of the page around a figure.
+pub fn follow_theme(theme: Theme) {
+    HOST_THEME.set(Some(theme));
+    platform::show_dark(theme == Theme::Dark);
 }
 
 /// From now on the address says this of the settings that are compared, while they are shown.
@@ -45,7 +53,7 @@ pub fn open(app: &AppContext) {
         false => "so only its story opens",
     };
     let damage = damage.map(|why| format!("This link is damaged, {opens}. The problem: {why}."));
-    if let Some(theme) = address.theme {
+    if let Some(theme) = HOST_THEME.get().or(address.theme) {
         platform::show_dark(theme == Theme::Dark);
     }
     let path = match &address.story {

@@ -112,6 +112,7 @@ fn grant(app: &AppContext, attempt: &Runner<Attempt>, request: HostRequest) -> R
         HostRequest::SeekBroken => app.next_violation(),
         HostRequest::Set(changes) => return app.try_change(&KnobChange::Set(changes)),
         HostRequest::Reset => stories::open_again(app),
+        HostRequest::Theme(theme) => links::follow_theme(theme),
         HostRequest::Run(seeds) => {
             let scenario = &app.store().scenario;
             let work = Attempt::new(scenario, seeds);

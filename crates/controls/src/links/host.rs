@@ -12,6 +12,8 @@ use replication::scenario::limits;
 use serde::{Serialize, Serializer};
 use serde_json::Value as Json;
 
+use super::address::Theme;
+
 /// The version of all messages. It goes up if an old host page would misunderstand a new figure.
 pub const VERSION: u32 = 1;
 
@@ -37,6 +39,8 @@ pub enum HostRequest {
     Reset,
     /// Run the story under this many seeds; `None` for the number that its goal gives.
     Run(Option<u32>),
+    /// Change the colours, and leave the run as it is.
+    Theme(Theme),
 }
 
 /// Reads a message, as JSON; `None` if it is not for a figure. It is not derived, because each error quotes the wrong
@@ -86,6 +90,16 @@ fn request(message: &Json) -> Result<HostRequest, String> {
                 ));
             }
         },
+        Some("theme") => HostRequest::Theme(match message["theme"].as_str() {
+            Some("light") => Theme::Light,
+            Some("dark") => Theme::Dark,
+            _ => {
+                let theme = &message["theme"];
+                return Err(format!(
+                    "theme: {theme} is not allowed. Write light or dark"
+                ));
+            }
+        }),
         Some("run") => match &message["seeds"] {
             Json::Null => HostRequest::Run(None),
             seeds => {
@@ -101,7 +115,7 @@ fn request(message: &Json) -> Result<HostRequest, String> {
         },
         _ => {
             return Err(format!(
-                "type: {kind} is not allowed. Write play, pause, picture, seek, set, reset or run"
+                "type: {kind} is not allowed. Write play, pause, picture, seek, set, reset, run or theme"
             ));
         }
     })
@@ -299,8 +313,16 @@ mod tests {
             (
                 json!({"replicascope": 1, "type": "stop"}),
                 Err(
-                    "type: \"stop\" is not allowed. Write play, pause, picture, seek, set, reset or run",
+                    "type: \"stop\" is not allowed. Write play, pause, picture, seek, set, reset, run or theme",
                 ),
+            ),
+            (
+                json!({"replicascope": 1, "type": "theme", "theme": "dark"}),
+                Ok(HostRequest::Theme(Theme::Dark)),
+            ),
+            (
+                json!({"replicascope": 1, "type": "theme", "theme": "blue"}),
+                Err("theme: \"blue\" is not allowed. Write light or dark"),
             ),
             (
                 json!({"replicascope": 1, "type": "run"}),

@@ -78,7 +78,9 @@ impl Page {
                     id,
                 })),
                 Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language))) => {
-                    code = (*language == *"html").then(String::new);
+                    // The recipes of the reference are files of other projects.
+                    let is_example = *language == *"html" && folder != "docs/reference/";
+                    code = is_example.then(String::new);
                     written.push(Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(
                         language,
                     ))));
@@ -209,6 +211,7 @@ fn alive(code: &str) -> Option<String> {
     let is_figure =
         code.contains(&format!("<iframe src=\"{SITE}")) || code.contains("<replica-scope ");
     let figure = without(code, "<script", "</script>");
+    let figure = without(&figure, "<a ", "</a>");
     let figure = without(&figure, " style=\"", "\"").replace(SITE, "./");
     is_figure.then(|| format!("<div class=\"live\">{}</div>\n", figure.trim()))
 }

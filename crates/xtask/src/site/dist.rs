@@ -1,25 +1,24 @@
-//! `cargo xtask dist`: the site as a static host gets it, and the package for pages that are built with npm.
+//! `cargo xtask dist`: the site as a static host gets it, and the downloads that are made from it.
 
-use std::fs;
 use std::process::ExitCode;
 
+use super::parts::run;
 use crate::project::Project;
-use crate::{install, shell, site, tools};
+use crate::{install, site, tools};
 
-/// The folder for the npm package. It is not in the site, because a lock file refuses a package that has changed at
-/// its address.
-const PACKAGE: &str = "dist-npm";
-
-/// Builds the site into `dist/`, says what is in it, and packs the package.
+/// Builds the site into `dist/` or takes the one that is there, says what is in it, and packs the downloads.
 ///
 /// # Errors
-/// If it can't be built.
-pub fn dist(project: &Project) -> Result<ExitCode, String> {
-    build(project)?;
+/// If it can't be built or packed.
+pub fn dist(project: &Project, builds: bool) -> Result<ExitCode, String> {
+    if builds {
+        build(project)?;
+    }
     print!("{}", site::table(&site::loaded(&project.dist())?));
     pack(project)?;
     println!("dist/ is the site: put it into any folder of any static host.");
-    println!("{PACKAGE}/ has the element <replica-scope> as a package: npm install FILE");
+    println!("dist-zip/ has the site as a zip, and the kit of the two files that a figure needs.");
+    println!("dist-npm/ has <replica-scope> with the simulation as a package: npm install FILE");
     Ok(ExitCode::SUCCESS)
 }
 
@@ -38,17 +37,13 @@ pub fn build(project: &Project) -> Result<(), String> {
     }
 }
 
-/// Packs what `package.json` names, as npm would publish it.
-fn pack(project: &Project) -> Result<(), String> {
-    let folder = project.root().join(PACKAGE);
-    // A package of an earlier version would stay beside the new one.
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).map_err(|error| format!("{PACKAGE}: {error}"))?;
-    let mut npm = project.command("npm");
-    npm.args(["pack", "--pack-destination", PACKAGE]);
-    let finished = shell::run(npm, |_| {});
-    match finished.ok {
-        true => Ok(()),
-        false => Err(format!("npm could not pack it\n{}", finished.output)),
-    }
+/// Packs the downloads. They are not in the site, because a lock file refuses a package that has changed at its address.
+///
+/// # Errors
+/// If there is no site, or a file can't be written.
+pub fn pack(project: &Project) -> Result<(), String> {
+    install::require(project, &[&tools::NODE, &tools::NPM])?;
+    let mut node = project.command("node");
+    node.arg("web/e2e/downloads.mjs").arg(project.root());
+    run(node)
 }

@@ -5,6 +5,9 @@ mod offline;
 mod one_file;
 mod parts;
 pub mod pictures;
+pub mod platforms;
+mod posters;
+mod scorm;
 pub mod serve;
 
 use std::collections::BTreeSet;

@@ -13,6 +13,7 @@ use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
+use super::scorm;
 use crate::project::Project;
 use crate::shell;
 
@@ -72,6 +73,12 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
         body,
         "<script type=\"text/plain\" id=\"png.js\">{png}</script>"
     );
+    let save = read(&dist.join(scorm::SCRIPT))?;
+    let _ = write!(
+        body,
+        "<script type=\"text/plain\" id=\"{}\">{save}</script>",
+        scorm::SCRIPT
+    );
     let program = script.trim_end_matches(".js");
     let main = format!("{program}_bg.wasm");
     let mut files = vec![dist.join(&main)];
@@ -79,6 +86,7 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     files.extend(in_folder(&dist.join("scenarios"), "json")?);
     files.extend(in_folder(&gallery, "json")?);
     files.extend(in_folder(&gallery, "svg")?);
+    files.extend(scorm::OF_A_FIGURE.map(|name| dist.join(name)));
     for file in files {
         let name = file.file_name().unwrap_or_default().to_string_lossy();
         let packed = packed(&fs::read(&file).map_err(|error| failed(&file, error))?);

@@ -9,7 +9,7 @@ use std::process::Command;
 use std::sync::Mutex;
 use std::{env, fs, thread};
 
-use super::{offline, one_file};
+use super::{offline, one_file, posters, scorm};
 use crate::project::{Project, cargo_home};
 use crate::shell;
 
@@ -81,6 +81,8 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     ];
     small.args(scripts.map(|name| dist.join(name)));
     run(small)?;
+    posters::write(dist)?;
+    scorm::write(project, dist)?;
     one_file::write(project, dist, &script)?;
     offline::write(project, dist)
 }
@@ -114,7 +116,7 @@ fn shrink(project: &Project, part: &Path) -> Result<(), String> {
     run(small)
 }
 
-fn run(command: Command) -> Result<(), String> {
+pub(super) fn run(command: Command) -> Result<(), String> {
     let finished = shell::run(command, |_| {});
     match finished.ok {
         true => Ok(()),

@@ -81,7 +81,7 @@ test('the page answers while the largest files are opened, run, saved and judged
   await choose(page, 'Share');
   await page.getByRole('combobox', { name: 'File' }).selectOption('All records: JSON Lines');
   await goesOn(async () => {
-    await Promise.all([page.waitForEvent('download'), dialog.getByRole('button', { name: 'Save' }).click()]);
+    await Promise.all([page.waitForEvent('download'), dialog.getByRole('button', { name: 'Save', exact: true }).click()]);
     await expect(dialog.getByText('Saved.')).toBeVisible();
   });
 

@@ -4,5 +4,6 @@ pub mod actions;
 pub mod help;
 pub mod menu;
 pub mod requests;
+mod scorm;
 pub mod share;
 pub mod terms;

@@ -10,6 +10,7 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, AppProps};
 use crate::app::links;
 use crate::components::dialogs::help::use_modal;
+use crate::components::dialogs::scorm::Scorm;
 use crate::platform;
 use crate::platform::files;
 
@@ -32,8 +33,8 @@ pub fn Share(props: &AppProps) -> Html {
     let (link_here, figure_here) = (use_state(|| is_within), use_state(|| false));
     let copied = use_state(|| None::<&'static str>);
     let theme = use_state(|| links::address(app, false).theme);
-    // A page that was opened from a disk.
-    let is_file = platform::site().starts_with("file:");
+    // A page that was opened from a disk, or from the npm package.
+    let is_file = !platform::site().starts_with("http");
     let scenario = &store.scenario;
     let has_late_settings =
         from_the_start(scenario).is_ok_and(|whole| whole.script.len() != scenario.script.len());
@@ -133,7 +134,7 @@ pub fn Share(props: &AppProps) -> Html {
             { text("share-link", "Link", "2", link) }
             { moment(&link_here, "The link opens at this moment") }
             { text("share-frame", "Figure for your page", "3", figure.frame) }
-            { text("share-element", "Figure that sets its own height (needs scripts in your page)", "3", figure.element) }
+            { text("share-element", "Figure that sets its own height (needs scripts in your page)", "3", figure.element.clone()) }
             { moment(&figure_here, "The figures start at this moment") }
             <div class="shared">
                 <label for="share-file">{ "File" }</label>
@@ -146,6 +147,7 @@ pub fn Share(props: &AppProps) -> Html {
             </div>
             <label class="flip"><input type="checkbox" checked={*has_words} onchange={onwords}/><span>{ "Add title and explanation to pictures" }</span></label>
             <label class="flip"><input type="checkbox" checked={app.is_exam} onchange={app.does(AppContext::toggle_exam)}/><span>{ "For an exam: don’t mark what went wrong" }</span></label>
+            <Scorm element={figure.element} has_goal={below.has_goal} told={Callback::from({ let saved = saved.setter(); move |words| saved.set(words) })}/>
             <p role="status">{ &*saved }</p>
             <a class="quiet" href="embedding.html" target="_blank">{ "How to put a figure into a course page" }</a>
             <div class="row">

@@ -24,13 +24,12 @@ pub struct Below {
 }
 
 impl Below {
-    /// The height of the frame in a column, in pixels, and in CSS: there it depends on the frame's width, because a narrow figure
+    /// The height of the frame in a column and on a phone, in pixels. Between them is a formula in CSS, because a narrow figure
     /// is higher. A test compares them with real figures.
-    fn heights(self, is_pair: bool) -> (usize, String) {
+    fn heights(self, is_pair: bool) -> (usize, String, usize) {
         if is_pair {
             // Below 600 pixels, one run stands above the other. Where a promise is broken, the player says so, and is higher.
-            let height = "clamp(670px, 99 * (600px - 100cqw), 1080px)";
-            return (670, height.to_owned());
+            return (670, "59400px - 9900cqw".to_owned(), 1080);
         }
         // On a phone, each setting has a row, and so has what leads to the others.
         let rows = 66 * self.knobs.min(IN_A_FIGURE) + 36 * usize::from(self.knobs > IN_A_FIGURE);
@@ -39,16 +38,16 @@ impl Below {
             true => (690, 1210 + rows, 950 + rows),
             false => (480, 988 + rows, 675 + rows),
         };
-        (
-            height,
-            format!("clamp({height}px, {narrow}px - 92cqw, {most}px)"),
-        )
+        (height, format!("{narrow}px - 92cqw"), most)
     }
 }
 
 /// What is around a frame, so that its height can depend on its width. Without a width of its own, it would vanish in a row of
 /// columns.
 const AROUND: &str = "container-type: inline-size; contain-intrinsic-width: 300px";
+
+/// Keeps Pandoc and Quarto from copying a file into their page, where it would not work.
+const EXTERNAL: &str = "data-external=\"1\"";
 
 /// What to copy. `site` is the address of the page without what stands after `#`; `title` is that of the story.
 pub fn shared(address: &Address, site: &str, title: &str, below: Below) -> ShareTexts {
@@ -93,21 +92,44 @@ pub fn shared(address: &Address, site: &str, title: &str, below: Below) -> Share
             add(name, value);
         }
     }
-    // Platforms that take the style away keep the height.
-    let (height, in_css) = below.heights(!beside.is_empty());
+    let link = format!("{site}#{whole}");
+    let title = escaped(title);
+    // Browsers don't show this. It is what remains on a platform that removes frames and scripts, as Moodle does.
+    let picture = poster(address, site, folder).map_or_else(String::new, |picture| {
+        format!(
+            "<img src=\"{}\" alt=\"\" {EXTERNAL}><br>",
+            escaped(&picture)
+        )
+    });
+    let fallback = format!("<a href=\"{}\">{picture}{title}</a>", escaped(&link));
+    // Canvas removes `container-type`, which the formula needs, and `block-size` too. Then the height for a phone remains.
+    let (least, formula, most) = below.heights(!beside.is_empty());
+    let style = format!(
+        "width: 100%; height: {most}px; block-size: clamp({least}px, {formula}, {most}px); border: 0"
+    );
     ShareTexts {
-        link: format!("{site}#{whole}"),
+        link,
         frame: format!(
-            "<div style=\"{AROUND}\"><iframe src=\"{}\" title=\"{}\" loading=\"lazy\" height=\"{height}\" style=\"width: 100%; height: {in_css}; border: 0\"></iframe></div>",
+            "<div style=\"{AROUND}\"><iframe src=\"{}\" title=\"{title}\" loading=\"lazy\" height=\"{least}\" style=\"{style}\" {EXTERNAL}>{fallback}</iframe></div>",
             escaped(&format!("{site}#{figure}")),
-            escaped(title)
         ),
         element: format!(
-            "<script src=\"{}replica-scope.js\"></script>\n<replica-scope{attributes} title=\"{}\"></replica-scope>",
+            "<script src=\"{}replica-scope.js\" {EXTERNAL}></script>\n<replica-scope{attributes} title=\"{title}\">{fallback}</replica-scope>",
             escaped(folder),
-            escaped(title)
         ),
     }
+}
+
+/// The address of a picture that can stand for the figure. The page that is one file has none beside it.
+fn poster(address: &Address, site: &str, folder: &str) -> Option<String> {
+    let is_as_told = address.changes.is_empty() && address.beside.is_none();
+    let name = match &address.story {
+        StorySource::Named(name) if is_as_told && !name.is_empty() => encoded(name),
+        // That one shows no outcome, so it can't contradict the run.
+        _ => "playground".to_owned(),
+    };
+    let is_whole_site = matches!(&site[folder.len()..], "" | "index.html");
+    is_whole_site.then(|| format!("{folder}pictures/posters/{name}.svg"))
 }
 
 /// Changes as an attribute has them: with spaces between them, so there is none within one.
@@ -152,19 +174,32 @@ mod tests {
         );
         let title = "“A” &lt;b&gt; &amp; &quot;c&quot;";
         let parts = parts.replace('&', "&amp;");
+        let fallback = format!(
+            "<a href=\"https://example.org/sim/index.html#double-transfer?{parts}&amp;theme=light&amp;made=1.0000000a\"><img src=\"https://example.org/sim/pictures/posters/playground.svg\" alt=\"\" {EXTERNAL}><br>{title}</a>"
+        );
         assert_eq!(
             shared.frame,
             format!(
-                "<div style=\"{AROUND}\"><iframe src=\"https://example.org/sim/index.html#double-transfer?{parts}&amp;view=figure&amp;theme=light&amp;made=1.0000000a\" title=\"{title}\" loading=\"lazy\" height=\"480\" style=\"width: 100%; height: clamp(480px, 1120px - 92cqw, 807px); border: 0\"></iframe></div>"
+                "<div style=\"{AROUND}\"><iframe src=\"https://example.org/sim/index.html#double-transfer?{parts}&amp;view=figure&amp;theme=light&amp;made=1.0000000a\" title=\"{title}\" loading=\"lazy\" height=\"480\" style=\"width: 100%; height: 807px; block-size: clamp(480px, 1120px - 92cqw, 807px); border: 0\" {EXTERNAL}>{fallback}</iframe></div>"
             )
         );
         assert_eq!(
             shared.element,
             format!(
-                "<script src=\"https://example.org/sim/replica-scope.js\"></script>\n<replica-scope story=\"double-transfer\" set=\"/reads/policy:leader /title:a%20b\" at=\"broken\" theme=\"light\" title=\"{title}\"></replica-scope>"
+                "<script src=\"https://example.org/sim/replica-scope.js\" {EXTERNAL}></script>\n<replica-scope story=\"double-transfer\" set=\"/reads/policy:leader /title:a%20b\" at=\"broken\" theme=\"light\" title=\"{title}\">{fallback}</replica-scope>"
             )
         );
     }
+
+    #[test]
+    fn an_unchanged_story_has_its_own_picture_if_there_is_a_site() {
+        let address = Address::read("split-brain?at=broken").unwrap();
+        let frame = |site| shared(&address, site, "A", Below::default()).frame;
+        let picture = "<img src=\"https://example.org/pictures/posters/split-brain.svg\"";
+        assert!(frame("https://example.org/").contains(picture));
+        assert!(!frame("https://example.org/replicascope.html").contains("<img"));
+    }
+
     #[test]
     fn a_frame_and_an_element_show_both_runs() {
         let address = Address::read("a?beside=/reads/policy:any&beside=/seed:7").unwrap();

@@ -1,0 +1,82 @@
+//! The row of Share that saves a SCORM package. `web/scorm/save.js` makes it, and is loaded only then.
+
+use gloo_events::EventListener;
+use wasm_bindgen::JsValue;
+use yew::prelude::*;
+
+use crate::platform;
+
+/// The script in the site. The page that is a single file has an element with this id instead.
+const SCRIPT: &str = "scorm/save.js";
+
+const NOT_LOADED: &str =
+    "The package can’t be made: a script did not load. Check your connection, and try again.";
+
+/// The properties of the row.
+#[derive(PartialEq, Properties)]
+pub struct Props {
+    /// The figure, as HTML.
+    pub element: AttrValue,
+    /// Whether it is an exercise.
+    pub has_goal: bool,
+    /// Hears how the saving goes.
+    pub told: Callback<String>,
+}
+
+/// A list of packages, and a button that saves one.
+#[component]
+pub fn Scorm(props: &Props) -> Html {
+    let list = use_node_ref();
+    let onclick = {
+        let (list, element, told) = (list.clone(), props.element.clone(), props.told.clone());
+        Callback::from(move |_: MouseEvent| {
+            told.emit("Saving…".to_owned());
+            if save(&platform::value_of(&list), &element, &told).is_err() {
+                told.emit(NOT_LOADED.to_owned());
+            }
+        })
+    };
+    let this = match props.has_goal {
+        true => ("exercise", "This exercise"),
+        false => ("figure", "This figure"),
+    };
+    let is_one_file =
+        platform::document().is_some_and(|page| page.get_element_by_id(SCRIPT).is_some());
+    let contents = [this, ("lessons", "All lessons")];
+    let contents = &contents[..if is_one_file { 1 } else { 2 }];
+    html! {
+        <div class="shared">
+            <label for="share-scorm">{ "Package for Moodle or Canvas, with a grade" }</label>
+            <select id="share-scorm" ref={list}>
+                for (place, (content, name)) in contents.iter().enumerate() {
+                    <option value={format!("{content} 1.2")} selected={place == 0}>{ format!("{name} (SCORM 1.2)") }</option>
+                    <option value={format!("{content} 2004")}>{ format!("{name} (SCORM 2004)") }</option>
+                }
+            </select>
+            <button type="button" aria-label="Save the package" {onclick}>{ "Save" }</button>
+        </div>
+    }
+}
+
+/// Starts the script. It finds its task on its own tag, and leaves its answer there.
+fn save(package: &str, element: &str, told: &Callback<String>) -> Result<(), JsValue> {
+    let document = platform::document().ok_or(JsValue::NULL)?;
+    let script = document.create_element("script")?;
+    script.set_attribute("data-package", package)?;
+    script.set_attribute("data-element", element)?;
+    match document.get_element_by_id(SCRIPT) {
+        Some(inside) => script.set_text_content(inside.text_content().as_deref()),
+        None => script.set_attribute("src", SCRIPT)?,
+    }
+    for event in ["answer", "error"] {
+        let (told, tag) = (told.clone(), script.clone());
+        let listener = EventListener::once(&script, event, move |_| {
+            let answer = tag.get_attribute("data-answer");
+            told.emit(answer.unwrap_or_else(|| NOT_LOADED.to_owned()));
+            tag.remove();
+        });
+        listener.forget();
+    }
+    let body = document.body().ok_or(JsValue::NULL)?;
+    body.append_child(&script).map(drop)
+}
