@@ -7,8 +7,7 @@
 # After each push to `main`, the site is at https://YOUR-NAME.github.io/YOUR-REPOSITORY/, with a chapter "Our stories" in its gallery.
 # The first time takes a quarter of an hour or more, because everything is compiled.
 #
-# This is a file to copy, and no workflow of Replicascope's own repository: there, every copy of the code would try to publish a
-# site. And your stories don't have to live in a copy of the code, which you would have to keep up to date.
+# This is a file to copy, so your stories don't have to live in a copy of the code, which you would have to keep up to date.
 name: Replicascope
 
 on:

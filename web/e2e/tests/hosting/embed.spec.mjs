@@ -177,6 +177,45 @@ test('an element has the colours of the page around it', { tag: '@once' }, async
   await host.close();
 });
 
+test('an element follows the theme of its page, and keeps what the reader has done', { tag: ['@once', '@firefox'] }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const styles = '<style>* { transition: none !important } .night { color: oklch(0.9 0.02 250) }</style>';
+  const host = await course(baseURL, `${styles}<main class="night"><replica-scope story="double-transfer"><a href="#">For pages without scripts</a></replica-scope></main>`);
+  await page.goto(host.url);
+  const figure = page.frameLocator('iframe');
+  const [dark, light] = ['rgb(232, 234, 238)', 'rgb(29, 36, 48)'];
+  await ask(page, 'seek', 700);
+  await expect(figure.locator('[data-now-us]')).toHaveAttribute('data-now-us', '700000');
+  await expect(page.locator('replica-scope > *')).toHaveCount(1);
+  for (const [before, after] of [[dark, light], [light, dark], [dark, light]]) {
+    await expect(figure.locator('body')).toHaveCSS('color', before);
+    await page.locator('main').evaluate((main) => main.classList.toggle('night'));
+    await expect(figure.locator('body')).toHaveCSS('color', after);
+  }
+  await expect(figure.locator('[data-now-us]')).toHaveAttribute('data-now-us', '700000');
+  // The address to which it goes back still says dark.
+  await ask(page, 'reset');
+  await expect(figure.locator('[data-now-us]')).toHaveAttribute('data-now-us', '0');
+  await expect(figure.locator('body')).toHaveCSS('color', light);
+  expect(await heard(page, 'error')).toEqual([]);
+  await host.close();
+});
+
+test('without its frame or its script, what is shared is a picture with a link', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  await page.goto('./#split-brain');
+  await expect(page.locator('[data-run-title="Split brain"]')).toBeVisible();
+  await choose(page, 'Share');
+  const shared = await Promise.all(['#share-frame', '#share-element'].map((text) => page.locator(text).inputValue()));
+  const host = await course(baseURL, shared.join('').replace(/<\/?(iframe|script|replica-scope)[^>]*>/g, ''));
+  await page.goto(host.url);
+  const links = page.getByRole('link', { name: 'Split brain' });
+  for (const place of [0, 1]) await expect(links.nth(place).locator('img')).toHaveJSProperty('naturalWidth', 440);
+  await links.first().click();
+  await expect(page.locator('[data-run-title="Split brain"]')).toBeVisible();
+  await host.close();
+});
+
 test('a figure is run many times, and an exercise says when it is solved', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const host = await course(baseURL, '<replica-scope story="exercise-balance"></replica-scope>');

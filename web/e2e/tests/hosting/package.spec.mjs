@@ -1,31 +1,94 @@
 // The npm package in projects that are built with React, Vue and TypeScript.
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
+import { unzipSync } from 'fflate';
+import { packNpm, packZips } from '../../downloads.mjs';
 import { test as base, expect } from '../../fixtures.mjs';
-import { serve } from '../../server.mjs';
+import { serve, SITE } from '../../server.mjs';
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
 const MODULES = join(ROOT, 'web/e2e/node_modules');
+const HEAD = '<!doctype html><link rel="icon" href="data:,">';
+const TAG = '<replica-scope story="split-brain"></replica-scope>';
 
-const test = /** @type {typeof base.extend<{ project: string }>} */ (base.extend)({
-  /** The folder of a project in which the package is installed. */
+const test = /** @type {typeof base.extend<{ project: string }, { tarball: string }>} */ (base.extend)({
+  /** The packed package. */
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads from the pattern what a fixture needs.
-  project: async ({}, use) => {
+  tarball: [async ({}, use) => {
+    const folder = await mkdtemp(join(tmpdir(), 'tarball-'));
+    await use(await packNpm(folder));
+    await rm(folder, { recursive: true });
+  }, { scope: 'worker' }],
+
+  /** The folder of a project in which the package is installed. */
+  project: async ({ tarball }, use) => {
     const folder = await mkdtemp(join(tmpdir(), 'project-'));
-    const { files } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'));
-    for (const file of ['package.json', ...files.filter((name) => !name.includes('*'))]) {
-      await cp(join(ROOT, file), join(folder, 'node_modules/replicascope', file));
-    }
+    const installed = join(folder, 'node_modules/replicascope');
+    await mkdir(installed, { recursive: true });
+    execFileSync('tar', ['-xzf', tarball, '--strip-components=1', '-C', installed]);
     await use(folder);
     await rm(folder, { recursive: true });
   },
 });
 
+/** @param {import('@playwright/test').Page} page */
+async function plays(page) {
+  const figure = page.frameLocator('iframe');
+  await expect(figure.locator('[data-run-title]')).toHaveAttribute('data-run-title', 'Split brain');
+  await figure.getByRole('button', { name: 'Play' }).click();
+  await expect(figure.locator('[data-now-us]')).not.toHaveAttribute('data-now-us', '0');
+}
+
 test.use({ cold: true });
+
+test('one import and one tag are enough, without a site', { tag: ['@once', '@firefox'] }, async ({ page, project, complaints }) => {
+  complaints.expect(/another host/);
+  const stdin = { contents: "import 'replicascope';", resolveDir: project };
+  await build({ stdin, bundle: true, splitting: true, format: 'esm', entryNames: 'app', outdir: join(project, 'built') });
+  expect((await readFile(join(project, 'built/app.js'))).length, 'pages without a figure load no simulation').toBeLessThan(20_000);
+  await writeFile(join(project, 'built/index.html'), `${HEAD}<script type="module" src="app.js"></script>${TAG}`);
+  const host = await serve({ folder: join(project, 'built'), headers: {} });
+  await page.goto(host.url);
+  await plays(page);
+  await page.locator('replica-scope').evaluate((element) => element.setAttribute('story', 'double-transfer'));
+  await expect(page.frameLocator('iframe').locator('[data-run-title]')).toHaveAttribute('data-run-title', 'The double transfer');
+  await host.close();
+});
+
+test('a script tag is enough too, and the package has its own README', { tag: '@once' }, async ({ page, project, complaints }) => {
+  complaints.expect(/another host/);
+  const [script] = /<script .*<\/script>/.exec(await readFile(join(project, 'node_modules/replicascope/README.md'), 'utf8'));
+  await writeFile(join(project, 'index.html'), HEAD + script + TAG);
+  const host = await serve({ folder: project, headers: {} });
+  await page.goto(host.url);
+  await plays(page);
+  await host.close();
+});
+
+test('the kit runs from a disk, and the zip of the site has all of it', { tag: '@once' }, async ({ page, project }) => {
+  await packZips(project);
+  const site = unzipSync(await readFile(join(project, 'replicascope-site.zip')));
+  for (const name of ['index.html', 'scenarios/split-brain.json']) expect(await readFile(join(SITE, name))).toEqual(Buffer.from(site[`replicascope/${name}`]));
+  const kit = unzipSync(await readFile(join(project, 'replicascope-kit.zip')));
+  expect(Object.keys(kit)).toEqual(['replica-scope.js', 'replicascope.html']);
+  for (const [name, content] of Object.entries(kit)) await writeFile(join(project, name), content);
+  await writeFile(join(project, 'index.html'), `${HEAD}<script src="replica-scope.js"></script>${TAG}`);
+  await page.goto(pathToFileURL(join(project, 'index.html')).href);
+  await plays(page);
+});
+
+test('a clone says that it needs Rust, and takes a site that is built', { tag: '@once' }, async ({ project }) => {
+  for (const name of ['web/package', 'web/replica-scope.js']) await cp(join(ROOT, name), join(project, name), { recursive: true });
+  const prepare = () => spawnSync(process.execPath, ['web/package/prepare.mjs'], { cwd: project, env: { PATH: project }, encoding: 'utf8' });
+  expect(prepare()).toMatchObject({ status: 1, stderr: expect.stringContaining('there is no cargo on the path') });
+  await cp(join(SITE, 'replicascope.html'), join(project, 'dist/replicascope.html'));
+  expect(prepare()).toMatchObject({ status: 0, stderr: '' });
+  expect(await readFile(join(project, 'kit/module.js'), 'utf8')).toContain("import('./simulation.js')");
+});
 
 /** Each defines `show(attributes)`, which draws the element, or draws it again. */
 const FRAMEWORKS = {
