@@ -1,5 +1,5 @@
 // Saves a SCORM package. Share adds this script again for each package: see `web/src/components/dialogs/scorm.rs`.
-import { strFromU8, strToU8, zipSync } from 'fflate';
+import { strFromU8, strToU8, zipSync } from '../e2e/node_modules/fflate/esm/browser.js';
 import { LAUNCH, launchPage, manifest } from './manifest.js';
 
 /**
