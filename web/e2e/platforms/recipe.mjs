@@ -58,6 +58,7 @@ export async function follow(blocks, { folder, site, stops }) {
     await writeFile(join(folder, file), text.replaceAll(EXAMPLE, site));
   }
   const python = join(KEPT, 'python');
+  // No recipe may need Rust. A folder of the system has to stay, whatever else it has.
   const path = process.env.PATH.split(delimiter).filter((each) => !existsSync(join(each, 'cargo')) || existsSync(join(each, 'sh')));
   const jupyter = join(folder, '.jupyter');
   const env = { ...process.env, PATH: [join(python, 'bin'), ...path].join(delimiter), JUPYTER_CONFIG_DIR: jupyter, JUPYTER_DATA_DIR: jupyter };

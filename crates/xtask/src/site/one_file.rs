@@ -73,12 +73,6 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
         body,
         "<script type=\"text/plain\" id=\"png.js\">{png}</script>"
     );
-    let save = read(&dist.join(scorm::SCRIPT))?;
-    let _ = write!(
-        body,
-        "<script type=\"text/plain\" id=\"{}\">{save}</script>",
-        scorm::SCRIPT
-    );
     let program = script.trim_end_matches(".js");
     let main = format!("{program}_bg.wasm");
     let mut files = vec![dist.join(&main)];
@@ -95,6 +89,12 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
             "<script type=\"text/plain\" data-file=\"{name}\">{packed}</script>"
         );
     }
+    let save = read(&dist.join(scorm::SCRIPT))?;
+    let _ = write!(
+        body,
+        "<script type=\"text/plain\" id=\"{}\">{save}</script>",
+        scorm::SCRIPT
+    );
     let scripts = bundled(project, dist, script)?.replace("</script", "<\\/script");
     let _ = write!(body, "<script data-wasm=\"{main}\">{scripts}</script>");
     let end = text.rfind("</body>").unwrap_or(text.len());
