@@ -3,6 +3,7 @@
 //! The comments on them are for users: `--help`, the man page and `docs/reference/commands.md` are made from them.
 
 mod errors;
+pub mod picture;
 #[cfg(test)]
 mod tests;
 mod values;
@@ -89,6 +90,14 @@ pub enum Command {
     /// It also judges the four session guarantees. Each "no" names the lines that prove it. Without `--expect`, the exit
     /// code is 0 whatever the verdicts are.
     History(HistoryArguments),
+    /// Draw a run as SVG, PNG, PDF or an animated GIF
+    ///
+    /// `replicascope picture double-transfer -o figure.png` draws the story's key moment, and a GIF plays the whole story.
+    /// It prints the names of the files. They replace older ones only when all of them are ready.
+    ///
+    /// A GIF plays at most 90 seconds of the page, in 300 frames, and rests at each told step. A busy one gets fewer frames,
+    /// so that it stays small. The built-in font has Latin, Greek and Cyrillic letters. Others come from the system's fonts.
+    Picture(picture::PictureArguments),
     /// List the built-in stories, or print one as a start for your own scenario
     ///
     /// `replicascope stories double-transfer > mine.json` gives you a file to edit. If your changes give other verdicts,
@@ -348,6 +357,7 @@ fn check(command: &Command) -> Result<(), String> {
         Command::Explore(explore) if explore.write.is_some() && explore.sought.is_none() => {
             Err("--write keeps one run: it needs --promise".to_owned())
         }
+        Command::Picture(picture) => picture.check(),
         Command::Survey(SurveyArguments { files, also, .. }) => {
             let count = files.len() * (1 + also.len());
             let also = match also.is_empty() {

@@ -162,7 +162,7 @@ fn check_target(arguments: &ExploreArguments) -> Result<(), String> {
 }
 
 /// Whether the input is this file, by whatever path or link.
-fn is_same_file(input: &OsStr, target: &OsStr) -> bool {
+pub fn is_same_file(input: &OsStr, target: &OsStr) -> bool {
     // Opening a pipe could wait for ever, and writing to one destroys nothing.
     let open = |path| Path::new(path).is_file().then(|| Handle::from_path(path));
     let input = if input == "-" {

@@ -12,6 +12,7 @@ mod history;
 mod manual;
 mod no_effect;
 mod output;
+mod picture;
 mod presets;
 mod report;
 mod runner;
@@ -110,6 +111,7 @@ fn carry_out(command: Command, audience: Audience) -> Result<Outcome, Vec<String
         Command::Explore(arguments) => explore::explore(&arguments, audience),
         Command::Fixes(arguments) => fix(&arguments, audience),
         Command::History(arguments) => history::judge(&arguments),
+        Command::Picture(arguments) => picture::picture(&arguments),
         Command::Stories { name: None } => Ok(Outcome::fine(stories::list())),
         Command::Stories { name: Some(name) } => {
             stories::text(&name).map(|text| Outcome::fine(text.to_owned()))

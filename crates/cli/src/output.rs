@@ -98,7 +98,7 @@ impl Audience {
             Command::History(history) => history.json,
             Command::Stories { name } | Command::Presets { name } => name.is_some(),
             Command::Completions { .. } | Command::Man => true,
-            Command::Check { .. } => false,
+            Command::Check { .. } | Command::Picture(_) => false,
         };
         match is_data {
             true => Audience::Programs,

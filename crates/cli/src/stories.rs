@@ -4,6 +4,7 @@ use std::ffi::OsStr;
 use std::path::Path;
 
 use include_dir::{Dir, include_dir};
+use replication::primitives::time::SimTime;
 use serde::Deserialize;
 
 use crate::output::Text;
@@ -28,6 +29,7 @@ struct Chapter {
 struct Story {
     file: String,
     title: String,
+    at_ms: Option<f64>,
 }
 
 pub fn names() -> Vec<&'static str> {
@@ -38,7 +40,7 @@ pub fn names() -> Vec<&'static str> {
 
 /// All stories by chapter, a line for each.
 pub fn list() -> Text {
-    let index: Index = serde_json::from_str(INDEX).expect("the index of the stories is valid");
+    let index = index();
     let rows = index.chapters.iter().flat_map(|chapter| {
         let stories = chapter.stories.iter();
         stories.map(|story| [&*chapter.chapter, &story.file, &story.title])
@@ -69,6 +71,18 @@ pub fn advice(file: &OsStr) -> String {
         true => format!(". {}", hint(&stem)),
         false => String::new(),
     }
+}
+
+/// The moment that the gallery shows of the story that a FILE stands for, if the index names one.
+pub fn key_moment(file: &OsStr) -> Option<SimTime> {
+    instead_of(file)?;
+    let mut stories = index().chapters.into_iter().flat_map(|it| it.stories);
+    let ms = stories.find(|story| *file == *story.file)?.at_ms?;
+    Some(SimTime((ms * 1000.0).round() as u64))
+}
+
+fn index() -> Index {
+    serde_json::from_str(INDEX).expect("the index of the stories is valid")
 }
 
 fn find(name: &str) -> Option<&'static str> {

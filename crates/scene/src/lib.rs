@@ -46,7 +46,7 @@ pub use phrases::promises::plain_words;
 pub use phrases::settings::{
     ack_when_words, ack_words, leader_reads_words, quorum_words, reads_words, with_amount,
 };
-pub use picture::label::{Face, lines};
+pub use picture::label::Face;
 pub use picture::shape::{Form, Shape, upright};
 pub use picture::tone::{Hue, Tone};
 pub use query::beats::{

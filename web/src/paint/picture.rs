@@ -1,10 +1,14 @@
 //! What is on the page as a picture, which looks the same wherever it is opened.
 //!
 //! Programs for slides and print know neither style sheets nor variables. So each shape gets the look that the browser
-//! gives it, as attributes. `web/png.js` reads these, too.
+//! gives it, as attributes. `web/picture.js` reads these, too.
 
 use controls::links::address::Theme;
-use scene::{Face, lines};
+use scene::Face;
+use scene::export::frames::{Frames, Look};
+use scene::export::shots::{longest_span, motion};
+use scene::export::still::Still;
+use scene::export::wrap::wrap;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CssStyleDeclaration, Element, SvgGraphicsElement, XmlSerializer};
 
@@ -71,9 +75,33 @@ const LETTERS: f64 = 13.0;
 /// If there is no such part, or the browser can't.
 pub fn draw(app: &AppContext, parts: &str, has_words: bool) -> Result<String, JsValue> {
     let title = &app.store().scenario.title;
-    let is_dark = links::address(app, true).theme == Some(Theme::Dark);
+    let is_dark = is_dark(app);
     let drawn = || platform::on_paper(is_dark, || draw_as_seen(title, parts, has_words));
     app.player().at_rest(drawn)
+}
+
+/// Whether pictures are dark.
+pub fn is_dark(app: &AppContext) -> bool {
+    links::address(app, true).theme == Some(Theme::Dark)
+}
+
+/// The frames of the run's moving picture, which are those of the command. Each is on two lines: for how many milliseconds it is
+/// shown, and its SVG.
+pub fn frames(app: &AppContext, has_words: bool) -> String {
+    let mut still = app.with(Still::again);
+    let span = longest_span(&still, None, None, app.player().now());
+    let shots = motion(&mut still, span, has_words && !app.is_exam);
+    let look = Look {
+        has_words,
+        is_exam: app.is_exam,
+        ..Look::default()
+    };
+    let mut frames = Frames::new(still, &shots, look);
+    let mut all = String::new();
+    for shot in &shots {
+        all += &format!("{}\n{}\n", shot.ms, frames.svg(shot.at).replace('\n', ""));
+    }
+    all
 }
 
 fn draw_as_seen(title: &str, parts: &str, has_words: bool) -> Result<String, JsValue> {
@@ -154,7 +182,7 @@ fn write(
         true => (Face::Title, "600"),
         false => (Face::Plain, "400"),
     };
-    for words in lines(words, face, LETTERS, width - 2.0 * MARGIN) {
+    for words in wrap(words, face, LETTERS, width - 2.0 * MARGIN) {
         down += LINE;
         let line = add(to, "text")?;
         for (name, value) in [

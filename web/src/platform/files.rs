@@ -29,8 +29,8 @@ pub fn set_surveyed(scenario: Option<&Arc<Scenario>>) {
     SURVEYED.set(scenario.cloned());
 }
 
-/// Draws a picture as PNG, and saves it. It stands beside the page. The page that is a single file has an element with this id.
-const PNG: &str = "png.js";
+/// Draws a picture as PNG or GIF, and saves it. It stands beside the page. The page that is a single file has an element with this id.
+const PAINTER: &str = "picture.js";
 
 /// What a file has in it.
 #[derive(Clone, Copy)]
@@ -39,6 +39,8 @@ pub enum File {
     Svg(&'static str),
     /// The same as PNG.
     Png(&'static str),
+    /// The stage from the start of the run on, as a GIF.
+    Gif,
     /// The scenario, with the visitor's changes: the page can open it again.
     Story,
     /// The whole run.
@@ -46,9 +48,10 @@ pub enum File {
 }
 
 /// All files, with what the page calls them.
-const FILES: [(&str, File); 10] = [
+const FILES: [(&str, File); 11] = [
     ("Picture of the stage (SVG)", File::Svg(RUN)),
     ("Picture of the stage (PNG)", File::Png(RUN)),
+    ("Moving picture of the stage (GIF)", File::Gif),
     ("Space-time diagram (SVG)", File::Svg(DIAGRAM)),
     ("Space-time diagram (PNG)", File::Png(DIAGRAM)),
     ("The story, to open again (JSON)", File::Story),
@@ -62,11 +65,13 @@ const FILES: [(&str, File); 10] = [
 /// Those that can be saved now: there are only pictures of what is on the page.
 pub fn offered() -> impl Iterator<Item = (&'static str, File)> {
     let document = platform::document();
+    let has = move |parts| {
+        let found = document.as_ref().map(|page| page.query_selector(parts));
+        matches!(found, Some(Ok(Some(_))))
+    };
     FILES.into_iter().filter(move |(_, file)| match file {
-        File::Svg(parts) | File::Png(parts) => {
-            let found = document.as_ref().map(|page| page.query_selector(parts));
-            matches!(found, Some(Ok(Some(_))))
-        }
+        File::Svg(parts) | File::Png(parts) => has(parts),
+        File::Gif => has(RUN),
         File::Story | File::Run(_) => true,
     })
 }
@@ -84,7 +89,17 @@ pub fn save(app: &AppContext, file: File, has_words: bool, told: Callback<String
     let saved = match file {
         File::Svg(parts) => draw(parts).and_then(|svg| offered(&svg, "svg")),
         File::Png(parts) => {
-            draw(parts).and_then(|svg| offer_png(&svg, &format!("{name}.png"), told.clone()))
+            draw(parts).and_then(|svg| paint(&[("data-svg", &svg)], &format!("{name}.png"), &told))
+        }
+        File::Gif => {
+            let frames = picture::frames(app, has_words);
+            let theme = if picture::is_dark(app) {
+                "dark"
+            } else {
+                "light"
+            };
+            let given = [("data-frames", &*frames), ("data-scheme", theme)];
+            paint(&given, &format!("{name}.gif"), &told)
         }
         File::Story => offered(&story(app), "json"),
         File::Run(format) => {
@@ -143,20 +158,20 @@ fn offer(file: &Blob, name: &str) -> Result<(), JsValue> {
     Url::revoke_object_url(&address)
 }
 
-/// Has the script draw a picture, which it finds on its own tag.
-fn offer_png(svg: &str, name: &str, told: Callback<String>) -> Result<(), JsValue> {
+/// Has the script draw a picture, which it finds in these attributes of its own tag.
+fn paint(given: &[(&str, &str)], name: &str, told: &Callback<String>) -> Result<(), JsValue> {
+    told.emit("Saving…".to_owned());
     let document = platform::document().ok_or(JsValue::NULL)?;
     let script = document.create_element("script")?;
-    script.set_attribute("data-svg", svg)?;
-    script.set_attribute("data-name", name)?;
-    match document.get_element_by_id(PNG) {
-        Some(inside) => {
-            script.set_text_content(inside.text_content().as_deref());
-            told.emit("Saved.".to_owned());
-        }
-        None => script.set_attribute("src", PNG)?,
+    for (attribute, value) in given {
+        script.set_attribute(attribute, value)?;
     }
-    for (event, words) in [("load", "Saved."), ("error", REFUSED)] {
+    script.set_attribute("data-name", name)?;
+    match document.get_element_by_id(PAINTER) {
+        Some(inside) => script.set_text_content(inside.text_content().as_deref()),
+        None => script.set_attribute("src", PAINTER)?,
+    }
+    for (event, words) in [("saved", "Saved."), ("error", REFUSED)] {
         let told = told.clone();
         EventListener::once(&script, event, move |_| told.emit(words.to_owned())).forget();
     }

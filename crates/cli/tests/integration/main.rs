@@ -8,6 +8,7 @@ mod history;
 mod judged_history;
 mod merge_limits;
 mod no_effect;
+mod picture;
 mod round_trip;
 mod stories;
 mod survey;

@@ -1,4 +1,4 @@
-//! A story at its key moment, as one picture.
+//! A run that stands at a moment, to have its picture taken.
 
 use std::sync::Arc;
 
@@ -9,17 +9,21 @@ use replication::scenario::Scenario;
 
 use super::svg::svg;
 use crate::messages::{Flight, flights, marks};
-use crate::query::beats::own_violation;
+use crate::narration::retold::{ChangedBy, retell};
+use crate::query::beats::{first_of, own_promises, own_violation, told_breaks};
 use crate::query::index::SceneIndex;
 use crate::stage::{Stage, stage};
 
 /// A run that has stopped at one moment.
 pub struct Still {
     run: Box<dyn Run>,
-    index: SceneIndex,
+    pub(super) index: SceneIndex,
     /// The number of the violation that is highlighted.
-    focus: Option<usize>,
+    pub(super) focus: Option<usize>,
 }
+
+/// [`Still::again`] makes a run in pieces of this length, in microseconds, until it has this many records.
+const AGAIN: (u64, usize) = (1_000_000, 20_000);
 
 impl Still {
     /// A story at the moment `at`. Without one, it stops where its own promise breaks, or else at its end.
@@ -35,6 +39,56 @@ impl Still {
         let mut index = SceneIndex::new();
         index.update(run.as_ref());
         Still { run, index, focus }
+    }
+
+    /// Another copy of a run, with its narration and its cursor at the end. A page must not stand still, so a long run is
+    /// made only in part.
+    pub fn again(shown: &dyn Run, its: &SceneIndex) -> Still {
+        let mut run = run::open(Arc::clone(shown.scenario()), shown.seed());
+        while run.ended().is_none() && run.records().len() < AGAIN.1 {
+            run.seek(run.now().after_us(AGAIN.0));
+        }
+        let mut index = SceneIndex::new();
+        index.update(run.as_ref());
+        index.tell(its.retold().to_vec(), its.in_common());
+        let focus = None;
+        Still { run, index, focus }
+    }
+
+    /// Gives a changed story a narration that says how it differs from the story itself.
+    pub fn tell_like(&mut self, story: &Still) {
+        let before = (story.run(), &story.index);
+        retell(
+            &mut self.index,
+            self.run.as_ref(),
+            before,
+            ChangedBy::Link,
+            None,
+        );
+    }
+
+    /// Where the promise breaks that `story` is told for, or else the first promise that this run is about.
+    pub fn broken_at(&self, story: &Scenario) -> Option<SimTime> {
+        let run = self.run();
+        let own = own_promises(story).find_map(|promise| first_of(run, promise));
+        let own = own.map(|number| &run.all_violations()[number]);
+        Some(self.moment_of(own.or_else(|| told_breaks(run).next())?))
+    }
+
+    /// Goes to another moment. If a promise breaks there for the first time, it is highlighted, as on the page.
+    pub fn seek(&mut self, at: SimTime) {
+        self.run.seek(at);
+        self.index.update(self.run.as_ref());
+        let run = self.run();
+        let is_here = |violation: &AnyViolation| self.moment_of(violation) == at;
+        let own = own_violation(run).filter(|number| is_here(&run.all_violations()[*number]));
+        let here = told_breaks(run).filter(|violation| is_here(violation));
+        let most_telling = here.map(|violation| violation.promise).min();
+        self.focus = own.or_else(|| first_of(run, most_telling?));
+    }
+
+    fn moment_of(&self, violation: &AnyViolation) -> SimTime {
+        self.run.records()[violation.at.index()].at
     }
 
     /// The run, with its cursor at the moment.

@@ -1,8 +1,10 @@
-//! The scene as SVG text, for tests that compare pictures. The page draws its own.
+//! The scene as SVG text. Its shapes have classes, and the page’s style sheets give them their looks.
 
 use std::fmt::Write;
 
-use crate::diagram::{Diagram, Slant, joined};
+use replication::trace::Seq;
+
+use crate::diagram::{Diagram, Light, Slant, evidence, joined};
 use crate::messages::{Flight, LossMark, position};
 use crate::picture::geometry::tenths;
 use crate::picture::glyphs;
@@ -12,32 +14,16 @@ use crate::stage::Stage;
 /// The stage, the messages on the wire and the lost ones, at a moment in microseconds.
 pub fn svg(stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) -> String {
     let mut out = Drawing::of(stage.width, stage.height);
-    for group in stage.groups() {
-        out.group(group.class, group.aria, &group.shapes);
-    }
-    for mark in marks {
-        let cross = glyphs::cross(mark.at, 0.5 * stage.chip_radius);
-        out.shapes(&[Shape::path("lost", cross)]);
-    }
-    for flight in flights {
-        let at = position(flight, now_us as f64);
-        let place = format!("translate({} {})", tenths(at.x), tenths(at.y));
-        let _ = writeln!(out.text, "<g class=\"chip\" transform=\"{place}\">");
-        let trail = flight.trail(flight.trip.share(now_us as f64));
-        let mut shapes = flight.shapes(stage.chip_radius);
-        if !trail.is_empty() {
-            shapes.insert(0, Shape::path("trail", trail));
-        }
-        out.group(&flight.class(), "", &shapes);
-        out.text += "</g>\n";
-    }
+    out.stage(stage);
+    out.messages(stage, flights, marks, now_us);
     out.finish()
 }
 
 /// The space-time diagram.
 pub fn diagram(diagram: &Diagram) -> String {
     let mut out = Drawing::of(diagram.width, diagram.height);
-    out.diagram(diagram);
+    out.diagram(diagram, None);
+    out.over_diagram(diagram, None);
     out.finish()
 }
 
@@ -48,8 +34,8 @@ pub fn well_formed(xml: &str) -> String {
 }
 
 /// SVG text that is being written.
-struct Drawing {
-    text: String,
+pub(super) struct Drawing {
+    pub text: String,
 }
 
 impl Drawing {
@@ -70,7 +56,7 @@ impl Drawing {
         Drawing { text }
     }
 
-    fn finish(self) -> String {
+    pub fn finish(self) -> String {
         text::escape::lines(&self.text).into_owned() + "</svg>\n"
     }
 
@@ -86,30 +72,63 @@ impl Drawing {
         self.text += "</g>\n";
     }
 
-    fn diagram(&mut self, diagram: &Diagram) {
+    /// Everything on the stage that does not move.
+    pub fn stage(&mut self, stage: &Stage) {
+        for group in stage.groups() {
+            self.group(group.class, group.aria, &group.shapes);
+        }
+    }
+
+    pub fn messages(&mut self, stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) {
+        for mark in marks {
+            let cross = glyphs::cross(mark.at, 0.5 * stage.chip_radius);
+            self.shapes(&[Shape::path("lost", cross)]);
+        }
+        for flight in flights {
+            let at = position(flight, now_us as f64);
+            let place = format!("translate({} {})", tenths(at.x), tenths(at.y));
+            let _ = writeln!(self.text, "<g class=\"chip\" transform=\"{place}\">");
+            let trail = flight.trail(flight.trip.share(now_us as f64));
+            let mut shapes = flight.shapes(stage.chip_radius);
+            if !trail.is_empty() {
+                shapes.insert(0, Shape::path("trail", trail));
+            }
+            self.group(&flight.class(), "", &shapes);
+            self.text += "</g>\n";
+        }
+    }
+
+    /// The part of a diagram that stays the same while the cursor moves. If something is lit, the rest is dimmed.
+    pub fn diagram(&mut self, diagram: &Diagram, lit: Option<&Light>) {
         self.shapes(&diagram.ground());
         for each in &diagram.breaks {
             self.group("break", "", &each.shapes());
         }
-        self.shapes(&joined(diagram.lines.iter()));
-        self.shapes(
-            &diagram
-                .lines
-                .iter()
-                .flat_map(Slant::ends)
-                .collect::<Vec<Shape>>(),
-        );
-        let dots = diagram.dots.iter().map(|dot| dot.shape(false));
-        self.shapes(&dots.collect::<Vec<Shape>>());
+        match lit {
+            Some(lit) => self.group(
+                "things dimmed",
+                "",
+                &things(diagram, &|seq| !lit.is_on(seq)),
+            ),
+            None => self.shapes(&things(diagram, &|_| true)),
+        }
         self.shapes(&diagram.names());
+    }
+
+    /// The rest of a diagram: the veil over the future, what is lit, broken promises and the cursor.
+    pub fn over_diagram(&mut self, diagram: &Diagram, lit: Option<&Light>) {
         self.shapes(diagram.future().as_slice());
+        if let Some(lit) = lit {
+            self.shapes(&things(diagram, &|seq| lit.is_on(seq)));
+            self.group("evidence", "", &evidence(&lit.evidence));
+        }
         for bracket in &diagram.brackets {
             self.group("bracket", "", &bracket.shapes());
         }
         self.shapes(&diagram.cursor());
     }
 
-    fn shapes(&mut self, shapes: &[Shape]) {
+    pub fn shapes(&mut self, shapes: &[Shape]) {
         for shape in shapes {
             let (head, words) = shape.head();
             let _ = match words.is_empty() {
@@ -118,6 +137,16 @@ impl Drawing {
             };
         }
     }
+}
+
+/// Some of a diagram's messages and events.
+fn things(diagram: &Diagram, is_meant: &dyn Fn(Seq) -> bool) -> Vec<Shape> {
+    let lines = || diagram.lines.iter().filter(|line| is_meant(line.seq));
+    let mut all = joined(lines());
+    all.extend(lines().flat_map(Slant::ends));
+    let dots = diagram.dots.iter().filter(|dot| is_meant(dot.seq));
+    all.extend(dots.map(|dot| dot.shape(false)));
+    all
 }
 
 #[cfg(test)]

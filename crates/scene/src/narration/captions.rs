@@ -79,7 +79,7 @@ pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) 
 
 /// A sentence with its full stop.
 fn stopped(sentence: &str) -> String {
-    match sentence.ends_with(['.', '!', '?', '…', '”']) {
+    match sentence.ends_with(['.', '!', '?', '…', '”', '。', '！', '？']) {
         true => sentence.to_owned(),
         false => format!("{sentence}."),
     }
@@ -246,6 +246,12 @@ fn first_sentence(text: &str) -> (&str, &str) {
         match c {
             '.' => ended = !ABBREVIATIONS.iter().any(|each| text[..i].ends_with(each)),
             '?' | '!' | '…' => ended = true,
+            // No space follows these, but a closing quotation mark may.
+            '。' | '！' | '？' => {
+                let rest = text[i + c.len_utf8()..].trim_start_matches(['”', '」', '）']);
+                end = Some(text.len() - rest.len());
+                break;
+            }
             '"' | '”' | '’' | ')' => {}
             c if c.is_whitespace() && ended => {
                 let next = text[i..].trim_start().chars().next();
@@ -300,6 +306,8 @@ mod tests {
     #[test]
     fn a_text_is_split_after_its_first_sentence() {
         assert_eq!(first_sentence("One. Two."), ("One.", "Two."));
+        assert_eq!(first_sentence("她说“好。”再看。"), ("她说“好。”", "再看。"));
+        assert_eq!(stopped("再看。"), "再看。");
         assert_eq!(first_sentence("Only one"), ("Only one", ""));
         assert_eq!(
             first_sentence("She is told \"done.\" Then she looks."),

@@ -46,7 +46,8 @@ const ORDERS: &[Order] = &[
             &["phrases"],
             &["stage", "timeline", "diagram"],
             &["messages", "charts", "survey"],
-            &["narration", "export"],
+            &["narration"],
+            &["export"],
         ],
     },
     Order {

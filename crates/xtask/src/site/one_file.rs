@@ -67,10 +67,10 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     );
     // The pages of `docs/` are not in it, so neither are the links to them. Nor is the script of the element.
     body += "<style>a[href$=\".html\"],.shared:has(#share-element){display:none!important}</style>";
-    let png = read(&dist.join("png.js"))?;
+    let painter = read(&dist.join("picture.js"))?;
     let _ = write!(
         body,
-        "<script type=\"text/plain\" id=\"png.js\">{png}</script>"
+        "<script type=\"text/plain\" id=\"picture.js\">{painter}</script>"
     );
     let program = script.trim_end_matches(".js");
     let main = format!("{program}_bg.wasm");

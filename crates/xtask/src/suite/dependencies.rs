@@ -21,8 +21,16 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("exports", &["text", "replication", "scene"]),
     (
         "replicascope",
-        &["text", "replication", "history", "scene", "exports"],
+        &[
+            "text",
+            "replication",
+            "history",
+            "scene",
+            "exports",
+            "picture",
+        ],
     ),
+    ("picture", &[]),
     ("web", &["replication", "scene", "controls", "exports"]),
     ("xtask", &["replication"]),
     ("swarm", &["replication", "history"]),

@@ -1,0 +1,170 @@
+//! The options of `picture`, and the rules across them.
+
+use std::ffi::OsString;
+use std::ops::RangeInclusive;
+use std::path::PathBuf;
+
+use clap::builder::{PathBufValueParser, TypedValueParser};
+use clap::{Args, ValueEnum, ValueHint::FilePath};
+use replication::primitives::time::SimTime;
+use replication::scenario::limits::INTEGER_MAX;
+use serde_json::Value as Json;
+
+use super::values::{change, up_to};
+use super::{FILE, SEED, SET};
+
+const WIDTHS: RangeInclusive<u32> = 320..=3840;
+const HEIGHTS: RangeInclusive<u32> = 200..=2160;
+const SCALES: RangeInclusive<f32> = 0.25..=4.0;
+
+#[derive(Debug, PartialEq, Args)]
+pub struct PictureArguments {
+    #[arg(value_name = "STORY", help = FILE, value_hint = FilePath)]
+    pub file: OsString,
+    /// The file to write. Its ending says what it is: `.svg`, `.png`, `.pdf` or `.gif`
+    #[arg(short, long, value_name = "FILE", value_hint = FilePath)]
+    #[arg(value_parser = PathBufValueParser::new().try_map(target))]
+    pub output: Target,
+    /// Draw this moment: milliseconds since the start, `broken` for where the story's promise breaks, or `end`
+    #[arg(long, value_name = "MOMENT", value_parser = moment, conflicts_with_all = ["from", "to", "steps"])]
+    pub at: Option<Moment>,
+    /// Begin a GIF, the steps or the diagram at this moment
+    #[arg(long, value_name = "MOMENT", value_parser = moment)]
+    pub from: Option<Moment>,
+    /// End a GIF, the steps or the diagram at this moment
+    #[arg(long, value_name = "MOMENT", value_parser = moment)]
+    pub to: Option<Moment>,
+    /// Draw each told step, at most 99, all in one size. `-o a.png` gives `a-01.png`, `a-02.png` and so on. A GIF
+    /// shows them one after the other
+    #[arg(long, overrides_with = "steps")]
+    pub steps: bool,
+    /// Draw the space-time diagram instead of the stage
+    #[arg(long, overrides_with = "diagram")]
+    pub diagram: bool,
+    /// For an exam: don't mark what went wrong, and leave out the title and the caption
+    #[arg(long, overrides_with = "exam")]
+    pub exam: bool,
+    /// Leave out the title and the caption
+    #[arg(long, overrides_with = "no_words")]
+    pub no_words: bool,
+    /// The colours
+    #[arg(long, value_name = "NAME", default_value = "light")]
+    pub theme: Theme,
+    /// The size in pixels, from 320x200 to 3840x2160. Without it, a picture is 800 wide, and as high as it needs to be
+    #[arg(long, value_name = "WIDTHxHEIGHT", value_parser = size)]
+    pub size: Option<(u32, u32)>,
+    /// Enlarge a PNG or a GIF by this factor, from 0.25 to 4. It is 2 for a PNG without `--size`, and otherwise 1
+    #[arg(long, value_name = "N", value_parser = scale)]
+    scale: Option<f32>,
+    #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
+    pub seed: Option<u64>,
+    #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
+    pub changes: Vec<(String, Json)>,
+}
+
+/// The file to write.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Target {
+    pub path: PathBuf,
+    pub kind: Kind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Svg,
+    Png,
+    Pdf,
+    Gif,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Theme {
+    Light,
+    Dark,
+}
+
+/// A moment of a run that is not made yet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Moment {
+    At(SimTime),
+    Broken,
+    End,
+}
+
+impl PictureArguments {
+    /// How many pixels a PNG or a GIF has for each pixel of its size.
+    pub fn scale(&self) -> f32 {
+        let is_sharp = self.output.kind == Kind::Png && self.size.is_none();
+        self.scale.unwrap_or(if is_sharp { 2.0 } else { 1.0 })
+    }
+
+    /// Whether `--from` or `--to` is given.
+    pub fn has_span(&self) -> bool {
+        self.from.is_some() || self.to.is_some()
+    }
+
+    pub(super) fn check(&self) -> Result<(), String> {
+        let kind = self.output.kind;
+        if self.has_span() && kind != Kind::Gif && !self.steps && !self.diagram {
+            let option = if self.from.is_some() {
+                "--from"
+            } else {
+                "--to"
+            };
+            return Err(format!(
+                "{option} needs a GIF, --steps or --diagram: one picture of the stage shows one moment, which --at chooses"
+            ));
+        }
+        match self.scale.is_some() && matches!(kind, Kind::Svg | Kind::Pdf) {
+            true => {
+                Err("--scale needs a PNG or a GIF: an SVG or a PDF is sharp at any size".to_owned())
+            }
+            false => Ok(()),
+        }
+    }
+}
+
+fn target(path: PathBuf) -> Result<Target, &'static str> {
+    let is_folder = path.to_string_lossy().ends_with(std::path::is_separator);
+    let ending = path.extension().filter(|_| !is_folder).unwrap_or_default();
+    let kind = match ending.to_ascii_lowercase().to_str() {
+        Some("svg") => Kind::Svg,
+        Some("png") => Kind::Png,
+        Some("pdf") => Kind::Pdf,
+        Some("gif") => Kind::Gif,
+        _ => return Err("a file that ends in .svg, .png, .pdf or .gif"),
+    };
+    Ok(Target { path, kind })
+}
+
+fn moment(text: &str) -> Result<Moment, &'static str> {
+    match (text, text.parse::<f64>()) {
+        ("broken", _) => Ok(Moment::Broken),
+        ("end", _) => Ok(Moment::End),
+        (_, Ok(ms)) if ms >= 0.0 && ms.is_finite() => {
+            Ok(Moment::At(SimTime((ms * 1000.0).round() as u64)))
+        }
+        _ => Err("milliseconds from 0 on, as 1250.5, or broken, or end"),
+    }
+}
+
+fn size(text: &str) -> Result<(u32, u32), String> {
+    let (width, height) = text.split_once(['x', 'X', '×']).unwrap_or_default();
+    match (width.parse(), height.parse()) {
+        (Ok(width), Ok(height)) if WIDTHS.contains(&width) && HEIGHTS.contains(&height) => {
+            Ok((width, height))
+        }
+        _ => Err(format!(
+            "WIDTHxHEIGHT, from {}x{} to {}x{}",
+            WIDTHS.start(),
+            HEIGHTS.start(),
+            WIDTHS.end(),
+            HEIGHTS.end()
+        )),
+    }
+}
+
+fn scale(text: &str) -> Result<f32, String> {
+    let scale = text.parse().ok().filter(|scale| SCALES.contains(scale));
+    scale.ok_or_else(|| format!("a number from {} to {}", SCALES.start(), SCALES.end()))
+}

@@ -1,0 +1,169 @@
+//! `picture`: a run as SVG, PNG, PDF or GIF.
+
+mod files;
+mod moments;
+
+use std::path::PathBuf;
+
+use ::picture::{Painter, Timing};
+use replication::fixes::differs;
+use replication::scenario::Scenario;
+use scene::export::frames::{Frames, Look, Subject};
+use scene::export::shots::Shot;
+use scene::export::still::Still;
+use serde_json::json;
+
+use crate::arguments::Seeds;
+use crate::arguments::picture::{Kind, PictureArguments, Theme};
+use crate::{Outcome, changed, load, no_effect, shown, stories, warn, warn_of};
+use moments::Moments;
+
+/// How many pixels a PNG has at most, and each frame of a GIF.
+const PNG_PIXELS_MAX: u32 = 40_000_000;
+const GIF_PIXELS_MAX: u32 = 4_000_000;
+/// How many characters a complaint about the fonts names.
+const MISSING_MAX: usize = 8;
+
+/// Writes the pictures, and prints their names.
+pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
+    files::check(&arguments.output.path, &arguments.file)?;
+    let story = load(&arguments.file)?;
+    let seed = arguments.seed.map(|seed| ("/seed".to_owned(), json!(seed)));
+    let changes: Vec<_> = arguments.changes.iter().cloned().chain(seed).collect();
+    let scenario = changed(&story, &changes)?;
+    let seeds = Seeds::One(scenario.seed);
+    let idle = no_effect::of_changes(&story, &arguments.changes, &[], &seeds);
+    warn(&shown(&arguments.file), &scenario, &seeds);
+    warn_of(&shown(&arguments.file), idle);
+
+    let is_changed = differs(&story, &scenario);
+    let is_same_run = !is_changed && story.seed == scenario.seed;
+    let key = stories::key_moment(&arguments.file).filter(|_| is_same_run);
+    let mut still = match is_changed {
+        true => retold(scenario, &story)?,
+        false => Still::of(scenario, None),
+    };
+    let moments = Moments::of(&mut still, &story, key);
+    let plan = moments.plan(&mut still, arguments)?;
+    let look = Look {
+        subject: match arguments.diagram {
+            true => Subject::Diagram(plan.span),
+            false => Subject::Stage,
+        },
+        size: arguments.size,
+        has_words: !arguments.no_words,
+        is_exam: arguments.exam,
+    };
+    let mut frames = Frames::new(still, &plan.shots, look);
+    check_size(arguments, frames.size())?;
+
+    let theme = match arguments.theme {
+        Theme::Light => ::picture::Theme::Light,
+        Theme::Dark => ::picture::Theme::Dark,
+    };
+    let mut painter = Painter::new(theme, arguments.scale());
+    let painted = paint(&mut painter, &mut frames, &plan.shots, arguments)?;
+    files::write(&painted, &arguments.file)?;
+    let names = painted
+        .iter()
+        .map(|(path, _)| shown(path.as_os_str()) + "\n");
+    Ok(Outcome {
+        complaints: plan
+            .complaint
+            .into_iter()
+            .chain(missing(&painter))
+            .collect(),
+        ..Outcome::fine(names.collect::<String>())
+    })
+}
+
+/// A story after a change. Its words describe another run, so it gets new ones, as on the page. Words from `--set` stay.
+fn retold(scenario: Scenario, story: &Scenario) -> Result<Still, String> {
+    let told = [
+        ("story", json!("")),
+        ("narration", json!([])),
+        ("expect", json!({})),
+    ];
+    let untold: Vec<_> = (told.into_iter())
+        .filter(|(field, _)| scenario.document.get(field) == story.document.get(field))
+        .map(|(field, nothing)| (format!("/{field}"), nothing))
+        .collect();
+    let scenario = changed(&scenario, &untold)?;
+    let has_lost_its_lines = scenario.narration.is_empty() && !story.narration.is_empty();
+    let is_comparable = has_lost_its_lines && scenario.clients == story.clients;
+    let mut still = Still::of(scenario, None);
+    if is_comparable {
+        still.tell_like(&Still::of(story.clone(), None));
+    }
+    Ok(still)
+}
+
+fn check_size(arguments: &PictureArguments, (width, height): (u32, u32)) -> Result<(), String> {
+    if let Some((_, low)) = arguments.size.filter(|(_, given)| *given < height) {
+        return Err(format!(
+            "--size: \"{width}x{low}\" is not allowed: with its words, the picture needs a height of {height}. \
+             Make it higher or wider, or add --no-words"
+        ));
+    }
+    let (kind, most) = match arguments.output.kind {
+        Kind::Png => ("PNG", PNG_PIXELS_MAX),
+        Kind::Gif => ("GIF", GIF_PIXELS_MAX),
+        Kind::Svg | Kind::Pdf => return Ok(()),
+    };
+    let [width, height] = [width, height].map(|it| (it as f32 * arguments.scale()).round() as u32);
+    match width.saturating_mul(height) <= most {
+        true => Ok(()),
+        false => Err(format!(
+            "a {kind} of {width}x{height} pixels is not allowed: at most {} million. Choose a smaller --size or --scale",
+            most / 1_000_000
+        )),
+    }
+}
+
+/// The files, with their contents.
+fn paint(
+    painter: &mut Painter,
+    frames: &mut Frames,
+    shots: &[Shot],
+    arguments: &PictureArguments,
+) -> Result<Vec<(PathBuf, Vec<u8>)>, String> {
+    let path = &arguments.output.path;
+    let one = match arguments.output.kind {
+        Kind::Svg => Painter::svg,
+        Kind::Png => Painter::png,
+        Kind::Pdf => Painter::pdf,
+        Kind::Gif => {
+            let timings = shots.iter().map(|shot| Timing {
+                ms: shot.ms,
+                is_needed: shot.is_step,
+            });
+            let timings: Vec<Timing> = timings.collect();
+            let gif = painter.gif(&timings, &mut |number| frames.svg(shots[number].at))?;
+            return Ok(vec![(path.clone(), gif)]);
+        }
+    };
+    let each = shots.iter().zip(1..).map(|(shot, number)| {
+        let path = match arguments.steps {
+            true => files::numbered(path, number),
+            false => path.clone(),
+        };
+        Ok((path, one(painter, &frames.svg(shot.at))?))
+    });
+    each.collect()
+}
+
+fn missing(painter: &Painter) -> Option<String> {
+    let named = |it: char| format!("{it} (U+{:04X})", u32::from(it));
+    let mut all: Vec<String> = painter.missing().map(named).collect();
+    if all.len() > MISSING_MAX {
+        let more = all.len() - (MISSING_MAX - 1);
+        all.splice(MISSING_MAX - 1.., [format!("{more} more characters")]);
+    }
+    (!all.is_empty()).then(|| {
+        format!(
+            "no font was found for {}, so the picture has boxes there. Install a font for this script, such as Noto Sans CJK \
+             for Chinese, or write an SVG",
+            text::phrase::listed(&all)
+        )
+    })
+}

@@ -1,0 +1,116 @@
+//! Which moments of a run the options ask for.
+
+use replication::primitives::time::SimTime;
+use replication::scenario::Scenario;
+use scene::diagram::Window;
+use scene::export::shots::{STEPS_MAX, Shot, longest_span, motion, rest, steps};
+use scene::export::still::Still;
+use text::number::decimal;
+
+use crate::arguments::picture::{Kind, Moment, PictureArguments};
+
+/// The moments of a run that have names.
+pub struct Moments {
+    broken: Option<SimTime>,
+    /// The one to draw if no option chooses another.
+    key: SimTime,
+    end: SimTime,
+}
+
+/// What to draw.
+pub struct Plan {
+    pub shots: Vec<Shot>,
+    /// The span that they are from, unless it is about one moment.
+    pub span: Option<Window>,
+    /// What had to be left out.
+    pub complaint: Option<String>,
+}
+
+impl Moments {
+    /// It leaves the cursor at the end. `key` is the story's key moment, if it names one.
+    pub fn of(still: &mut Still, story: &Scenario, key: Option<SimTime>) -> Moments {
+        still.seek(SimTime(u64::MAX));
+        let (broken, end) = (still.broken_at(story), still.run().now());
+        let key = key.or(broken).unwrap_or(end);
+        Moments { broken, key, end }
+    }
+
+    pub fn plan(&self, still: &mut Still, arguments: &PictureArguments) -> Result<Plan, String> {
+        let at = self.find("--at", arguments.at)?;
+        let (from, to) = (
+            self.find("--from", arguments.from)?,
+            self.find("--to", arguments.to)?,
+        );
+        let (first, last) = (from.unwrap_or_default(), to.unwrap_or(self.end));
+        if arguments.has_span() && first >= last {
+            return Err(format!(
+                "the span from {} to {} is not allowed: --from has to be before --to, and before the end of the run",
+                ms(first.0),
+                ms(last.0)
+            ));
+        }
+        let has_words = !arguments.no_words && !arguments.exam;
+        let mut span = Window::new(first.0, last.0);
+        let mut complaint = None;
+        let is_moving = arguments.output.kind == Kind::Gif && at.is_none();
+        let shots = if arguments.steps {
+            let steps = steps(still, span);
+            if steps.len() > STEPS_MAX {
+                return Err(format!(
+                    "--steps: {} steps are not allowed: at most {STEPS_MAX}. Choose a part of the run with --from and --to",
+                    steps.len()
+                ));
+            }
+            let shots = steps.into_iter().map(|at| rest(still, at, has_words));
+            shots.collect()
+        } else if is_moving {
+            let longest = longest_span(still, from, to, self.key);
+            if longest != span {
+                let (begin, end) = (ms(longest.from_us), ms(longest.to_us));
+                if from.is_some() && to.is_some() {
+                    return Err(format!(
+                        "--to: {} is not allowed: a GIF of this run that begins at {begin} has to end by {end}",
+                        ms(last.0)
+                    ));
+                }
+                complaint = Some(format!(
+                    "the run is too long for one GIF, so this one shows {begin} to {end}. --from and --to choose another part"
+                ));
+            }
+            span = longest;
+            motion(still, span, has_words)
+        } else {
+            let at = at.unwrap_or(if arguments.has_span() { last } else { self.key });
+            vec![rest(still, at, has_words)]
+        };
+        let has_span = arguments.steps || is_moving || arguments.has_span();
+        let span = has_span.then_some(span);
+        Ok(Plan {
+            shots,
+            span,
+            complaint,
+        })
+    }
+
+    fn find(&self, option: &str, moment: Option<Moment>) -> Result<Option<SimTime>, String> {
+        match moment {
+            None => Ok(None),
+            Some(Moment::End) => Ok(Some(self.end)),
+            Some(Moment::Broken) if self.broken.is_some() => Ok(self.broken),
+            Some(Moment::Broken) => Err(format!(
+                "{option}: \"broken\" is not allowed: this run breaks no promise that it is about. Give milliseconds, or end"
+            )),
+            Some(Moment::At(at)) if at <= self.end => Ok(Some(at)),
+            Some(Moment::At(at)) => Err(format!(
+                "{option}: {} is not allowed: the run ends at {}",
+                ms(at.0),
+                ms(self.end.0)
+            )),
+        }
+    }
+}
+
+/// A moment, as exactly as the options take it.
+fn ms(us: u64) -> String {
+    format!("{} ms", decimal(us, 1000))
+}

@@ -1,0 +1,202 @@
+//! `picture`: what its files show, and that a mistake leaves none behind.
+
+use std::fs;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use crate::common::{Given, replicascope};
+
+/// An empty folder for one test.
+struct Folder(PathBuf);
+
+impl Folder {
+    fn new(name: &str) -> Folder {
+        let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR"))
+            .join("picture")
+            .join(name);
+        let _ = fs::remove_dir_all(&path);
+        fs::create_dir_all(&path).expect("the folder is made");
+        Folder(path)
+    }
+
+    /// Runs `picture` with these words, which have no spaces in them.
+    fn picture(&self, file: &str, words: &str) -> Given {
+        let path = self.0.join(file).display().to_string();
+        let all = ["picture", "-o", &path].into_iter().chain(words.split(' '));
+        replicascope(&all.collect::<Vec<_>>(), b"")
+    }
+
+    fn bytes(&self, file: &str, words: &str) -> Vec<u8> {
+        let given = self.picture(file, words);
+        assert_eq!(given.exit, Some(0), "{given:?}");
+        fs::read(self.0.join(file)).expect("it is written")
+    }
+
+    fn svg(&self, words: &str) -> String {
+        String::from_utf8(self.bytes("a.svg", words)).expect("it is text")
+    }
+
+    fn names(&self) -> Vec<String> {
+        let entries = fs::read_dir(&self.0).expect("it exists").flatten();
+        let mut names: Vec<_> = entries
+            .map(|it| it.file_name().display().to_string())
+            .collect();
+        names.sort();
+        names
+    }
+}
+
+/// The colour of what went wrong, in the light theme.
+const RED: &str = "#b23512";
+
+#[test]
+fn the_ending_chooses_the_format() {
+    let folder = Folder::new("formats");
+    let words = "double-transfer --size 640x480 --at broken";
+    for (file, start) in [
+        ("a.svg", &b"<svg "[..]),
+        ("a.PDF", b"%PDF-"),
+        ("a.gif", b"GIF89a\x80\x02\xe0\x01"),
+        (
+            "a.png",
+            b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\x02\x80\0\0\x01\xe0",
+        ),
+    ] {
+        assert!(folder.bytes(file, words).starts_with(start), "{file}");
+    }
+    assert_eq!(folder.names(), ["a.PDF", "a.gif", "a.png", "a.svg"]);
+}
+
+#[test]
+fn it_draws_the_key_moment_and_needs_no_style_sheet() {
+    let folder = Folder::new("moment");
+    let key = folder.svg("double-transfer");
+    assert!(key.contains(RED) && key.contains(">The double transfer</text>"));
+    assert!(!key.contains("class=") && !key.contains("var("));
+    assert_eq!(key, folder.svg("double-transfer --at broken"));
+    assert!(!folder.svg("double-transfer --at 0").contains(RED));
+    assert!(
+        folder
+            .svg("double-transfer --theme dark")
+            .contains("#0e1116")
+    );
+    assert_eq!(folder.svg("long-pause"), folder.svg("long-pause --at 3719"));
+}
+
+#[test]
+fn for_an_exam_nothing_gives_the_answer_away() {
+    let folder = Folder::new("exam");
+    for story in ["double-transfer", "double-transfer --diagram"] {
+        assert!(folder.svg(story).contains(RED));
+        let exam = folder.svg(&format!("{story} --exam"));
+        assert!(exam.contains(">Alice<") && !exam.contains(RED) && !exam.contains("double"));
+    }
+}
+
+#[test]
+fn a_changed_story_does_not_say_what_no_longer_happens() {
+    let folder = Folder::new("changed");
+    let told = r#"double-transfer --at end --set /narration=[{"on":"end","say":"Mine."}]"#;
+    let fixed = "--set /reads/policy=leader";
+    assert!(folder.svg(&format!("{told} {fixed}")).contains(">Mine.<"));
+    let story = replicascope(&["stories", "double-transfer"], b"").stdout;
+    let story: serde_json::Value = serde_json::from_str(&story).unwrap();
+    let last = story["narration"].as_array().unwrap().last().unwrap();
+    let last = &last["say"].as_str().unwrap()[..20];
+    assert!(folder.svg("double-transfer --at end").contains(last));
+    assert!(
+        !folder
+            .svg(&format!("double-transfer --at end {fixed}"))
+            .contains(last)
+    );
+}
+
+#[test]
+fn the_steps_are_numbered_and_have_one_size() {
+    let folder = Folder::new("steps");
+    let given = folder.picture("a.svg", "double-transfer --steps");
+    let names = folder.names();
+    assert!(names.len() > 3 && names[0] == "a-01.svg", "{names:?}");
+    assert_eq!(given.stdout.lines().count(), names.len());
+    let read = |name| fs::read_to_string(folder.0.join(name)).unwrap();
+    let all: Vec<String> = names.iter().map(read).collect();
+    for pair in all.windows(2) {
+        assert_ne!(pair[0], pair[1]);
+        assert_eq!(pair[0].lines().next(), pair[1].lines().next());
+    }
+}
+
+#[test]
+fn a_users_text_stays_text_and_a_missing_glyph_is_named() {
+    let folder = Folder::new("text");
+    let words = "double-transfer --set /title=</text><a>&\u{1b}\u{10fffd}";
+    let svg = folder.svg(words);
+    assert!(svg.contains(r"&lt;/text&gt;&lt;a&gt;&amp;\u{1b}") && !svg.contains("<a>"));
+    let given = folder.picture("a.pdf", words);
+    assert_eq!(given.exit, Some(0));
+    assert!(given.stderr.contains("(U+10FFFD)"), "{given:?}");
+}
+
+#[test]
+fn a_mistake_gets_one_error_and_leaves_the_old_file_alone() {
+    let folder = Folder::new("mistakes");
+    fs::write(folder.0.join("a.gif"), "old").unwrap();
+    fs::create_dir(folder.0.join("b-02.svg")).unwrap();
+    let long = "everyone-reads-and-writes --set /limits/time_ms=120000";
+    for (file, words, error) in [
+        ("a.gif", "double-transfe", "Did you mean the story"),
+        ("a.gif", "double-transfer --at 1e9", "the run ends at"),
+        ("a.gif", "double-transfer --from 9 --to 3", "before --to"),
+        ("a.gif", "double-transfer --size 320x200", "needs a height"),
+        ("a.gif", "double-transfer --scale 4", "at most 4 million"),
+        (
+            "a.gif",
+            "double-transfer --set /reads/policy=leader --at broken",
+            "breaks no promise",
+        ),
+        (
+            "a.gif",
+            &format!("{long} --from 0 --to end"),
+            "has to end by",
+        ),
+        ("none/a.png", "double-transfer", "its folder does not exist"),
+        ("b.svg", "double-transfer --steps", "is not a file"),
+    ] {
+        let given = folder.picture(file, words);
+        assert_eq!((given.exit, &*given.stdout), (Some(2), ""), "{words}");
+        assert!(
+            given.complaints().len() == 1 && given.stderr.contains(error),
+            "{given:?}"
+        );
+    }
+    assert_eq!(folder.names(), ["a.gif", "b-02.svg"]);
+    assert_eq!(fs::read(folder.0.join("a.gif")).unwrap(), b"old");
+}
+
+#[test]
+fn the_same_command_gives_the_same_gif() {
+    let folder = Folder::new("same");
+    let gif = || folder.bytes("a.gif", "double-transfer --to 15 --size 400x300 --no-words");
+    let first = gif();
+    let frames = first.windows(4).filter(|it| *it == b"\x21\xf9\x04\x05");
+    assert!(frames.count() > 2);
+    assert!(first == gif());
+}
+
+#[test]
+#[ignore = "it takes minutes, and needs an optimised build"]
+fn the_gif_of_each_story_is_small_and_quickly_made() {
+    let folder = Folder::new("all");
+    let stories = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios")).unwrap();
+    let mut too_much = Vec::new();
+    for story in stories.map(|entry| entry.unwrap().path()) {
+        let name = story.file_stem().unwrap().display().to_string();
+        // The command has one thread, so it can't have used more processor time than this.
+        let start = Instant::now();
+        let bytes = folder.bytes(&format!("{name}.gif"), &name).len();
+        let time = start.elapsed();
+        println!("{name}: {bytes} bytes in {time:.1?}");
+        too_much.extend((bytes >= 1_000_000 || time >= Duration::from_secs(10)).then_some(name));
+    }
+    assert!(too_much.is_empty(), "{too_much:?}");
+}
