@@ -1,11 +1,11 @@
-// Takes the pictures of the manual, from the manual's own examples.
+// Takes the manual's pictures of the page itself. Those of the stage and the diagram come from `replicascope picture`.
 //
 // `node manual.mjs FOLDER`. This needs a built site.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from './chromium.mjs';
-import { load, open, settled } from './helpers.mjs';
+import { settled } from './helpers.mjs';
 import { serve } from './server.mjs';
 
 const [folder] = process.argv.slice(2);
@@ -29,14 +29,6 @@ const PICTURES = {
     await page.getByRole('slider', { name: 'Read R' }).fill('3');
     await settled(page);
     return page;
-  },
-  async scenario(page) {
-    await open(page);
-    await load(page, JSON.parse((await manual('scenarios')).split(/```(?:json)?/)[1]));
-    await page.getByRole('button', { name: /^Read your writes/ }).first().click();
-    await page.locator('.lamp.lit').waitFor();
-    await settled(page);
-    return page.locator('.stage').first();
   },
   async survey(page) {
     await page.goto('./#everyone-reads-and-writes?often=designs');

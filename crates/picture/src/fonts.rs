@@ -132,7 +132,7 @@ mod tests {
             }
         } else if !path.ends_with("tests.rs") {
             let text = fs::read_to_string(path).unwrap();
-            let lines = text.lines().take_while(|line| *line != "#[cfg(test)]");
+            let lines = text.lines().take_while(|line| *line != "mod tests {");
             let lines =
                 lines.filter(|line| !line.trim_start().starts_with("//") && line.contains('"'));
             all.extend(lines.flat_map(str::chars));
@@ -154,8 +154,9 @@ mod tests {
         ] {
             characters(&root.join("crates/scene/src").join(folder), &mut all);
         }
+        characters(&root.join("crates/replication/src/promise"), &mut all);
         characters(&root.join("scenarios"), &mut all);
-        assert!(all.contains(&'→'));
+        assert!(all.contains(&'✓'));
         let fonts = Fonts::new().options.fontdb;
         for face in fonts.faces() {
             let signs = all.iter().filter(|it| !it.is_whitespace());

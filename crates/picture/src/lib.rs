@@ -60,7 +60,7 @@ impl Painter {
         let styled = self.styler.style(drawing)?;
         let mut pixels = self.canvas(&styled)?;
         self.paint(&styled.whole(), &mut pixels)?;
-        pixels.encode_png().map_err(|error| error.to_string())
+        png(&pixels).map_err(|error| error.to_string())
     }
 
     /// A PDF of one page, with its fonts. A pixel of the drawing is a point.
@@ -120,4 +120,21 @@ impl Painter {
         );
         Ok(())
     }
+}
+
+/// `Pixmap::encode_png` hardly compresses, and keeps the alpha channel, which no picture uses.
+fn png(pixels: &Pixmap) -> Result<Vec<u8>, png::EncodingError> {
+    let mut colours = Vec::with_capacity(pixels.data().len());
+    for pixel in pixels.data().chunks_exact(4) {
+        colours.extend_from_slice(&pixel[..3]);
+    }
+    let mut file = Vec::new();
+    let mut encoder = png::Encoder::new(&mut file, pixels.width(), pixels.height());
+    encoder.set_color(png::ColorType::Rgb);
+    encoder.set_compression(png::Compression::Default);
+    encoder.set_filter(png::FilterType::NoFilter);
+    let mut writer = encoder.write_header()?;
+    writer.write_image_data(&colours)?;
+    writer.finish()?;
+    Ok(file)
 }

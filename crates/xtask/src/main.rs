@@ -35,7 +35,7 @@ cargo xtask COMMAND
   texts               write the manuals and the learning path as pages; only Trunk calls this
   pictures            each scenario at its most telling moment, as PNGs in pictures/
                         --out DIR puts them elsewhere, --scenario NAME takes only that one
-  animation           record the README's moving picture, and take those of the manual
+  animation           make the pictures of the README and of the manual again
   bench               measure, and print a table; --only WORD measures one group
   swarm               run random scenarios against what theory says of them
                         --seeds FIRST..END which (0..2000), --document N prints the scenario of a seed

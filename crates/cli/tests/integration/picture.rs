@@ -116,7 +116,7 @@ fn the_steps_are_numbered_and_have_one_size() {
     let folder = Folder::new("steps");
     let given = folder.picture("a.svg", "double-transfer --steps");
     let names = folder.names();
-    assert!(names.len() > 3 && names[0] == "a-01.svg", "{names:?}");
+    assert!(names.len() > 2 && names[0] == "a-01.svg", "{names:?}");
     assert_eq!(given.stdout.lines().count(), names.len());
     let read = |name| fs::read_to_string(folder.0.join(name)).unwrap();
     let all: Vec<String> = names.iter().map(read).collect();

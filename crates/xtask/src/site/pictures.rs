@@ -1,7 +1,9 @@
-//! `cargo xtask pictures` and `animation`: pictures of the built page.
+//! `cargo xtask pictures` and `animation`: pictures of the built page, and those of the docs.
 
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::{fs, io};
 
 use super::dist;
 use crate::project::Project;
@@ -22,13 +24,48 @@ pub fn pictures(
     take(project, "web/e2e/pictures.mjs", &out, scenarios)
 }
 
-/// Builds the site, records the moving picture of the README, and takes the pictures of the manual.
+/// Makes the pictures of the README and the manual. The command draws the stage and the diagram, and a browser takes those
+/// of the page.
 ///
 /// # Errors
 /// As [`pictures`].
 pub fn animation(project: &Project) -> Result<ExitCode, String> {
-    let out = project.root().join("docs/playground.gif");
-    take(project, "web/e2e/animation.mjs", &out, &[])?;
+    let failed = |error: io::Error| error.to_string();
+    let manual = fs::read_to_string(project.root().join("docs/scenarios.md")).map_err(failed)?;
+    let example = manual
+        .split("```")
+        .nth(1)
+        .and_then(|block| block.strip_prefix("json"));
+    let file = project.target().join("example.json");
+    fs::write(&file, example.ok_or("docs/scenarios.md has no example")?).map_err(failed)?;
+    for (story, options) in [
+        (
+            OsStr::new("double-transfer"),
+            "-o docs/double-transfer.gif --size 800x460",
+        ),
+        (
+            OsStr::new("leader-crash-async"),
+            "-o docs/pictures/diagram.png --diagram",
+        ),
+        (
+            file.as_os_str(),
+            "-o docs/pictures/scenario.png --size 800x340 --scale 2 --no-words",
+        ),
+    ] {
+        let mut command = project.command("cargo");
+        command.args([
+            "run",
+            "--quiet",
+            "--package",
+            "replicascope",
+            "--",
+            "picture",
+        ]);
+        let status = command.arg(story).args(options.split(' ')).status();
+        if !status.map_err(failed)?.success() {
+            return Err("the pictures could not be drawn".to_owned());
+        }
+    }
     let out = project.root().join("docs/pictures");
     take(project, "web/e2e/manual.mjs", &out, &[])
 }

@@ -1,7 +1,22 @@
 // What can be taken away from the page: pictures, files for other programs, and paper.
+import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
 import { test, expect } from '../../fixtures.mjs';
 import { choose, documentOf, fingerprints, open, scrub } from '../../helpers.mjs';
+
+const NATIVE = process.env.REPLICASCOPE ?? fileURLToPath(new URL('../../../../target/debug/replicascope', import.meta.url));
+
+/**
+ * The file that `replicascope picture` writes.
+ * @param {string} name
+ * @param {string} words
+ */
+function drawn(name, words) {
+  const file = test.info().outputPath(name);
+  execFileSync(NATIVE, ['picture', '-o', file, ...words.split(' ')]);
+  return readFile(file);
+}
 
 /**
  * Chooses a file in the dialog and saves it; a picture with what is said, if it is to have words.
@@ -93,6 +108,60 @@ test('a saved picture looks like the stage, as SVG and as PNG', async ({ page, c
   await alone(viewer, png.content, 'png', 0.5);
   const ofPng = await viewer.screenshot({ clip });
   expect(await difference(viewer, [ofSvg, ofPng])).toBeLessThan(0.01);
+});
+
+test('a PNG from the command looks like the stage of the page', { tag: '@once' }, async ({ page, context }) => {
+  const viewer = await context.newPage();
+  for (const [story, at, theme] of [['double-transfer', 'broken', 'light'], ['quorum-no-overlap', 'broken', 'dark'], ['split-brain', '2500', 'light']]) {
+    await page.goto(`./#${story}?at=${at}&theme=${theme}`);
+    await expect(page.locator('.lanes .bracket').first()).toBeAttached();
+    const stage = page.locator('.stage');
+    await expect(stage.locator('.chips .chip').first()).toBeAttached();
+    await expect(async () => {
+      // A picture has its own font, and nothing to press.
+      const size = await stage.evaluate((stage) => {
+        stage.style.setProperty('--font', '"DejaVu Sans", sans-serif');
+        for (const buttons of stage.querySelectorAll('.buttons')) /** @type {SVGElement} */ (buttons).style.display = 'none';
+        return `${stage.clientWidth}x${stage.clientHeight}`;
+      });
+      const shown = await stage.screenshot();
+      const apart = async (at) => difference(viewer, [shown, await drawn('a.png', `${story} --at ${at} --theme ${theme} --size ${size} --no-words`)]);
+      const [same, other] = [await apart(at), await apart(0)];
+      console.log(story, size, same, other);
+      expect(same, story).toBeLessThan(0.01);
+      expect(same, story).toBeLessThan(other / 3);
+    }).toPass({ timeout: 30_000 });
+  }
+});
+
+test('the moving picture is that of the command, and its code loads only when it is asked for', { tag: '@once' }, async ({ page, context }) => {
+  await open(page);
+  const loaded = () => page.evaluate(() => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/picture.js')));
+  await choose(page, 'Share');
+  expect(await loaded()).toBe(false);
+  const { name, content } = await save(page, 'Moving picture of the stage (GIF)', true);
+  expect([name, await loaded(), content.length < 1e6]).toEqual(['the-double-transfer.gif', true, true]);
+
+  // Only a page from a server has a decoder.
+  const viewer = await context.newPage();
+  await viewer.goto('./favicon.svg');
+  const [ours, its] = await Promise.all([content, await drawn('a.gif', 'double-transfer')].map((gif) => viewer.evaluate(async (gif) => {
+    const decoder = new ImageDecoder({ type: 'image/gif', data: Uint8Array.from(atob(gif), (byte) => byte.charCodeAt(0)) });
+    await decoder.tracks.ready;
+    await decoder.completed;
+    let [length_us, canvas] = [0, undefined];
+    for (let frameIndex = 0; frameIndex < decoder.tracks.selectedTrack.frameCount; frameIndex += 1) {
+      const { image } = await decoder.decode({ frameIndex });
+      canvas ??= new OffscreenCanvas(image.displayWidth, image.displayHeight);
+      canvas.getContext('2d').drawImage(image, 0, 0);
+      length_us += image.duration;
+      image.close();
+    }
+    return { length_us, last: [...new Uint8Array(await (await canvas.convertToBlob()).arrayBuffer())] };
+  }, gif.toString('base64'))));
+  expect(Math.abs(ours.length_us - its.length_us)).toBeLessThan(100_000);
+  await viewer.goto('about:blank');
+  expect(await difference(viewer, [ours, its].map(({ last }) => Buffer.from(last)))).toBeLessThan(0.01);
 });
 
 test('two runs, and the diagram below a run, are pictures too', { tag: '@desk' }, async ({ page }) => {
