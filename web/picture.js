@@ -68,7 +68,11 @@
       frames.push(frame(pixels, before, Number(lines[line]), palette));
       before = pixels;
       // The page goes on meanwhile. A timer would be slow while its tab is in the background.
-      await new Blob().arrayBuffer();
+      await new Promise((resolve) => {
+        const { port1, port2 } = new MessageChannel();
+        port1.onmessage = () => resolve(port1.close());
+        port2.postMessage(null);
+      });
     }
     const screen = [...pairs(canvas.width, canvas.height), 0xf7, 0, 0, ...palette.bytes()];
     const [repeats, forEver] = [Uint8Array.of(0x21, 0xff, 11), Uint8Array.of(3, 1, 0, 0, 0)];

@@ -22,7 +22,7 @@ const NAMES: [(&str, &str); 5] = [
 ];
 
 /// The commands that print for people. `SCENARIO`, `SURVEY` and `HISTORY` stand for files.
-const FOR_PEOPLE: [&str; 9] = [
+const FOR_PEOPLE: [&str; 10] = [
     "run SCENARIO",
     "run SCENARIO --log",
     "run SCENARIO --seeds 0..3",
@@ -32,6 +32,7 @@ const FOR_PEOPLE: [&str; 9] = [
     "explore SCENARIO --promise read_your_writes --max-states 200",
     "fixes SCENARIO --promise read_your_writes",
     "history HISTORY",
+    "picture SCENARIO -o PICTURE.svg",
 ];
 
 /// A client misses its own write. The name is in every place that takes one.
@@ -80,7 +81,9 @@ impl Files {
 
     fn path(&self, word: &str) -> String {
         match word {
-            "SCENARIO" | "SURVEY" | "HISTORY" | "MISSING" => format!("{}.{word}", self.stem),
+            "SCENARIO" | "SURVEY" | "HISTORY" | "MISSING" | "PICTURE.svg" => {
+                format!("{}.{word}", self.stem)
+            }
             _ => word.to_owned(),
         }
     }

@@ -5,6 +5,7 @@ mod common;
 mod diagram;
 mod explains;
 mod flights;
+mod frames;
 mod geometry;
 mod key_moments;
 mod pictures;

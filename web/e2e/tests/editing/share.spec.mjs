@@ -127,7 +127,6 @@ test('a PNG from the command looks like the stage of the page', { tag: '@once' }
       const shown = await stage.screenshot();
       const apart = async (at) => difference(viewer, [shown, await drawn('a.png', `${story} --at ${at} --theme ${theme} --size ${size} --no-words`)]);
       const [same, other] = [await apart(at), await apart(0)];
-      console.log(story, size, same, other);
       expect(same, story).toBeLessThan(0.01);
       expect(same, story).toBeLessThan(other / 3);
     }).toPass({ timeout: 30_000 });
@@ -142,10 +141,7 @@ test('the moving picture is that of the command, and its code loads only when it
   const { name, content } = await save(page, 'Moving picture of the stage (GIF)', true);
   expect([name, await loaded(), content.length < 1e6]).toEqual(['the-double-transfer.gif', true, true]);
 
-  // Only a page from a server has a decoder.
-  const viewer = await context.newPage();
-  await viewer.goto('./favicon.svg');
-  const [ours, its] = await Promise.all([content, await drawn('a.gif', 'double-transfer')].map((gif) => viewer.evaluate(async (gif) => {
+  const [ours, its] = await Promise.all([content, await drawn('a.gif', 'double-transfer')].map((gif) => page.evaluate(async (gif) => {
     const decoder = new ImageDecoder({ type: 'image/gif', data: Uint8Array.from(atob(gif), (byte) => byte.charCodeAt(0)) });
     await decoder.tracks.ready;
     await decoder.completed;
@@ -160,7 +156,7 @@ test('the moving picture is that of the command, and its code loads only when it
     return { length_us, last: [...new Uint8Array(await (await canvas.convertToBlob()).arrayBuffer())] };
   }, gif.toString('base64'))));
   expect(Math.abs(ours.length_us - its.length_us)).toBeLessThan(100_000);
-  await viewer.goto('about:blank');
+  const viewer = await context.newPage();
   expect(await difference(viewer, [ours, its].map(({ last }) => Buffer.from(last)))).toBeLessThan(0.01);
 });
 
