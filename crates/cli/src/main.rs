@@ -14,6 +14,7 @@ mod lag;
 mod manual;
 mod no_effect;
 mod output;
+mod picture;
 mod presets;
 mod report;
 mod runner;
@@ -113,6 +114,7 @@ fn carry_out(command: Command, audience: Audience) -> Result<Outcome, Vec<String
         Command::Fixes(arguments) => fix(&arguments, audience),
         Command::History(arguments) => history::judge(&arguments),
         Command::Lag(arguments) => lag::lag(&arguments),
+        Command::Picture(arguments) => picture::picture(&arguments),
         Command::Stories { name: None } => Ok(Outcome::fine(stories::list())),
         Command::Stories { name: Some(name) } => {
             stories::text(&name).map(|text| Outcome::fine(text.to_owned()))

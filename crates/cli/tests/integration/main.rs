@@ -9,6 +9,7 @@ mod judged_history;
 mod lag;
 mod merge_limits;
 mod no_effect;
+mod picture;
 mod round_trip;
 mod stories;
 mod survey;
