@@ -5,8 +5,8 @@ use serde_json::{Value as Json, json};
 use crate::primitives::ids::KeySet;
 use crate::scenario::limits;
 use crate::scenario::{
-    Ack, AckWhen, ClientOperation, Does, Intervention, QuorumScope, ReadPolicy, Scenario, Settings,
-    Visible, When,
+    Ack, AckWhen, Backlog, ClientOperation, Does, Intervention, QuorumScope, ReadPolicy,
+    RestartedLeader, Scenario, Settings, Visible, When, fields,
 };
 
 type Changes = Vec<(String, Json)>;
@@ -70,6 +70,9 @@ pub(super) fn changes(id: &str, scenario: &Scenario) -> Option<(u64, Changes)> {
                 "/protocol/failure_timeout_ms",
                 timeout(4 * settings.failure_timeout_us),
             )
+        }
+        "backlog_first" | "no_empty_leader" | "followers_confirm" | "steps_down" => {
+            Some((0, of_real_systems(id, scenario)?))
         }
         "read_first" => Some((0, super::siblings::read_first(scenario))),
         "together" => together(scenario),
@@ -286,4 +289,29 @@ fn views(scenario: &Scenario) -> Vec<KeySet> {
         }
     }
     views
+}
+
+/// The changes that only make sense beside what real systems do.
+fn of_real_systems(id: &str, scenario: &Scenario) -> Option<Vec<(String, Json)>> {
+    let (settings, options) = (&scenario.settings, scenario.first_options());
+    let set = |field: &fields::Field, value: Json| (field.pointer.to_owned(), value);
+    match id {
+        "backlog_first" if matches!(options.backlog, Backlog::ServedStale | Backlog::Discarded) => {
+            Some(vec![set(&fields::BACKLOG, json!("applied_first"))])
+        }
+        "no_empty_leader" if options.restarted_leader == RestartedLeader::Overwrites => {
+            Some(vec![set(&fields::RESTARTED_LEADER, json!("waits"))])
+        }
+        // A follower can confirm only what a majority has committed.
+        "followers_confirm"
+            if settings.ack == Ack::Quorum && settings.reads != ReadPolicy::Leader =>
+        {
+            Some(vec![
+                set(&fields::LEADER_READS, json!("confirmed")),
+                set(&fields::FOLLOWERS_CONFIRM, json!(true)),
+            ])
+        }
+        "steps_down" if options.long_timeouts => Some(vec![set(&fields::STEPS_DOWN, json!(true))]),
+        _ => None,
+    }
 }

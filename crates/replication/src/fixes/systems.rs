@@ -18,6 +18,7 @@ use serde_json::Value as Json;
 use super::Fix;
 use crate::primitives::time::SimTime;
 use crate::scenario::read::lenient_json;
+use crate::scenario::read::systems::may_be_missing;
 use crate::scenario::{Scenario, text_of};
 
 /// Of so many settings of a preset, one may have another value, and it still counts as that system.
@@ -253,7 +254,9 @@ fn distance(preset: &Json, document: &Json) -> Option<(usize, usize)> {
     let (mut settings, mut changed, mut retimed) = (0, 0, 0);
     for (pointer, value) in preset["changes"].as_object()? {
         // Regions decide the number of replicas instead.
-        if pointer == "/protocol/nodes" {
+        if pointer == "/protocol/nodes"
+            || document.pointer(pointer).is_none() && may_be_missing(pointer)
+        {
             continue;
         }
         let differs = usize::from(document.pointer(pointer)? != value);

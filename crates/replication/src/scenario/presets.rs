@@ -314,7 +314,7 @@ mod tests {
         use Promotion::{Majority, Reachable};
         use ReadPolicy::{Any, Leader};
         for (id, ack, promotion, fenced, leader_reads, policy) in [
-            ("patroni", Ack::Async, Reachable, true, Local, Any),
+            ("patroni", Ack::Async, Reachable, false, Local, Any),
             (
                 "redis-sentinel",
                 Ack::Async,

@@ -121,6 +121,12 @@ fn what_the_data_offers_exists_and_some_scenario_can_use_it() {
     let changed = [
         ("not-a-backup", "/backups/point_in_time", json!(false)),
         ("two-titles", "/reads/policy", json!("any")),
+        (
+            "double-transfer",
+            "/preset",
+            json!("mysql-group-replication-eventual"),
+        ),
+        ("double-transfer", "/preset", json!("redis-sentinel")),
     ];
     let changed = changed.map(|(name, pointer, value)| shipped(name).with(pointer, value));
     for promise in Promise::ALL {

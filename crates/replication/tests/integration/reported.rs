@@ -235,3 +235,43 @@ fn if_the_last_to_arrive_wins_copies_stay_different_until_timestamps_decide() {
     let found = cures(&scenario, "", promise, &["last_write_wins"]);
     assert_eq!(found[0].0, Finding::Holds);
 }
+
+#[test]
+fn a_redis_master_that_restarts_empty_wipes_its_replicas() {
+    let scenario = read(json!({
+        "version": 1, "title": "T", "preset": "redis-sentinel", "protocol": { "failure_timeout_ms": 20_000 },
+        "clients": [{ "name": "App", "does": [{ "write": { "k": "v" } }, { "wait_ms": 40_000, "read": ["k"] }] }],
+        "script": [{ "at_ms": 2000, "crash": "L", "lose_disk": true }, { "at_ms": 16_000, "restart": "L" }],
+        "limits": { "time_ms": 60_000 },
+    }));
+    let said = "In Redis: turn off the automatic restart of the master".to_owned();
+    let found = cures(
+        &scenario,
+        "redis-sentinel",
+        Promise::NoAckedWriteLost,
+        &["no_empty_leader"],
+    );
+    assert_eq!(found, [(Finding::Holds, said)]);
+}
+
+#[test]
+fn a_new_primary_of_a_group_answers_before_it_has_applied_its_backlog() {
+    let preset = "mysql-group-replication-eventual";
+    let read_again = json!({ "wait_ms": 2000, "read": ["x"] });
+    let steps = std::iter::once(json!({ "write": { "x": 1 } })).chain(vec![read_again; 14]);
+    let scenario = read(json!({
+        "version": 1, "title": "T", "preset": preset, "reads": { "policy": "leader" },
+        "network": { "replication_lag_ms": 25_000, "lag_split": { "unapplied": 1 }, "jitter": 1 },
+        "clients": [{ "name": "App", "does": Json::from_iter(steps) }],
+        "script": [{ "at_ms": 1000, "crash": "leader" }], "limits": { "time_ms": 60_000 },
+    }));
+    let said =
+        "In MySQL Group Replication: group_replication_consistency = BEFORE_ON_PRIMARY_FAILOVER";
+    let found = cures(
+        &scenario,
+        preset,
+        Promise::ReadYourWrites,
+        &["backlog_first"],
+    );
+    assert_eq!(found, [(Finding::Holds, said.to_owned())]);
+}

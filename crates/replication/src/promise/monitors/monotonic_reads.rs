@@ -54,6 +54,8 @@ impl Declared for MonotonicReads {
             ("leader_after_write", "This helps only after a client’s own write. A client that only reads still goes from copy to copy."),
             ("lag_budget", "The copies that are left differ by less than the budget. But they may still differ."),
             ("smaller_budget", "The copies that are left differ by less."),
+            ("backlog_first", "A new leader answers only once it shows all that it has."),
+            ("followers_confirm", "A follower answers only once it shows all that the leader has committed."),
             ("majority_promotion", "The next leader has everything that a majority had."),
             ("quorum", "A majority has the write before “done”. But two copies may still show different data."),
             ("sync_applied", "Every copy shows a write before “done”. But before that, one copy may show it and another may not."),

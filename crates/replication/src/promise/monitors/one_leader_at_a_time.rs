@@ -37,6 +37,7 @@ impl Declared for OneLeaderAtATime {
         tally: "{share} by a replaced leader",
         fixes: &[
             ("fencing", "A leader stops by itself if no majority answers it. The new leader waits until then."),
+            ("steps_down", "A leader that is cut off stops at about the time of the failover. But a paused one notices nothing."),
             ("majority_promotion", "A majority can’t choose two leaders for one epoch. But the old leader still does not know that it was replaced."),
             ("quorum", "A leader that reaches no majority can’t say “done”."),
             ("quorum_and_fencing", "A leader that reaches no majority can’t say “done”, and stops by itself."),

@@ -52,6 +52,8 @@ impl Declared for ReadYourWrites {
             ("sticky", "One copy never goes back in time. But the write may not have reached it yet."),
             ("lag_budget", "Nobody reads from copies that say they are far behind. But the newest writes may still be missing."),
             ("smaller_budget", "With a smaller budget, only very new writes can be missing."),
+            ("backlog_first", "A new leader answers only once it shows all that it has."),
+            ("followers_confirm", "A follower answers only once it shows all that the leader has committed."),
             ("majority_promotion", "The next leader has everything that a majority had, so a failover loses less."),
             ("quorum", "A majority has the write before “done”. But a read may go to another copy, or to one that has the write on its disk and does not show it yet."),
             ("semi_sync", "One follower has the write before “done”. But a read may go to another one."),

@@ -96,6 +96,13 @@ fn with_its_settings(mut document: Json) -> Read<Json> {
     {
         let _ = pointer::put(&mut document, fields::FENCING.pointer, true.into());
     }
+    // If a file has a timeout of its own, that is also how long a crashed leader may stay away.
+    if let Some(timeout) = fields::FAILURE_TIMEOUT_MS.written(&document).cloned()
+        && fields::CRASH_TIMEOUT_MS.written(&document).is_none()
+        && system.kind == "single_leader"
+    {
+        let _ = pointer::put(&mut document, fields::CRASH_TIMEOUT_MS.pointer, timeout);
+    }
     for (pointer, value) in settings(system, &document) {
         if document.pointer(&pointer).is_none() {
             // If there is a plain value on the way, the reader refuses that.

@@ -134,7 +134,9 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         }
         Kind::Sent { .. } | Kind::Appended { .. } => None,
         Kind::Invoked { op, action } => {
-            let more = LATER.get(arrive).map(|it| (it.application)(moment, *op, *action));
+            let more = LATER
+                .get(arrive)
+                .map(|it| (it.application)(moment, *op, *action));
             Some(clients::words(moment, kind)? + &more.unwrap_or_default())
         }
         Kind::Saw { .. } | Kind::Ended { .. } | Kind::Evicted { .. } | Kind::LetBack { .. } => {

@@ -68,6 +68,8 @@ impl Declared for BoundedStaleness {
             ("faster_reports", "The router knows only the last reported lag. With newer reports, it misses less."),
             ("session_token", "A token knows only what the session has seen. The writes of others may still be missing."),
             ("sync_applied", "Every copy shows a write before “done”, so no copy misses it."),
+            ("backlog_first", "A new leader answers only once it shows all that it has."),
+            ("followers_confirm", "A follower answers only once it shows all that the leader has committed."),
             ("majority_promotion", "The next leader has everything that a majority had."),
             ("quorum", "A majority has the write before “done”. But another copy may answer the read."),
             ("fencing", "The old leader stops by itself. Otherwise its answers would get older and older."),

@@ -71,6 +71,8 @@ impl Declared for Causal {
             ("leader_reads", "The leader has every write that it said “done” to, and everything that happened before."),
             ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
             ("confirmed_reads", "A replaced leader can’t answer with old data: no majority confirms it."),
+            ("backlog_first", "A new leader answers only once it shows all that it has."),
+            ("followers_confirm", "A follower answers only once it shows all that the leader has committed."),
             ("sticky", "One copy never goes back in time. But it can have two partitions, and each of them lags separately."),
             ("one_partition", "One log has one order, so a copy that has an effect also has its cause."),
             ("together", "One partition has one log, so a copy that has an effect also has its cause."),

@@ -69,6 +69,8 @@ impl Declared for Linearizable {
             ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
             ("confirmed_reads", "A replaced leader can’t answer with old data: no majority confirms it."),
             ("lease_reads", "A leader answers only while nobody else can lead. This is as reliable as the clocks are."),
+            ("backlog_first", "A new leader answers only once it shows all that it has."),
+            ("followers_confirm", "A follower answers only once it shows all that the leader has committed."),
             ("majority_promotion", "The next leader has everything that a majority had."),
             ("quorum", "A majority has the write before “done”. But another copy may answer the read."),
             ("linearizable_leader", "A majority has everything that is shown, and a leader may answer only if a majority confirms it."),

@@ -72,6 +72,9 @@ impl Declared for NoAckedWriteLost {
         counted: ["write", "writes"],
         tally: "{share} lost",
         fixes: &[
+            ("backlog_first", "A new leader keeps what it has received."),
+            ("no_empty_leader", "A follower that still has the data takes over, and does not copy an empty leader."),
+            ("steps_down", "A leader that is cut off stops after the timeout. What it takes until then can still be lost."),
             ("majority_promotion", "The next leader has everything that a majority had."),
             ("quorum", "A majority has the write before “done”. No failover loses it if the next leader comes from that majority."),
             ("semi_sync", "A second disk has the write before “done”, unless the leader stops waiting. But only this follower may lead next."),
