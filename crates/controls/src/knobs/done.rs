@@ -128,7 +128,7 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
         Ack::SemiSync { k, timeout_us } => {
             let followers = u32::from(board.structure().nodes.saturating_sub(1)).max(1);
             let change = |timeout_ms: u64| with("timeout_ms", timeout_ms.into());
-            let note = match fields::ACK_EACH_WRITE.get(&board.document) {
+            let note = match board.at(&fields::ACK_EACH_WRITE) == true {
                 true => "Then the leader alone is enough for that write.",
                 false => "Then the leader alone is enough, until they have caught up.",
             };

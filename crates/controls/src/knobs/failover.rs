@@ -25,7 +25,7 @@ pub fn knobs(board: &Board) -> Knob {
     }
     knobs.extend(timers(board));
     knobs.push(board.knob(&fields::NOTICE_CRASHES));
-    if fields::NOTICE_CRASHES.get(&board.document) {
+    if board.at(&fields::NOTICE_CRASHES) == true {
         knobs.push(board.knob(&fields::CRASH_TIMEOUT_MS));
     }
     fold("Failover", knobs)

@@ -15,7 +15,6 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
-use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::limits::RUN_MS;
 use replication::scenario::presets::presets;
