@@ -19,7 +19,7 @@ pub const LIMITS: &[(&str, &[Omission])] = &[
         &[
             Omission {
                 what: "Transactions",
-                left_out: "A write changes one key. There is no transaction over several keys, and there are no isolation levels, locks or constraints.",
+                left_out: "A write changes one key. There is no transaction over several keys, and there are no isolation levels or constraints. The only lock is that of a write on its key.",
                 matters: "Most databases replicate transactions. Weak isolation causes lost updates and write skew even on a single machine. And a transfer between two accounts must happen completely or not at all.",
                 instead: "Each write is one operation on one key. A leader computes “add” itself, so two additions at one leader can’t overwrite each other. Without a leader, the client adds to the value that it last saw.",
             },
@@ -95,12 +95,6 @@ pub const LIMITS: &[(&str, &[Omission])] = &[
                 instead: "You can limit how many writes a second each follower gets. Writes above this limit wait at the leader, and are lost if it crashes. Below the limit, lag does not depend on the number of writes.",
             },
             Omission {
-                what: "Applying the log before leading",
-                left_out: "A promoted follower needs no time to apply what is already on its disk.",
-                matters: "PostgreSQL and MySQL apply it first. If a follower is seconds behind in applying, the failover takes that much longer.",
-                instead: "You can set a longer timeout before the failover. For clients, the effect is the same.",
-            },
-            Omission {
                 what: "Failures that come together",
                 left_out: "Each link and each disk is slow or fast independently, and each message is lost independently. Nothing, such as a shared switch, a rack or a bad release, makes two of them fail together.",
                 matters: "Replicas protect you against independent failures. Failures of several machines at once are rarer than those of one, but much more common than if they were independent.",
@@ -113,15 +107,15 @@ pub const LIMITS: &[(&str, &[Omission])] = &[
         &[
             Omission {
                 what: "Connections",
-                left_out: "There is no TCP: no handshake, no window, no backpressure and no reset. Messages have no size, and links have no bandwidth. You can only limit the writes per second.",
-                matters: "A full window stops the sender. If a connection breaks, both ends may learn of it at once, or neither for many minutes. If a connection is refused, a real driver tries the next node at once, but the clients here wait. And a large backlog takes time to send.",
+                left_out: "There is no TCP: no handshake, no window and no backpressure. Messages have no size, and links have no bandwidth. You can only limit the writes per second.",
+                matters: "A full window stops the sender. If a connection is refused, a real driver tries the next node at once, but the clients here wait. And a large backlog takes time to send.",
                 instead: "The log is sent over an ordered link: lost entries are sent again after a set time, and entries are never applied with a gap. All other messages between replicas can be lost, arrive twice or overtake each other. A client’s messages can be lost, but never arrive twice. A message is lost if its link is cut when it is sent. If it is already on the wire, it arrives, unless its receiver is down or somebody drops it. If a sender crashes, it loses what it has not sent yet.",
             },
             Omission {
-                what: "DNS, load balancers and connection pools",
-                left_out: "There is no DNS, no load balancer, no connection pool, and no virtual address that moves to a new leader.",
-                matters: "After a failover, old DNS entries and connection pools can keep clients on the old leader for longer than the failover took.",
-                instead: "Each client knows all replicas by name and remembers the last leader. If that does not answer, it asks the others.",
+                what: "DNS and load balancers",
+                left_out: "There is no DNS, no load balancer, and no virtual address that moves to a new leader.",
+                matters: "After a failover, old DNS entries can keep clients on the old leader for longer than the failover took.",
+                instead: "Each client knows all replicas by name and remembers the last leader. If that does not answer, it asks the others. A client with a pool stays on the old leader.",
             },
         ],
     ),
