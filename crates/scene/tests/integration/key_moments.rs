@@ -283,3 +283,50 @@ fn each_rule_for_conflicts_and_a_pile_of_siblings_are_drawn() {
         }
     }
 }
+
+#[test]
+fn what_real_systems_do_is_drawn_while_it_lasts() {
+    use serde_json::json;
+    let crash = json!([{ "at_ms": 1000, "crash": "L" }]);
+    let cut = json!([{ "at_ms": 1000, "cut": "L", "from": ["F1", "F2"] }]);
+    let restart = json!([{ "at_ms": 1000, "crash": "L" }, { "at_ms": 2000, "restart": "L" }]);
+    for (preset, script, class, during_ms, other_ms) in [
+        ("postgresql-on", &json!([]), "lock", 180, 900),
+        ("kafka-acks-1", &json!([]), "watermark", 200, 900),
+        ("mysql-group-replication", &crash, "backlog", 18_000, 29_000),
+        (
+            "mysql-group-replication-eventual",
+            &crash,
+            "backlog",
+            18_000,
+            29_000,
+        ),
+        ("postgresql", &crash, "timeout", 3000, 900),
+        ("mongodb-w1", &cut, "step-down", 7000, 900),
+        ("patroni", &restart, "restart", 3200, 900),
+    ] {
+        let (lag_ms, place) = if class == "backlog" {
+            (20_000, "unapplied")
+        } else {
+            (100, "on_wire")
+        };
+        let client =
+            |name| json!({ "name": name, "does": [{ "wait_ms": 100, "write": { "x": name } }] });
+        let document = json!({
+            "version": 1, "title": "T", "preset": preset, "script": script, "limits": { "time_ms": 30_000 },
+            "network": { "replication_lag_ms": lag_ms, "lag_split": { place: 1 }, "peer_ms": 100, "jitter": 1 },
+            "clients": [client("Ann"), client("Bob")],
+        });
+        let is_drawn = |ms: u64| {
+            let scenario =
+                replication::scenario::Scenario::from_document(document.clone()).expect("valid");
+            let stage = Still::of(scenario, Some(SimTime(1000 * ms))).stage(1440.0, 568.0);
+            !having(&shapes(&stage), class).is_empty()
+        };
+        assert_eq!(
+            (is_drawn(during_ms), is_drawn(other_ms)),
+            (true, false),
+            "{preset}"
+        );
+    }
+}

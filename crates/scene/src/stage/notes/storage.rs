@@ -144,14 +144,16 @@ fn lost_by_leader(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         return None;
     }
     let mut acked = (0..now.structure.keys).filter_map(|key| now.truth(KeyId(key)));
-    let lost = Piece::of(
-        now,
-        acked.find(|acked| now.is_abandoned(acked))?.write,
-        Fate::Lost,
-    );
+    let write = acked.find(|acked| now.is_abandoned(acked))?.write;
+    let had_it = now.appended_us(node.id, write).is_some();
+    let words = if had_it {
+        "lost here"
+    } else {
+        "never came here"
+    };
     Some(
-        Note::new("lost-write", Tone::Bad, &["never came here", "lost"])
-            .with(lost)
+        Note::new("lost-write", Tone::Bad, &[words, "lost"])
+            .with(Piece::of(now, write, Fate::Lost))
             .verdict(),
     )
 }
