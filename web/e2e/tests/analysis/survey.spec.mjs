@@ -266,7 +266,7 @@ test('“Compare designs” opens with real systems, and leads with four charts'
   await expect(plot(1, 'PostgreSQL, sync')).toContainText(/writes \d+ ms p99 \d+ ms/);
   await expect(plot(2, 'PostgreSQL, asynchronous')).toContainText(/runs with a loss by failure [1-9]/, { timeout: 20_000 });
   await expect(plot(3, 'Cassandra')).toContainText('write outage none');
-  await expect(plot(3, 'etcd (Raft)')).toContainText(/write outage \d+ ms/);
+  await expect(plot(3, 'etcd (Raft)')).toContainText(/write outage 1\.\d+ s/);
   await expect(charts.first().locator('figcaption')).toBeInViewport();
   if (!isMobile) for (const chart of await charts.all()) await expect(chart).toBeInViewport({ ratio: 0.99 });
   expect(await charts.evaluateAll((all) => all.filter((chart) => chart.getBoundingClientRect().right > innerWidth).length)).toBe(0);

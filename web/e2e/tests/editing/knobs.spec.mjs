@@ -80,7 +80,6 @@ test.describe('real systems', { tag: '@once' }, () => {
     const presets = page.getByLabel('Like a real system');
     await expect(presets.locator('optgroup').first()).toHaveAttribute('label', 'PostgreSQL');
     const claims = new Set();
-    // The last two have the same settings, but each has its own description.
     for (const id of ['postgresql-on', 'dynamo', 'riak']) {
       await presets.selectOption(id);
       await expect(page.getByRole('alert')).toHaveCount(0);
