@@ -523,10 +523,18 @@ mod tests {
         let postgresql = like(&cassandra, "postgresql-on");
         let document = &postgresql.scenario.document;
         assert_eq!(document["network"], network);
-        assert_eq!(document["protocol"]["failure_timeout_ms"], 30_000);
+        assert_eq!(document["protocol"]["failure_timeout_ms"], 60_000);
         assert_eq!(document["reads"]["policy"], "any");
         let notice = postgresql.notice.as_deref().unwrap_or_default();
         assert!(notice.ends_with("Here it is 40 ms."), "{notice}");
+
+        // Without a preset, the visitor's own timeout comes back.
+        let one = KnobChange::Reshape(Reshape::Kind(ProtocolKind::SingleLeader));
+        let (one, _) = after(&cassandra, change(&cassandra, MIDDLE, &one));
+        assert_eq!(
+            one.scenario.document["protocol"]["failure_timeout_ms"],
+            30_000
+        );
     }
 
     #[test]

@@ -21,8 +21,8 @@ const NAMES: [(&str, &str); 5] = [
     ("@Zoë <&> 東京 \\n", "@Zoë <&> 東京 \\n"),
 ];
 
-/// The commands that print for people. `SCENARIO`, `SURVEY` and `HISTORY` stand for files.
-const FOR_PEOPLE: [&str; 10] = [
+/// The commands that print for people. `SCENARIO`, `SURVEY`, `HISTORY` and `STANDBYS` stand for files.
+const FOR_PEOPLE: [&str; 11] = [
     "run SCENARIO",
     "run SCENARIO --log",
     "run SCENARIO --seeds 0..3",
@@ -32,6 +32,7 @@ const FOR_PEOPLE: [&str; 10] = [
     "explore SCENARIO --promise read_your_writes --max-states 200",
     "fixes SCENARIO --promise read_your_writes",
     "history HISTORY",
+    "lag STANDBYS",
     "picture SCENARIO -o PICTURE.svg",
 ];
 
@@ -74,6 +75,9 @@ impl Files {
             operation("read", Json::Null, 5),
         );
         write("HISTORY", format!("{first}\n{second}\n"));
+        let lag = "00:00:00.2";
+        let row = json!({ "application_name": name, "write_lag": lag, "flush_lag": lag, "replay_lag": lag });
+        write("STANDBYS", json!([row]).to_string());
         let survey = files.run("survey SCENARIO --seeds 0..3 --json");
         write("SURVEY", survey.stdout);
         files
@@ -81,7 +85,7 @@ impl Files {
 
     fn path(&self, word: &str) -> String {
         match word {
-            "SCENARIO" | "SURVEY" | "HISTORY" | "MISSING" | "PICTURE.svg" => {
+            "SCENARIO" | "SURVEY" | "HISTORY" | "STANDBYS" | "MISSING" | "PICTURE.svg" => {
                 format!("{}.{word}", self.stem)
             }
             _ => word.to_owned(),

@@ -362,14 +362,16 @@ mod tests {
 
     #[test]
     fn systems_with_the_same_settings_are_all_named_until_one_is_preferred() {
-        let scenario = like("riak");
+        let scenario = like("galera")
+            .with("/protocol/failure_timeout_ms", 7000.into())
+            .unwrap();
+        let names = |system: &RealSystem| {
+            Vec::from_iter(system.entries.iter().map(|entry| entry["name"].to_string()))
+        };
         let both = RealSystem::of(&scenario);
-        assert_eq!(
-            said(&both, &scenario, "higher_r"),
-            ["In Dynamo: R = 3", "In Riak: r=3"]
-        );
-        let one = both.preferring("etcd").preferring("riak");
-        assert_eq!(said(&one, &scenario, "higher_r"), ["In Riak: r=3"]);
+        assert_eq!(names(&both).len(), 2);
+        let one = both.preferring("etcd").preferring("mysql-multi-primary");
+        assert_eq!(names(&one), ["\"MySQL Group Replication\""]);
     }
 
     #[test]

@@ -330,3 +330,15 @@ fn what_real_systems_do_is_drawn_while_it_lasts() {
         );
     }
 }
+
+#[test]
+fn the_wait_for_a_real_timeout_takes_under_a_second_on_the_screen() {
+    let scenario = replication::scenario::Scenario::from_document(serde_json::json!({
+        "version": 1, "title": "T", "preset": "redis-sentinel", "script": [{ "at_ms": 1000, "crash": "L" }],
+        "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }] }],
+    }));
+    let still = Still::of(scenario.expect("valid"), Some(SimTime(36_000_000)));
+    let pacing = scene::timeline::Pacing::of(still.run());
+    let [crash_ms, timeout_ms] = [1, 29].map(|s| pacing.screen_ms(SimTime(s * 1_000_000)));
+    assert!(timeout_ms - crash_ms < 1000.0, "{crash_ms} to {timeout_ms}");
+}

@@ -26,6 +26,9 @@ fn with_more_knobs() -> Vec<Scenario> {
         scenario(
             json!({ "kind": "single_leader", "promotion": "reachable", "ack": { "mode": "in_sync" }, "notice_crashes": true }),
         ),
+        scenario(json!({ "kind": "single_leader" }))
+            .with("/reads/leader", "confirmed".into())
+            .unwrap(),
         scenario(json!({ "kind": "leaderless", "reads_sent_to": "r" })),
     ]
 }

@@ -182,10 +182,16 @@ impl Missing {
                     false => Cause::Outranked { had: seq, by: seq },
                 })
             }
-            Kind::Stored { .. } if self.is_held_after(record) == Some(false) => match so_far {
-                Cause::NotShown { persisted: had } => Some(Cause::Outranked { had, by: seq }),
-                _ => None,
-            },
+            // Only revisions with a hash are ranked by a rule that can prefer an older write.
+            Kind::Stored { .. }
+                if self.version.revision_hash().is_some()
+                    && self.is_held_after(record) == Some(false) =>
+            {
+                match so_far {
+                    Cause::NotShown { persisted: had } => Some(Cause::Outranked { had, by: seq }),
+                    _ => None,
+                }
+            }
             Kind::Discarded { position, .. } if self.is_at(position) => {
                 Some(Cause::Discarded { discarded: seq })
             }

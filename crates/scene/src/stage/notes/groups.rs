@@ -85,19 +85,25 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let is_ordered = now
         .last_turn(|kind| matches!(kind, Kind::Ordered { .. }))
         .is_some();
+    if now.structure.managers > 0 && !is_ordered && has_led_before(now, node) {
+        let is_new = |kind: &Kind| matches!(kind, Kind::Restarted { node: it } if *it == node.id);
+        let note = Note::new(
+            "restart",
+            Tone::Leader,
+            &["restarted, still leads", "still leads"],
+        );
+        let note = note
+            .icon(Icon::Again)
+            .said("it has restarted, and still leads");
+        return now
+            .since_last_write()
+            .any(|record| is_new(&record.kind))
+            .then_some(note);
+    }
     if epoch < 2 || has_served || is_ordered || now.has_many_leaders() {
         return None;
     }
     Some(match now.structure.promotion {
-        Promotion::Reachable if has_led_before(now, node) => {
-            let note = Note::new(
-                "restart",
-                Tone::Leader,
-                &["restarted, still leads", "still leads"],
-            );
-            note.icon(Icon::Again)
-                .said("it has restarted, and still leads")
-        }
         Promotion::Reachable => {
             Note::new("votes", Tone::Leader, &["chosen by the manager", "chosen"])
         }
