@@ -274,6 +274,8 @@ fn judge() -> Result<Offered, Failure> {
 
 #[cfg_attr(feature = "parts", wasm_split(surveys, fallible))]
 fn surveys() -> Result<Offered, Failure> {
+    // A worker loads only this part, and its runs may have failovers and applications.
+    replication::run::later::arrive();
     Ok(Offered {
         draw: |app, view| match view {
             LateView::SurveyPanel => html! { <SurveyPanel app={app.clone()}/> },

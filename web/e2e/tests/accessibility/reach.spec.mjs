@@ -79,7 +79,7 @@ test('what happens is said in words', { tag: '@desk' }, async ({ page }) => {
   expect((await stageInWords(page)).length).toBeGreaterThan(2);
   await page.keyboard.press('ArrowRight');
   await page.keyboard.press('ArrowRight');
-  await expect(page.locator('[aria-live=polite]')).not.toBeEmpty();
+  await expect(page.locator('[role=status][aria-live=polite]')).not.toBeEmpty();
 });
 
 test('of many things what people hear is told, then a broken promise, the end, and which run it is', { tag: '@once' }, async ({ page }) => {
