@@ -137,6 +137,7 @@ test('the moving picture is that of the command, and its code loads only when it
   await open(page);
   const loaded = () => page.evaluate(() => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/picture.js')));
   await choose(page, 'Share');
+  await expect(page.getByRole('dialog')).toBeVisible();
   expect(await loaded()).toBe(false);
   const { name, content } = await save(page, 'Moving picture of the stage (GIF)', true);
   expect([name, await loaded(), content.length < 1e6]).toEqual(['the-double-transfer.gif', true, true]);
