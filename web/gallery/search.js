@@ -61,7 +61,8 @@ export function search(query, stories, glossary) {
     const mentions = match === hasAnyWord ? () => false : has;
 
     const found = ranked(stories, [
-      (story) => [story.title, ...story.terms.slice(0, 1), story.promise, story.mode, story.chapter, story.alsoIn].some(isIt),
+      (story) => [story.title, ...story.terms.slice(0, 1)].some(isIt),
+      (story) => [story.promise, story.mode, story.chapter, story.alsoIn].some(isIt),
       (story) => [story.title, ...story.terms.slice(0, 1)].some(has),
       (story) => [...story.terms, story.promise].some(has),
       (story) => [story.title, ...story.terms, story.promise, story.mode, story.kind, story.file].some(means),

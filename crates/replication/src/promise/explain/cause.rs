@@ -127,6 +127,11 @@ impl Missing {
         }
     }
 
+    /// Whether its rule for conflicts can prefer an older write: an edit to a deletion, or the last to arrive.
+    fn can_lose_to_older(self) -> bool {
+        self.version.wins_by_arrival() || self.version.revision_hash().is_some()
+    }
+
     /// What a record that concerns the replica tells about the write there, if it does.
     fn told_by(self, record: &Record, of: NodeId, now: SimTime, so_far: Cause) -> Option<Cause> {
         let seq = record.seq;
@@ -182,10 +187,8 @@ impl Missing {
                     false => Cause::Outranked { had: seq, by: seq },
                 })
             }
-            // Only revisions with a hash are ranked by a rule that can prefer an older write.
             Kind::Stored { .. }
-                if self.version.revision_hash().is_some()
-                    && self.is_held_after(record) == Some(false) =>
+                if self.can_lose_to_older() && self.is_held_after(record) == Some(false) =>
             {
                 match so_far {
                     Cause::NotShown { persisted: had } => Some(Cause::Outranked { had, by: seq }),
