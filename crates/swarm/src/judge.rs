@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replication::primitives::ids::{
-    Change, ClientId, Held, KeyId, NodeId, Value, Version, WriteId,
+    Change, ClientId, Held, KeyId, NodeId, Place, Value, Version, WriteId,
 };
 use replication::primitives::time::SimTime;
 use replication::promise::monitors::linearizable::{Judgement, linearizable};
@@ -126,6 +126,20 @@ impl<'a> Facts<'a> {
 
     fn ever(&self, holds: impl Fn(&Options) -> bool) -> bool {
         self.options.iter().any(holds)
+    }
+
+    /// Whether a new leader gets an answer to its second heartbeat before it would step down. Followers answer the first
+    /// only if they have its epoch on disk already.
+    fn leaders_can_stay(&self) -> bool {
+        let (structure, last) = (
+            &self.scenario.structure,
+            self.settings[self.settings.len() - 1],
+        );
+        let round_trip_us = last
+            .network
+            .slow_round_trip_us(Place::Node(NodeId(0)), structure);
+        !self.ever(|o| o.steps_down)
+            || 2 * last.heartbeat_us + round_trip_us < last.failure_timeout_us
     }
 
     /// Whether a leader shows all that its predecessors have committed, before it answers a read.
@@ -629,7 +643,9 @@ fn convergence(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
     let demanded = match structure.kind {
         // If a replaced leader continues, it has writes that the new leader misses.
         ProtocolKind::SingleLeader => {
-            facts.deterministic() && facts.always(|s| s.replaced_leader == ReplacedLeader::Follows)
+            facts.deterministic()
+                && facts.always(|s| s.replaced_leader == ReplacedLeader::Follows)
+                && facts.leaders_can_stay()
         }
         ProtocolKind::MultiLeader => !facts.by_arrival(),
         ProtocolKind::Leaderless => facts.always(|s| s.anti_entropy_us.is_some()),
