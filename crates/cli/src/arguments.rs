@@ -66,6 +66,13 @@ pub enum Command {
         #[arg(value_name = "FILE", required = true, help = FILES, value_hint = FilePath)]
         files: Vec<OsString>,
     },
+    /// Print the JSON scenario that a figure in the text form stands for
+    ///
+    /// Every command takes the text form as it is. Translate it if you want to go on with fields that only JSON has.
+    Translate {
+        #[arg(value_name = "FILE", help = FILE, value_hint = FilePath)]
+        file: OsString,
+    },
     /// Say how often reads are stale and writes are lost, over many seeds
     ///
     /// It also measures latencies, outages and each promise. Several scenarios stand side by side, at most 20. It uses all

@@ -6,6 +6,7 @@ use std::ops::Range;
 use jsonc_parser::ast::Value;
 use jsonc_parser::common::Ranged;
 use replication::scenario::{ScenarioError, text_of};
+use text_form::TextError;
 use textwrap::core::display_width;
 
 use crate::output::{self, EXCERPT};
@@ -27,10 +28,21 @@ pub fn located(error: &ScenarioError, bytes: &[u8]) -> String {
         None if error.pointer.is_empty() => (None, &*said),
         None => (field(&error.pointer, &text), &*said),
     };
-    let Some(span) = span else {
-        return said.to_owned();
-    };
-    let (above, before) = text[..span.start].split_at(line_start(&text, span.start));
+    match span {
+        Some(span) => with_excerpt(said, span, &text),
+        None => said.to_owned(),
+    }
+}
+
+/// The same for the text form.
+pub fn in_text_form(error: &TextError, text: &str) -> String {
+    // A carriage return alone also ends a line there.
+    let text = text.replace("\r\n", " \n").replace('\r', "\n");
+    with_excerpt(&error.message, error.span.clone(), &text)
+}
+
+fn with_excerpt(said: &str, span: Range<usize>, text: &str) -> String {
+    let (above, before) = text[..span.start].split_at(line_start(text, span.start));
     let (line, column) = (above.matches('\n').count() + 1, before.chars().count() + 1);
     let rest = text[span.start..].lines().next().unwrap_or_default();
     let (wrong, after) = rest.split_at(span.len().min(rest.len()));

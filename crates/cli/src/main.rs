@@ -20,7 +20,6 @@ mod report;
 mod runner;
 mod seeds;
 mod stories;
-mod suggestion;
 mod survey;
 
 use std::ffi::{OsStr, OsString};
@@ -108,6 +107,7 @@ fn carry_out(command: Command, audience: Audience) -> Result<Outcome, Vec<String
     let outcome = match command {
         Command::Run(arguments) => run_one(&arguments, audience),
         Command::Check { files } => return check(&files),
+        Command::Translate { file } => load(&file).map(|it| Outcome::fine(it.to_text() + "\n")),
         Command::Survey(arguments) => return survey::survey(&arguments),
         Command::Merge(arguments) => survey::merge(&arguments),
         Command::Explore(arguments) => explore::explore(&arguments, audience),
@@ -307,6 +307,12 @@ fn load_with_bytes(file: &OsStr) -> Result<(Scenario, Vec<u8>), String> {
         return Err(format!(
             "{file}: the file is {kind}: a scenario is a text in JSON{unpack}"
         ));
+    }
+    if let Some(text) = text_of(&bytes).filter(|text| text_form::is_text_form(text)) {
+        let figure = text_form::read(&text)
+            .map_err(|error| format!("{}: {}", shown(file), excerpt::in_text_form(&error, &text)))?;
+        let bytes = figure.scenario.to_text().into_bytes();
+        return Ok((figure.scenario, bytes));
     }
     let scenario = Scenario::from_typed(&bytes)
         .map_err(|error| format!("{}: {}", shown(file), excerpt::located(&error, &bytes)))?;

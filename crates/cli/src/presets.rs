@@ -3,7 +3,7 @@
 use replication::scenario::presets::{Preset, presets};
 
 use crate::output::Text;
-use crate::suggestion::did_you_mean;
+use text::suggestion::did_you_mean;
 
 pub fn names() -> Vec<String> {
     presets().iter().map(|it| it.id.to_string()).collect()

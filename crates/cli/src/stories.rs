@@ -8,7 +8,7 @@ use replication::primitives::time::SimTime;
 use serde::Deserialize;
 
 use crate::output::Text;
-use crate::suggestion::nearest;
+use text::suggestion::nearest;
 
 static SCENARIOS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
 /// A new story gets a line in this file, so Cargo notices it.

@@ -11,4 +11,5 @@ pub mod escape;
 pub mod file_kind;
 pub mod number;
 pub mod phrase;
+pub mod suggestion;
 pub mod time;

@@ -8,7 +8,7 @@ use std::ffi::OsString;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
 use super::NoCommand;
-use crate::suggestion::did_you_mean;
+use text::suggestion::did_you_mean;
 
 /// `first` is the first word on the command line.
 pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString>) -> NoCommand {

@@ -12,7 +12,7 @@ use replication::promise::Promise;
 use replication::scenario::limits::INTEGER_MAX;
 use serde_json::Value as Json;
 
-use crate::suggestion::did_you_mean;
+use text::suggestion::did_you_mean;
 
 /// The name that `explore --promise` takes for two leaders at once, which is not a promise.
 pub const TWO_LEADERS: &str = "two_leaders";

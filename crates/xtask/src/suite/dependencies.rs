@@ -16,7 +16,8 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("text", &[]),
     ("replication", &["text"]),
     ("scene", &["text", "replication"]),
-    ("controls", &["text", "replication", "scene", "history"]),
+    ("text_form", &["text", "replication"]),
+    ("controls", &["text", "replication", "scene", "history", "text_form"]),
     ("history", &["text"]),
     ("exports", &["text", "replication", "scene"]),
     (
@@ -28,6 +29,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "scene",
             "exports",
             "picture",
+            "text_form",
         ],
     ),
     ("picture", &[]),
@@ -46,6 +48,7 @@ const ALLOWED_IN_TESTS: &[(&str, &str)] = &[
     ("replication", "trials"),
     ("history", "trials"),
     ("controls", "trials"),
+    ("text_form", "trials"),
 ];
 
 /// The crates that may use any package from outside the workspace.

@@ -1,0 +1,144 @@
+//! The text after somebody has moved the arrival of a message, or dropped it.
+
+use std::ops::Range;
+
+use replication::primitives::ids::NodeId;
+use replication::primitives::time::SimTime;
+
+use crate::EVENTS_MAX;
+use crate::error::{Span, TextError};
+use crate::plot::{self, Copies, Event, Message, Plot};
+use crate::staging::{self, Sending, Staged, Story};
+use crate::syntax::{self, spelled_key, spelled_name, spelled_value, words};
+
+type Edit = (Range<usize>, String);
+
+/// The text in which a message arrives after the line that runs at `arrives`, or is lost. `sent` is the index of its
+/// `Sent` record. The results that the lines name follow the new run.
+///
+/// # Errors
+/// If the text has an error, or if the protocol does not allow the new order.
+pub fn with_arrival(text: &str, sent: usize, arrives: Option<SimTime>) -> Result<String, TextError> {
+    let plot = plot::of(text)?;
+    let staged = staging::stage(&plot)?;
+    let story = Story::of(&plot, staged.run.as_ref());
+    let sending = story.sendings.iter().find(|it| it.seq.index() == sent);
+    let sending = sending.ok_or_else(|| Span::default().error("the run has no such message"))?;
+    let mut edits = Drag { text, plot: &plot, staged: &staged, story: &story, sending }.edits(arrives);
+    edits.sort_by_key(|(range, _)| (range.start, range.end));
+    let mut text = text.to_owned();
+    for (range, new) in edits.into_iter().rev() {
+        text.replace_range(range, &new);
+    }
+    with_true_results(text)
+}
+
+fn with_true_results(mut text: String) -> Result<String, TextError> {
+    for _ in 0..2 * EVENTS_MAX {
+        match crate::read(&text) {
+            Err(TextError { correction: Some((range, new)), .. }) => text.replace_range(range, &new),
+            _ => break,
+        }
+    }
+    crate::read(&text).map(|_| text)
+}
+
+struct Drag<'a> {
+    text: &'a str,
+    plot: &'a Plot,
+    staged: &'a Staged,
+    story: &'a Story<'a>,
+    sending: &'a Sending,
+}
+
+impl Drag<'_> {
+    fn edits(&self, arrives: Option<SimTime>) -> Vec<Edit> {
+        let event_at = |at| {
+            let begins = &self.staged.begins[..self.plot.events.len()];
+            begins.partition_point(|begins| *begins <= at).saturating_sub(1)
+        };
+        let leaves = event_at(self.sending.at);
+        let after = arrives.map_or(leaves, event_at).max(leaves);
+        // Without a line of its own, it arrives within the line that sends it.
+        let is_prompt = arrives.is_some_and(|at| at <= self.staged.over[leaves]);
+        let mut edits = self.without_old_line();
+        let Some((write, copy, subject)) = self.write_before(after + 1) else {
+            let Message { kind, from, to, number } = &self.sending.name;
+            let (number, from, to) = (words::ordinal(*number), spelled_name(from), spelled_name(to));
+            let fate = if arrives.is_some() { words::ARRIVES } else { words::IS_LOST };
+            let line = format!("the {number} {} from {from} to {to} {}", kind.name(), fate[0]);
+            edits.extend((!is_prompt).then(|| self.after(after, &line)));
+            return edits;
+        };
+        let is_with_write = is_prompt && leaves == write;
+        match self.plot.operation(write).and_then(|it| it.reaching.as_ref()) {
+            Some(reaching) => {
+                let mut copies = others(reaching, copy);
+                copies.extend(is_with_write.then_some(copy));
+                edits.push((reaching.span.range(), self.listed(&copies)));
+            }
+            // Directly after the write, a line would say which copies get it first. That is so without the line, too.
+            None if is_prompt || arrives.is_some() && after == write => return edits,
+            None => {}
+        }
+        if !is_with_write {
+            let fate = if arrives.is_some() { words::REACHES } else { words::LOST_ON_THE_WAY };
+            edits.push(self.after(after, &format!("{subject} {} {}", fate[0], self.listed(&[copy]))));
+        }
+        edits
+    }
+
+    /// If the message brings a write to a copy: those, and what a line before this event calls the write.
+    fn write_before(&self, event: usize) -> Option<(usize, NodeId, String)> {
+        let (write, copy) = self.sending.brings?;
+        let operation = self.plot.operation(write)?;
+        let (key, (_, value)) = (&operation.keys[0], operation.change.as_ref()?);
+        let is_first = self.story.bringing(write, copy).next()?.seq == self.sending.seq;
+        let is_clear = self.plot.last_write_before(event, Some(key), Some(value)) == Some(write);
+        (is_first && is_clear).then(|| (write, copy, format!("{} = {}", spelled_key(key), spelled_value(value))))
+    }
+
+    fn without_old_line(&self) -> Vec<Edit> {
+        let edit = |event: &syntax::At<Event>| match (&event.it, self.sending.brings) {
+            (Event::Message { which, .. }, _) if *which == self.sending.name => Some(self.without(event.span)),
+            (Event::Write { write, copies, .. }, Some((brought, copy))) if *write == brought => match &others(copies, copy)[..] {
+                left if left.len() == copies.it.len() => None,
+                [] => Some(self.without(event.span)),
+                left => Some((copies.span.range(), self.listed(left))),
+            },
+            _ => None,
+        };
+        self.plot.events.iter().filter_map(edit).collect()
+    }
+
+    /// Removes a statement, and its line unless that has a comment.
+    fn without(&self, span: Span) -> Edit {
+        let mut lines = syntax::lines(self.text).skip(span.line.saturating_sub(2));
+        match lines.next().zip(lines.next()) {
+            Some((above, line)) if syntax::parse(line).comment.is_none() => (above.span.end..line.span.end, String::new()),
+            _ => (span.range(), String::new()),
+        }
+    }
+
+    /// Adds a line after an event, and after the lines that only say something about it.
+    fn after(&self, event: usize, new: &str) -> Edit {
+        let is_said = |it: &&syntax::At<Event>| matches!(it.it, Event::Scripted(entry) if self.plot.document["script"][entry].get("say").is_some());
+        let last = self.plot.events[event + 1..].iter().take_while(is_said).last().unwrap_or(&self.plot.events[event]);
+        let reaching = self.plot.operation(event).and_then(|it| it.reaching.as_ref());
+        let number = last.span.line.max(reaching.map_or(0, |it| it.span.line));
+        let line = syntax::lines(self.text).nth(number - 1).map_or(last.span, |line| line.span);
+        let indent = &self.text[line.range()];
+        let indent = &indent[..indent.len() - indent.trim_start().len()];
+        let line_end = if self.text.contains("\r\n") { "\r\n" } else { "\n" };
+        (line.end..line.end, format!("{line_end}{indent}{new}"))
+    }
+
+    fn listed(&self, copies: &[NodeId]) -> String {
+        let names: Vec<String> = copies.iter().map(|copy| spelled_name(self.plot.cast.name(*copy))).collect();
+        if names.is_empty() { words::NOBODY[0].to_owned() } else { names.join(", ") }
+    }
+}
+
+fn others(copies: &Copies, copy: NodeId) -> Vec<NodeId> {
+    copies.it.iter().map(|it| it.it).filter(|it| *it != copy).collect()
+}

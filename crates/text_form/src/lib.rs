@@ -1,0 +1,90 @@
+//! The text form: a figure as events in their order, without milliseconds or seeds.
+//!
+//! ```
+//! let figure = text_form::read("
+//!     leaderless Oslo, Lima, Pune  w 2  r 1
+//!     Alice writes x = 1 reaching Oslo, Lima
+//!     Bob reads x from Pune gets nothing
+//! ")?;
+//! assert_eq!(figure.scenario.names.clients, ["Alice", "Bob"]);
+//! # Ok::<(), text_form::TextError>(())
+//! ```
+//!
+//! | Step | Module | Result |
+//! |---|---|---|
+//! | Parse | `syntax` | A statement for each line |
+//! | Resolve names | `plot` | A scenario without times, and its events |
+//! | Run | `staging` | A time for each event. Then the run must give what the lines say |
+//!
+//! People keep these texts. So a text of version 1 must always give the same scenario: the golden files hold that.
+
+#![forbid(unsafe_code)]
+
+mod drag;
+mod editing;
+mod error;
+mod plot;
+mod staging;
+mod syntax;
+
+use replication::primitives::time::SimTime;
+use replication::scenario::Scenario;
+
+pub use drag::with_arrival;
+pub use editing::{TokenKind, completions, tokens};
+pub use error::TextError;
+
+/// The version of the form. A text that names none has version 1.
+pub const VERSION: u64 = 1;
+/// The ending of a file's name.
+pub const EXTENSION: &str = "replicascope";
+/// The most bytes of a text.
+pub const BYTES_MAX: usize = 64 << 10;
+/// The most lines that make something happen or say something.
+pub const EVENTS_MAX: usize = 100;
+
+/// A text to begin with.
+pub const EXAMPLE: &str = "\
+version 1
+title A read that misses
+leaderless Oslo, Lima, Pune  w 2  r 1
+start x = 0
+
+Alice writes x = 1 reaching Oslo, Lima
+say Two copies have it, so it is done.
+
+Bob reads x from Pune gets 0
+say Bob asked the third copy.
+
+expect broken linearizable
+";
+
+/// A text, translated.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Figure {
+    /// An ordinary scenario. Its run gives all that the text says.
+    pub scenario: Scenario,
+    /// For each line with an event: its number from 1, and when the event is over.
+    pub moments: Vec<(usize, SimTime)>,
+}
+
+/// Whether a text is meant as the text form, and not as JSON.
+pub fn is_text_form(text: &str) -> bool {
+    syntax::begins_with_a_word(text)
+}
+
+/// Translates a text.
+///
+/// # Errors
+/// The first line that can't be read, or that the protocol can't make true.
+pub fn read(text: &str) -> Result<Figure, TextError> {
+    let plot = plot::of(text)?;
+    let staged = staging::stage(&plot)?;
+    staging::check(&plot, &staged)?;
+    let lines = plot.events.iter().map(|event| event.span.line);
+    Ok(Figure {
+        scenario: Scenario::clone(staged.run.scenario()),
+        moments: lines.zip(staged.over).collect(),
+    })
+}

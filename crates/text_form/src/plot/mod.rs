@@ -1,0 +1,150 @@
+//! From statements to a scenario that has no times yet, and the events that need one.
+
+mod cast;
+mod events;
+mod system;
+
+use replication::primitives::ids::{NodeId, OpId};
+use replication::primitives::names::MessageKind;
+use replication::promise::PromiseId;
+use replication::scenario::{Scenario, ScenarioError};
+use serde_json::{Value as Json, json};
+
+use crate::error::{Span, TextError};
+use crate::syntax::{self, At, Fate, Reply, Statement, System};
+use crate::{BYTES_MAX, EVENTS_MAX, VERSION};
+pub(crate) use cast::Cast;
+
+/// The time of all that has no time yet, in ms. No figure lasts so long.
+pub(crate) const FAR_MS: u64 = 3_000_000;
+
+pub(crate) struct Plot {
+    pub system: System,
+    pub cast: Cast,
+    pub events: Vec<At<Event>>,
+    /// For each line of `expect`: whether its promises are broken, and those.
+    pub expected: Vec<At<(bool, Vec<At<PromiseId>>)>>,
+    /// Every step waits for [`FAR_MS`], and every entry of the script stands there.
+    pub document: Json,
+    /// Which words each part of the document comes from, by JSON pointer.
+    sources: Vec<(String, Span)>,
+}
+
+pub(crate) enum Event {
+    Operation(Operation),
+    /// An entry of the script, by its index.
+    Scripted(usize),
+    /// Something arrives here, or is lost. `write` is the index of its event.
+    Write { write: usize, fate: Fate, copies: Copies },
+    Message { which: Message, is_numbered: bool, fate: Fate },
+    Has { copy: NodeId, key: String, values: At<Vec<Json>> },
+    Wait,
+}
+
+pub(crate) type Copies = At<Vec<At<NodeId>>>;
+
+pub(crate) struct Operation {
+    pub op: OpId,
+    pub keys: Vec<String>,
+    /// Of a write: the step's field, and its value.
+    pub change: Option<(&'static str, Json)>,
+    pub reaching: Option<Copies>,
+    pub gets: Option<At<Reply>>,
+}
+
+/// A message, as `deliveries` names it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Message {
+    pub kind: MessageKind,
+    pub from: String,
+    pub to: String,
+    pub number: u32,
+}
+
+pub(crate) fn of(text: &str) -> Result<Plot, TextError> {
+    if text.len() > BYTES_MAX {
+        let size = text.len();
+        return Err(Span::default().error(format!("the text has {size} bytes: at most {BYTES_MAX} are allowed")));
+    }
+    check_version(text)?;
+    let statements = syntax::statements(text)?;
+    let mut plot = system::plot(&statements)?;
+    for statement in &statements {
+        plot.take(statement)?;
+        if plot.events.len() > EVENTS_MAX {
+            return Err(statement.span.error(format!("one event too many: at most {EVENTS_MAX} are allowed")));
+        }
+    }
+    if plot.cast.clients.is_empty() {
+        let last = statements.last().map_or_else(Span::default, |last| last.span);
+        return Err(last.error("nobody reads or writes yet. Add a line such as “Alice writes x = 1”"));
+    }
+    system::finish(&mut plot, &statements)?;
+    Ok(plot)
+}
+
+/// Comes first, since a later version may have lines that this one can't read.
+fn check_version(text: &str) -> Result<(), TextError> {
+    for line in syntax::lines(text) {
+        if let Ok(Some(At { it: Statement::Version(At { it, span }), .. })) = syntax::parse(line).statement
+            && it != VERSION
+        {
+            return Err(span.error(format!("version {it} is not allowed: this Replicascope reads version {VERSION}")));
+        }
+    }
+    Ok(())
+}
+
+impl Plot {
+    pub fn operation(&self, event: usize) -> Option<&Operation> {
+        match &self.events[event].it {
+            Event::Operation(operation) => Some(operation),
+            _ => None,
+        }
+    }
+
+    /// Reads a document that was made from this plot. An error points at the words that led to it.
+    pub fn scenario(&self, document: Json) -> Result<Scenario, TextError> {
+        Scenario::from_document(document).map_err(|error| self.located(&error))
+    }
+
+    fn located(&self, error: &ScenarioError) -> TextError {
+        let is_within = |pointer: &str| {
+            let rest = error.pointer.strip_prefix(pointer);
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        };
+        let sources = self.sources.iter().filter(|(pointer, _)| is_within(pointer));
+        match sources.max_by_key(|(pointer, _)| pointer.len()) {
+            Some((pointer, span)) if !pointer.is_empty() => span.error(&error.message),
+            source => source.map_or_else(Span::default, |(_, span)| *span).error(error.to_string()),
+        }
+    }
+
+    /// Sets a field, and makes the objects on the way to it.
+    fn put(&mut self, pointer: &str, value: Json, source: Span) -> Result<(), TextError> {
+        let mut place = &mut self.document;
+        for step in pointer.split('/').skip(1) {
+            place = match place {
+                Json::Null | Json::Object(_) => Some(&mut place[step]),
+                Json::Array(list) => step.parse().ok().and_then(|index: usize| list.get_mut(index)),
+                _ => None,
+            }
+            .ok_or_else(|| source.error(format!("the scenario has no place {pointer}")))?;
+        }
+        *place = value;
+        self.sources.push((pointer.to_owned(), source));
+        Ok(())
+    }
+
+    /// Adds an entry to a list, and returns its index.
+    fn push(&mut self, pointer: &str, value: Json, source: Span) -> Result<usize, TextError> {
+        let length = self.document.pointer(pointer).and_then(Json::as_array).map(Vec::len);
+        if length.is_none() {
+            self.put(pointer, json!([]), source)?;
+        }
+        let index = length.unwrap_or(0);
+        self.document.pointer_mut(pointer).and_then(Json::as_array_mut).into_iter().zip([value]).for_each(|(list, value)| list.push(value));
+        self.sources.push((format!("{pointer}/{index}"), source));
+        Ok(index)
+    }
+}

@@ -1,0 +1,183 @@
+//! The replicas and their settings. Nothing is random, and nothing times out between two lines.
+
+use replication::scenario::limits;
+use serde_json::{Value as Json, json};
+
+use super::{Cast, Event, Plot, cast};
+use crate::error::{Span, TextError, quoted};
+use crate::syntax::{At, Deed, Fault, Setting, Statement, System, Word, Words};
+
+/// How long each message takes, in ms.
+const HOP_MS: u64 = 20;
+const MANAGER: &str = "manager";
+
+/// A plot with its replicas, clients and keys, and no event yet.
+pub(super) fn plot(statements: &[At<Statement>]) -> Result<Plot, TextError> {
+    let mut systems = statements.iter().filter_map(|statement| match &statement.it {
+        Statement::System(system, copies, _) => Some((*system, copies, statement.span)),
+        _ => None,
+    });
+    let Some((system, copies, span)) = systems.next() else {
+        return Err(statements.first().map_or_else(Span::default, |first| first.span).error(
+            "no line names the replicas. Begin with one like “leaderless Oslo, Lima, Pune”, “leader Oslo followers \
+             Lima, Pune”, “leaders Oslo, Lima” or “chain Oslo, Lima, Pune”",
+        ));
+    };
+    if let Some((_, _, again)) = systems.next() {
+        return Err(again.error(format!("line {} names the replicas already. A figure has one system", span.line)));
+    }
+    let mut cast = Cast { copies: names(system, copies)?, ..Cast::default() };
+    for statement in statements {
+        if let Statement::Operation(operation) = &statement.it {
+            cast.add_client(&operation.client)?;
+            match &operation.deed {
+                Deed::Change(_, key, _) => cast.add_key(key)?,
+                Deed::Read(keys) => keys.iter().try_for_each(|key| cast.add_key(key))?,
+            }
+        }
+    }
+    let fails_over = |it: &At<Statement>| matches!(it.it, Statement::Wait | Statement::Node(_, Fault::TakeOver));
+    let has_manager = system == System::OneLeader && statements.iter().any(fails_over) && !has_word(statements, "majority");
+    if has_manager || system == System::Chain {
+        cast.helpers.push(MANAGER.to_owned());
+    }
+    let mut plot = Plot {
+        document: document(system, &cast, has_manager),
+        sources: vec![(String::new(), span)],
+        events: Vec::new(),
+        expected: Vec::new(),
+        system,
+        cast,
+    };
+    let list = if system == System::ManyLeaders { "/regions" } else { "/protocol/names" };
+    plot.sources.push((list.to_owned(), copies.span));
+    Ok(plot)
+}
+
+/// A number stands for so many replicas with the usual names.
+fn names(system: System, copies: &Words) -> Result<Vec<String>, TextError> {
+    let most = *limits::NODES.end() as usize;
+    let mut names = Vec::new();
+    for word in &copies.it {
+        let count = word.it.parse::<usize>().ok().filter(|_| copies.it.len() == 1 || system == System::OneLeader);
+        for _ in 0..count.unwrap_or(1).min(most + 1) {
+            let it = match (count, system, names.len()) {
+                (None, ..) => word.it.clone(),
+                (_, System::OneLeader, 0) => "L".to_owned(),
+                (_, System::OneLeader, index) => format!("F{index}"),
+                (_, _, index) => char::from(b'A' + index as u8).to_string(),
+            };
+            if cast::position(&names, &it).is_some() {
+                return Err(word.span.error(format!("{} is there twice. Each replica needs a name of its own", quoted(&it))));
+            }
+            cast::add(&mut names, &Word { it, span: word.span }, most, "replica")?;
+        }
+    }
+    Ok(names)
+}
+
+fn document(system: System, cast: &Cast, has_manager: bool) -> Json {
+    let clients: Vec<Json> = cast.clients.iter().map(|name| json!({ "name": name, "does": [] })).collect();
+    let mut document = json!({ "version": 1, "title": "A figure" });
+    let mut network = json!({ "replication_lag_ms": HOP_MS, "peer_ms": HOP_MS, "client_ms": HOP_MS, "jitter": 1 });
+    if system != System::Leaderless {
+        network["lag_split"] = json!({ "on_wire": 1 });
+    }
+    document["protocol"] = match system {
+        System::OneLeader | System::Chain => {
+            let mut protocol = json!({ "kind": "single_leader", "names": cast.copies, "heartbeat_ms": 2500, "failure_timeout_ms": 5000 });
+            protocol[if system == System::Chain { "chain" } else { "announce_commits" }] = true.into();
+            if has_manager {
+                protocol["promotion"] = "reachable".into();
+            }
+            protocol
+        }
+        System::ManyLeaders => {
+            document["regions"] = cast.copies.iter().map(|name| json!({ "name": name })).collect();
+            network["distance_ms"] = 0.into();
+            json!({ "kind": "multi_leader" })
+        }
+        System::Leaderless => json!({ "kind": "leaderless", "names": cast.copies, "coordinator": "client" }),
+    };
+    document["network"] = network;
+    document["clients"] = clients.into();
+    document
+}
+
+fn settings(statements: &[At<Statement>]) -> impl Iterator<Item = &At<Setting>> {
+    statements.iter().flat_map(|statement| match &statement.it {
+        Statement::System(_, _, settings) | Statement::Settings(settings) => &settings[..],
+        _ => &[],
+    })
+}
+
+fn has_word(statements: &[At<Statement>], word: &str) -> bool {
+    settings(statements).any(|it| matches!(it.it, Setting::Switch(switch) if switch.word[0] == word))
+}
+
+/// Adds the settings. They come last, so that `set` can change all that the other lines have made.
+pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<(), TextError> {
+    let reads = statements.iter().filter_map(|statement| match &statement.it {
+        Statement::Operation(operation) => operation.from.as_ref(),
+        _ => None,
+    });
+    let fewest = reads.min_by_key(|from| from.it.len());
+    if plot.system == System::Leaderless {
+        let is_routed = |it: &At<Statement>| matches!(&it.it, Statement::Operation(it) if it.via.is_some());
+        let protocol = &mut plot.document["protocol"];
+        // A version vector counts the writes that each replica has coordinated.
+        if statements.iter().any(is_routed) || has_word(statements, "version vectors") {
+            protocol["coordinator"] = "node".into();
+            plot.document["reads"] = json!({ "policy": "nearest" });
+        }
+        if !has_word(statements, "sloppy quorum") {
+            plot.document["protocol"]["doubt_after_ms"] = 60_000.into();
+        }
+        if let Some(from) = fewest {
+            plot.put("/protocol/r", from.it.len().into(), from.span)?;
+        }
+    }
+    for At { it, span } in settings(statements) {
+        let (pointer, value) = field(plot, it, *span)?;
+        plot.put(pointer, value, *span)?;
+    }
+    if let Some((from, r)) = fewest.zip(plot.document["protocol"]["r"].as_u64())
+        && (from.it.len() as u64) < r
+        && r <= plot.cast.copies.len() as u64
+    {
+        return Err(from.span.error(format!("R is {r}, so a read asks at least {r} copies. Name more, or lower r")));
+    }
+    let has_place = |event: &At<Event>| match &event.it {
+        Event::Operation(it) => plot.document.pointer(&format!("/clients/{}/does/{}", it.op.client.0, it.op.number)).is_some(),
+        Event::Scripted(entry) => plot.document.pointer(&format!("/script/{entry}")).is_some(),
+        _ => true,
+    };
+    match plot.events.iter().find(|event| !has_place(event)) {
+        Some(event) => Err(event.span.error("a line with “set” has replaced this event")),
+        None => Ok(()),
+    }
+}
+
+fn field<'a>(plot: &Plot, setting: &'a Setting, span: Span) -> Result<(&'a str, Json), TextError> {
+    let only_with = |word: &str, systems: &[System]| {
+        let systems: Vec<String> = systems.iter().map(|system| quoted(system.word())).collect();
+        span.error(format!("“{word}” is not allowed with “{}”: only with {}", plot.system.word(), systems.join(" or ")))
+    };
+    match setting {
+        Setting::Field(pointer, _) if plot.system != System::Leaderless && ["/protocol/w", "/protocol/r"].contains(&&**pointer) => {
+            Err(only_with(&pointer["/protocol/".len()..], &[System::Leaderless]))
+        }
+        Setting::Field(pointer, value) => Ok((pointer, value.clone())),
+        Setting::WaitingFor(_) if plot.system != System::OneLeader => Err(only_with("waiting for", &[System::OneLeader])),
+        Setting::WaitingFor(words) => {
+            let followers = plot.cast.copy_names(words)?;
+            Ok(("/protocol/ack", json!({ "mode": "standbys", "any": followers.len(), "of": followers })))
+        }
+        Setting::Switch(switch) => {
+            let systems: Vec<System> = switch.sets.iter().map(|(system, ..)| *system).collect();
+            let own = switch.sets.iter().find(|(system, ..)| *system == plot.system);
+            let (_, pointer, value) = own.ok_or_else(|| only_with(switch.word[0], &systems))?;
+            Ok((pointer, serde_json::from_str(value).expect("the table of switches has JSON")))
+        }
+    }
+}

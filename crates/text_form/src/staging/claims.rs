@@ -1,0 +1,313 @@
+//! Holds the run against what the lines say. An error says what happens instead, and why.
+
+use std::sync::Arc;
+
+use replication::primitives::ids::{Held, KeyId, NodeId, Value};
+use replication::primitives::time::SimTime;
+use replication::promise::{PromiseId, State};
+use replication::run;
+use replication::trace::{DetailKind, Kind, Outcome, Record};
+use serde_json::Value as Json;
+
+use super::{Sending, Staged, Story};
+use crate::error::{Span, TextError};
+use crate::plot::{Event, Message, Operation, Plot};
+use crate::syntax::{At, Fate, Reply, spelled_key, spelled_value, spelled_values, words};
+
+struct Judge<'a> {
+    plot: &'a Plot,
+    staged: &'a Staged,
+    story: Story<'a>,
+}
+
+type Checked = Result<(), TextError>;
+
+pub(crate) fn check(plot: &Plot, staged: &Staged) -> Checked {
+    let judge = Judge { plot, staged, story: Story::of(plot, staged.run.as_ref()) };
+    (0..plot.events.len()).try_for_each(|event| judge.event(event))?;
+    plot.expected.iter().try_for_each(|line| judge.promises(line))
+}
+
+impl Judge<'_> {
+    fn event(&self, event: usize) -> Checked {
+        let At { it, span } = &self.plot.events[event];
+        match it {
+            Event::Operation(operation) => {
+                let mut reaching = operation.reaching.iter().flat_map(|list| &list.it);
+                reaching.try_for_each(|copy| self.arrival(event, copy, Fate::Arrives, event))?;
+                operation.gets.iter().try_for_each(|said| self.reply(event, operation, said))
+            }
+            Event::Write { write, fate, copies } => copies.it.iter().try_for_each(|copy| self.arrival(*write, copy, *fate, event)),
+            Event::Message { which, is_numbered, fate } => self.message(event, which, *is_numbered, *fate),
+            Event::Has { copy, key, values } => self.holding(event, *copy, key, values),
+            Event::Scripted(entry) => self.take_over(event, &self.plot.document["script"][entry], *span),
+            Event::Wait => Ok(()),
+        }
+    }
+
+    fn arrival(&self, write: usize, copy: &At<NodeId>, fate: Fate, event: usize) -> Checked {
+        let (name, what) = (self.plot.cast.name(copy.it), self.write_in_words(write));
+        let (begins, over) = (self.staged.begins[event], self.staged.over[event]);
+        let first = self.story.bringing(write, copy.it).next();
+        let why = match (fate, self.story.reached(write, copy.it)) {
+            (Fate::Arrives, Some(at)) if (begins..=over).contains(&at) => return Ok(()),
+            (Fate::Arrives, Some(at)) if at < begins => format!("{what} is at {name} already, since {}", self.line_at(at)),
+            (Fate::Arrives, _) => format!("{what} can't reach {name} here: {}", self.obstacle(first.filter(|it| it.at <= over))),
+            (Fate::Never, Some(at)) => format!(
+                "{what} does reach {name}, {}. If only one message is lost, write “{}”",
+                self.when(at),
+                words::LOST_ON_THE_WAY[0]
+            ),
+            (Fate::Lost, _) if first.is_none() => format!("no message takes {what} to {name}"),
+            _ => return Ok(()),
+        };
+        Err(copy.span.error(why))
+    }
+
+    /// Why a message has not arrived in time.
+    fn obstacle(&self, sending: Option<&Sending>) -> String {
+        let Some(Sending { seq, name, .. }) = sending else {
+            return "nobody has sent it there yet".to_owned();
+        };
+        let Message { from, to, .. } = name;
+        match self.story.outcome(*seq).map(|record| record.kind) {
+            Some(Kind::Lost { cut: true }) => format!("the link from {from} to {to} is cut"),
+            Some(Kind::Undelivered) => format!("{to} is down"),
+            Some(Kind::Lost { .. } | Kind::Dropped) => "the message is lost".to_owned(),
+            _ => format!("{from} sends its writes in order, and an earlier one has not reached {to} yet"),
+        }
+    }
+
+    fn message(&self, event: usize, which: &Message, is_numbered: bool, fate: Fate) -> Checked {
+        let Message { kind, from, to, number } = which;
+        let (span, kind) = (self.plot.events[event].span, kind.name());
+        let sent = self.story.sendings.iter().filter(|it| it.at <= self.staged.begins[event]);
+        let sent: Vec<&Sending> = sent.filter(|it| it.name.from == *from && it.name.to == *to).collect();
+        let count = sent.iter().filter(|it| it.name.kind == which.kind).count();
+        let Some(sending) = sent.iter().find(|it| it.name == *which) else {
+            let mut kinds: Vec<&str> = Vec::new();
+            sent.iter().for_each(|it| if !kinds.contains(&it.name.kind.name()) { kinds.push(it.name.kind.name()) });
+            return Err(span.error(match (count, &kinds[..]) {
+                (0, []) => format!("{from} has sent nothing to {to} yet"),
+                (0, _) => format!("{from} has sent no “{kind}” to {to} yet, only: {}", kinds.join(", ")),
+                _ => format!("there is no {} “{kind}” from {from} to {to} yet, only {count}", words::ordinal(*number)),
+            }));
+        };
+        if count > 1 && !is_numbered {
+            let last = words::ordinal(count as u32);
+            return Err(span.error(format!("{from} has sent “{kind}” to {to} {count} times. Say which one, as in “the {last} {kind}”")));
+        }
+        let arrived = self.story.outcome(sending.seq).is_some_and(|it| it.kind == Kind::Delivered && it.at <= self.staged.over[event]);
+        match fate == Fate::Arrives && !arrived {
+            true => Err(span.error(format!("it can't arrive here: {}", self.obstacle(Some(sending))))),
+            false => Ok(()),
+        }
+    }
+
+    fn take_over(&self, event: usize, entry: &Json, span: Span) -> Checked {
+        let during = self.staged.begins[event]..=self.staged.over[event];
+        match entry["promote"].as_str() {
+            Some(name) if !self.story.has_new_leader(during) => Err(span.error(format!(
+                "{name} can't take over here. It must be a follower that is up and can be reached. With “majority”, most replicas must vote for it"
+            ))),
+            _ => Ok(()),
+        }
+    }
+
+    fn reply(&self, event: usize, operation: &Operation, said: &At<Reply>) -> Checked {
+        let client = &self.plot.cast.clients[usize::from(operation.op.client.0)];
+        let ended = self.story.records.iter().find_map(|record| match record.kind {
+            Kind::Ended { op, outcome } if op == operation.op => Some((outcome, record)),
+            _ => None,
+        });
+        let outcome = ended.map_or(Outcome::Unknown, |(outcome, _)| outcome);
+        let (real, why) = match (outcome, &said.it) {
+            (Outcome::Unknown, _) => (Reply::NoAnswer, self.silence(event)),
+            (Outcome::Refused | Outcome::PositionLost, _) => (Reply::Refused, self.refusal(ended.map(|(_, record)| record))),
+            (Outcome::Answered, _) => self.read(event, operation, &said.it),
+            (Outcome::Written { .. }, Reply::Values(values)) => self.returned(operation, values),
+            (Outcome::Written { .. }, _) => (Reply::Done, "enough copies have the write".to_owned()),
+        };
+        if real == said.it {
+            return Ok(());
+        }
+        let (real, wanted) = (in_words(&real), in_words(&said.it));
+        Err(said.span.error(format!("{client} gets {real}, not {wanted}: {why}")).corrected(said.span, real))
+    }
+
+    fn silence(&self, event: usize) -> String {
+        let during = self.staged.begins[event]..=self.staged.over[event];
+        let sent = self.story.sendings.iter().filter(|it| during.contains(&it.at));
+        let mut failed = sent.filter(|it| self.story.outcome(it.seq).is_none_or(|it| it.kind != Kind::Delivered || it.at > *during.end()));
+        match failed.next() {
+            Some(it) if it.arrives.is_some() && self.story.outcome(it.seq).is_none_or(|it| it.kind == Kind::Delivered) => {
+                format!("the “{}” from {} to {} arrives too late", it.name.kind.name(), it.name.from, it.name.to)
+            }
+            Some(it) => self.obstacle(Some(it)),
+            None => "too few replicas answer in time".to_owned(),
+        }
+    }
+
+    fn refusal(&self, ended: Option<&Record>) -> String {
+        let delivered = ended.and_then(|it| self.story.records.get(it.cause?.index()));
+        match self.story.sendings.iter().find(|it| Some(it.seq) == delivered.and_then(|it| it.cause)) {
+            Some(it) => format!("{} answers “{}”", it.name.from, it.name.kind.name()),
+            None => "no replica can take it".to_owned(),
+        }
+    }
+
+    /// What a read returned, and why that is not what the line says. If it is, the line's own words.
+    fn read(&self, event: usize, operation: &Operation, said: &Reply) -> (Reply, String) {
+        let wanted = if let Reply::Values(values) = said { &values[..] } else { &[] };
+        let (mut all, mut why) = (Vec::new(), None);
+        for (index, key) in operation.keys.iter().enumerate() {
+            let seen = self.story.records.iter().filter_map(|record| match record.kind {
+                Kind::Saw { op, key: id, from, held } if op == operation.op && id == self.key(key) => Some((from, held, record.at)),
+                _ => None,
+            });
+            let is_alone = operation.keys.len() == 1;
+            let seen: Vec<_> = seen.take(if is_alone { usize::MAX } else { 1 }).collect();
+            let held: Vec<Held> = seen.iter().map(|(_, held, _)| *held).collect();
+            let wanted = if is_alone { wanted } else { wanted.get(index..=index).unwrap_or_default() };
+            if let Some((from, _, at)) = seen.first().filter(|_| !self.are_same(&held, wanted)) {
+                why = why.or_else(|| Some(self.other_value(event, (*from, *at), key, &held, wanted)));
+            }
+            all.extend(held.iter().map(|held| self.json(held.value)));
+        }
+        why.map_or((said.clone(), String::new()), |why| (Reply::Values(all), why))
+    }
+
+    fn returned(&self, operation: &Operation, wanted: &[Json]) -> (Reply, String) {
+        let returned = self.staged.run.details().iter().find_map(|detail| match &detail.kind {
+            DetailKind::Returned { op, values, .. } if *op == operation.op => Some(values),
+            _ => None,
+        });
+        match returned {
+            Some(held) if self.are_same(held, wanted) => (Reply::Values(wanted.to_vec()), String::new()),
+            Some(held) => (Reply::Values(self.all_json(held)), "“done” carries the write and its siblings".to_owned()),
+            None => (Reply::Done, "a write returns values only with “version vectors”".to_owned()),
+        }
+    }
+
+    fn holding(&self, event: usize, copy: NodeId, key: &str, said: &At<Vec<Json>>) -> Checked {
+        let (scenario, at) = (self.staged.run.scenario(), self.staged.over[event]);
+        let mut run = run::open(Arc::clone(scenario), scenario.seed);
+        run.seek(at);
+        let (node, id) = (run.nodes().swap_remove(usize::from(copy.0)), self.key(key));
+        let siblings = node.siblings.iter().filter(|(key, _)| *key == id).map(|(_, held)| *held);
+        let held: Vec<Held> = node.held.get(usize::from(id.0)).copied().into_iter().chain(siblings).collect();
+        if self.are_same(&held, &said.it) {
+            return Ok(());
+        }
+        let (name, real) = (self.plot.cast.name(copy), spelled_values(&self.all_json(&held)));
+        let why = self.other_value(event, (copy, at), key, &held, &said.it);
+        let error = said.span.error(format!("{name} has {real}, not {}: {why}", spelled_values(&said.it)));
+        Err(error.corrected(said.span, real))
+    }
+
+    /// Why a copy has these values at a moment, and not the wanted ones.
+    fn other_value(&self, event: usize, (copy, at): (NodeId, SimTime), key: &str, held: &[Held], wanted: &[Json]) -> String {
+        let name = self.plot.cast.name(copy);
+        let missing = wanted.iter().find(|value| !held.iter().any(|held| self.is_same(held.value, value)));
+        let maker = missing.and_then(|value| self.plot.last_write_before(event, Some(key), Some(value)));
+        if let Some(write) = maker.filter(|write| self.story.reached(*write, copy).is_none_or(|reached| reached > at)) {
+            return format!("{} has not reached {name}", self.write_in_words(write));
+        }
+        let own = held.last().and_then(|held| self.story.event_of(held.write?));
+        match own.and_then(|write| Some((write, self.story.reached(write, copy)?))) {
+            Some((write, reached)) => format!("{} has reached {name} {}", self.write_in_words(write), self.when(reached)),
+            None if maker.is_some() => format!("{name} has the write, but does not show it"),
+            None if self.plot.last_write_before(event, Some(key), None).is_some() => format!("{name} shows no write to {key} yet"),
+            None => format!("no line above writes {key}. “start {} = …” gives it a first value", spelled_key(key)),
+        }
+    }
+
+    fn promises(&self, line: &At<(bool, Vec<At<PromiseId>>)>) -> Checked {
+        let (broken, promises) = &line.it;
+        let is_broken = |promise: &At<PromiseId>| {
+            let verdict = self.staged.run.verdict_of(promise.it);
+            (verdict.state == State::Broken || verdict.checked > 0).then_some(verdict.state == State::Broken)
+        };
+        let Some(wrong) = promises.iter().find(|it| is_broken(it) != Some(*broken)) else {
+            return Ok(());
+        };
+        let name = wrong.it.name();
+        let violation = self.staged.run.all_violations().iter().find(|it| it.promise == wrong.it);
+        let why = match (is_broken(wrong), violation) {
+            (_, Some(it)) => format!("{name} is broken {}", self.when(self.story.records[it.at.index()].at)),
+            (Some(_), _) => format!("{name} is kept in this run"),
+            (None, _) => format!("nothing in this run tests {name}"),
+        };
+        let lines = [(true, "broken"), (false, "kept")].into_iter().filter_map(|(state, word)| {
+            let names: Vec<&str> = promises.iter().filter(|it| is_broken(it) == Some(state)).map(|it| it.it.name()).collect();
+            (!names.is_empty()).then(|| format!("expect {word} {}", names.join(", ")))
+        });
+        Err(wrong.span.error(why).corrected(line.span, lines.collect::<Vec<_>>().join("\n")))
+    }
+
+    fn key(&self, name: &str) -> KeyId {
+        let keys = &self.staged.run.scenario().names.keys;
+        KeyId(keys.iter().position(|key| key == name).unwrap_or(0) as u8)
+    }
+
+    fn json(&self, value: Value) -> Json {
+        let names = &self.staged.run.scenario().names;
+        match value {
+            Value::Absent => Json::Null,
+            Value::Number(number) => number.into(),
+            Value::Text(_) => names.value(value).into(),
+            Value::Set(items) => items.iter().map(|item| names.items[usize::from(item.0)].as_str()).collect(),
+        }
+    }
+
+    fn all_json(&self, held: &[Held]) -> Vec<Json> {
+        held.iter().map(|held| self.json(held.value)).collect()
+    }
+
+    /// The order of siblings makes no difference.
+    fn are_same(&self, held: &[Held], said: &[Json]) -> bool {
+        held.iter().all(|held| said.iter().any(|said| self.is_same(held.value, said)))
+            && said.iter().all(|said| held.iter().any(|held| self.is_same(held.value, said)))
+    }
+
+    /// Nor does the order of items. Letter case counts only if the figure has both spellings.
+    fn is_same(&self, value: Value, said: &Json) -> bool {
+        let names = &self.staged.run.scenario().names;
+        let is_text = |real: &Json, said: &Json| match (real.as_str(), said.as_str()) {
+            (Some(real), Some(said)) if !names.texts.iter().chain(&names.items).any(|it| it == said) => real.to_lowercase() == said.to_lowercase(),
+            _ => real == said,
+        };
+        match (self.json(value), said) {
+            (Json::Array(real), Json::Array(said)) => real.len() == said.len() && real.iter().all(|real| said.iter().any(|said| is_text(real, said))),
+            (Json::Null, Json::Array(none)) => none.is_empty(),
+            (real, said) => is_text(&real, said),
+        }
+    }
+
+    fn write_in_words(&self, event: usize) -> String {
+        let line = self.plot.events[event].span.line;
+        match self.plot.operation(event) {
+            Some(Operation { keys, change: Some(("write", value)), .. }) => format!("{} = {} (line {line})", keys[0], spelled_value(value)),
+            _ => format!("the write of line {line}"),
+        }
+    }
+
+    fn line_at(&self, at: SimTime) -> String {
+        let event = self.staged.over.iter().position(|over| at <= *over);
+        event.map_or("the last line".to_owned(), |event| format!("line {}", self.plot.events[event].span.line))
+    }
+
+    fn when(&self, at: SimTime) -> String {
+        let is_after = self.staged.over.last().is_some_and(|over| at > *over);
+        format!("{} {}", if is_after { "after" } else { "in" }, self.line_at(at))
+    }
+}
+
+fn in_words(reply: &Reply) -> String {
+    match reply {
+        Reply::Done => words::DONE[0].to_owned(),
+        Reply::Refused => words::REFUSED[0].to_owned(),
+        Reply::NoAnswer => words::NO_ANSWER[0].to_owned(),
+        Reply::Values(values) => spelled_values(values),
+    }
+}

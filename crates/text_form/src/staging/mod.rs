@@ -1,0 +1,266 @@
+//! Gives each event its time, by running the scenario so far. A line begins when all that the line before it set off
+//! is over. A message that a later line is about stays on the wire until then.
+
+mod claims;
+mod story;
+
+use std::sync::Arc;
+
+use replication::primitives::time::SimTime;
+use replication::promise::PromiseId;
+use replication::run::{self, Run};
+use replication::trace::{Kind, Record};
+use serde_json::{Value as Json, json};
+
+use crate::error::TextError;
+use crate::plot::{Event, FAR_MS, Message, Plot};
+use crate::syntax::Fate;
+pub(crate) use claims::check;
+pub(crate) use story::{Sending, Story};
+
+/// The pause between two lines, in ms.
+const PAUSE_MS: u64 = 20;
+/// After so long without a record or a message on the wire, a line is over.
+const QUIET_MS: u64 = 10;
+/// The longest that a line takes, unless it waits.
+const LINE_MS: u64 = 2_000;
+/// How long `wait` lets timeouts run out, and how long copies get to come to rest.
+const WAIT_MS: u64 = 15_000;
+/// How long the run goes on after its last event.
+const AFTER_MS: u64 = 100;
+/// The most records that all trial runs of a text may make together, and that one of them may make.
+const WORK_MAX: usize = 2_000_000;
+const RECORDS_MAX: u64 = 50_000;
+
+/// A plot with its times.
+pub(crate) struct Staged {
+    /// At its end.
+    pub run: Box<dyn Run>,
+    /// When each event begins, and when it is over.
+    pub begins: Vec<SimTime>,
+    pub over: Vec<SimTime>,
+}
+
+/// When a message arrives.
+#[derive(Clone, Copy, PartialEq)]
+enum Arrival {
+    /// With this event. The one after the last is the end of the text.
+    With(usize),
+    Never,
+}
+
+struct Stage<'a> {
+    plot: &'a Plot,
+    document: Json,
+    /// In ms, for the events that have their time.
+    begins: Vec<u64>,
+    held: Vec<(Message, Arrival)>,
+    work: usize,
+}
+
+pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
+    let mut stage = Stage { plot, document: plot.document.clone(), begins: Vec::new(), held: Vec::new(), work: 0 };
+    for (index, event) in plot.events.iter().enumerate() {
+        if let Event::Message { which, fate, .. } = &event.it {
+            stage.held.push((which.clone(), arrival(*fate, index)));
+        }
+    }
+    let mut run = stage.open(FAR_MS - 1)?;
+    let (mut now_ms, mut over) = (0, Vec::new());
+    for event in &plot.events {
+        now_ms = match &event.it {
+            // These change nothing in the run.
+            Event::Has { .. } | Event::Write { fate: Fate::Lost | Fate::Never, .. } | Event::Message { fate: Fate::Lost, .. } => {
+                stage.begins.push(now_ms);
+                now_ms
+            }
+            _ => {
+                let begins_ms = stage.begin(&event.it, now_ms, run.as_mut());
+                let is_wait = matches!(event.it, Event::Wait);
+                run = stage.run_until(begins_ms + if is_wait { WAIT_MS } else { LINE_MS })?;
+                quiet_ms(run.records(), if is_wait { last_change_ms(run.records()).max(begins_ms) } else { begins_ms })
+            }
+        };
+        over.push(at_ms(now_ms));
+    }
+    let end_ms = stage.end(now_ms + PAUSE_MS)?;
+    let mut run = stage.open(end_ms)?;
+    run.seek(SimTime(u64::MAX));
+    Ok(Staged { run, begins: stage.begins.into_iter().map(at_ms).collect(), over })
+}
+
+fn arrival(fate: Fate, event: usize) -> Arrival {
+    if fate == Fate::Arrives { Arrival::With(event) } else { Arrival::Never }
+}
+
+fn at_ms(ms: u64) -> SimTime {
+    SimTime(ms * 1000)
+}
+
+impl Stage<'_> {
+    /// Gives the next event its time. `run` has all events before it.
+    fn begin(&mut self, event: &Event, now_ms: u64, run: &mut dyn Run) -> u64 {
+        let mut begins_ms = now_ms + PAUSE_MS;
+        match event {
+            Event::Operation(operation) => {
+                let op = operation.op;
+                // A client does one thing at a time, so its last operation may have to time out first.
+                let timeout_us = run.settings().network.client_timeout_us;
+                let free_ms = last_end_ms(run, at_ms(begins_ms).after_us(timeout_us), |it| it == op.client);
+                begins_ms = begins_ms.max(free_ms + PAUSE_MS);
+                self.document["clients"][usize::from(op.client.0)]["does"][op.number as usize]["wait_ms"] = (begins_ms - free_ms).into();
+            }
+            Event::Scripted(entry) => {
+                let script = &mut self.document["script"];
+                if script[entry].get("say").is_some() {
+                    begins_ms = now_ms + 1;
+                }
+                script[entry]["at_ms"] = begins_ms.into();
+                if let Some(node) = script[entry]["crash"].as_str().map(str::to_owned) {
+                    self.drop_unsent(&node, begins_ms, run);
+                }
+            }
+            _ => {}
+        }
+        self.begins.push(begins_ms);
+        begins_ms
+    }
+
+    /// What a replica had not got out when it crashed never arrives, unless a later line says so.
+    fn drop_unsent(&mut self, node: &str, ms: u64, run: &dyn Run) {
+        let (story, last) = (Story::of(self.plot, run), self.plot.events.len());
+        let is_awaited = |to: &str| {
+            let is_later = |arrival: Arrival| matches!(arrival, Arrival::With(event) if (self.begins.len()..last).contains(&event));
+            self.held.iter().any(|(it, arrival)| it.from == node && it.to == to && is_later(*arrival))
+        };
+        let waiting = story.sendings.iter().filter(|it| it.is_held() && it.at < at_ms(ms));
+        let unsent = waiting.map(|it| &it.name).filter(|it| it.from == node && !is_awaited(&it.to));
+        let drops = unsent.map(|it| json!({ "at_ms": ms, "drop": { "from": it.from, "to": it.to, "message": it.kind.name() } }));
+        let drops: Vec<Json> = drops.collect();
+        self.document["script"].as_array_mut().into_iter().zip([drops]).for_each(|(script, drops)| script.extend(drops));
+    }
+
+    /// Lets all that is still held arrive. Returns when the run can end.
+    fn end(&mut self, now_ms: u64) -> Result<u64, TextError> {
+        self.begins.push(now_ms);
+        let mut run = self.run_until(now_ms + LINE_MS)?;
+        let timeout_us = run.settings().network.client_timeout_us;
+        let answered_ms = last_end_ms(run.as_mut(), at_ms(now_ms).after_us(timeout_us), |_| true);
+        let mut end_ms = quiet_ms(run.records(), now_ms).max(answered_ms);
+        // Only copies at rest show whether they converge.
+        if self.plot.expected.iter().flat_map(|line| &line.it.1).any(|it| it.it == PromiseId::Convergence) {
+            run.seek(at_ms(end_ms + WAIT_MS));
+            let rests = run.records().iter().filter(|it| matches!(it.kind, Kind::Rested { .. }));
+            end_ms = rests.map(|it| it.at.0.div_ceil(1000)).fold(end_ms, u64::max);
+        }
+        Ok(end_ms + AFTER_MS)
+    }
+
+    /// Runs the events so far. Each message that should wait changes the run, so it begins again.
+    fn run_until(&mut self, ms: u64) -> Result<Box<dyn Run>, TextError> {
+        loop {
+            let mut run = self.open(FAR_MS - 1)?;
+            run.seek(at_ms(ms));
+            self.work += run.records().len();
+            if self.work > WORK_MAX || run.records().len() as u64 >= RECORDS_MAX || ms >= FAR_MS / 2 {
+                let event = &self.plot.events[self.begins.len().min(self.plot.events.len()) - 1];
+                return Err(event.span.error("the run gets too long here. Use fewer events, or write the scenario as JSON"));
+            }
+            let story = Story::of(self.plot, run.as_ref());
+            let is_new = |it: &&Sending| self.held.iter().all(|(name, _)| *name != it.name);
+            let mut new = story.sendings.iter().filter(is_new).filter_map(|it| Some((it, self.arrival_of(it, &story)?)));
+            let Some(first) = new.next() else {
+                return Ok(run);
+            };
+            // Messages that leave at the same moment don't depend on one another.
+            let together = [first].into_iter().chain(new.take_while(|(it, _)| it.at == first.0.at));
+            let together: Vec<_> = together.map(|(it, arrival)| (it.name.clone(), arrival)).collect();
+            self.held.extend(together);
+        }
+    }
+
+    /// When the text wants a message to arrive, if it brings a write to a copy that should not have it yet.
+    fn arrival_of(&self, sending: &Sending, story: &Story<'_>) -> Option<Arrival> {
+        let (write, copy) = sending.brings?;
+        let mut events = self.plot.events.iter().enumerate();
+        let said = events.find_map(|(index, event)| match &event.it {
+            Event::Write { write: of, fate, copies } if *of == write && copies.it.iter().any(|it| it.it == copy) => Some(arrival(*fate, index)),
+            _ => None,
+        });
+        let arrival = said.or_else(|| {
+            let reaching = self.plot.operation(write)?.reaching.as_ref()?;
+            // A new leader brings all copies up to date.
+            let waits = reaching.it.iter().all(|it| it.it != copy) && !story.has_new_leader(at_ms(self.begins[write])..=sending.at);
+            waits.then_some(Arrival::With(self.plot.events.len()))
+        })?;
+        match arrival {
+            Arrival::With(event) => self.begins.get(event).is_none_or(|ms| sending.at < at_ms(*ms)),
+            Arrival::Never => story.bringing(write, copy).next().is_some_and(|first| first.name == sending.name),
+        }
+        .then_some(arrival)
+    }
+
+    fn open(&self, end_ms: u64) -> Result<Box<dyn Run>, TextError> {
+        let mut document = self.document.clone();
+        if !self.held.is_empty() {
+            document["deliveries"] = self.held.iter().map(|(message, arrival)| self.delivery(message, *arrival)).collect();
+        }
+        if matches!(document["limits"], Json::Null | Json::Object(_)) {
+            let (limits, is_trial) = (&mut document["limits"], end_ms == FAR_MS - 1);
+            limits["time_ms"] = limits["time_ms"].as_u64().unwrap_or(0).max(end_ms).into();
+            if is_trial {
+                limits["records"] = RECORDS_MAX.into();
+            }
+        }
+        let scenario = self.plot.scenario(document)?;
+        let seed = scenario.seed;
+        Ok(run::open(Arc::new(scenario), seed))
+    }
+
+    fn delivery(&self, message: &Message, arrival: Arrival) -> Json {
+        let mut entry = json!({ "message": message.kind.name(), "from": message.from, "to": message.to, "number": message.number });
+        match arrival {
+            Arrival::With(event) => entry["at_ms"] = self.begins.get(event).copied().unwrap_or(FAR_MS).into(),
+            Arrival::Never => entry["lost"] = true.into(),
+        }
+        entry
+    }
+}
+
+/// When the last operation of some clients ends, or 0. It runs no further than it has to.
+fn last_end_ms(run: &mut dyn Run, latest: SimTime, is_meant: impl Fn(replication::primitives::ids::ClientId) -> bool) -> u64 {
+    if run.clients().iter().any(|client| is_meant(client.id) && client.busy.is_some()) {
+        run.seek(latest.max(run.now()));
+    }
+    let mut records = run.records().iter();
+    let last = records.rfind(|it| matches!(it.kind, Kind::Ended { op, .. } if is_meant(op.client)));
+    last.map_or(0, |it| it.at.0 / 1000)
+}
+
+/// The first moment from `from_ms` on after which nothing happens for a while.
+fn quiet_ms(records: &[Record], from_ms: u64) -> u64 {
+    let mut until = at_ms(from_ms);
+    for record in records.iter().skip_while(|record| record.at < at_ms(from_ms)) {
+        if record.at > until.after_us(QUIET_MS * 1000) {
+            break;
+        }
+        let ends = match record.kind {
+            Kind::Sent { arrives: Some(at), .. } if at < at_ms(FAR_MS) => at,
+            Kind::Sent { arrives: None, flight_us, .. } => record.at.after_us(flight_us / 2),
+            _ => record.at,
+        };
+        until = until.max(ends);
+    }
+    until.0.div_ceil(1000).min(from_ms + LINE_MS)
+}
+
+/// When a copy, a role or an operation last changed.
+fn last_change_ms(records: &[Record]) -> u64 {
+    let is_change = |it: &&Record| {
+        matches!(
+            it.kind,
+            Kind::Ended { .. } | Kind::Applied { .. } | Kind::Stored { .. } | Kind::Promoted { .. } | Kind::SteppedDown { .. } | Kind::Standby { .. } | Kind::InSync { .. } | Kind::FellBack { .. }
+        )
+    };
+    records.iter().rfind(is_change).map_or(0, |it| it.at.0 / 1000)
+}

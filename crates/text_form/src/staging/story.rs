@@ -1,0 +1,96 @@
+//! A run in the terms of its text: which event made which write, and which message brings it to which copy.
+
+use std::ops::RangeInclusive;
+
+use replication::primitives::ids::{NodeId, Place, WriteId};
+use replication::primitives::time::SimTime;
+use replication::run::Run;
+use replication::trace::{Action, Kind, MessageKind, Record, Seq};
+
+use crate::plot::{FAR_MS, Message, Plot};
+
+pub(crate) struct Story<'a> {
+    pub records: &'a [Record],
+    pub sendings: Vec<Sending>,
+    /// Each write, with the index of its event.
+    writes: Vec<(WriteId, usize)>,
+}
+
+pub(crate) struct Sending {
+    pub seq: Seq,
+    pub at: SimTime,
+    pub arrives: Option<SimTime>,
+    pub name: Message,
+    /// The event of a write, and the copy, if this is how the write gets there. A repair does not count.
+    pub brings: Option<(usize, NodeId)>,
+}
+
+impl Sending {
+    /// Whether it waits for a line that has no time yet, or behind a message that does.
+    pub fn is_held(&self) -> bool {
+        self.arrives.is_some_and(|at| at.0 >= FAR_MS * 1000)
+    }
+}
+
+impl<'a> Story<'a> {
+    pub fn of(plot: &Plot, run: &'a dyn Run) -> Self {
+        let (records, names) = (run.records(), &run.scenario().names);
+        let name = |place| match place {
+            Place::Node(node) => names.node(node).to_owned(),
+            Place::Client(client) => names.client(client).to_owned(),
+        };
+        let mut story = Story { records, sendings: Vec::new(), writes: Vec::new() };
+        for (record, delivery) in records.iter().zip(NAMING) {
+            match (record.kind, delivery) {
+                (Kind::Invoked { op, action: Action::Write { write, .. } }, _) => {
+                    let event = (0..plot.events.len()).find(|event| plot.operation(*event).is_some_and(|it| it.op == op));
+                    story.writes.extend(event.map(|event| (write, event)));
+                }
+                (Kind::Sent { message, carries, arrives, from, to, .. }, Some(delivery)) => {
+                    let replicates = matches!(message, MessageKind::Store | MessageKind::Append | MessageKind::Replicate);
+                    let brings = match (carries.write.and_then(|write| story.event_of(write)), to) {
+                        (Some(event), Place::Node(copy)) if replicates && from != to => Some((event, copy)),
+                        _ => None,
+                    };
+                    let (from, to) = (name(delivery.from), name(delivery.to));
+                    let name = Message { kind: message, from, to, number: delivery.number };
+                    story.sendings.push(Sending { seq: record.seq, at: record.at, arrives, name, brings });
+                }
+                _ => {}
+            }
+        }
+        story
+    }
+
+    pub fn event_of(&self, write: WriteId) -> Option<usize> {
+        self.writes.iter().find(|(id, _)| *id == write).map(|(_, event)| *event)
+    }
+
+    /// The messages that bring the write of an event to a copy.
+    pub fn bringing(&self, write: usize, copy: NodeId) -> impl Iterator<Item = &Sending> {
+        self.sendings.iter().filter(move |it| it.brings == Some((write, copy)))
+    }
+
+    /// When the write of an event first came to a copy, in whichever way.
+    pub fn reached(&self, event: usize, copy: NodeId) -> Option<SimTime> {
+        let is_it = |node, write: Option<WriteId>| node == copy && write.and_then(|write| self.event_of(write)) == Some(event);
+        let found = self.records.iter().find(|record| match record.kind {
+            Kind::Appended { node, write, .. } => is_it(node, write),
+            Kind::Stored { node, write, .. } => is_it(node, Some(write)),
+            Kind::Delivered => record.cause.is_some_and(|sent| self.bringing(event, copy).any(|it| it.seq == sent)),
+            _ => false,
+        });
+        found.map(|record| record.at)
+    }
+
+    /// What became of a message.
+    pub fn outcome(&self, sent: Seq) -> Option<&'a Record> {
+        self.records[sent.index()..].iter().find(|it| {
+            it.cause == Some(sent) && matches!(it.kind, Kind::Delivered | Kind::Undelivered | Kind::Lost { .. } | Kind::Dropped)
+        })
+    }
+
+    pub fn has_new_leader(&self, during: RangeInclusive<SimTime>) -> bool {
+        self.records.iter().any(|it| during.contains(&it.at) && matches!(it.kind, Kind::Promoted { .. }))
+    }
+}

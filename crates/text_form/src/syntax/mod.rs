@@ -1,0 +1,161 @@
+//! From a text to a statement for each line. Nothing here knows which names exist.
+
+mod grammar;
+mod input;
+mod lexer;
+pub(crate) mod words;
+
+use replication::primitives::names::MessageKind;
+use replication::promise::PromiseId;
+use serde_json::Value as Json;
+
+use crate::error::{Span, TextError};
+pub(crate) use input::Expected;
+pub(crate) use lexer::{Line, begins_with_a_word, lines};
+use words::Switch;
+
+/// Something that the text says, and where.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct At<T> {
+    pub it: T,
+    pub span: Span,
+}
+
+pub(crate) type Word = At<String>;
+pub(crate) type Words = At<Vec<Word>>;
+
+#[derive(Clone, Debug)]
+pub(crate) enum Statement {
+    Version(At<u64>),
+    Title(Word),
+    Story(Word),
+    System(System, Words, Vec<At<Setting>>),
+    Settings(Vec<At<Setting>>),
+    Start(Vec<(Word, At<Json>)>),
+    Expect { broken: bool, promises: Vec<At<PromiseId>> },
+    Say(Word),
+    Operation(Operation),
+    Node(Word, Fault),
+    Has { copy: Word, key: Word, values: At<Vec<Json>> },
+    Cut(Words, Option<Words>),
+    Heal(Option<Words>, Option<Words>),
+    Wait,
+    /// The last write, or the last one with this key, or also with this value.
+    Write { key: Option<Word>, value: Option<Json>, fate: Fate, copies: Words },
+    Message { number: Option<u32>, kind: MessageKind, from: Word, to: Word, fate: Fate },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum System {
+    OneLeader,
+    Chain,
+    ManyLeaders,
+    Leaderless,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Setting {
+    Switch(&'static Switch),
+    /// A JSON pointer, and its value.
+    Field(String, Json),
+    WaitingFor(Vec<Word>),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Operation {
+    pub client: Word,
+    pub deed: Deed,
+    pub via: Option<Word>,
+    pub from: Option<Words>,
+    pub reaching: Option<Words>,
+    pub id: Option<Word>,
+    pub gets: Option<At<Reply>>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Deed {
+    /// The step's field in the scenario, the key and the value.
+    Change(&'static str, Word, Json),
+    Read(Vec<Word>),
+}
+
+/// What a client gets.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Reply {
+    Done,
+    Refused,
+    NoAnswer,
+    /// A value for each key. With one key, its siblings.
+    Values(Vec<Json>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fault {
+    Crash,
+    Restart,
+    Pause,
+    Resume,
+    TakeOver,
+}
+
+/// What a line says of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fate {
+    Arrives,
+    /// The protocol may send it again.
+    Lost,
+    /// It is lost, and nothing makes up for that.
+    Never,
+}
+
+/// One line, read as far as possible.
+pub(crate) struct Parsed {
+    /// `None` for a line without words.
+    pub statement: Result<Option<At<Statement>>, TextError>,
+    pub keywords: Vec<Span>,
+    pub prose: Option<Span>,
+    pub comment: Option<Span>,
+    /// What may follow at the end of the line.
+    pub next: Vec<Expected>,
+}
+
+pub(crate) fn parse(line: Line<'_>) -> Parsed {
+    grammar::line(line)
+}
+
+/// All statements, or the first error.
+pub(crate) fn statements(text: &str) -> Result<Vec<At<Statement>>, TextError> {
+    let all = lines(text).map(|line| parse(line).statement);
+    all.filter_map(Result::transpose).collect()
+}
+
+/// A name or a text as the form spells it: in quotation marks only if it needs them.
+pub(crate) fn spelled(name: &str, is_whole: impl Fn(&str) -> bool) -> String {
+    match (is_whole(name), name.contains('"')) {
+        (true, _) => name.to_owned(),
+        (false, false) => format!("\"{name}\""),
+        (false, true) => format!("«{name}»"),
+    }
+}
+
+pub(crate) fn spelled_name(name: &str) -> String {
+    spelled(name, grammar::is_name)
+}
+
+pub(crate) fn spelled_key(key: &str) -> String {
+    spelled(key, grammar::is_text)
+}
+
+pub(crate) fn spelled_value(value: &Json) -> String {
+    match value {
+        Json::Null => words::NOTHING[0].to_owned(),
+        Json::String(text) => spelled_key(text),
+        Json::Array(items) => format!("{{{}}}", spelled_values(items)),
+        _ => value.to_string(),
+    }
+}
+
+pub(crate) fn spelled_values(values: &[Json]) -> String {
+    let all: Vec<String> = values.iter().map(spelled_value).collect();
+    all.join(", ")
+}
