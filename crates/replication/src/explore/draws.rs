@@ -46,6 +46,13 @@ pub fn choices(scenario: &Scenario, bounds: &Bounds, client: ClientId, step: u32
     let is_drawn_before = reads == ReadPolicy::Sticky && step > 0;
     match structure.proxy().is_some()
         || to_leader
+        || scenario
+            .route(OpId {
+                client,
+                number: step,
+            })
+            .is_some()
+            && reads != ReadPolicy::Sticky
         || is_drawn_before
         || has_one_seed(scenario, bounds)
     {

@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{Bounds, draws};
-use crate::engine::client::{Client, ClientCtx, ClientEffect};
+use crate::engine::client::{Client, ClientCtx, ClientEffect, application, pinned};
 use crate::faults::Faults;
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{ClientId, Held, NodeId, OpId, Place};
@@ -350,8 +350,10 @@ pub enum Cue {
 impl ClientState {
     /// A client that has done nothing yet.
     pub fn new(id: ClientId, around: &Around) -> Self {
+        let mut client = Client::new(id, &around.scenario.structure);
+        application::equip(std::slice::from_mut(&mut client), &around.scenario);
         ClientState::Busy(Box::new(Active {
-            client: Client::new(id, &around.scenario.structure),
+            client,
             taken: 0,
             begun: 0,
             waits: false,
@@ -428,6 +430,7 @@ impl ClientState {
                 }
             },
         }
+        pinned::reroute(&mut active.client, &mut ctx);
         let (mut timeout, mut wakes, time_us) = (None, Vec::new(), around.bounds.time_us);
         for effect in effects {
             match effect {

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde_json::{Value as Json, json};
 
 use super::draws::{self, ForcedDraw};
-use super::parts::Letter;
+use super::parts::{Letter, Packet};
 use super::system::{Event, PastEvent, System};
 use super::{Bounds, Sought};
 use crate::primitives::ids::{ClientId, Place};
@@ -17,9 +17,9 @@ use crate::primitives::names::MessageKind;
 use crate::primitives::ordered::Ordered;
 use crate::primitives::time::SimTime;
 use crate::promise::{State, Violation};
-use crate::protocol::Replica;
+use crate::protocol::{Message, Replica};
 use crate::run;
-use crate::scenario::{Names, ProtocolKind, ReadPolicy, Scenario, limits};
+use crate::scenario::{Names, ProtocolKind, ReadPolicy, Scenario, limits, remove_step_lines};
 use crate::view::NodeView;
 
 /// The time between two events, in microseconds. The first one that works is used: a person can follow long ones
@@ -148,6 +148,7 @@ impl<'a> Plan<'a> {
                 let free_us = self.clients[usize::from(client)].free_us;
                 free_us + (at_us - free_us).next_multiple_of(1000)
             }
+            Event::Arrives(message) if self.ends(system.letter(message)).is_none() => self.now_us,
             _ => at_us,
         };
         self.now_us = self.now_us.max(now_us);
@@ -189,7 +190,9 @@ impl<'a> Plan<'a> {
             self.clients[usize::from(client)].free_us = self.now_us;
         }
         for message in &entry.sent {
-            let Letter { from, to, .. } = *system.letter(*message);
+            let Some((from, to)) = self.ends(system.letter(*message)) else {
+                continue;
+            };
             let kind = system.kind_of(*message);
             let number = self.sent.or_insert((from, to, kind), 0);
             *number += 1;
@@ -199,6 +202,23 @@ impl<'a> Plan<'a> {
             });
             self.wire.push((*message, entry));
         }
+    }
+
+    /// Between which places a message travels in the run. `None` if it stays within a client that coordinates.
+    fn ends<M: Message>(&self, letter: &Letter<M>) -> Option<(Place, Place)> {
+        if !self.original.clients_coordinate() {
+            return Some((letter.from, letter.to));
+        }
+        let Packet::Peer(message) = &letter.packet else {
+            return None;
+        };
+        let end = |place: Place| match (place, message.carries().op) {
+            (Place::Node(node), Some(op)) if Some(node) == self.original.structure.proxy() => {
+                Place::Client(op.client)
+            }
+            _ => place,
+        };
+        Some((end(letter.from), end(letter.to)))
     }
 
     /// When a timer fires in the run, in microseconds, if it fires at this time in the search.
@@ -231,6 +251,7 @@ impl<'a> Plan<'a> {
             _ => draws::seed_for(original, &self.wishes),
         };
         let mut document = original.document.clone();
+        remove_step_lines(&mut document);
         let mut after_us = self.now_us;
         let mut deliveries = self.deliveries.clone();
         // Messages that did not matter arrive after everything else.

@@ -33,6 +33,9 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
     /// What survives a crash.
     type Disk: Disk;
 
+    /// Whether its systems can have a proxy. If not, a driver needs no code for clients that coordinate.
+    const MAY_HAVE_PROXY: bool = false;
+
     /// A replica of a new system, on an empty disk.
     fn new(id: NodeId, structure: &Structure) -> Self;
 
@@ -107,6 +110,15 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
 
     /// The replica's state, for display. The caller sets `up`.
     fn view(&self, settings: &Settings) -> NodeView;
+
+    /// The same with the first values of keys, which these options have.
+    fn view_with(&self, settings: &Settings, options: &Options) -> NodeView {
+        let mut view = self.view(settings);
+        for (key, held) in (0..).zip(&mut view.held) {
+            *held = options.or_first(KeyId(key), *held);
+        }
+        view
+    }
 }
 
 /// How far a search looks ahead. This decides what its replicas can forget.
@@ -214,7 +226,7 @@ pub struct Terms {
     /// Leaderless: W or R for this request alone, if it names one.
     pub quorum: Option<u8>,
     /// Version vectors: what the client has seen of the key that it writes. Boxed to keep requests small, since most
-    /// of them have none.
+    /// of them have none. A read has seen nothing, and names the copies of its `ask` here.
     pub seen: Option<Box<Vector>>,
     /// One leader: two writes with the same idempotency key count as one write.
     pub idempotency_key: Option<IdempotencyKey>,
@@ -226,6 +238,17 @@ impl Terms {
     /// What the client has seen of the key that it writes.
     pub fn context(&self) -> Vector {
         self.seen.as_deref().copied().unwrap_or_default()
+    }
+
+    /// Leaderless: lets a read name a copy that it asks.
+    pub(crate) fn name_copy(&mut self, node: NodeId) {
+        self.seen.get_or_insert_default().0[usize::from(node.0)] = 1;
+    }
+
+    /// Leaderless: the copies that a read names, as bits.
+    pub(crate) fn named_copies(&self) -> u16 {
+        let marks = self.seen.iter().flat_map(|marks| (0..).zip(marks.0));
+        marks.fold(0, |bits, (node, mark): (u16, u16)| bits | mark << node)
     }
 }
 

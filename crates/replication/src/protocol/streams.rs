@@ -85,6 +85,8 @@ pub struct Waits<'a> {
     pub(super) options: &'a Options,
 }
 
+static DEFAULT_OPTIONS: Options = Options::DEFAULT;
+
 impl<'a> Waits<'a> {
     /// The waits at this moment.
     pub fn new(now: SimTime, streams: &'a Streams, faults: &'a Faults) -> Self {
@@ -92,7 +94,7 @@ impl<'a> Waits<'a> {
             now,
             streams,
             faults,
-            options: &Options::DEFAULT,
+            options: &DEFAULT_OPTIONS,
         }
     }
 

@@ -14,7 +14,7 @@ use crate::protocol::{Replica, single_leader};
 use crate::run::Run;
 use crate::run::session::Session;
 use crate::scenario::Scenario;
-use crate::scenario::read::{applications, systems};
+use crate::scenario::read::{applications, pins, systems};
 use crate::trace::Record;
 
 /// Opens a run of one protocol.
@@ -36,6 +36,7 @@ pub fn arrive() {
     systems::arrive();
     single_leader::arrive();
     applications::arrive();
+    pins::arrive();
     application::arrive();
     LATER.set(Later {
         multi_leader: open_as::<MultiLeader>,

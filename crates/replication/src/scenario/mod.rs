@@ -26,6 +26,7 @@ pub use crate::compat::scenario::*;
 pub use fields::Options;
 pub use read::lenient_json::text_of;
 pub use read::network::PEER_MS;
+pub use read::pins::{Cue, StepLine, remove_step_lines};
 pub use read::reader::ScenarioError;
 pub use read::shown_as::ShownAs;
 pub use types::*;
@@ -158,12 +159,20 @@ impl Scenario {
 
     /// The options after every `set` of the script up to `at`.
     pub fn options(&self, at: SimTime) -> Options {
-        Options::of(&self.in_force(at))
+        self.options_of(&self.in_force(at))
     }
 
     /// The options that a run starts with.
     pub fn first_options(&self) -> Options {
-        Options::of(&self.document)
+        self.options_of(&self.document)
+    }
+
+    fn options_of(&self, in_force: &Json) -> Options {
+        let mut options = Options::of(in_force);
+        if let Some(pins) = read::pins::hooks() {
+            options.first_values = (pins.first_values)(self);
+        }
+        options
     }
 
     /// The document as text, as it would be in a file.

@@ -15,6 +15,7 @@ mod incidents;
 mod interactions;
 mod lag;
 mod mechanisms;
+mod pins;
 mod presets_page;
 mod quorum_staleness;
 mod reference;

@@ -1,10 +1,13 @@
-//! What an application adds to a client: hand-overs, its own routing, a pool, and writes of what it saw.
+//! What an application adds to a client: hand-overs, its own routing, a pool, writes of what it saw, and
+//! the first values that it knows.
 //!
 //! Most clients have none of this. The engine reaches it only through [`Hooks`], so the first part of the page does not
 //! contain it.
 
-use super::{Busy, Client, ClientCtx, ClientEffect, partition_bit};
-use crate::primitives::ids::{Change, ClientId, KeySet, NodeId, OpId, PartitionId, Position};
+use super::{Busy, Client, ClientCtx, ClientEffect, partition_bit, pinned};
+use crate::primitives::ids::{
+    Change, ClientId, KeyId, KeySet, NodeId, OpId, PartitionId, Position, Value,
+};
 use crate::primitives::late::Late;
 use crate::primitives::time::SimTime;
 use crate::protocol::Request;
@@ -60,6 +63,8 @@ pub(super) struct Application {
     pool: Option<Pool>,
     /// By partition: where the pool is connected, and since when.
     connections: [Option<(NodeId, SimTime)>; PARTITIONS],
+    /// By key, what it believes before it has read or written.
+    first_values: Vec<Value>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -81,8 +86,12 @@ const CONNECTED: [Option<(NodeId, SimTime)>; PARTITIONS] =
     [Some((NodeId(0), SimTime::ZERO)); PARTITIONS];
 
 impl Application {
-    /// Resets it to the start of a run.
-    pub(super) fn renew(&mut self) {
+    /// Resets it, and what its client believes, to the start of a run.
+    pub(super) fn renew(&mut self, believes: &mut [Value]) {
+        believes
+            .iter_mut()
+            .zip(&self.first_values)
+            .for_each(|(to, first)| *to = *first);
         self.steps.iter_mut().for_each(|step| step.sent = None);
         (self.received, self.answered) = (None, KeySet::default());
         self.connections = CONNECTED;
@@ -95,10 +104,19 @@ impl Application {
     }
 }
 
-fn equip(clients: &mut [Client], scenario: &Scenario) {
-    for (client, needs_one) in clients.iter_mut().zip(scenario.applications()) {
+pub(crate) fn equip(clients: &mut [Client], scenario: &Scenario) {
+    let applications = scenario.applications();
+    for client in clients {
+        let has_start = scenario.document.get("start").is_some();
+        let needs_one =
+            applications[usize::from(client.id.0)] || has_start || scenario.pins_routes(client.id);
         if !needs_one || client.application.is_some() {
             continue;
+        }
+        let keys = (0..scenario.structure.keys).map(KeyId);
+        let first_values: Vec<Value> = keys.map(|key| scenario.first_value(key)).collect();
+        if has_start {
+            client.believes.clone_from(&first_values);
         }
         let id = client.id;
         let step = |number| StepState {
@@ -111,6 +129,7 @@ fn equip(clients: &mut [Client], scenario: &Scenario) {
             answered: KeySet::default(),
             pool: scenario.pool(id),
             connections: CONNECTED,
+            first_values,
         }));
         let mut policies = scenario.own_read_policies(id).into_iter();
         client.own_budget = policies.find(|policy| matches!(policy, ReadPolicy::LagBudget { .. }));
@@ -119,6 +138,7 @@ fn equip(clients: &mut [Client], scenario: &Scenario) {
 
 fn settle(clients: &mut [Client], acted: usize, ctx: &mut ClientCtx<'_>) -> Woken {
     use_pool(&mut clients[acted], ctx);
+    pinned::reroute(&mut clients[acted], ctx);
     let woken = |client: ClientId| {
         let due = receive(clients, usize::from(client.0), ctx)?;
         Some((client, due.since_us(ctx.now)))
@@ -172,6 +192,11 @@ fn prepare(client: &mut Client, number: u32, mut act: Act, ctx: &mut ClientCtx<'
 
 fn begin(client: &mut Client, op: OpId, ctx: &mut ClientCtx<'_>) {
     client.own_reads = ctx.scenario.own_read_policy(op);
+    if ctx.scenario.route(op).is_some() {
+        // It knows where to go, so it does not wait to hear who leads.
+        client.without_leader = 0;
+        return;
+    }
     let Some(application) = &mut client.application else {
         return;
     };

@@ -10,6 +10,7 @@
 //! within half of the timeout, the client tries the leader that it knew.
 
 pub(crate) mod application;
+pub(crate) mod pinned;
 
 use std::collections::VecDeque;
 
@@ -223,7 +224,7 @@ impl Client {
         lags.iter_mut().for_each(|lags| lags.fill(None));
         (*evicted, *due) = (0, None);
         told_done.clear();
-        application.iter_mut().for_each(|it| it.renew());
+        application.iter_mut().for_each(|it| it.renew(believes));
         *own_reads = None;
     }
 

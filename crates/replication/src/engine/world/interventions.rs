@@ -157,7 +157,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// everybody.
     fn link(&self, from: Option<Targets>, to: Option<Targets>) -> (Places, Places) {
         let world = &self.world;
-        let all = faults::everywhere(world.nodes.len(), world.clients.len());
+        let all = faults::everywhere(world.real_nodes(), world.clients.len());
         let from = from.map_or(all, |from| self.places(from));
         let to = match to {
             Some(to) => self.places(to),

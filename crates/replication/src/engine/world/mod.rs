@@ -180,6 +180,11 @@ enum What<R: Replica> {
         way: Way,
         packet: Packet<R::Message>,
     },
+    /// Clients coordinate: a request or its answer passes between a client and its own coordinator.
+    Within {
+        to: Place,
+        packet: Packet<R::Message>,
+    },
     /// A lost message disappears from the wire.
     Lose {
         way: Way,
@@ -545,6 +550,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 self.world.in_flight -= 1;
                 self.deliver(way.to, packet);
             }
+            What::Within { to, packet } => self.hand_in(to, packet),
             What::Lose { cut, .. } => {
                 self.world.in_flight -= 1;
                 self.record(Kind::Lost { cut });

@@ -52,13 +52,21 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
 
     pub(super) fn send(
         &mut self,
-        from: Place,
-        to: Place,
+        mut from: Place,
+        mut to: Place,
         message: MessageKind,
         topic: Topic,
         carries: Carries,
         packet: Packet<R::Message>,
     ) {
+        if let Some((proxy, op)) = self.world.proxy_of_clients().zip(carries.op) {
+            // The proxy is part of the client that it works for.
+            if !matches!(packet, Packet::Peer { .. }) {
+                return self.later(0, What::Within { to, packet }, self.cause);
+            }
+            let client = Place::Client(op.client);
+            [from, to] = [from, to].map(|end| if end == proxy { client } else { end });
+        }
         let draw = self.luck(message, from, to, topic);
         let twice = between_replicas(from, to)
             && !is_ordered(message)
@@ -207,41 +215,56 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         far_us
     }
 
-    pub(super) fn deliver(&mut self, to: Place, packet: Packet<R::Message>) {
-        let Place::Node(node) = to else {
-            let Place::Client(client) = to else { return };
-            self.cause = Some(self.record(Kind::Delivered));
-            if let Packet::Reply {
-                from,
-                reply,
-                returned,
-            } = packet
-            {
-                self.client(client, |client, ctx| {
-                    client.on_reply_with(from, reply, &returned, ctx)
-                });
-            }
-            return;
-        };
+    pub(super) fn deliver(&mut self, mut to: Place, packet: Packet<R::Message>) {
+        if let (Place::Client(_), Packet::Peer { .. }) = (to, &packet) {
+            to = self.world.proxy_of_clients().unwrap_or(to);
+        }
         let void = matches!(packet, Packet::Peer { era, .. } if era != self.world.era);
-        if void || self.world.nodes[index(node)].replica.is_none() {
+        let is_down = |node| self.world.nodes[index(node)].replica.is_none();
+        if void || matches!(to, Place::Node(node) if is_down(node)) {
             self.record(Kind::Undelivered);
             return;
         }
         self.cause = Some(self.record(Kind::Delivered));
-        match packet {
-            Packet::Request(request) => {
+        self.hand_in(to, packet);
+    }
+
+    /// Lets a client or a node handle a message.
+    pub(super) fn hand_in(&mut self, to: Place, packet: Packet<R::Message>) {
+        match (to, packet) {
+            (
+                Place::Client(client),
+                Packet::Reply {
+                    from,
+                    reply,
+                    returned,
+                },
+            ) => self.client(client, |client, ctx| {
+                client.on_reply_with(from, reply, &returned, ctx)
+            }),
+            (Place::Node(node), Packet::Request(request)) => {
                 self.replica(node, |replica, ctx| replica.on_request(request, ctx))
             }
-            Packet::Peer { from, message, .. } => {
+            (Place::Node(node), Packet::Peer { from, message, .. }) => {
                 self.replica(node, |replica, ctx| replica.on_message(from, message, ctx))
             }
-            Packet::Reply { .. } => {}
+            _ => {}
         }
     }
 }
 
 impl<R: Replica> World<R> {
+    /// If clients coordinate: the proxy that does this work for them.
+    pub(super) fn proxy_of_clients(&self) -> Option<Place> {
+        let is_theirs = R::MAY_HAVE_PROXY && self.options.clients_coordinate;
+        is_theirs.then_some(Place::Node(NodeId(self.scenario.structure.nodes)))
+    }
+
+    /// How many nodes something can happen to.
+    pub(super) fn real_nodes(&self) -> usize {
+        self.nodes.len() - usize::from(self.proxy_of_clients().is_some())
+    }
+
     /// When a message that is sent now arrives, if the scenario decides that. `Some(None)` if it is lost.
     fn decided(&mut self, from: Place, to: Place, message: MessageKind) -> Option<Option<SimTime>> {
         let deliveries = &self.scenario.deliveries;

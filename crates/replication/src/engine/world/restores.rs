@@ -52,7 +52,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             None => {
                 // The whole system stops, and messages between its replicas become void.
                 self.world.era += 1;
-                (0..self.world.nodes.len())
+                (0..self.world.real_nodes())
                     .map(|i| NodeId(i as u8))
                     .collect()
             }

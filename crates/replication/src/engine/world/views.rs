@@ -31,9 +31,10 @@ impl<R: Replica> World<R> {
         let view = |(i, node): (usize, &Node<R>)| {
             let id = NodeId(i as u8);
             let view = match &node.replica {
-                Some(replica) => replica.view(&self.settings),
+                Some(replica) => replica.view_with(&self.settings, &self.options),
                 // A replica that is down is shown as it would restart from its disk.
-                None => R::recover(id, structure, &self.settings, &node.disk).view(&self.settings),
+                None => R::recover(id, structure, &self.settings, &node.disk)
+                    .view_with(&self.settings, &self.options),
             };
             NodeView {
                 up: node.replica.is_some(),

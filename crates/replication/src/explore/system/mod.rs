@@ -101,6 +101,8 @@ pub struct System<R: Replica> {
     bounds: Bounds,
     checker: LedgerChecker,
     nodes: usize,
+    /// How many of the nodes can crash: not a proxy that is part of the clients.
+    mortal: u8,
     clients: usize,
     machines: Numbers<Machine<R>>,
     sessions: Numbers<ClientState>,
@@ -210,6 +212,7 @@ impl<R: Replica> System<R> {
         let mut system = System {
             twins: Symmetry::new(&kinds, apart.unwrap_or_default()),
             nodes: replicas + extras,
+            mortal: (replicas + extras) as u8 - u8::from(scenario.clients_coordinate()),
             clients: scenario.clients.len(),
             checker: LedgerChecker::new(sought, scenario),
             bounds,
@@ -229,8 +232,9 @@ impl<R: Replica> System<R> {
             next_ledgers: Vec::new(),
             over,
             has_stamps: structure.kind != ProtocolKind::SingleLeader,
-            is_direct: bounds.time_us <= scenario.settings.client_timeout_us
-                && !matches!(scenario.settings.reads, ReadPolicy::LagBudget { .. }),
+            is_direct: scenario.clients_coordinate()
+                || bounds.time_us <= scenario.settings.client_timeout_us
+                    && !matches!(scenario.settings.reads, ReadPolicy::LagBudget { .. }),
             track: Track {
                 log: Some(Vec::new()),
                 ..Track::default()
@@ -370,7 +374,7 @@ impl<R: Replica> System<R> {
                 events.push(Event::Lost(message).code());
             }
         }
-        for node in (0..self.nodes as u8).map(NodeId) {
+        for node in (0..self.mortal).map(NodeId) {
             if self.is_down(state, node) {
                 events.push(Event::Restart(node).code());
             } else if may_crash {

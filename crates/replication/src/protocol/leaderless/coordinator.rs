@@ -2,7 +2,9 @@
 
 use smallvec::SmallVec;
 
-use crate::primitives::ids::{Change, Held, KeyId, NodeId, OpId, Value, Vector, Version, WriteId};
+use crate::primitives::ids::{
+    Change, Held, KeyId, NodeId, OpId, Place, Value, Vector, Version, WriteId,
+};
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::leaderless::stamp::Stamps;
@@ -87,7 +89,7 @@ impl Leaderless {
         } = *ctx.settings;
         let need = match terms.quorum {
             Some(w) => Quorum::any(w),
-            None => Quorum::new(write_quorum, w, key, self.id, ctx.structure),
+            None => Quorum::new(write_quorum, w, key, self.stands_at(op, ctx), ctx.structure),
         };
         if !self.within_reach(key, &need, ctx) {
             ctx.reply(op.client, Reply::Refused { op });
@@ -291,6 +293,15 @@ impl Leaderless {
 
 /// Which nodes can be reached.
 impl Leaderless {
+    /// A node in the region from which an operation is coordinated.
+    pub(super) fn stands_at(&self, op: OpId, ctx: &Ctx<'_, Self>) -> NodeId {
+        let structure = ctx.structure;
+        match ctx.options().clients_coordinate {
+            true => structure.leader_of(structure.region_of(Place::Client(op.client))),
+            false => self.id,
+        }
+    }
+
     /// Whether enough copies are not considered down. With a sloppy quorum, other nodes count too.
     pub(super) fn within_reach(&self, key: KeyId, need: &Quorum, ctx: &Ctx<'_, Self>) -> bool {
         let nodes = match ctx.settings.sloppy {

@@ -4,6 +4,8 @@
 //! the replica is considered down, and is pinged until it says something. With a sloppy quorum, silence
 //! alone is enough, because another node can stand in at once. A slow replica looks as if it were down,
 //! as in real systems.
+//!
+//! A client that coordinates keeps no such record. It tries every copy again with each operation.
 
 use crate::primitives::ids::NodeId;
 use crate::protocol::Ctx;
@@ -30,9 +32,14 @@ impl Doubt {
 }
 
 impl Leaderless {
+    /// Whether it keeps track of a node's health.
+    pub(super) fn watches(&self, node: NodeId, ctx: &Ctx<'_, Self>) -> bool {
+        node != self.id && !(self.is_proxy && ctx.options().clients_coordinate)
+    }
+
     /// A replica has left an operation unanswered.
     pub(super) fn suspect(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
-        if node != self.id && (self.doubt.suspected | self.doubt.doubted) & bit(node) == 0 {
+        if self.watches(node, ctx) && (self.doubt.suspected | self.doubt.doubted) & bit(node) == 0 {
             self.doubt.suspected |= bit(node);
             self.ping(node, ctx);
         }
@@ -40,7 +47,7 @@ impl Leaderless {
 
     /// Considers a replica down.
     pub(super) fn doubt(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
-        if node != self.id && !self.doubt.is_doubted(node) {
+        if self.watches(node, ctx) && !self.doubt.is_doubted(node) {
             self.doubt.suspected &= !bit(node);
             self.doubt.doubted |= bit(node);
             self.note_doubt(node, true, ctx);

@@ -101,6 +101,8 @@ impl Replica for Leaderless {
     type Timer = Timer;
     type Disk = Store;
 
+    const MAY_HAVE_PROXY: bool = true;
+
     fn new(id: NodeId, structure: &Structure) -> Self {
         let disk = Store::empty(structure);
         Leaderless {
@@ -175,6 +177,7 @@ impl Replica for Leaderless {
 
     fn on_connection(&mut self, node: NodeId, is_open: bool, ctx: &mut Ctx<'_, Self>) {
         match is_open {
+            _ if !self.watches(node, ctx) => {}
             true => self.ping(node, ctx),
             false => self.doubt(node, ctx),
         }
@@ -453,7 +456,7 @@ impl Leaderless {
                 node,
                 op,
                 key,
-                held: Held::default(),
+                held: ctx.options().or_first(key, Held::default()),
             });
         }
         for held in &versions {

@@ -3,6 +3,7 @@
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{Held, KeyId, KeySet, NodeId, OpId, PartitionId, Position};
+use crate::primitives::ordered::sort_by_key;
 use crate::primitives::rng::{ClientChoice, DrawAddress};
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::leaderless::coordinator::copies_of;
@@ -147,9 +148,10 @@ impl KeyUnderWay {
 impl Leaderless {
     pub(super) fn read(&mut self, op: OpId, keys: KeySet, terms: Terms, ctx: &mut Ctx<'_, Self>) {
         let Settings { read_quorum, r, .. } = *ctx.settings;
+        let (at, named) = (self.stands_at(op, ctx), terms.named_copies());
         let need = |key| match terms.quorum {
             Some(r) => Quorum::any(r),
-            None => Quorum::new(read_quorum, r, key, self.id, ctx.structure),
+            None => Quorum::new(read_quorum, r, key, at, ctx.structure),
         };
         let is_refused = |key| !self.within_reach(key, &need(key), ctx);
         if keys.iter().any(is_refused) {
@@ -188,7 +190,10 @@ impl Leaderless {
             ctx.set_timer(Timer::AskOneMore(op), after_us);
         }
         for key in keys.iter() {
-            let asked = self.asked(op, key, ctx);
+            let asked = match terms.quorum {
+                Some(r) if named != 0 => self.named_and_more(named, r, key, ctx),
+                _ => self.asked(op, key, ctx),
+            };
             if let Some(of) = self.reads.get_mut(op).and_then(|read| read.of(key)) {
                 of.asked = asked.iter().fold(0, |bits, node| bits | bit(*node));
             }
@@ -237,7 +242,24 @@ impl Leaderless {
         }
     }
 
-    /// The nodes that a read asks.
+    /// The copies that a read names, as bits, and others if these are fewer than `r`.
+    fn named_and_more(
+        &self,
+        named: u16,
+        r: u8,
+        key: KeyId,
+        ctx: &Ctx<'_, Self>,
+    ) -> SmallVec<[NodeId; 12]> {
+        let mut copies: Vec<NodeId> = ctx.structure.copies_of(key).collect();
+        sort_by_key(&mut copies, |copy| match named & bit(*copy) {
+            0 => (1 + u64::from(self.doubt.is_doubted(*copy)), copy.0.into()),
+            _ => (0, copy.0.into()),
+        });
+        copies.truncate(named.count_ones().max(r.into()) as usize);
+        copies.into()
+    }
+
+    /// The nodes that a read asks, unless it names them.
     fn asked(&self, op: OpId, key: KeyId, ctx: &mut Ctx<'_, Self>) -> SmallVec<[NodeId; 12]> {
         let mut copies: SmallVec<[NodeId; 12]> = ctx.structure.copies_of(key).collect();
         let some = ctx.settings.reads_sent_to == ReadsSentTo::R;
@@ -356,6 +378,7 @@ impl Leaderless {
 
     /// Sends the repairs that must be done before the answer.
     fn repair_first(&mut self, op: OpId, ctx: &mut Ctx<'_, Self>) {
+        let at = self.stands_at(op, ctx);
         let Some(read) = self.reads.get_mut(op) else {
             return;
         };
@@ -388,7 +411,7 @@ impl Leaderless {
                     Some(_) => Quorum::any(w.min(there)),
                     None => {
                         let among = ctx.settings.write_quorum;
-                        Quorum::new(among, w, of.key, self.id, ctx.structure)
+                        Quorum::new(among, w, of.key, at, ctx.structure)
                     }
                 };
                 if of.is_repaired() { 0 } else { copies }
@@ -497,7 +520,7 @@ impl Leaderless {
             items.extend(of.newest.iter().map(|(from, held)| (key, *from, *held)));
             if let (true, Some((from, _))) = (of.newest.is_empty(), of.responses.first()) {
                 let (from, held) = of.forgotten.unwrap_or((*from, Held::default()));
-                items.push((key, from, held));
+                items.push((key, from, ctx.options().or_first(key, held)));
             }
         }
         let upto = Position::default();

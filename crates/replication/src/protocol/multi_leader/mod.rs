@@ -44,7 +44,7 @@ use crate::protocol::multi_leader::wire::{
 use crate::protocol::single_leader::total_order::OneOrder;
 use crate::protocol::single_leader::{self, SingleLeader};
 use crate::protocol::{Ctx, Disk, Items, KnownLeader, Replica, Reply, Request, Terms};
-use crate::scenario::{Conflicts, Settings, Structure, Winner};
+use crate::scenario::{Conflicts, Options, Settings, Structure, Winner};
 use crate::trace::{Action, DetailKind, Kind};
 use crate::view::{NodeView, Role};
 
@@ -345,6 +345,17 @@ impl Replica for MultiLeader {
             waiting: Vec::new(),
         }
     }
+
+    fn view_with(&self, settings: &Settings, options: &Options) -> NodeView {
+        let mut view = self.view(settings);
+        for ((key, held), first) in (0..).zip(&mut view.held).zip(&options.first_values) {
+            *held = match self.certified {
+                Some(_) => options.or_first(KeyId(key), *held),
+                None => self.keys()[usize::from(key)].held_over(*first)[0],
+            };
+        }
+        view
+    }
 }
 
 /// Writes and reads.
@@ -410,7 +421,7 @@ impl MultiLeader {
         on_its_way.for_each(|update| {
             before.take(update, conflicts);
         });
-        let held = before.first();
+        let held = ctx.options().or_first(key, before.first());
         // Siblings: what the client has seen. Otherwise a leader edits what it has.
         let seen = match conflicts {
             Conflicts::Siblings => terms.context(),
@@ -510,7 +521,8 @@ impl MultiLeader {
     fn read(&self, op: OpId, partition: PartitionId, keys: KeySet, ctx: &mut Ctx<'_, Self>) {
         let mut items = Items::new();
         for key in keys.iter() {
-            for held in self.keys()[usize::from(key.0)].held() {
+            let first = ctx.options().or_first(key, Held::default()).value;
+            for held in self.keys()[usize::from(key.0)].held_over(first) {
                 items.push((key, self.id, held));
                 ctx.note(Kind::Served {
                     node: self.id,

@@ -20,7 +20,7 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 pub use crate::compat::protocol_multi_leader_state::*;
-use crate::primitives::ids::{Held, ItemId, ItemSet, Value, Vector, Version, WriteId};
+use crate::primitives::ids::{Held, ItemId, Value, Vector, Version, WriteId};
 use crate::protocol::multi_leader::wire::{Payload, Update};
 use crate::scenario::Conflicts;
 use crate::trace::Kept;
@@ -59,6 +59,8 @@ struct Item {
     inserted: Vector,
     /// The insertions that removals have cancelled.
     removed: Vector,
+    /// Whether it was ever removed. Every removal has seen the key's first value.
+    was_removed: bool,
 }
 
 /// What an update did to a key.
@@ -172,7 +174,11 @@ impl KeyState {
                 other => *other = Merged::Counter(i128::from(by)),
             },
             Payload::Insert(id) => self.item(id).inserted.cover(update.dot),
-            Payload::Remove(id) => self.item(id).removed.join(&update.seen),
+            Payload::Remove(id) => {
+                let item = self.item(id);
+                item.removed.join(&update.seen);
+                item.was_removed = true;
+            }
         }
     }
 
@@ -192,6 +198,7 @@ impl KeyState {
                     id,
                     inserted,
                     removed,
+                    was_removed: false,
                 },
             );
         }
@@ -200,23 +207,37 @@ impl KeyState {
 
     /// What a read shows: all siblings in order, and always at least one item.
     pub fn held(&self) -> SmallVec<[Held; 1]> {
+        self.held_over(Value::Absent)
+    }
+
+    /// The same for a key that had this value before its first write.
+    pub(super) fn held_over(&self, first: Value) -> SmallVec<[Held; 1]> {
         let value = match &self.merged {
             Merged::Register => {
                 let mut held: SmallVec<_> = self.heads.iter().map(|head| as_held(head)).collect();
                 if held.is_empty() {
-                    held.push(Held::default());
+                    held.push(Held {
+                        value: first,
+                        ..Held::default()
+                    });
                 }
                 return held;
             }
             Merged::Counter(sum) => {
-                let bounded = (*sum).clamp(i64::MIN.into(), i64::MAX.into());
+                let first = match first {
+                    Value::Number(number) => i128::from(number),
+                    _ => 0,
+                };
+                let bounded = (first + sum).clamp(i64::MIN.into(), i64::MAX.into());
                 Value::Number(bounded as i64)
             }
             Merged::Set(items) => {
                 let inside = items
                     .iter()
                     .filter(|item| !item.removed.covers_all(&item.inserted));
-                let set = inside.fold(ItemSet::default(), |set, item| set.with(item.id));
+                let removed = items.iter().filter(|item| item.was_removed);
+                let left = removed.fold(first.items(), |set, item| set.without(item.id));
+                let set = inside.fold(left, |set, item| set.with(item.id));
                 Value::Set(set)
             }
         };

@@ -264,7 +264,17 @@ impl Group {
         ctx: GroupCtx<'_, '_>,
     ) -> Value {
         let Change::Call(function) = change else {
-            return change.applied_to(self.tip[usize::from(key.0)]);
+            let mut before = self.tip[usize::from(key.0)];
+            // The key has nothing yet, or was erased.
+            if let (Value::Absent, Some(first)) =
+                (before, ctx.options().first_values.get(usize::from(key.0)))
+            {
+                let mut earlier = self.log.range(0..self.evaluated as usize);
+                if !earlier.any(|entry| entry.row.is_some_and(|row| row.key == key)) {
+                    before = *first;
+                }
+            }
+            return change.applied_to(before);
         };
         Value::Number(match function {
             Function::Now => ctx.now.0.div_euclid(1000),

@@ -163,7 +163,13 @@ impl Group {
         let items: Items = read
             .keys
             .iter()
-            .map(|key| (key, node, self.shown[usize::from(key.0)]))
+            .map(|key| {
+                (
+                    key,
+                    node,
+                    ctx.options().or_first(key, self.shown[usize::from(key.0)]),
+                )
+            })
             .map(|item| match defect::is(ctx.structure, Defect::ViewTorn) {
                 true => self.torn(item, read.keys),
                 false => item,

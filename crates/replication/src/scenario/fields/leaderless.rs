@@ -52,12 +52,14 @@ settings! {
         ]);
 
     /// What coordinates a request: `proxy`, which holds no data and gets all requests, whatever the policy of `reads`;
-    /// `node`, one of the replicas.
+    /// `node`, one of the replicas; `client`, [each client itself](#pinned-figures), but not with version vectors.
     COORDINATOR: Coordinator = "/protocol/coordinator",
-        one_of!["proxy" => Coordinator::Proxy, "node" => Coordinator::Node; or "proxy"].only(NONE).fixed(),
+        one_of!["proxy" => Coordinator::Proxy, "node" => Coordinator::Node, "client" => Coordinator::Proxy; or "proxy"]
+            .only(NONE).fixed(),
         knob: pick("coordinator", "Who coordinates", &[
             ("proxy", "A proxy", "A proxy that holds nothing: every leg goes over the network."),
             ("node", "A replica", "One of the replicas: what it asks of itself is local."),
+            ("client", "Each client", "Each client sends to the copies itself, and counts their answers."),
         ]),
         swarm: EACH;
 
@@ -165,4 +167,9 @@ settings! {
             .off("never")
             .note("A tombstone marks a deleted value. Without it, a copy that was away can bring the value back."),
         change: ["replicas drop a tombstone after {}", "replicas keep every tombstone"];
+}
+
+/// What [`COORDINATOR`] says beyond its [`Coordinator`].
+pub(crate) fn clients_coordinate(document: &serde_json::Value) -> bool {
+    COORDINATOR.chosen(document) == Some("client")
 }

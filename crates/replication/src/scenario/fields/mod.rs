@@ -71,15 +71,21 @@ macro_rules! options {
             $($(#[doc = $meaning])+ pub $field: $type,)*
             /// Many leaders: which of two conflicting writes stays. It follows from [`CONFLICTS`](super::CONFLICTS).
             pub winner: crate::scenario::Winner,
+            /// Leaderless: whether each client is its own coordinator. It follows from [`COORDINATOR`](super::COORDINATOR).
+            pub clients_coordinate: bool,
+            /// By key, what copies hold before its first write. Empty if the scenario has no `start`.
+            pub(crate) first_values: Vec<crate::primitives::ids::Value>,
         }
 
         impl Options {
             /// The options of a scenario that names none.
-            pub const DEFAULT: Options = Options { $($field: $name.usual,)* winner: crate::scenario::Winner::ByConflicts };
+            pub const DEFAULT: Options = Options { $($field: $name.usual,)* winner: crate::scenario::Winner::ByConflicts,
+                clients_coordinate: false, first_values: Vec::new() };
 
             /// The options of a document that the reader has accepted.
             pub(crate) fn of(document: &serde_json::Value) -> Self {
-                Options { $($field: $name.get(document),)* winner: super::protocol::winner(document) }
+                Options { $($field: $name.get(document),)* winner: super::protocol::winner(document),
+                    clients_coordinate: super::clients_coordinate(document), first_values: Vec::new() }
             }
         }
     };

@@ -13,6 +13,8 @@ use crate::scenario::read::{self, shown_as, systems};
 
 const INTEGER: FieldForm = Whole(-(limits::INTEGER_MAX as f64), limits::INTEGER_MAX as f64);
 const TEXT: FieldForm = Text(0, limits::TEXT_CHARS);
+const VALUE: FieldForm = Either(&[INTEGER, TEXT, Null, List(0, limits::ITEMS, &NAME)]);
+const SAY: FieldForm = Text(1, limits::SAY_CHARS);
 const POINTER: FieldForm = Text(1, limits::POINTER_CHARS);
 /// The name of a node can be longer than that of its region.
 const PLACE: FieldForm = Text(1, limits::NAME_CHARS + 3);
@@ -66,6 +68,8 @@ objects! {
         "backups": object().nullable(), default: "no backups";
         /// [How keys are drawn](#shown_as).
         "shown_as": form(Map(&Named(|| names(&shown_as::NAMED)))), default: "`text`";
+        /// By key, the [first value](#pinned-figures) that all copies hold; a list for a set.
+        "start": form(Map(&VALUE)), default: "nothing";
         /// The [clients](#clients), which read and write.
         "clients": list(limits::CLIENTS, &Object).required();
         /// [What is done to the run](#script).
@@ -220,6 +224,12 @@ objects! {
         /// If the log already has this key, the write is not applied again. Steps with the same key must be the same
         /// write.
         "idempotency_key": form(NAME).only(ONE), default: "none";
+        /// The replicas that [this read asks](#pinned-figures), each once. With one leader or many, only one.
+        "ask": list(1..=*limits::NODES.end() as usize, &PLACE), default: "as the settings say";
+        /// The replica that [the client sends it to](#pinned-figures). Without a leader, it needs `"coordinator": "node"`.
+        "via": form(PLACE), default: "as the settings say";
+        /// A line of narration, for the moment at which the step ends.
+        "say": form(SAY).nullable(), default: "none";
     }
 
     "/clients/N/does/N/write/KEY" {
@@ -241,8 +251,7 @@ objects! {
 
     WHEN = "/clients/N/does/N/when" {
         /// By key, the value that the client last read; `null` for none, a list for a set.
-        "saw": form(Map(&Either(&[INTEGER, TEXT, Null, List(0, limits::ITEMS, &NAME)]))),
-            default: "needed unless `unanswered` is `true`";
+        "saw": form(Map(&VALUE)), default: "needed unless `unanswered` is `true`";
         /// Its last step got no answer in time.
         "unanswered": flag(false);
     }
@@ -336,6 +345,12 @@ objects! {
         "read_policy": form(Like("/clients/N/does/N/read_policy"));
         /// `client`: as in a step.
         "idempotency_key": form(Like("/clients/N/does/N/idempotency_key"));
+        /// `client`: as in a step.
+        "ask": form(Like("/clients/N/does/N/ask"));
+        /// `client`: as in a step.
+        "via": form(Like("/clients/N/does/N/via"));
+        /// A line of narration, for the time of the entry; with `client`, as in a step. An entry with it needs no verb.
+        "say": form(SAY).nullable(), default: "none";
     }
 
     ON_THE_WIRE = "/script/N/drop" {
@@ -381,7 +396,7 @@ objects! {
         /// Which event.
         "on": form(Named(read::narration_events)).required();
         /// What is said. The first sentence becomes the headline, so keep it short.
-        "say": form(Text(1, limits::SAY_CHARS)).required();
+        "say": form(SAY).required();
     }
 
     "/expect" {

@@ -4,7 +4,18 @@
 //! shows up by itself, in a fold of the panel. A protocol reads the option with `ctx.options()`.
 
 use super::declaration::*;
+use crate::primitives::ids::{Held, KeyId};
 use crate::scenario::{Backlog, RestartedLeader};
+
+impl Options {
+    /// What a replica holds of a key: `held`, or the key's first value if no write has reached the replica.
+    pub(crate) fn or_first(&self, key: KeyId, held: Held) -> Held {
+        match (held.version, self.first_values.get(usize::from(key.0))) {
+            (None, Some(&value)) => Held { value, ..held },
+            _ => held,
+        }
+    }
+}
 
 options! {
     /// Version vectors: whether "done" carries the [siblings](#siblings) that the writer must know before it can

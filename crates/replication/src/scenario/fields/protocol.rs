@@ -13,7 +13,13 @@ settings! {
 
     /// Replicas, leaders included. With regions, only their sum.
     NODES: u32 = "/protocol/nodes", whole(limits::NODES).or(3).fixed().own_reader(),
-        default: "3, or the sum of the regions", knob: CUSTOM;
+        default: "3, the number of `names`, or the sum of the regions", knob: CUSTOM;
+
+    /// What the replicas are called, in their order. With one leader, the first one leads. Each name once; not `leader`,
+    /// `all`, `proxy`, or the name of a manager or a client. Without `regions`, each of many leaders gets a region of its name.
+    NAMES: () = "/protocol/names", list(1..=*limits::NODES.end() as usize, &NAME).fixed().own_reader(),
+        default: "L, F1, F2; A, B, C; or those of the regions",
+        knob: no_knob("Names change nothing that happens.");
 
     /// Median time to persist.
     DISK_MS: f64 = "/protocol/disk_ms", float_ms(limits::WORK_MS).or(1),

@@ -45,10 +45,7 @@ impl Scenario {
 
     /// The `read_policy` of a read, or else that of its client. With `None`, it follows [`Scenario::settings`].
     pub fn own_read_policy(&self, op: OpId) -> Option<ReadPolicy> {
-        let at = match op.number.checked_sub(OpId::SCRIPTED) {
-            Some(number) => scripted_field(self, op.client, number, "read_policy"),
-            None => step_field(self, op, "read_policy"),
-        };
+        let at = op_field(self, op, "read_policy");
         let at = at.or_else(|| client_field(self, op.client, "read_policy"))?;
         policy(self, &at).ok()
     }
@@ -119,14 +116,17 @@ pub(crate) fn pointer_of(op: OpId) -> String {
     format!("/clients/{}/does/{}", op.client.0, op.number)
 }
 
-/// The keys as the document spells them. On the screen, [`Scenario::names`] may have isolates around them.
+/// The keys as the document spells them.
 fn key_names(scenario: &Scenario) -> Vec<String> {
-    let bare = |name: &String| {
-        let inner = name.strip_prefix('\u{2068}');
-        let inner = inner.and_then(|name| name.strip_suffix('\u{2069}'));
-        inner.unwrap_or(name).to_owned()
-    };
-    scenario.names.keys.iter().map(bare).collect()
+    let keys = scenario.names.keys.iter();
+    keys.map(|name| bare(name).to_owned()).collect()
+}
+
+/// A name as the document spells it. On the screen, [`Scenario::names`] may have isolates around it.
+pub(super) fn bare(name: &str) -> &str {
+    let inner = name.strip_prefix('\u{2068}');
+    let inner = inner.and_then(|name| name.strip_suffix('\u{2069}'));
+    inner.unwrap_or(name)
 }
 
 fn client_json(scenario: &Scenario, client: ClientId) -> Option<&Json> {
@@ -144,12 +144,12 @@ fn client_field<'a>(scenario: &'a Scenario, client: ClientId, name: &str) -> Opt
     Some(At::new(&pointer, Some(value)))
 }
 
-fn step_field<'a>(scenario: &'a Scenario, op: OpId, name: &str) -> Option<At<'a>> {
+pub(super) fn step_field<'a>(scenario: &'a Scenario, op: OpId, name: &str) -> Option<At<'a>> {
     let value = step_json(scenario, op)?.get(name)?;
     Some(At::new(&format!("{}/{name}", pointer_of(op)), Some(value)))
 }
 
-fn entry_field<'a>(scenario: &'a Scenario, entry: u16, name: &str) -> Option<At<'a>> {
+pub(super) fn entry_field<'a>(scenario: &'a Scenario, entry: u16, name: &str) -> Option<At<'a>> {
     let script = scenario.document.get("script")?;
     let value = script.get(usize::from(entry))?.get(name)?;
     Some(At::new(&format!("/script/{entry}/{name}"), Some(value)))
@@ -162,13 +162,12 @@ fn entries_of(scenario: &Scenario, client: ClientId) -> impl Iterator<Item = u16
         .map(|it| it.entry)
 }
 
-fn scripted_field<'a>(
-    scenario: &'a Scenario,
-    client: ClientId,
-    number: u32,
-    name: &str,
-) -> Option<At<'a>> {
-    let entry = entries_of(scenario, client).nth(number as usize)?;
+/// A field of the step or the entry of the script that an operation comes from.
+pub(super) fn op_field<'a>(scenario: &'a Scenario, op: OpId, name: &str) -> Option<At<'a>> {
+    let Some(number) = op.number.checked_sub(OpId::SCRIPTED) else {
+        return step_field(scenario, op, name);
+    };
+    let entry = entries_of(scenario, op.client).nth(number as usize)?;
     entry_field(scenario, entry, name)
 }
 

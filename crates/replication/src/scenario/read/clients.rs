@@ -19,7 +19,15 @@ use crate::scenario::{
 pub(crate) const ACTS: [&str; 5] = ["write", "add", "insert", "remove", "read"];
 
 /// The fields that an operation may also have.
-pub(crate) const TERMS: [&str; 5] = ["w", "r", "path", "read_policy", "idempotency_key"];
+pub(crate) const TERMS: [&str; 7] = [
+    "w",
+    "r",
+    "path",
+    "read_policy",
+    "idempotency_key",
+    "ask",
+    "via",
+];
 
 /// The names given so far, in the order of their first mention, and what operations may say.
 pub(crate) struct Mentioned {
@@ -229,6 +237,20 @@ impl Mentioned {
             return Err(at.refuse(allowed));
         }
         Ok(Change::Call(function))
+    }
+
+    /// Checks the first value of a key. If conflicts are merged, it must be one that the key's changes can build on.
+    pub fn first_value(&mut self, name: &str, at: &At<'_>) -> Read<()> {
+        let key = self.key(name, at)?;
+        let way = self.uses.as_ref().map(|uses| uses[usize::from(key.0)]);
+        match (way, self.seen(at)?) {
+            (_, Value::Absent)
+            | (Some(Use::Counter), Value::Number(_))
+            | (Some(Use::Set), Value::Set(_)) => Ok(()),
+            (Some(Use::Counter), _) => Err(at.refuse("this key is a counter; a whole number")),
+            (Some(Use::Set), _) => Err(at.refuse("this key is a set; a list of items")),
+            _ => Ok(()),
+        }
     }
 
     /// What a client last saw of a key.

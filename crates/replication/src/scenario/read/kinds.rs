@@ -192,7 +192,7 @@ fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()
     });
     settings.fencing = fencing(document, settings.heartbeat_us)?;
     if let Some(at) = fields::UPGRADED.place(document) {
-        for node in replicas(&at, nodes, 0)? {
+        for node in replicas(document, &at, nodes, 0)? {
             settings.upgraded |= 1 << node.0;
         }
     }
@@ -200,12 +200,13 @@ fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()
 }
 
 /// Reads a list of at least `least` replicas, in a system with one leader and `nodes` replicas.
-fn replicas(at: &At<'_>, nodes: u8, least: usize) -> Read<Vec<NodeId>> {
+fn replicas(document: &Json, at: &At<'_>, nodes: u8, least: usize) -> Read<Vec<NodeId>> {
     let name = |node| match node {
         0 => "L".to_owned(),
         follower => format!("F{follower}"),
     };
-    let names: Vec<String> = (0..nodes).map(name).collect();
+    let mut names: Vec<String> = (0..nodes).map(name).collect();
+    places::rename(document, &mut names);
     let choices = names.iter().map(String::as_str).zip((0..).map(NodeId));
     let choices: Vec<(&str, NodeId)> = choices.collect();
     let mut list = Vec::new();
@@ -263,7 +264,7 @@ fn ack(document: &Json, nodes: u8) -> Read<Ack> {
     let min = count(&fields::ACK_MIN, min)?;
     let known = if has_standbys { nodes } else { NODES_MAX };
     let list: NodeList = match fields::ACK_OF.place(document) {
-        Some(at) => replicas(&at, known, 1)?.into_iter().collect(),
+        Some(at) => replicas(document, &at, known, 1)?.into_iter().collect(),
         // This is PostgreSQL's `*`: all replicas, but a leader never waits for itself.
         None => (0..known).map(NodeId).collect(),
     };

@@ -13,6 +13,7 @@ pub(crate) mod kinds;
 pub(crate) mod lenient_json;
 pub(crate) mod network;
 pub(crate) mod numbered;
+pub(crate) mod pins;
 pub(crate) mod places;
 mod promises;
 pub(crate) mod reader;
@@ -39,11 +40,18 @@ use reader::{At, Object, Read};
 use reader::ScenarioError;
 
 pub(super) fn from_bytes(bytes: &[u8]) -> Read<Scenario> {
-    read(systems::spelled_out(reader::parse(bytes)?)?)
+    spell_out_and_read(reader::parse(bytes)?)
 }
 
 pub(super) fn from_document(document: Json) -> Read<Scenario> {
-    read(systems::spelled_out(reader::within_depth(document)?)?)
+    spell_out_and_read(reader::within_depth(document)?)
+}
+
+fn spell_out_and_read(mut document: Json) -> Read<Scenario> {
+    if let Some(pins) = pins::hooks() {
+        (pins.spell_out)(&mut document)?;
+    }
+    read(systems::spelled_out(document)?)
 }
 
 /// Reads the document of a scenario after a change. Even if it has lost its words, it is about what its story was about.
@@ -175,6 +183,10 @@ fn read(document: Json) -> Read<Scenario> {
     let mut mentioned = Mentioned::new(&structure, &settings.paths);
     let (clients, region_by_client) = clients::read(&root, &regions.names, &mut mentioned)?;
     structure.region_by_client = region_by_client;
+    let pins = pins::hooks();
+    if let Some(pins) = pins {
+        (pins.mention)(&document, &mut mentioned)?;
+    }
     settings::by_key(
         &document,
         &root,
@@ -184,7 +196,7 @@ fn read(document: Json) -> Read<Scenario> {
         &mut settings,
     )?;
     let mut names = Names {
-        nodes: places::node_names(&structure, &regions.names),
+        nodes: places::node_names(&document, &structure, &regions.names),
         clients: clients.iter().map(|client| client.name.clone()).collect(),
         regions: regions.names,
         ..Names::default()
@@ -232,6 +244,9 @@ fn read(document: Json) -> Read<Scenario> {
         document,
     };
     applications::finish(&mut scenario)?;
+    if let Some(pins) = pins {
+        (pins.finish)(&mut scenario)?;
+    }
     Ok(scenario)
 }
 

@@ -2,9 +2,10 @@
 
 use serde_json::Value as Json;
 
+use super::pins;
 use super::reader::{At, Object, Read, ScenarioError, listed};
 use crate::primitives::ids::{ClientId, NodeId, Place, RegionId};
-use crate::scenario::fields::objects;
+use crate::scenario::fields::{self, objects};
 use crate::scenario::limits;
 use crate::scenario::{Names, ProtocolKind, Structure, Target, Targets};
 
@@ -57,8 +58,12 @@ pub(crate) fn region(at: &At<'_>, regions: &[String]) -> Read<RegionId> {
 
 /// The names of all nodes. With one leader, the first leader is "L", and the others are "F1" and "F2". Without a
 /// leader, they are "A", "B" and "C". With many leaders, a leader has the name of its region, and its followers are
-/// called "us-east 1" and so on.
-pub(crate) fn node_names(structure: &Structure, regions: &[String]) -> Vec<String> {
+/// called "us-east 1" and so on. The document may have other names for the replicas.
+pub(crate) fn node_names(
+    document: &Json,
+    structure: &Structure,
+    regions: &[String],
+) -> Vec<String> {
     let name = |NodeId(node): NodeId| match structure.kind {
         ProtocolKind::SingleLeader if node == 0 => "L".to_owned(),
         ProtocolKind::SingleLeader => format!("F{node}"),
@@ -72,13 +77,26 @@ pub(crate) fn node_names(structure: &Structure, regions: &[String]) -> Vec<Strin
             }
         }
     };
-    let proxy = structure.proxy().map(|_| "proxy".to_owned());
+    // If clients coordinate, nothing can name the proxy.
+    let proxy = structure
+        .proxy()
+        .filter(|_| !fields::clients_coordinate(document));
+    let proxy = proxy.map(|_| "proxy".to_owned());
     let managers = (1..=structure.managers).map(|number| match number {
         1 => "manager".to_owned(),
         number => format!("manager {number}"),
     });
     let replicas = structure.replicas().map(name);
-    replicas.chain(proxy).chain(managers).collect()
+    let mut names: Vec<String> = replicas.chain(proxy).chain(managers).collect();
+    rename(document, &mut names[..usize::from(structure.nodes)]);
+    names
+}
+
+/// Replaces the usual names of replicas by those of the document.
+pub(crate) fn rename(document: &Json, names: &mut [String]) {
+    if let Some(pins) = pins::hooks() {
+        (pins.rename)(document, names);
+    }
 }
 
 /// Refuses names that could mean two places. Without regions, such a name is only refused if a script uses it: see

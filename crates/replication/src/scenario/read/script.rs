@@ -58,7 +58,11 @@ pub(crate) fn read(
         let entry = at.object(objects::SCRIPT_ENTRY)?;
         let time = time(&entry)?;
         entry.or("by_hand", false, |at| at.boolean())?;
-        let (deed, what) = entry.exactly_one(&DEEDS)?;
+        let has_deed = DEEDS.iter().any(|deed| entry.optional(deed).is_some());
+        let (deed, what) = match entry.optional("say") {
+            Some(say) if !has_deed => ("say", say),
+            _ => entry.exactly_one(&DEEDS)?,
+        };
         refuse_strays(&entry, deed)?;
         let does = match deed {
             "set" => {
@@ -66,6 +70,7 @@ pub(crate) fn read(
                 sets.push((time, number, what));
                 continue;
             }
+            "say" => Intervention::NOTHING,
             "client" => Intervention::Do {
                 client: client(&what, names)?,
                 act: clients::act(&entry, mentioned)?,

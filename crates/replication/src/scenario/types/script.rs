@@ -100,6 +100,25 @@ pub enum Intervention {
     },
 }
 
+impl Intervention {
+    /// What an entry does that only says something: it drops a message from nowhere. So the run lasts until then.
+    pub const NOTHING: Intervention = {
+        let nowhere = Targets {
+            places: Places {
+                nodes: 0,
+                clients: 0,
+            },
+            leader: false,
+        };
+        Intervention::Drop(OnTheWire {
+            from: nowhere,
+            to: nowhere,
+            message: None,
+            number: 1,
+        })
+    };
+}
+
 /// The node that an intervention hits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target {

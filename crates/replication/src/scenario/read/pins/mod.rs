@@ -1,0 +1,97 @@
+//! Reads what pins a figure: the names of replicas, first values, `ask`, `via`, `say`, and clients that coordinate.
+//!
+//! The released types can't hold these fields, so they stay in the document. They are checked once, and the methods of
+//! [`Scenario`] in this folder read them again. The first part of the page has none of this code: see `run::later`.
+
+mod first_values;
+mod names;
+mod steps;
+
+use serde_json::Value as Json;
+
+pub(crate) use steps::Route;
+pub use steps::{Cue, StepLine, remove_step_lines};
+
+use super::clients::Mentioned;
+use super::reader::{At, Read};
+use crate::primitives::ids::Value;
+use crate::primitives::late::Late;
+use crate::scenario::{Intervention, Scenario, Versions, fields};
+
+/// The functions of this folder that the reader calls.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Hooks {
+    /// Checks the names of replicas, and adds the fields that follow from them.
+    pub spell_out: fn(&mut Json) -> Read<()>,
+    /// Replaces the usual names of replicas by those of a document.
+    pub rename: fn(&Json, &mut [String]),
+    /// Checks the first values, and numbers the keys, texts and items in them.
+    pub mention: fn(&Json, &mut Mentioned) -> Read<()>,
+    pub first_values: fn(&Scenario) -> Vec<Value>,
+    /// Checks the rest, in a scenario whose other fields are valid.
+    pub finish: fn(&mut Scenario) -> Read<()>,
+}
+
+static HOOKS: Late<Hooks> = Late::new();
+
+/// Call this once all code is there. Before that, these fields have no effect.
+pub(crate) fn arrive() {
+    HOOKS.set(Hooks {
+        spell_out: names::spell_out,
+        rename: names::rename,
+        mention: first_values::mention,
+        first_values: first_values::by_key,
+        finish,
+    });
+}
+
+pub(crate) fn hooks() -> Option<&'static Hooks> {
+    HOOKS.get(arrive)
+}
+
+impl Scenario {
+    /// Leaderless: whether each client is its own coordinator.
+    ///
+    /// The [proxy](crate::scenario::Structure::proxy) then does this work for all clients, but it is no place: every
+    /// message goes between a client and a copy, and nothing can name it or happen to it.
+    pub fn clients_coordinate(&self) -> bool {
+        fields::clients_coordinate(&self.document)
+    }
+}
+
+fn finish(scenario: &mut Scenario) -> Read<()> {
+    names::check_against_others(scenario)?;
+    check_sets(scenario)?;
+    if scenario.clients_coordinate() && scenario.structure.versions == Versions::Dotted {
+        let allowed = "with version vectors, a node has to number the writes; proxy, node";
+        return Err(fields::COORDINATOR.refuse(&scenario.document, &allowed));
+    }
+    steps::check(scenario)?;
+    if scenario.clients_coordinate() {
+        scenario.names.nodes.push("the client".to_owned());
+    }
+    Ok(())
+}
+
+/// Refuses a `set` that renames replicas, or changes whether clients coordinate.
+fn check_sets(scenario: &Scenario) -> Read<()> {
+    let fixed = |document: &Json| {
+        let names = fields::NAMES.written(document).cloned();
+        (names, fields::clients_coordinate(document))
+    };
+    let may_change_them = |pointer: &String| {
+        let fields = [fields::NAMES.pointer, fields::COORDINATOR.pointer];
+        pointer == "/protocol" || fields.iter().any(|field| pointer.starts_with(field))
+    };
+    for (done, entry) in (1..).zip(&scenario.script) {
+        let set = &scenario.document["script"][usize::from(entry.entry)]["set"];
+        if matches!(entry.does, Intervention::Set(_))
+            && (set.as_object()).is_some_and(|set| set.keys().any(may_change_them))
+            && fixed(&scenario.in_force_after(done)) != fixed(&scenario.document)
+        {
+            let at = At::new(&format!("/script/{}/set", entry.entry), Some(set));
+            return Err(at.refuse("names and the coordinator can't change within a run"));
+        }
+    }
+    Ok(())
+}
