@@ -32,8 +32,8 @@ const SURVEYS_MAX: usize = 20;
 /// How many faults of a kind a search can have.
 const FAULTS_MAX: u8 = 9;
 
-const FILE: &str = "A scenario in JSON, the name of a story, or - for standard input";
-const FILES: &str = "Scenarios in JSON, names of stories, or - for standard input";
+const FILE: &str = "A scenario in JSON or the text form, the name of a story, or - for standard input";
+const FILES: &str = "Scenarios in JSON or the text form, names of stories, or - for standard input";
 const SEED: &str = "Use this seed instead of the scenario's own";
 const SET: &str = "Change the scenario first, as in `/reads/policy=leader`. POINTER is a JSON pointer, and VALUE is JSON \
     or text. `/preset=NAME` gives the scenario the settings of a real system. You can give this option several times";

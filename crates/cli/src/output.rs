@@ -98,7 +98,7 @@ impl Audience {
             Command::History(history) => history.json,
             Command::Lag(lag) => lag.json,
             Command::Stories { name } | Command::Presets { name } => name.is_some(),
-            Command::Completions { .. } | Command::Man => true,
+            Command::Completions { .. } | Command::Man | Command::Translate { .. } => true,
             Command::Check { .. } | Command::Picture(_) => false,
         };
         match is_data {

@@ -155,15 +155,16 @@ impl Plot {
 
     /// The same among the events before one. In "x = 1", the value may also be what a write adds or removes.
     pub fn last_write_before(&self, event: usize, key: Option<&str>, value: Option<&Json>) -> Option<usize> {
-        let last = |is_same: fn(&Json, &Json) -> bool| {
+        let last = |is_it: &dyn Fn(&str, &Json) -> bool| {
             (0..event).rfind(|event| {
                 self.operation(*event).is_some_and(|it| {
-                    let is_value = |(_, written): &(_, Json)| value.is_none_or(|value| is_same(value, written));
-                    it.change.as_ref().is_some_and(is_value) && key.is_none_or(|key| it.keys[0] == key)
+                    it.change.as_ref().is_some_and(|(field, value)| is_it(field, value)) && key.is_none_or(|key| it.keys[0] == key)
                 })
             })
         };
-        last(Json::eq).or_else(|| last(|one, other| one.to_string().to_lowercase() == other.to_string().to_lowercase()))
+        let lower = |value: &Json| value.to_string().to_lowercase();
+        last(&|field, written| value.is_none_or(|value| field == "write" && value == written))
+            .or_else(|| last(&|_, written| value.is_some_and(|value| lower(value) == lower(written))))
     }
 
     /// Directly after its write, "x reaches Oslo" is the same as "reaching Oslo", and no event of its own.

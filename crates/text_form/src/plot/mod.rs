@@ -143,7 +143,9 @@ impl Plot {
             self.put(pointer, json!([]), source)?;
         }
         let index = length.unwrap_or(0);
-        self.document.pointer_mut(pointer).and_then(Json::as_array_mut).into_iter().zip([value]).for_each(|(list, value)| list.push(value));
+        if let Some(list) = self.document.pointer_mut(pointer).and_then(Json::as_array_mut) {
+            list.push(value);
+        }
         self.sources.push((format!("{pointer}/{index}"), source));
         Ok(index)
     }

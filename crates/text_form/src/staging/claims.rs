@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use replication::primitives::ids::{Held, KeyId, NodeId, Value};
+use replication::primitives::ids::{Change, Held, KeyId, NodeId, Value};
 use replication::primitives::time::SimTime;
 use replication::promise::{PromiseId, State};
 use replication::run;
-use replication::trace::{DetailKind, Kind, Outcome, Record};
+use replication::trace::{Action, DetailKind, Kind, Outcome, Record};
 use serde_json::Value as Json;
 
 use super::{Sending, Staged, Story};
@@ -182,10 +182,15 @@ impl Judge<'_> {
             DetailKind::Returned { op, values, .. } if *op == operation.op => Some(values),
             _ => None,
         });
-        match returned {
-            Some(held) if self.are_same(held, wanted) => (Reply::Values(wanted.to_vec()), String::new()),
-            Some(held) => (Reply::Values(self.all_json(held)), "“done” carries the write and its siblings".to_owned()),
-            None => (Reply::Done, "a write returns values only with “version vectors”".to_owned()),
+        // Without siblings, "done" carries nothing that the client does not know.
+        let own = self.story.records.iter().find_map(|record| match record.kind {
+            Kind::Invoked { op, action: Action::Write { change: Change::Set(value), .. } } if op == operation.op => Some(Held { value, ..Held::default() }),
+            _ => None,
+        });
+        match returned.map_or(own.as_slice(), |held| &held[..]) {
+            [] => (Reply::Done, "this write returns no value".to_owned()),
+            held if self.are_same(held, wanted) => (Reply::Values(wanted.to_vec()), String::new()),
+            held => (Reply::Values(self.all_json(held)), "“done” carries the write and its siblings".to_owned()),
         }
     }
 

@@ -6,6 +6,7 @@ mod story;
 
 use std::sync::Arc;
 
+use replication::primitives::ids::ClientId;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::run::{self, Run};
@@ -77,8 +78,9 @@ pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
             _ => {
                 let begins_ms = stage.begin(&event.it, now_ms, run.as_mut());
                 let is_wait = matches!(event.it, Event::Wait);
-                run = stage.run_until(begins_ms + if is_wait { WAIT_MS } else { LINE_MS })?;
-                quiet_ms(run.records(), if is_wait { last_change_ms(run.records()).max(begins_ms) } else { begins_ms })
+                let over_ms;
+                (run, over_ms) = stage.play(begins_ms, is_wait)?;
+                over_ms
             }
         };
         over.push(at_ms(now_ms));
@@ -105,7 +107,7 @@ impl Stage<'_> {
             Event::Operation(operation) => {
                 let op = operation.op;
                 // A client does one thing at a time, so its last operation may have to time out first.
-                let timeout_us = run.settings().network.client_timeout_us;
+                let timeout_us = run.settings().client_timeout_us;
                 let free_ms = last_end_ms(run, at_ms(begins_ms).after_us(timeout_us), |it| it == op.client);
                 begins_ms = begins_ms.max(free_ms + PAUSE_MS);
                 self.document["clients"][usize::from(op.client.0)]["does"][op.number as usize]["wait_ms"] = (begins_ms - free_ms).into();
@@ -137,16 +139,18 @@ impl Stage<'_> {
         let unsent = waiting.map(|it| &it.name).filter(|it| it.from == node && !is_awaited(&it.to));
         let drops = unsent.map(|it| json!({ "at_ms": ms, "drop": { "from": it.from, "to": it.to, "message": it.kind.name() } }));
         let drops: Vec<Json> = drops.collect();
-        self.document["script"].as_array_mut().into_iter().zip([drops]).for_each(|(script, drops)| script.extend(drops));
+        if let Some(script) = self.document["script"].as_array_mut() {
+            script.extend(drops);
+        }
     }
 
     /// Lets all that is still held arrive. Returns when the run can end.
     fn end(&mut self, now_ms: u64) -> Result<u64, TextError> {
         self.begins.push(now_ms);
-        let mut run = self.run_until(now_ms + LINE_MS)?;
-        let timeout_us = run.settings().network.client_timeout_us;
+        let (mut run, over_ms) = self.play(now_ms, false)?;
+        let timeout_us = run.settings().client_timeout_us;
         let answered_ms = last_end_ms(run.as_mut(), at_ms(now_ms).after_us(timeout_us), |_| true);
-        let mut end_ms = quiet_ms(run.records(), now_ms).max(answered_ms);
+        let mut end_ms = over_ms.max(answered_ms);
         // Only copies at rest show whether they converge.
         if self.plot.expected.iter().flat_map(|line| &line.it.1).any(|it| it.it == PromiseId::Convergence) {
             run.seek(at_ms(end_ms + WAIT_MS));
@@ -156,8 +160,10 @@ impl Stage<'_> {
         Ok(end_ms + AFTER_MS)
     }
 
-    /// Runs the events so far. Each message that should wait changes the run, so it begins again.
-    fn run_until(&mut self, ms: u64) -> Result<Box<dyn Run>, TextError> {
+    /// Runs the events so far, and says when the last one is over. Each message that should wait changes the run, so it
+    /// begins again.
+    fn play(&mut self, begins_ms: u64, is_wait: bool) -> Result<(Box<dyn Run>, u64), TextError> {
+        let ms = begins_ms + if is_wait { WAIT_MS } else { LINE_MS };
         loop {
             let mut run = self.open(FAR_MS - 1)?;
             run.seek(at_ms(ms));
@@ -167,10 +173,13 @@ impl Stage<'_> {
                 return Err(event.span.error("the run gets too long here. Use fewer events, or write the scenario as JSON"));
             }
             let story = Story::of(self.plot, run.as_ref());
-            let is_new = |it: &&Sending| self.held.iter().all(|(name, _)| *name != it.name);
+            let changed_ms = if is_wait { last_change_ms(run.records()) } else { 0 };
+            let over_ms = quiet_ms(run.records(), changed_ms.max(begins_ms));
+            // What is sent later may not be sent at all, once the next line has its time.
+            let is_new = |it: &&Sending| it.at <= at_ms(over_ms) && self.held.iter().all(|(name, _)| *name != it.name);
             let mut new = story.sendings.iter().filter(is_new).filter_map(|it| Some((it, self.arrival_of(it, &story)?)));
             let Some(first) = new.next() else {
-                return Ok(run);
+                return Ok((run, over_ms));
             };
             // Messages that leave at the same moment don't depend on one another.
             let together = [first].into_iter().chain(new.take_while(|(it, _)| it.at == first.0.at));
@@ -228,7 +237,7 @@ impl Stage<'_> {
 }
 
 /// When the last operation of some clients ends, or 0. It runs no further than it has to.
-fn last_end_ms(run: &mut dyn Run, latest: SimTime, is_meant: impl Fn(replication::primitives::ids::ClientId) -> bool) -> u64 {
+fn last_end_ms(run: &mut dyn Run, latest: SimTime, is_meant: impl Fn(ClientId) -> bool) -> u64 {
     if run.clients().iter().any(|client| is_meant(client.id) && client.busy.is_some()) {
         run.seek(latest.max(run.now()));
     }

@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::primitives::time::SimTime;
 use replication::run::Run;
+use replication::scenario::Delivery;
 use replication::trace::{Action, Kind, MessageKind, Record, Seq};
 
 use crate::plot::{FAR_MS, Message, Plot};
@@ -40,13 +41,14 @@ impl<'a> Story<'a> {
             Place::Client(client) => names.client(client).to_owned(),
         };
         let mut story = Story { records, sendings: Vec::new(), writes: Vec::new() };
-        for (record, delivery) in records.iter().zip(NAMING) {
-            match (record.kind, delivery) {
+        let mut deliveries = Delivery::of_each_sent(records).peekable();
+        for record in records {
+            match (record.kind, deliveries.next_if(|(seq, _)| *seq == record.seq)) {
                 (Kind::Invoked { op, action: Action::Write { write, .. } }, _) => {
                     let event = (0..plot.events.len()).find(|event| plot.operation(*event).is_some_and(|it| it.op == op));
                     story.writes.extend(event.map(|event| (write, event)));
                 }
-                (Kind::Sent { message, carries, arrives, from, to, .. }, Some(delivery)) => {
+                (Kind::Sent { message, carries, arrives, from, to, .. }, Some((_, delivery))) => {
                     let replicates = matches!(message, MessageKind::Store | MessageKind::Append | MessageKind::Replicate);
                     let brings = match (carries.write.and_then(|write| story.event_of(write)), to) {
                         (Some(event), Place::Node(copy)) if replicates && from != to => Some((event, copy)),

@@ -135,7 +135,7 @@ fn joint(input: &mut Input<'_>) -> Found<()> {
 }
 
 fn only_settings(input: &mut Input<'_>) -> Found<Statement> {
-    separated(1.., at(setting), opt(joint)).map(Statement::Settings).parse_next(input)
+    repeat(1.., terminated(at(setting), opt(joint))).map(Statement::Settings).parse_next(input)
 }
 
 fn setting(input: &mut Input<'_>) -> Found<Setting> {
@@ -162,7 +162,7 @@ fn is_setting(tokens: &[Token<'_>]) -> bool {
 }
 
 fn start(input: &mut Input<'_>) -> Found<Statement> {
-    let values = separated(1.., separated_pair(key, mark('='), at(value)), opt(comma));
+    let values = repeat(1.., terminated(separated_pair(key, mark('='), at(value)), opt(comma)));
     preceded(keyword(&["start", "initially"]), values).map(Statement::Start).parse_next(input)
 }
 
