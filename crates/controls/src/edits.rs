@@ -338,11 +338,13 @@ fn replace(new: NewRun, left: SimTime, at: SimTime, notice: Option<String>) -> E
 /// # Errors
 /// Never in practice: a scenario needs none of these fields.
 pub fn untold(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
-    scenario.with_all([
+    let mut untold = scenario.with_all([
         ("/story", json!("")),
         ("/narration", json!([])),
         ("/expect", json!({})),
-    ])
+    ])?;
+    untold.remove_step_lines();
+    Ok(untold)
 }
 
 fn changed_by(store: &PageState, fix: &Fix) -> Result<Scenario, ScenarioError> {

@@ -2,7 +2,7 @@
 //!
 //! If the scenario has one key, this is the history of a register, which Knossos can check. If it has several, each
 //! operation is a transaction of reads and writes, which Elle can check. So a read of several keys stays one
-//! operation.
+//! operation. A read of a first value is `nil`, because these checkers know no other state before the first write.
 
 use std::collections::BTreeSet;
 

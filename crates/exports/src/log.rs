@@ -37,7 +37,11 @@ pub fn log(run: &dyn Run) -> Log {
         let words = text::escape::line(words);
         writeln!(text, "{ms:>7}.{us:03} ms  {words}").expect("a text takes all that is written");
     };
+    let mut said = VecDeque::from(scene::told_steps(run, &index));
     for record in run.records() {
+        while let Some((at, say)) = said.pop_front_if(|(at, _)| *at < record.at) {
+            tell(at.0, &format!("“{say}”"));
+        }
         if let Some(words) = log_words(run, &index, record.seq) {
             tell(record.at.0, &words);
         }
@@ -48,6 +52,9 @@ pub fn log(run: &dyn Run) -> Log {
                 &format!("BROKEN: {promise}. {}", violation.sentence),
             );
         }
+    }
+    for (at, say) in said {
+        tell(at.0, &format!("“{say}”"));
     }
     let mut all = PromiseId::all().map(|promise| run.verdict_of(promise).violations);
     if all.any(|count| count > DETAILS_MAX) {

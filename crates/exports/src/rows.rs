@@ -8,7 +8,7 @@ use replication::primitives::ids::{
 };
 use replication::promise::explain::words::call;
 use replication::run::Run;
-use replication::scenario::Names;
+use replication::scenario::{Names, Scenario};
 use replication::trace::{Action, Carries, Kept, Kind, Outcome, Record, Seq};
 use scene::{SceneIndex, event_words};
 use serde_json::Value as Json;
@@ -21,6 +21,7 @@ pub fn rows(run: &dyn Run) -> impl Iterator<Item = Row> {
     let mut index = SceneIndex::new();
     index.update(run);
     let mut builder = RowBuilder {
+        scenario: run.scenario(),
         records: run.records(),
         names: &run.scenario().names,
         has_partitions: run.scenario().structure.partitions > 1,
@@ -46,6 +47,7 @@ fn ms(us: i64) -> Json {
 /// What is needed to name replicas, clients, keys and operations.
 struct RowBuilder<'a> {
     records: &'a [Record],
+    scenario: &'a Scenario,
     names: &'a Names,
     has_partitions: bool,
     /// The record with which each operation began.
@@ -347,7 +349,10 @@ impl RowBuilder<'_> {
                     0 => Json::Null,
                     epoch => epoch.into(),
                 },
-                ..self.log(node, partition)
+                ..match self.scenario.place_of(node, op) {
+                    Place::Node(node) => self.log(node, partition),
+                    client => self.at(client),
+                }
             },
             Kind::Doubted { node, of, gone } => Row {
                 other_node: self.names.node(of).into(),

@@ -1,7 +1,7 @@
 //! Exports a run as a history for any checker: what its clients did and saw, one JSON object a line.
 //!
 //! The first line gives `version_order`: for each key, its values in the protocol's own order, as far as
-//! acknowledgements and reads show it. Then come the operations:
+//! acknowledgements and reads show it. If keys have first values, it also gives those, as `initial`. Then come the operations:
 //! `{"session":"A","op":"write","key":"x","value":1,"invoke":0,"return":1}`.
 //!
 //! - Writes are in the order in which they began, reads in the order in which they were answered.
@@ -66,6 +66,8 @@ pub struct Values<'a> {
     told: Told,
     /// By key: whether its values alone tell its writes apart.
     plain: Vec<bool>,
+    /// By key: the value before its first write.
+    first: Vec<Value>,
     left_out: Vec<KeyId>,
 }
 
@@ -78,9 +80,11 @@ impl<'a> Values<'a> {
         };
         records.iter().for_each(|record| told.take(record));
         let keys = (0..scenario.structure.keys).map(KeyId);
+        let is_plain = |key| told.has_plain_values(key, scenario.first_value(key));
         Self {
             names: &scenario.names,
-            plain: keys.clone().map(|key| told.has_plain_values(key)).collect(),
+            plain: keys.clone().map(is_plain).collect(),
+            first: keys.clone().map(|key| scenario.first_value(key)).collect(),
             left_out: keys.filter(|key| told.no_register.contains(*key)).collect(),
             told,
         }
@@ -98,21 +102,37 @@ impl<'a> Values<'a> {
             None => Json::Null,
         }
     }
+
+    /// The value that stands for a key before its first write.
+    fn first(&self, key: KeyId) -> Json {
+        match self.first[usize::from(key.0)] {
+            Value::Absent => Json::Null,
+            Value::Number(number) => number.into(),
+            other => self.names.value(other).into(),
+        }
+    }
 }
 
 /// The history of these records, which must be the beginning of a run.
 pub fn history(scenario: &Scenario, records: &[Record]) -> History {
     let values = Values::of(scenario, records);
     let (told, left_out) = (&values.told, values.left_out());
-    let mut orders = Map::new();
+    let (mut orders, mut initial) = (Map::new(), Map::new());
     for key in (0..scenario.structure.keys).map(KeyId) {
+        if !left_out.contains(&key) && !values.first(key).is_null() {
+            initial.insert(scenario.names.key(key).to_owned(), values.first(key));
+        }
         let order = told.version_order(key);
         if !left_out.contains(&key) && !order.is_empty() {
             let values = order.into_iter().map(|write| values.made_by(Some(write)));
             orders.insert(scenario.names.key(key).to_owned(), values.collect());
         }
     }
-    let mut text = json!({ "version_order": orders }).to_string();
+    let mut head = json!({ "version_order": orders });
+    if !initial.is_empty() {
+        head["initial"] = initial.into();
+    }
+    let mut text = head.to_string();
     text.push('\n');
     for operation in told.operations.iter().flatten() {
         let names = &scenario.names;
@@ -127,7 +147,10 @@ pub fn history(scenario: &Scenario, records: &[Record]) -> History {
             None if left_out.contains(&operation.key) => continue,
             None => (
                 names.key(operation.key).to_owned(),
-                values.made_by(operation.write),
+                match operation.write {
+                    Some(_) => values.made_by(operation.write),
+                    None => values.first(operation.key),
+                },
             ),
         };
         let line = json!({
@@ -322,9 +345,9 @@ impl Told {
         self.writes.iter().filter(move |write| write.key == key)
     }
 
-    /// Whether the values of a key tell its writes apart.
-    fn has_plain_values(&self, key: KeyId) -> bool {
-        let mut values: Vec<Value> = Vec::new();
+    /// Whether the values of a key tell its writes apart, and from its first value.
+    fn has_plain_values(&self, key: KeyId, first: Value) -> bool {
+        let mut values = vec![first];
         for write in self.writes_to(key) {
             match write.value {
                 Some(value @ (Value::Number(_) | Value::Text(_))) if write.sets => {

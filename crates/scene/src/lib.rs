@@ -51,7 +51,7 @@ pub use picture::shape::{Form, Shape, upright};
 pub use picture::tone::{Hue, Tone};
 pub use query::beats::{
     all_lines, beats, beats_of_both, first_breaks, first_of, is_about, is_told, own_promises,
-    own_violation, told_breaks, told_lines,
+    own_violation, told_breaks, told_lines, told_steps,
 };
 pub use query::discards::{DiscardedWrite, discarded_writes};
 pub use query::focus::stale_answers;

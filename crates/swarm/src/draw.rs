@@ -29,7 +29,53 @@ pub fn document(seed: u64) -> Json {
     }
     declared(&mut document, seed);
     applications(&mut document, seed);
+    pins(&mut document, seed);
     document
+}
+
+/// Sometimes adds first values, names, reads that name their copies, and clients that coordinate. They have their own dice.
+fn pins(document: &mut Json, seed: u64) {
+    let mut dice = Dice::of(seed ^ 0x7069_6e73);
+    if !dice.percent(12) {
+        return;
+    }
+    if dice.percent(60) {
+        document["start"]["a"] = match document["clients"][0]["random"]["changes"] == "items" {
+            true => json!(["milk", "jam"]),
+            false => json!(-7),
+        };
+    }
+    if document["protocol"]["kind"] != "leaderless" {
+        return;
+    }
+    let protocol = document["protocol"].clone();
+    let names = ["A", "B", "C", "Dakar", "Quito", "Oslo", "Lima"];
+    let nodes = protocol["nodes"].as_u64().expect("a number") as usize;
+    let has_nodes = protocol["coordinator"] == "node";
+    let counts_any = fields::READ_QUORUM.chosen(document) == Some("r");
+    if protocol["nodes"] == protocol["copies"] && counts_any {
+        let read = |_| {
+            let first = dice.below(nodes as u64) as usize;
+            let ask = &names[first..(first + dice.between(1, 2) as usize).min(nodes)];
+            let mut read = json!({ "wait_ms": dice.between(0, 500), "read": ["a"], "ask": ask });
+            if has_nodes && dice.percent(50) {
+                read["via"] = dice.pick(&names[..nodes]).into();
+            }
+            read
+        };
+        let does: Vec<Json> = (0..6).map(read).collect();
+        let clients = document["clients"].as_array_mut().expect("a list");
+        clients.push(json!({ "name": "Picker", "does": does }));
+    }
+    let mut script = document["script"].to_string();
+    for (usual, name) in ["D", "E", "F", "G"].iter().zip(&names[3..]) {
+        script = script.replace(&format!("\"{usual}\""), &format!("\"{name}\""));
+    }
+    document["script"] = script.parse().expect("only names have changed");
+    document["protocol"]["names"] = json!(names);
+    if !has_nodes && protocol["versions"] == "timestamps" {
+        document["protocol"]["coordinator"] = "client".into();
+    }
 }
 
 /// Sometimes adds hand-overs, a refill, own routing and a pool. They have their own dice.
@@ -120,6 +166,8 @@ pub fn values(field: &Field, draw: &Draw) -> Vec<Json> {
         (DrawnValues::Among(numbers), _) => numbers.iter().copied().map(Json::from).collect(),
         (DrawnValues::Between(first, last), _) => (first..=last).map(Json::from).collect(),
         (_, FieldForm::Flag) => vec![false.into(), true.into()],
+        // Clients can't coordinate with every other setting: see `pins`.
+        _ if field.pointer == fields::COORDINATOR.pointer => vec!["proxy".into(), "node".into()],
         _ => field.choices().iter().copied().map(Json::from).collect(),
     }
 }

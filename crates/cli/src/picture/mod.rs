@@ -88,8 +88,11 @@ fn retold(scenario: Scenario, story: &Scenario) -> Result<Still, String> {
         .filter(|(field, _)| scenario.document.get(field) == story.document.get(field))
         .map(|(field, nothing)| (format!("/{field}"), nothing))
         .collect();
-    let scenario = changed(&scenario, &untold)?;
-    let has_lost_its_lines = scenario.narration.is_empty() && !story.narration.is_empty();
+    let mut scenario = changed(&scenario, &untold)?;
+    if scenario.step_lines() == story.step_lines() {
+        scenario.remove_step_lines();
+    }
+    let has_lost_its_lines = !scenario.is_narrated() && story.is_narrated();
     let is_comparable = has_lost_its_lines && scenario.clients == story.clients;
     let mut still = Still::of(scenario, None);
     if is_comparable {

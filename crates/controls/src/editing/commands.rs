@@ -154,10 +154,7 @@ pub fn of_links(run: &dyn Run, place: Place) -> Option<CommandGroup> {
         .filter(|link| link.from == place || link.to == place)
         .collect();
     let cut = mine.iter().filter(|link| link.cut).count();
-    let others = usize::from(scenario.structure.nodes)
-        + scenario.structure.extras().count()
-        + scenario.clients.len()
-        - 1;
+    let others = scenario.real_nodes().count() + scenario.clients.len() - 1;
     // With many leaders, a leader has the same name as its region. In a script, the name means the whole region.
     let whole_region = is_region(scenario, place);
     let mut commands = Vec::new();
@@ -306,11 +303,7 @@ fn to_message(scenario: &Scenario, all: &[Underway], message: &Underway) -> Comm
 /// The places that exchange messages with this one.
 pub fn neighbours(run: &dyn Run, place: Place) -> Vec<Place> {
     let scenario = run.scenario();
-    let structure = &scenario.structure;
-    let nodes = structure
-        .replicas()
-        .chain(structure.extras())
-        .map(Place::Node);
+    let nodes = scenario.real_nodes().map(Place::Node);
     let clients = (0..scenario.clients.len() as u8).map(|client| Place::Client(ClientId(client)));
     let talk = |other: &Place| *other != place && do_talk(run, place, *other);
     nodes.chain(clients).filter(talk).collect()
@@ -319,10 +312,11 @@ pub fn neighbours(run: &dyn Run, place: Place) -> Vec<Place> {
 fn do_talk(run: &dyn Run, one: Place, other: Place) -> bool {
     let structure = &run.scenario().structure;
     let settings = run.settings();
+    let are_coordinators = run.scenario().clients_coordinate();
     match (one, other) {
         (Place::Client(_), Place::Client(_)) => false,
         (Place::Node(node), Place::Client(_)) | (Place::Client(_), Place::Node(node)) => {
-            match structure.proxy() {
+            match structure.proxy().filter(|_| !are_coordinators) {
                 Some(proxy) => node == proxy,
                 None => !structure.is_manager(node),
             }

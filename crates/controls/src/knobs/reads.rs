@@ -47,6 +47,9 @@ pub fn knobs(board: &Board) -> Knob {
         ProtocolKind::Leaderless => &POLICIES[1..PLAIN],
     };
     let means = match proxied {
+        true if board.chosen(&fields::COORDINATOR) == "client" => {
+            "Each client asks R copies itself.".to_owned()
+        }
         true => "Every request goes to the proxy, which asks R copies.".to_owned(),
         false => scene::reads_words(policy, board.kind()),
     };

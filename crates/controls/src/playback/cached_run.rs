@@ -107,9 +107,7 @@ impl CachedRun {
         let is_changed = |cached: &Rc<RefCell<CachedRun>>| {
             let cached = cached.borrow();
             let old = cached.run.scenario();
-            new.narration.is_empty()
-                && new.title.starts_with(&old.title)
-                && new.clients == old.clients
+            !new.is_narrated() && new.title.starts_with(&old.title) && new.clients == old.clients
         };
         self.before = before.filter(is_changed).map(|cached| Before {
             cached,

@@ -19,7 +19,7 @@ use crate::primitives::time::SimTime;
 use crate::promise::{State, Violation};
 use crate::protocol::{Message, Replica};
 use crate::run;
-use crate::scenario::{Names, ProtocolKind, ReadPolicy, Scenario, limits, remove_step_lines};
+use crate::scenario::{Names, ProtocolKind, ReadPolicy, Scenario, limits};
 use crate::view::NodeView;
 
 /// The time between two events, in microseconds. The first one that works is used: a person can follow long ones
@@ -213,9 +213,7 @@ impl<'a> Plan<'a> {
             return None;
         };
         let end = |place: Place| match (place, message.carries().op) {
-            (Place::Node(node), Some(op)) if Some(node) == self.original.structure.proxy() => {
-                Place::Client(op.client)
-            }
+            (Place::Node(node), Some(op)) => self.original.place_of(node, op),
             _ => place,
         };
         Some((end(letter.from), end(letter.to)))
@@ -250,8 +248,11 @@ impl<'a> Plan<'a> {
             [] => seed,
             _ => draws::seed_for(original, &self.wishes),
         };
-        let mut document = original.document.clone();
-        remove_step_lines(&mut document);
+        let mut document = {
+            let mut untold = original.clone();
+            untold.remove_step_lines();
+            untold.document
+        };
         let mut after_us = self.now_us;
         let mut deliveries = self.deliveries.clone();
         // Messages that did not matter arrive after everything else.

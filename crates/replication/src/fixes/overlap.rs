@@ -91,6 +91,9 @@ pub(super) fn proves(scenario: &Scenario, goal: &Goal) -> bool {
     counts_copies(scenario)
         && goal.keep.is_empty()
         && scenario.script.is_empty()
+        && !scenario
+            .client_ids()
+            .any(|client| scenario.pins_routes(client))
         && settings.sloppy.is_none()
         && settings.tombstone_expires_us.is_none()
         && (0..structure.keys).map(KeyId).all(overlaps)

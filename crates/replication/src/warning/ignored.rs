@@ -73,6 +73,7 @@ fn in_run(scenario: &Scenario, records: &[Record], end: SimTime) -> Vec<Warning>
                 let node = scenario.names.node(node);
                 Some(format!("does not make {node} the leader: {why}."))
             }),
+            _ if entry.does == Intervention::NOTHING => None,
             Intervention::Drop(_) | Intervention::Delay { .. } => no_message(entry, records),
             _ => None,
         };

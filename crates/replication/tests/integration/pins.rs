@@ -301,3 +301,23 @@ fn what_makes_no_sense_is_refused() {
         assert!(refusal.contains(says), "{refusal}");
     }
 }
+
+#[test]
+fn a_history_has_the_first_values_and_tells_a_write_of_the_same_value_apart() {
+    let lines = |figure: &Scenario| -> Vec<Json> {
+        let history = replication::history::history(figure, finished(figure, 1).records());
+        history
+            .text
+            .lines()
+            .map(|line| line.parse().unwrap())
+            .collect()
+    };
+    let plain = lines(&read_that_misses());
+    assert_eq!(plain[0]["initial"], json!({ "x": 0 }));
+    assert_eq!([&plain[1]["value"], &plain[2]["value"]], [1, 0]);
+    let same = lines(&read_that_misses().with("/start/x", json!(1)).unwrap());
+    assert_eq!(
+        [&same[1]["value"], &same[2]["value"]],
+        [&json!("1 (#1)"), &json!(1)]
+    );
+}

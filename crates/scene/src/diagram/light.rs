@@ -141,6 +141,7 @@ fn place(now: &Moment<'_>, record: &Record) -> Option<Place> {
         Kind::Lost { .. } | Kind::Dropped | Kind::Delayed { .. } => {
             Some(now.message(record.cause?)?.1.from)
         }
+        Kind::Acknowledged { node, op, .. } => Some(now.run.scenario().place_of(node, op)),
         Kind::Appended { node, .. }
         | Kind::Persisted { node, .. }
         | Kind::Applied { node, .. }
@@ -148,7 +149,6 @@ fn place(now: &Moment<'_>, record: &Record) -> Option<Place> {
         | Kind::Discarded { node, .. }
         | Kind::Stored { node, .. }
         | Kind::Served { node, .. }
-        | Kind::Acknowledged { node, .. }
         | Kind::FellBack { node, .. }
         | Kind::InSync { node, .. }
         | Kind::Promoted { node, .. }

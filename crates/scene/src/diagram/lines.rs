@@ -62,7 +62,11 @@ pub(super) fn lines(now: &Moment<'_>, plan: &Plan<'_>, focus: &Focus) -> Vec<Sla
         let lost = trip.is_cut_short() && to.x <= plan.plot.right();
         let (from, to) = plan.clipped(from, to);
         let write = now.write_carried(&message);
-        let is_first = message.kind == MessageKind::Write && window.holds(record.at.0);
+        let is_request = matches!(
+            (message.from, message.kind),
+            (Place::Client(_), MessageKind::Write | MessageKind::Store)
+        );
+        let is_first = is_request && window.holds(record.at.0);
         Some(Slant {
             seq: *seq,
             during,

@@ -37,7 +37,7 @@ pub(super) struct Plan<'a> {
 impl<'a> Plan<'a> {
     pub fn of(now: &Moment<'_>, width: f64, height: f64, axis: &'a Axis) -> Plan<'a> {
         let clients = now.clients().iter().map(|client| Place::Client(client.id));
-        let nodes = now.nodes().iter().map(|node| Place::Node(node.id));
+        let nodes = now.real_nodes().iter().map(|node| Place::Node(node.id));
         // The proxy is between the clients and the replicas.
         let (proxies, replicas): (Vec<Place>, Vec<Place>) =
             nodes.partition(|place| matches!((place, now.structure.proxy()), (Place::Node(node), Some(proxy)) if *node == proxy));

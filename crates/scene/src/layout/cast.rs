@@ -82,7 +82,11 @@ impl Cast {
 /// A proxy that only passes requests on adds nothing, and is left out. Then its messages travel between the people and
 /// the copies, and the hops between a client and the proxy are not shown.
 pub fn draws_proxy(scenario: &Scenario) -> bool {
-    let Some(proxy) = scenario.structure.proxy() else {
+    let Some(proxy) = scenario
+        .structure
+        .proxy()
+        .filter(|_| !scenario.clients_coordinate())
+    else {
         return false;
     };
     let is_it = |node: &Target| matches!(node, Target::Node(NodeId(id)) if *id == proxy.0);

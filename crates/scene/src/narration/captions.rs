@@ -11,7 +11,7 @@ use crate::narration::state::state_words;
 use crate::phrases::promises::tally;
 use crate::picture::tone::Tone;
 use crate::quantity::listed;
-use crate::query::beats::{is_about, lines, told_breaks};
+use crate::query::beats::{Told, has_own_lines, is_about, lines, told_breaks};
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::query::trace_index::Acked;
@@ -92,8 +92,8 @@ pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolat
     let now = Moment::of(run, index);
     let is_edge =
         |after: usize| after == 0 && now.now_us == 0 || after == usize::MAX && is_over(&now);
-    let edge = lines(&now, index).find(|(after, _)| is_edge(*after));
-    if let (None, Some((_, say))) = (focus, edge) {
+    let edge = lines(&now, index).find(|line| line.at.0 == 0 && is_edge(line.after));
+    if let (None, Some(Told { say, .. })) = (focus, edge) {
         return Caption {
             headline: stopped(first_sentence(say).0),
             text: state_words(&now),
@@ -103,8 +103,10 @@ pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolat
         return untold(&now);
     };
     let at = violation.at.index() + 1;
-    let told = lines(&now, index).filter(|(after, _)| *after == at).last();
-    let told = told.map_or(&*violation.title, |(_, say)| say);
+    let told = lines(&now, index)
+        .filter(|line| line.after == at && line.at.0 <= now.now_us)
+        .last();
+    let told = told.map_or(&*violation.title, |line| line.say);
     if focus.is_none() && !is_over(&now) && is_past(&now, at, told) {
         return untold(&now);
     }
@@ -187,22 +189,28 @@ fn narration<'a>(
     focus: Option<&'a AnyViolation>,
 ) -> Option<&'a str> {
     let moment_of = |violation: &AnyViolation| violation.at.index() + 1;
-    let broken = last_broken(now).map(|violation| (moment_of(violation), violation.title.as_str()));
+    let broken =
+        last_broken(now).map(|violation| Told::after(now, moment_of(violation), &violation.title));
     let is_over = is_over(now);
     let said = lines(now, index);
-    let line = said.filter(|(after, _)| *after <= now.happened || *after == usize::MAX && is_over);
+    let line = said.filter(|line| {
+        line.after <= now.happened && line.at.0 <= now.now_us || line.after == usize::MAX && is_over
+    });
     // If one record sets off several lines, the last one in the list counts. A line comes before a broken promise.
-    let line = line.max_by_key(|(after, _)| *after);
+    let line = line.max_by_key(|line| (line.after, line.at));
     if let Some(violation) = focus
-        && line.is_none_or(|(at, _)| at != moment_of(violation))
+        && line.is_none_or(|line| line.after != moment_of(violation))
     {
         return Some(&violation.title);
     }
-    let (at, say) = broken.into_iter().chain(line).max_by_key(|(at, _)| *at)?;
+    let Told { after, say, .. } = broken
+        .into_iter()
+        .chain(line)
+        .max_by_key(|line| line.after)?;
     // In a told story each line stays until the next one: what is said between them would contradict it.
-    let is_told = !now.run.scenario().narration.is_empty();
+    let is_told = has_own_lines(now.run, index);
     // At the end of a run that nobody tells, what was broken last matters more than what the copies have now.
-    match !is_told && !is_over && is_past(now, at, say) {
+    match !is_told && !is_over && is_past(now, after, say) {
         true => Some(""),
         false => Some(say),
     }

@@ -10,7 +10,9 @@ use replication::trace::{Action, Kind, Outcome};
 
 use crate::narration::branches::change_words;
 use crate::quantity::{duration, listed};
-use crate::query::beats::{first_breaks, is_about, numbered, set_off, told_breaks};
+use crate::query::beats::{
+    Told, first_breaks, is_about, numbered, set_off, step_lines, told_breaks,
+};
 use crate::query::index::{Line, SceneIndex};
 use crate::query::moment::Moment;
 
@@ -37,7 +39,11 @@ pub fn retell(
 ) {
     let same = in_common(run, before, index.in_common());
     let (now, before) = (Moment::of(run, index), Moment::of(before, its));
-    let lines = retold(&now, &before, same, by, others);
+    let mut lines = retold(&now, &before, same, by, others);
+    // A step keeps its line as long as nothing differs.
+    let is_with_a_record = |line: &Told<'_>| line.at == Told::after(&before, line.after, "").at;
+    let kept = step_lines(&before, its).filter(|line| line.after <= same && is_with_a_record(line));
+    lines.extend(kept.map(|line| (line.after, line.say.to_owned())));
     index.tell(lines, same);
 }
 

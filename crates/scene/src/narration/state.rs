@@ -402,8 +402,8 @@ fn leadership_words(now: &Moment<'_>) -> Option<String> {
 fn waiting_words(now: &Moment<'_>) -> Option<String> {
     let waits = |node: &&NodeView| node.up;
     let waiting = now.nodes().iter().filter(waits).flat_map(|node| {
-        let name = now.names.node(node.id);
-        node.waiting.iter().map(move |waiting| (name, waiting))
+        let waiting = node.waiting.iter();
+        waiting.map(move |waiting| (now.worker(node.id, waiting.op), waiting))
     });
     let (name, waiting) = waiting
         .filter(|(_, waiting)| waiting.write.is_some())
@@ -431,7 +431,10 @@ fn progress_words(now: &Moment<'_>, acked: &Acked) -> String {
         false => now.names.node(acked.by).to_owned(),
     };
     let number = acked.write.0;
-    let said = format!("{} said “done” for #{number}.", capital(&by));
+    let said = match now.run.scenario().clients_coordinate() {
+        true => format!("#{number} is “done”."),
+        false => format!("{} said “done” for #{number}.", capital(&by)),
+    };
     let Some(key) = now.index.write(acked.write).map(|facts| facts.key) else {
         return said;
     };

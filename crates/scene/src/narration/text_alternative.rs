@@ -23,7 +23,7 @@ pub fn text_twin(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
         let aside = aside.map_or(String::new(), |(_, said)| format!(", and {said}"));
         format!("{} {doing}{aside}.", now.names.client(client.id))
     }));
-    lines.extend(now.nodes().iter().map(|node| node_line(&now, node)));
+    lines.extend(now.real_nodes().iter().map(|node| node_line(&now, node)));
     for key in (0..now.structure.keys).map(KeyId) {
         if let Some(truth) = truth(&now, key) {
             let (name, value) = (now.names.key(key), truth.value(&now));

@@ -109,7 +109,7 @@ pub(crate) fn cuts(links: &[LinkView]) -> Vec<(Places, Places, bool)> {
 }
 
 fn everywhere(moment: &Moment<'_>) -> Places {
-    let nodes = (0..moment.nodes().len()).map(|i| Place::Node(NodeId(i as u8)));
+    let nodes = (0..moment.real_nodes().len()).map(|i| Place::Node(NodeId(i as u8)));
     let clients = (0..moment.clients().len()).map(|i| Place::Client(ClientId(i as u8)));
     nodes.chain(clients).collect()
 }

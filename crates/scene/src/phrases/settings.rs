@@ -199,7 +199,10 @@ pub fn reads_words(policy: ReadPolicy, kind: ProtocolKind) -> String {
         (ReadPolicy::Any, MultiLeader) => {
             "Each read goes to a random replica in any region. So clients may miss their own writes, and may go back in time."
         }
-        (ReadPolicy::Sticky, SingleLeader | MultiLeader) => {
+        (ReadPolicy::Sticky, MultiLeader) => {
+            "Each client reads and writes at one leader until that stops answering. So it sees its own writes, but may miss those of others. A client that only reads stays with any one replica."
+        }
+        (ReadPolicy::Sticky, SingleLeader) => {
             "Each client reads from one replica until that stops answering. The replica may be behind, so clients may miss their own writes. But they don’t go back in time, unless a failover discards what they saw."
         }
         (ReadPolicy::Nearest, SingleLeader | MultiLeader) => {

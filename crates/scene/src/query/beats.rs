@@ -4,8 +4,8 @@ use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, Promise, PromiseId};
 use replication::run::Run;
-use replication::scenario::{Narration, NarrationEvent, Scenario};
-use replication::trace::Kind;
+use replication::scenario::{Cue, Narration, NarrationEvent, Scenario};
+use replication::trace::{Kind, Seq};
 
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
@@ -25,7 +25,7 @@ pub fn beats(run: &dyn Run, index: &SceneIndex) -> Vec<SimTime> {
         .turns()
         .iter()
         .filter_map(|seq| records.get(seq.index()))
-        .filter(|record| run.scenario().narration.is_empty() && is_turn(&record.kind))
+        .filter(|record| !has_own_lines(run, index) && is_turn(&record.kind))
         .map(|record| record.at);
     let end = run.ended().map(|(_, at)| at);
     let mut beats: Vec<SimTime> = std::iter::once(SimTime::ZERO)
@@ -42,43 +42,94 @@ pub fn beats(run: &dyn Run, index: &SceneIndex) -> Vec<SimTime> {
 /// The lines of the narration and their moments, as far as the run is known. They are in the order of the scenario,
 /// without the line for the end.
 pub fn told_lines<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Vec<(SimTime, &'a str)> {
-    let records = run.records();
     let now = Moment::of(run, index);
-    let told = lines(&now, index).filter(|(after, _)| *after != usize::MAX);
-    let told = told.map(|(after, say)| {
-        let last = after.checked_sub(1).and_then(|last| records.get(last));
-        (last.map_or(SimTime::ZERO, |record| record.at), say)
-    });
-    told.collect()
+    let told = lines(&now, index).filter(|line| line.after != usize::MAX);
+    told.map(|line| (line.at, line.say)).collect()
+}
+
+/// Only the lines that steps and entries of the script have, in order of time.
+pub fn told_steps<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Vec<(SimTime, &'a str)> {
+    let now = Moment::of(run, index);
+    let mut told: Vec<_> = step_lines(&now, index)
+        .map(|line| (line.at, line.say))
+        .collect();
+    told.sort_by_key(|(at, _)| *at);
+    told
+}
+
+/// Whether the author of a run's scenario tells it.
+pub(crate) fn has_own_lines(run: &dyn Run, index: &SceneIndex) -> bool {
+    !run.scenario().narration.is_empty() || !index.step_lines().is_empty()
 }
 
 /// Whether a run has any narration.
 pub fn is_told(run: &dyn Run, index: &SceneIndex) -> bool {
-    !run.scenario().narration.is_empty() || !index.retold().is_empty()
+    has_own_lines(run, index) || !index.retold().is_empty()
 }
 
 /// Every line of the narration, as far as the run is known.
 pub fn all_lines<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Vec<&'a str> {
     let now = Moment::of(run, index);
-    lines(&now, index).map(|(_, say)| say).collect()
+    lines(&now, index).map(|line| line.say).collect()
 }
 
-/// Each line of the narration, with the number of records after which it is said, as far as the run is known.
-/// `usize::MAX` is the end.
-pub(crate) fn lines<'a>(
+/// A line of the narration, and its place in a run.
+#[derive(Clone, Copy)]
+pub(crate) struct Told<'a> {
+    /// The number of records after which it is said. `usize::MAX` is the end.
+    pub after: usize,
+    /// The time from which it is said, once these records have happened.
+    pub at: SimTime,
+    pub say: &'a str,
+}
+
+impl<'a> Told<'a> {
+    /// A line that is said with the last of so many records.
+    pub fn after(now: &Moment<'_>, after: usize, say: &'a str) -> Self {
+        let last = after
+            .checked_sub(1)
+            .and_then(|last| now.run.records().get(last));
+        let at = last.map_or(SimTime::ZERO, |record| record.at);
+        Told { after, at, say }
+    }
+}
+
+/// The lines of the steps and of the script, as far as the run is known.
+pub(crate) fn step_lines<'a>(
     now: &Moment<'a>,
     index: &'a SceneIndex,
-) -> impl Iterator<Item = (usize, &'a str)> {
+) -> impl Iterator<Item = Told<'a>> {
+    let (run, records) = (now.run, now.run.records());
+    index.step_lines().iter().filter_map(move |(cue, say)| match *cue {
+        Cue::Ended(op) => {
+            let (ended, _) = now.index.op(op)?.ended?;
+            // If the step sees something wrong, its line is the one about that.
+            let is_its = |seq: &Seq| matches!(records[seq.index()].kind, Kind::Saw { op: of, .. } if of == op);
+            let wrong = told_breaks(run).map(|violation| violation.at).filter(is_its);
+            Some(Told::after(now, wrong.last().unwrap_or(ended).index() + 1, say))
+        }
+        Cue::At(at) => {
+            let after = records.partition_point(|record| record.at <= at);
+            let is_reached = after < records.len() || run.ended().map_or(run.now(), |(_, end)| end) >= at;
+            is_reached.then_some(Told { after, at, say })
+        }
+        _ => None,
+    })
+}
+
+/// Each line of the narration, as far as the run is known.
+pub(crate) fn lines<'a>(now: &Moment<'a>, index: &'a SceneIndex) -> impl Iterator<Item = Told<'a>> {
     let narration = &now.run.scenario().narration;
     let own = numbered(narration).filter_map(|(line, number)| {
         let after = match line.on {
             NarrationEvent::End => now.run.ended().map(|_| usize::MAX),
             event => set_off(now, event, number),
         };
-        Some((after?, line.say.as_str()))
+        Some(Told::after(now, after?, &line.say))
     });
     let retold = index.retold().iter();
-    own.chain(retold.map(|(after, say)| (*after, say.as_str())))
+    let retold = retold.map(|(after, say)| Told::after(now, *after, say));
+    own.chain(step_lines(now, index)).chain(retold)
 }
 
 /// The key moments of two runs that share a cursor: those of the first run, the moment at which the runs diverge, and
@@ -141,10 +192,9 @@ pub fn is_about(run: &dyn Run, promise: PromiseId) -> bool {
     if let Some(goal) = &scenario.goal {
         return goal.keep.contains(&promise) || scenario.expect.broken.contains(&promise);
     }
-    let is_changed = scenario.narration.is_empty();
     scenario.about.is_empty()
         || scenario.about.contains(&promise)
-        || is_changed && promise != Promise::Linearizable
+        || promise != Promise::Linearizable && !scenario.is_narrated()
 }
 
 /// Each line, with the number of earlier lines that wait for the same event. So the second of them is said at the

@@ -2,8 +2,10 @@
 
 use std::cell::RefCell;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use replication::run::Run;
+use replication::scenario::{Cue, Scenario};
 
 use crate::layout::{Cast, Layout};
 use crate::query::trace_index::TraceIndex;
@@ -22,6 +24,8 @@ pub struct SceneIndex {
     placed: RefCell<Option<Placed>>,
     /// The narration of a changed story, and how many records it has in common with the one before the change.
     retold: (Vec<Line>, usize),
+    /// The lines of the steps and of the script, and the scenario that they were read from.
+    step_lines: (Vec<(Cue, String)>, Option<Arc<Scenario>>),
 }
 
 /// A layout, and the size of its stage.
@@ -40,6 +44,19 @@ impl SceneIndex {
     /// Takes in the records that are new since the last call.
     pub fn update(&mut self, run: &dyn Run) {
         self.trace.update(run);
+        let scenario = run.scenario();
+        if !(self.step_lines.1.as_ref()).is_some_and(|known| Arc::ptr_eq(known, scenario)) {
+            let mut lines = Vec::new();
+            for line in scenario.step_lines() {
+                lines.push((line.cue, line.say.to_owned()));
+            }
+            self.step_lines = (lines, Some(Arc::clone(scenario)));
+        }
+    }
+
+    /// The lines of the steps and of the script.
+    pub(crate) fn step_lines(&self) -> &[(Cue, String)] {
+        &self.step_lines.0
     }
 
     /// How many records a changed story has in common with the one before, as far as both were known.

@@ -81,6 +81,16 @@ impl<'a> Moment<'a> {
         self.nodes().iter().take(usize::from(self.structure.nodes))
     }
 
+    /// All nodes but the proxy of clients that coordinate, which is no place.
+    pub fn real_nodes(&self) -> &[NodeView] {
+        &self.nodes()[..self.run.scenario().real_nodes().count()]
+    }
+
+    /// The name of whoever works on an operation as this node: see [`Scenario::place_of`](replication::scenario::Scenario::place_of).
+    pub fn worker(&self, node: NodeId, op: OpId) -> &'a str {
+        self.place(self.run.scenario().place_of(node, op))
+    }
+
     pub fn managers(&self) -> impl Iterator<Item = &NodeView> {
         let nodes = self.nodes().iter();
         nodes.filter(|node| self.structure.is_manager(node.id))

@@ -20,6 +20,8 @@ use crate::records::{is_chatter, is_quiet};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TraceIndex {
     known: usize,
+    /// By key, its value before the first write.
+    first_values: Vec<Value>,
     last: Option<Record>,
     loud: Vec<Seq>,
     turns: Vec<Seq>,
@@ -116,6 +118,9 @@ impl TraceIndex {
             *self = TraceIndex::default();
         }
         let structure = &run.scenario().structure;
+        if self.last.is_none() {
+            self.first_values = run.scenario().first_options().first_values;
+        }
         let manner = Manner {
             kind: structure.kind,
             merges: structure.kind == ProtocolKind::MultiLeader
@@ -510,7 +515,12 @@ impl TraceIndex {
             && !unknown
             && !matches!(facts.change, Change::Call(_))
         {
-            facts.value = Some(facts.change.applied_to(before.unwrap_or_default()));
+            let first = self.first_values.get(usize::from(facts.key.0)).copied();
+            facts.value = Some(
+                facts
+                    .change
+                    .applied_to(before.or(first).unwrap_or_default()),
+            );
         }
     }
 
@@ -562,9 +572,11 @@ impl TraceIndex {
             .fronts
             .get(place)
             .and_then(|fronts| fronts.last()?.merged);
+        let first = self.first_values.get(place).copied().unwrap_or_default();
+        let after = change.applied_to(before.unwrap_or(first));
         let inserted = grown(&mut self.inserted, place);
         match change {
-            Change::Add(_) => return Some(change.applied_to(before.unwrap_or_default())),
+            Change::Add(_) => return Some(after),
             Change::Insert(item) => inserted.push((item, version)),
             // A remove takes out only the inserts that it had seen.
             Change::Remove(item) => {
@@ -572,9 +584,9 @@ impl TraceIndex {
             }
             Change::Set(_) | Change::Call(_) => return None,
         }
-        let items = inserted
-            .iter()
-            .fold(ItemSet::default(), |set, (item, _)| set.with(*item));
+        // Every remove has seen the first items.
+        let left = ItemSet(first.items().0 & after.items().0);
+        let items = inserted.iter().fold(left, |set, (item, _)| set.with(*item));
         Some(Value::Set(items))
     }
 }

@@ -72,7 +72,9 @@ impl Exchange {
                     ..
                 } if carries.op == Some(op) => {
                     if from == Place::Client(op.client) {
-                        it.asked.insert(to);
+                        // A client that coordinates asks its own proxy.
+                        it.asked
+                            .insert(now.structure.proxy().map_or(to, Place::Node));
                     } else if now.is_leaderless()
                         && matches!(message, MessageKind::Done | MessageKind::Answer)
                     {
@@ -90,6 +92,13 @@ impl Exchange {
                     let is_its = (message.carries.op, message.carries.key) == (Some(op), Some(key));
                     (counts && is_its).then_some(message.from)
                 }),
+                // A client that coordinates needs no message to hear that it has enough.
+                Kind::Acknowledged { op: of, .. } | Kind::Saw { op: of, .. }
+                    if of == op && now.is_leaderless() =>
+                {
+                    it.need = Some(it.have());
+                    break;
+                }
                 // A coordinator that is a copy itself needs no message.
                 Kind::Stored { node, write, .. } if it.write() == Some(write) => own(node),
                 Kind::Served {

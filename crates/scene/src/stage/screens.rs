@@ -208,9 +208,10 @@ fn screen_row(now: &Moment<'_>, client: &ClientView, key: KeyId) -> ScreenRow {
             false => Vec::new(),
         },
         sees_write: listed(&writes),
-        truth: truth
-            .as_ref()
-            .map_or("nothing".to_owned(), |truth| truth.value(now)),
+        truth: truth.as_ref().map_or_else(
+            || now.value(now.options().first_value(key)),
+            |truth| truth.value(now),
+        ),
         truth_things: truth_things(now, key, truth.as_ref()),
         truth_note: truth.map_or("no write is “done” yet".to_owned(), |truth| truth.note),
         stale: looked && is_old,
@@ -220,7 +221,7 @@ fn screen_row(now: &Moment<'_>, client: &ClientView, key: KeyId) -> ScreenRow {
 /// The true value of a key, as things of the story.
 fn truth_things(now: &Moment<'_>, key: KeyId, truth: Option<&Truth>) -> Vec<Thing> {
     let Some(truth) = truth else {
-        return vec![Thing::Nothing];
+        return vec![thing(now, key, now.options().first_value(key), None)];
     };
     if let Some(merged) = truth.merged {
         return vec![thing(now, key, merged, truth.writes.last().copied())];

@@ -120,7 +120,9 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
     let wire = |((from, to), why): ((Place, Place), Use)| {
         let curve = layout.route(from, to)?;
         let link = match (hidden, to) {
-            (Some(proxy), Place::Client(_)) => (from, proxy),
+            (Some(proxy), Place::Client(_)) if !now.run.scenario().clients_coordinate() => {
+                (from, proxy)
+            }
             _ => (from, to),
         };
         let ways_cut = links

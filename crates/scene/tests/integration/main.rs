@@ -9,6 +9,7 @@ mod frames;
 mod geometry;
 mod key_moments;
 mod pictures;
+mod pins;
 mod screens;
 mod stage;
 mod timeline;

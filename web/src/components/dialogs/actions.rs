@@ -13,10 +13,7 @@ use controls::editing::commands::{self, Command};
 /// A row for each replica, region and client, and one for actions on everything.
 pub fn verbs(app: &AppContext) -> Html {
     let scenario = &app.store().scenario;
-    let replicas = scenario
-        .structure
-        .replicas()
-        .chain(scenario.structure.extras());
+    let replicas = scenario.real_nodes();
     let clients = (0..scenario.clients.len() as u8).map(ClientId);
     let regions = (0..scenario.names.regions.len() as u8).map(RegionId);
     let all = app.with(|run, _| commands::of_all(run));

@@ -43,7 +43,11 @@ impl Reshape {
                 document["protocol"]["quorum"] = "sloppy".into();
                 document
             }
-            Reshape::Regions(count, nodes) => of_regions(scenario, count, nodes),
+            Reshape::Regions(count, nodes) => {
+                let mut document = of_regions(scenario, count, nodes);
+                keep_routes(&mut document, &[]);
+                document
+            }
         }
     }
 }
@@ -89,6 +93,15 @@ pub(crate) fn of_kind(scenario: &Scenario, kind: ProtocolKind) -> Json {
             document["protocol"][*name] = value.clone();
         }
     }
+    // Only with many leaders may a replica have the name of its region.
+    let is_region = |name: &String| scenario.names.nodes.contains(name);
+    if let Some(names) = old
+        .get("names")
+        .filter(|_| !scenario.names.regions.iter().any(is_region))
+    {
+        document["protocol"]["names"] = names.clone();
+    }
+    keep_routes(&mut document, &[]);
     delays::fit(&mut document, structure.kind, kind);
     let one = kind == ProtocolKind::SingleLeader;
     let fields = fields_of(&mut document);
@@ -183,6 +196,7 @@ fn of_size(scenario: &Scenario, copies: u64) -> Json {
         1 => scenario.document.clone(),
         regions => of_regions(scenario, u64::from(regions).min(nodes), nodes),
     };
+    keep_routes(&mut document, with_all_keys(scenario, copies, nodes));
     let protocol = fields_of(&mut document["protocol"]);
     protocol.insert("nodes".to_owned(), nodes.into());
     if leaderless {
@@ -229,6 +243,7 @@ fn of_spare(scenario: &Scenario, spare: u64) -> Json {
         1 => scenario.document.clone(),
         regions => of_regions(scenario, u64::from(regions).min(nodes), nodes),
     };
+    keep_routes(&mut document, with_all_keys(scenario, copies, nodes));
     let protocol = fields_of(&mut document["protocol"]);
     protocol.insert("nodes".to_owned(), nodes.into());
     protocol.insert("copies".to_owned(), copies.into());
@@ -303,6 +318,39 @@ pub(crate) fn of_regions(scenario: &Scenario, count: u64, nodes: u64) -> Json {
     document
 }
 
+/// The names of the replicas that hold every key, if there are so many copies and nodes.
+fn with_all_keys(scenario: &Scenario, copies: u64, nodes: u64) -> &[String] {
+    let structure = &scenario.structure;
+    // Each further key begins one replica later.
+    let first = if copies < nodes {
+        usize::from(structure.keys).saturating_sub(1)
+    } else {
+        0
+    };
+    let left = usize::from(structure.nodes).min(copies as usize);
+    scenario.names.nodes.get(first..left).unwrap_or_default()
+}
+
+/// Takes all other replicas than these out of each `ask` and `via`.
+fn keep_routes(document: &mut Json, names: &[String]) {
+    let is_left = |name: &Json| names.iter().any(|left| name == left);
+    for_each_request(document, |request| {
+        if let Some(Json::Array(asked)) = request.get_mut("ask") {
+            asked.retain(is_left);
+        }
+        if request
+            .get("ask")
+            .and_then(Json::as_array)
+            .is_some_and(Vec::is_empty)
+        {
+            request.remove("ask");
+        }
+        if !request.get("via").is_none_or(is_left) {
+            request.remove("via");
+        }
+    });
+}
+
 /// Limits the quorums of requests to the number of copies. With 0 copies, requests can't have quorums at all.
 fn fit_quorum(request: &mut Map<String, Json>, copies: u64) {
     for name in ["w", "r"] {
@@ -363,6 +411,33 @@ mod tests {
         let other = Scenario::from_document(other).expect("valid");
         assert_eq!(other.handovers().len(), 1);
         assert_eq!(other.document["clients"][1]["read_policy"], "leader");
+    }
+
+    #[test]
+    fn a_pinned_figure_keeps_its_names_in_every_shape() {
+        let figure = Scenario::from_document(json!({
+            "version": 1, "title": "Cities",
+            "protocol": { "kind": "leaderless", "names": ["Oslo", "Lima", "Pune"], "coordinator": "node" },
+            "clients": [{ "name": "Bob", "does": [{ "read": ["x"], "ask": ["Lima", "Pune"], "via": "Pune" }] }],
+        }));
+        let figure = figure.expect("valid");
+        let shaped = |shape: Reshape| Scenario::from_document(shape.of(&figure)).expect("valid");
+        for shape in KINDS
+            .map(Reshape::Kind)
+            .into_iter()
+            .chain([Reshape::Spare(2), Reshape::Regions(2, 3)])
+        {
+            assert_eq!(shaped(shape).names.nodes[..3], ["Oslo", "Lima", "Pune"]);
+        }
+        assert_eq!(
+            shaped(Reshape::Copies(4)).names.nodes,
+            ["Oslo", "Lima", "Pune", "D"]
+        );
+        let read = json!({ "read": ["x"], "ask": ["Lima"] });
+        assert_eq!(
+            shaped(Reshape::Copies(2)).document["clients"][0]["does"][0],
+            read
+        );
     }
 
     const KINDS: [ProtocolKind; 3] = [

@@ -81,7 +81,7 @@ pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
         // Another setting says more than another seed.
         _ => scene::change_words(&story, &scenario, (0, 0)),
     };
-    let is_untold = scenario.narration.is_empty() && !story.narration.is_empty();
+    let is_untold = !scenario.is_narrated() && story.is_narrated();
     Ok(Opened {
         scenario: Arc::new(scenario),
         name,

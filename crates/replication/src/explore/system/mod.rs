@@ -212,7 +212,7 @@ impl<R: Replica> System<R> {
         let mut system = System {
             twins: Symmetry::new(&kinds, apart.unwrap_or_default()),
             nodes: replicas + extras,
-            mortal: (replicas + extras) as u8 - u8::from(scenario.clients_coordinate()),
+            mortal: scenario.real_nodes().count() as u8,
             clients: scenario.clients.len(),
             checker: LedgerChecker::new(sought, scenario),
             bounds,

@@ -521,7 +521,7 @@ impl MultiLeader {
     fn read(&self, op: OpId, partition: PartitionId, keys: KeySet, ctx: &mut Ctx<'_, Self>) {
         let mut items = Items::new();
         for key in keys.iter() {
-            let first = ctx.options().or_first(key, Held::default()).value;
+            let first = ctx.options().first_value(key);
             for held in self.keys()[usize::from(key.0)].held_over(first) {
                 items.push((key, self.id, held));
                 ctx.note(Kind::Served {

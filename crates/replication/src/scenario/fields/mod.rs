@@ -74,7 +74,7 @@ macro_rules! options {
             /// Leaderless: whether each client is its own coordinator. It follows from [`COORDINATOR`](super::COORDINATOR).
             pub clients_coordinate: bool,
             /// By key, what copies hold before its first write. Empty if the scenario has no `start`.
-            pub(crate) first_values: Vec<crate::primitives::ids::Value>,
+            pub first_values: Vec<crate::primitives::ids::Value>,
         }
 
         impl Options {

@@ -4,16 +4,22 @@
 //! shows up by itself, in a fold of the panel. A protocol reads the option with `ctx.options()`.
 
 use super::declaration::*;
-use crate::primitives::ids::{Held, KeyId};
+use crate::primitives::ids::{Held, KeyId, Value};
 use crate::scenario::{Backlog, RestartedLeader};
 
 impl Options {
+    /// What copies hold of a key before its first write.
+    pub fn first_value(&self, key: KeyId) -> Value {
+        self.first_values
+            .get(usize::from(key.0))
+            .copied()
+            .unwrap_or_default()
+    }
+
     /// What a replica holds of a key: `held`, or the key's first value if no write has reached the replica.
     pub(crate) fn or_first(&self, key: KeyId, held: Held) -> Held {
-        match (held.version, self.first_values.get(usize::from(key.0))) {
-            (None, Some(&value)) => Held { value, ..held },
-            _ => held,
-        }
+        let value = held.version.map_or(self.first_value(key), |_| held.value);
+        Held { value, ..held }
     }
 }
 

@@ -179,16 +179,21 @@ fn named(at: &At<'_>) -> Read<System> {
 
 /// What a system puts into a document, its kind first. If the document has regions, these decide how many replicas
 /// there are. With many leaders, each leader needs a region. If the document has none, it gets three that are near
-/// one another. Without a leader, a write takes as long to another copy as the answer takes back, unless the document
+/// one another, or one for each of its names. Without a leader, a write takes as long to another copy as the answer takes back, unless the document
 /// says how long.
 fn settings(system: System, document: &Json) -> Vec<(String, Json)> {
     let kind = ("/protocol/kind".to_owned(), system.kind.clone().into());
     let has_regions = document.get("regions").is_some();
     let fits = |(pointer, _): &(String, Json)| !(has_regions && pointer == NODES);
     let near = (!has_regions && system.kind == "multi_leader").then(|| {
-        let regions = ["node-1", "node-2", "node-3"].map(|name| json!({ "name": name }));
+        let usual = json!(["node-1", "node-2", "node-3"]);
+        let names = fields::NAMES.written(document).unwrap_or(&usual).as_array();
+        let regions = names
+            .into_iter()
+            .flatten()
+            .map(|name| json!({ "name": name }));
         [
-            ("/regions", json!(regions)),
+            ("/regions", regions.collect()),
             ("/network/distance_ms", 1.into()),
         ]
     });

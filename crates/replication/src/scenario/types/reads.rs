@@ -7,7 +7,7 @@ pub enum ReadPolicy {
     Leader,
     /// Any replica, drawn for each read.
     Any,
-    /// Always the same replica, until it does not answer.
+    /// Always the same replica, until it does not answer. With many leaders, it is the one that the client writes to.
     Sticky,
     /// The nearest replica, until it does not answer.
     Nearest,

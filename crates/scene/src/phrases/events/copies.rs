@@ -28,6 +28,13 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             moment.names.key(key),
             moment.held(held)
         ),
+        Kind::Acknowledged { op, write, .. } if moment.run.scenario().clients_coordinate() => {
+            format!(
+                "{} knows that enough copies have #{}.",
+                moment.names.client(op.client),
+                write.0
+            )
+        }
         Kind::Acknowledged { node, write, .. } => {
             format!("{} says “done” for #{}.", name(node), write.0)
         }

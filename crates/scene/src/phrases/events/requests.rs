@@ -20,7 +20,7 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
 
 fn asked(moment: &Moment<'_>, message: &Message) -> Option<String> {
     let is_request = match message.kind {
-        MessageKind::Write | MessageKind::Read => true,
+        MessageKind::Write | MessageKind::Read | MessageKind::Store | MessageKind::Fetch => true,
         // Without an operation, the client only asks how far the replicas are behind.
         MessageKind::Ask => message.carries.op.is_some(),
         _ => false,

@@ -10,11 +10,11 @@ mod steps;
 use serde_json::Value as Json;
 
 pub(crate) use steps::Route;
-pub use steps::{Cue, StepLine, remove_step_lines};
+pub use steps::{Cue, StepLine};
 
 use super::clients::Mentioned;
 use super::reader::{At, Read};
-use crate::primitives::ids::Value;
+use crate::primitives::ids::{NodeId, OpId, Place, Value};
 use crate::primitives::late::Late;
 use crate::scenario::{Intervention, Scenario, Versions, fields};
 
@@ -28,6 +28,8 @@ pub(crate) struct Hooks {
     /// Checks the first values, and numbers the keys, texts and items in them.
     pub mention: fn(&Json, &mut Mentioned) -> Read<()>,
     pub first_values: fn(&Scenario) -> Vec<Value>,
+    step_lines: fn(&Scenario) -> Vec<StepLine<'_>>,
+    remove_step_lines: fn(&mut Json),
     /// Checks the rest, in a scenario whose other fields are valid.
     pub finish: fn(&mut Scenario) -> Read<()>,
 }
@@ -41,6 +43,8 @@ pub(crate) fn arrive() {
         rename: names::rename,
         mention: first_values::mention,
         first_values: first_values::by_key,
+        step_lines: steps::lines,
+        remove_step_lines: steps::remove_lines,
         finish,
     });
 }
@@ -57,6 +61,37 @@ impl Scenario {
     pub fn clients_coordinate(&self) -> bool {
         fields::clients_coordinate(&self.document)
     }
+
+    /// All nodes that something can happen to: not the proxy of clients that coordinate.
+    pub fn real_nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
+        let count = self.structure.region_by_node.len() as u8;
+        (0..count - u8::from(self.clients_coordinate())).map(NodeId)
+    }
+
+    /// The place at which a node works on an operation. That is the node, unless clients coordinate and it is their proxy.
+    pub fn place_of(&self, node: NodeId, op: OpId) -> Place {
+        match node.0 == self.structure.nodes && self.clients_coordinate() {
+            true => Place::Client(op.client),
+            false => Place::Node(node),
+        }
+    }
+
+    /// The lines in `say`: those of the clients' steps, then those of the script.
+    pub fn step_lines(&self) -> Vec<StepLine<'_>> {
+        hooks().map_or(Vec::new(), |hooks| (hooks.step_lines)(self))
+    }
+
+    /// Whether it has any line, in `narration` or in a `say`.
+    pub fn is_narrated(&self) -> bool {
+        !self.narration.is_empty() || !self.step_lines().is_empty()
+    }
+
+    /// Sets each `say` to `null`. All entries of the script stay, so the run is the same.
+    pub fn remove_step_lines(&mut self) {
+        if let Some(hooks) = hooks() {
+            (hooks.remove_step_lines)(&mut self.document);
+        }
+    }
 }
 
 fn finish(scenario: &mut Scenario) -> Read<()> {
@@ -67,6 +102,9 @@ fn finish(scenario: &mut Scenario) -> Read<()> {
         return Err(fields::COORDINATOR.refuse(&scenario.document, &allowed));
     }
     steps::check(scenario)?;
+    if scenario.narration.is_empty() && scenario.is_narrated() {
+        scenario.about = [&*scenario.expect.broken, &scenario.expect.kept].concat();
+    }
     if scenario.clients_coordinate() {
         scenario.names.nodes.push("the client".to_owned());
     }

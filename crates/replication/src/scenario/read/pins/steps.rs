@@ -35,33 +35,32 @@ pub enum Cue {
     At(SimTime),
 }
 
-impl Scenario {
-    /// The lines in `say`: those of the clients' steps, then those of the script.
-    pub fn step_lines(&self) -> Vec<StepLine<'_>> {
-        let document = &self.document;
-        let of_steps = self.step_ops().map(|op| {
-            let steps = &document["clients"][usize::from(op.client.0)]["does"];
-            (Cue::Ended(op), &steps[op.number as usize])
-        });
-        let mut begun = vec![0; self.clients.len()];
-        let of_script = self.script.iter().map(|entry| {
-            let cue = match entry.does {
-                Intervention::Do { client, .. } => {
-                    let begun = &mut begun[usize::from(client.0)];
-                    let number = OpId::SCRIPTED + std::mem::replace(begun, *begun + 1);
-                    Cue::Ended(OpId { client, number })
-                }
-                _ => Cue::At(entry.at),
-            };
-            (cue, &document["script"][usize::from(entry.entry)])
-        });
-        let lines = of_steps.chain(of_script).filter_map(|(cue, written)| {
-            let say = written["say"].as_str()?;
-            Some(StepLine { cue, say })
-        });
-        lines.collect()
-    }
+pub(super) fn lines(scenario: &Scenario) -> Vec<StepLine<'_>> {
+    let document = &scenario.document;
+    let of_steps = scenario.step_ops().map(|op| {
+        let steps = &document["clients"][usize::from(op.client.0)]["does"];
+        (Cue::Ended(op), &steps[op.number as usize])
+    });
+    let mut begun = vec![0; scenario.clients.len()];
+    let of_script = scenario.script.iter().map(|entry| {
+        let cue = match entry.does {
+            Intervention::Do { client, .. } => {
+                let begun = &mut begun[usize::from(client.0)];
+                let number = OpId::SCRIPTED + std::mem::replace(begun, *begun + 1);
+                Cue::Ended(OpId { client, number })
+            }
+            _ => Cue::At(entry.at),
+        };
+        (cue, &document["script"][usize::from(entry.entry)])
+    });
+    let lines = of_steps.chain(of_script).filter_map(|(cue, written)| {
+        let say = written["say"].as_str()?;
+        Some(StepLine { cue, say })
+    });
+    lines.collect()
+}
 
+impl Scenario {
     /// The `ask` and `via` of an operation, if it has any.
     pub(crate) fn route(&self, op: OpId) -> Option<Route> {
         let (ask, via) = (op_field(self, op, "ask"), op_field(self, op, "via"));
@@ -80,8 +79,7 @@ impl Scenario {
     }
 }
 
-/// Sets each `say` of a document to `null`. All entries of the script stay, so the run is the same.
-pub fn remove_step_lines(document: &mut Json) {
+pub(super) fn remove_lines(document: &mut Json) {
     fn entries(list: Option<&mut Json>) -> impl Iterator<Item = &mut Json> {
         list.and_then(Json::as_array_mut).into_iter().flatten()
     }
