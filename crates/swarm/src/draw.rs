@@ -29,6 +29,7 @@ pub fn document(seed: u64) -> Json {
     }
     declared(&mut document, seed);
     applications(&mut document, seed);
+    crate::variants::vary(&mut document, seed);
     document
 }
 

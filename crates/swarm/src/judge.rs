@@ -68,6 +68,7 @@ pub fn judge(scenario: &Arc<Scenario>, seed: u64) -> Outcomes {
     implications(&facts, run.as_ref(), &mut outcomes);
     denials(&facts, run.as_ref(), &mut outcomes);
     convergence(&facts, run.as_ref(), &mut outcomes);
+    crate::variants::judge(run.as_ref(), facts.disks_lost, &mut outcomes);
     one_verdict(run.as_ref(), &mut outcomes);
     outcomes
 }
@@ -166,7 +167,8 @@ impl<'a> Facts<'a> {
 
     /// Whether each copy keeps the write that reached it last.
     fn by_arrival(&self) -> bool {
-        self.scenario.first_options().winner == Winner::LastToArrive
+        let options = self.scenario.first_options();
+        options.winner == Winner::LastToArrive || options.last_to_arrive
     }
 
     /// Whether many leaders refuse conflicting writes, and no disk is lost.
@@ -224,6 +226,7 @@ impl<'a> Facts<'a> {
             && self.scenario.structure.versions == Versions::Timestamps
             && !self.disks_lost
             && !self.skewed
+            && !self.by_arrival()
             && self.overlap()
             && self.always(|s| s.sloppy.is_none() && s.tombstone_expires_us.is_none())
     }
@@ -255,11 +258,11 @@ fn names_entries(settings: &Settings) -> bool {
     matches!(settings.reads, ReadPolicy::SessionToken { .. }) && settings.token == Token::Entry
 }
 
-fn broken(run: &dyn Run, promise: Promise) -> bool {
+pub fn broken(run: &dyn Run, promise: Promise) -> bool {
     run.verdict(promise).state == State::Broken
 }
 
-fn not_linearizable(run: &dyn Run) -> Option<KeyId> {
+pub fn not_linearizable(run: &dyn Run) -> Option<KeyId> {
     let keys = (0..run.scenario().structure.keys).map(KeyId);
     keys.into_iter()
         .find(|key| matches!(linearizable(run.records(), *key), Judgement::No(_)))

@@ -10,6 +10,7 @@ mod draw;
 mod judge;
 mod judges;
 mod report;
+mod variants;
 
 use std::process::ExitCode;
 use std::sync::Arc;

@@ -209,6 +209,7 @@ impl Report {
             .flat_map(|(field, values)| values.iter().map(|value| named(field, value)));
         let all = MUST_OCCUR
             .iter()
+            .chain(crate::variants::MUST_OCCUR)
             .map(|name| (*name).to_owned())
             .chain(values);
         all.filter(|name| !self.counts.contains_key(name)).collect()

@@ -93,6 +93,17 @@ impl Error for Refused {}
 /// Refuses questions that the search can't answer.
 pub(super) fn check(scenario: &Scenario, sought: Sought, bounds: &Bounds) -> Result<(), Refused> {
     let refuse = |why: String| Err(Refused(why));
+    let options = scenario.first_options();
+    let variants = [
+        (options.chain, "chain"),
+        (scenario.delivers_causally(), "causal_delivery"),
+        (options.last_to_arrive, "last_to_arrive"),
+    ];
+    if let Some((_, name)) = variants.iter().find(|(is_on, _)| *is_on) {
+        return refuse(format!(
+            "a search can't have /protocol/{name}. A survey can try it under many seeds"
+        ));
+    }
     let allowed = LedgerChecker::allowed(&scenario.structure);
     let has_one_log =
         scenario.structure.kind == ProtocolKind::SingleLeader && scenario.structure.partitions == 1;

@@ -17,6 +17,7 @@ use crate::scenario::{Options, Settings, Structure};
 use crate::trace::{Action, Carries, DetailKind, Kind, MessageKind};
 use crate::view::NodeView;
 
+pub mod chain;
 pub(crate) mod defect;
 pub mod leaderless;
 pub mod multi_leader;
@@ -52,6 +53,16 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
 
     /// A client's request arrives.
     fn on_request(&mut self, request: Request, ctx: &mut Ctx<'_, Self>);
+
+    /// A client's request arrives, with the values that it depends on. Only causal delivery has any.
+    fn on_request_after(
+        &mut self,
+        request: Request,
+        _past: &[(KeyId, Held)],
+        ctx: &mut Ctx<'_, Self>,
+    ) {
+        self.on_request(request, ctx);
+    }
 
     /// The settings in force have changed. The replica may have to start something that was switched off.
     fn on_settings(&mut self, _: &mut Ctx<'_, Self>) {}

@@ -1,4 +1,4 @@
-//! What the first part of the page does not have: the monitors, failovers, two of the three protocols, and applications.
+//! What the first part of the page does not have: the monitors, failovers, all protocols but one, and applications.
 //!
 //! Other programs need nothing from here: see [`primitives::late`](crate::primitives::late).
 
@@ -8,6 +8,7 @@ use std::sync::Arc;
 use crate::engine::client::application;
 use crate::primitives::late::Late;
 use crate::promise::{AnyViolation, PromiseId, Verdict, Violation, Watch};
+use crate::protocol::chain::Chain;
 use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
 use crate::protocol::{Replica, single_leader};
@@ -24,6 +25,7 @@ type Open = fn(Arc<Scenario>, u64) -> Box<dyn Run>;
 /// pointers, so it does not contain their code.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Later {
+    pub chain: Open,
     pub multi_leader: Open,
     pub leaderless: Open,
     pub watch: fn(&Scenario) -> Box<dyn Watching>,
@@ -38,6 +40,7 @@ pub fn arrive() {
     applications::arrive();
     application::arrive();
     LATER.set(Later {
+        chain: open_as::<Chain>,
         multi_leader: open_as::<MultiLeader>,
         leaderless: open_as::<Leaderless>,
         watch: |scenario| Box::new(Watch::new(scenario)),

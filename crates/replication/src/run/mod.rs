@@ -45,11 +45,12 @@ pub const ENGINE: u32 = 3;
 /// ```
 ///
 /// # Panics
-/// Only with the page's feature `parts`: if the scenario has many leaders or none, and the later parts have not
+/// Only with the page's feature `parts`: if the scenario has many leaders, none or a chain, and the later parts have not
 /// [arrived](later::arrive) yet.
 pub fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
     let later = || later().expect("the page waits for the other protocols");
     let open = match scenario.structure.kind {
+        _ if scenario.is_chain() => later().chain,
         ProtocolKind::SingleLeader => open_as::<SingleLeader>,
         ProtocolKind::MultiLeader => later().multi_leader,
         ProtocolKind::Leaderless => later().leaderless,

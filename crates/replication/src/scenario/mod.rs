@@ -28,6 +28,7 @@ pub use read::lenient_json::text_of;
 pub use read::network::PEER_MS;
 pub use read::reader::ScenarioError;
 pub use read::shown_as::ShownAs;
+pub use read::variants::not_for_a_chain;
 pub use types::*;
 
 /// A valid scenario.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use super::{Asked, Gauge, Survey};
 use crate::engine::world::{Fresh, World};
 use crate::protocol::Replica;
+use crate::protocol::chain::Chain;
 use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
 use crate::protocol::single_leader::SingleLeader;
@@ -29,6 +30,7 @@ impl Surveyor {
         let gauge = Gauge::new(scenario, &survey.asked);
         Surveyor {
             runner: match scenario.structure.kind {
+                _ if scenario.is_chain() => runner::<Chain>(scenario, gauge),
                 ProtocolKind::SingleLeader => runner::<SingleLeader>(scenario, gauge),
                 ProtocolKind::MultiLeader => runner::<MultiLeader>(scenario, gauge),
                 ProtocolKind::Leaderless => runner::<Leaderless>(scenario, gauge),

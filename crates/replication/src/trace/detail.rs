@@ -6,7 +6,7 @@
 use serde::Serialize;
 
 use super::Seq;
-use crate::primitives::ids::{Held, NodeId, OpId};
+use crate::primitives::ids::{Held, NodeId, OpId, Vector, WriteId};
 use crate::primitives::time::SimTime;
 
 /// One more thing that happened.
@@ -36,5 +36,41 @@ pub enum DetailKind {
         op: OpId,
         /// The written value, and its siblings among the earlier writes that this node took.
         values: Vec<Held>,
+    },
+    /// Causal delivery: a write is on a replica's disk.
+    #[non_exhaustive]
+    Clocked {
+        /// The replica.
+        node: NodeId,
+        /// The write.
+        write: WriteId,
+        /// The write's vector clock.
+        stamp: Vector,
+        /// The replica's vector clock from now on.
+        clock: Vector,
+    },
+    /// Causal delivery: a write has reached a replica before one that it depends on, and waits.
+    #[non_exhaustive]
+    HeldBack {
+        /// The replica.
+        node: NodeId,
+        /// The write.
+        write: WriteId,
+        /// The write's vector clock.
+        stamp: Vector,
+        /// What the replica's clock must reach: the stamp without the write itself.
+        needs: Vector,
+        /// The replica's vector clock.
+        clock: Vector,
+    },
+    /// Causal delivery: a leader lacks a write that a client has seen elsewhere. So that client's write waits.
+    #[non_exhaustive]
+    WriteParked {
+        /// The leader.
+        node: NodeId,
+        /// The client's write.
+        write: WriteId,
+        /// The write that the client has seen.
+        awaited: WriteId,
     },
 }

@@ -22,3 +22,4 @@ mod regressions;
 mod reported;
 mod targets;
 mod time_travel;
+mod variants;

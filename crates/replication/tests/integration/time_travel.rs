@@ -6,6 +6,7 @@ use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};
 use replication::primitives::time::SimTime;
 use replication::protocol::Replica;
+use replication::protocol::chain::Chain;
 use replication::protocol::leaderless::Leaderless;
 use replication::protocol::multi_leader::MultiLeader;
 use replication::protocol::single_leader::SingleLeader;
@@ -95,6 +96,7 @@ fn looking_ahead_makes_the_whole_run_and_leaves_the_cursor() {
 fn seek_back_equals_never_having_gone() {
     for (name, scenario) in shipped() {
         match scenario.structure.kind {
+            _ if scenario.is_chain() => wander::<Chain>(&name, &scenario),
             ProtocolKind::SingleLeader => wander::<SingleLeader>(&name, &scenario),
             ProtocolKind::MultiLeader => wander::<MultiLeader>(&name, &scenario),
             ProtocolKind::Leaderless => wander::<Leaderless>(&name, &scenario),

@@ -3,6 +3,7 @@
 //! Most clients have none of this. The engine reaches it only through [`Hooks`], so the first part of the page does not
 //! contain it.
 
+use super::library::Library;
 use super::{Busy, Client, ClientCtx, ClientEffect, partition_bit};
 use crate::primitives::ids::{Change, ClientId, KeySet, NodeId, OpId, PartitionId, Position};
 use crate::primitives::late::Late;
@@ -57,6 +58,7 @@ pub(super) struct Application {
     received: Option<(u32, Option<Sent>)>,
     /// The keys whose last read got an answer.
     answered: KeySet,
+    library: Option<Library>,
     pool: Option<Pool>,
     /// By partition: where the pool is connected, and since when.
     connections: [Option<(NodeId, SimTime)>; PARTITIONS],
@@ -96,8 +98,9 @@ impl Application {
 }
 
 fn equip(clients: &mut [Client], scenario: &Scenario) {
+    let library = Library::of(scenario);
     for (client, needs_one) in clients.iter_mut().zip(scenario.applications()) {
-        if !needs_one || client.application.is_some() {
+        if !needs_one && library.is_none() || client.application.is_some() {
             continue;
         }
         let id = client.id;
@@ -109,9 +112,11 @@ fn equip(clients: &mut [Client], scenario: &Scenario) {
             steps: (0..scenario.steps_of(id).len() as u32).map(step).collect(),
             received: None,
             answered: KeySet::default(),
+            library,
             pool: scenario.pool(id),
             connections: CONNECTED,
         }));
+        library.inspect(|library| library.equip(client));
         let mut policies = scenario.own_read_policies(id).into_iter();
         client.own_budget = policies.find(|policy| matches!(policy, ReadPolicy::LagBudget { .. }));
     }
@@ -119,11 +124,18 @@ fn equip(clients: &mut [Client], scenario: &Scenario) {
 
 fn settle(clients: &mut [Client], acted: usize, ctx: &mut ClientCtx<'_>) -> Woken {
     use_pool(&mut clients[acted], ctx);
+    if let Some(library) = library_of(&clients[acted]) {
+        library.settle(&mut clients[acted], ctx);
+    }
     let woken = |client: ClientId| {
         let due = receive(clients, usize::from(client.0), ctx)?;
         Some((client, due.since_us(ctx.now)))
     };
     ctx.scenario.client_ids().filter_map(woken).collect()
+}
+
+fn library_of(client: &Client) -> Option<Library> {
+    client.application.as_ref()?.library
 }
 
 /// If a client waits for a step that is over, this makes its own step due, and returns when.
@@ -230,6 +242,9 @@ fn checks_its_lead(settings: &Settings) -> bool {
 }
 
 fn end(client: &mut Client, busy: &Busy, outcome: Outcome, now: SimTime) {
+    if let Some(library) = library_of(client) {
+        library.end(client, busy, outcome);
+    }
     let Some(application) = &mut client.application else {
         return;
     };

@@ -10,6 +10,7 @@
 //! within half of the timeout, the client tries the leader that it knew.
 
 pub(crate) mod application;
+mod library;
 
 use std::collections::VecDeque;
 
@@ -62,6 +63,8 @@ pub struct Client {
     believes: Vec<Value>,
     /// Version vectors: what it has seen and written, by key.
     contexts: Vec<Vector>,
+    /// Causal delivery: the values that its next write depends on.
+    pub(super) past: Vec<(KeyId, Held)>,
     /// The latest entry that it was told of or saw, by partition.
     tokens: Vec<Position>,
     reported: Reported,
@@ -158,6 +161,7 @@ impl Client {
             seen: vec![Held::default(); usize::from(structure.keys)],
             siblings: Vec::new(),
             contexts: vec![Vector::default(); usize::from(structure.keys)],
+            past: Vec::new(),
             tokens: vec![Position::default(); usize::from(structure.partitions)],
             reported: Reported {
                 lags: vec![
@@ -198,6 +202,7 @@ impl Client {
             siblings,
             believes,
             contexts,
+            past,
             tokens,
             reported,
             told_done,
@@ -218,6 +223,7 @@ impl Client {
         siblings.clear();
         believes.fill(Value::Absent);
         contexts.fill(Vector::default());
+        past.clear();
         tokens.fill(Position::default());
         let Reported { lags, evicted, due } = reported;
         lags.iter_mut().for_each(|lags| lags.fill(None));

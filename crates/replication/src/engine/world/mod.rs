@@ -24,7 +24,7 @@ use crate::engine::client::{Client, ClientCtx, ClientEffect, application};
 use crate::engine::queue::Queue;
 use crate::engine::quiescence::Rest;
 use crate::faults::Faults;
-use crate::primitives::ids::{ClientId, Held, NodeId, OpId, PartitionId, Place};
+use crate::primitives::ids::{ClientId, Held, KeyId, NodeId, OpId, PartitionId, Place};
 use crate::primitives::ordered::Ordered;
 use crate::primitives::rng::Rng;
 use crate::primitives::time::{LocalTime, SimTime};
@@ -233,7 +233,7 @@ struct Way {
 
 #[derive(Clone, Debug, PartialEq)]
 enum Packet<M> {
-    Request(Request),
+    Request(Request, Vec<(KeyId, Held)>),
     Reply {
         from: NodeId,
         reply: Reply,
@@ -658,7 +658,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                         kind,
                         topic,
                         carries,
-                        Packet::Request(request),
+                        Packet::Request(request, self.world.clients[acting].past.clone()),
                     );
                 }
                 ClientEffect::WakeAt(at) => {

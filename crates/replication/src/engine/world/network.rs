@@ -230,9 +230,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
         self.cause = Some(self.record(Kind::Delivered));
         match packet {
-            Packet::Request(request) => {
-                self.replica(node, |replica, ctx| replica.on_request(request, ctx))
-            }
+            Packet::Request(request, past) => self.replica(node, |replica, ctx| {
+                replica.on_request_after(request, &past, ctx)
+            }),
             Packet::Peer { from, message, .. } => {
                 self.replica(node, |replica, ctx| replica.on_message(from, message, ctx))
             }

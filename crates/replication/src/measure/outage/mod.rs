@@ -56,6 +56,8 @@ pub struct Outages {
     down: u16,
     paused: u16,
     stopped: u16,
+    /// The replicas that a manager has removed from its chain, as bits.
+    unchained: u16,
     links: Faults,
     /// The entry of the script that last changed the settings.
     changed: Option<u16>,
@@ -197,6 +199,11 @@ impl Outages {
                 true => lead.disconnected &= !bit(of),
                 false => lead.disconnected |= bit(of),
             }),
+            Kind::InSync { node, members, .. }
+                if scenario.is_some_and(|scenario| scenario.structure.is_manager(node)) =>
+            {
+                self.unchained = !members;
+            }
             Kind::InSync {
                 node,
                 partition,
@@ -345,7 +352,7 @@ impl Outages {
                     || followers >= usize::from(k)
                     || timeout_us < settings.client_timeout_us
             }
-            Ack::Sync => followers == others().count(),
+            Ack::Sync => others().all(|node| answers(&node) || self.unchained & bit(node) != 0),
             Ack::Quorum => followers + 1 >= structure.majority(),
             Ack::Standbys { count, first, list } => {
                 let standbys = list.iter().filter(|node| *node != lead.node);

@@ -71,6 +71,7 @@ impl Declared for ConsistentPrefix {
             ("linearizable_leader", "A confirmed leader shows everything that was “done” before."),
             ("home_region", "The same leader takes all writes of a key. But two keys can have two leaders."),
             ("home_reads", "Each key is read where it is written."),
+            ("causal_delivery", "A copy shows an effect only after its cause."),
             ("all_to_all", "Each leader sends its writes itself. But they still arrive at different times."),
             ("higher_r", "With W + R > N, a read finds every cause that was “done”."),
             ("higher_w", "With W + R > N, a read finds every cause that was “done”."),

@@ -61,6 +61,7 @@ impl Declared for MonotonicWrites {
             ("quorum_and_fencing", "A majority has every write that was “done”, and only one leader says “done”."),
             ("point_in_time", "With the log, a restore gives the data exactly as it was at one moment."),
             ("home_region", "The same leader takes all writes of a key, in their order."),
+            ("causal_delivery", "On every copy, a write waits for the earlier writes of its client."),
             ("all_to_all", "Each leader sends its writes itself, in its own order."),
             ("higher_w", "More copies have the earlier write before the later one begins."),
             ("majorities", "A majority has the earlier write before the later one begins. But the other copies may still miss it."),

@@ -55,6 +55,7 @@ impl Declared for WritesFollowReads {
             ("visible_on_commit", "Nobody can read a write, or answer it, while a failover could still lose it."),
             ("visible_on_ack", "At the leader, nobody can read a write, or answer it, before its client hears “done”. But a follower may show it sooner."),
             ("session_token", "A token changes what a session reads. But this promise is about the order on each copy, and that comes from the log."),
+            ("causal_delivery", "On every copy, a write waits for all that its writer had seen."),
             ("all_to_all", "Each leader sends its writes itself. But an answer can still be faster than a question that another leader took."),
             ("home_region", "All writes of a key go through the same leader. But another key may have another leader."),
             ("higher_w", "More copies have a write before its client hears “done”."),

@@ -98,6 +98,9 @@ impl Leaderless {
                 let tenth = LocalTime(ctx.now.0 / 100_000);
                 Stamps::default().next(NodeId(0), tenth)
             }
+            Versions::Timestamps if ctx.options().last_to_arrive => {
+                self.stamps.by_arrival(self.id, ctx.now)
+            }
             Versions::Timestamps => self.stamps.next(self.id, ctx.now),
             Versions::Dotted => {
                 let mut seen = terms.context();

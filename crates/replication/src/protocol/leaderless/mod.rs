@@ -12,6 +12,8 @@
 //! wins. Or they are dotted version vectors (Preguiça et al., 2012): writes that did not know of each other stay as
 //! siblings, until a write that has seen them replaces them.
 //!
+//! With `last_to_arrive`, a copy does not compare timestamps when a write arrives. Then the copies may never agree.
+//!
 //! With a sloppy quorum (DeCandia et al., Dynamo, 2007), other nodes stand in for copies that are down, and their
 //! answers count. So W + R > N guarantees nothing. With a strict quorum (Cassandra), a coordinator that is not a
 //! proxy keeps hints for copies that are down, and hints do not count.
@@ -42,7 +44,7 @@ use coordinator::WriteUnderWay;
 use failure_detector::Doubt;
 use reads::ReadUnderWay;
 use stamp::Stamps;
-use store::{IncomingVersions, Made, Siblings, Waiter, take_in};
+use store::{IncomingVersions, Made, Siblings, Waiter, take_from, take_in};
 pub use store::{Store, StoreChange};
 pub use wire::Envelope;
 use wire::{About, Leg, Sent};
@@ -386,7 +388,7 @@ impl Leaderless {
             // A version that comes again is not recorded. One that comes too late is, if the sender asked to store
             // it.
             let comes_again = held.iter().any(|other| other.version == one.version);
-            let newest = take_in(held, one);
+            let newest = take_from(held, one, whose);
             if newest || (whose.write() == Some(write) && !comes_again) {
                 ctx.note(Kind::Stored {
                     node,

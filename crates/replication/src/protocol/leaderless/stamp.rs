@@ -44,6 +44,16 @@ impl Stamps {
             counter,
         }
     }
+
+    /// A timestamp that copies do not compare. It has no counter, so it is later than all that it has given before.
+    pub(super) fn by_arrival(&mut self, coordinator: NodeId, now: LocalTime) -> Version {
+        self.latest = now.max(LocalTime(self.latest.0 + 1));
+        Version::Stamp {
+            at_us: self.latest.0,
+            coordinator,
+            counter: Version::BY_ARRIVAL,
+        }
+    }
 }
 
 #[cfg(test)]

@@ -191,10 +191,10 @@ impl Disk for Store {
 
     fn apply(&mut self, change: &StoreChange) {
         match change {
-            StoreChange::Take(IncomingVersions { key, came, .. }) => {
+            StoreChange::Take(IncomingVersions { key, came, whose }) => {
                 let held = &mut self.held[usize::from(key.0)];
                 for one in came {
-                    take_in(held, *one);
+                    take_from(held, *one, *whose);
                 }
             }
             StoreChange::Make(MadeOne { key, made, .. }) => {
@@ -313,6 +313,14 @@ pub(super) fn take_in(held: &mut Siblings, came: Held) -> bool {
         .count();
     held.insert(place, came);
     true
+}
+
+/// As [`take_in`]. But a write that wins by arrival replaces any other, unless it comes as a repair.
+pub(super) fn take_from(held: &mut Siblings, came: Held, whose: Waiter) -> bool {
+    if came.version.is_some_and(Version::wins_by_arrival) && whose.write().is_some() {
+        held.retain(|other| other.version == came.version);
+    }
+    take_in(held, came)
 }
 
 /// Whether one of these equals or covers a version.

@@ -185,7 +185,9 @@ fn accounted_for(run: &dyn Run) -> Vec<WriteId> {
                 let known = known.or_insert((op.client.0, key), Vec::new());
                 known.push(write);
                 for detail in run.details() {
-                    let DetailKind::Returned { op: of, values, .. } = &detail.kind;
+                    let DetailKind::Returned { op: of, values, .. } = &detail.kind else {
+                        continue;
+                    };
                     known.extend(
                         values
                             .iter()

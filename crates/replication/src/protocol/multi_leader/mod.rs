@@ -20,6 +20,8 @@
 //! There is no promotion inside a region. While its leader is down, its clients go to other regions: see
 //! [`routing`](crate::protocol::routing).
 //!
+//! With causal delivery, an update may have to wait before it is taken: see `causal.rs`.
+//!
 //! If conflicting writes are refused, none of this is used: see `certified.rs`.
 
 use std::collections::VecDeque;
@@ -34,6 +36,7 @@ use crate::primitives::ids::{
 use crate::primitives::rng::Topic;
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
+use crate::protocol::multi_leader::causal::{CausalDelivery, ClientWrite};
 use crate::protocol::multi_leader::certified::Certified;
 use crate::protocol::multi_leader::disk::{DiskChange, PendingAnswer, Store};
 use crate::protocol::multi_leader::peers::{Peer, peers_of};
@@ -46,8 +49,9 @@ use crate::protocol::single_leader::{self, SingleLeader};
 use crate::protocol::{Ctx, Disk, Items, KnownLeader, Replica, Reply, Request, Terms};
 use crate::scenario::{Conflicts, Settings, Structure, Winner};
 use crate::trace::{Action, DetailKind, Kind};
-use crate::view::{NodeView, Role};
+use crate::view::{NodeView, Role, Waiting};
 
+mod causal;
 mod certified;
 pub mod disk;
 pub mod peers;
@@ -81,6 +85,7 @@ pub struct MultiLeader {
     last_stamp: (LocalTime, u32),
     /// Only if conflicting writes are refused. Then this does all the work.
     certified: Option<Box<Certified>>,
+    causal: Option<Box<CausalDelivery>>,
     details: Vec<DetailKind>,
 }
 
@@ -95,7 +100,7 @@ pub enum Timer {
     Rejoin,
     /// A timer of the log that orders all writes.
     Log(single_leader::Timer),
-    /// No member has given this operation a place in the order in time.
+    /// No member has given this operation a place in the order in time. With causal delivery: it has waited for too long.
     Certify(OpId),
 }
 
@@ -142,6 +147,7 @@ impl Replica for MultiLeader {
             asked: Incarnation::FIRST,
             rejoining: false,
             last_stamp: (LocalTime(i64::MIN), 0),
+            causal: None,
             details: Vec::new(),
             certified: structure.has_one_log().then(|| {
                 let order = OneOrder::new(id, structure);
@@ -175,6 +181,9 @@ impl Replica for MultiLeader {
     fn on_start(&mut self, ctx: &mut Ctx<'_, Self>) {
         if let Some(certified) = &mut self.certified {
             return certified.on_start(ctx);
+        }
+        if ctx.options().causal_delivery {
+            self.causal = Some(Box::new(CausalDelivery::of(&self.store.log)));
         }
         if !self.rejoining {
             return;
@@ -214,6 +223,15 @@ impl Replica for MultiLeader {
     }
 
     fn on_request(&mut self, request: Request, ctx: &mut Ctx<'_, Self>) {
+        self.on_request_after(request, &[], ctx);
+    }
+
+    fn on_request_after(
+        &mut self,
+        request: Request,
+        past: &[(KeyId, Held)],
+        ctx: &mut Ctx<'_, Self>,
+    ) {
         match request {
             Request::Do {
                 op,
@@ -235,7 +253,18 @@ impl Replica for MultiLeader {
                 } else if self.has_lost_its_own() {
                     self.turn_away(op, partition, None, ctx);
                 } else {
-                    self.write(op, write, key, change, &terms, ctx);
+                    let past = past.to_vec();
+                    self.write_in_turn(
+                        ClientWrite {
+                            op,
+                            write,
+                            key,
+                            change,
+                            terms,
+                            past,
+                        },
+                        ctx,
+                    );
                 }
             }
             Request::Do {
@@ -270,7 +299,8 @@ impl Replica for MultiLeader {
             }
             Timer::Show(upto) => self.show(upto),
             Timer::Rejoin => self.rejoining = false,
-            Timer::Log(_) | Timer::Certify(_) => {}
+            Timer::Certify(op) => self.causal.iter_mut().for_each(|it| it.give_up(op)),
+            Timer::Log(_) => {}
         }
     }
 
@@ -313,6 +343,7 @@ impl Replica for MultiLeader {
         for peer in 0..self.peers.len() {
             self.send_on(peer, ctx);
         }
+        self.take_parked(ctx);
     }
 
     fn take_details(&mut self) -> Vec<DetailKind> {
@@ -328,6 +359,13 @@ impl Replica for MultiLeader {
             let rest: Vec<Held> = key.held().into_iter().skip(1).collect();
             rest.into_iter().map(move |held| (KeyId(i as u8), held))
         };
+        let waiting = self.causal.iter().flat_map(|causal| causal.waiting());
+        let waiting = waiting.map(|(op, write)| Waiting {
+            op,
+            write: Some(write),
+            have: 0,
+            need: 1,
+        });
         NodeView {
             id: self.id,
             up: true,
@@ -342,7 +380,7 @@ impl Replica for MultiLeader {
             held: keys.iter().map(KeyState::first).collect(),
             siblings: keys.iter().enumerate().flat_map(siblings).collect(),
             hints: Vec::new(),
-            waiting: Vec::new(),
+            waiting: waiting.collect(),
         }
     }
 }
@@ -425,6 +463,7 @@ impl MultiLeader {
             node: self.id,
             counter: last.saturating_add(1),
         };
+        let clock = self.causal.as_ref().map(|causal| causal.clock);
         let payload = match (conflicts, edit) {
             (Conflicts::Merge, Edit::Add(by)) => Payload::Add(by),
             (Conflicts::Merge, Edit::Insert(item)) => Payload::Insert(item),
@@ -448,7 +487,13 @@ impl MultiLeader {
                 versions::hashed_revision(held, value, self.id)
             }
             (Conflicts::LastWriteWins, _) | (Conflicts::Merge, Payload::Put(_)) => {
-                self.stamp(ctx.now)
+                self.stamp(match (clock, held.version) {
+                    // As with a Lamport clock, a write is later than the one that it replaces, whatever the clocks say.
+                    (Some(_), Some(Version::Stamp { at_us, .. })) => {
+                        ctx.now.max(LocalTime(at_us.saturating_add(1)))
+                    }
+                    _ => ctx.now,
+                })
             }
             // The count is one more than the leader's own, not than the client's, since the leader edits what it has.
             (Conflicts::HighestVersion | Conflicts::Refuse, _) => Version::Revision {
@@ -459,6 +504,12 @@ impl MultiLeader {
                 node: self.id,
             },
             (Conflicts::Merge | Conflicts::Siblings, _) => Version::Dotted { dot, seen },
+        };
+        let (dot, seen) = match (clock, version) {
+            (None, _) => (dot, seen),
+            // The version has what its writer had seen of the key.
+            (Some(clock), Version::Dotted { .. }) => (dot, clock),
+            (Some(clock), _) => (causal::tick(self.id, &clock), clock),
         };
         let stream = Incarnation {
             origin: self.id,
@@ -476,6 +527,7 @@ impl MultiLeader {
             write,
         });
         self.taken.take(&update);
+        self.causal.iter_mut().for_each(|it| it.count(&update));
         self.persist(
             Batch::from_iter([update]),
             PendingAnswer::Acknowledge(op),
@@ -498,7 +550,7 @@ impl MultiLeader {
         say_done(node, op, (update.write, update.version), ctx);
         if ctx.structure.conflicts == Conflicts::Siblings
             && ctx.options().return_siblings
-            && !update.seen.covers_before(update.dot)
+            && !update.context().covers_before(update.dot)
         {
             let is_own = |held: &Held| matches!(held.version, Some(Version::Dotted { dot, .. }) if dot.node == node);
             let siblings = self.store.keys[usize::from(update.key.0)].held();
@@ -546,10 +598,13 @@ impl MultiLeader {
         ctx: &mut Ctx<'_, Self>,
     ) {
         let passes = defect::is(ctx.structure, Defect::GapPassed);
-        let next = updates
-            .into_iter()
-            .filter(|update| self.taken.take(update) || passes && self.taken.jump_to(update));
-        let next: Batch = next.collect();
+        let next: Batch = match self.causal {
+            Some(_) => self.take_or_hold_back(from, topic, updates),
+            None => updates
+                .into_iter()
+                .filter(|update| self.taken.take(update) || passes && self.taken.jump_to(update))
+                .collect(),
+        };
         if next.is_empty() {
             self.answer(from, topic, question, None, ctx);
         } else {
@@ -559,6 +614,7 @@ impl MultiLeader {
                 question,
             };
             self.persist(next, then, ctx);
+            self.take_held_back(ctx);
         }
     }
 
@@ -573,6 +629,9 @@ impl MultiLeader {
         let shown = |store: &Store| store.keys[usize::from(key.0)].winner().cloned();
         let before = shown(&self.store);
         let taken = self.store.take(update);
+        if let Some(causal) = &mut self.causal {
+            self.details.push(causal.keep(node, update));
+        }
         ctx.note(Kind::Stored {
             node,
             key,

@@ -74,7 +74,7 @@ impl KeyState {
     /// Takes an update. Each update must be taken only once.
     pub fn take(&mut self, update: &Arc<Update>, conflicts: Conflicts) -> UpdateEffect {
         self.taken.cover(update.dot);
-        self.seen.join(&update.seen);
+        self.seen.join(update.context());
         if update.version.revision_hash().is_some() {
             return self.branch(update);
         }
@@ -104,7 +104,7 @@ impl KeyState {
         };
         if let Some(there) = self.heads.first() {
             taken.newest = update.version.wins_by_arrival() || rank(update) > rank(there);
-            if !update.seen.covers(there.dot) && !there.seen.covers(update.dot) {
+            if !update.context().covers(there.dot) && !there.context().covers(update.dot) {
                 let kept = if taken.newest {
                     Kept::Came
                 } else {
@@ -122,7 +122,8 @@ impl KeyState {
 
     /// Adds the update to the leaves, and lets the best of them win.
     fn branch(&mut self, update: &Arc<Update>) -> UpdateEffect {
-        self.leaves.retain(|leaf| !update.seen.covers(leaf.dot));
+        self.leaves
+            .retain(|leaf| !update.context().covers(leaf.dot));
         let best = |leaves: &[Arc<Update>]| {
             let is_edit = |leaf: &Update| leaf.payload != Payload::Put(Value::Absent);
             let leaves = leaves.iter().cloned();
@@ -147,7 +148,7 @@ impl KeyState {
 
     /// Keeps all writes that no other writer had seen, side by side.
     fn stand(&mut self, update: &Arc<Update>, kept: Kept) -> UpdateEffect {
-        self.heads.retain(|head| !update.seen.covers(head.dot));
+        self.heads.retain(|head| !update.context().covers(head.dot));
         let mut taken = UpdateEffect {
             newest: !self.seen.covers(update.dot),
             conflicts: SmallVec::new(),
@@ -172,7 +173,7 @@ impl KeyState {
                 other => *other = Merged::Counter(i128::from(by)),
             },
             Payload::Insert(id) => self.item(id).inserted.cover(update.dot),
-            Payload::Remove(id) => self.item(id).removed.join(&update.seen),
+            Payload::Remove(id) => self.item(id).removed.join(update.context()),
         }
     }
 

@@ -38,9 +38,9 @@ pub struct Update {
     pub number: u32,
     /// The key.
     pub key: KeyId,
-    /// Its number among that leader's writes of the key.
+    /// Its number among that leader's writes of the key. With causal delivery, of all keys, unless its version is dotted.
     pub dot: Dot,
-    /// What its writer had seen of the key.
+    /// What its writer had seen of the key. With causal delivery: its leader's vector clock before it.
     pub seen: Vector,
     /// Its version.
     pub version: Version,
@@ -50,6 +50,16 @@ pub struct Update {
     pub op: OpId,
     /// The write.
     pub write: WriteId,
+}
+
+impl Update {
+    /// The dots of its key that its writer had seen.
+    pub(super) fn context(&self) -> &Vector {
+        match &self.version {
+            Version::Dotted { seen, .. } => seen,
+            _ => &self.seen,
+        }
+    }
 }
 
 /// What an update does to its key.

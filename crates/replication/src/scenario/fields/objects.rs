@@ -66,6 +66,8 @@ objects! {
         "backups": object().nullable(), default: "no backups";
         /// [How keys are drawn](#shown_as).
         "shown_as": form(Map(&Named(|| names(&shown_as::NAMED)))), default: "`text`";
+        /// Whether the diagram shows the [vector clock](#vector-clocks) of each event. It changes nothing in the run.
+        "show_clocks": flag(false);
         /// The [clients](#clients), which read and write.
         "clients": list(limits::CLIENTS, &Object).required();
         /// [What is done to the run](#script).

@@ -147,4 +147,21 @@ options! {
     long_timeouts, LONG_TIMEOUTS: bool = "/protocol/long_timeouts", flag(false).only(ONE | MANY),
         knob: no_knob("Presets turn it on. It changes nothing that a replica decides."),
         swarm: EACH.in_percent(50);
+
+    /// Whether the replicas form a [chain](#a-chain). Writes enter at the head. The tail says "done" and answers reads.
+    chain, CHAIN: bool = "/protocol/chain", flag(false).only(ONE).fixed(), knob: CUSTOM;
+
+    /// Whether a write waits at a replica until all that it depends on is there: see [causal delivery](#causal-delivery).
+    causal_delivery, CAUSAL_DELIVERY: bool = "/protocol/causal_delivery", flag(false).only(MANY).fixed(),
+        knob: switch("causal-delivery", "A write waits for its causes (causal delivery)")
+            .note("Each write has a vector clock. A copy shows the write only when it has all that came before it."),
+        change: ["a write shows as soon as it arrives", "a write waits for what it depends on"],
+        swarm: EACH.in_percent(80);
+
+    /// With timestamps: whether each copy keeps the write that reaches it last. Copies can then differ for ever. Reads
+    /// and repairs still prefer the later timestamp.
+    last_to_arrive, LAST_TO_ARRIVE: bool = "/protocol/last_to_arrive", flag(false).only(NONE).fixed(),
+        knob: switch("last-to-arrive", "The last to arrive wins")
+            .note("Each copy keeps the write that reached it last, whatever its timestamp is."),
+        change: ["each copy keeps the later timestamp", "each copy keeps the write that arrives last"];
 }

@@ -174,6 +174,7 @@ fn scripted_field<'a>(
 
 /// Also names the promises about pools and refills in `watch`, unless the document has that field.
 fn check_and_watch(scenario: &mut Scenario) -> Read<()> {
+    super::variants::check(scenario)?;
     let mut promises = Vec::new();
     for client in scenario.client_ids() {
         if let Some(at) = client_field(scenario, client, "read_policy") {

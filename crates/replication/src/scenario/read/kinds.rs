@@ -34,7 +34,10 @@ pub(crate) fn read(
         (None, 0) => fields::NODES.usual.into(),
         (None, sum) => sum,
     } as u8;
-    let promotion = fields::PROMOTION.get(document);
+    let promotion = match fields::CHAIN.get(document) {
+        true => Promotion::Reachable,
+        false => fields::PROMOTION.get(document),
+    };
     let mut structure = Structure {
         kind,
         nodes,
@@ -185,7 +188,10 @@ fn heartbeat(document: &Json, settings: &mut Settings) -> Read<()> {
 }
 
 fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()> {
-    settings.ack = ack(document, nodes)?;
+    settings.ack = match fields::CHAIN.get(document) {
+        true => Ack::Sync,
+        false => ack(document, nodes)?,
+    };
     settings.visible = (fields::VISIBLE.given(document)).unwrap_or(match settings.ack {
         Ack::Quorum => Visible::OnCommit,
         _ => Visible::OnAck,

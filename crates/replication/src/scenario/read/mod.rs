@@ -21,6 +21,7 @@ pub(crate) mod script;
 pub(crate) mod settings;
 pub(crate) mod shown_as;
 pub(crate) mod systems;
+pub(crate) mod variants;
 pub(crate) mod visible;
 
 use serde_json::{Map, Value as Json};

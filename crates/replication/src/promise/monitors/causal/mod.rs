@@ -83,6 +83,7 @@ impl Declared for Causal {
             ("quorum_and_fencing", "A majority has every write that was “done”, and only one leader answers."),
             ("linearizable_leader", "A confirmed leader shows everything that was “done” before."),
             ("home_reads", "Each key is read where it is written."),
+            ("causal_delivery", "A copy shows an effect only after its cause. But a client that changes copies can still go back in time."),
             ("all_to_all", "Each leader sends its writes itself. But an effect can still be faster than a cause that another leader took."),
             ("siblings", "No write is dropped for another one whose writer had not seen it."),
             ("merge", "No change is dropped for another one whose writer had not seen it."),

@@ -21,7 +21,7 @@
 //!
 //! - if the cluster never rests,
 //! - while a node is down, paused or cut off, or has stopped at an entry that it can't apply,
-//! - without any repair,
+//! - without any repair, unless the last to arrive wins: then copies differ even if every message arrives,
 //! - after a replica has evaluated a function itself,
 //! - if the only difference is on a disk whose content the records do not tell (the replica crashed while it
 //!   was paused, or before a truncation had reached its disk).
@@ -129,8 +129,10 @@ impl Convergence {
     /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let structure = &scenario.structure;
+        let by_arrival = scenario.first_options().last_to_arrive;
         let repairs = |settings: &Settings| {
             structure.kind != ProtocolKind::Leaderless
+                || by_arrival
                 || structure.coordinator == Coordinator::Node
                 || settings.repair != Repair::Off
                 || settings.anti_entropy_us.is_some()

@@ -53,7 +53,8 @@ pub(super) fn violation(case: &Case<'_>, finding: &Finding) -> Violation {
             said,
             at,
         };
-        if older.is_some() {
+        let rests = |record: &Record| matches!(record.kind, Kind::Rested { .. });
+        if older.is_some() || case.record(at).is_some_and(rests) {
             lost.upto = lost.ceased(case);
         }
         sentence += &match promoted {

@@ -23,7 +23,8 @@
 //! seen, and whether the newer write is lost later: silent overwrites are another promise. The promise is at
 //! risk while only one of several copies holds an acknowledged version that nothing supersedes. If every
 //! replica has forgotten a deletion, the deletion is lost only if a disk holds an older value, which then
-//! returns.
+//! returns. If the last to arrive wins, a write may be on no disk for a while, and then reach one more copy. So it is
+//! lost only when every copy has had it, or when the cluster rests.
 //!
 //! A few records can't prove that no disk holds a write, because that depends on all disks. The evidence
 //! proves that a client heard "done" for the write. It also proves that a leader took over without it, or how
@@ -177,7 +178,9 @@ impl NoAckedWriteLost {
 
 impl Monitor for NoAckedWriteLost {
     type Finding = Finding;
-    const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
+    const HEARS: RecordFilter = RecordFilter::CLIENTS
+        .and(RecordFilter::DISKS)
+        .and(RecordFilter::REST);
 
     fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
         let record = &what[0];

@@ -1,6 +1,6 @@
 //! Acknowledged writes in a system without one log.
 
-use crate::facts::{Frontier, Registers, Versioned, wiped};
+use crate::facts::{Frontier, Registers, Versioned, grown, wiped};
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Version};
 use crate::promise::monitors::no_acked_write_lost::{Acked, Finding};
 use crate::scenario::Structure;
@@ -14,6 +14,9 @@ pub(super) struct InRegisters {
     disks: Registers,
     /// By key.
     newest: Vec<Frontier<Watched>>,
+    /// By write, if the last to arrive wins: the replicas that it has reached, as bits.
+    reached: Vec<u16>,
+    is_resting: bool,
     /// The keys that are at risk.
     pub at_risk: KeySet,
 }
@@ -37,16 +40,36 @@ impl InRegisters {
             has_copies: structure.copies > 1,
             disks: Registers::new(structure),
             newest: vec![Frontier::default(); structure.keys.into()],
+            reached: Vec::new(),
+            is_resting: false,
             at_risk: KeySet::default(),
         }
     }
 
     pub fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
         let mut went_back = false;
-        what.iter()
-            .for_each(|record| went_back |= self.disks.take(record));
+        for record in what {
+            went_back |= self.disks.take(record);
+            if let Kind::Stored {
+                node,
+                version,
+                write,
+                ..
+            } = record.kind
+                && version.wins_by_arrival()
+            {
+                *grown(&mut self.reached, write.0 as usize) |= 1 << node.0;
+            }
+        }
         let seq = what[0].seq;
         match what[0].kind {
+            Kind::Rested { .. } if !self.reached.is_empty() => {
+                self.is_resting = true;
+                self.disks
+                    .keys()
+                    .for_each(|key| self.check(key, seq, found));
+                self.is_resting = false;
+            }
             // After a deletion was forgotten, any value that comes may be an older one.
             Kind::Stored { key, .. } if went_back || self.disks.last_forgotten(key).is_some() => {
                 self.check(key, seq, found)
@@ -75,7 +98,7 @@ impl InRegisters {
     fn check(&mut self, key: KeyId, at: Seq, found: &mut Vec<Finding>) {
         for place in 0..self.newest[usize::from(key.0)].len() {
             let Watched { acked, is_lost } = self.newest[usize::from(key.0)][place];
-            if is_lost || self.holders(&acked).next().is_some() {
+            if is_lost || self.holders(&acked).next().is_some() || self.may_travel(&acked) {
                 continue;
             }
             let forgotten = self.disks.last_forgotten(key);
@@ -91,6 +114,14 @@ impl InRegisters {
             });
         }
         self.update_risk(key);
+    }
+
+    /// Whether the write may still arrive at a copy, and win there.
+    fn may_travel(&self, acked: &Acked) -> bool {
+        let reached = self.reached.get(acked.write.0 as usize);
+        let mut copies = self.disks.copies(acked.key);
+        !self.is_resting
+            && reached.is_some_and(|reached| copies.any(|node| reached & 1 << node.0 == 0))
     }
 
     /// A version that some disk holds for a key, if any does.

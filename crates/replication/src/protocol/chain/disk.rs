@@ -1,0 +1,110 @@
+//! What survives a crash: a replica's log, and the manager's chain.
+
+use std::sync::Arc;
+
+use super::config::Config;
+use super::wire::PARTITION;
+use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Position, Value, Version, WriteId};
+use crate::primitives::shared::Shared;
+use crate::primitives::time::LocalTime;
+use crate::protocol::Disk;
+use crate::scenario::Structure;
+use crate::trace::Kind;
+
+/// A write, with the value that the head has computed for it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Entry {
+    pub(super) position: Position,
+    /// The head's clock when it took the write.
+    pub(super) at: LocalTime,
+    pub(super) op: OpId,
+    pub(super) write: WriteId,
+    pub(super) key: KeyId,
+    pub(super) value: Value,
+}
+
+impl Entry {
+    pub(super) fn held(&self) -> Held {
+        Held {
+            version: Some(Version::Log(self.position)),
+            value: self.value,
+            write: Some(self.write),
+        }
+    }
+
+    pub(super) fn persisted(&self, node: NodeId) -> Kind {
+        Kind::Persisted {
+            node,
+            partition: PARTITION,
+            position: self.position,
+            write: Some(self.write),
+        }
+    }
+}
+
+/// The entry at an index of a log, from 1.
+pub(super) fn entry(log: &Shared<Entry>, index: u32) -> Option<Entry> {
+    let place = (index as usize).checked_sub(1)?;
+    (place < log.len()).then(|| log[place])
+}
+
+/// Its position, or the beginning if there is no such entry.
+pub(super) fn position(log: &Shared<Entry>, index: u32) -> Position {
+    entry(log, index).map_or_else(Position::default, |entry| entry.position)
+}
+
+/// The disk of a replica or of the manager.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Store {
+    pub(super) log: Shared<Entry>,
+    /// The manager's last chain. A replica keeps none.
+    pub(super) config: Option<Arc<Config>>,
+}
+
+/// A change to a disk.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub enum StoreChange {
+    /// The log gets these entries.
+    Append(Vec<Entry>),
+    /// The log keeps only so many entries.
+    Truncate(u32),
+    /// The manager has a new chain.
+    Config(Arc<Config>),
+}
+
+impl Disk for Store {
+    type Change = StoreChange;
+
+    fn empty(_: &Structure) -> Self {
+        Store {
+            log: Shared::default(),
+            config: None,
+        }
+    }
+
+    fn apply(&mut self, change: &StoreChange) {
+        match change {
+            StoreChange::Append(entries) => self.log.extend(entries),
+            StoreChange::Truncate(keep) => self.log.truncate(*keep as usize),
+            StoreChange::Config(config) => self.config = Some(Arc::clone(config)),
+        }
+    }
+
+    fn restored(&self, until: Option<LocalTime>) -> Self {
+        let mut copy = self.clone();
+        if let Some(until) = until {
+            let last = self.log.iter().rposition(|entry| entry.at <= until);
+            copy.log.truncate(last.map_or(0, |last| last + 1));
+        }
+        copy
+    }
+
+    fn contents(&self, node: NodeId) -> Vec<Kind> {
+        self.log.iter().map(|entry| entry.persisted(node)).collect()
+    }
+
+    fn bytes(&self) -> usize {
+        self.log.bytes()
+    }
+}

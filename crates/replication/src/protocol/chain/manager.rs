@@ -1,0 +1,163 @@
+//! The failover manager of a chain. It removes a replica that is silent, and adds one that is back at the tail.
+//!
+//! It removes the head only if the next member has caught up. So the head always has every write that was "done". If no
+//! such member runs, the chain waits for the last one.
+
+use std::sync::Arc;
+
+use super::config::{Config, Member};
+use super::disk::StoreChange;
+use super::wire::{Body, Envelope, Outbox, PARTITION};
+use super::{ChainCtx, Timer};
+use crate::primitives::ids::{ClientId, NodeId, Place};
+use crate::trace::Kind;
+
+/// The manager.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Manager {
+    id: NodeId,
+    config: Arc<Config>,
+    /// The last chain that is on its disk. Only that one is told to others.
+    announced: Arc<Config>,
+    /// The replicas that it considers down, as bits.
+    silent: u16,
+    /// The members that are known to have caught up, as bits.
+    ready: u16,
+    outbox: Outbox,
+}
+
+impl Manager {
+    /// `is_first` says that the system is new, so that all members have caught up.
+    pub fn new(id: NodeId, config: Arc<Config>, is_first: bool) -> Self {
+        Manager {
+            id,
+            announced: Arc::clone(&config),
+            config,
+            silent: 0,
+            ready: if is_first { u16::MAX } else { 0 },
+            outbox: Outbox::default(),
+        }
+    }
+
+    pub fn start(&mut self, ctx: ChainCtx<'_, '_>) {
+        // The first heartbeat still has to travel.
+        let network = &ctx.settings.network;
+        let way_us = network.slow_round_trip_us(Place::Node(self.id), ctx.structure);
+        for node in ctx.structure.replicas() {
+            let wait_us = ctx.settings.failure_timeout_us + way_us;
+            ctx.set_timer(Timer::Silence(node), wait_us);
+        }
+    }
+
+    pub fn on_message(&mut self, from: NodeId, message: Envelope, ctx: ChainCtx<'_, '_>) {
+        let Body::Heartbeat { life, ready_since } = message.body else {
+            return;
+        };
+        let theirs = message.config;
+        if theirs.number >= self.config.number && theirs != self.config {
+            // The manager has lost its disk. A new number settles which chain counts.
+            self.ready = 0;
+            self.change(theirs.members.clone(), &theirs, ctx);
+        }
+        let was_silent = self.silent & bit(from) != 0;
+        let member = self.config.place_of(from).map(|at| self.config.members[at]);
+        match member {
+            // This heartbeat was overtaken by one of a later life.
+            Some(member) if life < member.life && !was_silent => return,
+            Some(member) if life == member.life => {
+                if ready_since == Some(member.since) {
+                    self.ready |= bit(from);
+                }
+                self.note_doubt(from, false, ctx);
+            }
+            Some(_) => {
+                self.note_doubt(from, true, ctx);
+                self.remove_the_silent(ctx);
+                self.admit(from, life, ctx);
+            }
+            None => self.admit(from, life, ctx),
+        }
+        ctx.set_timer(Timer::Silence(from), ctx.settings.failure_timeout_us);
+        self.remove_the_silent(ctx);
+        if theirs.number < self.announced.number {
+            ctx.send(from, self.outbox.wrap(&self.announced, Body::Appoint));
+        }
+    }
+
+    /// A replica's heartbeats have stopped, or its connection has closed.
+    pub fn on_silence(&mut self, node: NodeId, ctx: ChainCtx<'_, '_>) {
+        self.note_doubt(node, true, ctx);
+        self.remove_the_silent(ctx);
+    }
+
+    /// A chain is on its disk. It tells the replicas and the clients.
+    pub fn on_persisted(&mut self, config: Arc<Config>, ctx: ChainCtx<'_, '_>) {
+        let members = config.members.iter();
+        ctx.note(Kind::InSync {
+            node: self.id,
+            partition: PARTITION,
+            members: members.fold(0, |bits, member| bits | bit(member.node)),
+        });
+        self.announced = config;
+        if self.announced != self.config {
+            return;
+        }
+        for node in ctx.structure.replicas() {
+            if self.silent & bit(node) == 0 {
+                ctx.send(node, self.outbox.wrap(&self.config, Body::Appoint));
+            }
+        }
+        for client in 0..ctx.structure.region_by_client.len() as u8 {
+            ctx.reply(ClientId(client), self.config.told(self.config.number));
+        }
+    }
+
+    fn note_doubt(&mut self, of: NodeId, gone: bool, ctx: ChainCtx<'_, '_>) {
+        if gone != (self.silent & bit(of) != 0) {
+            self.silent ^= bit(of);
+            let node = self.id;
+            ctx.note(Kind::Doubted { node, of, gone });
+        }
+    }
+
+    fn remove_the_silent(&mut self, ctx: ChainCtx<'_, '_>) {
+        loop {
+            let mut members = self.config.members.clone();
+            let has_heir = (members.get(1)).is_some_and(|next| self.ready & bit(next.node) != 0);
+            let is_silent = |member: &Member| self.silent & bit(member.node) != 0;
+            let last_silent = members.iter().rposition(is_silent);
+            let Some(place) = last_silent.filter(|place| *place > 0 || has_heir) else {
+                return;
+            };
+            members.remove(place);
+            self.change(members, &Arc::clone(&self.config), ctx);
+        }
+    }
+
+    /// Adds a replica at the tail. A head that nobody could replace keeps its place.
+    fn admit(&mut self, node: NodeId, life: i64, ctx: ChainCtx<'_, '_>) {
+        self.note_doubt(node, false, ctx);
+        self.ready &= !bit(node);
+        let since = self.config.number + 1;
+        let member = Member { node, life, since };
+        let mut members = self.config.members.clone();
+        match self.config.place_of(node) {
+            Some(place) => members[place] = member,
+            None => members.push(member),
+        }
+        self.change(members, &Arc::clone(&self.config), ctx);
+    }
+
+    fn change(&mut self, members: Vec<Member>, before: &Config, ctx: ChainCtx<'_, '_>) {
+        self.config = Arc::new(Config {
+            number: before.number + 1,
+            epoch: before.epoch + u32::from(members[0] != before.members[0]),
+            members,
+        });
+        ctx.persist(StoreChange::Config(Arc::clone(&self.config)));
+    }
+}
+
+fn bit(node: NodeId) -> u16 {
+    1 << node.0
+}

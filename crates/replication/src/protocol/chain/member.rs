@@ -1,0 +1,547 @@
+//! A replica of a chain: its log, and what it does as the head, in the middle or as the tail.
+
+use std::sync::Arc;
+
+use super::config::{Config, FIRST_LIFE};
+use super::disk::{self, Entry, StoreChange};
+use super::wire::{Body, Envelope, Outbox, PARTITION};
+use super::{ChainCtx, Timer};
+use crate::primitives::ids::{
+    Change, Held, KeyId, KeySet, NodeId, OpId, Position, Value, Version, WriteId,
+};
+use crate::primitives::shared::Shared;
+use crate::protocol::{Items, KnownLeader, Reply};
+use crate::scenario::Structure;
+use crate::trace::Kind;
+use crate::view::{EntryView, LogView, Role};
+
+/// A replica.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Member {
+    id: NodeId,
+    /// `None` after a restart, until it has looked at its clock.
+    life: Option<i64>,
+    config: Arc<Config>,
+    /// The number of the chain that it joined, once it has caught up since.
+    ready_since: Option<u32>,
+    /// While it catches up: how many entries it must show.
+    catches_up_to: Option<u32>,
+    log: Shared<Entry>,
+    persisted: u32,
+    /// How many entries reads show. It passes on only these.
+    applied: u32,
+    /// How many entries the tail is known to have.
+    committed: u32,
+    pub shown: Vec<Held>,
+    /// `None` until its successor has said what it has.
+    link: Option<Link>,
+    /// The reads that wait until it has caught up as the new tail.
+    parked: Vec<(OpId, KeySet)>,
+    outbox: Outbox,
+}
+
+/// How far its successor's log is the same as its own.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+struct Link {
+    /// For certain.
+    matched: u32,
+    /// If all that was sent arrives.
+    sent: u32,
+    /// Whether the successor may still wait for the first entries of this chain.
+    is_new: bool,
+}
+
+impl Member {
+    /// A member of the first chain.
+    pub fn new(id: NodeId, structure: &Structure) -> Self {
+        Member {
+            id,
+            life: Some(FIRST_LIFE),
+            config: Arc::new(Config::first(structure)),
+            ready_since: Some(1),
+            catches_up_to: None,
+            log: Shared::default(),
+            persisted: 0,
+            applied: 0,
+            committed: 0,
+            shown: vec![Held::default(); usize::from(structure.keys)],
+            link: Some(Link::default()),
+            parked: Vec::new(),
+            outbox: Outbox::default(),
+        }
+    }
+
+    /// A replica that has restarted. It is in no chain until the manager says so.
+    pub fn recover(id: NodeId, structure: &Structure, log: &Shared<Entry>) -> Self {
+        let mut member = Member {
+            life: None,
+            ready_since: None,
+            log: log.clone(),
+            persisted: log.len() as u32,
+            link: None,
+            ..Member::new(id, structure)
+        };
+        member.show(member.persisted);
+        member
+    }
+
+    pub fn start(&mut self, ctx: ChainCtx<'_, '_>) {
+        self.life.get_or_insert(ctx.now.0);
+        if self.is_head() {
+            self.note_promoted(ctx);
+        }
+        self.beat(ctx);
+    }
+
+    pub fn on_message(&mut self, from: NodeId, message: Envelope, ctx: ChainCtx<'_, '_>) {
+        if message.config.number > self.config.number {
+            self.adopt(Arc::clone(&message.config), ctx);
+        }
+        if message.config != self.config {
+            return;
+        }
+        let is_from_predecessor = self.predecessor() == Some(from);
+        let is_from_successor = self.successor() == Some(from);
+        match message.body {
+            Body::Append {
+                previous,
+                entries,
+                committed,
+            } if is_from_predecessor => self.append(previous, entries, committed, ctx),
+            Body::Inspect if is_from_predecessor => {
+                self.send(from, Body::Inspected(self.log.clone()), ctx);
+            }
+            Body::Inspected(log) if is_from_successor => self.connect(&log, ctx),
+            Body::Ack(upto) if is_from_successor => self.count_ack(upto.index, ctx),
+            _ => {}
+        }
+    }
+
+    pub fn on_timer(&mut self, timer: Timer, ctx: ChainCtx<'_, '_>) {
+        match timer {
+            Timer::Heartbeat => self.beat(ctx),
+            Timer::Apply(upto) => self.apply(upto, ctx),
+            Timer::Resend => match &mut self.link {
+                Some(link) => {
+                    link.sent = link.matched;
+                    self.pass_on(true, ctx);
+                }
+                None => self.inspect(ctx),
+            },
+            Timer::Silence(_) => {}
+        }
+    }
+
+    pub fn on_persisted(&mut self, entries: &[Entry], ctx: ChainCtx<'_, '_>) {
+        for entry in entries {
+            // It may have been discarded in the meantime.
+            if disk::entry(&self.log, self.persisted + 1) == Some(*entry) {
+                self.persisted += 1;
+                ctx.note(entry.persisted(self.id));
+            }
+        }
+        let from = self.predecessor();
+        match from.map_or(0, |from| ctx.unapplied_us((from, self.id, PARTITION))) {
+            0 => self.apply(self.persisted, ctx),
+            waits_us => ctx.set_timer(Timer::Apply(self.persisted), waits_us),
+        }
+    }
+
+    /// What it tells a client that asks who leads.
+    pub fn told(&self, number: u32) -> Reply {
+        match self.place() {
+            Some(_) => self.config.told(number),
+            None => Reply::Told {
+                number,
+                leaders: Default::default(),
+                lags: Default::default(),
+            },
+        }
+    }
+
+    pub fn view(&self) -> LogView {
+        let first = self.log.len().saturating_sub(LogView::TAIL);
+        let view = |entry: &Entry| EntryView {
+            position: entry.position,
+            write: Some(entry.write),
+        };
+        LogView {
+            partition: PARTITION,
+            role: match self.is_head() {
+                true => Role::Leader,
+                false => Role::Follower,
+            },
+            epoch: self.config.epoch,
+            tail: self.log.range(first..self.log.len()).map(view).collect(),
+            length: self.length(),
+            persisted: self.persisted,
+            applied: self.applied,
+            committed: self.committed,
+            fallen_back: false,
+            serving: self.is_head(),
+            trimmed: 0,
+            stopped: false,
+        }
+    }
+}
+
+/// Writes and reads.
+impl Member {
+    pub fn write(
+        &mut self,
+        op: OpId,
+        (write, key, change): (WriteId, KeyId, Change),
+        ctx: ChainCtx<'_, '_>,
+    ) {
+        if !self.is_head() {
+            let head = self.place().map(|_| self.config.head());
+            return turn_away(op, head.unwrap_or_default(), ctx);
+        }
+        let mut unshown = self.log.range(self.applied as usize..self.log.len());
+        let before: Value = match unshown.rfind(|entry| entry.key == key) {
+            Some(entry) => entry.value,
+            None => self.shown[usize::from(key.0)].value,
+        };
+        drop(unshown);
+        let entry = Entry {
+            position: Position {
+                epoch: self.config.epoch,
+                index: self.length() + 1,
+            },
+            at: ctx.now,
+            op,
+            write,
+            key,
+            value: change.applied_to(before),
+        };
+        self.extend(vec![entry], ctx);
+    }
+
+    /// If the read is not `for_the_tail`, any replica answers it with what it shows.
+    pub fn read(&mut self, op: OpId, keys: KeySet, for_the_tail: bool, ctx: ChainCtx<'_, '_>) {
+        if for_the_tail && !self.is_tail() {
+            return turn_away(op, KnownLeader::default(), ctx);
+        }
+        if for_the_tail && !self.is_ready() {
+            return self.parked.push((op, keys));
+        }
+        let node = self.id;
+        let mut items = Items::new();
+        for key in keys.iter() {
+            let held = self.shown[usize::from(key.0)];
+            items.push((key, node, held));
+            ctx.note(Kind::Served {
+                node,
+                op,
+                key,
+                held,
+            });
+        }
+        let answer = Reply::Answer {
+            op,
+            partition: PARTITION,
+            items,
+            upto: disk::position(&self.log, self.applied),
+        };
+        ctx.reply(op.client, answer);
+    }
+}
+
+/// Its place in the chain.
+impl Member {
+    fn place(&self) -> Option<usize> {
+        let place = self.config.place_of(self.id);
+        place.filter(|place| Some(self.config.members[*place].life) == self.life)
+    }
+
+    fn since(&self) -> Option<u32> {
+        Some(self.config.members[self.place()?].since)
+    }
+
+    fn predecessor(&self) -> Option<NodeId> {
+        Some(self.config.members[self.place()?.checked_sub(1)?].node)
+    }
+
+    fn successor(&self) -> Option<NodeId> {
+        Some(self.config.members.get(self.place()? + 1)?.node)
+    }
+
+    fn is_head(&self) -> bool {
+        self.place() == Some(0)
+    }
+
+    fn is_tail(&self) -> bool {
+        self.place() == Some(self.config.members.len() - 1)
+    }
+
+    /// Whether it is a member that has every write that was "done".
+    fn is_ready(&self) -> bool {
+        self.ready_since.is_some() && self.ready_since == self.since()
+    }
+
+    fn adopt(&mut self, config: Arc<Config>, ctx: ChainCtx<'_, '_>) {
+        let led = self.is_head().then_some(self.config.epoch);
+        self.config = config;
+        (self.link, self.catches_up_to) = (None, None);
+        ctx.cancel_timer(Timer::Resend);
+        if self.is_head() && led != Some(self.config.epoch) {
+            if !self.is_ready() {
+                // It has restarted. The clients of the entries on its disk no longer wait.
+                (self.ready_since, self.committed) = (self.since(), self.applied);
+            }
+            self.note_promoted(ctx);
+        } else if led.is_some() && !self.is_head() {
+            ctx.note(Kind::SteppedDown {
+                node: self.id,
+                partition: PARTITION,
+                epoch: self.config.epoch,
+            });
+        }
+        self.take_up_duties(ctx);
+    }
+
+    /// The chain has changed, or this member has caught up.
+    fn take_up_duties(&mut self, ctx: ChainCtx<'_, '_>) {
+        self.inspect(ctx);
+        self.commit(ctx);
+        for (op, keys) in std::mem::take(&mut self.parked) {
+            self.read(op, keys, true, ctx);
+        }
+    }
+
+    fn note_promoted(&self, ctx: ChainCtx<'_, '_>) {
+        ctx.note(Kind::Promoted {
+            node: self.id,
+            partition: PARTITION,
+            epoch: self.config.epoch,
+            last: disk::position(&self.log, self.length()),
+        });
+    }
+
+    fn beat(&mut self, ctx: ChainCtx<'_, '_>) {
+        if let (Some(manager), Some(life)) = (ctx.structure.manager(), self.life) {
+            let ready_since = self.ready_since;
+            self.send(manager, Body::Heartbeat { life, ready_since }, ctx);
+        }
+        ctx.set_timer(Timer::Heartbeat, ctx.settings.heartbeat_us);
+    }
+
+    fn send(&mut self, to: NodeId, body: Body, ctx: ChainCtx<'_, '_>) {
+        ctx.send(to, self.outbox.wrap(&self.config, body));
+    }
+}
+
+/// What comes from its predecessor.
+impl Member {
+    fn length(&self) -> u32 {
+        self.log.len() as u32
+    }
+
+    /// Makes its log the same as its predecessor's, unless a message before this one was lost.
+    fn append(
+        &mut self,
+        previous: Option<Entry>,
+        mut entries: Vec<Entry>,
+        committed: u32,
+        ctx: ChainCtx<'_, '_>,
+    ) {
+        let from = previous.map_or(0, |entry| entry.position.index);
+        if disk::entry(&self.log, from) != previous {
+            return;
+        }
+        let has = |entry: &&Entry| disk::entry(&self.log, entry.position.index) == Some(**entry);
+        let there = entries.iter().take_while(has).count();
+        let new = entries.split_off(there);
+        self.truncate(from + there as u32, ctx);
+        let is_nothing_new = new.is_empty();
+        if !is_nothing_new {
+            self.extend(new, ctx);
+        }
+        self.committed = self.committed.max(committed);
+        if !self.is_ready() {
+            self.catches_up_to.get_or_insert(self.log.len() as u32);
+            self.apply(self.applied, ctx);
+        }
+        if is_nothing_new {
+            self.acknowledge(ctx);
+        }
+    }
+
+    fn extend(&mut self, entries: Vec<Entry>, ctx: ChainCtx<'_, '_>) {
+        for entry in &entries {
+            ctx.note(Kind::Appended {
+                node: self.id,
+                partition: PARTITION,
+                position: entry.position,
+                write: Some(entry.write),
+            });
+        }
+        self.log.extend(&entries);
+        ctx.persist(StoreChange::Append(entries));
+    }
+
+    /// Discards what it has from an earlier chain, and this one never got.
+    fn truncate(&mut self, keep: u32, ctx: ChainCtx<'_, '_>) {
+        if keep >= self.length() {
+            return;
+        }
+        for entry in self.log.range(keep as usize..self.log.len()).rev() {
+            ctx.note(Kind::Discarded {
+                node: self.id,
+                partition: PARTITION,
+                position: entry.position,
+                write: Some(entry.write),
+            });
+        }
+        self.log.truncate(keep as usize);
+        ctx.persist(StoreChange::Truncate(keep));
+        (self.persisted, self.committed) = (self.persisted.min(keep), self.committed.min(keep));
+        let applied = std::mem::take(&mut self.applied).min(keep);
+        self.shown.fill(Held::default());
+        self.show(applied);
+        self.link = None;
+        self.inspect(ctx);
+    }
+
+    fn show(&mut self, upto: u32) {
+        for entry in self.log.range(self.applied as usize..upto as usize) {
+            self.shown[usize::from(entry.key.0)] = entry.held();
+        }
+        self.applied = upto;
+    }
+
+    /// Shows entries that are on its disk, and passes them on. The tail says "done" instead.
+    fn apply(&mut self, upto: u32, ctx: ChainCtx<'_, '_>) {
+        let upto = upto.min(self.persisted);
+        if upto > self.applied {
+            self.show(upto);
+            ctx.note(Kind::Applied {
+                node: self.id,
+                partition: PARTITION,
+                position: disk::position(&self.log, upto),
+            });
+            self.pass_on(false, ctx);
+            self.commit(ctx);
+        }
+        if self.catches_up_to.is_some_and(|all| self.applied >= all) {
+            (self.ready_since, self.catches_up_to) = (self.since(), None);
+            let committed = self.committed;
+            self.take_up_duties(ctx);
+            if self.committed == committed {
+                self.acknowledge(ctx);
+            }
+        }
+    }
+
+    /// The tail says "done" for all that it shows. So a new tail does that for the writes that were on their way to the
+    /// old one.
+    fn commit(&mut self, ctx: ChainCtx<'_, '_>) {
+        if !self.is_tail() || !self.is_ready() || self.applied <= self.committed {
+            return;
+        }
+        let (first, end) = (self.committed as usize, self.applied as usize);
+        for &Entry {
+            op,
+            write,
+            position,
+            ..
+        } in self.log.range(first..end)
+        {
+            let version = Version::Log(position);
+            ctx.note(Kind::Acknowledged {
+                node: self.id,
+                op,
+                write,
+                partition: PARTITION,
+                version,
+                epoch: self.config.epoch,
+            });
+            ctx.reply(op.client, Reply::Done { op, version });
+        }
+        self.committed = self.applied;
+        self.acknowledge(ctx);
+    }
+
+    fn acknowledge(&mut self, ctx: ChainCtx<'_, '_>) {
+        if let Some(predecessor) = self.predecessor().filter(|_| self.is_ready()) {
+            let upto = disk::position(&self.log, self.committed);
+            self.send(predecessor, Body::Ack(upto), ctx);
+        }
+    }
+}
+
+/// What goes to its successor.
+impl Member {
+    fn inspect(&mut self, ctx: ChainCtx<'_, '_>) {
+        if let Some(successor) = self.successor().filter(|_| self.is_ready()) {
+            self.send(successor, Body::Inspect, ctx);
+            // No write gets past this member until the answer is there, so it soon asks again.
+            let wait_us = ctx.settings.failure_timeout_us.min(ctx.settings.resend_us);
+            ctx.set_timer(Timer::Resend, wait_us);
+        }
+    }
+
+    fn connect(&mut self, theirs: &Shared<Entry>, ctx: ChainCtx<'_, '_>) {
+        if self.link.is_some() || !self.is_ready() {
+            return;
+        }
+        let both = self.log.range(0..self.applied as usize).zip(theirs.iter());
+        let matched = both.take_while(|(mine, theirs)| mine == theirs).count() as u32;
+        self.link = Some(Link {
+            matched,
+            sent: matched,
+            is_new: true,
+        });
+        self.pass_on(true, ctx);
+    }
+
+    /// Sends what it shows and has not sent yet. `anew` says that no earlier message is expected to bring an answer.
+    fn pass_on(&mut self, anew: bool, ctx: ChainCtx<'_, '_>) {
+        let (Some(successor), Some(link)) = (self.successor(), &mut self.link) else {
+            return;
+        };
+        let from = std::mem::replace(&mut link.sent, self.applied);
+        if anew || (from <= self.committed && !link.is_new) {
+            self.expect_ack(successor, ctx);
+        }
+        let entries = self.log.range(from as usize..self.applied as usize);
+        let append = Body::Append {
+            previous: disk::entry(&self.log, from),
+            entries: entries.copied().collect(),
+            committed: self.committed.min(self.applied),
+        };
+        self.send(successor, append, ctx);
+    }
+
+    fn expect_ack(&self, successor: NodeId, ctx: ChainCtx<'_, '_>) {
+        let patience_us = ctx.patience_us((self.id, successor, PARTITION));
+        ctx.set_timer(Timer::Resend, patience_us);
+    }
+
+    /// The tail has the log up to here. This member no longer has to send that again.
+    fn count_ack(&mut self, upto: u32, ctx: ChainCtx<'_, '_>) {
+        let (Some(successor), Some(link)) = (self.successor(), &mut self.link) else {
+            return;
+        };
+        let upto = upto.min(link.sent);
+        (link.matched, link.is_new) = (link.matched.max(upto), false);
+        if link.matched == link.sent && upto.max(self.committed) >= link.sent {
+            ctx.cancel_timer(Timer::Resend);
+        } else if upto > self.committed {
+            self.expect_ack(successor, ctx);
+        }
+        if upto > self.committed {
+            self.committed = upto;
+            self.acknowledge(ctx);
+        }
+    }
+}
+
+fn turn_away(op: OpId, leader: KnownLeader, ctx: ChainCtx<'_, '_>) {
+    let reply = Reply::NotLeader {
+        op,
+        partition: PARTITION,
+        leader,
+    };
+    ctx.reply(op.client, reply);
+}

@@ -1,0 +1,168 @@
+//! Chain replication (van Renesse and Schneider, "Chain replication for supporting high throughput and availability",
+//! 2004). A write enters at the head, and each replica passes it to the next. The tail says "done", and answers reads.
+//!
+//! Guarantees: each member's log begins with its successor's. So a write that is "done" is on the disk of every
+//! member, and survives as long as one of them does. Reads at the tail are linearizable, if the manager removes only
+//! replicas that have really crashed. It can't know that: a tail that is only paused or cut off goes on answering reads,
+//! with old values.
+//!
+//! After each change of the chain, a member asks its successor what it has, and sends the rest. A replica that joins
+//! takes its predecessor's log in this way, and acts as the tail only after that.
+
+use std::sync::Arc;
+
+use crate::primitives::ids::NodeId;
+use crate::protocol::{Ctx, Replica, Request};
+use crate::scenario::{Settings, Structure};
+use crate::trace::Action;
+use crate::view::{NodeView, Role};
+
+mod config;
+mod disk;
+mod manager;
+mod member;
+mod wire;
+
+use config::Config;
+use disk::{Store, StoreChange};
+use manager::Manager;
+use member::Member;
+use wire::Envelope;
+
+/// A replica of a chain, or its failover manager.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Chain {
+    id: NodeId,
+    part: Part,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+enum Part {
+    Member(Box<Member>),
+    Manager(Manager),
+}
+
+/// What they set timers for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Timer {
+    /// A replica tells the manager that it runs.
+    Heartbeat,
+    /// Its successor has not answered.
+    Resend,
+    /// It shows its log up to this index.
+    Apply(u32),
+    /// The manager has not heard from this replica for too long.
+    Silence(NodeId),
+}
+
+type ChainCtx<'a, 'b> = &'a mut Ctx<'b, Chain>;
+
+impl Replica for Chain {
+    type Message = Envelope;
+    type Timer = Timer;
+    type Disk = Store;
+
+    fn new(id: NodeId, structure: &Structure) -> Self {
+        let part = match structure.is_manager(id) {
+            true => Part::Manager(Manager::new(id, Arc::new(Config::first(structure)), true)),
+            false => Part::Member(Box::new(Member::new(id, structure))),
+        };
+        Chain { id, part }
+    }
+
+    fn recover(id: NodeId, structure: &Structure, _: &Settings, disk: &Store) -> Self {
+        let first = || Arc::new(Config::first(structure));
+        let part = match structure.is_manager(id) {
+            true => Part::Manager(Manager::new(
+                id,
+                disk.config.clone().unwrap_or_else(first),
+                false,
+            )),
+            false => Part::Member(Box::new(Member::recover(id, structure, &disk.log))),
+        };
+        Chain { id, part }
+    }
+
+    fn on_start(&mut self, ctx: &mut Ctx<'_, Self>) {
+        match &mut self.part {
+            Part::Member(member) => member.start(ctx),
+            Part::Manager(manager) => manager.start(ctx),
+        }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Envelope, ctx: &mut Ctx<'_, Self>) {
+        match &mut self.part {
+            Part::Member(member) => member.on_message(from, message, ctx),
+            Part::Manager(manager) => manager.on_message(from, message, ctx),
+        }
+    }
+
+    fn on_request(&mut self, request: Request, ctx: &mut Ctx<'_, Self>) {
+        // Clients ask only replicas.
+        let Part::Member(member) = &mut self.part else {
+            return;
+        };
+        match request {
+            Request::Do {
+                op,
+                action,
+                by_leader,
+                ..
+            } => match action {
+                Action::Write { write, key, change } => member.write(op, (write, key, change), ctx),
+                Action::Read { keys } => member.read(op, keys, by_leader, ctx),
+            },
+            Request::Ask { client, number } => ctx.reply(client, member.told(number)),
+        }
+    }
+
+    fn on_connection(&mut self, node: NodeId, is_open: bool, ctx: &mut Ctx<'_, Self>) {
+        if let (Part::Manager(manager), false) = (&mut self.part, is_open) {
+            manager.on_silence(node, ctx);
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_, Self>) {
+        match (&mut self.part, timer) {
+            (Part::Member(member), _) => member.on_timer(timer, ctx),
+            (Part::Manager(manager), Timer::Silence(node)) => manager.on_silence(node, ctx),
+            (Part::Manager(_), _) => {}
+        }
+    }
+
+    fn is_unfinished(timer: Timer) -> bool {
+        matches!(timer, Timer::Resend | Timer::Apply(_))
+    }
+
+    fn on_persisted(&mut self, change: StoreChange, ctx: &mut Ctx<'_, Self>) {
+        match (&mut self.part, change) {
+            (Part::Member(member), StoreChange::Append(entries)) => {
+                member.on_persisted(&entries, ctx);
+            }
+            (Part::Manager(manager), StoreChange::Config(config)) => {
+                manager.on_persisted(config, ctx);
+            }
+            _ => {}
+        }
+    }
+
+    fn view(&self, _: &Settings) -> NodeView {
+        let (logs, held) = match &self.part {
+            Part::Member(member) => (vec![member.view()], member.shown.clone()),
+            Part::Manager(_) => (Vec::new(), Vec::new()),
+        };
+        NodeView {
+            id: self.id,
+            up: true,
+            paused: false,
+            skew_us: 0,
+            role: logs.first().map_or(Role::Manager, |log| log.role),
+            logs,
+            held,
+            siblings: Vec::new(),
+            hints: Vec::new(),
+            waiting: Vec::new(),
+        }
+    }
+}
