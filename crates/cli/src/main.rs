@@ -309,8 +309,9 @@ fn load_with_bytes(file: &OsStr) -> Result<(Scenario, Vec<u8>), String> {
         ));
     }
     if let Some(text) = text_of(&bytes).filter(|text| text_form::is_text_form(text)) {
-        let figure = text_form::read(&text)
-            .map_err(|error| format!("{}: {}", shown(file), excerpt::in_text_form(&error, &text)))?;
+        let figure = text_form::read(&text).map_err(|error| {
+            format!("{}: {}", shown(file), excerpt::in_text_form(&error, &text))
+        })?;
         let bytes = figure.scenario.to_text().into_bytes();
         return Ok((figure.scenario, bytes));
     }

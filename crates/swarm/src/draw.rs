@@ -30,6 +30,7 @@ pub fn document(seed: u64) -> Json {
     declared(&mut document, seed);
     applications(&mut document, seed);
     pins(&mut document, seed);
+    crate::variants::vary(&mut document, seed);
     document
 }
 

@@ -25,23 +25,36 @@ fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
 pub fn tokens(text: &str) -> Vec<(Range<usize>, TokenKind)> {
     let of_line = |line| {
         let parsed = syntax::parse(line);
-        let keywords = parsed.keywords.into_iter().map(|span| (span, TokenKind::Keyword));
+        let keywords = parsed
+            .keywords
+            .into_iter()
+            .map(|span| (span, TokenKind::Keyword));
         let prose = parsed.prose.map(|span| (span, TokenKind::Prose));
-        keywords.chain(prose).chain(parsed.comment.map(|span| (span, TokenKind::Comment)))
+        keywords
+            .chain(prose)
+            .chain(parsed.comment.map(|span| (span, TokenKind::Comment)))
     };
-    let all = lines(text).flat_map(of_line).map(|(span, kind)| (span.range(), kind));
+    let all = lines(text)
+        .flat_map(of_line)
+        .map(|(span, kind)| (span.range(), kind));
     all.filter(|(range, _)| !range.is_empty()).collect()
 }
 
 /// Where the word before a byte of the text begins, and all that may stand there.
 pub fn completions(text: &str, offset: usize) -> (usize, Vec<String>) {
     let line = lines(text).find(|line| offset <= line.span.end);
-    let Some((line, before)) = line.and_then(|line| Some((line, text.get(line.span.start..offset)?))) else {
+    let Some((line, before)) =
+        line.and_then(|line| Some((line, text.get(line.span.start..offset)?)))
+    else {
         return (offset, Vec::new());
     };
-    let before = before.trim_end_matches(|it: char| it.is_alphanumeric() || matches!(it, '_' | '-'));
+    let before =
+        before.trim_end_matches(|it: char| it.is_alphanumeric() || matches!(it, '_' | '-'));
     let end = line.span.start + before.len();
-    let parsed = syntax::parse(Line { text: before, span: Span { end, ..line.span } });
+    let parsed = syntax::parse(Line {
+        text: before,
+        span: Span { end, ..line.span },
+    });
     let (copies, clients, keys) = names(text);
     let mut all: Vec<String> = Vec::new();
     for expected in parsed.next.iter().filter(|_| parsed.comment.is_none()) {
@@ -66,8 +79,12 @@ fn names(text: &str) -> (Vec<String>, Vec<String>, Vec<String>) {
     let (mut copies, mut clients, mut keys) = (Vec::new(), Vec::new(), Vec::new());
     for statement in lines(text).filter_map(|line| syntax::parse(line).statement.ok()?) {
         match statement.it {
-            Statement::System(_, names, _) => copies.extend(names.it.iter().map(|name| spelled_name(&name.it))),
-            Statement::Start(values) => keys.extend(values.iter().map(|(key, _)| spelled_key(&key.it))),
+            Statement::System(_, names, _) => {
+                copies.extend(names.it.iter().map(|name| spelled_name(&name.it)))
+            }
+            Statement::Start(values) => {
+                keys.extend(values.iter().map(|(key, _)| spelled_key(&key.it)))
+            }
             Statement::Operation(operation) => {
                 clients.push(spelled_name(&operation.client.it));
                 match operation.deed {

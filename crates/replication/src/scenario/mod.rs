@@ -29,6 +29,7 @@ pub use read::network::PEER_MS;
 pub use read::pins::{Cue, StepLine};
 pub use read::reader::ScenarioError;
 pub use read::shown_as::ShownAs;
+pub use read::variants::not_for_a_chain;
 pub use types::*;
 
 /// A valid scenario.

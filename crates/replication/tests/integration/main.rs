@@ -23,3 +23,4 @@ mod regressions;
 mod reported;
 mod targets;
 mod time_travel;
+mod variants;

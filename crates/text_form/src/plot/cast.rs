@@ -32,7 +32,8 @@ fn known(names: &[String], word: &Word, what: &str) -> Result<usize, TextError> 
             Some(index) => format!("Did you mean “{}”?", names[index]),
             None => format!("Allowed: {}", names.join(", ")),
         };
-        word.span.error(format!("{} is not {what}. {allowed}", quoted(&word.it)))
+        word.span
+            .error(format!("{} is not {what}. {allowed}", quoted(&word.it)))
     })
 }
 
@@ -40,7 +41,9 @@ impl Cast {
     pub(super) fn add_client(&mut self, word: &Word) -> Result<(), TextError> {
         if position(&self.copies, &word.it).is_some() {
             let name = quoted(&word.it);
-            return Err(word.span.error(format!("{name} is a replica. Only clients read and write: give this one a name of its own")));
+            return Err(word.span.error(format!(
+                "{name} is a replica. Only clients read and write: give this one a name of its own"
+            )));
         }
         add(&mut self.clients, word, *limits::CLIENTS.end(), "client")
     }
@@ -62,13 +65,24 @@ impl Cast {
     }
 
     pub(super) fn copies(&self, words: &Words) -> Result<Copies, TextError> {
-        let one = |word: &Word| Ok(At { it: self.copy(word)?, span: word.span });
+        let one = |word: &Word| {
+            Ok(At {
+                it: self.copy(word)?,
+                span: word.span,
+            })
+        };
         let it = words.it.iter().map(one).collect::<Result<_, _>>()?;
-        Ok(At { it, span: words.span })
+        Ok(At {
+            it,
+            span: words.span,
+        })
     }
 
     pub(super) fn copy_names(&self, words: &[Word]) -> Result<Vec<String>, TextError> {
-        words.iter().map(|word| Ok(self.name(self.copy(word)?).to_owned())).collect()
+        words
+            .iter()
+            .map(|word| Ok(self.name(self.copy(word)?).to_owned()))
+            .collect()
     }
 
     pub(super) fn key(&self, word: &Word) -> Result<String, TextError> {
@@ -90,10 +104,17 @@ impl Cast {
     }
 }
 
-pub(super) fn add(names: &mut Vec<String>, word: &Word, most: usize, what: &str) -> Result<(), TextError> {
+pub(super) fn add(
+    names: &mut Vec<String>,
+    word: &Word,
+    most: usize,
+    what: &str,
+) -> Result<(), TextError> {
     if position(names, &word.it).is_none() {
         if names.len() == most {
-            return Err(word.span.error(format!("one {what} too many: at most {most} are allowed")));
+            return Err(word
+                .span
+                .error(format!("one {what} too many: at most {most} are allowed")));
         }
         names.push(word.it.clone());
     }

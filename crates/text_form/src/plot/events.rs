@@ -15,10 +15,18 @@ impl Plot {
             Statement::Version(_) | Statement::System(..) | Statement::Settings(_) => return Ok(()),
             Statement::Title(text) => return self.put("/title", text.it.clone().into(), span),
             Statement::Story(text) => return self.put("/story", text.it.clone().into(), span),
-            Statement::Start(values) => return values.iter().try_for_each(|(key, value)| self.start(key, value)),
+            Statement::Start(values) => {
+                return values
+                    .iter()
+                    .try_for_each(|(key, value)| self.start(key, value));
+            }
             Statement::Expect { broken, promises } => return self.expect(*broken, promises, span),
-            Statement::Say(text) if self.events.is_empty() && self.document["narration"].is_null() => {
-                return self.push("/narration", json!({ "on": "start", "say": text.it }), span).map(drop);
+            Statement::Say(text)
+                if self.events.is_empty() && self.document["narration"].is_null() =>
+            {
+                return self
+                    .push("/narration", json!({ "on": "start", "say": text.it }), span)
+                    .map(drop);
             }
             Statement::Say(text) => self.scripted(json!({ "say": text.it }), span)?,
             Statement::Operation(operation) => Event::Operation(self.step(operation, span)?),
@@ -26,25 +34,49 @@ impl Plot {
             Statement::Cut(one, other) => self.link("cut", Some(one), other.as_ref(), span)?,
             Statement::Heal(one, other) => self.link("heal", one.as_ref(), other.as_ref(), span)?,
             Statement::Wait => Event::Wait,
-            Statement::Has { copy, key, values } => {
-                Event::Has { copy: self.cast.copy(copy)?, key: self.cast.key(key)?, values: values.clone() }
-            }
-            Statement::Write { key, value, fate, copies } => {
+            Statement::Has { copy, key, values } => Event::Has {
+                copy: self.cast.copy(copy)?,
+                key: self.cast.key(key)?,
+                values: values.clone(),
+            },
+            Statement::Write {
+                key,
+                value,
+                fate,
+                copies,
+            } => {
                 let write = self.last_write(key.as_ref(), value.as_ref(), span)?;
                 match self.arrival(write, *fate, self.cast.copies(copies)?)? {
                     Some(event) => event,
                     None => return Ok(()),
                 }
             }
-            Statement::Message { number, kind, from, to, fate } => {
+            Statement::Message {
+                number,
+                kind,
+                from,
+                to,
+                fate,
+            } => {
                 let (from, to) = (self.cast.place(from)?, self.cast.place(to)?);
-                let which = Message { kind: *kind, from, to, number: number.unwrap_or(1) };
+                let which = Message {
+                    kind: *kind,
+                    from,
+                    to,
+                    number: number.unwrap_or(1),
+                };
                 let is_same = |it: &&At<Event>| matches!(&it.it, Event::Message { which: other, .. } if *other == which);
                 if let Some(earlier) = self.events.iter().find(is_same) {
                     let line = earlier.span.line;
-                    return Err(span.error(format!("line {line} is about this message already. Name a later one as “the 2nd …”")));
+                    return Err(span.error(format!(
+                        "line {line} is about this message already. Name a later one as “the 2nd …”"
+                    )));
                 }
-                Event::Message { which, is_numbered: number.is_some(), fate: *fate }
+                Event::Message {
+                    which,
+                    is_numbered: number.is_some(),
+                    fate: *fate,
+                }
             }
         };
         self.events.push(At { it, span });
@@ -59,20 +91,40 @@ impl Plot {
         Ok(())
     }
 
-    fn expect(&mut self, broken: bool, promises: &[At<PromiseId>], span: Span) -> Result<(), TextError> {
+    fn expect(
+        &mut self,
+        broken: bool,
+        promises: &[At<PromiseId>],
+        span: Span,
+    ) -> Result<(), TextError> {
         for At { it, span } in promises {
-            self.push(if broken { "/expect/broken" } else { "/expect/kept" }, it.name().into(), *span)?;
+            self.push(
+                if broken {
+                    "/expect/broken"
+                } else {
+                    "/expect/kept"
+                },
+                it.name().into(),
+                *span,
+            )?;
             if it.standard().is_none() {
                 self.push("/watch", it.name().into(), *span)?;
             }
         }
-        self.expected.push(At { it: (broken, promises.to_vec()), span });
+        self.expected.push(At {
+            it: (broken, promises.to_vec()),
+            span,
+        });
         Ok(())
     }
 
     fn scripted(&mut self, fields: Json, span: Span) -> Result<Event, TextError> {
         let mut entry = json!({ "at_ms": FAR_MS });
-        fields.as_object().into_iter().flatten().for_each(|(name, value)| entry[name] = value.clone());
+        fields
+            .as_object()
+            .into_iter()
+            .flatten()
+            .for_each(|(name, value)| entry[name] = value.clone());
         self.push("/script", entry, span).map(Event::Scripted)
     }
 
@@ -83,13 +135,23 @@ impl Plot {
             Fault::Restart => json!({ "restart": node }),
             Fault::Pause => json!({ "pause": node }),
             Fault::Resume => json!({ "resume": node }),
-            Fault::TakeOver if self.system == System::OneLeader => json!({ "promote": node, "forced": true }),
-            Fault::TakeOver => return Err(span.error("“takes over” is allowed only with “leader”. A chain mends itself: write “wait”")),
+            Fault::TakeOver if self.system == System::OneLeader => {
+                json!({ "promote": node, "forced": true })
+            }
+            Fault::TakeOver => return Err(span.error(
+                "“takes over” is allowed only with “leader”. A chain mends itself: write “wait”",
+            )),
         };
         self.scripted(entry, span)
     }
 
-    fn link(&mut self, verb: &str, one: Option<&Words>, other: Option<&Words>, span: Span) -> Result<Event, TextError> {
+    fn link(
+        &mut self,
+        verb: &str,
+        one: Option<&Words>,
+        other: Option<&Words>,
+        span: Span,
+    ) -> Result<Event, TextError> {
         let mut entry = json!({ verb: "all" });
         if let Some(one) = one {
             entry[verb] = self.cast.places(one)?.into();
@@ -110,23 +172,43 @@ impl Plot {
                 (vec![key], Some((*field, value.clone())))
             }
             Deed::Read(keys) => {
-                let keys = keys.iter().map(|key| self.cast.key(key)).collect::<Result<Vec<_>, _>>()?;
+                let keys = keys
+                    .iter()
+                    .map(|key| self.cast.key(key))
+                    .collect::<Result<Vec<_>, _>>()?;
                 step["read"] = keys.clone().into();
                 (keys, None)
             }
         };
-        if let Some(At { it: Reply::Values(values), span }) = &said.gets
+        if let Some(At {
+            it: Reply::Values(values),
+            span,
+        }) = &said.gets
             && keys.len() > 1
             && values.len() != keys.len()
         {
-            return Err(span.error(format!("the read has {} keys, so it gets as many values, in their order", keys.len())));
+            return Err(span.error(format!(
+                "the read has {} keys, so it gets as many values, in their order",
+                keys.len()
+            )));
         }
-        let via = said.via.as_ref().map(|via| self.cast.copy(via)).transpose()?;
-        let from = said.from.as_ref().map(|from| self.cast.copies(from)).transpose()?;
+        let via = said
+            .via
+            .as_ref()
+            .map(|via| self.cast.copy(via))
+            .transpose()?;
+        let from = said
+            .from
+            .as_ref()
+            .map(|from| self.cast.copies(from))
+            .transpose()?;
         // With many leaders, a client lives at the first one that it uses.
         let first = via.or(from.as_ref().map(|from| from.it[0].it));
         let own = &mut self.document["clients"][usize::from(client.0)];
-        if self.system == System::ManyLeaders && own["does"] == json!([]) && let Some(first) = first {
+        if self.system == System::ManyLeaders
+            && own["does"] == json!([])
+            && let Some(first) = first
+        {
             own["region"] = self.cast.name(first).into();
         }
         if let Some(via) = via {
@@ -140,37 +222,71 @@ impl Plot {
         }
         let number = self.push(&format!("/clients/{}/does", client.0), step, span)? as u32;
         if number == 0 {
-            self.sources.push((format!("/clients/{}", client.0), said.client.span));
+            self.sources
+                .push((format!("/clients/{}", client.0), said.client.span));
         }
-        let reaching = said.reaching.as_ref().map(|copies| self.cast.copies(copies)).transpose()?;
-        Ok(Operation { op: OpId { client, number }, keys, change, reaching, gets: said.gets.clone() })
+        let reaching = said
+            .reaching
+            .as_ref()
+            .map(|copies| self.cast.copies(copies))
+            .transpose()?;
+        Ok(Operation {
+            op: OpId { client, number },
+            keys,
+            change,
+            reaching,
+            gets: said.gets.clone(),
+        })
     }
 
     /// The event of the last write so far that has this key and this value.
-    fn last_write(&self, key: Option<&Word>, value: Option<&Json>, span: Span) -> Result<usize, TextError> {
+    fn last_write(
+        &self,
+        key: Option<&Word>,
+        value: Option<&Json>,
+        span: Span,
+    ) -> Result<usize, TextError> {
         let key = key.map(|key| self.cast.key(key)).transpose()?;
         let found = self.last_write_before(self.events.len(), key.as_deref(), value);
         found.ok_or_else(|| span.error("no line above this one makes this write"))
     }
 
     /// The same among the events before one. In "x = 1", the value may also be what a write adds or removes.
-    pub fn last_write_before(&self, event: usize, key: Option<&str>, value: Option<&Json>) -> Option<usize> {
+    pub fn last_write_before(
+        &self,
+        event: usize,
+        key: Option<&str>,
+        value: Option<&Json>,
+    ) -> Option<usize> {
         let last = |is_it: &dyn Fn(&str, &Json) -> bool| {
             (0..event).rfind(|event| {
                 self.operation(*event).is_some_and(|it| {
-                    it.change.as_ref().is_some_and(|(field, value)| is_it(field, value)) && key.is_none_or(|key| it.keys[0] == key)
+                    it.change
+                        .as_ref()
+                        .is_some_and(|(field, value)| is_it(field, value))
+                        && key.is_none_or(|key| it.keys[0] == key)
                 })
             })
         };
         let lower = |value: &Json| value.to_string().to_lowercase();
         last(&|field, written| value.is_none_or(|value| field == "write" && value == written))
-            .or_else(|| last(&|_, written| value.is_some_and(|value| lower(value) == lower(written))))
+            .or_else(|| {
+                last(&|_, written| value.is_some_and(|value| lower(value) == lower(written)))
+            })
     }
 
     /// Directly after its write, "x reaches Oslo" is the same as "reaching Oslo", and no event of its own.
-    fn arrival(&mut self, write: usize, fate: Fate, copies: Copies) -> Result<Option<Event>, TextError> {
+    fn arrival(
+        &mut self,
+        write: usize,
+        fate: Fate,
+        copies: Copies,
+    ) -> Result<Option<Event>, TextError> {
         let is_next = write + 1 == self.events.len();
-        if let Event::Operation(Operation { reaching: reaching @ None, .. }) = &mut self.events[write].it
+        if let Event::Operation(Operation {
+            reaching: reaching @ None,
+            ..
+        }) = &mut self.events[write].it
             && is_next
             && fate == Fate::Arrives
         {
@@ -178,20 +294,35 @@ impl Plot {
             return Ok(None);
         }
         for copy in &copies.it {
-            if let Some(earlier) = self.lists_of(write).flat_map(|list| &list.it).find(|it| it.it == copy.it) {
+            if let Some(earlier) = self
+                .lists_of(write)
+                .flat_map(|list| &list.it)
+                .find(|it| it.it == copy.it)
+            {
                 let (line, name) = (earlier.span.line, self.cast.name(copy.it));
-                return Err(copy.span.error(format!("line {line} says already whether this write reaches {name}")));
+                return Err(copy.span.error(format!(
+                    "line {line} says already whether this write reaches {name}"
+                )));
             }
         }
-        Ok(Some(Event::Write { write, fate, copies }))
+        Ok(Some(Event::Write {
+            write,
+            fate,
+            copies,
+        }))
     }
 
     /// All lists of copies that say where a write goes.
     fn lists_of(&self, write: usize) -> impl Iterator<Item = &Copies> {
-        self.events.iter().enumerate().filter_map(move |(index, event)| match &event.it {
-            Event::Operation(operation) if index == write => operation.reaching.as_ref(),
-            Event::Write { write: of, copies, .. } if *of == write => Some(copies),
-            _ => None,
-        })
+        self.events
+            .iter()
+            .enumerate()
+            .filter_map(move |(index, event)| match &event.it {
+                Event::Operation(operation) if index == write => operation.reaching.as_ref(),
+                Event::Write {
+                    write: of, copies, ..
+                } if *of == write => Some(copies),
+                _ => None,
+            })
     }
 }

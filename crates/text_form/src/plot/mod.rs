@@ -35,9 +35,21 @@ pub(crate) enum Event {
     /// An entry of the script, by its index.
     Scripted(usize),
     /// Something arrives here, or is lost. `write` is the index of its event.
-    Write { write: usize, fate: Fate, copies: Copies },
-    Message { which: Message, is_numbered: bool, fate: Fate },
-    Has { copy: NodeId, key: String, values: At<Vec<Json>> },
+    Write {
+        write: usize,
+        fate: Fate,
+        copies: Copies,
+    },
+    Message {
+        which: Message,
+        is_numbered: bool,
+        fate: Fate,
+    },
+    Has {
+        copy: NodeId,
+        key: String,
+        values: At<Vec<Json>>,
+    },
     Wait,
 }
 
@@ -64,7 +76,9 @@ pub(crate) struct Message {
 pub(crate) fn of(text: &str) -> Result<Plot, TextError> {
     if text.len() > BYTES_MAX {
         let size = text.len();
-        return Err(Span::default().error(format!("the text has {size} bytes: at most {BYTES_MAX} are allowed")));
+        return Err(Span::default().error(format!(
+            "the text has {size} bytes: at most {BYTES_MAX} are allowed"
+        )));
     }
     check_version(text)?;
     let statements = syntax::statements(text)?;
@@ -72,12 +86,18 @@ pub(crate) fn of(text: &str) -> Result<Plot, TextError> {
     for statement in &statements {
         plot.take(statement)?;
         if plot.events.len() > EVENTS_MAX {
-            return Err(statement.span.error(format!("one event too many: at most {EVENTS_MAX} are allowed")));
+            return Err(statement.span.error(format!(
+                "one event too many: at most {EVENTS_MAX} are allowed"
+            )));
         }
     }
     if plot.cast.clients.is_empty() {
-        let last = statements.last().map_or_else(Span::default, |last| last.span);
-        return Err(last.error("nobody reads or writes yet. Add a line such as “Alice writes x = 1”"));
+        let last = statements
+            .last()
+            .map_or_else(Span::default, |last| last.span);
+        return Err(
+            last.error("nobody reads or writes yet. Add a line such as “Alice writes x = 1”")
+        );
     }
     system::finish(&mut plot, &statements)?;
     Ok(plot)
@@ -86,10 +106,15 @@ pub(crate) fn of(text: &str) -> Result<Plot, TextError> {
 /// Comes first, since a later version may have lines that this one can't read.
 fn check_version(text: &str) -> Result<(), TextError> {
     for line in syntax::lines(text) {
-        if let Ok(Some(At { it: Statement::Version(At { it, span }), .. })) = syntax::parse(line).statement
+        if let Ok(Some(At {
+            it: Statement::Version(At { it, span }),
+            ..
+        })) = syntax::parse(line).statement
             && it != VERSION
         {
-            return Err(span.error(format!("version {it} is not allowed: this Replicascope reads version {VERSION}")));
+            return Err(span.error(format!(
+                "version {it} is not allowed: this Replicascope reads version {VERSION}"
+            )));
         }
     }
     Ok(())
@@ -113,10 +138,15 @@ impl Plot {
             let rest = error.pointer.strip_prefix(pointer);
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
         };
-        let sources = self.sources.iter().filter(|(pointer, _)| is_within(pointer));
+        let sources = self
+            .sources
+            .iter()
+            .filter(|(pointer, _)| is_within(pointer));
         match sources.max_by_key(|(pointer, _)| pointer.len()) {
             Some((pointer, span)) if !pointer.is_empty() => span.error(&error.message),
-            source => source.map_or_else(Span::default, |(_, span)| *span).error(error.to_string()),
+            source => source
+                .map_or_else(Span::default, |(_, span)| *span)
+                .error(error.to_string()),
         }
     }
 
@@ -126,7 +156,10 @@ impl Plot {
         for step in pointer.split('/').skip(1) {
             place = match place {
                 Json::Null | Json::Object(_) => Some(&mut place[step]),
-                Json::Array(list) => step.parse().ok().and_then(|index: usize| list.get_mut(index)),
+                Json::Array(list) => step
+                    .parse()
+                    .ok()
+                    .and_then(|index: usize| list.get_mut(index)),
                 _ => None,
             }
             .ok_or_else(|| source.error(format!("the scenario has no place {pointer}")))?;
@@ -138,12 +171,20 @@ impl Plot {
 
     /// Adds an entry to a list, and returns its index.
     fn push(&mut self, pointer: &str, value: Json, source: Span) -> Result<usize, TextError> {
-        let length = self.document.pointer(pointer).and_then(Json::as_array).map(Vec::len);
+        let length = self
+            .document
+            .pointer(pointer)
+            .and_then(Json::as_array)
+            .map(Vec::len);
         if length.is_none() {
             self.put(pointer, json!([]), source)?;
         }
         let index = length.unwrap_or(0);
-        if let Some(list) = self.document.pointer_mut(pointer).and_then(Json::as_array_mut) {
+        if let Some(list) = self
+            .document
+            .pointer_mut(pointer)
+            .and_then(Json::as_array_mut)
+        {
             list.push(value);
         }
         self.sources.push((format!("{pointer}/{index}"), source));

@@ -60,7 +60,13 @@ struct Stage<'a> {
 }
 
 pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
-    let mut stage = Stage { plot, document: plot.document.clone(), begins: Vec::new(), held: Vec::new(), work: 0 };
+    let mut stage = Stage {
+        plot,
+        document: plot.document.clone(),
+        begins: Vec::new(),
+        held: Vec::new(),
+        work: 0,
+    };
     for (index, event) in plot.events.iter().enumerate() {
         if let Event::Message { which, fate, .. } = &event.it {
             stage.held.push((which.clone(), arrival(*fate, index)));
@@ -71,7 +77,14 @@ pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
     for event in &plot.events {
         now_ms = match &event.it {
             // These change nothing in the run.
-            Event::Has { .. } | Event::Write { fate: Fate::Lost | Fate::Never, .. } | Event::Message { fate: Fate::Lost, .. } => {
+            Event::Has { .. }
+            | Event::Write {
+                fate: Fate::Lost | Fate::Never,
+                ..
+            }
+            | Event::Message {
+                fate: Fate::Lost, ..
+            } => {
                 stage.begins.push(now_ms);
                 now_ms
             }
@@ -88,11 +101,19 @@ pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
     let end_ms = stage.end(now_ms + PAUSE_MS)?;
     let mut run = stage.open(end_ms)?;
     run.seek(SimTime(u64::MAX));
-    Ok(Staged { run, begins: stage.begins.into_iter().map(at_ms).collect(), over })
+    Ok(Staged {
+        run,
+        begins: stage.begins.into_iter().map(at_ms).collect(),
+        over,
+    })
 }
 
 fn arrival(fate: Fate, event: usize) -> Arrival {
-    if fate == Fate::Arrives { Arrival::With(event) } else { Arrival::Never }
+    if fate == Fate::Arrives {
+        Arrival::With(event)
+    } else {
+        Arrival::Never
+    }
 }
 
 fn at_ms(ms: u64) -> SimTime {
@@ -108,9 +129,12 @@ impl Stage<'_> {
                 let op = operation.op;
                 // A client does one thing at a time, so its last operation may have to time out first.
                 let timeout_us = run.settings().client_timeout_us;
-                let free_ms = last_end_ms(run, at_ms(begins_ms).after_us(timeout_us), |it| it == op.client);
+                let free_ms = last_end_ms(run, at_ms(begins_ms).after_us(timeout_us), |it| {
+                    it == op.client
+                });
                 begins_ms = begins_ms.max(free_ms + PAUSE_MS);
-                self.document["clients"][usize::from(op.client.0)]["does"][op.number as usize]["wait_ms"] = (begins_ms - free_ms).into();
+                self.document["clients"][usize::from(op.client.0)]["does"][op.number as usize]["wait_ms"] =
+                    (begins_ms - free_ms).into();
             }
             Event::Scripted(entry) => {
                 let script = &mut self.document["script"];
@@ -133,10 +157,17 @@ impl Stage<'_> {
         let (story, last) = (Story::of(self.plot, run), self.plot.events.len());
         let is_awaited = |to: &str| {
             let is_later = |arrival: Arrival| matches!(arrival, Arrival::With(event) if (self.begins.len()..last).contains(&event));
-            self.held.iter().any(|(it, arrival)| it.from == node && it.to == to && is_later(*arrival))
+            self.held
+                .iter()
+                .any(|(it, arrival)| it.from == node && it.to == to && is_later(*arrival))
         };
-        let waiting = story.sendings.iter().filter(|it| it.is_held() && it.at < at_ms(ms));
-        let unsent = waiting.map(|it| &it.name).filter(|it| it.from == node && !is_awaited(&it.to));
+        let waiting = story
+            .sendings
+            .iter()
+            .filter(|it| it.is_held() && it.at < at_ms(ms));
+        let unsent = waiting
+            .map(|it| &it.name)
+            .filter(|it| it.from == node && !is_awaited(&it.to));
         let drops = unsent.map(|it| json!({ "at_ms": ms, "drop": { "from": it.from, "to": it.to, "message": it.kind.name() } }));
         let drops: Vec<Json> = drops.collect();
         if let Some(script) = self.document["script"].as_array_mut() {
@@ -152,10 +183,21 @@ impl Stage<'_> {
         let answered_ms = last_end_ms(run.as_mut(), at_ms(now_ms).after_us(timeout_us), |_| true);
         let mut end_ms = over_ms.max(answered_ms);
         // Only copies at rest show whether they converge.
-        if self.plot.expected.iter().flat_map(|line| &line.it.1).any(|it| it.it == PromiseId::Convergence) {
+        if self
+            .plot
+            .expected
+            .iter()
+            .flat_map(|line| &line.it.1)
+            .any(|it| it.it == PromiseId::Convergence)
+        {
             run.seek(at_ms(end_ms + WAIT_MS));
-            let rests = run.records().iter().filter(|it| matches!(it.kind, Kind::Rested { .. }));
-            end_ms = rests.map(|it| it.at.0.div_ceil(1000)).fold(end_ms, u64::max);
+            let rests = run
+                .records()
+                .iter()
+                .filter(|it| matches!(it.kind, Kind::Rested { .. }));
+            end_ms = rests
+                .map(|it| it.at.0.div_ceil(1000))
+                .fold(end_ms, u64::max);
         }
         Ok(end_ms + AFTER_MS)
     }
@@ -168,22 +210,39 @@ impl Stage<'_> {
             let mut run = self.open(FAR_MS - 1)?;
             run.seek(at_ms(ms));
             self.work += run.records().len();
-            if self.work > WORK_MAX || run.records().len() as u64 >= RECORDS_MAX || ms >= FAR_MS / 2 {
+            if self.work > WORK_MAX || run.records().len() as u64 >= RECORDS_MAX || ms >= FAR_MS / 2
+            {
                 let event = &self.plot.events[self.begins.len().min(self.plot.events.len()) - 1];
-                return Err(event.span.error("the run gets too long here. Use fewer events, or write the scenario as JSON"));
+                return Err(event.span.error(
+                    "the run gets too long here. Use fewer events, or write the scenario as JSON",
+                ));
             }
             let story = Story::of(self.plot, run.as_ref());
-            let changed_ms = if is_wait { last_change_ms(run.records()) } else { 0 };
+            let changed_ms = if is_wait {
+                last_change_ms(run.records())
+            } else {
+                0
+            };
             let over_ms = quiet_ms(run.records(), changed_ms.max(begins_ms));
             // What is sent later may not be sent at all, once the next line has its time.
-            let is_new = |it: &&Sending| it.at <= at_ms(over_ms) && self.held.iter().all(|(name, _)| *name != it.name);
-            let mut new = story.sendings.iter().filter(is_new).filter_map(|it| Some((it, self.arrival_of(it, &story)?)));
+            let is_new = |it: &&Sending| {
+                it.at <= at_ms(over_ms) && self.held.iter().all(|(name, _)| *name != it.name)
+            };
+            let mut new = story
+                .sendings
+                .iter()
+                .filter(is_new)
+                .filter_map(|it| Some((it, self.arrival_of(it, &story)?)));
             let Some(first) = new.next() else {
                 return Ok((run, over_ms));
             };
             // Messages that leave at the same moment don't depend on one another.
-            let together = [first].into_iter().chain(new.take_while(|(it, _)| it.at == first.0.at));
-            let together: Vec<_> = together.map(|(it, arrival)| (it.name.clone(), arrival)).collect();
+            let together = [first]
+                .into_iter()
+                .chain(new.take_while(|(it, _)| it.at == first.0.at));
+            let together: Vec<_> = together
+                .map(|(it, arrival)| (it.name.clone(), arrival))
+                .collect();
             self.held.extend(together);
         }
     }
@@ -193,18 +252,31 @@ impl Stage<'_> {
         let (write, copy) = sending.brings?;
         let mut events = self.plot.events.iter().enumerate();
         let said = events.find_map(|(index, event)| match &event.it {
-            Event::Write { write: of, fate, copies } if *of == write && copies.it.iter().any(|it| it.it == copy) => Some(arrival(*fate, index)),
+            Event::Write {
+                write: of,
+                fate,
+                copies,
+            } if *of == write && copies.it.iter().any(|it| it.it == copy) => {
+                Some(arrival(*fate, index))
+            }
             _ => None,
         });
         let arrival = said.or_else(|| {
             let reaching = self.plot.operation(write)?.reaching.as_ref()?;
             // A new leader brings all copies up to date.
-            let waits = reaching.it.iter().all(|it| it.it != copy) && !story.has_new_leader(at_ms(self.begins[write])..=sending.at);
+            let waits = reaching.it.iter().all(|it| it.it != copy)
+                && !story.has_new_leader(at_ms(self.begins[write])..=sending.at);
             waits.then_some(Arrival::With(self.plot.events.len()))
         })?;
         match arrival {
-            Arrival::With(event) => self.begins.get(event).is_none_or(|ms| sending.at < at_ms(*ms)),
-            Arrival::Never => story.bringing(write, copy).next().is_some_and(|first| first.name == sending.name),
+            Arrival::With(event) => self
+                .begins
+                .get(event)
+                .is_none_or(|ms| sending.at < at_ms(*ms)),
+            Arrival::Never => story
+                .bringing(write, copy)
+                .next()
+                .is_some_and(|first| first.name == sending.name),
         }
         .then_some(arrival)
     }
@@ -212,7 +284,11 @@ impl Stage<'_> {
     fn open(&self, end_ms: u64) -> Result<Box<dyn Run>, TextError> {
         let mut document = self.document.clone();
         if !self.held.is_empty() {
-            document["deliveries"] = self.held.iter().map(|(message, arrival)| self.delivery(message, *arrival)).collect();
+            document["deliveries"] = self
+                .held
+                .iter()
+                .map(|(message, arrival)| self.delivery(message, *arrival))
+                .collect();
         }
         if matches!(document["limits"], Json::Null | Json::Object(_)) {
             let (limits, is_trial) = (&mut document["limits"], end_ms == FAR_MS - 1);
@@ -229,7 +305,9 @@ impl Stage<'_> {
     fn delivery(&self, message: &Message, arrival: Arrival) -> Json {
         let mut entry = json!({ "message": message.kind.name(), "from": message.from, "to": message.to, "number": message.number });
         match arrival {
-            Arrival::With(event) => entry["at_ms"] = self.begins.get(event).copied().unwrap_or(FAR_MS).into(),
+            Arrival::With(event) => {
+                entry["at_ms"] = self.begins.get(event).copied().unwrap_or(FAR_MS).into()
+            }
             Arrival::Never => entry["lost"] = true.into(),
         }
         entry
@@ -238,7 +316,11 @@ impl Stage<'_> {
 
 /// When the last operation of some clients ends, or 0. It runs no further than it has to.
 fn last_end_ms(run: &mut dyn Run, latest: SimTime, is_meant: impl Fn(ClientId) -> bool) -> u64 {
-    if run.clients().iter().any(|client| is_meant(client.id) && client.busy.is_some()) {
+    if run
+        .clients()
+        .iter()
+        .any(|client| is_meant(client.id) && client.busy.is_some())
+    {
         run.seek(latest.max(run.now()));
     }
     let mut records = run.records().iter();
@@ -249,13 +331,22 @@ fn last_end_ms(run: &mut dyn Run, latest: SimTime, is_meant: impl Fn(ClientId) -
 /// The first moment from `from_ms` on after which nothing happens for a while.
 fn quiet_ms(records: &[Record], from_ms: u64) -> u64 {
     let mut until = at_ms(from_ms);
-    for record in records.iter().skip_while(|record| record.at < at_ms(from_ms)) {
+    for record in records
+        .iter()
+        .skip_while(|record| record.at < at_ms(from_ms))
+    {
         if record.at > until.after_us(QUIET_MS * 1000) {
             break;
         }
         let ends = match record.kind {
-            Kind::Sent { arrives: Some(at), .. } if at < at_ms(FAR_MS) => at,
-            Kind::Sent { arrives: None, flight_us, .. } => record.at.after_us(flight_us / 2),
+            Kind::Sent {
+                arrives: Some(at), ..
+            } if at < at_ms(FAR_MS) => at,
+            Kind::Sent {
+                arrives: None,
+                flight_us,
+                ..
+            } => record.at.after_us(flight_us / 2),
             _ => record.at,
         };
         until = until.max(ends);
@@ -268,8 +359,18 @@ fn last_change_ms(records: &[Record]) -> u64 {
     let is_change = |it: &&Record| {
         matches!(
             it.kind,
-            Kind::Ended { .. } | Kind::Applied { .. } | Kind::Stored { .. } | Kind::Promoted { .. } | Kind::SteppedDown { .. } | Kind::Standby { .. } | Kind::InSync { .. } | Kind::FellBack { .. }
+            Kind::Ended { .. }
+                | Kind::Applied { .. }
+                | Kind::Stored { .. }
+                | Kind::Promoted { .. }
+                | Kind::SteppedDown { .. }
+                | Kind::Standby { .. }
+                | Kind::InSync { .. }
+                | Kind::FellBack { .. }
         )
     };
-    records.iter().rfind(is_change).map_or(0, |it| it.at.0 / 1000)
+    records
+        .iter()
+        .rfind(is_change)
+        .map_or(0, |it| it.at.0 / 1000)
 }

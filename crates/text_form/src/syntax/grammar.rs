@@ -6,13 +6,19 @@ use replication::primitives::names::MessageKind;
 use replication::promise::PromiseId;
 use serde_json::Value as Json;
 use winnow::Parser;
-use winnow::combinator::{alt, delimited, opt, preceded, repeat, separated, separated_pair, terminated};
+use winnow::combinator::{
+    alt, delimited, opt, preceded, repeat, separated, separated_pair, terminated,
+};
 use winnow::error::EmptyError;
 
-use super::input::{Expected, Found, Input, Notes, at, choice, keyword, length_of, mark, miss, phrase, token};
+use super::input::{
+    Expected, Found, Input, Notes, at, choice, keyword, length_of, mark, miss, phrase, token,
+};
 use super::lexer::{self, Kind, Line, Token};
 use super::words::*;
-use super::{At, Deed, Fate, Fault, Operation, Parsed, Reply, Setting, Statement, System, Word, Words};
+use super::{
+    At, Deed, Fate, Fault, Operation, Parsed, Reply, Setting, Statement, System, Word, Words,
+};
 use crate::error::{Span, TextError};
 
 /// Makes a statement of all that follows its keyword.
@@ -28,7 +34,10 @@ const PROSE: [(Keyword, Rest); 4] = [
 pub(super) fn line(line: Line<'_>) -> Parsed {
     let mut tokens = lexer::tokens(line);
     let notes = RefCell::new(Notes::default());
-    let mut input = Input { input: &tokens, state: &notes };
+    let mut input = Input {
+        input: &tokens,
+        state: &notes,
+    };
     if let Ok(statement) = choice(&mut input, PROSE) {
         let text = rest_of(line, tokens[0].span);
         let span = tokens[0].span.to(text.span);
@@ -44,7 +53,10 @@ pub(super) fn line(line: Line<'_>) -> Parsed {
     if !tokens.is_empty() {
         notes.take();
     }
-    let found = at(statement).parse_next(&mut Input { input: &tokens, state: &notes });
+    let found = at(statement).parse_next(&mut Input {
+        input: &tokens,
+        state: &notes,
+    });
     let mut notes = notes.take();
     notes.keywords.sort_by_key(|span| span.start);
     notes.keywords.dedup();
@@ -54,7 +66,11 @@ pub(super) fn line(line: Line<'_>) -> Parsed {
             Ok(statement) => Ok(Some(statement)),
             Err(EmptyError) => Err(notes.error(&tokens)),
         },
-        next: if notes.left == 0 { notes.expected } else { Vec::new() },
+        next: if notes.left == 0 {
+            notes.expected
+        } else {
+            Vec::new()
+        },
         keywords: notes.keywords,
         prose: None,
         comment: comment.map(|token| token.span),
@@ -65,37 +81,76 @@ fn rest_of(line: Line<'_>, keyword: Span) -> Word {
     let rest = line.text[keyword.end - line.span.start..].trim_start_matches(lexer::is_space);
     let start = line.span.end - rest.len();
     let rest = rest.trim_end_matches(lexer::is_space);
-    let span = Span { start, end: start + rest.len(), ..line.span };
-    At { it: lexer::unquoted(rest).to_owned(), span }
+    let span = Span {
+        start,
+        end: start + rest.len(),
+        ..line.span
+    };
+    At {
+        it: lexer::unquoted(rest).to_owned(),
+        span,
+    }
 }
 
 /// `/protocol/fencing = true`. A value that is no JSON is a text.
 fn field(At { it: text, span }: Word) -> Result<Statement, TextError> {
-    let parts = text.split_once('=').filter(|(pointer, _)| pointer.starts_with('/'));
+    let parts = text
+        .split_once('=')
+        .filter(|(pointer, _)| pointer.starts_with('/'));
     let (pointer, value) = parts.ok_or_else(|| {
         span.error("“set” takes a field of the scenario, as in “set /protocol/fencing = true”. For a first value, write “start x = 0”")
     })?;
-    let value = value.split(" #").next().unwrap_or_default().trim().replace(['“', '”'], "\"");
+    let value = value
+        .split(" #")
+        .next()
+        .unwrap_or_default()
+        .trim()
+        .replace(['“', '”'], "\"");
     let value = serde_json::from_str(&value).unwrap_or(Json::String(value));
     let it = Setting::Field(pointer.trim().to_owned(), value);
     Ok(Statement::Settings(vec![At { it, span }]))
 }
 
-/// Events come first, since a replica may be called "Leader".
 fn statement(input: &mut Input<'_>) -> Found<Statement> {
-    let all: [fn(&mut Input<'_>) -> Found<Statement>; 10] =
-        [message, arrival, operation, of_node, link, system, only_settings, start, expect, version];
-    all.into_iter()
-        .find_map(|parser| opt(terminated(parser, end)).parse_next(input).ok()?)
+    let tokens = input.input;
+    let begins = |word: Keyword| length_of(tokens, word).is_some();
+    let has_verb = (0..tokens.len()).any(|index| {
+        VERBS
+            .iter()
+            .any(|verb| length_of(&tokens[index..], verb).is_some())
+    });
+    // A replica may be called "Leader".
+    let begins_with_name = !begins(&["expect", "start", "cut", "heal"])
+        && (has_verb || !SYSTEMS.iter().any(|(word, _)| begins(word)));
+    let all: [fn(&mut Input<'_>) -> Found<Statement>; 10] = [
+        operation,
+        of_node,
+        message,
+        arrival,
+        link,
+        system,
+        only_settings,
+        start,
+        expect,
+        version,
+    ];
+    let mut all = all.into_iter().skip(if begins_with_name { 0 } else { 2 });
+    all.find_map(|parser| opt(terminated(parser, end)).parse_next(input).ok()?)
         .ok_or(EmptyError)
 }
 
 fn end(input: &mut Input<'_>) -> Found<()> {
-    if input.is_empty() { Ok(()) } else { miss(input, Expected::End) }
+    if input.is_empty() {
+        Ok(())
+    } else {
+        miss(input, Expected::End)
+    }
 }
 
 fn version(input: &mut Input<'_>) -> Found<Statement> {
-    preceded(keyword(&["version"]), at(number)).map(Statement::Version).parse_next(input)
+    preceded(keyword(&["version"]), at(number))
+        .map(Statement::Version)
+        .parse_next(input)
 }
 
 fn system(input: &mut Input<'_>) -> Found<Statement> {
@@ -103,7 +158,10 @@ fn system(input: &mut Input<'_>) -> Found<Statement> {
     let copies = at(|input: &mut Input<'_>| {
         let mut copies = declared.parse_next(input)?;
         if system == System::OneLeader {
-            let followers = preceded((opt(comma), opt(keyword(&["with"])), keyword(FOLLOWERS)), declared);
+            let followers = preceded(
+                (opt(comma), opt(keyword(&["with"])), keyword(FOLLOWERS)),
+                declared,
+            );
             copies.extend(opt(followers).parse_next(input)?.unwrap_or_default());
         }
         Ok(copies)
@@ -116,9 +174,16 @@ fn system(input: &mut Input<'_>) -> Found<Statement> {
 /// The names of replicas, or their number.
 fn declared(input: &mut Input<'_>) -> Found<Vec<Word>> {
     let counted = terminated(at(number), opt(keyword(&["copies", "replicas", "nodes"])));
-    let counted = counted.map(|At { it, span }| vec![At { it: it.to_string(), span }]);
+    let counted = counted.map(|At { it, span }| {
+        vec![At {
+            it: it.to_string(),
+            span,
+        }]
+    });
     // After a comma, "R1" is a name, and "r 1" a setting.
-    let one = |input: &mut Input<'_>| match is_setting(input.input) && input.first().and_then(joined).is_none() {
+    let one = |input: &mut Input<'_>| match is_setting(input.input)
+        && input.first().and_then(joined).is_none()
+    {
         true => miss(input, Expected::Name),
         false => name_until(input, |rest| is_setting(rest) || begins_followers(rest)),
     };
@@ -135,16 +200,30 @@ fn joint(input: &mut Input<'_>) -> Found<()> {
 }
 
 fn only_settings(input: &mut Input<'_>) -> Found<Statement> {
-    repeat(1.., terminated(at(setting), opt(joint))).map(Statement::Settings).parse_next(input)
+    repeat(1.., terminated(at(setting), opt(joint)))
+        .map(Statement::Settings)
+        .parse_next(input)
 }
 
 fn setting(input: &mut Input<'_>) -> Found<Setting> {
-    let switch = |input: &mut Input<'_>| choice(input, SWITCHES.iter().map(|it| (it.word, Setting::Switch(it))));
-    let counted = (|input: &mut Input<'_>| choice(input, NUMBERS.iter().copied()), preceded(opt(mark('=')), number));
-    let counted = alt((counted, |input: &mut Input<'_>| token(input, Expected::End, joined)));
+    let switch = |input: &mut Input<'_>| {
+        choice(
+            input,
+            SWITCHES.iter().map(|it| (it.word, Setting::Switch(it))),
+        )
+    };
+    let counted = (
+        |input: &mut Input<'_>| choice(input, NUMBERS.iter().copied()),
+        preceded(opt(mark('=')), number),
+    );
+    let counted = alt((counted, |input: &mut Input<'_>| {
+        token(input, Expected::End, joined)
+    }));
     alt((
         switch,
-        counted.map(|(pointer, number): (&str, u64)| Setting::Field(pointer.to_owned(), number.into())),
+        counted.map(|(pointer, number): (&str, u64)| {
+            Setting::Field(pointer.to_owned(), number.into())
+        }),
         preceded(keyword(&["waiting for", "waits for"]), declared).map(Setting::WaitingFor),
     ))
     .parse_next(input)
@@ -152,24 +231,48 @@ fn setting(input: &mut Input<'_>) -> Found<Setting> {
 
 /// "w2", written as one word.
 fn joined(token: &Token<'_>) -> Option<(&'static str, u64)> {
-    let (letter, number) = token.text.split_at_checked(1).filter(|_| token.kind == Kind::Word)?;
-    let (_, pointer) = NUMBERS[..2].iter().find(|(word, _)| letter.eq_ignore_ascii_case(word[0]))?;
+    let (letter, number) = token
+        .text
+        .split_at_checked(1)
+        .filter(|_| token.kind == Kind::Word)?;
+    let (_, pointer) = NUMBERS[..2]
+        .iter()
+        .find(|(word, _)| letter.eq_ignore_ascii_case(word[0]))?;
     Some((pointer, number.parse().ok()?))
 }
 
 fn is_setting(tokens: &[Token<'_>]) -> bool {
-    setting(&mut Input { input: tokens, state: &RefCell::default() }).is_ok()
+    setting(&mut Input {
+        input: tokens,
+        state: &RefCell::default(),
+    })
+    .is_ok()
 }
 
 fn start(input: &mut Input<'_>) -> Found<Statement> {
-    let values = repeat(1.., terminated(separated_pair(key, mark('='), at(value)), opt(comma)));
-    preceded(keyword(&["start", "initially"]), values).map(Statement::Start).parse_next(input)
+    let values = repeat(
+        1..,
+        terminated(separated_pair(key, mark('='), at(value)), opt(comma)),
+    );
+    preceded(keyword(&["start", "initially"]), values)
+        .map(Statement::Start)
+        .parse_next(input)
 }
 
 fn expect(input: &mut Input<'_>) -> Found<Statement> {
-    let verdict = || opt(alt((keyword(&["broken", "not"]).value(true), keyword(&["kept"]).value(false))));
-    let promise = |input: &mut Input<'_>| choice(input, PromiseId::all().map(|it| ([it.name()], it)));
-    let all = (keyword(&["expect"]), verdict(), separated(1.., at(promise), comma));
+    let verdict = || {
+        opt(alt((
+            keyword(&["broken", "not"]).value(true),
+            keyword(&["kept"]).value(false),
+        )))
+    };
+    let promise =
+        |input: &mut Input<'_>| choice(input, PromiseId::all().map(|it| ([it.name()], it)));
+    let all = (
+        keyword(&["expect"]),
+        verdict(),
+        separated(1.., at(promise), comma),
+    );
     let ((), before, promises) = { all }.parse_next(input)?;
     let broken = match before {
         Some(broken) => broken,
@@ -179,17 +282,33 @@ fn expect(input: &mut Input<'_>) -> Found<Statement> {
 }
 
 fn operation(input: &mut Input<'_>) -> Found<Statement> {
+    if length_of(input.input, &["the write"]).is_some() {
+        return Err(EmptyError);
+    }
     let client = name(input)?;
-    let asks = preceded(keyword(ASKS), separated_pair(names, keyword(&["for"]), keys));
+    let asks = preceded(
+        keyword(ASKS),
+        separated_pair(names, keyword(&["for"]), keys),
+    );
     let asks = asks.map(|(from, keys)| (Deed::Read(keys), Some(from)));
     let (deed, from) = alt((deed.map(|deed| (deed, None)), asks)).parse_next(input)?;
     let is_read = matches!(deed, Deed::Read(_));
-    let mut it = Operation { client, deed, from, via: None, reaching: None, id: None, gets: None };
+    let mut it = Operation {
+        client,
+        deed,
+        from,
+        via: None,
+        reaching: None,
+        id: None,
+        gets: None,
+    };
     while clause(input, &mut it.via, VIA, name)
         || is_read && clause(input, &mut it.from, FROM, names)
         || !is_read && clause(input, &mut it.reaching, REACHING, reached)
         || !is_read && clause(input, &mut it.id, WITH_ID, key)
-        || clause(input, &mut it.gets, GETS, |input| at(reply).parse_next(input))
+        || clause(input, &mut it.gets, GETS, |input| {
+            at(reply).parse_next(input)
+        })
     {}
     Ok(Statement::Operation(it))
 }
@@ -204,7 +323,10 @@ fn clause<'a, T>(
     if place.is_some() {
         return false;
     }
-    *place = opt(preceded((opt(comma), keyword(word)), content)).parse_next(input).ok().flatten();
+    *place = opt(preceded((opt(comma), keyword(word)), content))
+        .parse_next(input)
+        .ok()
+        .flatten();
     place.is_some()
 }
 
@@ -219,7 +341,9 @@ fn deed(input: &mut Input<'_>) -> Found<Deed> {
     alt((
         preceded(keyword(WRITES), assignment).map(|(key, value)| Deed::Change("write", key, value)),
         preceded(keyword(READS), keys).map(Deed::Read),
-        preceded(keyword(ADDS), adds).map(|(value, key)| Deed::Change(if value.is_number() { "add" } else { "insert" }, key, value)),
+        preceded(keyword(ADDS), adds).map(|(value, key)| {
+            Deed::Change(if value.is_number() { "add" } else { "insert" }, key, value)
+        }),
         preceded(keyword(REMOVES), removes).map(|(value, key)| match value.as_i64() {
             Some(number) => Deed::Change("add", key, number.saturating_neg().into()),
             None => Deed::Change("remove", key, value),
@@ -230,7 +354,11 @@ fn deed(input: &mut Input<'_>) -> Found<Deed> {
 }
 
 fn reply(input: &mut Input<'_>) -> Found<Reply> {
-    let named = [(DONE, Reply::Done), (REFUSED, Reply::Refused), (NO_ANSWER, Reply::NoAnswer)];
+    let named = [
+        (DONE, Reply::Done),
+        (REFUSED, Reply::Refused),
+        (NO_ANSWER, Reply::NoAnswer),
+    ];
     choice(input, named).or_else(|_| values.map(Reply::Values).parse_next(input))
 }
 
@@ -247,7 +375,11 @@ fn of_node(input: &mut Input<'_>) -> Found<Statement> {
         return Ok(Statement::Node(node, fault));
     }
     let ((), key, (), values) = (keyword(HAS), key, mark('='), at(values)).parse_next(input)?;
-    Ok(Statement::Has { copy: node, key, values })
+    Ok(Statement::Has {
+        copy: node,
+        key,
+        values,
+    })
 }
 
 fn link(input: &mut Input<'_>) -> Found<Statement> {
@@ -255,7 +387,8 @@ fn link(input: &mut Input<'_>) -> Found<Statement> {
     alt((
         (keyword(&["cut"]), names, others()).map(|((), one, other)| Statement::Cut(one, other)),
         (keyword(&["heal"]), keyword(&["all"])).value(Statement::Heal(None, None)),
-        (keyword(&["heal"]), opt(names), others()).map(|((), one, other)| Statement::Heal(one, other)),
+        (keyword(&["heal"]), opt(names), others())
+            .map(|((), one, other)| Statement::Heal(one, other)),
         keyword(&["wait"]).value(Statement::Wait),
     ))
     .parse_next(input)
@@ -267,16 +400,27 @@ fn arrival(input: &mut Input<'_>) -> Found<Statement> {
         (key.map(Some), opt(preceded(mark('='), value))),
     ))
     .parse_next(input)?;
-    let fates = [(REACHES, Fate::Arrives), (NEVER_REACHES, Fate::Never), (LOST_ON_THE_WAY, Fate::Lost)];
+    let fates = [
+        (REACHES, Fate::Arrives),
+        (NEVER_REACHES, Fate::Never),
+        (LOST_ON_THE_WAY, Fate::Lost),
+    ];
     let fate = choice(input, fates)?;
-    Ok(Statement::Write { key, value, fate, copies: reached(input)? })
+    Ok(Statement::Write {
+        key,
+        value,
+        fate,
+        copies: reached(input)?,
+    })
 }
 
 fn message(input: &mut Input<'_>) -> Found<Statement> {
     phrase(input, &["the"])?;
     let nth = |token: &Token<'_>| {
         let word = token.text.to_lowercase();
-        let spelled = ["first", "second", "third"].iter().position(|it| *it == word);
+        let spelled = ["first", "second", "third"]
+            .iter()
+            .position(|it| *it == word);
         let digits = word.trim_end_matches(char::is_alphabetic).parse().ok();
         spelled.map(|index| index as u32 + 1).or(digits)
     };
@@ -284,18 +428,33 @@ fn message(input: &mut Input<'_>) -> Found<Statement> {
     let kind = choice(input, MessageKind::NAMED.map(|(name, kind)| ([name], kind)))?;
     let ((), from, (), to) = (keyword(FROM), name, keyword(&["to"]), name).parse_next(input)?;
     let fate = choice(input, [(ARRIVES, Fate::Arrives), (IS_LOST, Fate::Lost)])?;
-    Ok(Statement::Message { number, kind, from, to, fate })
+    Ok(Statement::Message {
+        number,
+        kind,
+        from,
+        to,
+        fate,
+    })
 }
 
 /// A comma, "and", or both.
 fn comma(input: &mut Input<'_>) -> Found<()> {
-    let and = |input: &mut Input<'_>| token(input, Expected::Mark(','), |it| length_of(&[*it], AND).map(drop));
+    let and = |input: &mut Input<'_>| {
+        token(input, Expected::Mark(','), |it| {
+            length_of(&[*it], AND).map(drop)
+        })
+    };
     alt(((mark(','), opt(and)).void(), and)).parse_next(input)
 }
 
 fn reached(input: &mut Input<'_>) -> Found<Words> {
-    let only = |input: &mut Input<'_>| token(input, Expected::Name, |it| length_of(&[*it], &["only"]));
-    alt((at(keyword(NOBODY).value(Vec::new())), delimited(opt(only), names, opt(only)))).parse_next(input)
+    let only =
+        |input: &mut Input<'_>| token(input, Expected::Name, |it| length_of(&[*it], &["only"]));
+    alt((
+        at(keyword(NOBODY).value(Vec::new())),
+        delimited(opt(only), names, opt(only)),
+    ))
+    .parse_next(input)
 }
 
 fn names(input: &mut Input<'_>) -> Found<Words> {
@@ -315,26 +474,37 @@ fn name_until(input: &mut Input<'_>, ends: fn(&[Token<'_>]) -> bool) -> Found<Wo
     };
     let length = match tokens.first() {
         Some(token) if token.kind == Kind::Quoted => 1,
-        _ => (0..tokens.len().min(NAME_WORDS)).take_while(is_part).count(),
+        _ => (0..tokens.len().min(NAME_WORDS))
+            .take_while(is_part)
+            .count(),
     };
     if length == 0 {
         return miss(input, Expected::Name);
     }
     input.input = &tokens[length..];
     let words: Vec<&str> = tokens[..length].iter().map(|token| token.text).collect();
-    Ok(At { it: words.join(" "), span: tokens[0].span.to(tokens[length - 1].span) })
+    Ok(At {
+        it: words.join(" "),
+        span: tokens[0].span.to(tokens[length - 1].span),
+    })
 }
 
 /// The most words of a name without quotation marks.
 const NAME_WORDS: usize = 4;
 
 fn is_reserved(tokens: &[Token<'_>]) -> bool {
-    VERBS.iter().chain(JOINTS).any(|word| length_of(tokens, word).is_some())
+    VERBS
+        .iter()
+        .chain(JOINTS)
+        .any(|word| length_of(tokens, word).is_some())
 }
 
 /// A list of keys or values goes on, unless the next part of the line begins.
 fn listed<'a, T>(one: fn(&mut Input<'a>) -> Found<T>, input: &mut Input<'a>) -> Found<Vec<T>> {
-    let more = |input: &mut Input<'a>| match JOINTS.iter().any(|word| length_of(input.input, word).is_some()) {
+    let more = |input: &mut Input<'a>| match JOINTS
+        .iter()
+        .any(|word| length_of(input.input, word).is_some())
+    {
         true => Err(EmptyError),
         false => one(input),
     };
@@ -361,7 +531,11 @@ fn values(input: &mut Input<'_>) -> Found<Vec<Json>> {
 fn value(input: &mut Input<'_>) -> Found<Json> {
     let items = separated(0.., key.map(|item| Json::String(item.it)), comma);
     let plain = |input: &mut Input<'_>| token(input, Expected::Value, plain_value);
-    alt((plain, delimited(mark('{'), items, mark('}')).map(Json::Array))).parse_next(input)
+    alt((
+        plain,
+        delimited(mark('{'), items, mark('}')).map(Json::Array),
+    ))
+    .parse_next(input)
 }
 
 fn plain_value(token: &Token<'_>) -> Option<Json> {
@@ -375,7 +549,9 @@ fn plain_value(token: &Token<'_>) -> Option<Json> {
 }
 
 fn number(input: &mut Input<'_>) -> Found<u64> {
-    token(input, Expected::Number, |token| token.text.parse().ok().filter(|_| token.kind == Kind::Word))
+    token(input, Expected::Number, |token| {
+        token.text.parse().ok().filter(|_| token.kind == Kind::Word)
+    })
 }
 
 /// Whether all of a text, without quotation marks, is read as this name.
@@ -385,10 +561,19 @@ pub(super) fn is_name(text: &str) -> bool {
 
 /// The same for a value.
 pub(super) fn is_text(text: &str) -> bool {
-    whole(text, |input| Ok(!is_reserved(input.input) && reply(input)? == Reply::Values(vec![text.into()])))
+    whole(text, |input| {
+        Ok(!is_reserved(input.input) && reply(input)? == Reply::Values(vec![text.into()]))
+    })
 }
 
 fn whole(text: &str, is_it: impl Fn(&mut Input<'_>) -> Found<bool>) -> bool {
-    let tokens = lexer::tokens(Line { text, span: Span::default() });
-    is_it(&mut Input { input: &tokens, state: &RefCell::default() }).unwrap_or(false)
+    let tokens = lexer::tokens(Line {
+        text,
+        span: Span::default(),
+    });
+    is_it(&mut Input {
+        input: &tokens,
+        state: &RefCell::default(),
+    })
+    .unwrap_or(false)
 }

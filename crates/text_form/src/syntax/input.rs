@@ -36,7 +36,11 @@ pub(super) struct Notes {
 
 impl Default for Notes {
     fn default() -> Self {
-        Notes { left: usize::MAX, expected: Vec::new(), keywords: Vec::new() }
+        Notes {
+            left: usize::MAX,
+            expected: Vec::new(),
+            keywords: Vec::new(),
+        }
     }
 }
 
@@ -68,7 +72,9 @@ pub(super) fn token<T>(
 
 pub(super) fn mark<'a>(mark: char) -> impl Parser<Input<'a>, (), EmptyError> {
     move |input: &mut Input<'a>| {
-        token(input, Expected::Mark(mark), |token| (token.kind == Kind::Mark(mark)).then_some(()))
+        token(input, Expected::Mark(mark), |token| {
+            (token.kind == Kind::Mark(mark)).then_some(())
+        })
     }
 }
 
@@ -108,7 +114,9 @@ pub(super) fn length_of(tokens: &[Token<'_>], spellings: &[&str]) -> Option<usiz
         for (index, token) in tokens.iter().enumerate() {
             let word = token.text.trim_end_matches(':').as_bytes();
             let (same, after) = rest.split_at_checked(word.len())?;
-            if token.kind != Kind::Word || !word.iter().zip(same).all(|(a, b)| plain(*a) == plain(*b)) {
+            if token.kind != Kind::Word
+                || !word.iter().zip(same).all(|(a, b)| plain(*a) == plain(*b))
+            {
                 return None;
             }
             match after.split_first() {
@@ -145,7 +153,9 @@ impl Notes {
         }
         if let Some((token, meant)) = self.typo(tokens, stop) {
             let word = quoted(token.text);
-            return token.span.error(format!("{word} is not a word of the text form. Did you mean “{meant}”?"));
+            return token.span.error(format!(
+                "{word} is not a word of the text form. Did you mean “{meant}”?"
+            ));
         }
         if self.keywords.is_empty() {
             return tokens[0].span.to(tokens[tokens.len() - 1].span).error(
@@ -156,7 +166,9 @@ impl Notes {
         let allowed: Vec<String> = self.expected.iter().map(|it| it.in_words()).collect();
         let allowed = allowed.join(", ");
         let word = quoted(token.text);
-        let follows_text = stop > 0 && self.expected.contains(&Expected::End) && !self.is_keyword(&tokens[stop - 1]);
+        let follows_text = stop > 0
+            && self.expected.contains(&Expected::End)
+            && !self.is_keyword(&tokens[stop - 1]);
         token.span.error(match (self.left, follows_text) {
             (0, _) => format!("something is missing after {word}: {allowed}"),
             (_, false) => format!("{word} can't stand here. Allowed: {allowed}"),
@@ -178,13 +190,23 @@ impl Notes {
         });
         let (suspects, meant): (&[Token<'a>], Vec<&str>) = match self.keywords.is_empty() {
             true => {
-                let all = words::VERBS.iter().copied().chain(words::SYSTEMS.iter().map(|(word, _)| *word));
+                let all = words::VERBS
+                    .iter()
+                    .copied()
+                    .chain(words::SYSTEMS.iter().map(|(word, _)| *word));
                 let all = all.chain(words::SWITCHES.iter().map(|switch| switch.word));
-                (tokens, all.map(|word| word[0]).chain(["title", "start", "expect"]).collect())
+                (
+                    tokens,
+                    all.map(|word| word[0])
+                        .chain(["title", "start", "expect"])
+                        .collect(),
+                )
             }
             false => (tokens.get(stop..=stop)?, expected.collect()),
         };
-        let mut words = suspects.iter().filter(|token| token.kind == Kind::Word && token.text.len() > 3);
+        let mut words = suspects
+            .iter()
+            .filter(|token| token.kind == Kind::Word && token.text.len() > 3);
         words.find_map(|token| Some((*token, nearest(token.text, &meant)?)))
     }
 }

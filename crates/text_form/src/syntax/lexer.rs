@@ -51,7 +51,8 @@ pub(crate) fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
 /// Whether the first line that is no comment begins with a word, and is not a field of JSON without its braces.
 pub(crate) fn begins_with_a_word(text: &str) -> bool {
     let mut all = lines(text).map(|line| line.text.trim_start_matches(is_space));
-    let first = all.find(|line| !(line.is_empty() || line.starts_with('#') || line.starts_with("//")));
+    let first =
+        all.find(|line| !(line.is_empty() || line.starts_with('#') || line.starts_with("//")));
     first.is_some_and(|line| line.starts_with(char::is_alphabetic) && !line.ends_with('{'))
 }
 
@@ -72,8 +73,12 @@ fn mark(character: char) -> Option<char> {
 
 /// The text between quotation marks, if they stand around all of it.
 pub(super) fn unquoted(text: &str) -> &str {
-    let inner = text.strip_prefix(DOUBLE).and_then(|rest| rest.strip_suffix(DOUBLE));
-    inner.filter(|inner| !inner.contains(DOUBLE)).unwrap_or(text)
+    let inner = text
+        .strip_prefix(DOUBLE)
+        .and_then(|rest| rest.strip_suffix(DOUBLE));
+    inner
+        .filter(|inner| !inner.contains(DOUBLE))
+        .unwrap_or(text)
 }
 
 type Text<'a> = LocatingSlice<&'a str>;
@@ -81,11 +86,17 @@ type Text<'a> = LocatingSlice<&'a str>;
 pub(super) fn tokens(line: Line<'_>) -> Vec<Token<'_>> {
     let located = token.with_span().map(|((kind, text), range)| {
         let (start, end) = (line.span.start + range.start, line.span.start + range.end);
-        let span = Span { start, end, ..line.span };
+        let span = Span {
+            start,
+            end,
+            ..line.span
+        };
         Token { kind, text, span }
     });
     let mut all = repeat(0.., preceded(take_while(0.., is_space), located));
-    let mut all: Vec<Token<'_>> = all.parse_next(&mut Text::new(line.text)).unwrap_or_default();
+    let mut all: Vec<Token<'_>> = all
+        .parse_next(&mut Text::new(line.text))
+        .unwrap_or_default();
     // A line may end like a sentence.
     if let Some(at) = all.iter().rposition(|token| token.kind != Kind::Comment)
         && all[at].kind == Kind::Word
@@ -107,11 +118,15 @@ fn token<'a>(input: &mut Text<'a>) -> Result<(Kind, &'a str), EmptyError> {
     };
     let ends_word = |it: char| is_space(it) || mark(it).is_some() || DOUBLE.contains(&it);
     alt((
-        (alt(("#", "//")), rest()).take().map(|text| (Kind::Comment, text)),
+        (alt(("#", "//")), rest())
+            .take()
+            .map(|text| (Kind::Comment, text)),
         quoted(&['«'], &['»']),
         quoted(&DOUBLE, &DOUBLE),
         quoted(&SINGLE, &SINGLE),
-        (one_of(DOUBLE), rest()).take().map(|text| (Kind::Unclosed, text)),
+        (one_of(DOUBLE), rest())
+            .take()
+            .map(|text| (Kind::Unclosed, text)),
         any.verify_map(mark).map(Kind::Mark).with_taken(),
         take_till(1.., ends_word).map(|text| (Kind::Word, text)),
     ))

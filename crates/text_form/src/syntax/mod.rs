@@ -32,17 +32,35 @@ pub(crate) enum Statement {
     System(System, Words, Vec<At<Setting>>),
     Settings(Vec<At<Setting>>),
     Start(Vec<(Word, At<Json>)>),
-    Expect { broken: bool, promises: Vec<At<PromiseId>> },
+    Expect {
+        broken: bool,
+        promises: Vec<At<PromiseId>>,
+    },
     Say(Word),
     Operation(Operation),
     Node(Word, Fault),
-    Has { copy: Word, key: Word, values: At<Vec<Json>> },
+    Has {
+        copy: Word,
+        key: Word,
+        values: At<Vec<Json>>,
+    },
     Cut(Words, Option<Words>),
     Heal(Option<Words>, Option<Words>),
     Wait,
     /// The last write, or the last one with this key, or also with this value.
-    Write { key: Option<Word>, value: Option<Json>, fate: Fate, copies: Words },
-    Message { number: Option<u32>, kind: MessageKind, from: Word, to: Word, fate: Fate },
+    Write {
+        key: Option<Word>,
+        value: Option<Json>,
+        fate: Fate,
+        copies: Words,
+    },
+    Message {
+        number: Option<u32>,
+        kind: MessageKind,
+        from: Word,
+        to: Word,
+        fate: Fate,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -21,14 +21,28 @@ pub(crate) const NEVER_REACHES: Keyword = &["never reaches"];
 pub(crate) const LOST_ON_THE_WAY: Keyword = &["is lost on the way to"];
 
 pub(crate) const VERBS: &[Keyword] = &[
-    WRITES, ADDS, REMOVES, DELETES, READS, ASKS, CRASHES, RESTARTS, PAUSES, RESUMES, TAKES_OVER, HAS, REACHES,
+    WRITES,
+    ADDS,
+    REMOVES,
+    DELETES,
+    READS,
+    ASKS,
+    CRASHES,
+    RESTARTS,
+    PAUSES,
+    RESUMES,
+    TAKES_OVER,
+    HAS,
+    REACHES,
     NEVER_REACHES,
 ];
 
 pub(crate) const REACHING: Keyword = &["reaching", "which reaches", "reaches"];
 pub(crate) const FROM: Keyword = &["from", "asking"];
 pub(crate) const VIA: Keyword = &["via", "at", "to", "through", "on"];
-pub(crate) const GETS: Keyword = &["gets", "getting", "get", "sees", "returns", "is told", "->", "→"];
+pub(crate) const GETS: Keyword = &[
+    "gets", "getting", "get", "sees", "returns", "is told", "->", "→",
+];
 pub(crate) const WITH_ID: Keyword = &["with id"];
 pub(crate) const FOLLOWERS: Keyword = &["followers", "follower", "backups", "backup"];
 pub(crate) const ARRIVES: Keyword = &["arrives"];
@@ -36,8 +50,15 @@ pub(crate) const IS_LOST: Keyword = &["is lost"];
 pub(crate) const AND: Keyword = &["and"];
 
 /// No name has one of these, or a verb, unless it stands in quotation marks.
-pub(crate) const JOINTS: &[Keyword] =
-    &[REACHING, FROM, VIA, GETS, ARRIVES, AND, &["is", "for", "with", "only"]];
+pub(crate) const JOINTS: &[Keyword] = &[
+    REACHING,
+    FROM,
+    VIA,
+    GETS,
+    ARRIVES,
+    AND,
+    &["is", "for", "with", "only"],
+];
 
 pub(crate) const NOTHING: Keyword = &["nothing", "null", "nil"];
 pub(crate) const NOBODY: Keyword = &["nobody", "no one", "none"];
@@ -55,7 +76,6 @@ pub(crate) struct Switch {
 
 const MODE: &str = "/protocol/ack/mode";
 const CONFLICTS: &str = "/protocol/conflicts";
-const CAUSAL: &str = "/protocol/causal_delivery";
 const CLOCKS: &str = "/show_clocks";
 
 const fn switch(word: Keyword, sets: &'static [(System, &'static str, &'static str)]) -> Switch {
@@ -73,7 +93,7 @@ pub(crate) const SWITCHES: &[Switch] = &[
     switch(&["star"], &[(ManyLeaders, "/protocol/topology", "\"star\"")]),
     switch(&["sticky"], &[(ManyLeaders, "/reads/policy", "\"sticky\"")]),
     switch(&["merge"], &[(ManyLeaders, CONFLICTS, "\"merge\"")]),
-    switch(&["causal delivery"], &[(OneLeader, CAUSAL, "true"), (ManyLeaders, CAUSAL, "true")]),
+    switch(&["causal delivery"], &[(ManyLeaders, "/protocol/causal_delivery", "true")]),
     switch(&["last write wins"],
         &[(ManyLeaders, CONFLICTS, "\"last_write_wins\""), (Leaderless, "/protocol/versions", "\"timestamps\"")]),
     switch(&["last to arrive wins", "last to arrive"],
@@ -96,7 +116,10 @@ pub(crate) const NUMBERS: &[(Keyword, &str)] = &[
 ];
 
 pub(crate) const SYSTEMS: &[(Keyword, System)] = &[
-    (&["leader", "one leader", "single leader", "primary"], OneLeader),
+    (
+        &["leader", "one leader", "single leader", "primary"],
+        OneLeader,
+    ),
     (&["leaders", "many leaders", "multi leader"], ManyLeaders),
     (&["leaderless"], Leaderless),
     (&["chain"], Chain),

@@ -17,7 +17,10 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("replication", &["text"]),
     ("scene", &["text", "replication"]),
     ("text_form", &["text", "replication"]),
-    ("controls", &["text", "replication", "scene", "history", "text_form"]),
+    (
+        "controls",
+        &["text", "replication", "scene", "history", "text_form"],
+    ),
     ("history", &["text"]),
     ("exports", &["text", "replication", "scene"]),
     (

@@ -4,6 +4,7 @@
 //! Most clients have none of this. The engine reaches it only through [`Hooks`], so the first part of the page does not
 //! contain it.
 
+use super::library::Library;
 use super::{Busy, Client, ClientCtx, ClientEffect, partition_bit, pinned};
 use crate::primitives::ids::{
     Change, ClientId, KeyId, KeySet, NodeId, OpId, PartitionId, Position, Value,
@@ -60,6 +61,7 @@ pub(super) struct Application {
     received: Option<(u32, Option<Sent>)>,
     /// The keys whose last read got an answer.
     answered: KeySet,
+    library: Option<Library>,
     pool: Option<Pool>,
     /// By partition: where the pool is connected, and since when.
     connections: [Option<(NodeId, SimTime)>; PARTITIONS],
@@ -106,11 +108,12 @@ impl Application {
 
 pub(crate) fn equip(clients: &mut [Client], scenario: &Scenario) {
     let applications = scenario.applications();
+    let library = Library::of(scenario);
     for client in clients {
         let has_start = scenario.document.get("start").is_some();
         let needs_one =
             applications[usize::from(client.id.0)] || has_start || scenario.pins_routes(client.id);
-        if !needs_one || client.application.is_some() {
+        if !needs_one && library.is_none() || client.application.is_some() {
             continue;
         }
         let keys = (0..scenario.structure.keys).map(KeyId);
@@ -127,10 +130,12 @@ pub(crate) fn equip(clients: &mut [Client], scenario: &Scenario) {
             steps: (0..scenario.steps_of(id).len() as u32).map(step).collect(),
             received: None,
             answered: KeySet::default(),
+            library,
             pool: scenario.pool(id),
             connections: CONNECTED,
             first_values,
         }));
+        library.inspect(|library| library.equip(client));
         let mut policies = scenario.own_read_policies(id).into_iter();
         client.own_budget = policies.find(|policy| matches!(policy, ReadPolicy::LagBudget { .. }));
     }
@@ -139,11 +144,18 @@ pub(crate) fn equip(clients: &mut [Client], scenario: &Scenario) {
 fn settle(clients: &mut [Client], acted: usize, ctx: &mut ClientCtx<'_>) -> Woken {
     use_pool(&mut clients[acted], ctx);
     pinned::reroute(&mut clients[acted], ctx);
+    if let Some(library) = library_of(&clients[acted]) {
+        library.settle(&mut clients[acted], ctx);
+    }
     let woken = |client: ClientId| {
         let due = receive(clients, usize::from(client.0), ctx)?;
         Some((client, due.since_us(ctx.now)))
     };
     ctx.scenario.client_ids().filter_map(woken).collect()
+}
+
+fn library_of(client: &Client) -> Option<Library> {
+    client.application.as_ref()?.library
 }
 
 /// If a client waits for a step that is over, this makes its own step due, and returns when.
@@ -255,6 +267,9 @@ fn checks_its_lead(settings: &Settings) -> bool {
 }
 
 fn end(client: &mut Client, busy: &Busy, outcome: Outcome, now: SimTime) {
+    if let Some(library) = library_of(client) {
+        library.end(client, busy, outcome);
+    }
     let Some(application) = &mut client.application else {
         return;
     };

@@ -242,9 +242,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             ) => self.client(client, |client, ctx| {
                 client.on_reply_with(from, reply, &returned, ctx)
             }),
-            (Place::Node(node), Packet::Request(request)) => {
-                self.replica(node, |replica, ctx| replica.on_request(request, ctx))
-            }
+            (Place::Node(node), Packet::Request(request, past)) => self
+                .replica(node, |replica, ctx| {
+                    replica.on_request_after(request, &past, ctx)
+                }),
             (Place::Node(node), Packet::Peer { from, message, .. }) => {
                 self.replica(node, |replica, ctx| replica.on_message(from, message, ctx))
             }

@@ -70,6 +70,8 @@ objects! {
         "shown_as": form(Map(&Named(|| names(&shown_as::NAMED)))), default: "`text`";
         /// By key, the [first value](#pinned-figures) that all copies hold; a list for a set.
         "start": form(Map(&VALUE)), default: "nothing";
+        /// Whether the diagram shows the [vector clock](#vector-clocks) of each event. It changes nothing in the run.
+        "show_clocks": flag(false);
         /// The [clients](#clients), which read and write.
         "clients": list(limits::CLIENTS, &Object).required();
         /// [What is done to the run](#script).
