@@ -1,4 +1,4 @@
-//! The stories of the page, built into the command.
+//! The stories of the page and the known figures, built into the command.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -11,6 +11,7 @@ use crate::output::Text;
 use text::suggestion::nearest;
 
 static SCENARIOS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
+static FIGURES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../figures");
 /// A new story gets a line in this file, so Cargo notices it.
 const INDEX: &str = include_str!("../../../web/stories/index.json");
 
@@ -35,7 +36,13 @@ struct Story {
 pub fn names() -> Vec<&'static str> {
     let files = SCENARIOS.files();
     let names = files.filter_map(|file| file.path().to_str()?.strip_suffix(".json"));
-    names.collect()
+    names.chain(figures().map(|(name, _)| name)).collect()
+}
+
+/// The name and the text of each known figure.
+fn figures() -> impl Iterator<Item = (&'static str, &'static str)> {
+    let files = FIGURES.files();
+    files.filter_map(|file| file.path().file_stem()?.to_str().zip(file.contents_utf8()))
 }
 
 /// All stories by chapter, a line for each.
@@ -45,7 +52,11 @@ pub fn list() -> Text {
         let stories = chapter.stories.iter();
         stories.map(|story| [&*chapter.chapter, &story.file, &story.title])
     });
-    let mut text = Text::listing(&rows.collect::<Vec<_>>());
+    let figures = figures().map(|(name, text)| {
+        let title = text.lines().find_map(|line| line.strip_prefix("title "));
+        ["Known figures", name, title.unwrap_or_default()]
+    });
+    let mut text = Text::listing(&rows.chain(figures).collect::<Vec<_>>());
     writeln!(text, "\nTo run one: replicascope run NAME");
     writeln!(text, "To change one: replicascope stories NAME > mine.json");
     text
@@ -87,7 +98,8 @@ fn index() -> Index {
 
 fn find(name: &str) -> Option<&'static str> {
     let file = SCENARIOS.get_file(format!("{name}.json"));
-    file?.contents_utf8()
+    let figure = || Some(figures().find(|(figure, _)| *figure == name)?.1);
+    file.map_or_else(figure, |file| file.contents_utf8())
 }
 
 fn hint(name: &str) -> String {

@@ -28,7 +28,7 @@ const LINE_MS: u64 = 2_000;
 /// How long `wait` lets timeouts run out, and how long copies get to come to rest.
 const WAIT_MS: u64 = 15_000;
 /// How long the run goes on after its last event.
-const AFTER_MS: u64 = 100;
+const AFTER_MS: u64 = 40;
 /// The most records that all trial runs of a text may make together, and that one of them may make.
 const WORK_MAX: usize = 2_000_000;
 const RECORDS_MAX: u64 = 50_000;

@@ -161,6 +161,9 @@ impl Page {
         {
             return Ok(format!("./#{story}"));
         }
+        if path.starts_with("figures/") {
+            return Ok(format!("./#?src={path}"));
+        }
         let file = match name_in_site(&path) {
             _ if file.is_empty() => String::new(),
             Some(name) => name,

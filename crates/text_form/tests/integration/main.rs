@@ -1,0 +1,50 @@
+//! The text form, through its public functions.
+
+mod any_text;
+mod drag;
+mod editing;
+mod figures;
+mod refusals;
+mod typed;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use replication::primitives::time::SimTime;
+use replication::run::{self, Run};
+use replication::scenario::Scenario;
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+}
+
+/// The name and the text of each known figure.
+fn known() -> Vec<(String, String)> {
+    let files = fs::read_dir(root().join("figures")).expect("the folder of figures");
+    let one = |path: PathBuf| {
+        let name = path.file_stem().expect("a name").to_string_lossy();
+        (
+            name.into_owned(),
+            fs::read_to_string(&path).expect("a text"),
+        )
+    };
+    let mut all: Vec<_> = files
+        .map(|file| one(file.expect("a file").path()))
+        .collect();
+    all.sort();
+    assert!(all.len() >= 18);
+    all
+}
+
+fn scenario(text: &str) -> Scenario {
+    text_form::read(text)
+        .unwrap_or_else(|error| panic!("{error}\n{text}"))
+        .scenario
+}
+
+fn played(scenario: &Scenario, seed: u64) -> Box<dyn Run> {
+    let mut run = run::open(Arc::new(scenario.clone()), seed);
+    run.seek(SimTime(u64::MAX));
+    run
+}

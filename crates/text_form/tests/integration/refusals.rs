@@ -1,0 +1,108 @@
+//! Each error points at the words that are wrong, and says why.
+
+use std::fmt::Write;
+
+use expect_test::expect_file;
+
+const QUORUM: &str = "leaderless Oslo, Lima, Pune w 2 r 1; start x = 0; ";
+const LEADER: &str = "leader Oslo followers Lima, Pune; ";
+
+#[test]
+fn errors() {
+    let many = "Bob reads x; ".repeat(text_form::EVENTS_MAX + 1);
+    let cases = [
+        (QUORUM, "Alice writes x = 1; Bob reads x from Pune gets 0"),
+        (
+            QUORUM,
+            "Alice writes x = 1 reaching Oslo, Lima; Bob reads x from Pune gets 1",
+        ),
+        (QUORUM, "Alice writes x = 1 reaching Oslo gets refused"),
+        (QUORUM, "Pune crashes; Bob reads x from Pune gets 0"),
+        (QUORUM, "Pune crashes; Alice writes x = 1 reaching Pune"),
+        (
+            QUORUM,
+            "cut Alice from Pune; Alice writes x = 1 reaching Pune",
+        ),
+        (QUORUM, "Alice writes x = 1; Pune has x = 0"),
+        (
+            QUORUM,
+            "Alice writes x = 1; Bob reads x; expect broken linearizable",
+        ),
+        (
+            QUORUM,
+            "Alice writes x = 1; Bob reads x; expect broken linearisable",
+        ),
+        (QUORUM, "Alice writes x = 1; x = 2 reaches Pune"),
+        (
+            QUORUM,
+            "Alice writes x = 1 reaching Pune; x never reaches Pune",
+        ),
+        (
+            QUORUM,
+            "Alice writes x = 1; the done from Pune to Alice is lost",
+        ),
+        (QUORUM, "Alice wrties x = 1"),
+        (QUORUM, "Alice writes x = 1 reachng Oslo"),
+        (QUORUM, "Alice writes x = good morning"),
+        (QUORUM, "Alice writes x = \"good morning"),
+        (QUORUM, "Alice writes x ="),
+        (QUORUM, "Alice writes x = 1 reaching Olso"),
+        (QUORUM, "Alice writes x = 1 reaching Paris"),
+        (QUORUM, "Alice writes x = 99999999999999999"),
+        (QUORUM, "Oslo writes x = 1"),
+        (QUORUM, "Bob reads y"),
+        (QUORUM, "Bob reads x, y gets 0"),
+        (QUORUM, "Bob reads x; w 4"),
+        (QUORUM, "Bob reads x from Oslo; r 2"),
+        (QUORUM, "Bob reads x; sync"),
+        (QUORUM, "Bob reads x; set x = 1"),
+        (QUORUM, "Bob reads x; set /network/loss = 1"),
+        (QUORUM, "Bob reads x; set /clients = 1"),
+        (QUORUM, "Bob reads x; chain A, B"),
+        (QUORUM, "Then something goes wrong"),
+        (QUORUM, &many),
+        (QUORUM, ""),
+        (LEADER, "Bob reads x gets 0"),
+        (
+            LEADER,
+            "Alice writes x = 1 reaching Lima; Alice writes y = 1 reaching Pune",
+        ),
+        (LEADER, "Alice writes x = 1; x never reaches Pune; wait"),
+        (LEADER, "Alice writes x = 1 via Lima gets done"),
+        (
+            LEADER,
+            "Alice writes x = 1; Alice writes x = 2; the done from Oslo to Alice is lost",
+        ),
+        (LEADER, "Alice writes x = 1; Lima crashes; Lima takes over"),
+        (LEADER, "Alice writes x = 1; w 2"),
+        ("", "Alice writes x = 1"),
+        ("", "leaderless 13 copies"),
+        ("", "leaderless Oslo, oslo"),
+        ("", "leaders Oslo; Alice writes x = 1"),
+        ("", "a line of the future; version 2"),
+    ];
+    let mut all = String::new();
+    for (head, lines) in cases {
+        let text = format!("{head}{lines}").replace("; ", "\n");
+        let error = text_form::read(&text).map(drop).expect_err(&text);
+        let lines = text::phrase::cut(lines, 100);
+        writeln!(
+            all,
+            "{lines}\n  at [{}]\n  {error}\n",
+            &text[error.span.clone()]
+        )
+        .unwrap();
+    }
+    expect_file!["../golden/errors.txt"].assert_eq(&all);
+}
+
+#[test]
+fn a_text_that_is_too_long_is_refused() {
+    let text = text_form::EXAMPLE.to_owned() + &"\n".repeat(text_form::BYTES_MAX);
+    assert!(
+        text_form::read(&text)
+            .unwrap_err()
+            .message
+            .contains(&text_form::BYTES_MAX.to_string())
+    );
+}

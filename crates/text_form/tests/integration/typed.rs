@@ -1,0 +1,79 @@
+//! The text form as people type it.
+
+use replication::trace::fingerprint;
+
+use crate::{known, played, scenario};
+
+fn run(text: &str) -> String {
+    assert!(text_form::is_text_form(text), "{text}");
+    fingerprint(played(&scenario(text), 1).records())
+}
+
+#[test]
+fn letter_case_spaces_quotation_marks_and_line_ends_make_no_difference() {
+    let ways: [fn(&str) -> String; 10] = [
+        str::to_uppercase,
+        str::to_lowercase,
+        |text| text.replace(' ', "\t"),
+        |text| text.replace(' ', "\u{a0}"),
+        |text| text.replace(" \"", " “").replace('"', "”"),
+        |text| text.replace('\n', "\r\n\r\n"),
+        |text| text.replace('\n', "\r"),
+        |text| format!("\u{feff}# A comment\n  {}", text.replace('\n', ".  \n    ")),
+        |text| text.replace(" = ", "=").replace(", ", "，"),
+        |text| text.replace(", ", " and ").replace(" gets", ", and gets"),
+    ];
+    for (name, text) in known() {
+        let plain = run(&text);
+        for (number, way) in ways.iter().enumerate() {
+            assert_eq!(run(&way(&text)), plain, "{name}, way {number}");
+        }
+    }
+}
+
+#[test]
+fn other_words_say_the_same() {
+    let plain = "leaderless Oslo, Lima, Buenos Aires w 2 r 1\nAlice writes x = 1 reaching Oslo, Lima\nBob reads x from Buenos Aires gets nothing";
+    for (old, new) in [
+        (" w 2 r 1", ", W=2, R=1"),
+        (" w 2 r 1", " w2 r1"),
+        (" w 2 r 1", "\nw 2"),
+        ("leaderless", "Leaderless:"),
+        ("x = 1", "1 to X"),
+        (
+            " reaching Oslo, Lima",
+            "\nThe write reaches only Oslo and Lima",
+        ),
+        (
+            "reads x from Buenos Aires gets nothing",
+            "asks 'buenos aires' for x -> NIL # stale",
+        ),
+    ] {
+        assert_eq!(run(&plain.replace(old, new)), run(plain), "{new}");
+    }
+}
+
+#[test]
+fn a_replica_may_be_named_after_its_role() {
+    let text = "leader Leader followers Follower 1, Follower 2\nUser 1234 writes x = 1 reaching Follower 1\nLeader crashes\nFollower 1 takes over\nUser 1234 reads x from Follower 2 gets 1";
+    assert_eq!(
+        scenario(text).names.nodes[..3],
+        ["Leader", "Follower 1", "Follower 2"]
+    );
+}
+
+#[test]
+fn json_is_not_taken_for_the_text_form() {
+    for text in [
+        "",
+        " \n",
+        "{}",
+        "// A story\n{ \"version\": 1 }",
+        "/* A story */ {}",
+        "[1]",
+        "\"version\": 1",
+        "const story = {\n}",
+    ] {
+        assert!(!text_form::is_text_form(text), "{text}");
+    }
+}
