@@ -32,12 +32,30 @@ fn each_shipped_scenario_is_listed_and_printed_as_it_is() {
     let list = folder.run("stories").stdout;
     let rows = list.lines().filter_map(|line| line.strip_prefix("  "));
     let names: Vec<&str> = rows.filter_map(|row| row.split(' ').next()).collect();
-    let shipped = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-    assert_eq!(names.len(), fs::read_dir(shipped).unwrap().count());
+    let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+    let files = ["scenarios", "figures"].map(|name| fs::read_dir(format!("{root}/{name}")).unwrap());
+    let files: Vec<_> = files.into_iter().flatten().map(|file| file.unwrap().path()).collect();
+    assert_eq!(names.len(), files.len());
     for name in names {
-        let file = fs::read_to_string(format!("{shipped}/{name}.json")).unwrap();
+        let file = files.iter().find(|file| file.file_stem().unwrap() == name);
+        let file = fs::read_to_string(file.unwrap()).unwrap();
         assert_eq!(folder.run(&format!("stories {name}")).stdout, file);
     }
+}
+
+#[test]
+fn the_text_form_runs_as_its_translation_does_and_a_wrong_line_is_shown() {
+    let folder = Folder::new("text-form");
+    let text = folder.run("stories time-goes-backwards").stdout;
+    let wide = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+    let wide: Vec<u8> = wide.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let json = replicascope(&["translate", "-"], &wide).stdout;
+    let run = |input: &[u8]| replicascope(&["run", "-", "--json"], input);
+    assert!(json.starts_with('{'), "{json}");
+    assert_eq!(run(json.as_bytes()).stdout, run(text.as_bytes()).stdout);
+    let wrong = run(text.replace("gets nothing", "gets Hello").as_bytes());
+    assert_eq!((wrong.exit, &*wrong.stdout), (Some(2), ""));
+    assert!(wrong.stderr.contains("line 7, column 35: ") && wrong.stderr.contains(" ^^^^^\n"), "{wrong:?}");
 }
 
 #[test]

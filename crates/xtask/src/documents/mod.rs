@@ -20,7 +20,8 @@ use page::Page;
 /// Files of `web/` that only these pages need.
 const OWN: [&str; 4] = ["docs.css", "docs.js", "learn.css", "learn.js"];
 
-/// The page of the gallery. It has no text of its own: the scripts in `web/gallery` fill it.
+const GALLERY_TEXT: &str = "# Stories\n\n[Find a figure of your textbook](docs/reference/known-figures.md)";
+/// The page of the gallery. The scripts in `web/gallery` fill it.
 const GALLERY: &str = "stories.html";
 
 /// Writes the pages into a site, with the files that they need. Trunk calls this for each site that it builds, and says in
@@ -53,7 +54,7 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
         tokens: sheet("tokens-")?,
         stage: sheet("stage-")?,
     };
-    let gallery = Page::read(GALLERY, "# Stories")?;
+    let gallery = Page::read(GALLERY, GALLERY_TEXT)?;
     let text = frame::around(&gallery, &sheets, &Place::Gallery);
     fs::write(dist.join(GALLERY), text).map_err(|error| format!("{GALLERY}: {error}"))?;
     let pages = read(project.root())?;
