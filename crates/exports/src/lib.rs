@@ -9,7 +9,6 @@
 
 #![forbid(unsafe_code)]
 
-mod clocks;
 mod csv;
 mod edn;
 pub mod kinds;

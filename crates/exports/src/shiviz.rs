@@ -6,9 +6,9 @@
 use replication::primitives::ids::Place;
 use replication::run::Run;
 use replication::scenario::Names;
+use scene::query::clocks::Clocks;
 use serde_json::json;
 
-use crate::clocks::Clocks;
 use crate::row::Row;
 use crate::rows::rows;
 

@@ -141,7 +141,7 @@ pub fn of_node(run: &dyn Run, node: NodeId) -> Vec<CommandGroup> {
 
 /// Whether there is a single leader. Only then can the visitor change the leader.
 fn one_leads(scenario: &Scenario) -> bool {
-    scenario.structure.kind == ProtocolKind::SingleLeader
+    scenario.structure.kind == ProtocolKind::SingleLeader && !scenario.is_chain()
 }
 
 /// What can be done to all links of a place at once.

@@ -32,7 +32,7 @@ const NODES_IN_REGION: u64 = 3;
 pub fn on_its_kind(preset: &Preset, scenario: &Scenario) -> Result<Scenario, ScenarioError> {
     let mut scenario = scenario.clone();
     let kind = kind_named(&preset.kind);
-    if scenario.structure.kind != kind {
+    if scenario.structure.kind != kind || scenario.is_chain() {
         scenario = Scenario::from_document(of_kind(&scenario, kind))?;
     }
     // The regions stay. They get more replicas if the system needs them.

@@ -37,7 +37,9 @@ fn of_one(board: &Board) -> Knob {
             text: "With one leader, W and R have no meaning. The rule for “done” decides how many copies a write waits for, and a read asks one replica.".to_owned(),
         }),
     ];
-    if structure.keys > 1 {
+    if board.scenario.is_chain() {
+        knobs.truncate(1);
+    } else if structure.keys > 1 {
         knobs.extend(partitions(board));
     }
     Knob::Group("Copies and quorums", knobs)

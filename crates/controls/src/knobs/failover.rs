@@ -82,7 +82,7 @@ fn managers(board: &Board) -> Knob {
 }
 
 /// With regions, the one in which the failover manager stands.
-fn manager(board: &Board) -> Option<Knob> {
+pub(super) fn manager(board: &Board) -> Option<Knob> {
     let pointer = fields::MANAGER_REGION.pointer;
     let regions = &board.scenario.names.regions;
     let first = regions.first().filter(|_| regions.len() > 1)?;

@@ -30,11 +30,15 @@ pub fn folded(board: &Board) -> Vec<Knob> {
     }
     let versions = board.structure().versions;
     let named = fields::VERSIONS.name_of(versions).unwrap_or_default();
-    others.push(Knob::Choice(board.choice(&fields::VERSIONS, named)));
+    // If the last to arrive wins, versions decide nothing.
+    if board.at(&fields::LAST_TO_ARRIVE) != true {
+        others.push(Knob::Choice(board.choice(&fields::VERSIONS, named)));
+    }
     others.push(board.knob(&fields::ANTI_ENTROPY_MS));
     // Version vectors have no time stamps, so tombstones can't expire.
     if versions == Versions::Timestamps {
         others.push(board.knob(&fields::TOMBSTONE_EXPIRES_MS));
+        others.push(board.knob(&fields::LAST_TO_ARRIVE));
     }
     // Measured legs include the disk.
     let is_included = board.at(&fields::LEGS).is_string() && board.at(&fields::DISK_MS).is_null();

@@ -9,6 +9,7 @@ pub fn knobs(board: &Board) -> Vec<Knob> {
     // With one order of all writes, every leader takes part, so the topology does not matter.
     if !board.structure().has_one_log() {
         knobs.push(board.knob(&fields::TOPOLOGY));
+        knobs.push(board.knob(&fields::CAUSAL_DELIVERY));
     }
     let mut folded = vec![
         board.knob(&fields::DISK_MS),

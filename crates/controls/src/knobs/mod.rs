@@ -4,6 +4,7 @@
 //! seldom used are folded away, unless the story is about them.
 
 mod backups;
+mod chain;
 mod copies;
 mod done;
 mod entrance;
@@ -31,7 +32,10 @@ pub fn entrance(board: &Board) -> Knob {
 
 /// All other knobs, in the order of the screen.
 pub fn others(board: &Board) -> Vec<Knob> {
-    let mut knobs = vec![done::knobs(board)];
+    let mut knobs = Vec::from_iter((!board.scenario.is_chain()).then(|| done::knobs(board)));
+    if board.is(ProtocolKind::SingleLeader) {
+        knobs.push(chain::switch(board));
+    }
     if board.is(ProtocolKind::MultiLeader) {
         knobs.extend(many_leaders::knobs(board));
     }
@@ -41,6 +45,7 @@ pub fn others(board: &Board) -> Vec<Knob> {
     }
     knobs.extend([reads::knobs(board), network::knobs(board)]);
     let mut folds = match board.kind() {
+        _ if board.scenario.is_chain() => chain::folded(board),
         ProtocolKind::SingleLeader => vec![failover::knobs(board), stream::knobs(board)],
         ProtocolKind::MultiLeader => Vec::new(),
         ProtocolKind::Leaderless => leaderless::folded(board),

@@ -250,5 +250,14 @@ pub fn folded(board: &Board) -> Knob {
         board.knob(&fields::PEER_MS),
     ]);
     knobs.extend(board.options(true));
+    let is_on = board.scenario.shows_clocks();
+    knobs.push(Knob::Switch(super::Switch {
+        id: "show-clocks".to_owned(),
+        name: "Vector clocks in the diagram".to_owned(),
+        is_on,
+        note: "Each sending and each arrival gets a counter for each lane, from the top.",
+        is_told: board.told(&["/show_clocks"]),
+        change: KnobChange::renew("/show_clocks", !is_on),
+    }));
     fold("More of the network", knobs)
 }

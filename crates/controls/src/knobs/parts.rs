@@ -348,6 +348,8 @@ impl<'a> Board<'a> {
     pub(super) fn options(&self, of_network: bool) -> impl Iterator<Item = Knob> {
         let is_shown = move |field: &&Field| {
             field.is_for(self.kind())
+                // Each of these has a place of its own.
+                && !field.is_fixed
                 && field.pointer.starts_with("/network/") == of_network
                 && (self.kind() != ProtocolKind::SingleLeader || !is_placed(field))
                 && !matches!(spec_of(field).control, Control::Custom | Control::Absent)

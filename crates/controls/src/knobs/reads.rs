@@ -35,19 +35,33 @@ const BUDGETS_MS: &[u64] = &[0, 50, 100, 200, 300, 500, 1000, 2000, 5000, 10_000
 const ANY_NUMBER: u64 = 1000;
 const BUDGETS: &[u64] = &[0, 1, 2, 3, 5, 10, 20, 50, 100, ANY_NUMBER];
 
+const OF_A_CHAIN: ChoiceOptions = &[
+    (
+        "leader",
+        "The tail",
+        "The last copy of the chain. It has only writes that all others have too.",
+    ),
+    POLICIES[1],
+    POLICIES[2],
+    POLICIES[3],
+];
+
 /// How to add another budget.
 const MORE_PATHS: &str = "Each kind of read can have its own budget. To add one, press “Open or edit…” and list them all under “reads”: \"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 }, { \"name\": \"balance\", \"max_ms\": 0 }].";
 
 pub fn knobs(board: &Board) -> Knob {
     let policy = board.settings.reads;
     let proxied = board.structure().proxy().is_some();
+    let is_chain = board.scenario.is_chain();
     let options = match board.kind() {
+        _ if is_chain => OF_A_CHAIN,
         ProtocolKind::SingleLeader => POLICIES,
         ProtocolKind::MultiLeader => &POLICIES[..PLAIN],
         ProtocolKind::Leaderless => &POLICIES[1..PLAIN],
     };
     let means = match proxied {
         true => "Every request goes to the proxy, which asks R copies.".to_owned(),
+        false if is_chain && policy == ReadPolicy::Leader => OF_A_CHAIN[0].2.to_owned(),
         false => scene::reads_words(policy, board.kind()),
     };
     let chosen = match policy {
@@ -61,7 +75,7 @@ pub fn knobs(board: &Board) -> Knob {
         _ => "Reads go to",
     };
     let mut more = Vec::new();
-    if board.structure().has_one_log() {
+    if board.structure().has_one_log() && !is_chain {
         more = of_policy(board, policy);
         more.push(leader_reads(board));
     }

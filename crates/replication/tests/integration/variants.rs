@@ -143,7 +143,14 @@ fn what_can_not_apply_is_refused() {
         ),
         refused(&crossing(), "/protocol/versions", json!("dotted")),
     ];
-    expect_test::expect![[""]].assert_eq(&errors.join("\n"));
+    expect_test::expect![[r#"
+        /protocol/partitions: 2 is not allowed: a chain has no such setting; leave it out, or set chain to false
+        /reads/policy: "session_token" is not allowed: a chain has no such policy; leader (the tail), any, sticky, nearest
+        /script/0/promote: "F1" is not allowed: a chain gets another head only if its head fails; crash
+        /clients/0/pool: {} is not allowed: the clients of a chain have no pool; leave it out
+        /show_clocks: "yes" is not allowed: true or false
+        /script/0/set: /protocol/causal_delivery: starts a new run, it can't change within one
+        /protocol/last_to_arrive: true is not allowed: version vectors keep both writes; false, or "versions": "timestamps""#]].assert_eq(&errors.join("\n"));
     let chain = Scenario::from_document(chain).unwrap();
     let search = Search::new(&chain, Promise::Linearizable, Bounds::default());
     assert!(

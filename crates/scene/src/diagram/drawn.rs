@@ -14,7 +14,7 @@ use crate::picture::tone::{Hue, Tone};
 
 /// The font sizes of times, and of words on bands.
 const TIME_SIZE: f64 = 11.0;
-const WORD_SIZE: f64 = 11.0;
+pub(super) const WORD_SIZE: f64 = 11.0;
 
 impl Diagram {
     /// Everything below the messages: problems, lanes, leaders and times.
@@ -43,7 +43,7 @@ impl Diagram {
         all
     }
 
-    /// The texts above the messages, so that no line crosses them out: problems and epochs.
+    /// The texts above the messages, so that no line crosses them out: problems, epochs and vectors.
     pub fn names(&self) -> Vec<Shape> {
         let faults = self.bands.iter().map(|band| {
             let (at, words) = &band.label;
@@ -57,8 +57,11 @@ impl Diagram {
                 &reign.label,
             )
         });
+        let vectors = self.vectors.iter();
+        let vectors = vectors.map(|(at, words)| ("reign-label t-ink".to_owned(), *at, words));
         let all = faults
             .chain(reigns)
+            .chain(vectors)
             .filter(|(_, _, words)| !words.is_empty());
         let written = all.map(|(class, at, words)| {
             Shape::new(

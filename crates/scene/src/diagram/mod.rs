@@ -3,9 +3,11 @@
 //! An [`Axis`] says which part of the run is visible and where each moment is. Everything that can be pointed at is a
 //! [`PointerTarget`]. It can be found under a pointer and described in words, and [`light`] says what belongs to it.
 
+use replication::primitives::late::Late;
 use replication::promise::AnyViolation;
 use replication::run::Run;
 
+use crate::picture::geometry::Point;
 use crate::query::focus::Focus;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
@@ -19,6 +21,7 @@ mod lines;
 mod parts;
 mod plan;
 mod things;
+mod vectors;
 
 pub use axis::{Axis, Fold, Window, around_cursor, busy, run_us};
 pub use drawn::{evidence, joined};
@@ -27,6 +30,15 @@ pub use lines::{LINES_MAX, NUMBER_SIZE};
 pub use parts::{Band, Bracket, Break, Diagram, EventDot, FaultInterval, Lane, Reign, Slant};
 pub use plan::NAME_SIZE;
 pub use things::{PointerTarget, THINGS_MAX, What, all_told, told};
+
+type Labels = fn(&Moment<'_>, &plan::Plan<'_>, &Diagram) -> Vec<(Point, String)>;
+
+static VECTORS: Late<Labels> = Late::new();
+
+/// Call this when all code is loaded. The playground has no vectors.
+pub fn arrive() {
+    VECTORS.set(vectors::labels);
+}
 
 /// The diagram of an axis. It shows everything that is known of the run, even after the cursor.
 pub fn space_time(
@@ -39,7 +51,7 @@ pub fn space_time(
     let now = Moment::of(run, index);
     let focus = Focus::on(run, focus);
     let plan = plan::Plan::of(&now, width, height, axis);
-    Diagram {
+    let mut diagram = Diagram {
         width,
         height,
         plot: plan.plot,
@@ -51,7 +63,12 @@ pub fn space_time(
         bands: bands::bands(&now, &plan),
         reigns: bands::reigns(&now, &plan),
         brackets: brackets::brackets(run, &plan),
+        vectors: Vec::new(),
         cursor_x: plan.x(now.now_us),
         now_us: now.now_us,
+    };
+    if let Some(labels) = VECTORS.get(arrive) {
+        diagram.vectors = labels(&now, &plan, &diagram);
     }
+    diagram
 }

@@ -152,6 +152,12 @@ const OTHERS: &[Term] = &[
         means: "Anyone who has seen a write also sees what its writer had read or written before it, or something newer. Two clients may see concurrent writes in different orders.",
     },
     Term {
+        id: "causal-delivery",
+        name: "causal delivery",
+        also: &["causal broadcast", "COPS"],
+        means: "A replica holds a write back until it has all writes that this one depends on. So nobody sees an effect before its cause there.",
+    },
+    Term {
         id: "certification",
         name: "certification",
         also: &["certified", "certify"],
@@ -161,7 +167,7 @@ const OTHERS: &[Term] = &[
         id: "chain",
         name: "chain replication",
         also: &["CRAQ"],
-        means: "The replicas form a line. A write enters at the head, and is done when it reaches the tail. The tail answers the reads. It is not simulated here.",
+        means: "The replicas form a line. A write enters at the head, and is done when it reaches the tail. The tail answers the reads.",
     },
     Term {
         id: "cdc",

@@ -82,6 +82,21 @@ impl Plan {
             true => (extras, copies, &[][..]),
             false => (&copies[..1], &copies[1..], extras),
         };
+        if cast.is_chain {
+            // The chain is a row, with the manager below it.
+            let h = 3.0 * m.line;
+            area.h -= h;
+            self.grid(
+                Rect {
+                    y: area.bottom(),
+                    h,
+                    ..area
+                },
+                managers,
+                false,
+            );
+            return self.grid(area, &nodes[..cast.replicas], false);
+        }
         if first.is_empty() && !is_wide {
             return self.grid(area.inset(m.gap, 2.0 * m.line), copies, false);
         }
@@ -194,7 +209,9 @@ impl Plan {
             // Many leaders wait for nobody. That is the first thing to leave out.
             true if metrics.is_compact => 0.0,
             true if !cast.region_by_node[..node].contains(&region) => metrics.line,
-            false if node == 0 && !cast.is_leaderless => metrics.line + 1.2 * metrics.slot,
+            false if node == 0 && !cast.is_leaderless && !cast.is_chain => {
+                metrics.line + 1.2 * metrics.slot
+            }
             _ => 0.0,
         }
     }
@@ -216,7 +233,12 @@ impl Plan {
             true => (self.wait_h(node) + 2.0 * m.gap, m.name_h() + m.line),
             false => (0.0, m.line),
         };
-        let cell = cell.inset((0.115 * cell.w).min(1.2 * m.gap), 0.0);
+        let air = match self.layout.cast.is_chain {
+            // Writes travel between the neighbours.
+            true => 0.2 * cell.w,
+            false => (0.115 * cell.w).min(1.2 * m.gap),
+        };
+        let cell = cell.inset(air, 0.0);
         Rect::new(cell.x, cell.y + above, cell.w, cell.h - above - below)
     }
 

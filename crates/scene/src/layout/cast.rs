@@ -20,6 +20,8 @@ pub struct Cast {
     pub is_leaderless: bool,
     /// Whether each region has a leader, its first node.
     pub has_many_leaders: bool,
+    /// Whether the replicas form a chain.
+    pub is_chain: bool,
     /// How many keys there are.
     pub keys: usize,
     /// Whether values need more room than a short number.
@@ -54,6 +56,7 @@ impl Cast {
                 .fold(0, |most, name| most.max(name.chars().count())),
             is_leaderless: structure.kind == ProtocolKind::Leaderless,
             has_many_leaders: structure.kind == ProtocolKind::MultiLeader,
+            is_chain: scenario.is_chain(),
             keys: usize::from(structure.keys),
             is_wordy: has_siblings
                 || structure.keys > 1

@@ -29,6 +29,25 @@ impl Moment<'_> {
         self.log_of(leader, partition).map(|log| (leader.id, log))
     }
 
+    /// The members of a chain from its head to its tail, after so many records. `None` if there is no chain.
+    pub fn chain(&self, happened: usize) -> Option<Vec<NodeId>> {
+        if !self.run.scenario().is_chain() {
+            return None;
+        }
+        let mut chain: Vec<NodeId> = self.structure.replicas().collect();
+        let turns = self.index.turns().iter();
+        for seq in turns.take_while(|seq| seq.index() < happened) {
+            if let Kind::InSync { members, .. } = self.record(*seq)?.kind {
+                let is_member = |node: &NodeId| members & 1 << node.0 != 0;
+                chain.retain(is_member);
+                let all = self.structure.replicas().filter(is_member);
+                let joined: Vec<NodeId> = all.filter(|node| !chain.contains(node)).collect();
+                chain.extend(joined);
+            }
+        }
+        Some(chain)
+    }
+
     pub fn is_leader(&self, node: NodeId) -> bool {
         if self.has_many_leaders() {
             let view = self.nodes().get(usize::from(node.0));

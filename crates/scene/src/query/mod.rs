@@ -2,6 +2,7 @@
 
 pub(crate) mod beats;
 pub(crate) mod behind;
+pub mod clocks;
 pub(crate) mod copies;
 pub(crate) mod discards;
 pub(crate) mod focus;
@@ -13,3 +14,4 @@ pub(crate) mod trace_index;
 pub mod trip;
 pub(crate) mod truth;
 pub(crate) mod values;
+pub(crate) mod vectors;

@@ -11,7 +11,7 @@ use replication::primitives::ids::{
 use replication::primitives::ordered::Ordered;
 use replication::run::Run;
 use replication::scenario::{Conflicts, NarrationEvent, ProtocolKind, ReadPolicy};
-use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
+use replication::trace::{Action, DetailKind, Kind, MessageKind, Outcome, Record, Seq};
 
 use crate::records::{is_chatter, is_quiet};
 
@@ -20,6 +20,7 @@ use crate::records::{is_chatter, is_quiet};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TraceIndex {
     known: usize,
+    details: usize,
     last: Option<Record>,
     loud: Vec<Seq>,
     turns: Vec<Seq>,
@@ -125,6 +126,17 @@ impl TraceIndex {
         };
         for record in &records[self.known..] {
             self.take(record, records, manner);
+            // An arrival is worth a stop if a write has to wait then.
+            while let Some(detail) = run.details().get(self.details)
+                && detail.cause <= Some(record.seq)
+            {
+                self.details += 1;
+                if let DetailKind::HeldBack { .. } | DetailKind::WriteParked { .. } = detail.kind
+                    && self.loud.last() != Some(&record.seq)
+                {
+                    self.loud.push(record.seq);
+                }
+            }
         }
         self.known = records.len();
         self.last = records.last().copied();

@@ -49,10 +49,12 @@ static MECHANISMS: Late<Mechanisms> = Late::new();
 
 /// Call this when all code is loaded. The first seconds of the playground have no mechanism to draw.
 pub fn arrive() {
+    wires::OF_CHAIN.set(notes::chain::wires);
     MECHANISMS.set(|context, [nodes, people], wires, ground, signs| {
         quorums::draw(context, nodes, ground, signs);
         notes::outline_in_sync_set(context.now, nodes, ground);
         arrows::draw(context, wires, signs);
+        notes::chain::draw_arrows(context.now, wires, signs);
         cuts::draw_crosses(context, wires, signs);
         let handovers = notes::handovers(context.now);
         notes::draw_handovers(context, &handovers, ground, signs);

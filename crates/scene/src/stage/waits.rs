@@ -29,7 +29,10 @@ impl Wait {
             // With one order for all, the leaders wait for the one that sets it.
             return (!now.has_logs()).then(|| Wait::new(0, 0, ""));
         }
-        let log = now.log_of(node, PartitionId(0))?;
+        // The head of a chain waits for nobody, and does not say "done".
+        let log = now
+            .log_of(node, PartitionId(0))
+            .filter(|_| !now.run.scenario().is_chain())?;
         let followers = now.structure.nodes - 1;
         let (need, whom) = match now.run.settings().ack {
             Ack::Async => (0, ""),

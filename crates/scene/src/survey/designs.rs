@@ -62,7 +62,7 @@ fn replicas(
 }
 
 fn done(
-    Scenario {
+    scenario @ Scenario {
         structure,
         settings,
         ..
@@ -70,6 +70,7 @@ fn done(
     _: &Survey,
 ) -> Vec<String> {
     vec![match structure.kind {
+        _ if scenario.is_chain() => "the tail of the chain".to_owned(),
         ProtocolKind::SingleLeader => ack_name(settings.ack),
         ProtocolKind::MultiLeader if structure.has_one_log() => "a majority".to_owned(),
         ProtocolKind::MultiLeader => "one leader".to_owned(),

@@ -39,6 +39,7 @@ const OBJECTS: &[(&str, &str)] = &[
     ("failed-but-there", "unanswered"), ("trap-two-writes", "conflict t-bad"), ("trap-restored-replica", "restore"),
     ("slow-replica", "waiting"), ("one-way-cut", "arrow t-bad"), ("duplicates-and-reordering", "conflict t-muted"),
     ("job-before-its-row", "handover tether"), ("stale-cache", "refill"), ("stuck-pool", "pool t-warn"),
+    ("chain", "chain t-leader"), ("chain", "arrow"), ("the-answer-waits", "held-back"), ("the-answer-waits", "vector"),
 ];
 
 fn stills() -> Vec<(String, Still)> {

@@ -20,6 +20,8 @@ pub(crate) use script::with_script_of;
 pub enum Reshape {
     /// Another kind of replication, with the same number of replicas.
     Kind(ProtocolKind),
+    /// One leader: a chain, or no chain.
+    Chain(bool),
     /// This many copies.
     Copies(u64),
     /// Leaderless: this many nodes in addition to those that hold a key.
@@ -36,6 +38,7 @@ impl Reshape {
         match self {
             Reshape::Kind(kind) if kind == scenario.structure.kind => scenario.document.clone(),
             Reshape::Kind(kind) => of_kind(scenario, kind),
+            Reshape::Chain(is_chain) => of_protocol(scenario, ProtocolKind::SingleLeader, is_chain),
             Reshape::Copies(copies) => of_size(scenario, copies),
             Reshape::Spare(spare) => of_spare(scenario, spare),
             Reshape::StandIns => {
@@ -60,6 +63,10 @@ const REGIONS: [&str; 6] = [
 
 /// Another kind of replication, with the same number of replicas.
 pub(crate) fn of_kind(scenario: &Scenario, kind: ProtocolKind) -> Json {
+    of_protocol(scenario, kind, false)
+}
+
+fn of_protocol(scenario: &Scenario, kind: ProtocolKind, is_chain: bool) -> Json {
     let structure = &scenario.structure;
     let mut nodes = structure.nodes;
     let mut document = scenario.document.clone();
@@ -71,6 +78,7 @@ pub(crate) fn of_kind(scenario: &Scenario, kind: ProtocolKind) -> Json {
     let majority = nodes / 2 + 1;
     let old = std::mem::take(&mut document["protocol"]);
     document["protocol"] = match kind {
+        _ if is_chain => json!({ "kind": "single_leader", "nodes": nodes, "chain": true }),
         ProtocolKind::SingleLeader => {
             json!({ "kind": "single_leader", "nodes": nodes, "ack": { "mode": "async" } })
         }
@@ -90,7 +98,8 @@ pub(crate) fn of_kind(scenario: &Scenario, kind: ProtocolKind) -> Json {
         }
     }
     delays::fit(&mut document, structure.kind, kind);
-    let one = kind == ProtocolKind::SingleLeader;
+    // A chain has as little of what is special about one leader as the other kinds.
+    let one = kind == ProtocolKind::SingleLeader && !is_chain;
     let fields = fields_of(&mut document);
     if kind != ProtocolKind::MultiLeader {
         fields.remove("writes");

@@ -51,7 +51,12 @@ fn alters(change: &KnobChange, scenario: &Scenario) -> Vec<&'static str> {
         // Another shape also rewrites settings that it is not about.
         KnobChange::Reshape(shape) => {
             let after = shape.of(scenario);
-            let sizes: [&Field; 3] = [&fields::KIND, &fields::NODES, &fields::COPIES];
+            let sizes: [&Field; 4] = [
+                &fields::CHAIN,
+                &fields::KIND,
+                &fields::NODES,
+                &fields::COPIES,
+            ];
             let is_altered = |field: &&Field| differs(field, field.written(&after));
             sizes.into_iter().filter(is_altered).collect()
         }

@@ -322,6 +322,11 @@ fn structure_words(before: &Scenario, after: &Scenario) -> String {
     if was.kind != is.kind {
         return protocol_words(is.kind).to_owned();
     }
+    match (before.is_chain(), after.is_chain()) {
+        (false, true) => return "a chain".to_owned(),
+        (true, false) => return "no chain".to_owned(),
+        _ => {}
+    }
     if was.copies != is.copies {
         return count(is.copies.into(), "copy", "copies");
     }

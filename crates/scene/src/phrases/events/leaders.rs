@@ -9,6 +9,9 @@ use crate::quantity::{duration, listed};
 use crate::query::moment::Moment;
 
 pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
+    if let Some(sentence) = of_chain(moment, record) {
+        return Some(sentence);
+    }
     let name = |node| moment.names.node(node);
     let of = |partition| of(moment, partition);
     let cause = record.cause.and_then(|cause| moment.record(cause));
@@ -206,6 +209,26 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
         _ => return None,
     };
     Some(sentence)
+}
+
+/// The same events in a chain.
+fn of_chain(moment: &Moment<'_>, record: &Record) -> Option<String> {
+    let members = moment.chain(record.seq.index() + 1)?;
+    let name = |node| moment.names.node(node);
+    Some(match record.kind {
+        Kind::Promoted { node, .. } => format!("{} becomes the head of the chain.", name(node)),
+        Kind::SteppedDown { node, .. } => format!("{} is no longer the head.", name(node)),
+        Kind::Discarded { node, write, .. } => format!(
+            "{} discards {}: the chain does not have it.",
+            name(node),
+            entry(moment, write)
+        ),
+        Kind::InSync { .. } => {
+            let names: Vec<&str> = members.into_iter().map(name).collect();
+            format!("From head to tail, the chain is now {}.", listed(&names))
+        }
+        _ => return None,
+    })
 }
 
 /// Whether this record is the arrival of a restarted replica's word to a manager.

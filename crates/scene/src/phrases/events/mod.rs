@@ -19,6 +19,7 @@ mod leaders;
 mod logs;
 mod messages;
 mod requests;
+mod vectors;
 
 pub(crate) use leaders::has_stepped_down;
 pub(crate) use messages::{kind_words, what};
@@ -28,6 +29,7 @@ struct Later {
     changed: fn(&Moment<'_>, u16) -> String,
     application: fn(&Moment<'_>, OpId, Action) -> String,
     leaders: fn(&Moment<'_>, &Record) -> Option<String>,
+    vectors: fn(&Moment<'_>, &Record) -> Option<String>,
     faults: fn(&Moment<'_>, &Kind) -> Option<String>,
 }
 
@@ -39,6 +41,7 @@ pub fn arrive() {
         changed,
         application: applications::words,
         leaders: leaders::words,
+        vectors: vectors::words,
         faults: faults::words,
     });
 }
@@ -124,6 +127,12 @@ pub(crate) fn unflushed(
 
 pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
     let record = moment.record(seq)?;
+    if let Some(words) = LATER
+        .get(arrive)
+        .and_then(|it| (it.vectors)(moment, record))
+    {
+        return Some(words);
+    }
     if is_quiet(record, moment.run.records()) {
         return None;
     }

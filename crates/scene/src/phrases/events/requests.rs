@@ -35,6 +35,9 @@ fn asked(moment: &Moment<'_>, message: &Message) -> Option<String> {
 
 fn turned_away(moment: &Moment<'_>, message: &Message) -> Option<String> {
     let why = match message.kind {
+        MessageKind::NotLeader if moment.run.scenario().is_chain() => {
+            "is not at that end of the chain"
+        }
         MessageKind::NotLeader if moment.has_logs() => "does not lead",
         MessageKind::NotLeader => "takes no requests now",
         MessageKind::Refused if moment.has_many_leaders() => "refuses the request",

@@ -268,24 +268,8 @@ fn grounds(now: &Moment<'_>, version: Version, came_last: bool) -> Vec<Piece> {
             }
             vec![Piece::Icon(Icon::Pencil), Piece::Words(words)]
         }
-        Version::Dotted { dot, seen } => {
-            let counts = now.nodes().iter().zip(seen.0).filter_map(|(node, count)| {
-                let name = now.names.node(node.id);
-                match (node.id == dot.node, count) {
-                    // The writes between those that it had seen and its own are the ones that it does not replace.
-                    (true, 1..) if count + 1 < dot.counter => {
-                        Some(format!("{name}: {}, had seen {count}", dot.counter))
-                    }
-                    (true, _) => Some(format!("{name}: {}", dot.counter.max(count))),
-                    (false, 0) => None,
-                    (false, _) => Some(format!("{name}: {count}")),
-                }
-            });
-            vec![Piece::Words(format!(
-                "[{}]",
-                counts.collect::<Vec<String>>().join(", ")
-            ))]
+        Version::Dotted { .. } | Version::Log(_) => {
+            Vec::from_iter(now.version_vector(version).map(Piece::Words))
         }
-        Version::Log(_) => Vec::new(),
     }
 }

@@ -191,7 +191,7 @@ impl<'a, 'b> Room<'a, 'b> {
 
 /// The lines of a note, for each form that it can take, the fullest first.
 fn forms(note: &Note) -> Vec<Vec<Vec<Piece>>> {
-    let mut forms = Vec::new();
+    let mut forms = note.forms.clone();
     for words in &note.wordings {
         let words = Piece::Words(words.clone());
         let head = [&note.pieces[..], std::slice::from_ref(&words)].concat();

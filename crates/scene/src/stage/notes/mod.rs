@@ -4,6 +4,7 @@
 //! and `drawing` finds room for the notes.
 
 mod applications;
+pub(super) mod chain;
 mod conflicts;
 mod drawing;
 mod groups;
@@ -14,6 +15,7 @@ mod queues;
 mod sessions;
 mod storage;
 mod timers;
+mod vectors;
 
 use replication::primitives::ids::WriteId;
 
@@ -42,6 +44,8 @@ pub(crate) struct Note {
     wordings: Vec<String>,
     /// More lines, below the words.
     rows: Vec<Vec<Piece>>,
+    /// Forms that are tried before its words, the fullest first. Each is a list of lines.
+    forms: Vec<Vec<Vec<Piece>>>,
     /// The phrase after its owner's name, for screen readers: "its clock is 200 ms ahead". It is empty if other
     /// words say the same.
     pub said: String,
@@ -90,6 +94,7 @@ impl Note {
             pieces: Vec::new(),
             wordings: wordings.iter().map(|&words| words.to_owned()).collect(),
             rows: Vec::new(),
+            forms: Vec::new(),
             said: String::new(),
             is_verdict: false,
         }
@@ -127,13 +132,22 @@ pub(super) fn draw(
 ) {
     let now = context.now;
     let of_nodes = now.nodes().iter().take(nodes.len()).map(|node| {
-        let mut notes = Vec::from_iter(conflicts::note(now, node));
+        let conflict = conflicts::note(now, node);
+        // The note of a conflict has the vectors already.
+        let vector = vectors::note(now, node).filter(|_| conflict.is_none());
+        let first = [
+            vectors::held_back(now, node),
+            chain::note(now, node),
+            conflict,
+        ];
+        let mut notes: Vec<Note> = first.into_iter().flatten().collect();
         notes.extend(storage::notes(now, node));
         notes.extend(queues::notes(now, node));
         notes.extend(health::notes(now, node));
         notes.extend(timers::of_node(now, node));
         notes.extend(groups::notes(now, node));
         notes.extend(sessions::of_node(context, node));
+        notes.extend(vector);
         notes
     });
     let of_people = now.clients().iter().map(|client| {
@@ -157,9 +171,16 @@ pub(super) fn draw(
     let mut room = drawing::Room::of(context.layout, &actors, wires, signs);
     let stage = context.layout.stage;
     let mut left = (stage.w * stage.h / AREA_PER_NOTE) as usize + 1;
-    for rank in 0..ranks {
+    // Vectors are there all the time, so they take only the room that is left.
+    let turns = [false, true]
+        .into_iter()
+        .flat_map(|is_vector| (0..ranks).map(move |rank| (is_vector, rank)));
+    for (is_vector, rank) in turns {
         for (owner, notes) in notes.iter().enumerate() {
-            if let Some(note) = notes.get(rank).filter(|_| left > 0) {
+            if let Some(note) = notes
+                .get(rank)
+                .filter(|note| left > 0 && (note.subject == "vector") == is_vector)
+            {
                 let shapes = room.place(owner, note);
                 left -= usize::from(!shapes.is_empty());
                 actors[owner].shapes.extend(shapes);

@@ -3,7 +3,8 @@
 use replication::trace::{Record, Seq};
 
 /// The clocks of the records so far.
-pub(crate) struct Clocks {
+#[derive(Debug)]
+pub struct Clocks {
     places: usize,
     /// The clock of each record, one after the other.
     all: Vec<u32>,

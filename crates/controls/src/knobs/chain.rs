@@ -1,0 +1,32 @@
+//! One leader: whether the replicas form a chain, and the few settings that a chain has.
+
+use replication::scenario::fields;
+
+use super::failover;
+use super::parts::{Board, Knob, KnobChange, Switch, fold};
+use crate::editing::reshape::Reshape;
+
+pub fn switch(board: &Board) -> Knob {
+    let is_on = board.scenario.is_chain();
+    Knob::Switch(Switch {
+        id: "chain".to_owned(),
+        name: "The copies form a chain".to_owned(),
+        is_on,
+        note: "Chain replication: each copy passes a write to the next. The last one says “done”, and answers reads. Starts a new run.",
+        is_told: board.is_told(&fields::CHAIN),
+        change: KnobChange::Reshape(Reshape::Chain(!is_on)),
+    })
+}
+
+/// The knobs that are folded away.
+pub fn folded(board: &Board) -> Vec<Knob> {
+    let mut repair = Vec::from(failover::timers(board));
+    repair.push(board.knob(&fields::NOTICE_CRASHES));
+    repair.extend(failover::manager(board));
+    let disks = vec![
+        board.knob(&fields::DISK_MS),
+        board.knob(&fields::FLUSH_MS),
+        board.knob(&fields::APPLY_MS),
+    ];
+    vec![fold("Failover", repair), fold("Disks and applying", disks)]
+}

@@ -1,0 +1,47 @@
+//! A chain: the wires and arrows from each replica to the next, and the names of its two ends.
+
+use replication::primitives::ids::{NodeId, Place};
+use replication::run::NodeView;
+
+use super::Note;
+use crate::picture::tone::Tone;
+use crate::query::moment::Moment;
+use crate::stage::arrows::arrow;
+use crate::stage::picture::Wire;
+use crate::stage::signs::Signs;
+
+fn links(now: &Moment<'_>) -> Vec<(Place, Place)> {
+    let members = now.chain(now.happened).unwrap_or_default();
+    let link = |pair: &[NodeId]| (Place::Node(pair[0]), Place::Node(pair[1]));
+    members.windows(2).map(link).collect()
+}
+
+/// The wires that are always there. `None` if the replicas form no chain.
+pub(in crate::stage) fn wires(now: &Moment<'_>) -> Option<Vec<(Place, Place)>> {
+    now.run.scenario().is_chain().then(|| links(now))
+}
+
+/// Draws an arrow on each link, towards the tail.
+pub(in crate::stage) fn draw_arrows(now: &Moment<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+    let links = links(now);
+    for wire in wires {
+        if links.contains(&(wire.from, wire.to)) {
+            arrow(signs, "t-ink", wire.curve, 0.8);
+        } else if links.contains(&(wire.to, wire.from)) {
+            arrow(signs, "t-ink", wire.curve.reversed(), 0.8);
+        }
+    }
+}
+
+pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let members = now.chain(now.happened).filter(|_| !node.logs.is_empty())?;
+    let is = |end: Option<&NodeId>| end == Some(&node.id);
+    let (tone, wordings, said): (_, &[&str], _) = match (is(members.first()), is(members.last())) {
+        (true, true) => (Tone::Leader, &["head and tail"], "the head and the tail"),
+        (true, false) => (Tone::Leader, &["head: takes writes", "head"], "the head"),
+        (false, true) => (Tone::Leader, &["tail: answers", "tail"], "the tail"),
+        _ if members.contains(&node.id) => return None,
+        _ => (Tone::Warn, &["not in the chain", "out"], "not in the chain"),
+    };
+    Some(Note::new("chain", tone, wordings).said(format!("it is {said}")))
+}

@@ -1,0 +1,84 @@
+//! Vectors beside a copy: those of its values, or its own vector clock and the write that waits for it.
+
+use replication::primitives::ids::{Held, KeyId};
+use replication::run::NodeView;
+
+use super::icons::Icon;
+use super::{Fate, Note, Piece};
+use crate::picture::tone::Tone;
+use crate::query::moment::Moment;
+
+/// The most siblings whose vectors are drawn.
+const SIBLINGS_MAX: usize = 3;
+
+/// Causal delivery: the oldest write that waits here, and what it waits for.
+pub(super) fn held_back(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let write = node
+        .waiting
+        .first()
+        .filter(|_| now.has_many_leaders())?
+        .write?;
+    let held = now.held_back_at(node.id, write)?;
+    let awaited = held.awaited?;
+    let more = match node.waiting.len() - 1 {
+        0 => String::new(),
+        more => format!("and {more} more "),
+    };
+    let first = Piece::of(now, write, Fate::Awaited);
+    let stamp = held.stamp.map(|stamp| Piece::Words(now.vector(&stamp)));
+    let verb = if more.is_empty() { "waits" } else { "wait" };
+    let reason = vec![
+        Piece::Words(format!("{more}{verb} for")),
+        Piece::of(now, awaited, Fate::Awaited),
+    ];
+    let (write, awaited) = (now.number(write), now.number(awaited));
+    let short = format!("{write} waits for {awaited}");
+    let head = [Piece::Icon(Icon::Lock), first];
+    let note = Note {
+        forms: vec![
+            vec![head.iter().cloned().chain(stamp).collect(), reason.clone()],
+            vec![head.into(), reason],
+        ],
+        ..Note::new("held-back", Tone::Warn, &[&short]).icon(Icon::Lock)
+    };
+    Some(note.said(short))
+}
+
+/// The copy's vector clock, or else the version vectors of the key that was written last.
+pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    if now.has_many_leaders() && now.options().causal_delivery {
+        let clock = now.vector(&now.clock_of(node.id)?);
+        let note = Note::new("vector", Tone::Muted, &[&format!("has {clock}"), &clock]);
+        return Some(note.said(format!("its vector clock is {clock}")));
+    }
+    let keys = (0..).map(KeyId).zip(&node.held);
+    let (key, _) = keys
+        .max_by_key(|(_, held)| held.write)
+        .filter(|_| now.has_version_vectors())?;
+    let line = |held: Held| Some((held.write?, now.version_vector(held.version?)?));
+    let lines: Vec<_> = Moment::all_held(&node.held, &node.siblings, key)
+        .filter_map(line)
+        .collect();
+    if lines.is_empty() || lines.len() > SIBLINGS_MAX {
+        return None;
+    }
+    let said = lines
+        .iter()
+        .map(|(write, vector)| format!("{} is {vector}", now.number(*write)));
+    let said = said.collect::<Vec<String>>().join(", ");
+    let rows = lines.iter().map(|(write, vector)| {
+        vec![
+            Piece::of(now, *write, Fate::Kept),
+            Piece::Words(vector.clone()),
+        ]
+    });
+    // The vectors alone are in the order of the values on the copy.
+    let bare = lines
+        .iter()
+        .map(|(_, vector)| vec![Piece::Words(vector.clone())]);
+    let note = Note {
+        forms: vec![rows.collect(), bare.collect()],
+        ..Note::new("vector", Tone::Muted, &[])
+    };
+    Some(note.said(said))
+}
