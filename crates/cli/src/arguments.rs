@@ -88,8 +88,8 @@ pub enum Command {
     Fixes(FixesArguments),
     /// Judge a history from another system: is it linearizable, sequential, causal?
     ///
-    /// It also judges the four session guarantees. Each "no" names the lines that prove it. Without `--expect`, the exit
-    /// code is 0 whatever the verdicts are.
+    /// It also judges the four session guarantees. Each "no" names the lines that prove it, and a "yes" to linearizable or
+    /// sequential shows an order. Without `--expect`, the exit code is 0 whatever the verdicts are.
     History(HistoryArguments),
     /// Turn rows of PostgreSQL's `pg_stat_replication` into the lag of a scenario
     ///
@@ -287,7 +287,7 @@ pub struct FixesArguments {
 
 #[derive(Debug, PartialEq, Args)]
 pub struct HistoryArguments {
-    /// JSON Lines, a history or a log of Jepsen, CSV, or - for standard input
+    /// JSON Lines, rows such as `P1: W(x)a R(x)b`, a history or a log of Jepsen, CSV, or - for standard input
     #[arg(value_hint = FilePath)]
     pub file: OsString,
     /// Say that one primary takes all writes, so that their times show their order
@@ -298,6 +298,12 @@ pub struct HistoryArguments {
         history::PROMISES.join(", "),
     ))]
     pub expect: Vec<Names>,
+    /// Judge only these promises, and those of `--expect`. This can be much faster
+    #[arg(long, value_name = "NAME,...", value_parser = expected)]
+    pub promise: Vec<Names>,
+    /// Allow N times the usual work before a search is given up, at most 1,000
+    #[arg(long, value_name = "N", default_value = "1", value_parser = clap::value_parser!(u64).range(1..=1_000), overrides_with = "effort")]
+    pub effort: u64,
     /// Print one JSON object
     #[arg(long, overrides_with = "json")]
     pub json: bool,
@@ -354,18 +360,22 @@ fn respell(words: &mut [OsString]) {
     if words.first().is_none_or(|command| command != "history") {
         return;
     }
-    let (mut has_file, mut is_in_list) = (false, false);
+    let (mut has_file, mut list) = (false, None);
     let mut rest = words[1..].iter_mut().take_while(|word| *word != "--");
     while let Some(word) = rest.next() {
         let text = word.to_string_lossy().into_owned();
-        if text == "--expect" {
-            is_in_list = rest.next().is_some();
-        } else if text.starts_with('-') && text != "-" {
-            is_in_list = text.starts_with("--expect=");
-        } else if is_in_list && (has_file || expected(&text).is_ok()) {
-            *word = format!("--expect={text}").into();
+        if text.starts_with('-') && text != "-" {
+            let name = text.split('=').next();
+            list = ["--expect", "--promise"]
+                .into_iter()
+                .find(|it| name == Some(it));
+            if list == Some(&text) || text == "--effort" {
+                rest.next();
+            }
+        } else if let Some(list) = list.filter(|_| has_file || expected(&text).is_ok()) {
+            *word = format!("{list}={text}").into();
         } else {
-            (has_file, is_in_list) = (true, false);
+            (has_file, list) = (true, None);
         }
     }
 }

@@ -1,14 +1,16 @@
 //! Judges a history from another system.
 
-use history::{Budget, FILE_BYTES_MAX, PROMISES, Report, Verdict};
+use std::thread;
+
+use history::{Assessment, Budget, Consistency, FILE_BYTES_MAX, History, Judge, Report, Verdict};
 
 use crate::arguments::{ALL_PROMISES, HistoryArguments};
-use crate::output::{BAD, FAINT, GOOD, Text};
+use crate::output::{self, Audience, BAD, FAINT, GOOD, Text};
 use crate::survey::progress::spinner;
 use crate::{Outcome, UNMET, bytes_of, shown};
 
-/// From this many operations on, the judge says on a terminal that it is at work.
-const LONG: usize = 20_000;
+/// How many operations of an order are shown.
+const ORDER_MAX: usize = 12;
 
 /// Reads and judges the history. Without `--expect`, the command succeeds whatever the verdicts are.
 pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
@@ -16,72 +18,126 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
     let bytes = bytes_of(file, FILE_BYTES_MAX)?;
     let history =
         history::read_owned(bytes).map_err(|error| format!("{}: {error}", shown(file)))?;
-    let progress = (history.operations.len() > LONG)
-        .then(|| spinner("Judging a long history. This can take some minutes."));
-    let report = match arguments.one_primary {
-        true => history::judge_one_primary(&history, Budget::default()),
-        false => history::judge(&history, Budget::default()),
+    if arguments.one_primary && !history.has_times() {
+        return Err(format!(
+            "{}: --one-primary needs the times of the writes, and this history has none",
+            shown(file)
+        ));
+    }
+    // The command does not wait for work that turns out to be needless, so that may outlive this function.
+    let history: &'static History = Box::leak(Box::new(history));
+    let budget = Budget {
+        steps: Budget::default().steps * arguments.effort,
     };
+    let judge = Judge::new(history, budget).with_one_primary(arguments.one_primary);
+    let judge: &'static Judge = Box::leak(Box::new(judge.only(&asked(arguments))));
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    for _ in 1..cores.min(judge.asked().len()) {
+        // Without another thread, this one does all the work.
+        drop(thread::Builder::new().spawn(|| judge.work_ahead()));
+    }
+    let progress = spinner("");
+    let mut reports = Vec::new();
+    for promise in judge.asked() {
+        let (number, count) = (reports.len() + 1, judge.asked().len());
+        progress.set_message(format!("Judging {} ({number} of {count})", promise.name()));
+        let report = judge.report_on(&[*promise]);
+        if !arguments.json {
+            let text = said(history, report.on(*promise), arguments.effort);
+            progress.suspend(|| output::print(&text, Audience::People))?;
+        }
+        reports.push(report);
+    }
     drop(progress);
+    let report = Report::from_iter(reports);
     // Warnings go to the standard error. So the format of the verdicts stays the same.
     let mut complaints = history.doubts();
     let unmet = unmet(&report, &arguments.expect.concat());
     let exit = if unmet.is_empty() { 0 } else { UNMET };
     complaints.extend(unmet);
-    let judged = |print: Text| Outcome {
+    let print = match arguments.json {
+        true => report.to_json() + "\n",
+        false if history.operations.is_empty() && history.unused.failed() == 0 => String::new(),
+        false => history.summary() + "\n",
+    };
+    Ok(Outcome {
         complaints,
         exit,
-        ..Outcome::fine(print)
+        ..Outcome::fine(Text::from(print))
+    })
+}
+
+/// The promises to judge.
+fn asked(arguments: &HistoryArguments) -> Vec<Consistency> {
+    let names = arguments.promise.concat();
+    if names.is_empty() || names.contains(&ALL_PROMISES) {
+        return Consistency::ALL.to_vec();
+    }
+    let all = names.into_iter().chain(arguments.expect.concat());
+    all.filter_map(Consistency::named).collect()
+}
+
+/// A verdict for people.
+fn said(history: &History, one: Assessment, effort: u64) -> Text {
+    let (name, verdict) = (one.promise().name(), one.verdict());
+    let (style, proof) = match verdict {
+        Verdict::Yes => (GOOD, String::new()),
+        Verdict::No(lines) => (
+            BAD,
+            format!(" ({})", named(history, one.shown(), lines.len())),
+        ),
+        Verdict::Unknown => (FAINT, String::new()),
     };
-    if arguments.json {
-        return Ok(judged((report.to_json() + "\n").into()));
+    let mut text = Text::default();
+    write!(text, "{name}: ");
+    text.styled(style, verdict.word());
+    let meaning = one.reason().unwrap_or_else(|| meaning(name, verdict));
+    writeln!(text, "{proof}\n  {meaning}");
+    if let Some(order) = one.order() {
+        let first = &order[..order.len().min(ORDER_MAX)];
+        writeln!(text, "  The order: {}.", named(history, first, order.len()));
     }
-    let mut print = Text::default();
-    for (name, verdict) in report.verdicts() {
-        let lines = match verdict {
-            Verdict::No(lines) if lines.len() == 1 => format!(" (line {})", lines[0]),
-            Verdict::No(lines) => {
-                let shown = report.shown(name);
-                let numbers: Vec<String> = shown.iter().map(u32::to_string).collect();
-                let more = match lines.len() - shown.len() {
-                    0 => String::new(),
-                    more => format!(", and {more} more, which --json names"),
-                };
-                format!(" (lines {}{more})", numbers.join(", "))
-            }
-            _ => String::new(),
-        };
-        let meaning = report
-            .reason(name)
-            .unwrap_or_else(|| meaning(name, verdict));
-        let style = match verdict {
-            Verdict::Yes => GOOD,
-            Verdict::No(_) => BAD,
-            _ => FAINT,
-        };
-        write!(print, "{name}: ");
-        print.styled(style, verdict.word());
-        writeln!(print, "{lines}\n  {meaning}");
-        if let Some(note) = report.note(name) {
-            writeln!(print, "  {note}");
-        }
-        if let Some(initial) = report.initial(name) {
-            writeln!(
-                print,
-                "  To judge these lines alone, begin with {{\"initial\":{initial}}}."
-            );
-        }
+    if one.is_given_up() && effort <= 100 {
+        writeln!(text, "  --effort {} allows ten times as much.", effort * 10);
     }
-    if !history.operations.is_empty() || history.unused.failed() > 0 {
-        writeln!(print, "{}", history.summary());
+    if let Some(note) = one.note() {
+        writeln!(text, "  {note}");
     }
-    Ok(judged(print))
+    if let Some(initial) = one.initial().filter(|_| !history.is_of_a_course()) {
+        writeln!(
+            text,
+            "  To judge these lines alone, begin with {{\"initial\":{initial}}}."
+        );
+    }
+    text
+}
+
+/// Some of so many operations: "lines 2, 3", or as the file writes them if a line has several.
+fn named(history: &History, some: &[u32], count: usize) -> String {
+    let name = |number: &u32| {
+        history
+            .written(*number)
+            .unwrap_or_else(|| number.to_string())
+    };
+    let names = Vec::from_iter(some.iter().map(name)).join(", ");
+    let noun = match count {
+        _ if history.is_of_a_course() => "",
+        1 => "line ",
+        _ => "lines ",
+    };
+    match count - some.len() {
+        0 => format!("{noun}{names}"),
+        more => format!("{noun}{names}, and {more} more, which --json names"),
+    }
 }
 
 /// A sentence for each expected promise that is not known to be kept.
 fn unmet(report: &Report, expected: &[&str]) -> Vec<String> {
-    if !expected.is_empty() && PROMISES.iter().all(|name| report.is_untested(name)) {
-        let reason = report.reason("linearizable").unwrap_or_default();
+    if !expected.is_empty() && report.assessments().all(|one| one.is_untested()) {
+        let reason = report
+            .assessments()
+            .find_map(|one| one.reason())
+            .unwrap_or_default();
         return vec![format!("--expect: nothing was judged. {reason}")];
     }
     let is_expected = |name: &str| {

@@ -17,12 +17,15 @@
 //! ```
 //!
 //! A history is a text with one JSON object a line: what each session asked for, what it was told, and when. The
-//! reader also takes the histories and logs of Jepsen, and a table with a header.
+//! reader also takes the histories and logs of Jepsen, a table with a header, and rows as courses write them:
+//! `P1: W(x)a R(x)b`.
 //!
 //! # What the lines say
 //!
 //! - `op` is `write` (`value`), `read` (`value`, what it returned) or `cas` (`from`, `to`, and `ok`, whether
 //!   it swapped). A `cas` with `"ok":false` says that the value was not `from`.
+//! - `append` adds its `value` to the end of a text, or of a list if the key's other values are lists. `null` is an empty one.
+//!   With appends, the promises after `sequential` are `yes` if that one is, and otherwise `unknown`.
 //! - `session` and `key` are names, and a number is one, too. Fields with other names are ignored.
 //! - `invoke` and `return` are any JSON numbers, compared exactly, or dates such as `2026-05-01T12:00:00.25Z`. One
 //!   operation precedes another if its `return` is less than the other's `invoke`. If the two are equal, it precedes
@@ -46,7 +49,7 @@
 //! - Blank lines are skipped, and so are those that begin with `//` or `#`. Line numbers are those of the file, from 1.
 //!
 //! In a history of Jepsen, an operation that ended with `:fail` did not happen, and one that ended with `:info` has
-//! an unknown outcome. The operations may be `:read`, `:write`, `:cas`, `:acquire` and `:release`, on one key or on
+//! an unknown outcome. The operations may be `:read`, `:write`, `:append`, `:cas`, `:acquire` and `:release`, on one key or on
 //! `independent` ones. A `:txn` may have one write, or only reads, which are one step. The history may be in EDN or JSON, or
 //! be `history.txt` or `jepsen.log`.
 //!
@@ -69,6 +72,8 @@
 //!
 //! A promise that nothing in the history tests is `unknown`, not kept. For an empty file, all
 //! promises are `unknown`.
+//!
+//! A `yes` to `linearizable` or `sequential` comes with the [order](Assessment::order) that proves it.
 //!
 //! Each `no` comes with the lines that prove it. A file with only these lines and the first one is judged `no` too.
 //! The lines include every write that could have given a value that they saw, or one that replaced it. With a lock,
@@ -104,7 +109,7 @@ pub use read::{
     FILE_BYTES_MAX, KEYS_MAX, LINES_MAX, ParseError, SESSIONS_MAX, Unused, lines, read, read_owned,
 };
 pub use report::{
-    Assessment, Budget, Consistency, PROMISES, Report, Verdict, judge, judge_one_primary,
+    Assessment, Budget, Consistency, Judge, PROMISES, Report, Verdict, judge, judge_one_primary,
 };
 
 /// A session, by its place in [`History::sessions`].
@@ -216,7 +221,8 @@ impl History {
     pub fn doubts(&self) -> Vec<String> {
         let names = [self.alike(), self.lost_letters()].into_iter().flatten();
         let all = names.chain(self.doubts.iter().cloned());
-        all.chain(self.one_value()).collect()
+        let one_value = self.one_value().map(|doubt| self.worded(&doubt));
+        all.chain(one_value).collect()
     }
 
     /// What is judged, and which fields are not: "3 operations of 2 sessions on 1 key judged."
@@ -237,8 +243,12 @@ impl History {
             failed => format!(" {failed} operations failed and were left out."),
         };
         let unused = self.unused.said().map(|said| format!(" {said}"));
+        let zero = match self.unused.form.begins_with_zero {
+            true => " A 0 that nobody wrote counts as the first value.",
+            false => "",
+        };
         format!(
-            "{} of {} on {} judged.{open}{failed}{}",
+            "{} of {} on {} judged.{open}{failed}{zero}{}",
             count(self.operations.len(), "operation"),
             count(self.sessions.len(), "session"),
             count(self.keys.len(), "key"),

@@ -10,6 +10,9 @@ pub mod history;
 pub mod limits;
 pub mod watch;
 
+/// The address of an example of a history begins with this.
+const EXAMPLE_ADDRESS: &str = "history=";
+
 /// A page that the address can open beside the run. The run waits meanwhile.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Page {
@@ -26,7 +29,8 @@ impl Page {
     pub fn asked() -> Option<Self> {
         let address = platform::fragment();
         let mut pages = [Page::Limits, Page::History, Page::Glossary].into_iter();
-        pages.find(|page| address == page.name())
+        let is_example = address.starts_with(EXAMPLE_ADDRESS);
+        pages.find(|page| address == page.name() || is_example && *page == Page::History)
     }
 
     /// Its heading.

@@ -23,7 +23,7 @@ fn a_report_is_one_object_with_the_verdicts_in_order() {
     assert_eq!(given.exit, Some(0), "{}", given.stderr);
     assert_eq!(
         given.stdout,
-        r#"{"linearizable":{"verdict":"no","operations":[3,7]},"sequential":{"verdict":"yes"},"causal":{"verdict":"yes"},"causal_convergent":{"verdict":"yes"},"read_your_writes":{"verdict":"unknown","reason":"Nothing tested this: no session read a key after its own write to it had returned."},"monotonic_reads":{"verdict":"unknown","reason":"Nothing tested this: no session read a key twice."},"monotonic_writes":{"verdict":"unknown","reason":"Nothing tested this: no session wrote a key twice where a read or a version_order shows the order, and nobody looked for its earlier write after seeing a later one."},"writes_follow_reads":{"verdict":"yes"}}
+        r#"{"linearizable":{"verdict":"no","operations":[3,7]},"sequential":{"verdict":"yes","order":[7,3,5,6]},"causal":{"verdict":"yes"},"causal_convergent":{"verdict":"yes"},"read_your_writes":{"verdict":"unknown","reason":"Nothing tested this: no session read a key after its own write to it had returned."},"monotonic_reads":{"verdict":"unknown","reason":"Nothing tested this: no session read a key twice."},"monotonic_writes":{"verdict":"unknown","reason":"Nothing tested this: no session wrote a key twice where a read or a version_order shows the order, and nobody looked for its earlier write after seeing a later one."},"writes_follow_reads":{"verdict":"yes"}}
 "#
     );
     assert!(given.stderr.is_empty());
@@ -40,7 +40,7 @@ fn people_get_a_line_and_a_sentence_for_each_verdict() {
         "{}",
         given.stdout
     );
-    assert_eq!(given.stdout.lines().count(), 17);
+    assert_eq!(given.stdout.lines().count(), 18);
     assert!(given.stdout.ends_with(" judged.\n"));
 }
 
@@ -49,7 +49,7 @@ fn bad_input_gives_one_line_and_exit_code_2() {
     for (input, expected) in [
         (
             format!("{STALE}{{\"session\":\"B\",\"op\":\"reed\",\"key\":\"x\"}}"),
-            "replicascope: standard input: line 8: op: \"reed\" is not allowed: \"write\", \"read\" or \"cas\"\n",
+            "replicascope: standard input: line 8: op: \"reed\" is not allowed: \"write\", \"read\", \"cas\" or \"append\"\n",
         ),
         (
             STALE.replace("\"return\":3", "\"return\":1"),
@@ -144,4 +144,89 @@ fn nothing_is_as_expected_if_nothing_was_judged() {
         said.ends_with(" 2 operations failed and were left out.\n"),
         "{said}"
     );
+}
+
+#[test]
+fn rows_of_a_course_are_named_as_they_are_written() {
+    let given = history(
+        &["-", "--promise", "linearizable", "sequential"],
+        "P1: W(x)a\r\nP2: R(x)NIL R(x)a\r\n",
+    );
+    assert!(
+        given
+            .stdout
+            .starts_with("linearizable: unknown\n  This can’t be judged without times."),
+        "{given:?}"
+    );
+    assert!(
+        given
+            .stdout
+            .contains("  The order: P2: R(x)NIL, P1: W(x)a, P2: R(x)a.\n"),
+        "{given:?}"
+    );
+    let given = history(&["histories/stale-read.txt"], "");
+    assert!(
+        given
+            .stdout
+            .starts_with("linearizable: no (Ann: Wx3, Bob: Wx8, Cy: Rx3)"),
+        "{given:?}"
+    );
+    assert_eq!(
+        history(&["histories/one-order.txt", "--expect", "all"], "").exit,
+        Some(0)
+    );
+    assert_eq!(
+        history(&["histories/one-order.txt", "--one-primary"], "").exit,
+        Some(2)
+    );
+}
+
+#[test]
+fn a_long_order_is_cut_short_for_people() {
+    let given = history(
+        &["-", "--promise=sequential"],
+        &format!("P: Wx1{}", " Rx1".repeat(99)),
+    );
+    assert!(
+        given
+            .stdout
+            .contains("P: Rx1, and 88 more, which --json names.\n"),
+        "{given:?}"
+    );
+}
+
+#[test]
+fn only_the_promises_that_are_asked_for_or_expected_are_judged() {
+    for (arguments, names) in [
+        ("--promise linearizable -", "linearizable"),
+        (
+            "--effort 2 --promise causal sequential -",
+            "sequential causal",
+        ),
+        (
+            "- --promise=monotonic-reads --expect causal",
+            "causal monotonic_reads",
+        ),
+        ("- --promise sequential --expect all", "sequential"),
+    ] {
+        let given = history(
+            &Vec::from_iter(arguments.split(' ').chain(["--json"])),
+            STALE,
+        );
+        assert_eq!(given.exit, Some(0), "{arguments}: {given:?}");
+        let report: serde_json::Value = serde_json::from_str(&given.stdout).expect("JSON");
+        let judged = report
+            .as_object()
+            .expect("an object")
+            .keys()
+            .map(String::as_str);
+        assert_eq!(Vec::from_iter(judged).join(" "), names);
+    }
+    for wrong in [
+        ["--promise", "linear"],
+        ["--effort", "0"],
+        ["--effort", "1001"],
+    ] {
+        assert_eq!(history(&[&["-"], &wrong[..]].concat(), STALE).exit, Some(2));
+    }
 }

@@ -1,6 +1,6 @@
 //! The operations of a proof as bars over time. Places are in percent of the width, so a drawing fits a phone too.
 
-use history::{Action, History};
+use history::{Action, History, Operation};
 use serde::{Deserialize, Serialize};
 
 /// The width that a small phone has for a drawing, in pixels.
@@ -14,6 +14,8 @@ const NAME_CHARS: usize = 16;
 const WORDS_CHARS: usize = 42;
 /// How many colours there are for values.
 const HUES: usize = 8;
+/// The least room for each numbered point of an order, in pixels.
+const POINT: f64 = 26.0;
 
 /// Operations as bars over time.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -22,6 +24,8 @@ pub struct Drawing {
     pub words: String,
     /// The least width at which all words have room, in pixels.
     pub width_min: usize,
+    /// What the direction from left to right means.
+    pub axis: String,
     /// A lane for each session.
     pub lanes: Vec<Lane>,
 }
@@ -38,8 +42,10 @@ pub struct Lane {
 /// An operation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct JudgedOperation {
-    /// The number of its line.
+    /// The number of its line, or its place in an order, from 1.
     pub line: usize,
+    /// In an order: where it takes effect, in percent.
+    pub point: Option<f64>,
     /// Its left edge, in percent.
     pub from: f64,
     /// Its right edge, in percent.
@@ -79,16 +85,106 @@ impl JudgedOperation {
 /// Draws these lines of a history, which prove that the promise of this title is broken.
 pub fn drawing(history: &History, proof: &[u32], title: &str) -> Drawing {
     let picture = history::picture(history, proof);
-    let told = picture.bars.iter().map(|bar| {
-        let open = match bar.to {
-            None => ", outcome unknown",
-            Some(_) => "",
+    let told = picture
+        .bars
+        .iter()
+        .map(|bar| match history.is_of_a_course() {
+            true => told(&picture, bar),
+            false => format!("line {}, {}", bar.line, told(&picture, bar)),
+        });
+    let (how, axis) = match history.has_times() {
+        true => ("over time", "time →"),
+        false => ("of each session", "each session’s order →"),
+    };
+    let words = format!(
+        "{title}, the operations {how}: {}",
+        Vec::from_iter(told).join("; ")
+    );
+    arranged(&picture, bars(history, proof), words, axis)
+}
+
+/// Draws an order that proves that the promise of this title is kept. Each operation has a numbered point where it takes effect.
+/// If real time does not count, the operations are moved until they follow each other.
+pub fn order(history: &History, order: &[u32], is_in_time: bool, title: &str) -> Drawing {
+    let place = |line: u32| order.iter().position(|other| *other == line);
+    let moved = |one: &Operation| {
+        let place = place(one.line)? as u32;
+        let (begins, ends) = if is_in_time {
+            (one.begins, one.ends)
+        } else {
+            (place, Some(place + 1))
         };
-        let who = &picture.lanes[bar.lane];
-        format!("line {}, {who}: {}{open}", bar.line, bar.words)
-    });
-    let told: Vec<String> = told.collect();
-    let bars = bars(history, proof);
+        Some(Operation {
+            begins,
+            ends,
+            ..*one
+        })
+    };
+    let mut operations: Vec<Operation> = history.operations.iter().filter_map(moved).collect();
+    operations.sort_by_key(|one| one.begins);
+    let part = History {
+        operations,
+        ..history.clone()
+    };
+    let mut picture = history::picture(&part, order);
+    picture.bars.sort_by_key(|bar| place(bar.line));
+    let told = Vec::from_iter(picture.bars.iter().map(|bar| told(&picture, bar)));
+    let mut bars = bars(&part, order);
+    bars.sort_by_key(|(_, bar)| place(bar.line as u32));
+    // Each takes effect as early as it can. Those that could do so at the same moment share the room up to the next edge.
+    let mut edges: Vec<f64> = bars
+        .iter()
+        .flat_map(|(_, bar)| [bar.from, bar.to])
+        .collect();
+    edges.sort_by(f64::total_cmp);
+    let mut earliest = 0.0_f64;
+    for (_, bar) in &mut bars {
+        earliest = earliest.max(bar.from);
+        bar.point = Some(earliest);
+        bar.line = place(bar.line as u32).map_or(0, |place| place + 1);
+    }
+    for together in bars.chunk_by_mut(|one, next| one.1.point == next.1.point) {
+        let from = together[0].1.point.unwrap_or_default();
+        let to = edges.iter().find(|edge| **edge > from).unwrap_or(&from);
+        let room = (to - from) / together.len() as f64;
+        for (before, (_, bar)) in together.iter_mut().enumerate() {
+            bar.point = Some(bar.to.min(from + room * (before as f64 + 0.5)));
+        }
+    }
+    let words = format!(
+        "{title}, the order that proves it: {}",
+        told.join("; then ")
+    );
+    let mut drawing = arranged(
+        &picture,
+        bars,
+        words,
+        if is_in_time {
+            "time →"
+        } else {
+            "one order →"
+        },
+    );
+    drawing.width_min = drawing.width_min.max((POINT * order.len() as f64) as usize);
+    drawing
+}
+
+fn told(picture: &history::Picture, bar: &history::Bar) -> String {
+    let open = if bar.to.is_none() {
+        ", outcome unknown"
+    } else {
+        ""
+    };
+    format!("{}: {}{open}", picture.lanes[bar.lane], bar.words)
+}
+
+/// Puts the bars into the lanes of their picture.
+fn arranged(
+    picture: &history::Picture,
+    bars: Vec<(usize, JudgedOperation)>,
+    words: String,
+    axis: &str,
+) -> Drawing {
     let needs = bars.iter().map(|(_, bar)| bar.needs());
     let width = needs.fold(WIDTH_MIN, f64::max);
     let lanes = picture.lanes.iter().map(|name| Lane {
@@ -109,7 +205,8 @@ pub fn drawing(history: &History, proof: &[u32], title: &str) -> Drawing {
         }
     }
     Drawing {
-        words: format!("{title}, the operations over time: {}", told.join("; ")),
+        words,
+        axis: axis.to_owned(),
         width_min: width.ceil() as usize,
         lanes,
     }
@@ -140,6 +237,7 @@ fn bars(history: &History, proof: &[u32]) -> Vec<(usize, JudgedOperation)> {
         let (from, to) = (bar.from, bar.to.unwrap_or(columns));
         let drawn = JudgedOperation {
             line: bar.line as usize,
+            point: None,
             from: at(from),
             to: at(to),
             is_open: bar.to.is_none(),

@@ -3,20 +3,25 @@
 //! It is plain data: a worker judges the history, and the page draws the result.
 
 mod drawing;
+mod examples;
 
-use history::{Budget, History, Report, Verdict};
+use history::{Budget, Consistency, History, Report, Verdict};
 use replication::scenario::text_of;
 use serde::{Deserialize, Serialize};
 use text::file_kind::no_text;
 
 use drawing::drawing;
 pub use drawing::{Drawing, JudgedOperation, Lane};
+pub use examples::{EXAMPLES, Example, example};
 
 /// The largest file that the page takes, in bytes. The command line takes more.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
 
 /// The most steps for one promise: about half a second. The command line does more.
 const STEPS: u64 = 40_000_000;
+
+/// How many operations of an order are drawn.
+const ORDER_MAX: usize = 16;
 
 /// A history that was judged.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -44,6 +49,8 @@ pub struct VerdictRow {
     pub meaning: String,
     /// The proof that it is broken.
     pub proof: Option<Proof>,
+    /// The order that proves that it is kept, unless that of the row before does.
+    pub order: Option<Proof>,
     /// Further remarks.
     pub notes: Vec<String>,
 }
@@ -153,6 +160,9 @@ fn judged(history: &History, text: &str, has_one_primary: bool) -> Judged {
         let (mark, state) = match verdict {
             Verdict::Yes => ("✓", "kept"),
             Verdict::No(_) => ("✗", "broken"),
+            Verdict::Unknown if name == "linearizable" && !history.has_times() => {
+                ("–", "needs times")
+            }
             Verdict::Unknown if report.is_untested(name) => ("–", "not tested"),
             Verdict::Unknown => ("–", "can’t be told"),
         };
@@ -170,7 +180,9 @@ fn judged(history: &History, text: &str, has_one_primary: bool) -> Judged {
                 }
                 _ => None,
             },
-            notes: notes(history, &report, name, verdict),
+            order: Consistency::named(name)
+                .and_then(|promise| order_of(history, &lines, &report, promise, title)),
+            notes: notes(history, &report, name),
         }
     });
     let rows: Vec<VerdictRow> = rows.collect();
@@ -214,27 +226,30 @@ fn said(history: &History, report: &Report, text: &str) -> String {
     said
 }
 
-fn notes(history: &History, report: &Report, name: &str, verdict: &Verdict) -> Vec<String> {
+fn notes(history: &History, report: &Report, name: &str) -> Vec<String> {
     // If the history has no operations, it is enough to say so once.
     let reason = report.reason(name);
     let reason = reason.filter(|_| !history.operations.is_empty());
-    let is_unsettled = *verdict == Verdict::Unknown && !report.is_untested(name);
-    let longer = is_unsettled.then_some("The command line searches ten times as long.");
+    let is_given_up = Consistency::named(name).is_some_and(|it| report.on(it).is_given_up());
+    let longer = is_given_up.then_some("The command line searches ten times as long.");
     let notes = reason.into_iter().chain(longer).map(str::to_owned);
-    let alone = report.initial(name).map(|initial| {
-        format!("To judge these lines alone, begin with {{\"initial\":{initial}}}.")
-    });
+    let alone = report
+        .initial(name)
+        .filter(|_| !history.is_of_a_course())
+        .map(|initial| {
+            format!("To judge these lines alone, begin with {{\"initial\":{initial}}}.")
+        });
     notes.chain(report.note(name)).chain(alone).collect()
 }
 
 fn proof_of(history: &History, lines: &[&str], proof: &[u32], more: usize, title: &str) -> Proof {
     let numbers: Vec<String> = proof.iter().map(u32::to_string).collect();
-    let text_of = |line: &u32| {
-        let line = *line as usize;
-        Some((line, (*lines.get(line - 1)?).to_owned()))
-    };
     Proof {
         said: match proof {
+            [_] if history.is_of_a_course() => "This operation alone proves it.".to_owned(),
+            _ if history.is_of_a_course() => {
+                format!("{} operations prove it together.", proof.len() + more)
+            }
             [only] => format!("Line {only} alone proves it."),
             _ if more > 0 => {
                 format!(
@@ -245,8 +260,50 @@ fn proof_of(history: &History, lines: &[&str], proof: &[u32], more: usize, title
             _ => format!("Lines {} prove it together.", numbers.join(", ")),
         },
         drawing: drawing(history, proof, title),
-        lines: proof.iter().filter_map(text_of).collect(),
+        lines: proof
+            .iter()
+            .filter_map(|line| Some((*line as usize, written(history, lines, *line)?)))
+            .collect(),
     }
+}
+
+fn order_of(
+    history: &History,
+    lines: &[&str],
+    report: &Report,
+    promise: Consistency,
+    title: &str,
+) -> Option<Proof> {
+    let order = report.on(promise).order()?;
+    let is_in_time = promise == Consistency::Linearizable;
+    if !is_in_time && report.on(Consistency::Linearizable).order() == Some(order) {
+        return None;
+    }
+    let first = &order[..order.len().min(ORDER_MAX)];
+    let adjective = title.to_lowercase();
+    Some(Proof {
+        said: match order.len() > first.len() {
+            true => format!(
+                "An order proves that it is {adjective}. These are the first {ORDER_MAX} of {} operations.",
+                order.len()
+            ),
+            false => format!("This order proves that it is {adjective}."),
+        },
+        drawing: drawing::order(history, first, is_in_time, title),
+        lines: (1..)
+            .zip(
+                first
+                    .iter()
+                    .filter_map(|line| written(history, lines, *line)),
+            )
+            .collect(),
+    })
+}
+
+/// An operation as the file has it.
+fn written(history: &History, lines: &[&str], number: u32) -> Option<String> {
+    let line = || Some((*lines.get(number as usize - 1)?).to_owned());
+    history.written(number).or_else(line)
 }
 
 #[cfg(test)]
@@ -291,6 +348,50 @@ mod tests {
             "Kept: 4 of 8 promises. No verdict on the rest"
         );
         assert_eq!(headline(""), "No verdict");
+    }
+
+    #[test]
+    fn each_point_of_an_order_is_on_its_bar_and_after_the_one_before() {
+        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../histories");
+        assert_eq!(std::fs::read_dir(folder).unwrap().count(), EXAMPLES.len());
+        for Example { name, text, .. } in EXAMPLES {
+            let rows = judge(text, false).unwrap().rows;
+            let orders = Vec::from_iter(rows.iter().flat_map(|row| &row.order));
+            assert_eq!(
+                orders.len(),
+                usize::from(rows[1].verdict == "yes"),
+                "{name}"
+            );
+            for order in orders {
+                let mut bars = Vec::from_iter(
+                    order
+                        .drawing
+                        .lanes
+                        .iter()
+                        .flat_map(|lane| lane.rows.concat()),
+                );
+                bars.sort_by_key(|bar| bar.line);
+                assert_eq!(bars.len(), order.lines.len(), "{name}");
+                assert!(
+                    bars.is_sorted_by(|one, next| one.point < next.point),
+                    "{name}"
+                );
+                assert!(
+                    bars.iter()
+                        .all(|bar| (bar.from..bar.to).contains(&bar.point.unwrap())),
+                    "{name}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn without_times_nothing_is_said_about_time() {
+        let rows = judge(example("two-orders").unwrap(), false).unwrap().rows;
+        assert_eq!(rows[0].state, "needs times");
+        let proof = rows[1].proof.as_ref().unwrap();
+        assert_eq!(proof.drawing.axis, "each session’s order →");
+        assert_eq!(proof.lines[0].1, "Ann: W(x)red");
     }
 
     fn drawn(text: &str) -> Drawing {

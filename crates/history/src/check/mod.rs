@@ -1,5 +1,8 @@
 //! The checkers, and what they share.
 
+use crate::Verdict;
+
+pub(crate) mod appends;
 pub(crate) mod causal;
 pub(crate) mod chosen;
 pub(crate) mod graph;
@@ -11,3 +14,25 @@ pub(crate) mod sequential;
 pub(crate) mod sessions;
 pub(crate) mod touching;
 pub(crate) mod transactions;
+
+/// A verdict on a promise that asks for one order of all operations.
+#[derive(Clone, Debug)]
+pub(crate) struct Decided {
+    pub(crate) verdict: Verdict,
+    /// If it is a `yes`, the lines in such an order. Operations of unknown outcome may be missing.
+    pub(crate) order: Vec<u32>,
+}
+
+impl Decided {
+    pub(crate) fn by(order: Vec<u32>) -> Self {
+        let verdict = Verdict::Yes;
+        Decided { verdict, order }
+    }
+}
+
+impl From<Verdict> for Decided {
+    fn from(verdict: Verdict) -> Self {
+        let order = Vec::new();
+        Decided { verdict, order }
+    }
+}

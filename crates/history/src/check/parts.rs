@@ -10,7 +10,7 @@ use crate::{History, KeyId, Operation, SessionId, Steps, ValueId, Verdict};
 pub(crate) fn judge(
     history: &History,
     steps: &mut Steps,
-    judge: impl Fn(&[Operation], &[ValueId], &mut Steps) -> Verdict,
+    mut judge: impl FnMut(&[Operation], &[ValueId], &mut Steps) -> Verdict,
 ) -> Verdict {
     let mut parts = Parts::of(history);
     let part_of: Vec<u32> = (0..history.keys.len())

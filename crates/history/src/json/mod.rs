@@ -28,7 +28,7 @@ pub enum Scalar {
 }
 
 /// Any JSON.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Json {
     /// A value.
     Scalar(Scalar),

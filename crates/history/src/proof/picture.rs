@@ -6,7 +6,7 @@
 use text::bidi::in_line;
 use text::phrase::cut;
 
-use crate::{Action, History, Operation, ValueId};
+use crate::{Action, History, Operation, Scalar, ValueId};
 
 /// The operations of some lines, side by side in time.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct Bar {
     pub from: usize,
     /// The column before which it ends. `None` if its outcome is unknown; then the bar stays open.
     pub to: Option<usize>,
-    /// What it did: `x = 1`, `reads x: 1`, `x: 1 → 2`, `x is not 1`.
+    /// What it did: `x = 1`, `x += "a"`, `reads x: 1`, `x: 1 → 2`, `x is not 1`.
     pub words: String,
 }
 
@@ -104,6 +104,7 @@ pub fn short_picture(history: &History, lines: &[u32], chars: usize) -> Picture 
 
 fn words(history: &History, operation: &Operation, chars: usize) -> String {
     let (pieces, values): (&[&str], Vec<ValueId>) = match operation.action {
+        Action::Write(new) if history.is_append(operation) => (&["", " += "], vec![new]),
         Action::Write(new) => (&["", " = "], vec![new]),
         Action::Read(seen) => (&["reads ", ": "], vec![seen]),
         Action::Swap(from, to) => (&["", ": ", " → "], vec![from, to]),
@@ -111,7 +112,10 @@ fn words(history: &History, operation: &Operation, chars: usize) -> String {
     };
     let key = history.keys[operation.key.0 as usize].clone();
     let values = values.into_iter();
-    let values = values.map(|value| history.values[value.0 as usize].to_string());
+    let values = values.map(|value| match &history.values[value.0 as usize] {
+        Scalar::Text(list) if history.unused.form.is_list(operation.key) => list.clone(),
+        other => other.to_string(),
+    });
     let mut names: Vec<String> = [key].into_iter().chain(values).collect();
     let taken: usize = pieces.iter().map(|piece| piece.chars().count()).sum();
     fit(&mut names, chars.saturating_sub(taken));

@@ -1,10 +1,13 @@
 //! Reads a history. All checks of the input are here.
 
+mod appends;
 mod bytes;
 mod census;
 mod csv;
+mod form;
 mod jepsen;
 mod objects;
+mod rows;
 mod scan;
 mod time;
 mod unused;
@@ -79,7 +82,7 @@ impl fmt::Display for ParseError {
 
 impl std::error::Error for ParseError {}
 
-/// Reads the bytes of a file: JSON Lines, a history or a log of Jepsen, or a table with a header.
+/// Reads the bytes of a file: JSON Lines, a history or a log of Jepsen, a table with a header, or rows as courses write them.
 ///
 /// # Errors
 /// One that names the line, the field, its value and what is allowed.
@@ -173,8 +176,12 @@ fn start(text: &str, bytes: usize) -> &str {
     &text[..text.floor_char_boundary(bytes)]
 }
 
-/// Reads a table or JSON objects.
+/// Reads rows, a table or JSON objects.
 fn read_lines(text: &str, mut file: File) -> Result<History, ParseError> {
+    if rows::is_rows(text) {
+        rows::read(text, &mut file)?;
+        return file.history();
+    }
     if csv::is_csv(text) {
         return table(text, file);
     }
@@ -231,10 +238,14 @@ fn read_lines(text: &str, mut file: File) -> Result<History, ParseError> {
 }
 
 /// The lines of a text that a [report](crate::Report) can name, from the first on. If several entries of an array share a
-/// line, its number does not tell which of them is meant. Then these are the entries.
+/// line, its number does not tell which of them is meant. Then these are the entries. For rows as courses write them, they
+/// are the operations.
 pub fn lines(text: &str) -> Vec<&str> {
     if let Some(form) = jepsen::form(text) {
         return jepsen::entries(text, form).unwrap_or_else(|| text.lines().collect());
+    }
+    if rows::is_rows(text) {
+        return rows::entries(text);
     }
     let objects = objects::is_spread(text)
         .then(|| objects::objects(text).ok())
@@ -340,6 +351,8 @@ struct File {
     unused: Unused,
     /// A sentence about a field that may say that an operation has failed, or what it read, but does not count.
     failure: Option<String>,
+    /// The error for the first value that is a list. Only a file with appends may have one.
+    first_list: Option<ParseError>,
 }
 
 /// An operation whose values and times are still places in the lists of [`File`].
@@ -402,7 +415,11 @@ impl File {
                         let value = self.value(value);
                         self.initial.push((place, value));
                     }
-                    Json::List(items) if name != "initial" => {
+                    list @ Json::List(_) if name == "initial" => {
+                        let value = self.scalar_or_list(line, &field, list)?;
+                        self.initial.push((place, value));
+                    }
+                    Json::List(items) => {
                         let mut order = Vec::new();
                         for item in items {
                             order.push(self.scalar(line, &field, item)?);
@@ -462,6 +479,16 @@ impl File {
         let is_known = returns.is_some();
         let action = match op {
             "write" => RawAction::Write(self.field(&mut line, "value")?),
+            "append" => {
+                let piece = line.take("value");
+                let piece =
+                    piece.ok_or_else(|| line.error_at("value", NOTHING.to_owned(), SCALAR))?;
+                self.unused
+                    .form
+                    .appends
+                    .push(u32::try_from(line.line).unwrap_or(u32::MAX));
+                RawAction::Write(self.scalar(line.line, "value", piece)?)
+            }
             "read" if is_known => RawAction::Read(self.field(&mut line, "value")?),
             "read" => {
                 let value = line.fields.iter().find(|(name, _)| name == "value");
@@ -521,9 +548,26 @@ impl File {
 
     fn field(&mut self, line: &mut Line, name: &str) -> Result<usize, ParseError> {
         match line.take(name) {
+            Some(json) if name == "value" => self.scalar_or_list(line.line, name, json),
             Some(json) => self.scalar(line.line, name, json),
             None => Err(line.error_at(name, NOTHING.to_owned(), SCALAR)),
         }
+    }
+
+    fn scalar_or_list(
+        &mut self,
+        line: usize,
+        field: &str,
+        json: Json,
+    ) -> Result<usize, ParseError> {
+        if let Json::List(items) = &json
+            && let Some(list) = appends::list(items)
+        {
+            let refusal = || error_at(line, field, json.to_string(), SCALAR);
+            self.first_list.get_or_insert_with(refusal);
+            return Ok(self.value(list));
+        }
+        self.scalar(line, field, json)
     }
 
     fn scalar(&mut self, line: usize, field: &str, json: Json) -> Result<usize, ParseError> {
@@ -535,6 +579,7 @@ impl File {
 
     /// The finished history, with values and times numbered in their order.
     fn history(mut self) -> Result<History, ParseError> {
+        self.settle_appends()?;
         self.values.push(Scalar::Null);
         let (value_ids, different) = numbered(&self.values);
         let (moments, _) = numbered(&self.times);
@@ -594,7 +639,10 @@ impl File {
         });
         let doubts = doubts.chain(self.failure).chain(left_out);
         let doubts = doubts.chain(foreign_order(&history));
-        history.doubts.splice(0..0, doubts);
+        // These are about clocks and fields, and rows have neither.
+        if !history.is_of_a_course() {
+            history.doubts.splice(0..0, doubts);
+        }
         Ok(history)
     }
 }
@@ -766,7 +814,7 @@ impl Line {
 
     /// The kind of operation. It may have one of the names that stores use.
     fn op(&mut self) -> Result<&'static str, ParseError> {
-        const OPS: &str = "\"write\", \"read\" or \"cas\"";
+        const OPS: &str = "\"write\", \"read\", \"cas\" or \"append\"";
         let op = self.text("op").map_err(|error| ParseError {
             allowed: match (error.value.as_str(), self.list()) {
                 (NOTHING, Some(list)) => {
@@ -783,6 +831,7 @@ impl Line {
             _ if is_write(&op) => Ok("write"),
             "read" | "r" | "get" => Ok("read"),
             "cas" => Ok("cas"),
+            "append" => Ok("append"),
             "op" | "operation" => {
                 let allowed = format!("{OPS}. If this line repeats the header, delete it");
                 Err(self.error_at("op", quoted(&op), &allowed))

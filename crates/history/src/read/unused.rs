@@ -3,6 +3,7 @@
 //! No list of names can tell which of them matter: `table` may be a part of the key, and `rc` may say that a write has
 //! failed. The author of the file can, so all of them are named beside the verdicts.
 
+use super::form::Form;
 use crate::json::quoted;
 
 /// How many fields are named.
@@ -17,6 +18,8 @@ pub struct Unused {
     pub(crate) failed: usize,
     /// Whether answers have lines of their own, as in Jepsen's files. A proof does not name those.
     pub(crate) has_answer_lines: bool,
+    /// It is here because [`History`](crate::History) can get no new field.
+    pub(crate) form: Form,
 }
 
 impl Unused {

@@ -16,7 +16,7 @@ pub const PROMISES: &[&str] = &[
 
 /// These take one of the [`PROMISES`], and give nothing for any other name. In code, prefer [`Report::on`].
 impl Report {
-    /// All verdicts and their names, in the order of the report.
+    /// The verdicts that were asked for and their names, in the order of the report.
     pub fn verdicts(&self) -> impl Iterator<Item = (&'static str, &Verdict)> {
         self.assessments()
             .map(|one| (one.promise.name(), one.verdict()))

@@ -8,7 +8,7 @@ use crate::proof::minimize::{self, Shorter};
 use crate::{History, KeyId, Operation, Steps, ValueId, Verdict};
 
 /// Whether certainly no order explains some operations.
-type IsNo = fn(&[Operation], &[ValueId], &mut Steps) -> bool;
+pub(super) type IsNo = fn(&[Operation], &[ValueId], &mut Steps) -> bool;
 
 /// Operations that no order explains, perhaps with more than are needed.
 type Reason = fn(&[Operation], &[ValueId], &mut Steps) -> Option<Vec<Operation>>;

@@ -3,6 +3,7 @@ use trials::try_all;
 use super::*;
 use crate::read;
 use crate::tests::definitions::{Sort, by_coarse_clock, only, random_history};
+use crate::{Operation, ValueId};
 
 fn report_on(text: &str) -> Report {
     judge(&read(text.as_bytes()).unwrap(), Budget::default())

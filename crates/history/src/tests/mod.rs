@@ -2,4 +2,5 @@
 
 pub(crate) mod definitions;
 pub(crate) mod large;
+pub(crate) mod orders;
 pub(crate) mod proofs;

@@ -40,7 +40,7 @@ impl History {
             let Operation { line, action, .. } = *operation;
             let (first, last, is_same, is_read) = &mut keys[operation.key.0 as usize];
             *is_read |= matches!(action, Action::Read(_));
-            if let Some(value) = operation.wrote() {
+            if let Some(value) = operation.wrote().filter(|_| !self.is_append(operation)) {
                 *is_same &= first.get_or_insert((line, value)).1 == value;
                 *last = line;
             }

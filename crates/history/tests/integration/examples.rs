@@ -280,10 +280,10 @@ fn a_workload_that_is_not_judged_is_named() {
             maps(&[
                 "0 invoke txn [[:r 1 nil]]",
                 "0 ok txn [[:r 1 [2]]]",
-                "0 invoke txn [[:append 1 3]]",
-                "0 info txn [[:append 1 3]]",
+                "0 invoke txn [[:add 1 3]]",
+                "0 info txn [[:add 1 3]]",
             ]),
-            "it has the operation :append",
+            "it has the operation :add",
         ),
     ] {
         let trouble = read(text.as_bytes()).expect_err("refused").to_string();

@@ -25,6 +25,7 @@ macro_rules! with_promises {
             at_most_once: AtMostOnce,
             no_stale_refill: NoStaleRefill,
             writes_resume: WritesResume,
+            sequential: Sequential,
         }
     };
 }

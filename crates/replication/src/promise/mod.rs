@@ -156,6 +156,11 @@ pub trait Monitor<V = Violation> {
         false
     }
 
+    /// Whether the run is beyond what the monitor can judge. Then the promise is unknown, unless it is broken already.
+    fn has_given_up(&self) -> bool {
+        false
+    }
+
     /// The acknowledged write that was lost, if the finding is about one.
     fn lost_write(_finding: &Self::Finding) -> Option<LostWrite> {
         None

@@ -336,6 +336,9 @@ impl<M: Declared> Watched<M> {
         let seq = moment(what);
         self.history
             .keep(seq, self.monitor.checked(), self.monitor.at_risk());
+        if self.monitor.has_given_up() {
+            self.history.given_up.get_or_insert(seq);
+        }
         self.keep_found(seq, case, kept);
     }
 
@@ -372,6 +375,8 @@ struct History {
     broken: Vec<Seq>,
     /// Here the promise came to be at risk, then was no longer at risk, and so on in turns.
     risk: Vec<Seq>,
+    /// From here on the monitor could not judge.
+    given_up: Option<Seq>,
 }
 
 impl History {
@@ -389,6 +394,7 @@ impl History {
         let (checked, violations) = (before(&self.tested), before(&self.broken));
         let state = match () {
             () if violations > 0 => State::Broken,
+            () if before(self.given_up.as_slice()) > 0 => return Verdict::UNKNOWN,
             () if is_odd(before(&self.risk)) => State::AtRisk,
             () if checked > 0 => State::Kept,
             () => State::Unknown,

@@ -704,12 +704,6 @@ const OTHERS: &[Term] = &[
         means: "The leader says “done” when at least one follower has the write too. If no follower answers for a while, MySQL goes on asynchronously. So the promise can end just when you need it.",
     },
     Term {
-        id: "sequential",
-        name: "sequential consistency",
-        also: &[],
-        means: "All clients see all operations in one order, which keeps the order of each client. Unlike with linearizability, this order may differ from real time.",
-    },
-    Term {
         id: "serializability",
         name: "serializability",
         also: &[

@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::Row;
+use super::{Row, core};
 use crate::project::Project;
 use crate::shell;
 
@@ -42,6 +42,39 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
                 rows.push(Row::new(&what, value, "MiB"));
             }
         }
+    }
+    rows.extend(against_others(project)?);
+    Ok(rows)
+}
+
+/// Rows for hard histories like those of Jepsen, with the `others` example.
+fn against_others(project: &Project) -> Result<Vec<Row>, String> {
+    let mut command = project.command("cargo");
+    command.args(["run", "--quiet", "--release", "--package", "history"]);
+    command.args(["--example", "others", "--", "100", "20"]);
+    let figures = core::figures(&shell::run(command, |_| {}))?;
+    let alone = core::number(&figures["alone_ms"])?;
+    let what = "20 hard histories of 100 operations";
+    let all = core::number(&figures["all_ms"])?;
+    let mut rows = vec![
+        Row::new(
+            &format!("{what}, linearizable"),
+            format!("{alone:.1}"),
+            "ms",
+        ),
+        Row::new(&format!("{what}, all verdicts"), format!("{all:.1}"), "ms"),
+    ];
+    for (name, field) in [("todc-utils", "todc"), ("Stateright", "stateright")] {
+        let (ms, stopped) = (
+            core::number(&figures[field]["ms"])?,
+            &figures[field]["stopped"],
+        );
+        let what = format!("the same, {name}, stopped in {stopped}");
+        rows.push(Row::new(
+            &what,
+            format!("{:.0}", ms / alone),
+            "times as long",
+        ));
     }
     Ok(rows)
 }

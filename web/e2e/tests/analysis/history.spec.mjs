@@ -27,7 +27,7 @@ test('is reached from the top; the example is broken, and drawn; the run is wher
   await expect(verdict).toBeFocused();
   await expect(verdict).toContainText('Lines 2, 3, 4 prove it together.');
   // The verdict and its whole picture are at the top of the window.
-  const picture = verdict.getByRole('img');
+  const picture = verdict.locator('.overall').getByRole('img');
   await expect(picture).toBeInViewport({ ratio: 0.99 });
   expect((await verdict.getByRole('heading').boundingBox())?.y).toBeLessThan(200);
   expect(await picture.evaluate((lanes) => lanes.scrollWidth - lanes.clientWidth)).toBe(0);
@@ -71,6 +71,21 @@ test('a bad line is refused by its number, its field and what is allowed; nothin
   await expect(page.getByRole('alert')).toHaveCount(0);
   await expect(page.locator('.verdicts > li')).toHaveCount(NAMES.length);
   expect((await verdicts(page)).slice(0, 3)).toEqual(['yes', 'yes', 'yes']);
+});
+
+test('an address opens an example of a course, and a “yes” draws its order', async ({ page, axe }) => {
+  await page.goto('./#history=overlapping-writes');
+  const top = page.locator('.overall');
+  await expect(top.getByRole('img')).toHaveAccessibleName('Linearizable, the order that proves it: Ann: x = 3; then Cy: reads x: 3; then Ann: x = 8; then Bob: reads x: 8');
+  await expect(top.locator('circle')).toHaveCount(4);
+  await expect(page.getByRole('textbox', { name: 'The history' })).toHaveValue(/Ann: \|-Wx3-\|/);
+  await axe();
+  await page.getByText('Examples from courses').click();
+  await page.getByRole('link', { name: 'Causal, but not sequential' }).click();
+  await expect(page.locator('.verdicts .state').first()).toHaveText('needs times');
+  expect((await verdicts(page)).slice(0, 3)).toEqual(['unknown', 'no', 'yes']);
+  await page.goto('./#history=no-such-example');
+  await expect(page.getByRole('alert')).toContainText('no example has this name');
 });
 
 test('a file is judged', { tag: '@once' }, async ({ page }) => {

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use ::exports::Format;
-use controls::judged::{Judged, SAVE_AS_CSV, text_in};
+use controls::judged::{Judged, SAVE_AS_CSV, example, text_in};
 use controls::storage::drafts;
 use js_sys::Uint8Array;
 use wasm_bindgen::{JsCast, JsValue};
@@ -13,7 +13,8 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 use crate::app::drafts::HISTORY;
 use crate::components::widgets::text_file::FileError;
-use crate::platform;
+use crate::pages::EXAMPLE_ADDRESS;
+use crate::platform::{self, use_listener};
 use crate::workers::requests::{ExportedRun, JudgeHistory, Request};
 use crate::workers::worker::{self, Worker};
 
@@ -71,7 +72,12 @@ pub fn use_judging(app: &AppContext) -> Judging {
                 HISTORY.turn();
             }
             judging.show_own();
+            judging.judge_example();
         }
+    });
+    use_listener(web_sys::window, "hashchange", {
+        let judging = judging.clone();
+        move |_| judging.judge_example()
     });
     let is_new = Rc::clone(&judging.is_new);
     use_effect(move || {
@@ -124,6 +130,13 @@ impl Judging {
             (String::new(), long.unwrap_or_else(typed))
         });
         self.judge((given.0, Ok(given.1)));
+    }
+
+    /// Judges the example that the address names, if it names one.
+    fn judge_example(&self) {
+        if let Some(name) = platform::fragment().strip_prefix(EXAMPLE_ADDRESS) {
+            self.judge((name.to_owned(), example(name).map(bytes_of)));
+        }
     }
 
     /// Judges a history, or says why it can't be read.

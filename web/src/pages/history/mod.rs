@@ -2,13 +2,15 @@
 
 mod judging;
 
-use controls::judged::{Drawing, FILE_BYTES_MAX, Judged, JudgedOperation, Proof, VerdictRow};
+use controls::judged::{
+    Drawing, EXAMPLES, FILE_BYTES_MAX, Judged, JudgedOperation, Proof, VerdictRow,
+};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::components::widgets::text_file::{FileError, read_chosen};
-use crate::pages::Page;
+use crate::pages::{EXAMPLE_ADDRESS, Page};
 use crate::paint::number;
 use crate::platform;
 use judging::{Judging, bytes_of, use_judging};
@@ -76,7 +78,7 @@ pub fn HistoryPage(props: &Props) -> Html {
             <div class="given" id="given" tabindex="-1">
                 if judged.is_none() {
                     <p class="intro">
-                        { "What did the clients of your store do, and what were they told? Give that as one JSON object a line, as Jepsen’s history.edn or as a table, and see which promises it keeps. Nothing leaves this page." }
+                        { "What did the clients of your store do, and what were they told? Give that as rows like “P1: W(x)a R(x)b”, as one JSON object a line, as Jepsen’s history.edn or as a table, and see which promises it keeps. Nothing leaves this page." }
                     </p>
                 }
                 <label for="history-text">{ "The history" }</label>
@@ -109,9 +111,21 @@ pub fn HistoryPage(props: &Props) -> Html {
                     if *judging.is_replaced { <button type="button" onclick={judging.does(Judging::turn)}>{ "Show my text again" }</button> }
                     <span class="note" role="status">{ said }</span>
                 </div>
+                { examples() }
                 { format_help() }
             </div>
         </main>
+    }
+}
+
+fn examples() -> Html {
+    html! {
+        <details>
+            <summary>{ "Examples from courses" }</summary>
+            <ul class="examples">
+                for example in EXAMPLES { <li><a href={format!("#{EXAMPLE_ADDRESS}{}", example.name)}>{ example.title }</a></li> }
+            </ul>
+        </details>
     }
 }
 
@@ -119,6 +133,11 @@ fn format_help() -> Html {
     html! {
         <details>
             <summary>{ "What a line looks like" }</summary>
+            <ul>
+                <li><code>{ "P1: W(x)a R(x)b append(y, c) cas(z, 1, 2)->ok" }</code></li>
+                <li><code>{ "C1: |--Wx1--| |----Rx2----|" }</code></li>
+            </ul>
+            <p>{ "Each session has a row. With bars, the columns are the times. A program writes JSON instead:" }</p>
             <ul>
                 <li><code>{ r#"{"session":"A","op":"write","key":"x","value":1,"invoke":0,"return":1}"# }</code></li>
                 <li><code>{ r#"{"session":"B","op":"read","key":"x","value":1,"invoke":2,"return":3}"# }</code></li>
@@ -139,18 +158,19 @@ fn format_help() -> Html {
     }
 }
 
-/// The verdict with the proof of the first broken promise, and then all promises. `is_old` says that another text is being
+/// The verdict with the proof of the first broken promise, or else the first order, and then all promises. `is_old` says that another text is being
 /// judged now.
 fn verdicts(judged: &Judged, is_old: bool) -> Html {
-    let first = judged.rows.iter().find(|row| row.proof.is_some());
+    let broken = judged.rows.iter().find(|row| row.proof.is_some());
+    let first = broken.or_else(|| judged.rows.iter().find(|row| row.order.is_some()));
     html! {
         <section id="verdict" tabindex="-1" aria-labelledby="verdict-title" aria-busy={is_old.then_some("true")}>
-            <div class={classes!("overall", first.map(|_| "no"))}>
+            <div class={classes!("overall", broken.map(|_| "no"))}>
                 <h3 id="verdict-title">
-                    if let Some(row) = first { <span aria-hidden="true">{ &row.mark }{ " " }</span> }
+                    if let Some(row) = broken { <span aria-hidden="true">{ &row.mark }{ " " }</span> }
                     { &judged.headline }
                 </h3>
-                { for first.iter().flat_map(|row| &row.proof).map(proof) }
+                { for first.iter().flat_map(|row| row.proof.iter().chain(&row.order)).map(proof) }
                 <p class={if judged.said.contains('\n') { "of doubted" } else { "of" }} role="status">{ &judged.said }</p>
                 <button type="button" class="to-given" onclick={|_| platform::go_to("given")}>{ "Change the history" }</button>
             </div>
@@ -166,7 +186,7 @@ fn row(row: &VerdictRow, with_proof: bool) -> Html {
             <span class="title">{ &row.title }</span>
             <span class="state">{ &row.state }</span>
             <span class="ask">{ &row.meaning }</span>
-            { for row.proof.iter().filter(|_| with_proof).map(proof) }
+            { for row.proof.iter().chain(&row.order).filter(|_| with_proof).map(proof) }
             for note in &row.notes { <span class="ask">{ note }</span> }
         </li>
     }
@@ -201,7 +221,7 @@ fn drawn(drawing: &Drawing) -> Html {
                     }
                 </div>
             }
-            <small>{ "time →" }</small>
+            <small>{ &drawing.axis }</small>
         </div>
     }
 }
@@ -221,7 +241,12 @@ fn bar(bar: &JudgedOperation) -> Html {
         <g {class} text-anchor={anchor}>
             <rect x={percent(bar.from)} y="22" width={percent(bar.to - bar.from)} height="20" rx="5"/>
             <text x={at.clone()} y="16">{ &bar.words }</text>
-            <text class="number" x={at} dx={inset} y="36">{ bar.line }</text>
+            if let Some(point) = bar.point {
+                <circle cx={percent(point)} cy="32" r="10"/>
+                <text class="number step" x={percent(point)} y="36" text-anchor="middle">{ bar.line }</text>
+            } else {
+                <text class="number" x={at} dx={inset} y="36">{ bar.line }</text>
+            }
         </g>
     }
 }

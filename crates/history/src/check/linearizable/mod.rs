@@ -11,7 +11,7 @@
 
 use crate::check::linearizable::states::Misfit;
 use crate::check::linearizable::timeline::{OPEN, Timeline, Turns};
-use crate::check::sequential;
+use crate::check::{Decided, sequential};
 use crate::proof::evidence::{self, Closure};
 use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict, by_key};
 
@@ -24,10 +24,10 @@ mod timeline;
 mod zones;
 
 /// The result for the operations on a key, by one timeline.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Judged {
-    /// Some order explains them.
-    Yes,
+    /// The operations at these places explain them in this order.
+    Yes(Vec<usize>),
     /// No order does, not even for the operations that begin before this place of the timeline.
     No(u32),
     /// The budget was too small.
@@ -38,6 +38,8 @@ pub(crate) enum Judged {
 pub(crate) struct Linearizable {
     /// The verdict on all keys.
     pub(crate) verdict: Verdict,
+    /// If it is a `yes`, the lines in an order that proves it.
+    pub(crate) order: Vec<u32>,
     /// By key, whether its own operations are known to be linearizable.
     pub(crate) explained: Vec<bool>,
     /// If it is a `no`, its proof.
@@ -89,10 +91,12 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Linearizable {
     let mut verdict = Verdict::Yes;
     let mut explained = Vec::new();
     let mut no = None;
+    let mut orders = Vec::new();
     for (operations, initial) in history.by_key().iter().zip(&history.initial) {
         let found = find(operations, *initial, steps);
-        explained.push(matches!(found, Found::Yes));
+        explained.push(matches!(found, Found::Yes(_)));
         match found {
+            Found::Yes(order) => orders.push(order),
             Found::No(order) if !matches!(verdict, Verdict::No(_)) => {
                 let proof = proof(operations, &order, *initial);
                 verdict = Verdict::No(proof.lines.clone());
@@ -102,11 +106,13 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Linearizable {
             _ => {}
         }
     }
-    if verdict == Verdict::Yes {
-        verdict = together(history, steps);
-    }
+    let Decided { verdict, order } = match verdict {
+        Verdict::Yes => together(history, orders, steps),
+        _ => verdict.into(),
+    };
     Linearizable {
         verdict,
+        order,
         explained,
         proof: no,
     }
@@ -114,8 +120,8 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Linearizable {
 
 /// The result for the operations on a key.
 enum Found {
-    /// Some order explains them.
-    Yes,
+    /// The operations at these places explain them in this order.
+    Yes(Vec<usize>),
     /// No order does. These operations may be the reason, the likeliest first.
     No(Vec<usize>),
     /// The budget was too small.
@@ -137,7 +143,7 @@ fn find(operations: &[Operation], initial: ValueId, steps: &mut Steps) -> Found 
     match within(given, steps, |steps| {
         judge_key(operations, &timeline, initial, steps)
     }) {
-        Judged::Yes => return Found::Yes,
+        Judged::Yes(order) => return Found::Yes(order),
         Judged::No(place) if is_exact => return Found::No(suspects(&timeline, place)),
         Judged::Unknown if is_exact => return Found::Unknown,
         _ => {}
@@ -153,19 +159,24 @@ fn find(operations: &[Operation], initial: ValueId, steps: &mut Steps) -> Found 
     }
     // The search looks up a key's initial value by the number of the key.
     let key = operations.first().map_or(0, |one| one.key.0 as usize);
-    match sequential::is_possible_in_time(operations, &vec![initial; key + 1], steps) {
-        Some(true) => Found::Yes,
-        Some(false) => Found::No((0..operations.len()).rev().collect()),
-        None => Found::Unknown,
+    match sequential::in_time(operations, &vec![initial; key + 1], steps) {
+        sequential::Found::Yes(order) => {
+            let mut places: Vec<_> = operations.iter().map(|one| one.line).zip(0..).collect();
+            places.sort_unstable();
+            let place = |line: &u32| places[places.partition_point(|(other, _)| other < line)].1;
+            Found::Yes(order.iter().map(place).collect())
+        }
+        sequential::Found::No(_) => Found::No((0..operations.len()).rev().collect()),
+        sequential::Found::Unknown => Found::Unknown,
     }
 }
 
-/// Judges all keys together. Each is linearizable alone.
-fn together(history: &History, steps: &mut Steps) -> Verdict {
+/// Judges all keys together. Each is linearizable alone, by its entry of `orders`.
+fn together(history: &History, orders: Vec<Vec<usize>>, steps: &mut Steps) -> Decided {
     let operations = &history.operations;
     let timeline = Timeline::of(operations, Turns::All);
     if timeline.turns <= 1 || history.keys.len() <= 1 {
-        return Verdict::Yes;
+        return merged(operations, &timeline, orders);
     }
     // By one timeline without equal times for all keys, they can be judged one by one.
     let mut in_turn = operations.clone();
@@ -174,27 +185,48 @@ fn together(history: &History, steps: &mut Steps) -> Verdict {
         operation.ends = operation.ends.map(|_| *ends);
     }
     let keys = by_key(&in_turn, history.keys.len());
-    let is_kept = keys.iter().zip(&history.initial).all(|(of_key, initial)| {
+    let orders = keys.iter().zip(&history.initial).map(|(of_key, initial)| {
         let timeline = Timeline::of(of_key, Turns::All);
         let given = steps.left() / 4;
-        within(given, steps, |steps| {
+        match within(given, steps, |steps| {
             judge_key(of_key, &timeline, *initial, steps)
-        }) == Judged::Yes
+        }) {
+            Judged::Yes(order) => Some(order),
+            Judged::No(_) | Judged::Unknown => None,
+        }
     });
-    if is_kept {
-        return Verdict::Yes;
+    if let Some(orders) = orders.collect() {
+        return merged(operations, &timeline, orders);
     }
-    match sequential::is_possible_in_time(operations, &history.initial, steps) {
-        Some(true) => Verdict::Yes,
-        None => Verdict::Unknown,
-        Some(false) => {
+    match sequential::in_time(operations, &history.initial, steps) {
+        sequential::Found::Yes(order) => Decided::by(order),
+        sequential::Found::Unknown => Verdict::Unknown.into(),
+        sequential::Found::No(_) => {
             let mut steps = Steps::new(evidence::STEPS);
-            Verdict::No(evidence::of_sessions(operations, operations, &mut |some| {
-                sequential::is_possible_in_time(some, &history.initial, &mut steps)
-                    .map(|is_possible| !is_possible)
-            }))
+            let mut proves = |some: &[Operation]| {
+                sequential::in_time(some, &history.initial, &mut steps).is_no()
+            };
+            Verdict::No(evidence::of_sessions(operations, operations, &mut proves)).into()
         }
     }
+}
+
+/// One order from those of all keys. Each operation takes effect as early as its invocation and its key's order allow.
+fn merged(operations: &[Operation], timeline: &Timeline, orders: Vec<Vec<usize>>) -> Decided {
+    let mut places = vec![Vec::new(); orders.len()];
+    for (place, operation) in operations.iter().enumerate() {
+        places[operation.key.0 as usize].push(place);
+    }
+    let mut all = Vec::new();
+    for (order, places) in orders.into_iter().zip(places) {
+        let mut moment = 0;
+        for place in order.into_iter().map(|of_key| places[of_key]) {
+            moment = timeline.spans[place].0.max(moment);
+            all.push((moment, operations[place].line));
+        }
+    }
+    all.sort_by_key(|(moment, _)| *moment);
+    Decided::by(all.into_iter().map(|(_, line)| line).collect())
 }
 
 /// Does some work with a part of the budget.

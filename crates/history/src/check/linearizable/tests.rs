@@ -120,7 +120,7 @@ fn what_too_few_configurations_decide_is_right() {
         let mut steps = Steps::new(1_000_000);
         let initial = history.initial[0];
         let is_kept = match frontier::judge_from(1, operations, &timeline, initial, &mut steps) {
-            Judged::Yes => true,
+            Judged::Yes(_) => true,
             Judged::No(_) => false,
             Judged::Unknown => return,
         };

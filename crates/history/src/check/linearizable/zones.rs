@@ -83,5 +83,27 @@ pub(super) fn judge(operations: &[Operation], timeline: &Timeline, initial: Valu
             return Judged::No(lasting[before].last_begin);
         }
     }
-    Judged::Yes
+    Judged::Yes(order(operations, timeline, &clusters))
+}
+
+/// The clusters by the start of their zones. Each begins with its write. `clusters` are sorted by value.
+fn order(operations: &[Operation], timeline: &Timeline, clusters: &[Cluster]) -> Vec<usize> {
+    let ranked = operations
+        .iter()
+        .zip(0_usize..)
+        .filter_map(|(operation, place)| {
+            let value = operation.wrote().or(operation.saw())?;
+            let found = clusters.binary_search_by_key(&value, |cluster| cluster.value);
+            let cluster = &clusters[found.ok()?];
+            let start = cluster.first_end.min(cluster.last_begin);
+            Some((
+                start,
+                operation.saw().is_some(),
+                timeline.spans[place].0,
+                place,
+            ))
+        });
+    let mut ranked: Vec<_> = ranked.collect();
+    ranked.sort_unstable();
+    ranked.into_iter().map(|(.., place)| place).collect()
 }

@@ -7,10 +7,10 @@
 //! The same search can also respect real time. Then it decides what is linearizable, if the clock is too
 //! coarse for simpler methods.
 
-use crate::check::parts;
 use crate::check::sequential::forced::Forced;
 use crate::check::sequential::lanes::Lanes;
 use crate::check::sequential::replay::Pace;
+use crate::check::{Decided, parts};
 use crate::proof::evidence;
 use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict};
 
@@ -19,6 +19,7 @@ pub(crate) use installed::went_back;
 pub(crate) use overwritten::overwritten;
 
 mod forced;
+mod guess;
 mod installed;
 mod lanes;
 mod overwritten;
@@ -26,42 +27,81 @@ mod replay;
 #[cfg(test)]
 mod tests;
 
+/// How many steps the short search has for each operation, and besides.
+const SHORT_STEPS: (u64, u64) = (200, 200_000);
+
 /// Judges all operations.
-pub(crate) fn judge(history: &History, steps: &mut Steps) -> Verdict {
+pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
     let operations = &history.operations;
     if let Some(surplus) = surplus(operations, &history.initial) {
         let initial = history.initial[surplus.key.0 as usize];
-        return Verdict::No(surplus.lines(operations, initial));
+        return Verdict::No(surplus.lines(operations, initial)).into();
     }
-    parts::judge(history, steps, judge_part)
+    by_parts(history, steps, |operations, initial, steps| {
+        match find(operations, initial, steps) {
+            Found::Yes(order) => Decided::by(order),
+            Found::Unknown => Verdict::Unknown.into(),
+            Found::No(some) => {
+                let mut steps = Steps::new(evidence::STEPS);
+                let mut proves = |some: &[Operation]| find(some, initial, &mut steps).is_no();
+                Verdict::No(evidence::of_sessions(operations, &some, &mut proves)).into()
+            }
+        }
+    })
 }
 
-fn judge_part(operations: &[Operation], initial: &[ValueId], steps: &mut Steps) -> Verdict {
-    let found = find(operations, initial, steps);
-    let some = match found {
-        Found::Yes => return Verdict::Yes,
-        Found::Unknown => return Verdict::Unknown,
-        Found::No(some) => some,
-    };
-    let mut steps = Steps::new(evidence::STEPS);
-    Verdict::No(evidence::of_sessions(
-        operations,
-        &some,
-        &mut |some| match find(some, initial, &mut steps) {
-            Found::Unknown => None,
-            found => Some(matches!(found, Found::No(_))),
-        },
-    ))
+/// An order of the lines, if one is easy to find with at most so many steps. It settles the causal promises too, whose own
+/// searches cost much more.
+pub(crate) fn easy_order(history: &History, steps: u64) -> Option<Vec<u32>> {
+    guess::order(&history.operations, &history.initial).or_else(|| {
+        let (each, besides) = SHORT_STEPS;
+        let mut steps = Steps::new(steps.min(history.operations.len() as u64 * each + besides));
+        let decided = by_parts(
+            history,
+            &mut steps,
+            |operations, initial, steps| match find(operations, initial, steps) {
+                Found::Yes(order) => Decided::by(order),
+                // This ends the search. Its lines are never shown.
+                Found::No(_) | Found::Unknown => Verdict::No(Vec::new()).into(),
+            },
+        );
+        (decided.verdict == Verdict::Yes).then_some(decided.order)
+    })
+}
+
+/// Judges each part alone. Their orders follow each other.
+fn by_parts(
+    history: &History,
+    steps: &mut Steps,
+    judge: fn(&[Operation], &[ValueId], &mut Steps) -> Decided,
+) -> Decided {
+    let mut order = Vec::new();
+    let verdict = parts::judge(history, steps, |operations, initial, steps| {
+        let decided = judge(operations, initial, steps);
+        order.extend(decided.order);
+        decided.verdict
+    });
+    match verdict {
+        Verdict::Yes => Decided::by(order),
+        _ => verdict.into(),
+    }
 }
 
 /// The result for some operations.
-enum Found {
-    /// One order explains them.
-    Yes,
+pub(crate) enum Found {
+    /// The operations of these lines explain them in this order.
+    Yes(Vec<u32>),
     /// No order does. These operations are enough to prove it.
     No(Vec<Operation>),
     /// The budget is too small.
     Unknown,
+}
+
+impl Found {
+    /// Whether no order explains the operations; `None` if that is not known.
+    pub(crate) fn is_no(&self) -> Option<bool> {
+        (!matches!(self, Found::Unknown)).then_some(matches!(self, Found::No(_)))
+    }
 }
 
 /// Whether certainly no order explains these operations.
@@ -77,7 +117,7 @@ pub(crate) fn without_order(
 ) -> Option<Vec<Operation>> {
     match find(operations, initial, steps) {
         Found::No(some) => Some(some),
-        Found::Yes | Found::Unknown => None,
+        Found::Yes(_) | Found::Unknown => None,
     }
 }
 
@@ -85,21 +125,13 @@ fn find(operations: &[Operation], initial: &[ValueId], steps: &mut Steps) -> Fou
     search(operations, initial, None, steps)
 }
 
-/// Whether one order explains all operations and respects real time; `None` if the budget is too small.
+/// Searches for an order that explains all operations and respects real time.
 ///
 /// That is the definition of linearizable. So overlapping operations of one session may take effect in
 /// either order.
-pub(crate) fn is_possible_in_time(
-    operations: &[Operation],
-    initial: &[ValueId],
-    steps: &mut Steps,
-) -> Option<bool> {
+pub(crate) fn in_time(operations: &[Operation], initial: &[ValueId], steps: &mut Steps) -> Found {
     let lanes = Lanes::of(operations);
-    match search(&lanes.operations, initial, Some(&lanes), steps) {
-        Found::Yes => Some(true),
-        Found::No(_) => Some(false),
-        Found::Unknown => None,
-    }
+    search(&lanes.operations, initial, Some(&lanes), steps)
 }
 
 /// A value that was swapped away more often than it can have been there, so that no order explains it. For example,
@@ -204,9 +236,9 @@ fn search(
         }
         None => Pace::Any,
     };
-    match replay::is_possible(&graph, &edges, initial, pace, steps) {
-        Some(true) => Found::Yes,
-        Some(false) => Found::No(operations.to_vec()),
+    match replay::search(&graph, &edges, initial, pace, steps) {
+        Some(Some(order)) => Found::Yes(order),
+        Some(None) => Found::No(operations.to_vec()),
         None => Found::Unknown,
     }
 }

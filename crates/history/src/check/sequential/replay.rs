@@ -20,14 +20,14 @@ pub(super) enum Pace {
     RealTime,
 }
 
-/// Whether some replay explains all operations; `None` if the budget is too small.
-pub(super) fn is_possible(
+/// The lines in the order of a replay that explains all operations, if there is one; `None` if the budget is too small.
+pub(super) fn search(
     graph: &Graph,
     edges: &[(usize, usize)],
     initial: &[ValueId],
     pace: Pace,
     steps: &mut Steps,
-) -> Option<bool> {
+) -> Option<Option<Vec<u32>>> {
     let mut replay = Replay::of(graph, edges, initial);
     if pace == Pace::RealTime {
         replay.due = Due::of(&graph.nodes);
@@ -38,7 +38,10 @@ pub(super) fn is_possible(
     loop {
         replay.go_on(steps);
         if replay.left == 0 {
-            return Some(true);
+            let done = replay.done.iter();
+            return Some(Some(
+                done.map(|(node, _)| graph.nodes[*node].line).collect(),
+            ));
         }
         if steps.is_spent() {
             return None;
@@ -53,7 +56,7 @@ pub(super) fn is_possible(
         // Goes back to the last state with something left to try.
         loop {
             let Some(branch) = branches.last() else {
-                return Some(false);
+                return Some(None);
             };
             replay.undo(branch.done);
             if ways.len() > branch.ways

@@ -5,7 +5,7 @@ use crate::tests::definitions::{Agreement, Sort, is_sequential, random_history};
 use crate::{History, Steps, Verdict};
 
 fn judged(history: &History) -> Verdict {
-    sequential::judge(history, &mut Steps::new(10_000_000))
+    sequential::judge(history, &mut Steps::new(10_000_000)).verdict
 }
 
 #[test]

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::sequential;
 use crate::check::touching::overlapping;
+use crate::check::{Decided, sequential};
 use crate::proof::evidence;
 use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict};
 
@@ -23,12 +23,12 @@ pub(crate) fn has_any(operations: &[Operation]) -> bool {
 }
 
 /// Whether one order of all steps explains them and respects real time.
-pub(crate) fn linearizable(history: &History, steps: &mut Steps) -> Verdict {
+pub(crate) fn linearizable(history: &History, steps: &mut Steps) -> Decided {
     judge(history, true, steps)
 }
 
 /// Whether one order of all steps explains them and keeps the order of each session.
-pub(crate) fn sequential(history: &History, steps: &mut Steps) -> Verdict {
+pub(crate) fn sequential(history: &History, steps: &mut Steps) -> Decided {
     // If a session reads all keys twice and finds the same versions, they were all there between the two rounds.
     let rounds = |step: &[Operation]| step.repeat(step.len().min(2));
     let all = history.operations.chunk_by(Operation::is_one_step_with);
@@ -36,11 +36,22 @@ pub(crate) fn sequential(history: &History, steps: &mut Steps) -> Verdict {
         operations: all.flat_map(rounds).collect(),
         ..history.clone()
     };
-    match sequential::judge(&twice, &mut Steps::new(steps.left())) {
-        Verdict::No(lines) => Verdict::No(lines),
-        Verdict::Yes if !repeats_a_value(history) => Verdict::Yes,
+    let decided = sequential::judge(&twice, &mut Steps::new(steps.left()));
+    match decided.verdict {
+        Verdict::No(_) => decided,
+        Verdict::Yes if !repeats_a_value(history) => Decided::by(between_rounds(&decided.order)),
         _ => judge(history, false, steps),
     }
+}
+
+/// An order of reads in two rounds as one of steps. Each stands where its first round ends.
+fn between_rounds(order: &[u32]) -> Vec<u32> {
+    let mut places: Vec<(u32, usize)> = order.iter().copied().zip(0..).collect();
+    places.sort_unstable();
+    let steps = places.chunk_by(|one, next| one.0 == next.0);
+    let mut middles: Vec<usize> = steps.map(|step| step[(step.len() - 1) / 2].1).collect();
+    middles.sort_unstable();
+    middles.into_iter().map(|place| order[place]).collect()
 }
 
 /// Whether a key may hold a value, lose it and get it again.
@@ -53,15 +64,18 @@ fn repeats_a_value(history: &History) -> bool {
     all.windows(2).any(|pair| pair[0] == pair[1])
 }
 
-fn judge(history: &History, is_timed: bool, steps: &mut Steps) -> Verdict {
+fn judge(history: &History, is_timed: bool, steps: &mut Steps) -> Decided {
     let (operations, initial) = (&history.operations, &history.initial);
     if overlapping(operations).is_some() {
-        return Verdict::Unknown;
+        return Verdict::Unknown.into();
     }
     let mut search = Search::of(operations, initial, is_timed);
     match search.is_possible(steps) {
-        Some(true) => Verdict::Yes,
-        None => Verdict::Unknown,
+        Some(true) => {
+            let order = search.order.iter();
+            Decided::by(order.map(|(step, _)| search.first_of(*step).line).collect())
+        }
+        None => Verdict::Unknown.into(),
         Some(false) => {
             let (stuck, _) = search.furthest;
             let stuck = operations.partition_point(|one| one.begins < stuck);
@@ -71,6 +85,7 @@ fn judge(history: &History, is_timed: bool, steps: &mut Steps) -> Verdict {
                 let is_possible = Search::of(some, initial, is_timed).is_possible(&mut steps);
                 is_possible.map(|is_possible| !is_possible)
             }))
+            .into()
         }
     }
 }

@@ -121,10 +121,18 @@ pub(super) type Take<'a, 'b> = dyn FnMut(&Event<'a>, &'a str) -> Result<(), Pars
 
 /// Gives `take` each event of a log.
 pub(super) fn of_lines<'a>(text: &'a str, take: &mut Take<'a, '_>) -> Result<(), ParseError> {
+    let (mut has_logger, mut is_analysis) = (false, false);
     for (whole, line) in text.split('\n').zip(1..) {
         let Some([process, kind, f, rest]) = logged(whole) else {
+            is_analysis |= has_logger && whole.contains("Analyzing");
             continue;
         };
+        // Knossos repeats operations when it explains a failure. Those lines don't name a logger.
+        let is_bare = whole.trim_start().as_ptr() == process.as_ptr();
+        has_logger |= !is_bare;
+        if is_analysis && is_bare {
+            continue;
+        }
         let value = match Scanner::new(rest, Notation::Edn).value() {
             Ok(value) => value,
             // Only the invocation says what such an operation was.

@@ -10,7 +10,7 @@ use super::scan::Notation;
 use super::{File, NOTHING, ParseError, SESSIONS_MAX, WORKLOAD, error_at, limit};
 use crate::json::{self, Fields, Json, Scalar};
 use events::{Event, TYPES, Take, word};
-use workload::{Function, Part, shown};
+use workload::{Function, Keyed, Part, shown};
 
 pub use events::{JepsenFormat, form};
 
@@ -55,7 +55,9 @@ pub fn read(text: &str, form: JepsenFormat, file: &mut File) -> Result<(), Parse
         file.doubts.push(doubt.to_owned());
     }
     let notation = source.notation();
-    let is_keyed = events.iter().any(|it| workload::is_keyed(it, notation));
+    let mut keyed = Keyed::default();
+    events.iter().for_each(|it| keyed.hear(it, notation));
+    let is_keyed = keyed.is_so();
     file.unused.has_answer_lines = true;
     for (begun, ended) in operations(&events)? {
         let invocation = &events[begun];
@@ -85,6 +87,10 @@ pub fn read(text: &str, form: JepsenFormat, file: &mut File) -> Result<(), Parse
         }
         let line = if are_counted { event.entry } else { event.line };
         workload::parts(&event, notation, is_keyed, &mut |part| {
+            if values::items(part.values[0], notation).is_some() {
+                file.first_list
+                    .get_or_insert_with(|| workload::collection(&event));
+            }
             file.operation(line as usize, fields(&event, part, notation, begun, ended)?)
         })?;
     }
@@ -139,10 +145,13 @@ impl<'a> Source<'a> {
     /// Refuses a history that exceeds a limit, or whose workload is not judged.
     fn count(&self) -> Result<(), ParseError> {
         let (mut census, notation) = (Census::default(), self.notation());
-        let (mut open, mut last, mut is_keyed) = (0_usize, 0, false);
+        let (mut open, mut last, mut keyed) = (0_usize, 0, Keyed::default());
         self.of_clients(&mut |event, _| {
             let (line, kind) = (event.line as usize, word(event.kind));
             last = line;
+            if kind != "fail" && (kind != "invoke" || word(event.f) == "append") {
+                keyed.hear(event, notation);
+            }
             if kind == "invoke" {
                 open += 1;
                 // Some of those that are open may still fail, but each has a session of its own.
@@ -153,8 +162,7 @@ impl<'a> Source<'a> {
                 return Ok(());
             }
             census.session(line, event.process)?;
-            is_keyed = is_keyed || workload::is_keyed(event, notation);
-            let parts = workload::parts(event, notation, is_keyed, &mut |part| {
+            let parts = workload::parts(event, notation, keyed.is_so(), &mut |part| {
                 census.operation(line)?;
                 match kind == "ok" || part.key != ["", ""] {
                     true => census.key(line, &part.key),
@@ -296,6 +304,10 @@ fn fields(
             .map(Json::Scalar)
             .ok_or_else(|| workload::collection(event))
     };
+    let scalar_or_list = |value| match values::items(value, notation) {
+        Some(items) => items.map(scalar).collect::<Result<_, _>>().map(Json::List),
+        None => scalar(value),
+    };
     let key = match part.key {
         ["", ""] => ONLY_KEY.to_owned(),
         [key, ""] | ["", key] => values::name(key, notation),
@@ -304,8 +316,9 @@ fn fields(
     let (free, [first, second]) = (Json::Scalar(Scalar::Null), part.values);
     let (op, mut fields) = match part.function {
         Function::Read if ended.is_none() => ("read", Vec::new()),
-        Function::Read => ("read", vec![("value", scalar(first)?)]),
-        Function::Write => ("write", vec![("value", scalar(first)?)]),
+        Function::Read => ("read", vec![("value", scalar_or_list(first)?)]),
+        Function::Write => ("write", vec![("value", scalar_or_list(first)?)]),
+        Function::Append => ("append", vec![("value", scalar(first)?)]),
         Function::Cas => (
             "cas",
             vec![("from", scalar(first)?), ("to", scalar(second)?)],

@@ -1,4 +1,4 @@
-//! What an operation of Jepsen does to which keys. Registers and locks are judged, and other workloads are not.
+//! What an operation of Jepsen does to which keys. Registers, locks and appends are judged, and other workloads are not.
 
 use super::events::{Event, word};
 use super::values::{exactly, is_nil, items};
@@ -10,6 +10,7 @@ use crate::read::{NOTHING, ParseError, WORKLOAD, error_at, start};
 pub(super) enum Function {
     Read,
     Write,
+    Append,
     Cas,
     Acquire,
     Release,
@@ -20,6 +21,7 @@ impl Function {
         Some(match word(f) {
             "read" | "r" | "get" => Function::Read,
             "write" | "w" | "put" => Function::Write,
+            "append" => Function::Append,
             "cas" => Function::Cas,
             "acquire" => Function::Acquire,
             "release" => Function::Release,
@@ -42,15 +44,38 @@ pub(super) struct Part<'a> {
 type Take<'a, 'b> = dyn FnMut(Part<'a>) -> Result<(), ParseError> + 'b;
 
 /// Whether this event shows that each value is a pair of a key and a value, as Jepsen's `independent` writes them.
-pub(super) fn is_keyed(event: &Event, notation: Notation) -> bool {
+fn is_keyed(event: &Event, notation: Notation) -> bool {
     let Some([_, value]) = exactly(event.value, notation).filter(|_| event.key.is_empty()) else {
         let is_cas = Function::named(event.f) == Some(Function::Cas);
         return is_cas && exactly::<3>(event.value, notation).is_some();
     };
     match Function::named(event.f) {
         Some(Function::Cas) => exactly::<2>(value, notation).is_some(),
-        Some(Function::Read | Function::Write) => transaction(event, notation).is_none(),
+        Some(Function::Read | Function::Write | Function::Append) => {
+            transaction(event, notation).is_none()
+        }
         _ => false,
+    }
+}
+
+/// Whether the values have keys. A list of two items looks like a pair, so appends have the last word.
+#[derive(Default)]
+pub(super) struct Keyed {
+    by_any: bool,
+    by_append: Option<bool>,
+}
+
+impl Keyed {
+    pub(super) fn hear(&mut self, event: &Event, notation: Notation) {
+        if Function::named(event.f) == Some(Function::Append) {
+            self.by_append
+                .get_or_insert_with(|| is_keyed(event, notation));
+        }
+        self.by_any = self.by_any || is_keyed(event, notation);
+    }
+
+    pub(super) fn is_so(&self) -> bool {
+        self.by_append.unwrap_or(self.by_any)
     }
 }
 
@@ -150,12 +175,12 @@ fn parts_of_transaction<'a>(
         let Some([f, inner, value]) = exactly(step, notation) else {
             return Err(unsupported(event, &format!("has the step {}", shown(step))));
         };
-        let function =
-            Function::named(f).filter(|it| matches!(it, Function::Read | Function::Write));
+        let function = Function::named(f)
+            .filter(|it| matches!(it, Function::Read | Function::Write | Function::Append));
         let function = function.ok_or_else(|| other_function(event, f))?;
         match (before.replace(function), function) {
             (None, _) | (Some(Function::Read), Function::Read) => {}
-            (Some(Function::Write), Function::Write) => {
+            (Some(Function::Write | Function::Append), Function::Write | Function::Append) => {
                 return Err(unsupported(event, "has a transaction with several writes"));
             }
             _ => {
@@ -187,7 +212,7 @@ pub(super) fn collection(event: &Event) -> ParseError {
 }
 
 fn unsupported(event: &Event, what: &str) -> ParseError {
-    let allowed = "registers and locks: :read, :write, :cas, :acquire, :release, and a :txn with one write or only reads";
+    let allowed = "registers and locks: :read, :write, :append, :cas, :acquire, :release, and a :txn with one write or only reads";
     error_at(event.line as usize, WORKLOAD, format!("it {what}"), allowed)
 }
 

@@ -54,8 +54,8 @@ fn transactions_may_leave_out_that_they_are_some() {
 {:type :ok, :value [[:r 4 1] [:r 0 nil]], :process 2, :time 18, :index 3}
 ";
     assert_eq!(linearizable(text), Verdict::Yes);
-    let appended = text.replace("[[:w 4 1]]", "[[:append 4 1]]");
-    assert!(error_of(&appended).contains(":append"));
+    let added = text.replace("[[:w 4 1]]", "[[:add 4 1]]");
+    assert!(error_of(&added).contains(":add"));
     let nobody = text.replace(":process 1, ", "");
     assert_eq!(
         error_of(&nobody),
@@ -203,5 +203,15 @@ fn lines_in_utf_16_after_lines_in_utf_8_are_refused_with_that_reason() {
     assert!(
         said.starts_with("line 2") && said.contains("UTF-16"),
         "{said}"
+    );
+}
+
+#[test]
+fn operations_that_the_analysis_repeats_in_a_log_do_not_count() {
+    let log = "INFO  jepsen.util - 0\t:invoke\t:read\tnil\nINFO  jepsen.util - 0\t:ok\t:read\t3\nINFO  jepsen.core - Analyzing\n";
+    let repeated = "Followed by inconsistent operation:\n0\t:invoke\t:read\t3\n".repeat(2);
+    assert_eq!(
+        linearizable(&(log.to_owned() + &repeated)),
+        Verdict::No(vec![1])
     );
 }

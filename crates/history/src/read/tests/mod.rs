@@ -27,11 +27,11 @@ fn bad_input_names_line_field_value_and_what_is_allowed() {
     let cases = [
         (
             line("\"write\"", "\"writes\""),
-            "line 3: op: \"writes\" is not allowed: \"write\", \"read\" or \"cas\"",
+            "line 3: op: \"writes\" is not allowed: \"write\", \"read\", \"cas\" or \"append\"",
         ),
         (
             line("\"write\"", "7"),
-            "line 3: op: 7 is not allowed: \"write\", \"read\" or \"cas\"",
+            "line 3: op: 7 is not allowed: \"write\", \"read\", \"cas\" or \"append\"",
         ),
         (
             line("\"session\":\"A\",", ""),
@@ -310,8 +310,8 @@ fn jepsen_has_independent_keys_swaps_and_locks() {
     );
     assert_eq!(linearizable(&released), Verdict::Yes);
     assert_eq!(
-        error_of("{:type :invoke, :f :append, :value [1 2], :process 0}"),
-        "line 1: this workload is not supported: it has the operation :append. Replicascope judges registers and locks: :read, :write, :cas, :acquire, :release, and a :txn with one write or only reads"
+        error_of("{:type :invoke, :f :enqueue, :value [1 2], :process 0}"),
+        "line 1: this workload is not supported: it has the operation :enqueue. Replicascope judges registers and locks: :read, :write, :append, :cas, :acquire, :release, and a :txn with one write or only reads"
     );
     assert!(error_of("{:type :ok, :f :read, :value 1, :process 0}").contains("process: 0"));
     assert!(error_of("{:type :invoke, :f :read").contains("its end is not allowed"));
@@ -361,7 +361,7 @@ fn objects_may_be_in_an_array_and_over_several_lines() {
     assert!(doubts_of(&array)[0].contains("number of an entry"));
     assert_eq!(
         error_of(&array.replace("read", "look")),
-        "line 1: entry 2, op: \"look\" is not allowed: \"write\", \"read\" or \"cas\""
+        "line 1: entry 2, op: \"look\" is not allowed: \"write\", \"read\", \"cas\" or \"append\""
     );
 }
 
@@ -916,7 +916,7 @@ fn a_row_that_is_no_operation_is_named() {
     let table = "session,op,key,value,invoke,return\nA,write,x,1,0,1\nTotal,,,1,,1";
     assert_eq!(
         error_of(table),
-        "line 3: op is missing: \"write\", \"read\" or \"cas\". If this is no operation but a total, for example, delete it"
+        "line 3: op is missing: \"write\", \"read\", \"cas\" or \"append\". If this is no operation but a total, for example, delete it"
     );
 }
 
@@ -1022,7 +1022,7 @@ fn a_list_of_operations_inside_an_object_is_named() {
     let list = r#"{"operations":[{"session":"A","op":"write","key":"x","value":1,"invoke":0}]}"#;
     assert_eq!(
         error_of(list),
-        "line 1: op is missing: \"write\", \"read\" or \"cas\". If operations is the list of operations, keep that list alone"
+        "line 1: op is missing: \"write\", \"read\", \"cas\" or \"append\". If operations is the list of operations, keep that list alone"
     );
 }
 

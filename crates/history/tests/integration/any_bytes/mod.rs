@@ -4,7 +4,10 @@ mod held;
 
 use trials::try_all;
 
-const FILES: [&str; 8] = [
+const FILES: [&str; 11] = [
+    include_str!("../../../../../histories/two-orders.txt"),
+    include_str!("../../../../../histories/compare-and-set.txt"),
+    include_str!("../../../../../histories/appends-swapped.txt"),
     include_str!("../../files/read-skew.edn"),
     include_str!("../../files/object.edn"),
     include_str!("../../files/jepsen-as-json.json"),
@@ -33,7 +36,7 @@ fn whatever_a_file_has_it_is_judged_or_refused() {
         for _ in 0..random.between(0, 6) {
             let place = random.below(bytes.len() as u32) as usize;
             let other = random.below(bytes.len() as u32) as usize;
-            let signs = b"{}[]:,\"'\\\n 0123456789-.eEnull#<\xff\xc2\x00";
+            let signs = b"{}[]:,\"'\\\n 0123456789-.eEnull#<|()?\xff\xc2\x00";
             match random.below(5) {
                 0 => drop(bytes.remove(place)),
                 1 => bytes[place] = signs[random.below(signs.len() as u32) as usize],

@@ -13,6 +13,7 @@ pub(crate) mod no_silent_overwrite;
 pub(crate) mod no_stale_refill;
 pub(crate) mod one_leader_at_a_time;
 pub(crate) mod read_your_writes;
+pub(crate) mod sequential;
 pub(crate) mod write_order;
 pub(crate) mod writes_follow_reads;
 pub(crate) mod writes_resume;

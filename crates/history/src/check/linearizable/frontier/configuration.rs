@@ -2,9 +2,10 @@
 
 use crate::Steps;
 use crate::check::linearizable::frontier::Does;
+use crate::check::linearizable::frontier::trail::Trail;
 
 /// A state that the register may be in.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone)]
 pub(super) struct Configuration {
     pub(super) value: u32,
     /// When the last write was put in order. Writes that were invoked before that may count as overwritten.
@@ -13,6 +14,7 @@ pub(super) struct Configuration {
     pub(super) done: Vec<u64>,
     /// How many operations of each class of unknown outcome were used.
     pub(super) used: Vec<(u32, u32)>,
+    pub(super) trail: Trail,
 }
 
 /// The slots of each kind of pending operation, as bits.

@@ -22,10 +22,12 @@ use crate::check::linearizable::Judged;
 use crate::check::linearizable::frontier::configuration::{
     Configuration, Kinds, Seen, keep_likeliest, merge,
 };
+use crate::check::linearizable::frontier::trail::{Taken, Trail};
 use crate::check::linearizable::timeline::{OPEN, Timeline};
 use crate::{Action, Operation, Steps, ValueId};
 
 mod configuration;
+mod trail;
 
 /// Judges the operations on one key.
 pub(super) fn judge(
@@ -67,7 +69,7 @@ pub(super) fn judge_from(
             let is_exact = !approximation.at.is_approximate;
             match swept {
                 Swept::Survived if is_exact || approximation.surplus == Surplus::Drop => {
-                    return Judged::Yes;
+                    return Judged::Yes(approximation.order());
                 }
                 Swept::Died(place) if is_exact || approximation.surplus == Surplus::Merge => {
                     return Judged::No(place);
@@ -148,6 +150,7 @@ struct Demand {
 
 struct Sweep<'a> {
     timeline: &'a Timeline,
+    initial: u32,
     does: Vec<Does>,
     /// By operation, its slot while it is pending.
     slot_of: Vec<usize>,
@@ -219,6 +222,7 @@ impl<'a> Sweep<'a> {
         let place = |value: ValueId| values.partition_point(|other| *other < value) as u32;
         let mut sweep = Sweep {
             timeline,
+            initial: place(initial),
             does: Vec::new(),
             slot_of: vec![0; operations.len()],
             class_of: Vec::new(),
@@ -243,6 +247,7 @@ impl<'a> Sweep<'a> {
                     covered: 0,
                     done: Vec::new(),
                     used: Vec::new(),
+                    trail: Trail::default(),
                 }],
                 is_approximate: false,
             },
@@ -402,6 +407,7 @@ impl<'a> Sweep<'a> {
             {
                 let mut overwritten = configuration.clone();
                 overwritten.put(slot);
+                overwritten.trail.push(Taken::Overwritten(operation), now);
                 next.push(overwritten);
                 if !self.is_wanted_later(value) {
                     continue;
@@ -560,10 +566,14 @@ impl<'a> Sweep<'a> {
         let does = match step {
             Step::Pending(slot) => {
                 to.put(slot);
-                self.at.slots[slot].map(|operation| self.does[operation])
+                self.at.slots[slot].map(|operation| {
+                    to.trail.push(Taken::Operation(operation), now);
+                    self.does[operation]
+                })
             }
             Step::Unknown(place) => {
                 to.use_one(place);
+                to.trail.push(Taken::Unknown(place), now);
                 Some(self.classes[place].does())
             }
         };

@@ -1,0 +1,104 @@
+//! An order without a search, if all written values differ. It takes O(n log n), however many sessions there are.
+//!
+//! A write and the reads that saw it are a cluster. The clusters of a key are put in the order that the sessions demand,
+//! and otherwise in that of their times. With one key, this finds an order if there is one. With several, it is a guess.
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use crate::check::lists::Lists;
+use crate::{Action, KeyId, Operation, ValueId};
+
+/// The lines in an order that explains them; `None` says nothing.
+pub(super) fn order(operations: &[Operation], initial: &[ValueId]) -> Option<Vec<u32>> {
+    let count = operations.len();
+    let cluster_of = clusters(operations, initial)?;
+    let mut zones = vec![(u32::MAX, 0); count + initial.len()];
+    for (operation, cluster) in operations.iter().zip(&cluster_of) {
+        let (first_end, last_begin) = &mut zones[*cluster];
+        *first_end = operation.ends.unwrap_or(u32::MAX).min(*first_end);
+        *last_begin = operation.begins.max(*last_begin);
+    }
+    let of_keys = in_sessions(operations, |one| (one.session.0, one.key.0)).into_iter();
+    let of_keys = of_keys.map(|(from, to)| (cluster_of[from], cluster_of[to]));
+    let of_keys: Vec<_> = of_keys.filter(|(from, to)| from != to).collect();
+    let time = |cluster: usize| zones[cluster].0.min(zones[cluster].1);
+    // By cluster, the write that replaces its value. By key, its last cluster so far.
+    let mut next = vec![None; zones.len()];
+    let mut last: Vec<usize> = (count..zones.len()).collect();
+    for write in sorted(zones.len(), &of_keys, &time)? {
+        if cluster_of.get(write) == Some(&write) {
+            let key = operations[write].key.0 as usize;
+            next[std::mem::replace(&mut last[key], write)] = Some(write);
+        }
+    }
+    let mut edges = in_sessions(operations, |one| (one.session.0, 0));
+    for (place, cluster) in cluster_of.into_iter().enumerate() {
+        edges.extend((cluster != place && cluster < count).then_some((cluster, place)));
+        edges.extend(next[cluster].map(|next| (place, next)));
+    }
+    let order = sorted(count, &edges, &|place| operations[place].begins)?;
+    Some(order.iter().map(|place| operations[*place].line).collect())
+}
+
+/// By operation, the place of the write of its cluster. The initial values have the places after all operations. `None` if a
+/// value was written twice or never, or if there are swaps.
+fn clusters(operations: &[Operation], initial: &[ValueId]) -> Option<Vec<usize>> {
+    let written = operations.iter().zip(0..);
+    let written = written.filter_map(|(one, place)| Some(((one.key, one.wrote()?), place)));
+    let first = (0..).map(KeyId).zip(initial.iter().copied());
+    let mut writers: Vec<_> = written.chain(first.zip(operations.len()..)).collect();
+    writers.sort_unstable();
+    if writers.windows(2).any(|pair| pair[0].0 == pair[1].0) {
+        return None;
+    }
+    let cluster = |one: &Operation| {
+        let (Action::Write(value) | Action::Read(value)) = one.action else {
+            return None;
+        };
+        let found = writers.binary_search_by_key(&(one.key, value), |(cell, _)| *cell);
+        Some(writers[found.ok()?].1)
+    };
+    operations.iter().map(cluster).collect()
+}
+
+/// An edge to each operation from the last one of its group that returned.
+fn in_sessions(
+    operations: &[Operation],
+    group: fn(&Operation) -> (u32, u32),
+) -> Vec<(usize, usize)> {
+    let mut places: Vec<_> = operations.iter().map(group).zip(0_usize..).collect();
+    places.sort_unstable();
+    let mut edges = Vec::new();
+    for of_one in places.chunk_by(|one, next| one.0 == next.0) {
+        let mut last = None;
+        for (_, place) in of_one {
+            edges.extend(last.map(|last| (last, *place)));
+            last = operations[*place].ends.map(|_| *place).or(last);
+        }
+    }
+    edges
+}
+
+/// The nodes in an order that respects the edges, and otherwise the times. `None` if the edges form a circle.
+fn sorted(
+    count: usize,
+    edges: &[(usize, usize)],
+    time: &dyn Fn(usize) -> u32,
+) -> Option<Vec<usize>> {
+    let after = Lists::of(count, edges.iter().copied());
+    let mut waits = vec![0_u32; count];
+    edges.iter().for_each(|(_, to)| waits[*to] += 1);
+    let entry = |node: usize| Reverse((time(node), node));
+    let ready = (0..count).filter(|node| waits[*node] == 0);
+    let mut ready: BinaryHeap<_> = ready.map(entry).collect();
+    let mut order = Vec::new();
+    while let Some(Reverse((_, node))) = ready.pop() {
+        order.push(node);
+        for next in after.get(node) {
+            waits[*next] -= 1;
+            ready.extend((waits[*next] == 0).then(|| entry(*next)));
+        }
+    }
+    (order.len() == count).then_some(order)
+}

@@ -1,0 +1,111 @@
+//! What the form of a file says that an [`Operation`] has no field for.
+
+use crate::{History, KeyId, Operation};
+
+/// How a history was written.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Form {
+    /// In the notation of courses, by number from 1: each operation's line, and its text with its session.
+    pub(super) written: Vec<(usize, String)>,
+    /// Whether the times only give the order within each session.
+    pub(super) is_untimed: bool,
+    /// Whether a key begins with 0 although the file does not say so.
+    pub(crate) begins_with_zero: bool,
+    /// The lines of the writes that append, sorted.
+    pub(super) appends: Vec<u32>,
+    /// By key, what kind of value it has, if there are appends.
+    pub(super) kinds: Vec<Kind>,
+}
+
+/// What a key holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    Register,
+    Text,
+    /// Its values are texts that have the lists in JSON. What an append adds is a list of one item.
+    List,
+}
+
+impl Form {
+    pub(crate) fn is_append(&self, operation: &Operation) -> bool {
+        self.appends.binary_search(&operation.line).is_ok()
+    }
+
+    /// Whether a key holds a text or a list that appends can make longer.
+    pub(crate) fn grows(&self, key: KeyId) -> bool {
+        self.kinds
+            .get(key.0 as usize)
+            .is_some_and(|kind| *kind != Kind::Register)
+    }
+
+    pub(crate) fn is_list(&self, key: KeyId) -> bool {
+        self.kinds.get(key.0 as usize) == Some(&Kind::List)
+    }
+}
+
+impl History {
+    /// Whether the file says when the operations happened. If not, [`Operation::begins`] and [`Operation::ends`] only give the
+    /// order within each session.
+    pub fn has_times(&self) -> bool {
+        !self.unused.form.is_untimed
+    }
+
+    /// Whether the file has a row for each session, as courses write it. Then [`Operation::line`] counts the operations in the
+    /// order of reading.
+    pub fn is_of_a_course(&self) -> bool {
+        !self.unused.form.written.is_empty()
+    }
+
+    /// In such a file, the operation with this number: `P1: W(x)a`.
+    pub fn written(&self, number: u32) -> Option<String> {
+        let (_, text) = self
+            .unused
+            .form
+            .written
+            .get((number as usize).checked_sub(1)?)?;
+        Some(text.clone())
+    }
+
+    /// Whether an operation adds its value to the end of a text or a list. Its action is [`Action::Write`](crate::Action::Write).
+    pub fn is_append(&self, operation: &Operation) -> bool {
+        self.unused.form.is_append(operation)
+    }
+
+    pub(crate) fn has_appends(&self) -> bool {
+        !self.unused.form.appends.is_empty()
+    }
+
+    /// Sentences about lines, in the words that fit the file. What is in quotes stays as it is.
+    pub(crate) fn worded(&self, sentences: &str) -> String {
+        if !self.is_of_a_course() {
+            return sentences.to_owned();
+        }
+        let mut words = sentences
+            .split_inclusive(|next: char| !next.is_alphanumeric())
+            .peekable();
+        let (mut worded, mut is_quoted) = (String::new(), false);
+        while let Some(word) = words.next() {
+            let number = words
+                .peek()
+                .filter(|_| !is_quoted && word.eq_ignore_ascii_case("line "));
+            let named = number.and_then(|next| {
+                let after = next.trim_start_matches(|next: char| next.is_ascii_digit());
+                Some(format!(
+                    "“{}”{after}",
+                    self.written(next.strip_suffix(after)?.parse().ok()?)?
+                ))
+            });
+            match named {
+                Some(named) => worded += words.next().map_or("", |_| &named),
+                None if !is_quoted
+                    && ["line", "lines"].contains(&word.trim_end_matches([' ', ',', '.'])) =>
+                {
+                    worded += &word.replace("line", "operation");
+                }
+                None => worded += word,
+            }
+            is_quoted ^= word.ends_with('"');
+        }
+        worded
+    }
+}

@@ -1,0 +1,481 @@
+//! Sequential: one order of all operations explains every answer, and keeps the order of each client.
+//!
+//! To decide that is NP-hard, so the monitor searches only in small runs. Beyond its limits, the promise is unknown. Only an
+//! answer can break it. The monitor then leaves that answer out, and goes on.
+
+use crate::primitives::ids::{KeyId, KeySet, OpId, Version, WriteId};
+use crate::promise::declaration::{Declaration, Declared, GlossaryEntry, WRONG_ANSWER};
+use crate::promise::explain::words;
+use crate::promise::handovers::Handovers;
+use crate::promise::{AnyViolation, Case, Monitor, PromiseId, RecordFilter};
+use crate::scenario::Scenario;
+use crate::trace::{Action, Kind, Outcome, Record};
+
+/// A set of operations, as bits.
+type Set = u128;
+
+/// How many states the searches of a run may visit together. Each explanation has as many again.
+const STATES_MAX: u32 = 30_000;
+
+#[rustfmt::skip]
+impl Declared for Sequential {
+    type Violation = AnyViolation;
+
+    const PROMISE: Declaration = Declaration {
+        title: "Sequential",
+        meaning: "One order of all operations explains every answer.",
+        term: GlossaryEntry {
+            id: "sequential", name: "sequential consistency", also: &[],
+            means: "All clients see all operations in one order, which keeps the order of each client. Unlike with linearizability, this order may differ from real time.",
+        },
+        tested_by: "A read, after any write has begun.",
+        details: &[
+            "It is about all keys together. A read of several keys counts as one read after the other.",
+            "A write whose outcome is unknown may take effect at any later time, or never. A hand-over comes before the step that takes it.",
+            "It is unknown if a run has more than 128 operations, if the search for an order takes too long, or if a key can have siblings. What was broken before that stays broken. The command `history` judges longer runs.",
+        ],
+        source: Some("Lamport, “How to make a multiprocessor computer that correctly executes multiprocess programs” (1979)"),
+        story: "vanishing-comment",
+        harm: WRONG_ANSWER,
+        harm_to_reader: None,
+        counted: ["answer", "answers"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("leader_reads", "The leader puts all reads and writes in one order, until another one takes its place."),
+            ("session_token", "With one log, each client only moves forward in it. So the log is the order that explains everything."),
+            ("linearizable_leader", "Whatever is linearizable is sequential too."),
+            ("majorities_and_write_back", "Whatever is linearizable is sequential too."),
+        ],
+        search: None,
+    };
+}
+
+/// The monitor.
+#[derive(Clone, Debug)]
+pub(crate) struct Sequential {
+    handovers: Handovers,
+    /// The records that say what clients did and saw. Some order explains them.
+    told: Vec<Record>,
+    /// The operations that their clients gave up. Nobody sees a later answer to them.
+    abandoned: Vec<OpId>,
+    states_left: u32,
+    has_given_up: bool,
+    checked: u32,
+}
+
+impl Sequential {
+    /// A monitor that has seen nothing yet.
+    pub fn new(scenario: &Scenario) -> Self {
+        Sequential {
+            handovers: Handovers::of(scenario),
+            told: Vec::new(),
+            abandoned: Vec::new(),
+            states_left: STATES_MAX,
+            has_given_up: false,
+            checked: 0,
+        }
+    }
+
+    /// Forgets a write that had no effect, unless somebody saw it.
+    fn forget(&mut self, op: OpId) {
+        let write = |record: &Record| written(record).filter(|(own, _)| *own == op);
+        if let Some((_, number)) = self.told.iter().find_map(write)
+            && !self.told.iter().any(|record| seen(record) == Some(number))
+        {
+            self.told.retain(|record| write(record).is_none());
+        }
+    }
+
+    fn judge(&mut self, answer: Record, found: &mut Vec<Vec<Record>>) {
+        self.checked += u32::from(self.told.iter().any(|it| written(it).is_some()));
+        self.told.push(answer);
+        match is_explained(&self.told, &self.handovers, &mut self.states_left) {
+            Some(true) => {}
+            Some(false) => {
+                found.push(self.told.clone());
+                self.told.pop();
+            }
+            None => self.has_given_up = true,
+        }
+    }
+
+    /// Whether each copy has computed another value from the write that this answer shows.
+    fn differs(&self, answer: &Record) -> bool {
+        self.told
+            .iter()
+            .any(|other| match (other.kind, answer.kind) {
+                (Kind::Saw { held: one, .. }, Kind::Saw { held, .. }) => {
+                    held.write.is_some() && one.write == held.write && one.value != held.value
+                }
+                _ => false,
+            })
+    }
+}
+
+impl Monitor<AnyViolation> for Sequential {
+    /// Records that no order explains. The last one is the answer.
+    type Finding = Vec<Record>;
+    const HEARS: RecordFilter = RecordFilter::CLIENTS;
+
+    fn observe(&mut self, what: &[Record], found: &mut Vec<Vec<Record>>) {
+        let record = what[0];
+        match record.kind {
+            _ if self.has_given_up => {}
+            Kind::Saw { op, .. } if self.abandoned.contains(&op) => {}
+            Kind::Saw { held, .. }
+                if matches!(held.version, Some(Version::Dotted { .. }))
+                    || self.differs(&record) =>
+            {
+                self.has_given_up = true;
+            }
+            Kind::Saw { .. } => self.judge(record, found),
+            Kind::Recognised { op, .. }
+            | Kind::Ended {
+                op,
+                outcome: Outcome::Refused,
+            } => self.forget(op),
+            Kind::Ended {
+                op,
+                outcome: Outcome::Unknown,
+            } => self.abandoned.push(op),
+            _ => self.told.push(record),
+        }
+        // An operation has at most three records.
+        self.has_given_up |= self.told.len() + self.abandoned.len() > 4 * Set::BITS as usize;
+    }
+
+    fn checked(&self) -> u32 {
+        self.checked
+    }
+
+    fn has_given_up(&self) -> bool {
+        self.has_given_up
+    }
+
+    fn explain(&self, told: &Vec<Record>, case: &Case<'_>) -> AnyViolation {
+        let (mut needed, mut states_left) = (told.clone(), STATES_MAX);
+        let answer = told[told.len() - 1];
+        for place in (0..told.len() - 1).rev() {
+            let record = needed.remove(place);
+            if is_explained(&needed, &self.handovers, &mut states_left) != Some(false) {
+                needed.insert(place, record);
+            }
+        }
+        let names = case.names();
+        let mut sentence = String::new();
+        for (client, name) in (0..).zip(&names.clients) {
+            let own = needed
+                .iter()
+                .filter(|record| record.kind.client().is_some_and(|it| it.0 == client));
+            let mut deeds = Vec::new();
+            for record in own {
+                if let Kind::Invoked { op, .. } = record.kind
+                    && let Some(giver) = self.handovers.giver_of(op)
+                    && needed
+                        .iter()
+                        .any(|it| matches!(it.kind, Kind::Ended { op, .. } if op == giver))
+                {
+                    deeds.push(format!("heard from {}", names.client(giver.client)));
+                }
+                deeds.extend(match record.kind {
+                    Kind::Invoked {
+                        action: Action::Write { write, key, change },
+                        ..
+                    } => Some(format!("wrote {}", words::write(names, write, key, change))),
+                    Kind::Saw { key, held, .. } => Some(format!(
+                        "read {} and got {}",
+                        names.key(key),
+                        words::shown(names, held)
+                    )),
+                    _ => None,
+                });
+            }
+            if !deeds.is_empty() {
+                sentence += &format!("{name} {}. ", deeds.join(", then "));
+            }
+        }
+        AnyViolation {
+            promise: PromiseId::Sequential,
+            at: answer.seq,
+            evidence: needed.iter().map(|record| record.seq).collect(),
+            title: "No single order explains the answers".to_owned(),
+            sentence: sentence
+                + "In any order that keeps each client’s own, one of these answers would be different.",
+        }
+    }
+}
+
+/// The operation and the write that a record begins.
+fn written(record: &Record) -> Option<(OpId, WriteId)> {
+    match record.kind {
+        Kind::Invoked {
+            op,
+            action: Action::Write { write, .. },
+        } => Some((op, write)),
+        _ => None,
+    }
+}
+
+/// The write that a record shows to a client.
+fn seen(record: &Record) -> Option<WriteId> {
+    match record.kind {
+        Kind::Saw { held, .. } => held.write,
+        _ => None,
+    }
+}
+
+/// A write, or a read of one key.
+struct Operation {
+    op: OpId,
+    key: KeyId,
+    wrote: Option<WriteId>,
+    /// The write that it saw.
+    source: Set,
+    /// What its client had done or heard of before.
+    after: Set,
+}
+
+/// Whether some order explains these records; `None` beyond the limits. An answer whose write is not among them does not count.
+fn is_explained(told: &[Record], handovers: &Handovers, states_left: &mut u32) -> Option<bool> {
+    let mut all: Vec<Operation> = Vec::new();
+    // What each client has done or heard of so far, and what each hand-over carries.
+    let mut pasts: Vec<Set> = Vec::new();
+    let mut handed: Vec<(OpId, Set)> = Vec::new();
+    for record in told {
+        let client = usize::from(record.kind.client()?.0);
+        pasts.resize(pasts.len().max(client + 1), 0);
+        let past = &mut pasts[client];
+        let (op, key, wrote, source) = match record.kind {
+            Kind::Invoked { op, action } => {
+                let giver = handovers.giver_of(op);
+                *past |= handed
+                    .iter()
+                    .find(|(of, _)| Some(*of) == giver)
+                    .map_or(0, |(_, past)| *past);
+                let Action::Write { write, key, .. } = action else {
+                    continue;
+                };
+                (op, key, Some(write), 0)
+            }
+            Kind::Saw { op, key, held, .. } => {
+                match set_of(&all, |it| it.wrote.is_some() && it.wrote == held.write) {
+                    0 if held.write.is_some() => continue,
+                    source => (op, key, None, source),
+                }
+            }
+            Kind::Ended { op, outcome } => {
+                *past |= set_of(&all, |it| it.op == op);
+                handed.extend(handovers.leaves(op, outcome).then_some((op, *past)));
+                continue;
+            }
+            _ => continue,
+        };
+        let (own, after) = (Set::checked_shl(1, all.len() as u32)?, *past);
+        *past |= if wrote.is_none() { own } else { 0 };
+        all.push(Operation {
+            op,
+            key,
+            wrote,
+            source,
+            after,
+        });
+    }
+    can_finish(&all, 0, &mut Vec::new(), states_left)
+}
+
+fn set_of(all: &[Operation], is_in: impl Fn(&Operation) -> bool) -> Set {
+    all.iter()
+        .rev()
+        .fold(0, |set, operation| set << 1 | Set::from(is_in(operation)))
+}
+
+/// Whether the other operations can follow those that are `done`. `failed` has the sets for which they can't, sorted.
+///
+/// No write replaces a value that somebody still has to see. So the set says all that matters about the keys.
+fn can_finish(
+    all: &[Operation],
+    mut done: Set,
+    failed: &mut Vec<Set>,
+    states_left: &mut u32,
+) -> Option<bool> {
+    *states_left = states_left.checked_sub(1)?;
+    let choices = loop {
+        let left = || {
+            (0..all.len())
+                .map(|place| (1 << place, &all[place]))
+                .filter(|(own, _)| done & own == 0)
+        };
+        // The keys whose values somebody still has to see, and the writes that somebody has to see.
+        let (mut awaited, mut sources) = (KeySet::default(), 0);
+        for (_, read) in left().filter(|(_, it)| it.wrote.is_none()) {
+            sources |= read.source;
+            if read.source & !done == 0 {
+                awaited.insert(read.key);
+            }
+        }
+        let is_ready = |it: &Operation| {
+            (it.after | it.source) & !done == 0 && !(it.wrote.is_some() && awaited.contains(it.key))
+        };
+        let ready = left()
+            .filter(|(_, it)| is_ready(it))
+            .fold(0, |set: Set, (own, _)| set | own);
+        // Reads, and writes that nobody sees, close off no other way.
+        if ready & !sources == 0 {
+            break ready;
+        }
+        done |= ready & !sources;
+    };
+    if done.count_ones() as usize == all.len() {
+        return Some(true);
+    }
+    if failed.binary_search(&done).is_ok() {
+        return Some(false);
+    }
+    for place in (0..all.len()).filter(|place| choices >> place & 1 == 1) {
+        if can_finish(all, done | 1 << place, failed, states_left)? {
+            return Some(true);
+        }
+    }
+    failed.insert(failed.partition_point(|other| *other < done), done);
+    Some(false)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use serde_json::{Value as Json, json};
+
+    use super::*;
+    use crate::primitives::time::SimTime;
+    use crate::promise::State;
+    use crate::promise::tests::histories::*;
+    use crate::run::{self, Run};
+
+    const PROMISE: PromiseId = PromiseId::Sequential;
+
+    fn ended(document: Json, seed: u64) -> Box<dyn Run> {
+        let mut run = run::open(
+            Arc::new(Scenario::from_document(document).expect("valid")),
+            seed,
+        );
+        run.seek(SimTime(u64::MAX));
+        run
+    }
+
+    fn primary_backup(policy: &str, clients: Json) -> Json {
+        json!({ "version": 1, "title": "Primary-backup", "watch": [PROMISE], "clients": clients,
+            "protocol": { "kind": "single_leader", "nodes": 3, "ack": { "mode": "async" } },
+            "reads": { "policy": policy }, "network": { "replication_lag_ms": 300 } })
+    }
+
+    #[test]
+    fn two_clients_that_miss_each_others_writes_break_it() {
+        let clients = json!([
+            { "name": "Ann", "does": [{ "write": { "x": 1 } }, { "read": ["y"] }] },
+            { "name": "Bob", "does": [{ "write": { "y": 1 } }, { "read": ["x"] }] }]);
+        let run = ended(primary_backup("sticky", clients.clone()), 3);
+        let mut own = run
+            .all_violations()
+            .iter()
+            .filter(|it| it.promise == PROMISE);
+        let violation = own.next().expect("broken");
+        assert!(
+            violation
+                .sentence
+                .starts_with("Ann wrote x = 1 (#1), then read y and got nothing. Bob wrote"),
+            "{violation:?}"
+        );
+        assert_eq!(violation.evidence.len(), 6);
+        assert_eq!(
+            ended(primary_backup("leader", clients), 0)
+                .verdict_of(PROMISE)
+                .state,
+            State::Kept
+        );
+    }
+
+    #[test]
+    fn beyond_its_limit_it_is_unknown() {
+        for (reads, state) in [(127, State::Kept), (128, State::Unknown)] {
+            let mut history = HistoryBuilder::of(
+                one_leader(3)
+                    .with("/watch", json!([PROMISE]))
+                    .expect("valid"),
+            );
+            let write = history.wrote(ALICE, BALANCE);
+            (0..reads).for_each(|_| history.read(BOB, BALANCE, F1, write.held()));
+            assert_eq!(history.verdict(PROMISE).state, state);
+        }
+    }
+
+    /// Compares the verdict with that of the judge of histories, and returns it.
+    fn compared(run: &dyn Run) -> State {
+        let state = run.verdict_of(PROMISE).state;
+        let exported = crate::history::history(run.scenario(), run.records());
+        if state != State::Unknown && exported.left_out.is_empty() {
+            let history = ::history::read(exported.text.as_bytes()).expect("a history");
+            let theirs = ::history::Judge::new(&history, ::history::Budget::default());
+            let theirs = theirs
+                .only(&[::history::Consistency::Sequential])
+                .report()
+                .sequential;
+            let ours = if state == State::Broken { "no" } else { "yes" };
+            assert_eq!(
+                ours,
+                theirs.word(),
+                "{}\n{}",
+                run.scenario().title,
+                exported.text
+            );
+        }
+        let own = run
+            .all_violations()
+            .iter()
+            .filter(|it| it.promise == PROMISE);
+        assert_sound(
+            &Vec::from_iter(own.take(1).cloned()),
+            run.records(),
+            run.scenario(),
+        );
+        state
+    }
+
+    #[test]
+    fn in_random_runs_it_agrees_with_the_judge_of_histories() {
+        let mut broken = 0;
+        trials::try_all(300, |seed, random| {
+            let mut step = |number: u32| {
+                let (key, wait_ms) = (["x", "y"][random.below(2) as usize], random.below(300));
+                match random.percent(45) {
+                    true => json!({ "wait_ms": wait_ms, "write": { key: number } }),
+                    false => json!({ "wait_ms": wait_ms, "read": [key] }),
+                }
+            };
+            let clients = (0..3).map(|client| json!({ "name": format!("C{client}"), "does": Vec::from_iter((0..4).map(|it| step(client * 4 + it))) }));
+            let mut document = primary_backup("any", clients.collect());
+            document["network"]["loss_percent"] = json!(seed % 2 * 15);
+            broken += u32::from(compared(ended(document, seed).as_ref()) == State::Broken);
+        });
+        assert!((30..270).contains(&broken), "{broken}");
+    }
+
+    #[test]
+    fn in_stories_it_agrees_with_the_judge_of_histories() {
+        for name in [
+            "job-before-its-row",
+            "the-answer-overtakes",
+            "dynamo-stale-read",
+            "seen-then-gone",
+            "the-clock-decides",
+        ] {
+            let file = format!("{}/../../scenarios/{name}.json", env!("CARGO_MANIFEST_DIR"));
+            let story =
+                Scenario::from_bytes(&std::fs::read(file).expect("shipped")).expect("valid");
+            let story = story.with("/watch", json!([PROMISE])).expect("valid");
+            let mut run = run::open(Arc::new(story.clone()), story.seed);
+            run.seek(SimTime(u64::MAX));
+            assert_eq!(compared(run.as_ref()), State::Broken, "{name}");
+        }
+    }
+}
