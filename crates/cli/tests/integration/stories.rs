@@ -33,8 +33,13 @@ fn each_shipped_scenario_is_listed_and_printed_as_it_is() {
     let rows = list.lines().filter_map(|line| line.strip_prefix("  "));
     let names: Vec<&str> = rows.filter_map(|row| row.split(' ').next()).collect();
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
-    let files = ["scenarios", "figures"].map(|name| fs::read_dir(format!("{root}/{name}")).unwrap());
-    let files: Vec<_> = files.into_iter().flatten().map(|file| file.unwrap().path()).collect();
+    let files =
+        ["scenarios", "figures"].map(|name| fs::read_dir(format!("{root}/{name}")).unwrap());
+    let files: Vec<_> = files
+        .into_iter()
+        .flatten()
+        .map(|file| file.unwrap().path())
+        .collect();
     assert_eq!(names.len(), files.len());
     for name in names {
         let file = files.iter().find(|file| file.file_stem().unwrap() == name);
@@ -55,7 +60,10 @@ fn the_text_form_runs_as_its_translation_does_and_a_wrong_line_is_shown() {
     assert_eq!(run(json.as_bytes()).stdout, run(text.as_bytes()).stdout);
     let wrong = run(text.replace("gets nothing", "gets Hello").as_bytes());
     assert_eq!((wrong.exit, &*wrong.stdout), (Some(2), ""));
-    assert!(wrong.stderr.contains("line 7, column 35: ") && wrong.stderr.contains(" ^^^^^\n"), "{wrong:?}");
+    assert!(
+        wrong.stderr.contains("line 7, column 35: ") && wrong.stderr.contains(" ^^^^^\n"),
+        "{wrong:?}"
+    );
 }
 
 #[test]

@@ -43,7 +43,7 @@ impl Diagram {
         all
     }
 
-    /// The texts above the messages, so that no line crosses them out: problems, epochs and vectors.
+    /// The texts above the messages, so that no line crosses them out: problems, epochs and labels.
     pub fn names(&self) -> Vec<Shape> {
         let faults = self.bands.iter().map(|band| {
             let (at, words) = &band.label;
@@ -57,11 +57,11 @@ impl Diagram {
                 &reign.label,
             )
         });
-        let vectors = self.vectors.iter();
-        let vectors = vectors.map(|(at, words)| ("reign-label t-ink".to_owned(), *at, words));
+        let labels = self.labels.iter();
+        let labels = labels.map(|(at, words)| ("reign-label t-ink".to_owned(), *at, words));
         let all = faults
             .chain(reigns)
-            .chain(vectors)
+            .chain(labels)
             .filter(|(_, _, words)| !words.is_empty());
         let written = all.map(|(class, at, words)| {
             Shape::new(

@@ -16,12 +16,12 @@ mod axis;
 mod bands;
 mod brackets;
 mod drawn;
+mod labels;
 mod light;
 mod lines;
 mod parts;
 mod plan;
 mod things;
-mod vectors;
 
 pub use axis::{Axis, Fold, Window, around_cursor, busy, run_us};
 pub use drawn::{evidence, joined};
@@ -33,11 +33,11 @@ pub use things::{PointerTarget, THINGS_MAX, What, all_told, told};
 
 type Labels = fn(&Moment<'_>, &plan::Plan<'_>, &Diagram) -> Vec<(Point, String)>;
 
-static VECTORS: Late<Labels> = Late::new();
+static LABELS: Late<Labels> = Late::new();
 
-/// Call this when all code is loaded. The playground has no vectors.
+/// Call this when all code is loaded. Until then, the diagram has no labels.
 pub fn arrive() {
-    VECTORS.set(vectors::labels);
+    LABELS.set(labels::labels);
 }
 
 /// The diagram of an axis. It shows everything that is known of the run, even after the cursor.
@@ -63,12 +63,12 @@ pub fn space_time(
         bands: bands::bands(&now, &plan),
         reigns: bands::reigns(&now, &plan),
         brackets: brackets::brackets(run, &plan),
-        vectors: Vec::new(),
+        labels: Vec::new(),
         cursor_x: plan.x(now.now_us),
         now_us: now.now_us,
     };
-    if let Some(labels) = VECTORS.get(arrive) {
-        diagram.vectors = labels(&now, &plan, &diagram);
+    if let Some(labels) = LABELS.get(arrive) {
+        diagram.labels = labels(&now, &plan, &diagram);
     }
     diagram
 }

@@ -33,8 +33,8 @@ pub struct Diagram {
     pub reigns: Vec<Reign>,
     /// Broken promises.
     pub brackets: Vec<Bracket>,
-    /// Version vectors or vector clocks: where each text begins, and the text.
-    pub vectors: Vec<(Point, String)>,
+    /// What clients do and get, and vectors: where each text begins, and the text.
+    pub labels: Vec<(Point, String)>,
     /// The position of the cursor. It is outside the plot if the window does not have it.
     pub cursor_x: f64,
     /// The cursor, in microseconds.
@@ -56,14 +56,14 @@ impl Diagram {
             bands,
             reigns,
             brackets,
-            vectors,
+            labels,
             cursor_x: _,
             now_us: _,
         } = other;
         (self.width, self.height, self.plot) == (*width, *height, *plot)
             && self.lines == *lines
             && self.dots == *dots
-            && self.vectors == *vectors
+            && self.labels == *labels
             && (&self.lanes, &self.ticks, &self.breaks) == (lanes, ticks, breaks)
             && (&self.bands, &self.reigns, &self.brackets) == (bands, reigns, brackets)
     }

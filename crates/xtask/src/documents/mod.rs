@@ -20,7 +20,8 @@ use page::Page;
 /// Files of `web/` that only these pages need.
 const OWN: [&str; 4] = ["docs.css", "docs.js", "learn.css", "learn.js"];
 
-const GALLERY_TEXT: &str = "# Stories\n\n[Find a figure of your textbook](docs/reference/known-figures.md)";
+const GALLERY_TEXT: &str =
+    "# Stories\n\n[Find a figure of your textbook](docs/reference/known-figures.md)";
 /// The page of the gallery. The scripts in `web/gallery` fill it.
 const GALLERY: &str = "stories.html";
 

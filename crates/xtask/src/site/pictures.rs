@@ -34,8 +34,7 @@ pub fn animation(project: &Project) -> Result<ExitCode, String> {
     let manual = fs::read_to_string(project.root().join("docs/scenarios.md")).map_err(failed)?;
     let example = manual
         .split("```")
-        .nth(1)
-        .and_then(|block| block.strip_prefix("json"));
+        .find_map(|block| block.strip_prefix("json"));
     let file = project.target().join("example.json");
     fs::write(&file, example.ok_or("docs/scenarios.md has no example")?).map_err(failed)?;
     for (story, options) in [

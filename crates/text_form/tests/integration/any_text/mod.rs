@@ -50,8 +50,8 @@ fn whatever_a_text_has_it_is_read_or_refused() {
             match random.below(5) {
                 0 => drop(text.remove(line)),
                 1 => text.insert(line, one(&lines, random).split(' ').collect()),
-                2 => text.insert(line, vec![one(&more, random)]),
-                3 => text[line][word] = one(&words, random),
+                2 => text.insert(line, vec![*one(&more, random)]),
+                3 => text[line][word] = *one(&words, random),
                 _ => text[line].truncate(word + 1),
             }
         }

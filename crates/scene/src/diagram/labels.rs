@@ -1,7 +1,9 @@
-//! Vectors along the lanes: that of each write, or the vector clock of each event.
+//! Words along the lanes: what clients do and get, the vector of each write, or the vector clock of each event.
 
-use replication::primitives::ids::{Place, WriteId};
-use replication::trace::{Kind, Record};
+use replication::primitives::ids::{Change, Place, WriteId};
+use replication::trace::{Action, Kind, Outcome, Record};
+
+use text::phrase::cut;
 
 use super::drawn::WORD_SIZE;
 use super::parts::Diagram;
@@ -18,6 +20,12 @@ const RECORDS_MAX: usize = 30_000;
 /// The most labels that look for a place.
 const LABELS_MAX: usize = 300;
 
+/// With more operations in the window, their words would hide the lines.
+const OPERATIONS_MAX: usize = 12;
+
+/// The most characters of an operation's words.
+const WORDS_MAX: usize = 24;
+
 /// The most characters of a value that stands before its vector. A longer one has its number there.
 const VALUE_MAX: usize = 8;
 
@@ -29,13 +37,17 @@ pub(super) fn labels(now: &Moment<'_>, plan: &Plan<'_>, diagram: &Diagram) -> Ve
     let (records, window) = (now.run.records(), plan.axis.window());
     let records = &records[..records.partition_point(|record| record.at.0 <= window.to_us)];
     let first = records.partition_point(|record| record.at.0 < window.from_us);
-    let labels = if now.run.scenario().shows_clocks() {
+    let mut labels = if now.run.scenario().shows_clocks() {
         of_events(now, plan, records, first)
     } else if now.has_version_vectors() || now.run.scenario().delivers_causally() {
         of_writes(now, &records[first..])
     } else {
-        return Vec::new();
+        Vec::new()
     };
+    labels.extend(of_operations(now, &records[first..]));
+    if labels.is_empty() {
+        return Vec::new();
+    }
     let numbers = diagram.lines.iter().flat_map(|line| line.ends());
     let texts = diagram.names().into_iter().chain(numbers);
     let mut taken: Vec<Rect> = texts.filter_map(|shape| shape.bounds()).collect();
@@ -55,6 +67,57 @@ pub(super) fn labels(now: &Moment<'_>, plan: &Plan<'_>, diagram: &Diagram) -> Ve
         Some((Point::new(rect.x, rect.bottom() - 2.0), text))
     };
     labels.into_iter().filter_map(place).collect()
+}
+
+/// What each client asks for and what it gets, if there are few operations.
+fn of_operations(now: &Moment<'_>, records: &[Record]) -> Vec<Label> {
+    let (mut labels, mut seen, mut begun) = (Vec::new(), Vec::new(), 0);
+    for record in records.iter().take(RECORDS_MAX) {
+        let (op, text) = match record.kind {
+            Kind::Invoked { op, action } => {
+                begun += 1;
+                if begun > OPERATIONS_MAX {
+                    return Vec::new();
+                }
+                (op, request(now, action))
+            }
+            Kind::Saw { op, key, held, .. } => {
+                seen.push((op, now.shown(key, held.value)));
+                continue;
+            }
+            Kind::Ended { op, outcome } => match outcome {
+                Outcome::Answered => {
+                    let values = seen.iter().filter(|(of, _)| *of == op);
+                    let values: Vec<&str> = values.map(|(_, value)| value.as_str()).collect();
+                    (op, values.join(", "))
+                }
+                Outcome::Written { .. } => (op, "done".to_owned()),
+                Outcome::Unknown => (op, "no answer".to_owned()),
+                Outcome::Refused | Outcome::PositionLost => (op, "refused".to_owned()),
+            },
+            _ => continue,
+        };
+        labels.push((record.at.0, Place::Client(op.client), cut(&text, WORDS_MAX)));
+    }
+    labels
+}
+
+/// "x = 1", "x + 5" or "read x".
+fn request(now: &Moment<'_>, action: Action) -> String {
+    match action {
+        Action::Write { write, key, change } => {
+            let sign = if matches!(change, Change::Set(_) | Change::Call(_)) {
+                " ="
+            } else {
+                ""
+            };
+            format!("{}{sign} {}", now.names.key(key), now.requested(write))
+        }
+        Action::Read { keys } => {
+            let keys: Vec<&str> = keys.iter().map(|key| now.names.key(key)).collect();
+            format!("read {}", keys.join(", "))
+        }
+    }
 }
 
 /// Each write where it is stored first, and where it waits.
