@@ -34,11 +34,17 @@
   const { src } = /** @type {HTMLScriptElement} */ (document.currentScript) ?? {};
   const HOME = src && new URL('.', src).href;
 
+  /** Where an element without `site` has its site, unless it uses the simulation that comes with this script. */
+  const folder = () => new URL(HOME ?? 'replicascope/', document.baseURI);
+
   /**
    * The simulation that comes with this script, for elements without `site`. `web/package/kit.mjs` fills this in.
    * @type {{ address?: string, load?: () => Promise<{ default: string }> }}
    */
   const OWN = {};
+
+  /** @type {Map<string, Promise<boolean>>} By the address of a folder: whether the site is there. */
+  const FOUND = new Map();
 
   const DEVICE_IS_DARK = matchMedia('(prefers-color-scheme: dark)');
   const themeOfDevice = () => (DEVICE_IS_DARK.matches ? 'dark' : 'light');
@@ -58,6 +64,38 @@
     const bytes = new Uint8Array(await packed.arrayBuffer());
     const letters = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
     return btoa(letters).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  }
+
+  /**
+   * Whether a folder of this page's host has the site.
+   * @param {URL} address
+   */
+  function hasSite({ href, origin }) {
+    if (!href.startsWith('http') || origin !== location.origin) return false;
+    // Some servers answer with their own page if there is no such folder.
+    const isSite = (page) => /<title>Replicascope/.test(page) && /<div id="?app\b/.test(page);
+    const plainly = () => fetch(href).then((answer) => answer.text());
+    if (!FOUND.has(href)) FOUND.set(href, fetchQuietly(href).catch(plainly).then(isSite, () => false));
+    return FOUND.get(href);
+  }
+
+  /**
+   * The text at an address. A worker asks for it, because a page's own request for what is not there is an error in the console.
+   * It fails if the page's policy allows no such worker.
+   * @param {string} address
+   * @returns {Promise<string>}
+   */
+  async function fetchQuietly(address) {
+    const program = `fetch(${JSON.stringify(address)}).then((answer) => answer.text()).catch(() => '').then((text) => postMessage(text))`;
+    const source = URL.createObjectURL(new Blob([program], { type: 'text/javascript' }));
+    const worker = new Worker(source);
+    return new Promise((resolve, reject) => {
+      worker.onmessage = ({ data }) => resolve(data);
+      worker.onerror = reject;
+    }).finally(() => {
+      worker.terminate();
+      URL.revokeObjectURL(source);
+    });
   }
 
   /**
@@ -102,6 +140,9 @@
     /** The story of the file that `src` names, packed, if the file is where this page would find it. */
     #packed = '';
 
+    /** Whether the folder has the site. It comes before the imported simulation, because it may have a teacher's own stories. */
+    #hasSite = false;
+
     /** @type {string | undefined} The theme that the figure was given. Without one, it follows the device. */
     #theme;
 
@@ -140,7 +181,12 @@
         if (!this.#frame || src !== this.getAttribute('src')) return;
         this.#packed = packed;
       }
-      if (OWN.load && !OWN.address && !this.hasAttribute('site')) {
+      const isImported = OWN.load && !this.hasAttribute('site');
+      if (isImported) {
+        this.#hasSite = await hasSite(folder());
+        if (!this.#frame) return;
+      }
+      if (isImported && !this.#hasSite && !OWN.address) {
         // Every bundler can bring a module along, but not every one a page.
         const page = await OWN.load().catch(() => undefined);
         if (page) OWN.address ??= URL.createObjectURL(new Blob([page.default], { type: 'text/html' }));
@@ -234,7 +280,8 @@
       const theme = this.hasAttribute('theme') ? undefined : themeAround(this);
       if (theme) parts.push(`theme=${theme}`);
       parts.push('view=figure');
-      const site = new URL(this.getAttribute('site') ?? OWN.address ?? HOME ?? 'replicascope/', document.baseURI);
+      const own = this.#hasSite ? undefined : OWN.address;
+      const site = new URL(this.getAttribute('site') ?? own ?? folder(), document.baseURI);
       site.hash = '';
       return `${site.href}#${encodeURIComponent(this.getAttribute('story') ?? '')}?${parts.join('&')}`;
     }

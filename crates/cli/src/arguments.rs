@@ -15,7 +15,7 @@ use clap::{Args, CommandFactory, FromArgMatches, Parser, ValueHint::FilePath};
 use clap_complete::Shell;
 use exports::Format;
 use replication::explore::{Bounds, Sought};
-use replication::promise::Promise;
+use replication::promise::PromiseId;
 use replication::scenario::limits::INTEGER_MAX;
 use replication::scenario::pg_stat_replication::round_trip_us;
 use serde_json::Value as Json;
@@ -275,7 +275,7 @@ pub struct FixesArguments {
     pub file: OsString,
     /// Fix only this promise
     #[arg(long, value_name = "NAME", value_parser = values::promise())]
-    pub promise: Option<Promise>,
+    pub promise: Option<PromiseId>,
     #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
     pub seed: Option<u64>,
     #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]

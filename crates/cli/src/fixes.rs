@@ -3,15 +3,17 @@
 use std::sync::Arc;
 
 use replication::fixes::{
-    self, Comparison, Finding, Fix, FixSearch, Given, InSystem, RealSystem, Seeds, SiblingPile,
-    Task, Trial, price_changes,
+    self, Comparison, Finding, Fix, FixSearch, InSystem, RealSystem, Seeds, SiblingPile, Trial,
+    price_changes,
 };
-use replication::promise::{Promise, State};
+use replication::promise::{Promise, PromiseId, State};
 use replication::scenario::Scenario;
 use scene::{FixRow, fix_rows};
 use serde::Serialize;
 use serde_json::Value as Json;
+use text::number::grouped;
 
+use crate::lookahead::Lookahead;
 use crate::output::{BAD, FAINT, GOOD, TITLE, Text, UNSURE};
 use crate::report::{ByPromise, state_name, tested};
 use crate::runner::Runner;
@@ -27,18 +29,15 @@ pub struct Fixes {
     /// The run without any fix.
     pub before: Trial,
     /// How each of the promises below fares under other seeds without any change.
-    pub before_seeds: ByPromise<Seeds>,
+    pub before_seeds: ByPromise<Seeds, PromiseId>,
     /// What was tried, for each broken promise that was asked for. The changes that hold come first, the
     /// cheapest at the top.
-    pub tried: ByPromise<Vec<Tried>>,
+    pub tried: ByPromise<Vec<Tried>, PromiseId>,
     /// Siblings that pile up. That breaks no promise, so it is left out if only one promise was asked for.
     pub siblings: Option<Pile>,
-    /// The broken promises beyond the standard ones, with their fixes.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub extra: Vec<fixes::ExtraPromise>,
     /// The promise that was asked for, if it was only one.
     #[serde(skip)]
-    asked: Option<Promise>,
+    asked: Option<PromiseId>,
 }
 
 /// A pile of siblings, and its fix.
@@ -95,25 +94,30 @@ impl Fixes {
         scenario: &Arc<Scenario>,
         system: &RealSystem,
         seed: u64,
-        asked: Option<Promise>,
+        asked: Option<PromiseId>,
     ) -> Self {
         let before = fixes::trial(scenario, seed);
-        let broken = Promise::ALL.into_iter().filter(|promise| {
-            before.of(*promise).state == State::Broken
+        let broken = PromiseId::all().filter(|promise| {
+            before.standing(*promise).state == State::Broken
                 && asked.is_none_or(|asked| asked == *promise)
         });
         let (mut before_seeds, mut tried) = (Vec::new(), Vec::new());
         let mut search: Option<FixSearch> = None;
-        let progress = spinner("");
+        let (progress, mut lookahead, mut runs) =
+            (spinner(""), Lookahead::new(Runner::default()), 0);
         for promise in broken {
             let search = search.get_or_insert_with(|| {
-                FixSearch::new(scenario, seed, promise).with_system(system.clone())
+                FixSearch::for_promise(scenario, seed, promise).with_system(system.clone())
             });
-            search.turn_to(promise);
+            search.turn_to_promise(promise);
             while let Some(task) = search.next_task() {
                 let (title, settled, of) = (promise.title(), search.settled(), search.of());
-                progress.set_message(format!("{title}: {settled} of {of} fixes are judged"));
-                search.take(run(&task));
+                let so_far = grouped(runs);
+                progress.set_message(format!(
+                    "{title}: {settled} of {of} fixes are judged, after {so_far} runs"
+                ));
+                search.take(lookahead.run(&task, search));
+                runs += u64::from(task.seeds.max(1));
             }
             before_seeds.push((promise, search.before_seeds()));
             tried.push((promise, found(search, scenario, &before)));
@@ -130,7 +134,6 @@ impl Fixes {
             seed,
             before_seeds: ByPromise(before_seeds),
             tried: ByPromise(tried),
-            extra: asked.map_or_else(|| fixes::extra_promises(scenario, seed), |_| Vec::new()),
             before,
             asked,
         }
@@ -147,18 +150,10 @@ pub fn real_system(scenario: &Scenario, file: &[u8], changes: &[(String, Json)])
     }
 }
 
-/// Makes the runs of a task, on all cores.
-fn run(task: &Task) -> Given {
-    if task.seeds < 2 {
-        return task.run();
-    }
-    Given::Sample(Runner::default().sample(&task.scenario, task.range()))
-}
-
 fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<Tried> {
     let tried = search.tried().into_iter().zip(fix_rows(search));
     let tried = tried.map(|(tried, row)| {
-        let comparison = fixes::compare(before, tried.after, search.promise());
+        let comparison = fixes::compare_for(before, tried.after, search.promise_id());
         let [now, then] = &tried.prices;
         let other_timing = search.other_timing(tried.number);
         let other_timing = other_timing.zip(tried.fix.applied_to(scenario).ok());
@@ -190,7 +185,7 @@ impl Fixes {
         text.styled(TITLE, &self.scenario);
         writeln!(text, "\nseed {}", self.seed);
         match self.asked {
-            _ if !self.tried.0.is_empty() || self.siblings.is_some() || !self.extra.is_empty() => {}
+            _ if !self.tried.0.is_empty() || self.siblings.is_some() => {}
             None => writeln!(
                 text,
                 "\nno standard promise is broken: there is nothing to fix"
@@ -199,12 +194,12 @@ impl Fixes {
                 text,
                 "\n{} is not broken but {}: there is nothing to fix",
                 promise.title(),
-                state_name(self.before.of(promise).state)
+                state_name(self.before.standing(promise).state)
             ),
         }
         let mut explained: Vec<(&str, &String)> = Vec::new();
         for ((promise, tried), (_, seeds)) in self.tried.0.iter().zip(&self.before_seeds.0) {
-            let standing = self.before.of(*promise);
+            let standing = self.before.standing(*promise);
             writeln!(text);
             text.styled(TITLE, promise.title());
             let tested = tested(standing.checked.into(), standing.violations.into());
@@ -228,9 +223,6 @@ impl Fixes {
         }
         if let Some(pile) = &self.siblings {
             pile.write(&mut text);
-        }
-        for extra in &self.extra {
-            crate::fixes_extra::write(extra, &mut text);
         }
         text
     }

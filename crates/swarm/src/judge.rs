@@ -44,8 +44,8 @@ impl Outcomes {
 
 /// Runs a scenario twice and judges it.
 pub fn judge(scenario: &Arc<Scenario>, seed: u64) -> Outcomes {
-    let mut run = run::open(Arc::clone(scenario), seed);
-    run.seek(SimTime(u64::MAX));
+    let run = crate::locks::run_until_drained(scenario, seed);
+    let scenario = run.scenario();
     let mut again = run::open(Arc::clone(scenario), seed);
     // The second run goes back and forth, not straight to the end.
     for ms in [1500, 400, 2900, 2899] {

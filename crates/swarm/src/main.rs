@@ -9,6 +9,9 @@
 mod draw;
 mod judge;
 mod judges;
+mod locks;
+#[cfg(test)]
+mod regressions;
 mod report;
 
 use std::process::ExitCode;

@@ -17,7 +17,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use replication::promise::Promise;
+use replication::promise::PromiseId;
 use scene::picture::geometry::Rect;
 use wasm_bindgen::JsValue;
 #[cfg(feature = "parts")]
@@ -169,7 +169,7 @@ pub struct Offered {
     /// Changes a mode or a slider of the playground.
     pub grant: fn(&AppContext, ToolbarRequest),
     /// Starts the search for changes that would keep a promise.
-    pub find_fixes: fn(&AppContext, Promise),
+    pub find_fixes: fn(&AppContext, PromiseId),
     /// Answers the [`Request`] of this name.
     pub answer: fn(&str, JsValue) -> Result<JsValue, JsValue>,
     /// Opens the run in the address.

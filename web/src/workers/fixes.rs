@@ -11,7 +11,7 @@ use controls::searches::fixes::{Job, Work, WorkProgress};
 use controls::worker_api::RunSpec;
 use gloo_timers::callback::Timeout;
 use replication::fixes::{self, Given};
-use replication::promise::Promise;
+use replication::promise::PromiseId;
 use replication::scenario::Scenario;
 use yew::prelude::*;
 
@@ -131,10 +131,10 @@ impl Runner {
         &self,
         scenario: &Arc<Scenario>,
         seed: u64,
-        promise: Promise,
+        promise: PromiseId,
         look: impl FnOnce(&Job) -> T,
     ) -> Option<T> {
-        let is_it = |job: &Job| job.is_about(scenario, seed) && job.work().promise() == promise;
+        let is_it = |job: &Job| job.is_about(scenario, seed) && job.work().promise_id() == promise;
         self.look(|job| is_it(job).then(|| look(job)))?
     }
 }

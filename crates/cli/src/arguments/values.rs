@@ -8,7 +8,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{ArgMatches, Args, FromArgMatches, arg};
 use exports::Format;
 use replication::explore::Sought;
-use replication::promise::Promise;
+use replication::promise::{Promise, PromiseId};
 use replication::scenario::limits::INTEGER_MAX;
 use serde_json::Value as Json;
 
@@ -152,8 +152,11 @@ pub fn format() -> impl TypedValueParser<Value = Format> {
     PossibleValuesParser::new(described).map(|name| Format::named(&name).expect("it is listed"))
 }
 
-pub fn promise() -> impl TypedValueParser<Value = Promise> {
-    PossibleValuesParser::new(promises()).map(|name| promise_of(&name))
+pub fn promise() -> impl TypedValueParser<Value = PromiseId> {
+    let watched = PromiseId::all().filter(|promise| promise.standard().is_none());
+    let names = promises().chain(watched.map(|promise| PossibleValue::new(promise.name())));
+    PossibleValuesParser::new(names)
+        .map(|name| PromiseId::named(&name).unwrap_or_else(|| promise_of(&name).into()))
 }
 
 pub fn sought() -> impl TypedValueParser<Value = Sought> {

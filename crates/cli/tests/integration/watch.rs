@@ -39,9 +39,9 @@ fn a_run_reports_it_and_compares_it_with_what_is_expected() {
 #[test]
 fn fixes_tries_what_would_keep_it() {
     let story = include_bytes!("../../../../scenarios/stuck-pool.json");
-    let given = replicascope(&["fixes", "-"], story);
+    let given = replicascope(&["fixes", "-", "--promise", "writes_resume"], story);
     let said = Vec::from_iter(given.stdout.split_whitespace()).join(" ");
-    let cure = "kept Connect again after a refusal kept in 100 of 100 runs";
+    let cure = "holds Connect again after a refusal The promise is kept in 1,000 of 1,000 runs";
     assert!(
         said.contains(cure) && !said.contains("nothing to fix"),
         "{said}"

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use replication::fixes::{self, Fix, RealSystem, Retimed, Sample};
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, State};
+use replication::promise::{PromiseId, State};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 
@@ -18,7 +18,7 @@ const SEEDS: u64 = 24;
 const EVENTS: usize = 500_000;
 
 /// The change to offer for a promise that `broken` breaks. `None` if none helps, or if the runs are too long to tell.
-pub fn best_fix(scenario: &Scenario, broken: &dyn Run, promise: Promise) -> Option<Fix> {
+pub fn best_fix(scenario: &Scenario, broken: &dyn Run, promise: PromiseId) -> Option<Fix> {
     broken.ended()?;
     let each = broken.records().len();
     let mut left = EVENTS;
@@ -29,21 +29,21 @@ pub fn best_fix(scenario: &Scenario, broken: &dyn Run, promise: Promise) -> Opti
         left = left.saturating_sub(run.records().len());
         Some(run)
     };
-    let is_broken = |run: &dyn Run, promise| run.foreseen(promise).state == State::Broken;
+    let is_broken = |run: &dyn Run, promise| run.foreseen_of(promise).state == State::Broken;
     let system = RealSystem::of(scenario);
     let all = fixes::candidates_in(broken, promise).into_iter();
     'fixes: for fix in all.filter(|fix| system.lacking(fix).is_none()) {
         let changed = Arc::new(fix.applied_to(scenario).ok()?);
         let own = whole(&changed, broken.seed())?;
         let is_new = |other| is_broken(own.as_ref(), other) && !is_broken(broken, other);
-        let is_kept = matches!(own.foreseen(promise).state, State::Kept | State::AtRisk);
-        if !is_kept || Promise::ALL.into_iter().any(is_new) {
+        let is_kept = matches!(own.foreseen_of(promise).state, State::Kept | State::AtRisk);
+        if !is_kept || PromiseId::all().any(is_new) {
             continue;
         }
         let mut others = Sample::default();
         for seed in 0..SEEDS {
             others.add(whole(&changed, seed)?.as_ref());
-            if others.broken(promise) > 0 {
+            if others.broken_of(promise) > 0 {
                 continue 'fixes;
             }
         }
@@ -65,6 +65,7 @@ pub fn best_fix(scenario: &Scenario, broken: &dyn Run, promise: Promise) -> Opti
 #[cfg(test)]
 mod tests {
     use replication::fixes::{Finding, FixSearch};
+    use replication::promise::Promise;
 
     use super::*;
     use crate::tests::shipped;
@@ -73,7 +74,25 @@ mod tests {
         let scenario = shipped::one(story);
         let mut run = run::open(Arc::clone(&scenario), scenario.seed);
         run.seek(SimTime(u64::MAX));
-        best_fix(&scenario, run.as_ref(), promise)
+        best_fix(&scenario, run.as_ref(), promise.into())
+    }
+
+    #[test]
+    fn a_promise_that_only_some_stories_watch_has_an_offer_too() {
+        let offers = [
+            (PromiseId::AtMostOnce, "idempotency_key"),
+            (PromiseId::NoStaleRefill, "refill_from_leader"),
+            (PromiseId::WritesResume, "reconnect"),
+        ];
+        for (promise, id) in offers {
+            let watched =
+                shipped::one(promise.story()).with("/watch", serde_json::json!([promise]));
+            let scenario = Arc::new(watched.unwrap());
+            let mut run = run::open(scenario.clone(), scenario.seed);
+            run.seek(SimTime(u64::MAX));
+            let fix = best_fix(&scenario, run.as_ref(), promise);
+            assert_eq!(fix.map(|fix| fix.id).as_deref(), Some(id));
+        }
     }
 
     #[test]
@@ -137,7 +156,7 @@ mod tests {
     fn a_run_that_is_not_known_to_its_end_gets_no_offer() {
         let scenario = shipped::one("double-transfer");
         let run = run::open(Arc::clone(&scenario), scenario.seed);
-        let fix = best_fix(&scenario, run.as_ref(), Promise::ReadYourWrites);
+        let fix = best_fix(&scenario, run.as_ref(), PromiseId::ReadYourWrites);
         assert_eq!(fix, None);
     }
 }

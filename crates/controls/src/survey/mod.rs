@@ -548,10 +548,8 @@ fn with_crash(settings: &Arc<Scenario>) -> Arc<Scenario> {
         },
     };
     let is_long = settings.options(crash.at).long_timeouts;
-    let outage_us = match settings.patience_us(&crash) {
-        // An election may begin up to half a timeout later.
-        Some(us) if is_long && settings.structure.managers == 0 => us * 3 / 2,
-        Some(us) if who == "leader" => us,
+    let outage_us = match settings.longest_patience_us(&crash) {
+        Some(us) if is_long || who == "leader" => us,
         _ => 0,
     };
     let time_ms = (settings.limits.time.0 + outage_us + more_us) / 1000;

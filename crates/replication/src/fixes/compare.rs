@@ -9,7 +9,7 @@ use text::time::duration;
 
 use super::trial::{Price, Standing, Trial};
 use crate::measure::{Latency, Operations};
-use crate::promise::{Promise, State};
+use crate::promise::{Promise, PromiseId, State};
 
 /// What a change did to a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -46,8 +46,13 @@ pub enum FixEffect {
 
 /// Compares a run with the same run after a change that should keep a promise.
 pub fn compare(before: &Trial, after: &Trial, promise: Promise) -> Comparison {
+    compare_for(before, after, promise.into())
+}
+
+/// As [`compare`], for any promise.
+pub fn compare_for(before: &Trial, after: &Trial, promise: PromiseId) -> Comparison {
     let is_broken = |trial: &Trial, promise| trial.of(promise).state == State::Broken;
-    let others = || Promise::ALL.into_iter().filter(|other| *other != promise);
+    let others = || Promise::ALL.into_iter().filter(|other| promise != *other);
     let now_broken: Vec<Promise> = others()
         .filter(|other| is_broken(after, *other) && !is_broken(before, *other))
         .collect();
@@ -55,7 +60,7 @@ pub fn compare(before: &Trial, after: &Trial, promise: Promise) -> Comparison {
         .filter(|other| is_broken(before, *other))
         .filter(|other| matches!(after.of(*other).state, State::Kept | State::AtRisk))
         .collect();
-    let standing = after.of(promise);
+    let standing = after.standing(promise);
     let effect = match standing.state {
         State::Broken => FixEffect::Broken,
         State::Unknown => FixEffect::Untested,
@@ -149,14 +154,43 @@ const PART_OF_A_TIME: u64 = 20;
 const PART_OF_ALL: u32 = 100;
 /// A share of the work that changed by fewer percentage points than this is not mentioned.
 const POINTS_OF_WORK: u32 = 5;
+/// If the share of failed operations rises by this many percentage points, a verdict mentions it.
+const POINTS_OF_FAILURES: u64 = 10;
+
+/// A sentence if a change makes many more operations fail. That may be all that keeps the promise: a write that gets no
+/// "done" can't be lost, and a read that gets no value can't be stale.
+pub(super) fn failures(before: &Price, after: &Price) -> Option<String> {
+    let (what, [was, is]) = match more_fail([&before.writes, &after.writes]) {
+        Some(shares) => ("writes get no “done”", shares),
+        None => (
+            "reads get no value",
+            more_fail([&before.reads, &after.reads])?,
+        ),
+    };
+    Some(format!("But {is} % of the {what} (before: {was} %)"))
+}
+
+/// The shares of operations that fail before and after a change, in percent, if the second one is much larger.
+fn more_fail(operations: [&Operations; 2]) -> Option<[u64; 2]> {
+    let percent =
+        |of: &Operations| u64::from(begun(of) - of.ok) * 100 / u64::from(begun(of).max(1));
+    let [was, is] = operations.map(percent);
+    (is >= was + POINTS_OF_FAILURES).then_some([was, is])
+}
 
 /// The differences in the cost of runs, with a phrase for each. Small ones are left out, because any change
 /// of a run changes all figures a little.
 pub fn price_changes(before: &Price, after: &Price) -> Vec<String> {
     let mut phrases = Vec::new();
+    // If many more fail, the others may seem faster only because the slow ones are missing.
+    let unless_flattered = |was: Option<Latency>, is: Option<Latency>, of: [&Operations; 2]| {
+        is.filter(|is| more_fail(of).is_none() || was.is_some_and(|was| is.p99 >= was.p99))
+    };
     let (was, is) = (before.write_latency_us, after.write_latency_us);
+    let is = unless_flattered(was, is, [&before.writes, &after.writes]);
     latency("writes", was, is, &mut phrases);
     let (was, is) = (before.read_latency_us, after.read_latency_us);
+    let is = unless_flattered(was, is, [&before.reads, &after.reads]);
     latency("reads", was, is, &mut phrases);
     counts("write", &before.writes, &after.writes, &mut phrases);
     counts("read", &before.reads, &after.reads, &mut phrases);

@@ -37,7 +37,6 @@ mod attempt;
 mod compare;
 mod computed;
 mod cost;
-mod extra_promises;
 mod one_read;
 mod overlap;
 mod pairs;
@@ -53,8 +52,7 @@ mod verdict;
 
 pub use crate::compat::fixes::*;
 pub use attempt::{Attempt, AttemptOutcome, from_the_start};
-pub use compare::{Comparison, FixEffect, compare, price_changes};
-pub use extra_promises::{ExtraPromise, Tally, extra_promises};
+pub use compare::{Comparison, FixEffect, compare, compare_for, price_changes};
 pub use retimed::Retimed;
 pub use sample::{Sample, sample};
 pub use search::{Finding, FixSearch, Given, SEEDS, Seeds, Task, Tried};
@@ -97,21 +95,21 @@ pub fn candidates(scenario: &Scenario, promise: Promise) -> Vec<Fix> {
     candidates_for(scenario, promise.into())
 }
 
-/// As [`candidates`], for any promise. A [`FixSearch`] can try them only for a standard one.
+/// As [`candidates`], for any promise.
 pub fn candidates_for(scenario: &Scenario, promise: PromiseId) -> Vec<Fix> {
     offered(scenario, promise, None)
 }
 
 /// As [`candidates`], and also the change that depends on which reads broke the promise in this run. The run must be
 /// known to its end.
-pub fn candidates_in(run: &dyn Run, promise: Promise) -> Vec<Fix> {
+pub fn candidates_in(run: &dyn Run, promise: impl Into<PromiseId>) -> Vec<Fix> {
     offered(run.scenario(), promise.into(), Some(run))
 }
 
 /// As [`candidates_in`]. It makes the run only if that can add a change.
-fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: Promise) -> Vec<Fix> {
+fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: PromiseId) -> Vec<Fix> {
     if scenario.structure.kind != ProtocolKind::SingleLeader || !one_read::is_possible(scenario) {
-        return candidates(scenario, promise);
+        return candidates_for(scenario, promise);
     }
     let mut run = run::open(Arc::clone(scenario), seed);
     run.seek(SimTime(u64::MAX));
@@ -136,7 +134,7 @@ fn offered(scenario: &Scenario, promise: PromiseId, run: Option<&dyn Run>) -> Ve
         if !kinds.into_iter().any(|other| other == kind) {
             continue;
         }
-        let Some(fix) = read(id, entry, why, scenario, run.zip(promise.standard())) else {
+        let Some(fix) = read(id, entry, why, scenario, run.zip(Some(promise))) else {
             continue;
         };
         let Ok(result) = fix.applied_to(scenario) else {
@@ -162,7 +160,7 @@ fn read(
     entry: &Json,
     why: &str,
     scenario: &Scenario,
-    broken: Option<(&dyn Run, Promise)>,
+    broken: Option<(&dyn Run, PromiseId)>,
 ) -> Option<Fix> {
     let (words, changes) = match &entry["changes"] {
         Json::Object(changes) => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::sample::Sample;
 use super::search::Task;
 use super::timing::Timing;
-use crate::promise::Promise;
+use crate::promise::PromiseId;
 use crate::scenario::{Does, Scenario};
 
 /// Every timing gets this many seeds before any gets more. A change that cures nothing usually fails under them.
@@ -77,7 +77,7 @@ impl Retimed {
     }
 
     /// What to run next; `None` if all timings were tried, or if one has broken the promise.
-    pub fn next_task(&mut self, promise: Promise) -> Option<Task> {
+    pub fn next_task(&mut self, promise: PromiseId) -> Option<Task> {
         let (at, seeds) = self.due(promise)?;
         self.at = at;
         Some(Task {
@@ -101,11 +101,11 @@ impl Retimed {
     }
 
     /// A timing with which the promise is broken, and a seed that shows it.
-    pub fn broken(&self, promise: Promise) -> Option<(Timing, u64)> {
+    pub fn broken(&self, promise: PromiseId) -> Option<(Timing, u64)> {
         let found = self.cases.iter().filter_map(|case| {
             let seed = case
                 .sample
-                .standings(promise)
+                .standings_of(promise)
                 .position(|(_, broken)| broken)?;
             Some((case.timing, seed as u64))
         });
@@ -113,12 +113,12 @@ impl Retimed {
         found.min_by_key(|(_, seed)| *seed >= FIRST_SEEDS)
     }
 
-    pub(super) fn is_done(&self, promise: Promise) -> bool {
+    pub(super) fn is_done(&self, promise: PromiseId) -> bool {
         self.due(promise).is_none()
     }
 
     /// The next case, and the number of its next seeds.
-    fn due(&self, promise: Promise) -> Option<(usize, u64)> {
+    fn due(&self, promise: PromiseId) -> Option<(usize, u64)> {
         if self.broken(promise).is_some() {
             return None;
         }

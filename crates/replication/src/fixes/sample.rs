@@ -10,7 +10,7 @@ use super::cost::Bill;
 use super::trial::Price;
 use crate::measure::{Meter, Metered};
 use crate::primitives::time::SimTime;
-use crate::promise::{Promise, State};
+use crate::promise::{Promise, PromiseId, State};
 use crate::run::{self, Run};
 use crate::scenario::Scenario;
 
@@ -21,7 +21,7 @@ const TASK_EVENTS: u64 = 200_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sample {
     /// By seed: which promises were tested, and which were broken, as bits.
-    seeds: Vec<(u16, u16)>,
+    seeds: Vec<(u32, u32)>,
     /// The seeds with stale reads, and the number of stale reads. Counted only if the scenario's goal is
     /// about them.
     stale: Vec<(u32, u32)>,
@@ -45,12 +45,12 @@ impl Sample {
     /// Adds the run of the next seed. It must have been run to its end.
     pub fn add(&mut self, run: &dyn Run) {
         let (mut tested, mut broken) = (0, 0);
-        for promise in Promise::ALL {
-            let verdict = run.verdict(promise);
+        for promise in PromiseId::all() {
+            let verdict = run.verdict_of(promise);
             let is_broken = verdict.state == State::Broken;
             let is_tested = verdict.state != State::Unknown && verdict.checked > 0;
-            tested |= u16::from(is_broken || is_tested) << promise as u16;
-            broken |= u16::from(is_broken) << promise as u16;
+            tested |= u32::from(is_broken || is_tested) << promise.number();
+            broken |= u32::from(is_broken) << promise.number();
         }
         let goal = run.scenario().goal.as_ref();
         if goal.is_some_and(|goal| goal.stale_reads.is_some()) {
@@ -95,14 +95,25 @@ impl Sample {
 
     /// For each seed, whether a promise was tested there, and whether it was broken.
     pub fn standings(&self, promise: Promise) -> impl Iterator<Item = (bool, bool)> {
-        let has = move |set: u16| set >> promise as u16 & 1 == 1;
+        self.standings_of(promise.into())
+    }
+
+    /// The same for any promise.
+    pub fn standings_of(&self, promise: PromiseId) -> impl Iterator<Item = (bool, bool)> {
+        const { assert!(PromiseId::COUNT <= u32::BITS as usize) };
+        let has = move |set: u32| set >> promise.number() & 1 == 1;
         let seeds = self.seeds.iter();
         seeds.map(move |(tested, broken)| (has(*tested), has(*broken)))
     }
 
     /// Under how many seeds a promise was broken.
     pub fn broken(&self, promise: Promise) -> usize {
-        let standings = self.standings(promise);
+        self.broken_of(promise.into())
+    }
+
+    /// The same for any promise.
+    pub fn broken_of(&self, promise: PromiseId) -> usize {
+        let standings = self.standings_of(promise);
         standings.filter(|(_, broken)| *broken).count()
     }
 

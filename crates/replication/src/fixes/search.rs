@@ -14,6 +14,7 @@ use serde::Serialize;
 use serde_json::Value as Json;
 use text::number::grouped;
 
+use super::compare::failures;
 use super::pairs::{self, PAIRS_OFFERED};
 use super::retimed::Retimed;
 use super::sample::{Sample, sample};
@@ -22,7 +23,7 @@ use super::timing::Timing;
 use super::trial::{Price, Standing, Trial, trial};
 use super::{Fix, candidates_under, differs};
 use crate::primitives::ordered::sort_by_key;
-use crate::promise::{Promise, State};
+use crate::promise::{Promise, PromiseId, State};
 use crate::scenario::Scenario;
 
 /// Under how many seeds a change must keep a promise in order to hold. For the shipped stories, a test checks
@@ -37,7 +38,7 @@ const FEW_SEEDS: usize = 40;
 /// A search for what keeps a promise.
 pub struct FixSearch {
     seed: u64,
-    promise: Promise,
+    promise: PromiseId,
     system: RealSystem,
     /// First the scenario as it is, then the scenario with each change that was ever tried.
     cases: Vec<Case>,
@@ -187,7 +188,9 @@ impl Tried<'_> {
                     1 => ". The other one did not test it".to_owned(),
                     others => format!(". The other {others} did not test it"),
                 };
-                format!("kept in {}{untested}", self.seeds.share(kept))
+                let failures = failures(&self.prices[0], &self.prices[1]);
+                let but = failures.map_or_else(String::new, |but| format!(". {but}"));
+                format!("kept in {}{untested}{but}", self.seeds.share(kept))
             }
             Finding::Luck if broken == 0 => "luck: kept only with this story’s timing".to_owned(),
             Finding::Luck => {
@@ -204,6 +207,11 @@ impl Tried<'_> {
 impl FixSearch {
     /// A search for what keeps a promise in a run.
     pub fn new(scenario: &Arc<Scenario>, seed: u64, promise: Promise) -> Self {
+        FixSearch::for_promise(scenario, seed, promise.into())
+    }
+
+    /// The same for any promise that the scenario watches.
+    pub fn for_promise(scenario: &Arc<Scenario>, seed: u64, promise: PromiseId) -> Self {
         let as_it_is = Case {
             changes: Vec::new(),
             scenario: Arc::clone(scenario),
@@ -221,7 +229,7 @@ impl FixSearch {
             pairs: None,
             at: 0,
         };
-        search.turn_to(promise);
+        search.turn_to_promise(promise);
         search
     }
 
@@ -233,6 +241,11 @@ impl FixSearch {
 
     /// Continues with another promise of the same run, and uses earlier results again.
     pub fn turn_to(&mut self, promise: Promise) {
+        self.turn_to_promise(promise.into());
+    }
+
+    /// The same for any promise that the scenario watches.
+    pub fn turn_to_promise(&mut self, promise: PromiseId) {
         self.promise = promise;
         self.cures.clear();
         self.pairs = None;
@@ -290,6 +303,13 @@ impl FixSearch {
                 return Some(task);
             }
         }
+    }
+
+    /// The scenarios whose [`Trial`] it will ask for next. A caller with threads may make them all at once.
+    pub fn untried(&self) -> impl Iterator<Item = &Arc<Scenario>> {
+        let cases = [0].into_iter().chain(self.cures.iter().map(|it| it.case));
+        let untried = cases.filter(|case| self.cases[*case].own.is_none());
+        untried.map(|case| &self.cases[case].scenario)
     }
 
     /// `None` if it turns out that the story has no other timings.
@@ -433,7 +453,7 @@ impl FixSearch {
     }
 
     fn standing(&self, case: usize) -> Option<&Standing> {
-        Some(self.cases[case].own.as_ref()?.of(self.promise))
+        Some(self.cases[case].own.as_ref()?.standing(self.promise))
     }
 
     fn finding(&self, case: usize) -> Finding {
@@ -459,7 +479,7 @@ impl FixSearch {
     }
 
     fn seeds(&self, case: usize) -> Seeds {
-        let standings = |case: usize| self.cases[case].sample.standings(self.promise);
+        let standings = |case: usize| self.cases[case].sample.standings_of(self.promise);
         let mut seeds = Seeds::default();
         for ((tested, was_broken), (is_tested, is_broken)) in standings(0).zip(standings(case)) {
             seeds.tried += 1;
@@ -475,7 +495,7 @@ impl FixSearch {
         let [before, after] = [0, case].map(|case| &self.cases[case].sample);
         let others = Promise::ALL
             .into_iter()
-            .filter(|other| *other != self.promise);
+            .filter(|other| self.promise != *other);
         let breaks = |other: &Promise| after.broken(*other) > 2 * before.broken(*other);
         others.filter(breaks).collect()
     }
@@ -491,7 +511,15 @@ impl FixSearch {
     }
 
     /// The promise that the search is about.
+    ///
+    /// # Panics
+    /// If that is no standard promise. [`promise_id`](FixSearch::promise_id) names any.
     pub fn promise(&self) -> Promise {
+        self.promise.standard().expect("it is a standard promise")
+    }
+
+    /// The promise that the search is about, standard or not.
+    pub fn promise_id(&self) -> PromiseId {
         self.promise
     }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::measure::{Latency, Operations, measure};
 use crate::primitives::ids::{Held, KeyId, PartitionId};
 use crate::primitives::time::SimTime;
-use crate::promise::{Promise, State};
+use crate::promise::{Promise, PromiseId, State};
 use crate::run::{self, Run};
 use crate::scenario::Scenario;
 use crate::view::{NodeView, Role};
@@ -17,7 +17,7 @@ use super::cost::Bill;
 /// The results of one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trial {
-    /// How each promise stands at the end, in the order of [`Promise::ALL`].
+    /// How each promise stands at the end, in the order of [`PromiseId::ALL`], up to the last one that is watched.
     pub promises: Vec<Standing>,
     /// What the run cost.
     pub price: Price,
@@ -102,14 +102,26 @@ pub struct Truth {
 impl Trial {
     /// How a promise stands.
     pub fn of(&self, promise: Promise) -> &Standing {
-        let place = Promise::ALL.iter().position(|other| *other == promise);
-        &self.promises[place.expect("all promises are among all")]
+        self.standing(promise.into())
+    }
+
+    /// The same for any promise. It is unknown if the scenario does not watch it.
+    pub fn standing(&self, promise: PromiseId) -> &Standing {
+        const UNKNOWN: &Standing = &Standing {
+            state: State::Unknown,
+            checked: 0,
+            violations: 0,
+            first: None,
+        };
+        self.promises.get(promise.number()).unwrap_or(UNKNOWN)
     }
 
     /// The results of a run that has reached its end.
     pub fn of_run(run: &dyn Run) -> Self {
+        let last = run.scenario().promises().last();
+        let promises = PromiseId::all().take_while(|promise| Some(*promise) <= last);
         Trial {
-            promises: Promise::ALL.map(|promise| standing(run, promise)).into(),
+            promises: promises.map(|promise| standing(run, promise)).collect(),
             price: price(run),
             truth: truth(run),
         }
@@ -123,15 +135,26 @@ pub fn trial(scenario: &Arc<Scenario>, seed: u64) -> Trial {
     Trial::of_run(run.as_ref())
 }
 
-fn standing(run: &dyn Run, promise: Promise) -> Standing {
-    let verdict = run.verdict(promise);
-    let mut violations = run.violations().iter();
-    let first = violations.find(|violation| violation.promise == promise);
+fn standing(run: &dyn Run, promise: PromiseId) -> Standing {
+    let verdict = run.verdict_of(promise);
+    // Another program's run may know only the standard violations.
+    let first = match promise.standard() {
+        Some(_) => run
+            .violations()
+            .iter()
+            .find(|it| promise == it.promise)
+            .map(|it| &it.sentence),
+        None => run
+            .all_violations()
+            .iter()
+            .find(|it| promise == it.promise)
+            .map(|it| &it.sentence),
+    };
     Standing {
         state: verdict.state,
         checked: verdict.checked,
         violations: verdict.violations,
-        first: first.map(|violation| violation.sentence.clone()),
+        first: first.cloned(),
     }
 }
 

@@ -25,17 +25,24 @@ impl Scenario {
         })
     }
 
-    /// When the timeout after a fault has run out at the latest, in microseconds. `None` without `long_timeouts`.
-    pub(crate) fn noticed_us(&self, entry: &Scripted) -> Option<u64> {
+    /// As [`patience_us`](Scenario::patience_us), with the longest wait before an election if the timeouts are a real
+    /// system's. Short ones leave time enough without it.
+    pub fn longest_patience_us(&self, entry: &Scripted) -> Option<u64> {
         let patience_us = self.patience_us(entry)?;
         let elects = self.structure.promotion == Promotion::Majority;
+        let is_spread = elects && self.options(entry.at).long_timeouts;
+        Some(patience_us + if is_spread { patience_us / 2 } else { 0 })
+    }
+
+    /// When the timeout after a fault has run out at the latest, in microseconds. `None` without `long_timeouts`.
+    pub(crate) fn noticed_us(&self, entry: &Scripted) -> Option<u64> {
+        let patience_us = self.longest_patience_us(entry)?;
         let later_us = match entry.does {
             Intervention::Crash { within_us, .. } => within_us,
             _ => 0,
         };
-        let spread_us = if elects { patience_us / 2 } else { 0 };
         let is_long = self.options(entry.at).long_timeouts;
-        is_long.then_some(entry.at.0 + later_us + patience_us + spread_us)
+        is_long.then_some(entry.at.0 + later_us + patience_us)
     }
 
     /// The same scenario, made longer if it would end while a real system's timeout runs after its last faults.

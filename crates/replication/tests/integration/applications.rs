@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use replication::fixes::{Finding, FixSearch, extra_promises};
+use replication::fixes::{Finding, FixSearch};
 use replication::primitives::ids::{Change, ClientId, NodeId, Place, Value};
 use replication::primitives::time::SimTime;
 use replication::promise::{Promise, PromiseId, State};
@@ -48,8 +48,8 @@ fn sentence(run: &dyn Run, promise: impl Into<PromiseId>) -> String {
 }
 
 /// Checks that the search for fixes says "holds" for each of these.
-fn assert_cures(run: &dyn Run, promise: Promise, ids: &[&str]) {
-    let mut search = FixSearch::new(run.scenario(), run.seed(), promise);
+fn assert_cures(run: &dyn Run, promise: impl Into<PromiseId>, ids: &[&str]) {
+    let mut search = FixSearch::for_promise(run.scenario(), run.seed(), promise.into());
     while let Some(task) = search.next_task() {
         search.take(task.run());
     }
@@ -57,19 +57,6 @@ fn assert_cures(run: &dyn Run, promise: Promise, ids: &[&str]) {
     for id in ids {
         let fix = tried.iter().find(|tried| tried.fix.id == *id).expect(id);
         assert_eq!(fix.finding, Finding::Holds, "{id}");
-    }
-}
-
-/// The same for the one promise that the scenario watches besides the standard ones.
-fn assert_kept_by(run: &dyn Run, ids: &[&str]) {
-    let extra = extra_promises(run.scenario(), run.seed());
-    for id in ids {
-        let (_, tally) = extra[0]
-            .tried
-            .iter()
-            .find(|(fix, _)| fix.id == *id)
-            .expect(id);
-        assert_eq!((tally.kept, tally.runs), (100, 100), "{id}");
     }
 }
 
@@ -184,7 +171,11 @@ fn a_cache_is_filled_with_a_deleted_item_and_keeps_it() {
             "{values:?}"
         );
     }
-    assert_kept_by(run.as_ref(), &["refill_from_leader"]);
+    assert_cures(
+        run.as_ref(),
+        PromiseId::NoStaleRefill,
+        &["refill_from_leader"],
+    );
     assert_cures(run.as_ref(), Promise::Linearizable, &["one_read"]);
 }
 
@@ -195,7 +186,11 @@ fn a_pool_stays_on_the_old_leader_until_it_connects_again() {
     let later = &outcomes(run.as_ref(), 0)[1..];
     assert!(later.iter().all(|(_, it)| *it == Outcome::Refused));
     assert!(sentence(run.as_ref(), PromiseId::WritesResume).contains("still refused by L"));
-    assert_kept_by(run.as_ref(), &["reconnect", "pool_lifetime"]);
+    assert_cures(
+        run.as_ref(),
+        PromiseId::WritesResume,
+        &["reconnect", "pool_lifetime"],
+    );
     for (pointer, value, nodes) in [
         (
             "/clients/0/pool/reconnect_on_refusal",

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::thread;
 
-use replication::fixes::{Finding, FixSearch, SEEDS, Tried, sample, trial};
+use replication::fixes::{Finding, FixSearch, SEEDS, Tried, price_changes, sample, trial};
 use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
@@ -340,7 +340,17 @@ fn a_client_that_gives_up_first_and_a_write_during_the_outage_cure_nothing() {
         "luck: kept with this story’s timing, broken if clients wait 20000 ms for an answer"
     );
     lucky(&scenario, &search, "patience");
-    assert_eq!(the(&search, "quorum").finding, Finding::Holds);
+    // With one replica left, the write that was lost gets no "done". That is the cure, and it is no gain in speed.
+    let quorum = the(&search, "quorum");
+    assert_eq!(quorum.finding, Finding::Holds);
+    assert_eq!(
+        quorum.verdict(),
+        "kept in 1,000 of 1,000 runs. But 50 % of the writes get no “done” (before: 0 %)"
+    );
+    assert_eq!(
+        price_changes(&quorum.prices[0], &quorum.prices[1]),
+        ["1000 of 2000 writes without an answer in time (before: 0)"]
+    );
 }
 
 /// Ten times the clients' timeout is still less than the leader's, and twice the wait still ends in the outage.

@@ -3,7 +3,7 @@
 //! Every row comes from real runs. Changes that keep the promise under other seeds and timings too come first, the
 //! cheapest at the top. Changes that helped only by luck come later, and say so. The page and the command show these rows.
 
-use replication::fixes::{Finding, FixSearch, Price, Standing, Tried, compare};
+use replication::fixes::{Finding, FixSearch, Price, Standing, Tried, compare_for};
 use replication::measure::Latency;
 use replication::promise::Promise;
 
@@ -93,9 +93,9 @@ pub fn fix_rows(search: &FixSearch) -> Vec<FixRow> {
 }
 
 fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
-    let (promise, finding) = (search.promise(), tried.finding);
-    let comparison = compare(search.before()?, tried.after, promise);
-    let standing = tried.after.of(promise);
+    let (promise, finding) = (search.promise_id(), tried.finding);
+    let comparison = compare_for(search.before()?, tried.after, promise);
+    let standing = tried.after.standing(promise);
     let mark = match finding {
         Finding::Holds => "✓",
         Finding::HoldsBut => "!",
@@ -107,7 +107,7 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
     let verdict = match finding {
         Finding::Broken => broken(standing),
         // Compared with itself, a run has only the reason, and no other promises.
-        Finding::Untested => capital(&compare(tried.after, tried.after, promise).verdict),
+        Finding::Untested => capital(&compare_for(tried.after, tried.after, promise).verdict),
         Finding::Luck => capital(&search.verdict(&tried)),
         _ => format!("The promise is {}", tried.verdict()),
     };
@@ -201,7 +201,7 @@ fn price(now: &Price, then: &Price) -> String {
     }
     let failed = |price: &Price| COUNTS.iter().map(|(_, number)| number(price)).sum::<u32>();
     if failed(then) > failed(now) {
-        worse.push("more requests get no answer".to_owned());
+        worse.push("more requests fail".to_owned());
     }
     if let (Some(now), Some(then)) = (&now.busiest, &then.busiest)
         && then.percent() > now.percent() + 5

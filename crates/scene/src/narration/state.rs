@@ -10,6 +10,8 @@ use crate::quantity::{count, duration, listed, moment};
 use crate::query::moment::Moment;
 use crate::query::trace_index::Acked;
 use crate::stage::notes::health::lease_over;
+use crate::stage::notes::queues::is_locked;
+use crate::stage::notes::timers::notices_crash;
 
 /// How long a recent event still counts as what is going on, in microseconds.
 const NEWS_US: u64 = 1_500_000;
@@ -368,6 +370,8 @@ fn leadership_words(now: &Moment<'_>) -> Option<String> {
     let asks = now
         .replicas()
         .find(|node| node.up && node.role == Role::Candidate);
+    let has_noticed =
+        |node: &NodeView| node.up && !node.paused && notices_crash(now, last.node, node.id);
     let next = match asks {
         Some(node) => {
             let epoch = node.logs.first().map_or(0, |log| log.epoch);
@@ -377,6 +381,12 @@ fn leadership_words(now: &Moment<'_>) -> Option<String> {
             )
         }
         None => match now.managers().next() {
+            _ if let Some(manager) = now.managers().find(|it| has_noticed(it)) => {
+                format!("The {} has noticed the crash.", now.names.node(manager.id))
+            }
+            None if now.replicas().any(has_noticed) => {
+                "The followers have noticed the crash.".to_owned()
+            }
             Some(manager) => format!(
                 "The {} has not noticed yet, or is asking the other replicas which writes they have.",
                 now.names.node(manager.id)
@@ -403,7 +413,12 @@ fn waiting_words(now: &Moment<'_>) -> Option<String> {
     let waits = |node: &&NodeView| node.up;
     let waiting = now.nodes().iter().filter(waits).flat_map(|node| {
         let name = now.names.node(node.id);
-        node.waiting.iter().map(move |waiting| (name, waiting))
+        // A write behind a lock has no copies to count. It is the write with the lock that waits for them.
+        let unlocked = node
+            .waiting
+            .iter()
+            .filter(move |it| !is_locked(now, node, it));
+        unlocked.map(move |waiting| (name, waiting))
     });
     let (name, waiting) = waiting
         .filter(|(_, waiting)| waiting.write.is_some())

@@ -202,6 +202,33 @@ fn what_is_sent_again_to_a_follower_that_has_stopped_is_not_why_it_lacks_it() {
 }
 
 #[test]
+fn the_caption_agrees_with_the_notes_about_a_crash_and_a_lock() {
+    let said = |preset: &str, fault: &str| {
+        let watched = Watched::new(&format!(
+            r#"{{ "version": 1, "title": "T", "preset": "{preset}", "script": [{fault}],
+                "protocol": {{ "notice_crashes": true, "crash_timeout_ms": 5000 }},
+                "network": {{ "client_timeout_ms": 9000 }},
+                "clients": [
+                    {{ "name": "Ann", "does": [{{ "wait_ms": 200, "write": {{ "x": 1 }} }}] }},
+                    {{ "name": "Bob", "does": [{{ "wait_ms": 400, "write": {{ "x": 2 }} }}] }}
+                ] }}"#
+        ));
+        let watched = watched.at_ms(3_000);
+        state_caption(watched.run(), &watched.index, None).text
+    };
+    let crash = r#"{ "at_ms": 1000, "crash": "L" }"#;
+    let unseen = format!(r#"{{ "at_ms": 900, "cut": "L" }}, {crash}"#);
+    let slow = r#"{ "at_ms": 0, "pause": "F1" }, { "at_ms": 0, "pause": "F2" }"#;
+    let all = [
+        said("postgresql", crash),
+        said("mongodb", crash),
+        said("postgresql", &unseen),
+        said("postgresql-on", slow),
+    ];
+    check(all.join("\n"), expect![[]]);
+}
+
+#[test]
 fn a_write_without_an_answer_that_stands_is_told_beside_the_last_that_was_acknowledged() {
     let note = |name: &str, at_ms: u64| {
         let found = shipped().into_iter().find(|(file, _)| file.contains(name));

@@ -193,6 +193,10 @@ impl Case<'_> {
         let at = &records[violation.at.index()];
         match violation.promise {
             Promise::MonotonicWrites | Promise::WritesFollowReads => self.why_in_order(violation),
+            // The history has no such key, so it also misses a cause that passes through one.
+            Promise::Causal if evidence().any(|record| self.is_left_out(record)) => {
+                Some(Difference::NoRegister)
+            }
             _ if self.is_left_out(at) => Some(Difference::NoRegister),
             _ => None,
         }

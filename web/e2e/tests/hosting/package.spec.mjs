@@ -8,7 +8,7 @@ import { build } from 'esbuild';
 import { unzipSync } from 'fflate';
 import { packNpm, packZips } from '../../downloads.mjs';
 import { test as base, expect } from '../../fixtures.mjs';
-import { serve, SITE } from '../../server.mjs';
+import { POLICY, serve, SITE } from '../../server.mjs';
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
 const MODULES = join(ROOT, 'web/e2e/node_modules');
@@ -45,19 +45,58 @@ async function plays(page) {
 
 test.use({ cold: true });
 
-test('one import and one tag are enough, without a site', { tag: ['@once', '@firefox'] }, async ({ page, project, complaints }) => {
-  complaints.expect(/another host/);
+/**
+ * Builds a page that imports the package, and returns its folder.
+ * @param {string} project
+ * @param {string} tags
+ */
+async function bundled(project, tags) {
+  const folder = join(project, 'built');
   const stdin = { contents: "import 'replicascope';", resolveDir: project };
-  await build({ stdin, bundle: true, splitting: true, format: 'esm', entryNames: 'app', outdir: join(project, 'built') });
-  expect((await readFile(join(project, 'built/app.js'))).length, 'pages without a figure load no simulation').toBeLessThan(20_000);
-  await writeFile(join(project, 'built/index.html'), `${HEAD}<script type="module" src="app.js"></script>${TAG}`);
-  const host = await serve({ folder: join(project, 'built'), headers: {} });
+  await build({ stdin, bundle: true, splitting: true, format: 'esm', entryNames: 'app', outdir: folder });
+  await writeFile(join(folder, 'index.html'), `${HEAD}<script type="module" src="app.js"></script>${tags}`);
+  return folder;
+}
+
+test('one import and one tag are enough, without a site', { tag: ['@once', '@firefox'] }, async ({ page, project, complaints }) => {
+  // The look for a folder finds none. That must not be an error in the console.
+  complaints.expect(/another host|^failed: .*\/replicascope\/ 404$/);
+  const folder = await bundled(project, TAG);
+  expect((await readFile(join(folder, 'app.js'))).length, 'pages without a figure load no simulation').toBeLessThan(20_000);
+  const host = await serve({ folder, headers: {} });
   await page.goto(host.url);
   await plays(page);
   await page.locator('replica-scope').evaluate((element) => element.setAttribute('story', 'double-transfer'));
   await expect(page.frameLocator('iframe').locator('[data-run-title]')).toHaveAttribute('data-run-title', 'The double transfer');
   await host.close();
 });
+
+test('a server that answers with its own page for any address has no site', { tag: '@once' }, async ({ page, project, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await serve({ folder: await bundled(project, TAG), headers: {}, fallback: 'index.html' });
+  await page.goto(host.url);
+  await plays(page);
+  await host.close();
+});
+
+for (const [kind, headers] of Object.entries({ 'any page': {}, 'a page with a strict policy': { 'content-security-policy': `${POLICY}; img-src 'self' data:` } })) {
+  test(`after an import, ${kind} shows the stories of its folder replicascope/`, { tag: '@once' }, async ({ page, project, complaints }) => {
+    complaints.expect(/another host/);
+    // It forbids the worker that looks for the folder.
+    if ('content-security-policy' in headers) complaints.expect(/worker/);
+    const folder = await bundled(project, '<replica-scope story="week3"></replica-scope>');
+    await cp(SITE, join(folder, 'replicascope'), { recursive: true });
+    const story = JSON.parse(await readFile(join(SITE, 'scenarios/split-brain.json'), 'utf8'));
+    for (const name of ['week3', 'split-brain']) await writeFile(join(folder, `replicascope/scenarios/${name}.json`), JSON.stringify({ ...story, title: `My ${name}` }));
+    const host = await serve({ folder, headers });
+    await page.goto(host.url);
+    const title = page.frameLocator('iframe').locator('[data-run-title]');
+    await expect(title).toHaveAttribute('data-run-title', 'My week3');
+    await page.locator('replica-scope').evaluate((element) => element.setAttribute('story', 'split-brain'));
+    await expect(title).toHaveAttribute('data-run-title', 'My split-brain');
+    await host.close();
+  });
+}
 
 test('a script tag is enough too, and the package has its own README', { tag: '@once' }, async ({ page, project, complaints }) => {
   complaints.expect(/another host/);

@@ -15,7 +15,7 @@ use controls::playback::violations::{moment_of, most_telling, told};
 use controls::searches::fixes::Job;
 use replication::fixes::{self, Fix};
 use replication::primitives::time::SimTime;
-use replication::promise::{AnyViolation, Promise};
+use replication::promise::{AnyViolation, Promise, PromiseId};
 use replication::run::Run;
 use replication::scenario::presets::presets;
 use replication::scenario::{Scenario, ScenarioError};
@@ -504,21 +504,21 @@ impl AppContext {
     }
 
     /// Starts the search for changes that would keep a promise in this run, as soon as its code is loaded.
-    pub fn search(&self, promise: Promise) {
+    pub fn search(&self, promise: PromiseId) {
         self.pause();
         let this = self.clone();
         late::with(Later::Trials, move |part| (part.find_fixes)(&this, promise));
     }
 
     /// The same, for the part that has the code.
-    pub fn find_fixes(&self, promise: Promise) {
+    pub fn find_fixes(&self, promise: PromiseId) {
         let store = &self.store;
         let mut system = fixes::RealSystem::of(&store.scenario);
         if let Some(place) = self.last_preset().get() {
             system = system.preferring(&presets()[place].id);
         }
         let search =
-            fixes::FixSearch::new(&store.scenario, store.seed, promise).with_system(system);
+            fixes::FixSearch::for_promise(&store.scenario, store.seed, promise).with_system(system);
         self.search
             .start(Job::new(&store.scenario, store.seed, search));
     }
@@ -545,7 +545,7 @@ impl AppContext {
     }
 
     /// Calls `look` with the results for a promise in this run. Returns `None` if there was no search for it.
-    pub fn found<T>(&self, promise: Promise, look: impl FnOnce(&Job) -> T) -> Option<T> {
+    pub fn found<T>(&self, promise: PromiseId, look: impl FnOnce(&Job) -> T) -> Option<T> {
         let store = &self.store;
         self.search.with(&store.scenario, store.seed, promise, look)
     }

@@ -18,7 +18,7 @@ const REST_MS: u32 = 250;
 #[component]
 pub fn Offer(props: &AppProps) -> Html {
     let (app, store) = (&props.app, props.app.store());
-    let promise = app.with_lit(|_, _, lit| lit?.promise.standard());
+    let promise = app.with_lit(|_, _, lit| Some(lit?.promise));
     // In an exercise, the fix is the answer. And once all fixes are listed, one list is enough.
     let promise = promise.filter(|_| store.scenario.goal.is_none() && !app.is_searching());
     let about = promise.map(|promise| (Arc::as_ptr(&store.scenario), store.seed, promise));

@@ -2,7 +2,7 @@
 
 use controls::searches::fixes::WorkProgress;
 use replication::fixes::Finding;
-use replication::promise::Promise;
+use replication::promise::PromiseId;
 use scene::FixRow;
 use web_sys::Element;
 use yew::prelude::*;
@@ -16,7 +16,7 @@ pub struct Props {
     /// The context.
     pub app: AppContext,
     /// The promise that was broken.
-    pub promise: Promise,
+    pub promise: PromiseId,
 }
 
 /// A button that starts the search, then its progress, then a row for each change.
@@ -135,7 +135,7 @@ pub fn Fixes(props: &Props) -> Html {
 }
 
 /// Opens the run with one of the changes.
-fn run_it(app: &AppContext, promise: Promise, number: usize) -> Callback<MouseEvent> {
+fn run_it(app: &AppContext, promise: PromiseId, number: usize) -> Callback<MouseEvent> {
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {
         if let Some(fix) = app.found(promise, |found| found.work().fix(number).clone()) {

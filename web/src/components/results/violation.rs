@@ -48,11 +48,7 @@ pub fn violation_card(app: &AppContext) -> Html {
             }
             <div class="row">
                 if !lit { <button type="button" onclick={show(told)}>{ "Show me" }</button> }
-                if let Some(promise) = violation.promise.standard() {
-                    <Fixes key={promise.name()} app={app.clone()} {promise}/>
-                } else {
-                    <p>{ "The search for fixes does not know this promise." }</p>
-                }
+                <Fixes key={violation.promise.name()} app={app.clone()} promise={violation.promise}/>
             </div>
             if so_far < all as usize {
                 <p>{ format!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>

@@ -10,10 +10,10 @@ mod groups;
 pub(crate) mod health;
 mod icons;
 mod past;
-mod queues;
+pub(crate) mod queues;
 mod sessions;
 mod storage;
-mod timers;
+pub(crate) mod timers;
 
 use replication::primitives::ids::WriteId;
 

@@ -5,6 +5,7 @@ use replication::primitives::ids::{Place, WriteId};
 use replication::run::{LogView, NodeView, Role};
 use replication::scenario::{Ack, Backlog, Visible};
 use replication::trace::{Kind, MessageKind};
+use replication::view::Waiting;
 
 use super::icons::Icon;
 use super::{Fate, Note, Piece};
@@ -76,19 +77,17 @@ fn backlog(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     })
 }
 
+/// Whether a write that waits at this node is behind a row lock. Such a write is in no log yet.
+pub(crate) fn is_locked(now: &Moment<'_>, node: &NodeView, waiting: &Waiting) -> bool {
+    let mut entries = node.logs.iter().flat_map(|log| &log.tail);
+    now.options().row_locks && waiting.have == 0 && entries.all(|it| it.write != waiting.write)
+}
+
 fn locked(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    // Such a write is in no log yet.
-    let waiting = node.waiting.iter().filter(|waiting| waiting.have == 0);
-    let writes = waiting.filter_map(|waiting| waiting.write);
-    let is_appended = |write: &WriteId| {
-        node.logs
-            .iter()
-            .flat_map(|log| &log.tail)
-            .any(|entry| entry.write == Some(*write))
-    };
-    let writes: Vec<WriteId> = writes.filter(|write| !is_appended(write)).collect();
+    let waiting = node.waiting.iter().filter(|it| is_locked(now, node, it));
+    let writes: Vec<WriteId> = waiting.filter_map(|waiting| waiting.write).collect();
     let note = Note::new("lock", Tone::Warn, &["waits for the lock", "waits"]).icon(Icon::Lock);
-    queue(now, note, &writes, "behind a lock").filter(|_| now.options().row_locks)
+    queue(now, note, &writes, "behind a lock")
 }
 
 /// Kafka: what is above the high watermark.

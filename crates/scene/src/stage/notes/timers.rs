@@ -147,7 +147,7 @@ fn silence(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 /// The time that a leader has to come back, once its connection has closed.
 fn crash(now: &Moment<'_>, leader: NodeId, watcher: NodeId) -> Option<Note> {
     let down_us = now.since_us(now.down_since_us(leader)?);
-    if !now.options().notice_crashes || is_cut(now, leader, watcher) {
+    if !notices_crash(now, leader, watcher) {
         return None;
     }
     let wait_us = now
@@ -165,6 +165,12 @@ fn crash(now: &Moment<'_>, leader: NodeId, watcher: NodeId) -> Option<Note> {
     ];
     let note = Note::new("timeout", Tone::Warn, &wordings).with(ring(down_us, wait_us));
     Some(note.said(format!("it has noticed that {name} crashed")))
+}
+
+/// Whether the leader is down, and `watcher` can tell because their connection has closed.
+pub(crate) fn notices_crash(now: &Moment<'_>, leader: NodeId, watcher: NodeId) -> bool {
+    let is_down = !now.nodes()[usize::from(leader.0)].up;
+    now.options().notice_crashes && is_down && !is_cut(now, leader, watcher)
 }
 
 /// A leader that misses a majority, before and after it steps down.
