@@ -10,8 +10,6 @@
     'display', 'opacity', 'fill', 'fill-opacity', 'stroke', 'stroke-opacity', 'stroke-width', 'stroke-dasharray',
     'stroke-linecap', 'stroke-linejoin', 'paint-order', 'font-family', 'font-weight',
   ];
-  /** The place in a GIF's palette that stands for a pixel that stays as it is. */
-  const SAME = 0;
 
   const script = /** @type {HTMLScriptElement} */ (document.currentScript);
   const given = script.dataset;
@@ -55,18 +53,14 @@
       const style = getComputedStyle(element);
       return Object.fromEntries(LOOKS.map((name) => [name, style.getPropertyValue(name)]));
     };
-    const palette = growingPalette();
-    const frames = [];
-    let before = new Uint32Array();
     for (let line = 0; line < lines.length; line += 2) {
       const picture = begin(lines[line + 1], 1);
       holder.replaceChildren(picture);
       document.body.append(holder);
       paint(picture, lookOf);
       holder.remove();
-      const pixels = new Uint32Array(context.getImageData(0, 0, canvas.width, canvas.height).data.buffer);
-      frames.push(frame(pixels, before, Number(lines[line]), palette));
-      before = pixels;
+      const pixels = new Uint8Array(context.getImageData(0, 0, canvas.width, canvas.height).data.buffer);
+      tell('frame', { pixels, width: canvas.width, ms: Number(lines[line]) });
       // The page goes on meanwhile. A timer would be slow while its tab is in the background.
       await new Promise((resolve) => {
         const { port1, port2 } = new MessageChannel();
@@ -74,90 +68,22 @@
         port2.postMessage(null);
       });
     }
-    const screen = [...pairs(canvas.width, canvas.height), 0xf7, 0, 0, ...palette.bytes()];
-    const [repeats, forEver] = [Uint8Array.of(0x21, 0xff, 11), Uint8Array.of(3, 1, 0, 0, 0)];
-    return new Blob(['GIF89a', Uint8Array.from(screen), repeats, 'NETSCAPE2.0', forEver, ...frames, ';'], { type: 'image/gif' });
+    const { file } = tell('end', { file: /** @type {Uint8Array<ArrayBuffer>} */ (undefined) });
+    if (!file) throw new Error('the page has made no GIF');
+    return new Blob([file], { type: 'image/gif' });
   }
 
-  /** A frame of a GIF. It has only the rectangle that has changed, and is transparent where nothing has. */
-  function frame(pixels, before, ms, palette) {
-    const changed = [];
-    for (let at = 0; at < pixels.length; at += 1) if (pixels[at] !== before[at]) changed.push(at);
-    if (changed.length === 0) changed.push(0);
-    const width = canvas.width;
-    const [top, bottom] = [changed[0], changed.at(-1)].map((at) => Math.floor(at / width));
-    const left = changed.reduce((least, at) => Math.min(least, at % width), width);
-    const wide = changed.reduce((most, at) => Math.max(most, at % width), 0) + 1 - left;
-    const places = new Uint8Array(wide * (bottom + 1 - top));
-    const known = palette.learn(changed.map((at) => pixels[at]));
-    for (const at of changed) places[(Math.floor(at / width) - top) * wide + (at % width) - left] = known.get(pixels[at]);
-    const keptAndTransparent = 0b101;
-    const bytes = [0x21, 0xf9, 4, keptAndTransparent, ...pairs(Math.round(ms / 10)), SAME, 0];
-    bytes.push(0x2c, ...pairs(left, top, wide, bottom + 1 - top), 0, 8);
-    const packed = lzw(places);
-    for (let at = 0; at < packed.length; at += 255) bytes.push(Math.min(255, packed.length - at), ...packed.slice(at, at + 255));
-    return Uint8Array.from([...bytes, 0]);
-  }
-
-  /** Numbers of two bytes, the lower one first. */
-  function pairs(...numbers) {
-    return numbers.flatMap((number) => [number & 0xff, number >> 8]);
-  }
-
-  /** One palette for all frames. `crates/picture/src/palette.rs` does the same, and explains its numbers. */
-  function growingPalette() {
-    const colours = [[0, 0, 0]];
-    const places = new Map();
-    const learn = (pixels) => {
-      const counts = new Map();
-      for (const pixel of pixels) counts.set(pixel, (counts.get(pixel) ?? 0) + 1);
-      for (const [pixel, count] of [...counts].sort((one, other) => other[1] - one[1])) {
-        const isFlat = count >= 64;
-        if (!isFlat && places.has(pixel)) continue;
-        const [red, green, blue] = [pixel & 0xff, (pixel >> 8) & 0xff, (pixel >> 16) & 0xff];
-        const distances = colours.map((other) => Math.hypot(red - other[0], green - other[1], blue - other[2]));
-        distances[SAME] = Infinity;
-        const least = Math.min(...distances);
-        const [forFlat, forEdge] = colours.length < 192 ? [0, 12 + colours.length / 8] : [6, 48];
-        const isNew = colours.length < 256 && least > (isFlat ? forFlat : forEdge);
-        places.set(pixel, isNew ? colours.push([red, green, blue]) - 1 : distances.indexOf(least));
-      }
-      return places;
-    };
-    return { learn, bytes: () => Array.from({ length: 256 }, (_, place) => colours[place] ?? colours[SAME]).flat() };
-  }
-
-  /** Compresses the places of pixels, as the GIF format asks. */
-  function lzw(places) {
-    const [CLEAR, END, CODES_MAX] = [256, 257, 4096];
-    const bytes = [];
-    const codes = new Map();
-    let [bits, held] = [0, 0];
-    // A code has as many bits as the highest one that a reader knows by then.
-    const put = (code) => {
-      bits |= code << held;
-      held += 32 - Math.clz32(END + codes.size);
-      for (; held >= 8; held -= 8, bits >>= 8) bytes.push(bits & 0xff);
-    };
-    put(CLEAR);
-    let code = places[0];
-    for (const place of places.subarray(1)) {
-      const longer = codes.get((code << 8) | place);
-      if (longer === undefined) {
-        put(code);
-        codes.set((code << 8) | place, END + 1 + codes.size);
-        if (END + codes.size === CODES_MAX - 2) {
-          put(CLEAR);
-          codes.clear();
-        }
-      }
-      code = longer ?? place;
-    }
-    put(code);
-    // A reader adds a code after the last one, too.
-    codes.set(-1, 0);
-    put(END);
-    return [...bytes, bits];
+  /**
+   * Sends an event to the page's program, which encodes the GIF.
+   * @template {object} T
+   * @param {string} type
+   * @param {T} fields
+   * @returns {T} the fields, as the program has left them
+   */
+  function tell(type, fields) {
+    const event = Object.assign(new Event(type), fields);
+    script.dispatchEvent(event);
+    return event;
   }
 
   /**

@@ -5,9 +5,7 @@
 
 #![forbid(unsafe_code)]
 
-mod animation;
 mod fonts;
-mod palette;
 mod sheets;
 mod style;
 
@@ -15,6 +13,7 @@ use resvg::tiny_skia::{Pixmap, Transform};
 use resvg::usvg::Tree;
 
 use animation::Animation;
+pub use animation::Timing;
 use fonts::Fonts;
 pub use sheets::Theme;
 use style::{Styled, Styler};
@@ -24,15 +23,6 @@ pub struct Painter {
     styler: Styler,
     fonts: Fonts,
     scale: f32,
-}
-
-/// When a frame of a GIF is shown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Timing {
-    /// For how long, in milliseconds.
-    pub ms: u32,
-    /// Whether the frame has to be there. Others are left out if the file would become too large.
-    pub is_needed: bool,
 }
 
 impl Painter {
@@ -94,7 +84,8 @@ impl Painter {
                     self.paint(&styled.with(layer), &mut pixels)?;
                     painted.push((layer.clone(), pixels));
                 }
-                animation.show(&painted.last().ok_or("the drawing is empty")?.1);
+                let (_, pixels) = painted.last().ok_or("the drawing is empty")?;
+                animation.show(pixels.data(), pixels.width() as usize);
             }
             animation.wait(*timing);
         }

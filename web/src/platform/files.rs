@@ -5,12 +5,13 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use ::exports::Format;
+use animation::{Animation, Timing};
 use controls::storage::files::file_name;
 use gloo_events::EventListener;
-use js_sys::Array;
+use js_sys::{Array, Reflect, Uint8Array};
 use replication::scenario::Scenario;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Blob, HtmlAnchorElement, Url};
+use web_sys::{Blob, Element, Event, HtmlAnchorElement, Url};
 use yew::Callback;
 
 use crate::app::context::AppContext;
@@ -171,6 +172,7 @@ fn paint(given: &[(&str, &str)], name: &str, told: &Callback<String>) -> Result<
         Some(inside) => script.set_text_content(inside.text_content().as_deref()),
         None => script.set_attribute("src", PAINTER)?,
     }
+    encode_for(&script);
     for (event, words) in [("saved", "Saved."), ("error", REFUSED)] {
         let told = told.clone();
         EventListener::once(&script, event, move |_| told.emit(words.to_owned())).forget();
@@ -180,4 +182,29 @@ fn paint(given: &[(&str, &str)], name: &str, told: &Callback<String>) -> Result<
         .ok_or(JsValue::NULL)?
         .append_child(&script)?;
     Ok(())
+}
+
+/// Makes a GIF of the frames that the script paints. Each event `frame` has one, and the event `end` is given the file.
+fn encode_for(script: &Element) {
+    let animation = Rc::new(RefCell::new(Animation::new(&[])));
+    let growing = Rc::clone(&animation);
+    let frames = EventListener::new(script, "frame", move |frame: &Event| {
+        let field = |name: &str| Reflect::get(frame, &name.into()).unwrap_or_default();
+        let number = |name| field(name).as_f64().unwrap_or(1.0);
+        let pixels = field("pixels").unchecked_into::<Uint8Array>().to_vec();
+        let mut animation = growing.borrow_mut();
+        animation.show(&pixels, number("width") as usize);
+        animation.wait(Timing {
+            ms: number("ms") as u32,
+            is_needed: true,
+        });
+    });
+    let finish = move |end: &Event| {
+        drop(frames);
+        if let Ok(file) = animation.replace(Animation::new(&[])).finish() {
+            // Without a file, the script reports an error.
+            let _ = Reflect::set(end, &"file".into(), &Uint8Array::from(&file[..]));
+        }
+    };
+    EventListener::once(script, "end", finish).forget();
 }

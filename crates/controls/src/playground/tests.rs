@@ -212,8 +212,7 @@ fn each_lamp_has_a_case_from_every_setup_and_a_fix_for_it() {
                 && setup.mode != Mode::MultiLeader
             {
                 assert_eq!(case.notice, None, "{setup:?} {promise:?}");
-                let promise = promise.standard().expect("its lamp is always there");
-                assert!(best_fix(&case.round, run.as_ref(), promise.into()).is_some());
+                assert!(best_fix(&case.round, run.as_ref(), promise).is_some());
             }
         }
     }

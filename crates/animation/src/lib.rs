@@ -1,16 +1,28 @@
 //! Puts frames together as a small GIF. A frame has only the rectangle that has changed, and is transparent where nothing has.
 
-use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
-use resvg::tiny_skia::Pixmap;
+#![forbid(unsafe_code)]
 
-use crate::Timing;
-use crate::palette::{Palette, SAME};
+mod palette;
+
+use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
+
+use palette::{Palette, SAME};
 
 /// The size that a GIF aims to stay below, in bytes, if it has at most this many pixels. A larger one gets more.
 const BUDGET: (u64, u64) = (900_000, 800 * 640);
 /// A frame that is needed gets this many shares of the budget, because it has new words. Any other gets one.
 const NEEDED_SHARES: u64 = 8;
 
+/// When a frame of a GIF is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Timing {
+    /// For how long, in milliseconds.
+    pub ms: u32,
+    /// Whether the frame has to be there. Others are left out if the file would become too large.
+    pub is_needed: bool,
+}
+
+/// A GIF that is being made.
 pub struct Animation {
     palette: Palette,
     /// The frames so far, compressed.
@@ -22,6 +34,7 @@ pub struct Animation {
 }
 
 impl Animation {
+    /// An empty one. Only [`has_room_for`](Animation::has_room_for) needs the timings of the frames to come.
     pub fn new(timings: &[Timing]) -> Animation {
         Animation {
             palette: Palette::new(),
@@ -35,12 +48,12 @@ impl Animation {
     pub fn has_room_for(&self, timing: Timing) -> bool {
         let budget = BUDGET.0 * BUDGET.1.max(self.shown.0.len() as u64) / BUDGET.1;
         let spent: usize = self.frames.iter().map(|frame| frame.buffer.len()).sum();
-        timing.is_needed || spent as u64 <= budget * self.shares.0 / self.shares.1
+        timing.is_needed || spent as u64 <= budget * self.shares.0 / self.shares.1.max(1)
     }
 
-    /// Shows these pixels next.
-    pub fn show(&mut self, pixels: &Pixmap) {
-        let (new, width) = (pixels.data().as_chunks::<4>().0, pixels.width() as usize);
+    /// Shows these pixels next: red, green, blue and alpha of each, in rows of `width` pixels.
+    pub fn show(&mut self, pixels: &[u8], width: usize) {
+        let new = pixels.as_chunks::<4>().0;
         // Nothing that is painted is transparent, so each pixel of the first frame is new.
         self.shown.0.resize(new.len(), [0; 4]);
         let rows = new
@@ -92,6 +105,10 @@ impl Animation {
         }
     }
 
+    /// The file.
+    ///
+    /// # Errors
+    /// If the frames do not fit the format.
     pub fn finish(self) -> Result<Vec<u8>, EncodingError> {
         let (pixels, width) = &self.shown;
         let height = pixels.len() / width;
@@ -115,8 +132,6 @@ fn shares(timing: Timing) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use resvg::tiny_skia::Color;
-
     use super::*;
 
     const MOTION: Timing = Timing {
@@ -125,14 +140,13 @@ mod tests {
     };
 
     /// A GIF of white frames that `change` has drawn on.
-    fn gif_of(count: usize, side: u32, change: impl Fn(usize, &mut [u8])) -> Vec<u8> {
+    fn gif_of(count: usize, side: usize, change: impl Fn(usize, &mut [u8])) -> Vec<u8> {
         let mut animation = Animation::new(&vec![MOTION; count]);
         for number in 0..count {
             if animation.has_room_for(MOTION) {
-                let mut pixels = Pixmap::new(side, side).unwrap();
-                pixels.fill(Color::WHITE);
-                change(number, pixels.data_mut());
-                animation.show(&pixels);
+                let mut pixels = vec![255; 4 * side * side];
+                change(number, &mut pixels);
+                animation.show(&pixels, side);
             }
             animation.wait(MOTION);
         }

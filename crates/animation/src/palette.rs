@@ -1,4 +1,4 @@
-//! The one palette of a GIF. It grows with the frames, so no frame has to be painted twice. `web/picture.js` does the same.
+//! The one palette of a GIF. It grows with the frames, so no frame has to be painted twice.
 //!
 //! A drawing has a few flat colours, which the palette gets exactly. All others are the soft edges between them.
 
