@@ -225,7 +225,14 @@ fn the_caption_agrees_with_the_notes_about_a_crash_and_a_lock() {
         said("postgresql", &unseen),
         said("postgresql-on", slow),
     ];
-    check(all.join("\n"), expect![[]]);
+    check(
+        all.join("\n"),
+        expect![[r#"
+        The manager has noticed the crash.
+        The followers have noticed the crash.
+        The manager has not noticed yet, or is asking the other replicas which writes they have.
+        L can’t say “done” yet: 1 copy has #1, and it needs 2 copies."#]],
+    );
 }
 
 #[test]
