@@ -10,7 +10,7 @@ use replication::promise::{Promise, PromiseId, State};
 use replication::scenario::Scenario;
 use scene::{FixRow, fix_rows};
 use serde::Serialize;
-use serde_json::Value as Json;
+use serde_json::{Value as Json, json};
 use text::number::grouped;
 
 use crate::lookahead::Lookahead;
@@ -96,6 +96,7 @@ impl Fixes {
         seed: u64,
         asked: Option<PromiseId>,
     ) -> Self {
+        let scenario = &watching(scenario, asked);
         let before = fixes::trial(scenario, seed);
         let broken = PromiseId::all().filter(|promise| {
             before.standing(*promise).state == State::Broken
@@ -138,6 +139,17 @@ impl Fixes {
             asked,
         }
     }
+}
+
+/// The same scenario, in which the promise that was asked for is judged.
+fn watching(scenario: &Arc<Scenario>, asked: Option<PromiseId>) -> Arc<Scenario> {
+    let unwatched = asked.filter(|asked| !scenario.watches(*asked));
+    let changed = unwatched.and_then(|asked| {
+        let watched = scenario.promises().filter(|it| it.standard().is_none());
+        let watched = Vec::from_iter(watched.chain([asked]));
+        scenario.with("/watch", json!(watched)).ok()
+    });
+    changed.map_or_else(|| Arc::clone(scenario), Arc::new)
 }
 
 /// The system of the last preset that `--set` or the file names. Without one, the settings have to tell.

@@ -49,6 +49,21 @@ fn fixes_tries_what_would_keep_it() {
 }
 
 #[test]
+fn fixes_judges_the_promise_that_it_is_asked_for() {
+    let arguments = [
+        "fixes",
+        "the-lost-done",
+        "--promise",
+        "at_most_once",
+        "--json",
+    ];
+    let report: Json = serde_json::from_str(&replicascope(&arguments, b"").stdout).expect("JSON");
+    let best = &report["tried"]["at_most_once"][0];
+    assert_eq!(best["fix"]["id"], "idempotency_key");
+    assert_eq!(best["finding"], "holds");
+}
+
+#[test]
 fn commands_that_leave_it_out_say_so() {
     for (_, story) in stories("broken") {
         let note = single_runs_only(&story).expect("a note");

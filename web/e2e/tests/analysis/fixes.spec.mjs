@@ -240,3 +240,9 @@ test('with a preset, a fix names the real setting, or says that the system has n
   await expect(fix('Read from a leader that a majority confirms')).toContainText('Not available in PostgreSQL');
   await axe();
 });
+
+test('a promise that only some stories watch has its fixes too', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#stuck-pool?at=broken');
+  await search(page);
+  await expect(page.locator('.fix.kept', { hasText: 'Connect again after a refusal' })).toContainText('The promise is kept in 1,000 of 1,000 runs');
+});
