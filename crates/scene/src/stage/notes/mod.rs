@@ -11,10 +11,10 @@ mod groups;
 pub(crate) mod health;
 mod icons;
 mod past;
-mod queues;
+pub(crate) mod queues;
 mod sessions;
 mod storage;
-mod timers;
+pub(crate) mod timers;
 mod vectors;
 
 use replication::primitives::ids::WriteId;
