@@ -12,7 +12,6 @@ use crate::syntax::{At, Word, Words};
 pub(crate) struct Cast {
     pub copies: Vec<String>,
     pub clients: Vec<String>,
-    /// Those that a client reads or writes.
     pub keys: Vec<String>,
     /// Nodes that hold no data.
     pub helpers: Vec<String>,
@@ -86,7 +85,7 @@ impl Cast {
     }
 
     pub(super) fn key(&self, word: &Word) -> Result<String, TextError> {
-        Ok(self.keys[known(&self.keys, word, "a key that a client reads or writes")?].clone())
+        Ok(self.keys[known(&self.keys, word, "a key of this figure")?].clone())
     }
 
     pub(super) fn node(&self, word: &Word) -> Result<String, TextError> {

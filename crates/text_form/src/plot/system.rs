@@ -44,6 +44,15 @@ pub(super) fn plot(statements: &[At<Statement>]) -> Result<Plot, TextError> {
             }
         }
     }
+    for statement in statements {
+        if let Statement::Start(values) = &statement.it {
+            values.iter().try_for_each(|(key, _)| cast.add_key(key))?;
+        }
+    }
+    let (count, most) = (cast.copies.len(), *limits::REGIONS.end());
+    if system == System::ManyLeaders && !(2..=most).contains(&count) {
+        return Err(copies.span.error(format!("“leaders” takes 2 to {most} names, not {count}")));
+    }
     let fails_over =
         |it: &At<Statement>| matches!(it.it, Statement::Wait | Statement::Node(_, Fault::TakeOver));
     let has_manager = system == System::OneLeader
@@ -175,11 +184,10 @@ pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<()
     if plot.system == System::Leaderless {
         let is_routed =
             |it: &At<Statement>| matches!(&it.it, Statement::Operation(it) if it.via.is_some());
-        let protocol = &mut plot.document["protocol"];
         // A version vector counts the writes that each replica has coordinated.
         if statements.iter().any(is_routed) || has_word(statements, "version vectors") {
-            protocol["coordinator"] = "node".into();
-            plot.document["reads"] = json!({ "policy": "nearest" });
+            plot.document["protocol"]["coordinator"] = "node".into();
+            choose_coordinators(plot);
         }
         if !has_word(statements, "sloppy quorum") {
             plot.document["protocol"]["doubt_after_ms"] = 60_000.into();
@@ -216,6 +224,21 @@ pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<()
             .span
             .error("a line with “set” has replaced this event")),
         None => Ok(()),
+    }
+}
+
+/// Without `via`, a request goes to the first copy that its line names, or to where the client's last one went.
+fn choose_coordinators(plot: &mut Plot) {
+    let mut last = vec![json!(plot.cast.copies[0]); plot.cast.clients.len()];
+    for event in &plot.events {
+        let Event::Operation(it) = &event.it else { continue };
+        let client = usize::from(it.op.client.0);
+        let step = &mut plot.document["clients"][client]["does"][it.op.number as usize];
+        let reached = it.reaching.as_ref().and_then(|copies| copies.it.first());
+        let reached = reached.map(|copy| json!(plot.cast.name(copy.it)));
+        let named = step.get("via").or(step.pointer("/ask/0")).cloned().or(reached);
+        last[client] = named.unwrap_or_else(|| last[client].take());
+        step["via"] = last[client].clone();
     }
 }
 

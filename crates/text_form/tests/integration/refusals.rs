@@ -50,7 +50,7 @@ fn errors() {
         (QUORUM, "Alice writes x = 1 reaching Paris"),
         (QUORUM, "Alice writes x = 99999999999999999"),
         (QUORUM, "Oslo writes x = 1"),
-        (QUORUM, "Bob reads y"),
+        (QUORUM, "Bob reads x; Pune has y = 1"),
         (QUORUM, "Bob reads x, y gets 0"),
         (QUORUM, "Bob reads x; w 4"),
         (QUORUM, "Bob reads x from Oslo; r 2"),
