@@ -94,7 +94,7 @@ impl Plan {
             (false, _) => 5.5 * m.small,
         };
         let columns = if copies.len() > LINE_MAX { 2.0 } else { 1.0 };
-        let far_w = (columns * (self.size.x + notes_w)).min(0.56 * area.w);
+        let far_w = (columns * (self.size.x + notes_w.max(self.name_w()))).min(0.56 * area.w);
         let far = Rect::new(area.right() - far_w, area.y, far_w, area.h);
         let air = if cast.is_leaderless { 0.6 * m.gap } else { 0.0 };
         self.grid(far.inset(0.0, air), copies, true);
@@ -199,11 +199,23 @@ impl Plan {
         }
     }
 
+    /// The room that the names of replicas need beside their bodies. The usual names need none of their own.
+    fn name_w(&self) -> f64 {
+        let Layout { metrics, cast, .. } = &self.layout;
+        match cast.replica_name_chars {
+            0..=3 => 0.0,
+            chars => 0.66 * metrics.name * chars.min(14) as f64 + 1.2 * metrics.gap,
+        }
+    }
+
     /// The room for a node's body in its cell.
     fn room(&self, cell: Rect, node: usize, is_beside: bool) -> Rect {
         let m = &self.layout.metrics;
         if is_beside {
-            let w = cell.w - (0.4 * cell.w).min(5.0 * m.small);
+            let w = cell.w
+                - (0.4 * cell.w)
+                    .min(5.0 * m.small)
+                    .max(self.name_w().min(0.55 * cell.w));
             // The outlines of two quorums pass between neighbours.
             let air = if self.layout.cast.is_leaderless {
                 1.0

@@ -16,6 +16,8 @@ pub struct Cast {
     pub clients: usize,
     /// How many characters the longest name of a client has.
     pub name_chars: usize,
+    /// The same for replicas.
+    pub replica_name_chars: usize,
     /// Whether no replica leads.
     pub is_leaderless: bool,
     /// Whether each region has a leader, its first node.
@@ -48,10 +50,8 @@ impl Cast {
             replicas: usize::from(structure.nodes),
             extras: usize::from(structure.managers) + usize::from(draws_proxy(scenario)),
             clients: scenario.clients.len(),
-            name_chars: names
-                .clients
-                .iter()
-                .fold(0, |most, name| most.max(name.chars().count())),
+            name_chars: longest(&names.clients),
+            replica_name_chars: longest(&names.nodes[..usize::from(structure.nodes)]),
             is_leaderless: structure.kind == ProtocolKind::Leaderless,
             has_many_leaders: structure.kind == ProtocolKind::MultiLeader,
             keys: usize::from(structure.keys),
@@ -75,6 +75,13 @@ impl Cast {
     pub fn is_a_pair(&self) -> bool {
         self.has_many_leaders && self.replicas == 2
     }
+}
+
+/// How many characters the longest name has.
+fn longest(names: &[String]) -> usize {
+    names
+        .iter()
+        .fold(0, |most, name| most.max(name.chars().count()))
 }
 
 /// Whether the stage draws a proxy.

@@ -5,7 +5,7 @@ use scene::{beats, caption, log_words, stage, text_twin, told_lines};
 use serde_json::json;
 
 use crate::common::Watched;
-use crate::common::reading::can_be_read;
+use crate::common::reading::{can_be_read, texts};
 
 fn figure() -> Scenario {
     Scenario::from_document(json!({
@@ -82,6 +82,21 @@ fn long_names_fit_on_every_stage() {
                 &stage(watched.run(), &watched.index, width, height, None),
                 kind,
             );
+        }
+    }
+}
+
+#[test]
+fn names_of_a_usual_length_are_not_cut_short() {
+    let followers = Scenario::from_document(json!({
+        "version": 1, "title": "Followers",
+        "protocol": { "kind": "single_leader", "names": ["Leader", "Follower 1", "Follower 2"] },
+        "clients": [{ "name": "Alice", "does": [{ "write": { "x": 1 } }] }],
+    }));
+    let watched = Watched::of(followers.expect("valid")).at_ms(300);
+    for (width, height) in [(360.0, 420.0), (700.0, 380.0), (1200.0, 600.0)] {
+        for node in stage(watched.run(), &watched.index, width, height, None).nodes {
+            assert_eq!(texts(&node.shapes, "name"), [&*node.name], "{width}");
         }
     }
 }
