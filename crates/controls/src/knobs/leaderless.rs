@@ -6,10 +6,7 @@ use super::parts::{Board, Knob, KnobChange, fold};
 use crate::editing::reshape::Reshape;
 
 pub fn knobs(board: &Board) -> Vec<Knob> {
-    let mut knobs = vec![
-        board.knob(&fields::REPAIR),
-        board.knob(&fields::COORDINATOR),
-    ];
+    let mut knobs = vec![board.knob(&fields::REPAIR), coordinator(board)];
     if board.structure().regions > 1 {
         knobs.push(board.knob(&fields::WRITE_QUORUM));
         knobs.push(board.knob(&fields::READ_QUORUM));
@@ -30,7 +27,11 @@ pub fn folded(board: &Board) -> Vec<Knob> {
     }
     let versions = board.structure().versions;
     let named = fields::VERSIONS.name_of(versions).unwrap_or_default();
-    others.push(Knob::Choice(board.choice(&fields::VERSIONS, named)));
+    let mut choice = board.choice(&fields::VERSIONS, named);
+    if board.scenario.clients_coordinate() {
+        choice.changes[1] = both("node", "dotted");
+    }
+    others.push(Knob::Choice(choice));
     others.push(board.knob(&fields::ANTI_ENTROPY_MS));
     // Version vectors have no time stamps, so tombstones can't expire.
     if versions == Versions::Timestamps {
@@ -48,6 +49,22 @@ pub fn folded(board: &Board) -> Vec<Knob> {
         fold("Stand-ins and hints", stand_ins),
         fold("Versions, repair, disks", others),
     ]
+}
+
+fn coordinator(board: &Board) -> Knob {
+    let mut choice = board.choice(&fields::COORDINATOR, board.chosen(&fields::COORDINATOR));
+    if board.structure().versions == Versions::Dotted {
+        choice.changes[2] = both("client", "timestamps");
+    }
+    Knob::Choice(choice)
+}
+
+/// Clients that coordinate can't have version vectors. So whoever chooses one of the two gives up the other.
+fn both(coordinator: &str, versions: &str) -> KnobChange {
+    KnobChange::Renew(vec![
+        (fields::COORDINATOR.pointer.to_owned(), coordinator.into()),
+        (fields::VERSIONS.pointer.to_owned(), versions.into()),
+    ])
 }
 
 fn quorum(board: &Board) -> Knob {

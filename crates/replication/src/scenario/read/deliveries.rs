@@ -2,11 +2,14 @@
 
 use super::places;
 use super::reader::{Object, Read};
+use crate::primitives::ids::Place;
 use crate::primitives::names::MessageKind;
+use crate::primitives::ordered::Ordered;
 use crate::primitives::time::SimTime;
 use crate::scenario::fields::objects;
 use crate::scenario::limits;
 use crate::scenario::{Delivery, Names};
+use crate::trace::{Kind, Record, Seq};
 
 /// Reads them. No message can be named twice.
 pub(crate) fn read(root: &Object<'_>, names: &Names) -> Read<Vec<Delivery>> {
@@ -40,6 +43,38 @@ pub(crate) fn read(root: &Object<'_>, names: &Names) -> Read<Vec<Delivery>> {
         deliveries.push(delivery);
     }
     Ok(deliveries)
+}
+
+impl Delivery {
+    /// Each message that these records send, with the entry of `deliveries` that names it and leaves its arrival as it is.
+    /// The records are those of a run, from its start.
+    pub fn of_each_sent(records: &[Record]) -> impl Iterator<Item = (Seq, Delivery)> {
+        let mut counted: Ordered<(Place, Place, MessageKind), u32> = Ordered::default();
+        records.iter().filter_map(move |record| {
+            let Kind::Sent {
+                from,
+                to,
+                message,
+                arrives,
+                ..
+            } = record.kind
+            else {
+                return None;
+            };
+            let number = counted.or_insert((from, to, message), 0);
+            *number += 1;
+            Some((
+                record.seq,
+                Delivery {
+                    from,
+                    to,
+                    message,
+                    number: *number,
+                    arrives,
+                },
+            ))
+        })
+    }
 }
 
 #[cfg(test)]
