@@ -20,7 +20,7 @@ fn cities(kind: &str, does: Json) -> Scenario {
         "protocol": { "kind": kind, "names": CITIES },
         "clients": [{ "name": "Alice", "does": does }],
     }))
-    .unwrap()
+    .expect("valid")
 }
 
 /// Alice's write reaches Oslo and Lima, and Bob asks Pune.
@@ -35,7 +35,7 @@ fn read_that_misses() -> Scenario {
         ],
         "deliveries": [{ "message": "store", "from": "Alice", "to": "Pune", "at_ms": 900 }],
     }))
-    .unwrap()
+    .expect("valid")
 }
 
 fn finished(scenario: &Scenario, seed: u64) -> Box<dyn Run> {
@@ -59,7 +59,10 @@ fn seen(scenario: &Scenario, seed: u64) -> Vec<String> {
 }
 
 fn refusal(scenario: &Scenario, pointer: &str, value: Json) -> String {
-    scenario.with(pointer, value).unwrap_err().to_string()
+    scenario
+        .with(pointer, value)
+        .expect_err("refused")
+        .to_string()
 }
 
 #[test]
