@@ -29,7 +29,60 @@ pub fn vary(document: &mut Json, seed: u64) {
     }
     if protocol["kind"] == "single_leader" && seed % 7 == 3 {
         chain(document, seed / 7);
+    } else if protocol["kind"] == "multi_leader" && seed % 3 == 1 {
+        conversation(document);
     }
+}
+
+/// With three regions: one client asks, one answers, and one listens where the questions arrive late.
+fn conversation(document: &mut Json) {
+    let regions = [0, 1, 2].map(|region| document["regions"][region]["name"].clone());
+    if regions[2].is_null() {
+        return;
+    }
+    let steps = |round: fn(u32) -> [Json; 2]| (0..8).flat_map(round).collect::<Vec<Json>>();
+    let clients = [
+        (
+            "Asker",
+            steps(|n| {
+                [
+                    json!({ "wait_ms": 200, "write": { "question": n } }),
+                    json!({ "read": ["answer"] }),
+                ]
+            }),
+        ),
+        (
+            "Answerer",
+            steps(|n| {
+                [
+                    json!({ "wait_ms": 200, "read": ["question"] }),
+                    json!({ "write": { "answer": n } }),
+                ]
+            }),
+        ),
+        (
+            "Listener",
+            steps(|_| {
+                [
+                    json!({ "wait_ms": 200, "read": ["answer"] }),
+                    json!({ "read": ["question"] }),
+                ]
+            }),
+        ),
+    ];
+    for ((name, does), region) in clients.into_iter().zip(&regions) {
+        let client =
+            json!({ "name": name, "region": region, "read_policy": "leader", "does": does });
+        document["clients"]
+            .as_array_mut()
+            .expect("a list")
+            .push(client);
+    }
+    let slow = json!({ "at_ms": 50, "slow": regions[0], "from": regions[2], "by_ms": 500 });
+    document["script"]
+        .as_array_mut()
+        .expect("a list")
+        .push(slow);
 }
 
 fn chain(document: &mut Json, number: u64) {

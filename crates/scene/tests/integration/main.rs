@@ -12,5 +12,6 @@ mod pictures;
 mod screens;
 mod stage;
 mod timeline;
+mod vectors;
 mod victims;
 mod words;

@@ -50,7 +50,7 @@ const TERMS = [
   ['anti entropy', 'anti-entropy', 'anti-entropy'],
   ['tombstones', 'deleted-and-back', 'tombstone'],
   ['happens-before', 'the-answer-overtakes', 'happens-before'],
-  ['chain replication', null, 'chain replication'],
+  ['chain replication', 'chain', 'chain replication'],
   ['Merkle trees', null, 'Merkle tree'],
   ['2PC', null, 'two-phase commit'],
   ['write skew', null, 'serializability'],

@@ -591,6 +591,10 @@ impl Cause {
                 f,
                 "{write} had reached {replica}, but an entry before it had not"
             ),
+            Cause::Persisting { .. } if case.scenario.delivers_causally() => write!(
+                f,
+                "{write} had reached {replica}, but still waited for an earlier write or for the disk"
+            ),
             Cause::Persisting { .. } => write!(
                 f,
                 "{write} had reached {replica}, but was not on its disk yet"

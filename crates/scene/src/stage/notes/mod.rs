@@ -33,6 +33,9 @@ pub(super) use groups::outline_in_sync_set;
 /// A stage has one note for so many square pixels. More would hide the copies on a phone.
 const AREA_PER_NOTE: f64 = 45_000.0;
 
+/// The places for notes that vectors leave free. So a phone has only one or two of them.
+const KEPT_FROM_VECTORS: usize = 2;
+
 /// One mechanism at one copy or person.
 pub(crate) struct Note {
     /// What it is about: its class in style sheets and tests.
@@ -176,10 +179,11 @@ pub(super) fn draw(
         .into_iter()
         .flat_map(|is_vector| (0..ranks).map(move |rank| (is_vector, rank)));
     for (is_vector, rank) in turns {
+        let kept = if is_vector { KEPT_FROM_VECTORS } else { 0 };
         for (owner, notes) in notes.iter().enumerate() {
             if let Some(note) = notes
                 .get(rank)
-                .filter(|note| left > 0 && (note.subject == "vector") == is_vector)
+                .filter(|note| left > kept && (note.subject == "vector") == is_vector)
             {
                 let shapes = room.place(owner, note);
                 left -= usize::from(!shapes.is_empty());
