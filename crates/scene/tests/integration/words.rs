@@ -857,36 +857,36 @@ fn what_happens_in_other_systems_is_told_step_by_step() {
             700 ms Tokyo’s clock is 20 ms ahead from now on.
             800 ms Virginia and Tokyo are cut off from each other.
             811 ms Alice sets title to Blue (#2).
-            822 ms Virginia stored #2.
+            822 ms Virginia stored #2: Blue [Virginia 2].
             822 ms Virginia says “done” for #2.
             832 ms Alice hears “done” for #2.
-            850 ms Virginia 1 stored #2.
+            850 ms Virginia 1 stored #2: Blue [Virginia 2].
             850 ms Bob sets title to Red (#3).
-            861 ms Tokyo stored #3.
+            861 ms Tokyo stored #3: Red [Virginia 1, Tokyo 1].
             861 ms Tokyo says “done” for #3.
             871 ms Bob hears “done” for #3.
             914 ms The message with #2 from Virginia to Tokyo was lost: the link is cut.
-            927 ms Tokyo 1 stored #3.
+            927 ms Tokyo 1 stored #3: Red [Virginia 1, Tokyo 1].
             942 ms The message with #3 from Tokyo to Virginia was lost: the link is cut.
             1.214 s The message with #2 from Virginia to Tokyo was lost: the link is cut.
             1.243 s The message with #3 from Tokyo to Virginia was lost: the link is cut.
             1.400 s All links work again.
-            1.608 s Tokyo stored #2.
+            1.608 s Tokyo stored #2: Blue [Virginia 2].
             1.608 s At Tokyo, #3 and #2 of title are in conflict, as neither had seen the other: both stay, side by side.
-            1.626 s Virginia stored #3.
+            1.626 s Virginia stored #3: Red [Virginia 1, Tokyo 1].
             1.626 s At Virginia, #2 and #3 of title are in conflict, as neither had seen the other: both stay, side by side.
-            1.657 s Virginia 1 stored #3.
-            1.672 s Tokyo 1 stored #2.
+            1.657 s Virginia 1 stored #3: Red [Virginia 1, Tokyo 1].
+            1.672 s Tokyo 1 stored #2: Blue [Virginia 2].
             2.332 s Alice reads title.
             2.342 s Virginia looked up title: Blue (#2).
             2.342 s Virginia looked up title: Red (#3).
-            2.352 s Alice sees title: Blue (#2), from Virginia.
-            2.352 s Alice sees title: Red (#3), from Virginia.
+            2.352 s Alice sees title: Blue (#2), from Virginia. Its version is [Virginia 2].
+            2.352 s Alice sees title: Red (#3), from Virginia. Its version is [Virginia 1, Tokyo 1].
             2.371 s Bob reads title.
             2.381 s Tokyo looked up title: Blue (#2).
             2.381 s Tokyo looked up title: Red (#3).
-            2.391 s Bob sees title: Blue (#2), from Tokyo.
-            2.391 s Bob sees title: Red (#3), from Tokyo.
+            2.391 s Bob sees title: Blue (#2), from Tokyo. Its version is [Virginia 2].
+            2.391 s Bob sees title: Red (#3), from Tokyo. Its version is [Virginia 1, Tokyo 1].
 
             0 ms C crashes; its memory is gone.
             0 ms Ann sets cart to milk (#1).
