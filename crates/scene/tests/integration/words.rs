@@ -9,6 +9,7 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::{Ack, ProtocolKind, ReadPolicy, Scenario};
 use replication::trace::Seq;
+use replication::trace::{Detail, DetailKind};
 use scene::timeline::MarkerKind;
 use scene::{
     ack_words, caption, discarded_writes, event_words, foremost_event, is_quiet, log_words,
@@ -43,7 +44,12 @@ fn every_record_that_is_not_quiet_has_a_sentence() {
         let run = watched.run();
         for record in run.records() {
             let words = event_words(run, &watched.index, record.seq);
-            let quiet = is_quiet(record, run.records());
+            // A message whose write has to wait is told, which only the details show.
+            let waits = |detail: &Detail| {
+                detail.cause == Some(record.seq)
+                    && matches!(detail.kind, DetailKind::HeldBack { .. })
+            };
+            let quiet = is_quiet(record, run.records()) && !run.details().iter().any(waits);
             assert_eq!(words.is_none(), quiet, "{name}: {record:?}");
             if let Some(words) = words {
                 assert!(words.ends_with('.'), "{name}: {words}");
