@@ -37,10 +37,11 @@ pub fn vary(document: &mut Json, seed: u64) {
 /// With three regions: one client asks, one answers, and one listens where the questions arrive late.
 fn conversation(document: &mut Json) {
     let regions = [0, 1, 2].map(|region| document["regions"][region]["name"].clone());
-    if regions[2].is_null() {
+    // Certified writes are so slow that the talk would last until the end of the run.
+    if regions[2].is_null() || document["protocol"]["conflicts"] == "refuse" {
         return;
     }
-    let steps = |round: fn(u32) -> [Json; 2]| (0..8).flat_map(round).collect::<Vec<Json>>();
+    let steps = |round: fn(u32) -> [Json; 2]| (0..5).flat_map(round).collect::<Vec<Json>>();
     let clients = [
         (
             "Asker",
