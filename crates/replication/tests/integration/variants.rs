@@ -16,13 +16,16 @@ fn document(protocol: Json, more: Json) -> Json {
     let mut document = json!({
         "version": 1, "title": "T", "protocol": protocol, "network": { "jitter": 1, "replication_lag_ms": 10 },
     });
-    let fields = document.as_object_mut().unwrap();
-    fields.extend(more.as_object().unwrap().clone());
+    let fields = document.as_object_mut().expect("an object");
+    fields.extend(more.as_object().expect("an object").clone());
     document
 }
 
 fn ran(document: Json) -> Box<dyn Run> {
-    let mut run = run::open(Arc::new(Scenario::from_document(document).unwrap()), 1);
+    let mut run = run::open(
+        Arc::new(Scenario::from_document(document).expect("valid")),
+        1,
+    );
     run.seek(SimTime(u64::MAX));
     run
 }

@@ -53,7 +53,7 @@ const ORDERS: &[Order] = &[
     Order {
         name: "exports",
         rows: &[
-            &["row", "kinds", "clocks"],
+            &["row", "kinds"],
             &["rows"],
             &["trace", "csv", "shiviz", "edn", "log"],
         ],
