@@ -13,5 +13,6 @@ mod pins;
 mod screens;
 mod stage;
 mod timeline;
+mod vectors;
 mod victims;
 mod words;
