@@ -297,7 +297,7 @@ fn table(text: &str, mut file: File) -> Result<History, ParseError> {
     let table = csv::table(text, |line, fields| file.operation(line, fields))?;
     file.doubts = table.doubts;
     file.rounded = table.rounded;
-    file.unused = table.unused;
+    file.unused.take_names(table.unused);
     file.history()
 }
 

@@ -35,6 +35,11 @@ impl Unused {
         }
     }
 
+    /// Replaces the names with those of another one.
+    pub(super) fn take_names(&mut self, other: Unused) {
+        self.names = other.names;
+    }
+
     /// A sentence that names them; `None` if there are none.
     pub(crate) fn said(&self) -> Option<String> {
         let names = self.names.iter().take(NAMED_MAX).map(|name| quoted(name));

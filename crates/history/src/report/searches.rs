@@ -70,7 +70,7 @@ impl<'a> Searches<'a> {
             no.flatten().map(Decided::from).or_else(|| {
                 let is_simple = !transactions::has_any(&history.operations);
                 let order =
-                    is_simple.then(|| sequential::easy_order(history, self.budget.steps / 8));
+                    is_simple.then(|| sequential::easy_order(history, self.budget.steps / 64));
                 order.flatten().map(Decided::by)
             })
         });

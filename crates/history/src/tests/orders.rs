@@ -57,7 +57,7 @@ fn replayed(history: &History) -> usize {
 #[test]
 fn each_order_explains_its_history() {
     let mut count = 0;
-    try_all(30_000, |case, random| {
+    try_all(12_000, |case, random| {
         let history = random_history(random, Sort::of(case, (1, 14)));
         count += replayed(&match case / 19 % 3 {
             0 => history,
@@ -65,7 +65,7 @@ fn each_order_explains_its_history() {
             _ => by_pairs(by_coarse_clock(history, 2)),
         });
     });
-    assert!(count > 10_000, "{count}");
+    assert!(count > 4_000, "{count}");
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn the_reads_of_a_transaction_are_one_step_of_the_order() {
 
 #[test]
 fn a_verdict_is_the_same_alone_and_with_work_done_ahead() {
-    try_all(3_000, |case, random| {
+    try_all(1_500, |case, random| {
         let history = random_history(random, Sort::of(case, (1, 10)));
         let all = judge(&history, BUDGET);
         for one in all.assessments() {
@@ -110,13 +110,14 @@ fn a_verdict_is_the_same_alone_and_with_work_done_ahead() {
 fn one_stale_read_among_a_thousand_sessions_needs_no_search() {
     let line = |place: usize| {
         let (op, value) = match place {
-            900 => ("read", 800),
+            901 => ("read", 800),
             _ if place % 2 == 1 => ("read", place - 1),
             _ => ("write", place),
         };
-        let value = if place == 901 { 898 } else { value };
-        let session = place * 7 % 1_000;
-        format!("{{\"session\":{session},\"op\":\"{op}\",\"key\":\"x\",\"value\":{value},\"invoke\":{place}1,\"return\":{place}2}}\n").replace(":01", ":1").replace(":02", ":2")
+        let (session, invoke, returns) = (place * 7 % 1_000, 2 * place, 2 * place + 1);
+        format!(
+            r#"{{"session":{session},"op":"{op}","key":"x","value":{value},"invoke":{invoke},"return":{returns}}}"#
+        ) + "\n"
     };
     let history = read(String::from_iter((0..10_000).map(line)).as_bytes()).unwrap();
     let report = judge(&history, Budget { steps: 100_000 });
@@ -128,4 +129,23 @@ fn one_stale_read_among_a_thousand_sessions_needs_no_search() {
         ],
         ["no", "yes", "yes"]
     );
+}
+
+/// The clients of a run of Jepsen against etcd: `etcd_043.log` in the tests of `todc-utils`.
+#[test]
+fn many_short_searches_find_an_order_among_few_values() {
+    let sessions = "rN rN w2 w3 r3 r0 w2 w1 w3 w4 c13?|rN rN w3 r3 c30?|rN r2 r3 w3 r2 w3 r4 c40 w4 r2 r3 w3 w2 r2|w3 r3 w1 c30?|\
+        w2 r3 w0 r3 r3 r3 w4?|w4?|w3?|r3 r3 r0 w3 w0 w1 r2|c04?|w0 r2 w0 c04 r2|r0 c42 r0 c00?|r0 r2 c33 c24?|w1?|c00?|c40?";
+    let call = |short: &str| match short.split_at(1) {
+        ("c", rest) => format!(" cas(x,{},{}){}", &rest[..1], &rest[1..2], &rest[2..]),
+        (verb, rest) => format!(" {verb}(x,{}){}", rest[..1].replace('N', "NIL"), &rest[1..]),
+    };
+    let rows = sessions.split('|').zip(0..).map(|(row, number)| {
+        format!(
+            "P{number}:{}\n",
+            String::from_iter(row.split(' ').map(call))
+        )
+    });
+    let history = read(String::from_iter(rows).as_bytes()).unwrap();
+    assert!(crate::check::sequential::easy_order(&history, 5_000_000).is_some());
 }

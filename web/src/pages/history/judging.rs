@@ -14,7 +14,8 @@ use crate::app::context::AppContext;
 use crate::app::drafts::HISTORY;
 use crate::components::widgets::text_file::FileError;
 use crate::pages::EXAMPLE_ADDRESS;
-use crate::platform::{self, use_listener};
+use crate::platform;
+use crate::platform::listeners::use_listener;
 use crate::workers::requests::{ExportedRun, JudgeHistory, Request};
 use crate::workers::worker::{self, Worker};
 

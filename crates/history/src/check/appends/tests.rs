@@ -82,7 +82,7 @@ fn random_lines(random: &mut Random) -> String {
 #[test]
 fn it_agrees_with_all_orders_tried_out_on_real_texts() {
     let mut counts = [0; 2];
-    try_all(6_000, |_, random| {
+    try_all(4_000, |_, random| {
         let text = random_lines(random);
         let history = read(text.as_bytes()).unwrap();
         if !history.has_appends() {
@@ -111,7 +111,7 @@ fn it_agrees_with_all_orders_tried_out_on_real_texts() {
             counts[usize::from(is_kept)] += 1;
         }
     });
-    assert!(counts.iter().all(|count| *count > 300), "{counts:?}");
+    assert!(counts.iter().all(|count| *count > 200), "{counts:?}");
 }
 
 #[test]

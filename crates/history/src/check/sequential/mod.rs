@@ -7,6 +7,7 @@
 //! The same search can also respect real time. Then it decides what is linearizable, if the clock is too
 //! coarse for simpler methods.
 
+use crate::check::graph::Graph;
 use crate::check::sequential::forced::Forced;
 use crate::check::sequential::lanes::Lanes;
 use crate::check::sequential::replay::Pace;
@@ -27,8 +28,8 @@ mod replay;
 #[cfg(test)]
 mod tests;
 
-/// How many steps the short search has for each operation, and besides.
-const SHORT_STEPS: (u64, u64) = (200, 200_000);
+/// How many steps a short search has for each operation.
+const SHORT_STEPS: u64 = 200;
 
 /// Judges all operations.
 pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
@@ -54,19 +55,43 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
 /// searches cost much more.
 pub(crate) fn easy_order(history: &History, steps: u64) -> Option<Vec<u32>> {
     guess::order(&history.operations, &history.initial).or_else(|| {
-        let (each, besides) = SHORT_STEPS;
-        let mut steps = Steps::new(steps.min(history.operations.len() as u64 * each + besides));
         let decided = by_parts(
             history,
-            &mut steps,
-            |operations, initial, steps| match find(operations, initial, steps) {
-                Found::Yes(order) => Decided::by(order),
-                // This ends the search. Its lines are never shown.
-                Found::No(_) | Found::Unknown => Verdict::No(Vec::new()).into(),
+            &mut Steps::new(steps),
+            |operations, initial, steps| {
+                // A `no` ends the search. Its lines are never shown.
+                let order = by_short_searches(operations, initial, steps);
+                order.map_or(Verdict::No(Vec::new()).into(), Decided::by)
             },
         );
         (decided.verdict == Verdict::Yes).then_some(decided.order)
     })
+}
+
+/// A search that takes a wrong turn early can need very long to come back. So many short ones find more than a long one.
+fn by_short_searches(
+    operations: &[Operation],
+    initial: &[ValueId],
+    steps: &mut Steps,
+) -> Option<Vec<u32>> {
+    let each = SHORT_STEPS * (operations.len() as u64 + 10);
+    steps.take(each).then_some(())?;
+    match find(operations, initial, &mut Steps::new(each)) {
+        Found::Yes(order) => return Some(order),
+        Found::No(_) => return None,
+        Found::Unknown => {}
+    }
+    let graph = Graph::of(operations);
+    let mut seeds = (0..).take_while(|_| steps.take(each));
+    seeds.find_map(|seed| {
+        replay::search(
+            &graph,
+            &[],
+            initial,
+            Pace::Shuffled(seed),
+            &mut Steps::new(each),
+        )
+    })?
 }
 
 /// Judges each part alone. Their orders follow each other.

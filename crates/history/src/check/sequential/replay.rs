@@ -18,6 +18,8 @@ pub(super) enum Pace {
     Any,
     /// An operation takes effect between its invocation and its return.
     RealTime,
+    /// Like `Any`, but this number decides what is tried first, and not the times.
+    Shuffled(u64),
 }
 
 /// The lines in the order of a replay that explains all operations, if there is one; `None` if the budget is too small.
@@ -51,7 +53,7 @@ pub(super) fn search(
                 done: replay.done.len(),
                 ways: ways.len(),
             });
-            ways.extend(replay.ways(steps));
+            ways.extend(replay.ways(pace, steps));
         }
         // Goes back to the last state with something left to try.
         loop {
@@ -344,7 +346,7 @@ impl<'a> Replay<'a> {
     }
 
     /// The operations to try next, the likeliest last.
-    fn ways(&self, steps: &mut Steps) -> impl Iterator<Item = u32> {
+    fn ways(&self, pace: Pace, steps: &mut Steps) -> impl Iterator<Item = u32> {
         steps.take((self.sessions.len() + self.unknown.len()) as u64);
         // The next operation of each session, even if something else must come before it.
         let next = self.sessions.iter().zip(&self.at);
@@ -359,17 +361,16 @@ impl<'a> Replay<'a> {
         let is_way = |node: &usize| {
             self.cells[*node].wrote.is_some() && self.is_possible(*node) && !self.is_fatal(*node)
         };
+        let rank = |node: usize| match pace {
+            Pace::Shuffled(seed) => mixed(mixed(seed ^ self.hash) ^ node as u64) as u32,
+            Pace::Any | Pace::RealTime => u32::MAX - self.nodes[node].begins,
+        };
         let mut ways: Vec<(bool, bool, u32, usize)> = Vec::new();
         for node in heads
             .iter()
             .filter(|node| is_way(node) && self.is_ready(**node))
         {
-            ways.push((
-                true,
-                is_awaited(node),
-                u32::MAX - self.nodes[*node].begins,
-                *node,
-            ));
+            ways.push((true, is_awaited(node), rank(*node), *node));
         }
         let mut tried: Vec<Cells> = Vec::new();
         for node in &self.unknown {
@@ -387,12 +388,7 @@ impl<'a> Replay<'a> {
             // Of equal operations, one is enough.
             if is_useful && !tried.contains(&cells) {
                 tried.push(cells);
-                ways.push((
-                    false,
-                    is_awaited(node),
-                    u32::MAX - self.nodes[*node].begins,
-                    *node,
-                ));
+                ways.push((false, is_awaited(node), rank(*node), *node));
             }
         }
         ways.sort_unstable();

@@ -1,7 +1,9 @@
 //! The pieces of a row: names, values, operations and bars.
 
 use winnow::ascii::{Caseless, digit0, digit1};
-use winnow::combinator::{alt, delimited, eof, not, opt, peek, preceded, separated, terminated};
+use winnow::combinator::{
+    alt, delimited, eof, not, opt, peek, preceded, repeat, separated, terminated,
+};
 use winnow::token::{one_of, take_till, take_while};
 use winnow::{Parser, Result};
 
@@ -203,15 +205,20 @@ pub(super) fn call<'a>(input: &mut &'a str) -> Result<Call<'a>> {
 
 /// The keys and the value of `x = y = 0`.
 fn assignment<'a>(input: &mut &'a str) -> Result<(Vec<&'a str>, Json)> {
-    let keys = separated(1.., terminated(word, (spaces, '=')), spaces);
-    (keys, preceded(spaces, value)).parse_next(input)
+    let keys = repeat(1.., terminated(word, (spaces, '=', spaces)));
+    (keys, value).parse_next(input)
 }
 
 /// A line such as `initially x = 0, y = 1`.
 pub(super) fn initial<'a>(input: &mut &'a str) -> Result<Vec<(Vec<&'a str>, Json)>> {
     let title = alt((Caseless("initially"), Caseless("initial"), Caseless("init")));
     let title = opt((title, not(word), spaces, opt(one_of([':', ','])), spaces));
-    delimited((spaces, title), separated(1.., assignment, gap), (gap, end)).parse_next(input)
+    delimited(
+        (spaces, title),
+        repeat(1.., terminated(assignment, gap)),
+        end,
+    )
+    .parse_next(input)
 }
 
 /// The number of a line such as `version 1`.
