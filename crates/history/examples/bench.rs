@@ -1,7 +1,7 @@
 //! Measures how long it takes to read and judge a history, and how much memory that needs.
 //!
 //! `bench KIND OPERATIONS KEYS FAULTS` makes a history and judges it. It prints one line of JSON. `KIND` is
-//! `register` or `lock`. With a last argument `write`, it prints the history instead.
+//! `register`, `crowd` (registers with 1,000 sessions) or `lock`. With a last argument `write`, it prints the history instead.
 
 // A benchmark needs the wall clock. Nothing else here may read it.
 #![allow(clippy::disallowed_types)]
@@ -12,6 +12,8 @@ use std::{env, fs, io};
 
 /// How many sessions use the registers, and how many use each lock.
 const SESSIONS: [u64; 2] = [10, 5];
+/// How many sessions a crowd has.
+const CROWD: u64 = 1_000;
 
 fn main() -> io::Result<()> {
     let given: Vec<String> = env::args().skip(1).collect();
@@ -29,7 +31,8 @@ fn main() -> io::Result<()> {
     };
     let mut write = |out: &mut dyn Write| match kind.as_str() {
         "lock" => history.locks(out, operations, keys, faults),
-        _ => history.registers(out, operations, keys, faults),
+        "crowd" => history.registers(out, CROWD, operations, keys, faults),
+        _ => history.registers(out, SESSIONS[0], operations, keys, faults),
     };
     if given.get(4).is_some() {
         return write(&mut BufWriter::new(io::stdout()));
@@ -98,6 +101,7 @@ impl History {
     fn registers(
         &mut self,
         out: &mut dyn Write,
+        sessions: u64,
         operations: u64,
         keys: u64,
         faults: u64,
@@ -107,7 +111,7 @@ impl History {
         let mut held = vec![[0; 20]; keys as usize];
         let every = operations / (faults + 1) + 1;
         for place in 1..=operations {
-            let session = place % SESSIONS[0];
+            let session = place % sessions;
             let (begins, ends) = self.span(session, place * 4 + 40, 4 * SESSIONS[0]);
             let key = self.below(keys) as usize;
             let (op, value) = match place % every {

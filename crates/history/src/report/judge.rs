@@ -12,7 +12,7 @@ use crate::check::sessions::{self, Context, Guarantee};
 use crate::check::touching::overlapping;
 use crate::check::{causal, sequential};
 use crate::proof::minimize::Shorter;
-use crate::{History, Operation, Steps};
+use crate::{Action, History, Operation, Steps};
 
 /// The session guarantees, in the order of a report.
 const GUARANTEES: [Guarantee; 4] = [
@@ -187,10 +187,15 @@ impl<'a> Judge<'a> {
         Some(match promise {
             Consistency::Linearizable => {
                 let proof = searches.timed().proof.as_ref();
-                with_length(
-                    self.linearizable().clone(),
+                match (
+                    self.linearizable(),
                     proof.and_then(|proof| said::linearizable(history, proof)),
-                )
+                ) {
+                    (Verdict::No(lines), None) if history.is_of_a_course() && proof.is_some() => {
+                        with_length(Verdict::No(with_overwritten(history, lines)), None)
+                    }
+                    (verdict, said) => with_length(verdict.clone(), said),
+                }
             }
             Consistency::Sequential if history.has_appends() => {
                 with_length(searches.sequential().clone(), None)
@@ -380,6 +385,33 @@ impl<'a> Judge<'a> {
         let all = [found, said::many(history, &verdict, *is_least)];
         (verdict, all.into_iter().flatten().reduce(Said::and))
     }
+}
+
+/// A proof, with the overwritten writes that its reads returned. It holds without them, but a student looks for them.
+fn with_overwritten(history: &History, lines: &[u32]) -> Vec<u32> {
+    let proof = || {
+        history
+            .operations
+            .iter()
+            .filter(|one| lines.contains(&one.line))
+    };
+    let overwritten = proof()
+        .take(PROOF_MAX.saturating_sub(lines.len()))
+        .filter_map(|read| {
+            let seen = read.saw()?;
+            let mut writes = history.operations.iter().rev();
+            let write = writes.find(|one| {
+                (one.key, one.action) == (read.key, Action::Write(seen))
+                    && one.ends.is_some_and(|ends| ends < read.begins)
+            })?;
+            proof()
+                .all(|one| (one.key, one.wrote()) != (read.key, Some(seen)))
+                .then_some(write.line)
+        });
+    let mut all: Vec<u32> = lines.iter().copied().chain(overwritten).collect();
+    all.sort_unstable();
+    all.dedup();
+    all
 }
 
 fn is_long(verdict: &Verdict) -> bool {

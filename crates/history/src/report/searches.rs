@@ -66,13 +66,13 @@ impl<'a> Searches<'a> {
             if history.has_appends() {
                 return None;
             }
-            let no = (history.operations.len() > LONG).then(|| causal::is_plainly_no(history));
-            no.flatten().map(Decided::from).or_else(|| {
-                let is_simple = !transactions::has_any(&history.operations);
-                let order =
-                    is_simple.then(|| sequential::easy_order(history, self.budget.steps / 64));
-                order.flatten().map(Decided::by)
-            })
+            let is_simple = !transactions::has_any(&history.operations);
+            let guessed = || sequential::guessed_order(&history.operations, &history.initial);
+            let no = || (history.operations.len() > LONG).then(|| causal::is_plainly_no(history));
+            let short = || sequential::short_order(history, self.budget.steps / 64);
+            (is_simple.then(guessed).flatten().map(Decided::by))
+                .or_else(|| no().flatten().map(Decided::from))
+                .or_else(|| is_simple.then(short).flatten().map(Decided::by))
         });
         easy.as_ref()
     }

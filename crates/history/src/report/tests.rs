@@ -1,9 +1,8 @@
 use trials::try_all;
 
 use super::*;
-use crate::read;
 use crate::tests::definitions::{Sort, by_coarse_clock, only, random_history};
-use crate::{Operation, ValueId};
+use crate::{Operation, ValueId, read};
 
 fn report_on(text: &str) -> Report {
     judge(&read(text.as_bytes()).unwrap(), Budget::default())

@@ -147,5 +147,5 @@ fn many_short_searches_find_an_order_among_few_values() {
         )
     });
     let history = read(String::from_iter(rows).as_bytes()).unwrap();
-    assert!(crate::check::sequential::easy_order(&history, 5_000_000).is_some());
+    assert!(crate::check::sequential::short_order(&history, 7_000_000).is_some());
 }

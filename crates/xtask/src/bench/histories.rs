@@ -10,7 +10,7 @@ use crate::shell;
 /// How many operations a history has.
 const OPERATIONS: [u32; 4] = [1_000, 10_000, 100_000, 1_000_000];
 
-/// Rows for registers and locks, with one or a hundred keys. The histories are correct, have one fault, or have a
+/// Rows for registers, also with a crowd of sessions, and for locks, with one or a hundred keys. The histories are correct, have one fault, or have a
 /// fault in every thousand operations.
 ///
 /// # Errors
@@ -20,6 +20,7 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
     for (kind, keys) in [
         ("register", 1),
         ("register", 100),
+        ("crowd", 1),
         ("lock", 1),
         ("lock", 100),
     ] {

@@ -10,7 +10,7 @@ use crate::check::lists::Lists;
 use crate::{Action, KeyId, Operation, ValueId};
 
 /// The lines in an order that explains them; `None` says nothing.
-pub(super) fn order(operations: &[Operation], initial: &[ValueId]) -> Option<Vec<u32>> {
+pub(crate) fn guessed_order(operations: &[Operation], initial: &[ValueId]) -> Option<Vec<u32>> {
     let count = operations.len();
     let cluster_of = clusters(operations, initial)?;
     let mut zones = vec![(u32::MAX, 0); count + initial.len()];

@@ -16,6 +16,7 @@ use crate::proof::evidence;
 use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict};
 
 pub(crate) use forced::without_causes;
+pub(crate) use guess::guessed_order;
 pub(crate) use installed::went_back;
 pub(crate) use overwritten::overwritten;
 
@@ -51,21 +52,18 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
     })
 }
 
-/// An order of the lines, if one is easy to find with at most so many steps. It settles the causal promises too, whose own
-/// searches cost much more.
-pub(crate) fn easy_order(history: &History, steps: u64) -> Option<Vec<u32>> {
-    guess::order(&history.operations, &history.initial).or_else(|| {
-        let decided = by_parts(
-            history,
-            &mut Steps::new(steps),
-            |operations, initial, steps| {
-                // A `no` ends the search. Its lines are never shown.
-                let order = by_short_searches(operations, initial, steps);
-                order.map_or(Verdict::No(Vec::new()).into(), Decided::by)
-            },
-        );
-        (decided.verdict == Verdict::Yes).then_some(decided.order)
-    })
+/// An order of the lines, if a few short searches find one.
+pub(crate) fn short_order(history: &History, steps: u64) -> Option<Vec<u32>> {
+    let decided = by_parts(
+        history,
+        &mut Steps::new(steps),
+        |operations, initial, steps| {
+            // A `no` ends the search. Its lines are never shown.
+            let order = by_short_searches(operations, initial, steps);
+            order.map_or(Verdict::No(Vec::new()).into(), Decided::by)
+        },
+    );
+    (decided.verdict == Verdict::Yes).then_some(decided.order)
 }
 
 /// A search that takes a wrong turn early can need very long to come back. So many short ones find more than a long one.
@@ -82,7 +80,8 @@ fn by_short_searches(
         Found::Unknown => {}
     }
     let graph = Graph::of(operations);
-    let mut seeds = (0..).take_while(|_| steps.take(each));
+    let spared = steps.left() - steps.left() / 4;
+    let mut seeds = (0..).take_while(|_| steps.take(each) && steps.left() > spared);
     seeds.find_map(|seed| {
         replay::search(
             &graph,
