@@ -181,7 +181,7 @@ pub(super) fn call<'a>(input: &mut &'a str) -> Result<Call<'a>> {
     if !is_open {
         // After a space or an arrow, the next operation may begin.
         let next = alt((with_brackets.void(), (word, ':').void()));
-        let has_all = values.len() >= 1 + usize::from(verb == Verb::Cas);
+        let has_all = values.len() > usize::from(verb == Verb::Cas);
         let apart = (
             alt((arrow, spaces)),
             not(next),
