@@ -7,6 +7,7 @@
 //! The same search can also respect real time. Then it decides what is linearizable, if the clock is too
 //! coarse for simpler methods.
 
+use crate::check::graph::Graph;
 use crate::check::sequential::forced::Forced;
 use crate::check::sequential::lanes::Lanes;
 use crate::check::sequential::replay::Pace;
@@ -15,6 +16,7 @@ use crate::proof::evidence;
 use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict};
 
 pub(crate) use forced::without_causes;
+pub(crate) use guess::guessed_order;
 pub(crate) use installed::went_back;
 pub(crate) use overwritten::overwritten;
 
@@ -27,8 +29,8 @@ mod replay;
 #[cfg(test)]
 mod tests;
 
-/// How many steps the short search has for each operation, and besides.
-const SHORT_STEPS: (u64, u64) = (200, 200_000);
+/// How many steps a short search has for each operation.
+const SHORT_STEPS: u64 = 200;
 
 /// Judges all operations.
 pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
@@ -50,23 +52,45 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
     })
 }
 
-/// An order of the lines, if one is easy to find with at most so many steps. It settles the causal promises too, whose own
-/// searches cost much more.
-pub(crate) fn easy_order(history: &History, steps: u64) -> Option<Vec<u32>> {
-    guess::order(&history.operations, &history.initial).or_else(|| {
-        let (each, besides) = SHORT_STEPS;
-        let mut steps = Steps::new(steps.min(history.operations.len() as u64 * each + besides));
-        let decided = by_parts(
-            history,
-            &mut steps,
-            |operations, initial, steps| match find(operations, initial, steps) {
-                Found::Yes(order) => Decided::by(order),
-                // This ends the search. Its lines are never shown.
-                Found::No(_) | Found::Unknown => Verdict::No(Vec::new()).into(),
-            },
-        );
-        (decided.verdict == Verdict::Yes).then_some(decided.order)
-    })
+/// An order of the lines, if a few short searches find one.
+pub(crate) fn short_order(history: &History, steps: u64) -> Option<Vec<u32>> {
+    let decided = by_parts(
+        history,
+        &mut Steps::new(steps),
+        |operations, initial, steps| {
+            // A `no` ends the search. Its lines are never shown.
+            let order = by_short_searches(operations, initial, steps);
+            order.map_or(Verdict::No(Vec::new()).into(), Decided::by)
+        },
+    );
+    (decided.verdict == Verdict::Yes).then_some(decided.order)
+}
+
+/// A search that takes a wrong turn early can need very long to come back. So many short ones find more than a long one.
+fn by_short_searches(
+    operations: &[Operation],
+    initial: &[ValueId],
+    steps: &mut Steps,
+) -> Option<Vec<u32>> {
+    let each = SHORT_STEPS * (operations.len() as u64 + 10);
+    steps.take(each).then_some(())?;
+    match find(operations, initial, &mut Steps::new(each)) {
+        Found::Yes(order) => return Some(order),
+        Found::No(_) => return None,
+        Found::Unknown => {}
+    }
+    let graph = Graph::of(operations);
+    let spared = steps.left() - steps.left() / 4;
+    let mut seeds = (0..).take_while(|_| steps.take(each) && steps.left() > spared);
+    seeds.find_map(|seed| {
+        replay::search(
+            &graph,
+            &[],
+            initial,
+            Pace::Shuffled(seed),
+            &mut Steps::new(each),
+        )
+    })?
 }
 
 /// Judges each part alone. Their orders follow each other.
