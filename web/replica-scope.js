@@ -1,5 +1,6 @@
 /**
  * `<replica-scope story="double-transfer">`: a figure of Replicascope in any page.
+ * In place of a name, the element can have a scenario as its text.
  *
  * It writes a frame that loads when it comes near the screen, gives it a title and the right height, and passes on what the
  * figure says as events: `replica-ready`, `replica-cursor`, `replica-broken`, `replica-changed`, `replica-ended`,
@@ -54,10 +55,28 @@
     const text = await answer.text();
     // Some servers answer with a page if there is no such file.
     if (!answer.ok || text.trim().startsWith('<')) return '';
+    return packText(text);
+  }
+
+  /** @param {string} text */
+  async function packText(text) {
     const packed = new Response(new Blob([text]).stream().pipeThrough(new CompressionStream('deflate-raw')));
     const bytes = new Uint8Array(await packed.arrayBuffer());
     const letters = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
     return btoa(letters).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  }
+
+  /**
+   * The scenario that is written in an element, without the indent of the HTML. A link or a single line of words is none: that
+   * is for pages without this script.
+   * @param {Element} element
+   */
+  function textInside(element) {
+    const text = element.querySelector('a, img') ? '' : element.textContent;
+    if (!/\S\s*\n\s*\S|^\s*\{/.test(text)) return '';
+    const lines = text.replace(/^\s*\n/, '').trimEnd().split('\n');
+    const indent = lines.reduce((least, line) => (line.trim() ? Math.min(least, line.search(/\S/)) : least), Infinity);
+    return lines.map((line) => line.slice(indent)).join('\n');
   }
 
   /**
@@ -102,14 +121,23 @@
     /** The story of the file that `src` names, packed, if the file is where this page would find it. */
     #packed = '';
 
+    /** The scenario that was written in the element, before the frame took its place: as it was, and packed. */
+    #inside = { text: '', packed: '' };
+
     /** @type {string | undefined} The theme that the figure was given. Without one, it follows the device. */
     #theme;
 
     connectedCallback() {
       // Some servers answer with this very page if there is no site. It must not show itself without end.
       if (window !== window.parent && /^#[^?]*\?(.*&)?view=figure$/.test(location.hash)) return;
+      if (!this.#hasSource) {
+        // The parser may not have added the text yet.
+        if (document.readyState === 'loading') return document.addEventListener('DOMContentLoaded', this.#connectLate);
+        const text = textInside(this);
+        if (text) this.#inside = { text, packed: '' };
+      }
       // An empty frame keeps the place while a file is loading.
-      if (this.getAttribute('src') || OWN.load) this.#show();
+      if (this.getAttribute('src') || this.#inside.text || OWN.load) this.#show();
       this.#open();
       addEventListener('message', this.#hear);
       DEVICE_IS_DARK.addEventListener('change', this.#followTheme);
@@ -117,7 +145,15 @@
       if (document.readyState === 'loading') document.addEventListener('DOMContentLoaded', () => this.#keepOnlyFrame());
     }
 
+    #connectLate = () => this.connectedCallback();
+
+    /** Whether an attribute says where the story comes from. */
+    get #hasSource() {
+      return ['story', 'text', 'src'].some((name) => this.getAttribute(name));
+    }
+
     disconnectedCallback() {
+      document.removeEventListener('DOMContentLoaded', this.#connectLate);
       removeEventListener('message', this.#hear);
       DEVICE_IS_DARK.removeEventListener('change', this.#followTheme);
       this.replaceChildren();
@@ -139,6 +175,11 @@
         // Meanwhile, somebody may have removed the element or named another file.
         if (!this.#frame || src !== this.getAttribute('src')) return;
         this.#packed = packed;
+      }
+      const inside = this.#inside;
+      if (inside.text && !inside.packed) {
+        inside.packed = await packText(inside.text);
+        if (!this.#frame) return;
       }
       if (OWN.load && !OWN.address && !this.hasAttribute('site')) {
         // Every bundler can bring a module along, but not every one a page.
@@ -224,7 +265,7 @@
       const part = (name, value) => `${name}=${encodeURIComponent(value).replace(/%(2F|3A|2C)/g, decodeURIComponent)}`;
       const parts = [];
       // A whole scenario, packed, as the page's own "Share" writes it.
-      const text = this.#packed || this.getAttribute('text');
+      const text = this.#hasSource ? this.#packed || this.getAttribute('text') : this.#inside.packed;
       if (text) parts.push(`story=${text}`);
       for (const name of CHANGES) {
         // Several changes stand between spaces, as classes do.

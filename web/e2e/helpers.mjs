@@ -151,26 +151,75 @@ export async function unfoldKnobs(page) {
 }
 
 /**
- * The scenario that is run, from the text in the dialog.
+ * The field with the text in "Write your own".
+ * @param {Page} page
+ */
+export const editor = (page) => page.locator('.write .text');
+
+/**
+ * Goes to "Write your own", and waits for its first text.
+ * @param {Page} page
+ */
+export async function openEditor(page) {
+  await choose(page, 'Write your own');
+  await expect(editor(page)).not.toHaveJSProperty('value', '');
+}
+
+/**
+ * The whole text of the editor, which draws only the lines that are in sight.
+ * @param {Page} page
+ */
+export const typed = (page) => editor(page).evaluate((/** @type {HTMLTextAreaElement} */ field) => field.value);
+
+/**
+ * Replaces the text of the editor, as if it were pasted.
+ * @param {Page} page
+ * @param {string} text
+ */
+export const paste = (page, text) => editor(page).evaluate((/** @type {HTMLTextAreaElement} */ field, text) => {
+  field.value = text;
+  field.dispatchEvent(new Event('input', { bubbles: true }));
+}, text);
+
+/**
+ * Goes back from the editor to the run that the visitor came from.
+ * @param {Page} page
+ */
+export async function leaveEditor(page) {
+  await page.evaluate(() => history.back());
+  await expect(page.locator('.write')).toHaveCount(0);
+}
+
+/**
+ * Goes from the editor to the player, with the editor's text.
+ * @param {Page} page
+ */
+export async function openInPlayer(page) {
+  await page.getByRole('button', { name: 'Open in the player' }).click();
+  await expect(page.locator('.write')).toHaveCount(0);
+}
+
+/**
+ * The scenario that is run, from its text in the editor.
  * @param {Page} page
  */
 export async function documentOf(page) {
-  await choose(page, 'Open or edit…');
-  const text = await page.getByRole('textbox', { name: 'Scenario, as JSON' }).inputValue();
-  await page.keyboard.press('Escape');
+  await openEditor(page);
+  const text = await typed(page);
+  await leaveEditor(page);
   return JSON.parse(text);
 }
 
 /**
  * Runs another scenario.
  * @param {Page} page
- * @param {object} document
+ * @param {{ title: string, [field: string]: unknown }} document
  */
 export async function load(page, document) {
-  await choose(page, 'Open or edit…');
-  await page.getByRole('textbox', { name: 'Scenario, as JSON' }).fill(JSON.stringify(document));
-  await page.getByRole('button', { name: 'Run this' }).click();
-  await expect(page.getByRole('dialog')).toHaveCount(0);
+  await openEditor(page);
+  await paste(page, JSON.stringify(document));
+  await openInPlayer(page);
+  await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', document.title);
 }
 
 /**

@@ -20,3 +20,4 @@ pub mod survey;
 mod tests;
 pub mod texts;
 pub mod worker_api;
+pub mod writing;

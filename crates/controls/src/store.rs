@@ -126,8 +126,6 @@ pub enum Open {
     Link(Place, Place),
     /// What one can do to a message on the wire, by the record of its sending.
     Message(Seq),
-    /// The scenario's own text.
-    Document,
     /// What the keys do.
     Keys,
     /// What leads to the run from elsewhere.

@@ -83,3 +83,14 @@ test('a history is judged', async () => {
   await page.click('button', 'An example');
   await page.until(() => document.querySelectorAll('.verdicts > li').length === 8);
 });
+
+test('the editor has its styles, and takes keys', async () => {
+  await page.open(`${site.url}#write`);
+  await page.until(() => {
+    const content = document.querySelector('scenario-editor')?.shadowRoot.querySelector('.cm-content');
+    /** @type {HTMLElement} */ (content)?.focus();
+    return content && getComputedStyle(content).paddingTop === '14px' && content.querySelector('.keyword');
+  });
+  await page.press('?');
+  await page.until(() => document.querySelector('.problems .refused')?.textContent?.startsWith('line 1'));
+});

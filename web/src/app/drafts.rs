@@ -13,8 +13,10 @@ use crate::platform;
 /// Texts, by the name under which the browser keeps them.
 pub struct Draft(&'static str);
 
-/// A scenario that is not run yet.
+/// A scenario that the visitor is writing.
 pub const SCENARIO: Draft = Draft("replicascope.scenario");
+/// The title of the story that was open when that was typed.
+pub const SCENARIO_BESIDE: Draft = Draft("replicascope.scenario-beside");
 /// The visitor's own stories that have run, with their comments and their formatting.
 pub const STORIES: Draft = Draft("replicascope.stories");
 /// The runs that the visitor has tried, by story.

@@ -37,7 +37,6 @@ use crate::components::dialogs::share::Share;
 use crate::components::dialogs::terms::{Prose, TermCard};
 use crate::components::host::Host;
 use crate::components::knobs::{knobs, told_knobs};
-use crate::components::panels::document::Document;
 use crate::components::panels::exercise::Exercise;
 use crate::components::panels::lamps::{lamps, unlit};
 use crate::components::panels::offer::Offer;
@@ -61,6 +60,7 @@ use crate::pages::compare::Compare;
 use crate::pages::glossary::Glossary;
 use crate::pages::history::HistoryPage;
 use crate::pages::limits::Limits;
+use crate::pages::write::Write;
 use crate::pages::{Page, watch};
 use crate::platform;
 use crate::workers::requests::{self, ExportRun, JudgeHistory, Request, RunSurvey, SearchOrders};
@@ -82,8 +82,6 @@ pub enum LateView {
     Compare,
     /// The space-time diagram.
     Diagram,
-    /// The scenario's text.
-    Document,
     /// The goal of an exercise.
     Exercise,
     /// The playground's settings that no slider shows.
@@ -217,7 +215,6 @@ fn pages() -> Result<Offered, Failure> {
             let app = app.clone();
             match view {
                 LateView::Compare => html! { <Compare {app}/> },
-                LateView::Document => html! { <Document {app}/> },
                 LateView::Exercise => html! { <Exercise {app} part={Part::Read}/> },
                 LateView::Keys => html! { <Keys {app}/> },
                 LateView::Lecture => in_turn(&app, Part::Player, lecture),
@@ -227,7 +224,10 @@ fn pages() -> Result<Offered, Failure> {
                 },
                 LateView::Page(Page::Glossary, back) => html! { <Glossary back={back.clone()}/> },
                 LateView::Page(Page::Limits, back) => html! { <Limits back={back.clone()}/> },
+                LateView::Page(Page::Write, _) => html! { <Write {app}/> },
                 LateView::Host => html! { <Host {app} part={Part::Player}/> },
+                // That page shares its own run.
+                LateView::Share if Page::asked() == Some(Page::Write) => Html::default(),
                 LateView::Share => html! { <Share {app}/> },
                 _ => Html::default(),
             }

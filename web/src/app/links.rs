@@ -5,7 +5,8 @@ use std::cell::{Cell, RefCell};
 use controls::edits::Edit;
 use controls::links::address::{self, Address, Play, Position, StorySource, Theme};
 use controls::playground;
-use controls::storage::runs;
+use controls::storage::{drafts, runs};
+use controls::writing;
 use yew::Callback;
 
 use crate::app::catalogue;
@@ -14,6 +15,7 @@ use crate::app::drafts::RUNS;
 use crate::app::late;
 use crate::app::store::Intent;
 use crate::app::stories;
+use crate::pages::Page;
 use crate::platform;
 
 thread_local! {
@@ -75,7 +77,7 @@ pub fn open(app: &AppContext) {
         match text {
             Some(text) => enter(&app, &address, &text, damage.clone()),
             None if platform::site().starts_with("file:") => app.complain(format!(
-                "A page from your disk can’t read {path}. Press “Open or edit…”, and open the file there."
+                "A page from your disk can’t read {path}. Go to “Write your own”, and open the file there."
             )),
             None => app.complain(format!(
                 "The story {path} did not load, so you see another one. Check its name, its folder and your connection."
@@ -168,7 +170,14 @@ pub fn follow(app: &AppContext) {
 pub fn address(app: &AppContext, is_here: bool) -> Address {
     let fragment = stories::shown();
     let old = Address::read(&fragment).unwrap_or_else(|_| without_parts(&fragment));
+    // The link keeps the author's own text, with its comments, as long as the run is that of the text.
+    let written = &app.store().written;
+    let text = || Some(StorySource::Text(written.to_string()));
     let base = match old.story {
+        _ if Page::asked() == Some(Page::Write) => text(),
+        StorySource::Text(_) if writing::is_laid_out(written) && !drafts::is_long(written) => {
+            text()
+        }
         StorySource::Text(_) => None,
         _ if fragment.is_empty() => Some(StorySource::Named(catalogue::PLAYGROUND.to_owned())),
         StorySource::Named(name) if name.is_empty() => {

@@ -9,6 +9,7 @@ pub mod glossary;
 pub mod history;
 pub mod limits;
 pub mod watch;
+pub mod write;
 
 /// A page that the address can open beside the run. The run waits meanwhile.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -19,14 +20,22 @@ pub enum Page {
     History,
     /// What the words mean.
     Glossary,
+    /// A text, and its run.
+    Write,
 }
 
 impl Page {
     /// The page that the address asks for, if any.
     pub fn asked() -> Option<Self> {
         let address = platform::fragment();
-        let mut pages = [Page::Limits, Page::History, Page::Glossary].into_iter();
-        pages.find(|page| address == page.name())
+        // A link to the editor can bring a text along.
+        let name = if address.starts_with("write?") {
+            "write"
+        } else {
+            &address
+        };
+        let mut pages = [Page::Limits, Page::History, Page::Glossary, Page::Write].into_iter();
+        pages.find(|page| name == page.name())
     }
 
     /// Its heading.
@@ -35,6 +44,7 @@ impl Page {
             Page::Limits => "What this does not model",
             Page::History => "Judge a history",
             Page::Glossary => "What the words mean",
+            Page::Write => "Write your own",
         }
     }
 
@@ -44,6 +54,7 @@ impl Page {
             Page::Limits => "limits",
             Page::History => "history",
             Page::Glossary => "glossary",
+            Page::Write => "write",
         }
     }
 }

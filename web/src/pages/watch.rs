@@ -79,7 +79,6 @@ pub fn Watch() -> Html {
             } else {
                 { whole(&app, shows_fixes) }
             }
-            if store.open == Open::Document { <Asked app={app.clone()} view={LateView::Document}/> }
             if store.open == Open::Keys { <Asked app={app.clone()} view={LateView::Keys}/> }
             if store.open == Open::Share { <Asked app={app.clone()} view={LateView::Share}/> }
             <Late app={app.clone()} view={LateView::TermCard}/>

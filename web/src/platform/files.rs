@@ -148,7 +148,7 @@ pub fn file_of(text: &str) -> Result<Blob, JsValue> {
 }
 
 /// Offers a file under this name.
-fn offer(file: &Blob, name: &str) -> Result<(), JsValue> {
+pub fn offer(file: &Blob, name: &str) -> Result<(), JsValue> {
     let document = platform::document().ok_or(JsValue::NULL)?;
     let address = Url::create_object_url_with_blob(file)?;
     let link: HtmlAnchorElement = document.create_element("a")?.unchecked_into();

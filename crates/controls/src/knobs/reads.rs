@@ -36,7 +36,7 @@ const ANY_NUMBER: u64 = 1000;
 const BUDGETS: &[u64] = &[0, 1, 2, 3, 5, 10, 20, 50, 100, ANY_NUMBER];
 
 /// How to add another budget.
-const MORE_PATHS: &str = "Each kind of read can have its own budget. To add one, press “Open or edit…” and list them all under “reads”: \"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 }, { \"name\": \"balance\", \"max_ms\": 0 }].";
+const MORE_PATHS: &str = "Each kind of read can have its own budget. To add one, open “Write your own” and list them all under “reads”: \"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 }, { \"name\": \"balance\", \"max_ms\": 0 }].";
 
 pub fn knobs(board: &Board) -> Knob {
     let policy = board.settings.reads;

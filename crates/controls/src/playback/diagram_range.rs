@@ -69,6 +69,13 @@ impl Default for Stretch {
 }
 
 impl Stretch {
+    /// The whole run, however long it becomes.
+    pub const WHOLE: Stretch = Stretch {
+        from_us: Some(0),
+        length_us: Some(u64::MAX),
+        is_folded: true,
+    };
+
     /// Whether it follows the cursor.
     pub fn follows(self) -> bool {
         self.from_us.is_none()

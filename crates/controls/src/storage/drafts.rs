@@ -1,5 +1,9 @@
 //! What visitors write, as the browser keeps it: several texts in one string.
 
+use crate::links::address::{Address, StorySource};
+use crate::store::PageState;
+use crate::writing;
+
 /// Stands between two texts. Nobody types it.
 const BETWEEN: char = '\0';
 
@@ -94,6 +98,30 @@ pub fn with_story(kept: &str, new: Own, shown: &str) -> String {
         all += &format!("{BETWEEN}{}\n{}\n{}", old.title, old.address, old.text);
     }
     all
+}
+
+/// The text of the store's run: as its author wrote it, if the scenario is still the same. `kept` are the visitor's own stories.
+pub fn text_of_run(kept: &str, store: &PageState) -> String {
+    let scenario = &store.scenario;
+    let is_it = |text: &str| writing::read(text).is_ok_and(|it| it.document == scenario.document);
+    let is_own = |own: &&Own| match is_long(own.text) {
+        // The address of a long text has its scenario on one line, and is read much faster.
+        true => Address::read(own.address)
+            .is_ok_and(|it| it.story == StorySource::Text(scenario.document.to_string())),
+        false => is_it(own.text),
+    };
+    let all = stories(kept);
+    match all
+        .iter()
+        .filter(|own| own.title == scenario.title)
+        .find(is_own)
+    {
+        Some(own) => own.text.to_owned(),
+        None if writing::is_laid_out(&store.written) && is_it(&store.written) => {
+            store.written.to_string()
+        }
+        None => store.text(),
+    }
 }
 
 #[cfg(test)]

@@ -123,7 +123,7 @@ fn read_bytes(bytes: Cow<'_, [u8]>) -> Result<History, ParseError> {
             line: None,
             field: "the file".to_owned(),
             value: "a scenario".to_owned(),
-            allowed: "a history. `replicascope run` runs a scenario, and so does “Open or edit…” on the page"
+            allowed: "a history. `replicascope run` runs a scenario, and so does “Write your own” on the page"
                 .to_owned(),
         },
         false => error,

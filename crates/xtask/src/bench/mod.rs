@@ -9,6 +9,7 @@ mod page;
 mod playground;
 mod size;
 mod survey;
+mod typing;
 
 use std::process::ExitCode;
 
@@ -54,6 +55,7 @@ const GROUPS: &[(&str, Measure)] = &[
     ("the page", page::rows),
     ("the playground: sliders", playground::sliders),
     ("the playground: an hour", playground::hour),
+    ("the editor: typing", typing::rows),
 ];
 
 /// Builds the site, measures and prints the table. With words in `only`, it measures the groups that have one in their name.

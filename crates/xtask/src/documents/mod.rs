@@ -43,6 +43,7 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
     for name in site::files_of(&project.root().join("web/gallery"))? {
         copy(&project.root().join("web"), &format!("gallery/{name}"))?;
     }
+    site::editor::write(project, dist)?;
     let files = site::files_of(dist)?;
     let sheet = |start: &str| {
         let is_it = |name: &&String| name.starts_with(start) && name.ends_with(".css");

@@ -65,7 +65,7 @@ const ORDERS: &[Order] = &[
             &["playground", "knobs"],
             &["store"],
             &["texts", "searches"],
-            &["edits"],
+            &["edits", "writing"],
             &["links"],
             &["survey", "storage"],
         ],

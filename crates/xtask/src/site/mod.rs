@@ -1,6 +1,7 @@
 //! The built site, and how much its first page loads.
 
 pub mod dist;
+pub mod editor;
 mod offline;
 mod one_file;
 mod parts;

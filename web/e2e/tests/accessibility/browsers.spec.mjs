@@ -1,7 +1,7 @@
 // Differences between browsers: older ones, small windows, Windows' high contrast, slow machines.
 import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, drawFrames, open, storyTitle, turnTo, unfoldKnobs } from '../../helpers.mjs';
+import { choose, drawFrames, open, openEditor, storyTitle, turnTo, unfoldKnobs } from '../../helpers.mjs';
 
 /** Rewrites every style sheet before the page gets it. */
 async function restyle(page, change) {
@@ -136,8 +136,8 @@ test.describe('on a phone', () => {
     await expect(page.getByRole('dialog')).toBeVisible();
     expect(await small()).toEqual([]);
     await page.keyboard.press('Escape');
-    await choose(page, 'Open or edit…');
-    await expect(page.getByRole('dialog')).toBeVisible();
+    await openEditor(page);
+    await expect(page.getByRole('textbox', { name: 'Scenario' })).toHaveCSS('font-size', '16px');
     expect(await small()).toEqual([]);
   });
 });

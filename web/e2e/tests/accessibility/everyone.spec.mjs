@@ -1,6 +1,6 @@
 // Accessibility: every page in every state, in the light and in the dark theme, on a desktop and on a phone.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, open, playFast, unfoldKnobs } from '../../helpers.mjs';
+import { open, openEditor, playFast, unfoldKnobs } from '../../helpers.mjs';
 
 for (const [address, heading] of [
   ['#limits', /does not model/],
@@ -31,8 +31,8 @@ test('nothing keeps people out of what can be opened', async ({ page, axe }) => 
   await expect(page.getByRole('dialog')).toBeVisible();
   await axe();
   await page.keyboard.press('Escape');
-  await choose(page, 'Open or edit…');
-  await expect(page.getByRole('dialog')).toBeVisible();
+  await openEditor(page);
+  await expect(page.locator('.arrivals')).toBeVisible();
   await axe();
 });
 

@@ -1,6 +1,6 @@
 // The page that judges a history.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, now_us, open, scrub } from '../../helpers.mjs';
+import { choose, load, now_us, open, openEditor, scrub, typed } from '../../helpers.mjs';
 
 const NAMES = ['Linearizable', 'Sequential', 'Causal', 'Causal convergent', 'Read your writes', 'Monotonic reads', 'Monotonic writes', 'Writes follow reads'];
 
@@ -173,15 +173,11 @@ test('with one primary, the times of the writes show that a read went back', { t
 
 test('the history of a run in which nobody did anything keeps nothing', { tag: '@once' }, async ({ page }) => {
   await open(page);
-  await choose(page, 'Open or edit…');
-  const box = page.getByRole('textbox', { name: 'Scenario, as JSON' });
-  await box.fill(JSON.stringify({
+  await load(page, {
     version: 1, title: 'A quiet day', story: 'Nobody does anything.', seed: 1,
     protocol: { kind: 'single_leader', nodes: 3 }, network: { replication_lag_ms: 10, client_ms: 5 },
     clients: [{ name: 'Ann', does: [] }], limits: { time_ms: 5000 },
-  }));
-  await page.getByRole('button', { name: 'Run this' }).click();
-  await expect(page.getByRole('dialog')).toHaveCount(0);
+  });
   await choose(page, 'Judge a history');
   await page.getByRole('button', { name: 'This run’s history' }).click();
   await expect(page.locator('#history section').getByRole('status')).toHaveText('Nothing was judged. The history has no operations.');
@@ -306,16 +302,15 @@ test('a refused file can be corrected, unless its text can’t be read', { tag: 
 
 test('nothing of a refused file can be run', { tag: '@once' }, async ({ page }) => {
   await open(page);
-  await choose(page, 'Open or edit…');
-  const box = page.getByRole('textbox', { name: 'Scenario, as JSON' });
-  await expect(box).toHaveValue(/double transfer/);
-  const before = await box.inputValue();
-  const file = page.getByRole('dialog').locator('input[type=file]');
-  const alert = page.getByRole('dialog').getByRole('alert');
+  await openEditor(page);
+  const before = await typed(page);
+  expect(before).toMatch(/double transfer/);
+  const file = page.locator('input[type=file]');
+  const alert = page.locator('.problems .refused');
   await file.setInputFiles(inWindows1252(before.replace('The double transfer', 'Zoé’s transfer').replace('’', "'")));
   await expect(alert).toHaveText(/“mine.jsonl” was not opened: .*Save it as UTF-8, then open it again\./);
-  await expect(box).toHaveValue(before);
+  expect(await typed(page)).toBe(before);
   await file.setInputFiles({ name: 'large.json', mimeType: 'application/json', buffer: Buffer.alloc(1024 * 1024 + 1, ' ') });
   await expect(alert).toHaveText(/“large.json” was not opened: .*At most 1 MiB/);
-  await expect(box).toHaveValue(before);
+  expect(await typed(page)).toBe(before);
 });

@@ -1,7 +1,7 @@
 // "How often?": many runs of the settings, next to others that the visitor has kept.
 import { readFileSync } from 'node:fs';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, drawFrames, now_us, open, unfoldAll } from '../../helpers.mjs';
+import { choose, drawFrames, now_us, open, openEditor, typed, unfoldAll } from '../../helpers.mjs';
 
 /** @param {import('@playwright/test').Page} page */
 async function ask(page) {
@@ -99,8 +99,8 @@ test('an example shows the promise that was asked for, and leads back to the sam
   await expect(heading).toBeVisible();
   await expect.poll(() => runs(page)).toBeGreaterThanOrEqual(made);
   await page.getByRole('button', { name: 'Show a run: Read your writes' }).click();
-  await choose(page, 'Open or edit…');
-  const text = await page.getByRole('dialog').getByRole('textbox').first().inputValue();
+  await openEditor(page);
+  const text = await typed(page);
   expect(text.match(/"crash"/g)).toHaveLength(1);
 });
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, documentOf, fingerprints, open, scrub } from '../../helpers.mjs';
+import { choose, documentOf, fingerprints, load, open, scrub } from '../../helpers.mjs';
 
 const NATIVE = process.env.REPLICASCOPE ?? fileURLToPath(new URL('../../../../target/debug/replicascope', import.meta.url));
 
@@ -178,9 +178,7 @@ test('a picture is well-formed, whatever characters the names have', { tag: '@on
   const name = 'A\u001b\uffff<&';
   const story = { version: 1, title: name, protocol: { kind: 'single_leader' }, clients: [{ name, does: [{ write: { [name]: 1 } }] }] };
   await page.goto('./#double-transfer');
-  await choose(page, 'Open or edit…');
-  await page.getByLabel('Scenario, as JSON').fill(JSON.stringify(story));
-  await page.getByRole('button', { name: 'Run this' }).click();
+  await load(page, story);
   await expect(page.locator('.stage')).toContainText('<&');
   await expect(page.locator('.lanes .scene')).toBeVisible();
   for (const picture of ['Picture of the stage (SVG)', 'Space-time diagram (SVG)']) {

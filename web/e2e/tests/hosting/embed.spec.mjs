@@ -177,6 +177,22 @@ test('an element has the colours of the page around it', { tag: '@once' }, async
   await host.close();
 });
 
+test('an element shows the text form that is written in it, or in its file', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const text = (title) => `title ${title}\nleaderless Oslo, Lima, Pune  w 2  r 1\n\nAlice writes x = 1\n`;
+  const indented = `\n${text('Inside').replace(/^/gm, '      ')}`;
+  const body = `<replica-scope>${indented}</replica-scope><replica-scope src="week3.replicascope"></replica-scope>`;
+  const host = await course(baseURL, body, { 'week3.replicascope': text('Beside') });
+  await page.goto(host.url);
+  const title = (place) => page.locator('iframe').nth(place).contentFrame().getByRole('heading', { level: 1 });
+  await expect(title(0)).toHaveText('Inside');
+  await expect(title(1)).toHaveText('Beside');
+  // The frame has taken the place of the text, which still counts after a move.
+  await page.evaluate(() => document.body.append(document.querySelector('replica-scope')));
+  await expect(title(1)).toHaveText('Inside');
+  await host.close();
+});
+
 test('an element follows the theme of its page, and keeps what the reader has done', { tag: ['@once', '@firefox'] }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const styles = '<style>* { transition: none !important } .night { color: oklch(0.9 0.02 250) }</style>';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, scrub } from '../../helpers.mjs';
+import { choose, openEditor, scrub, typed } from '../../helpers.mjs';
 import { SITE, serve } from '../../server.mjs';
 
 const FILE = join(SITE, 'replicascope.html');
@@ -35,6 +35,11 @@ test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ pa
   const saving = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Save', exact: true }).click();
   expect((await readFile(await (await saving).path())).toString('latin1', 1, 4)).toBe('PNG');
+  // The editor is a plain text box there.
+  await page.keyboard.press('Escape');
+  await openEditor(page);
+  await page.locator('textarea.text').fill((await typed(page)).replaceAll(/\b(Alice|Ann)\b/g, 'Zoe'));
+  await expect(page.locator('.write .stage')).toContainText('Zoe');
 });
 
 test('it plays in a frame that may only run scripts', { tag: '@once' }, async ({ page, complaints }) => {

@@ -1,6 +1,6 @@
 // The longest runs and the largest files take many seconds. The page goes on meanwhile.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, load, now_us, open } from '../../helpers.mjs';
+import { choose, leaveEditor, load, now_us, open, openEditor, openInPlayer } from '../../helpers.mjs';
 import { trace } from '../../tasks.mjs';
 
 const keys = Array.from({ length: 32 }, (_, number) => `k${number}`);
@@ -62,20 +62,19 @@ test('the page answers while the largest files are opened, run, saved and judged
     version: 1, title: 'Many steps', protocol: { kind: 'single_leader', nodes: 3 },
     clients: Array.from({ length: 12 }, (_, client) => ({ name: `c${client}`, does: steps(client) })),
   }, null, 1);
-  await choose(page, 'Open or edit…');
+  await openEditor(page);
   await goesOn(async () => {
-    await dialog.locator('input[type=file]').setInputFiles({ name: 'steps.json', mimeType: 'application/json', buffer: Buffer.from(text) });
-    await expect(page.getByRole('textbox', { name: 'Scenario, as JSON' })).toHaveAttribute('placeholder', /too long to edit/);
+    await page.locator('input[type=file]').setInputFiles({ name: 'steps.json', mimeType: 'application/json', buffer: Buffer.from(text) });
+    await expect(page.locator('.write .stage')).toContainText('c11');
   });
   await goesOn(async () => {
-    await page.getByRole('button', { name: 'Run this' }).click();
+    await openInPlayer(page);
     await expect(page.locator('[data-run-title="Many steps"]')).toBeVisible();
     await expect(page.locator('.making')).toHaveCount(0);
   });
   await goesOn(async () => {
-    await choose(page, 'Open or edit…');
-    await expect(dialog).toBeVisible();
-    await page.keyboard.press('Escape');
+    await openEditor(page);
+    await leaveEditor(page);
   });
 
   await choose(page, 'Share');

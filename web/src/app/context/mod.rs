@@ -4,6 +4,7 @@
 
 mod courses;
 mod playground;
+mod writing;
 
 use std::sync::Arc;
 

@@ -14,7 +14,7 @@ use super::{Lines, Pointed, Sight};
 use crate::platform::listeners::use_listener;
 
 /// A pointer that moves less than this is a click, in pixels.
-const STILL: f64 = 5.0;
+pub const STILL: f64 = 5.0;
 /// How far the wheel zooms for each pixel that it scrolls.
 const ZOOM_PER_PIXEL: f64 = 0.002;
 

@@ -3,6 +3,7 @@
 //! It has two forms: a picture to zoom, drag and point at, and a list of events for the keyboard and for screen
 //! readers. Only this component knows which part is visible; the run and its cursor do not.
 
+pub mod arrivals;
 mod drawing;
 mod hands;
 mod tip;
@@ -23,6 +24,7 @@ use crate::app::context::{AppContext, Turning, use_turns};
 use crate::paint::number;
 use crate::platform;
 use crate::platform::observers::use_size;
+use arrivals::{Arrivals, Held, OnMove};
 use hands::{Drag, point_of};
 use tip::Tip;
 use tools::tools;
@@ -39,7 +41,6 @@ const REACH_FINGER: f64 = 14.0;
 pub fn Diagram(props: &Turning) -> Html {
     html! {
         <div class="diagram">
-            <p class="diagram-title">{ "Who sent what to whom, and when" }</p>
             <Opened app={props.app.clone()} part={props.part}/>
         </div>
     }
@@ -53,7 +54,7 @@ struct Seen {
 
 /// The visible part, and everything needed to show another one.
 #[derive(Clone)]
-struct Sight {
+pub struct Sight {
     app: AppContext,
     stretch: UseStateHandle<Stretch>,
     seen: Rc<Seen>,
@@ -96,9 +97,19 @@ fn Opened(props: &Turning) -> Html {
     let before = use_mut_ref(|| None::<Window>);
     let number_of = use_memo((), |()| next_number());
     let focus = app.focus();
-    let key = (app.clone(), *stretch, size, focus);
-    let seen = use_memo(key, |(app, stretch, size, focus)| {
+    let on_move = use_context::<OnMove>();
+    let held = use_mut_ref(|| None::<Held>);
+    let redraw = use_force_update();
+    let key = (app.clone(), *stretch, size, focus, held.borrow().is_some());
+    let seen = use_memo(key, |(app, stretch, size, focus, _)| {
         let axis = with_shown(app, |shown| {
+            if let Some(held) = &*held.borrow() {
+                return held.axis.clone();
+            }
+            // An author sees all of a short run, so that an arrival can go anywhere.
+            let is_short = || arrivals::are_few(shown.run);
+            let is_whole = on_move.is_some() && *stretch == Stretch::default() && is_short();
+            let stretch = if is_whole { &Stretch::WHOLE } else { stretch };
             let window = stretch.window(shown, *before.borrow());
             *before.borrow_mut() = stretch.follows().then_some(window);
             stretch.axis(shown, window)
@@ -160,8 +171,9 @@ fn Opened(props: &Turning) -> Html {
         let (app, area, seen) = (app.clone(), area.clone(), seen.clone());
         let (dragged, pointed, go) = (dragged.clone(), pointed.clone(), go.clone());
         Callback::from(move |event: MouseEvent| {
-            // A drag is not a click.
-            if dragged.take().is_some_and(|drag| drag.moved) {
+            // A drag is not a click, and a press that has taken hold of an arrival began no drag here.
+            let is_on_arrivals = platform::around(&event, ".arrivals").is_some();
+            if dragged.take().map_or(is_on_arrivals, |drag| drag.moved) {
                 return;
             }
             let Some(at) = point_of(&event, &area) else {
@@ -188,6 +200,18 @@ fn Opened(props: &Turning) -> Html {
     let pressed_at = use_mut_ref(|| None);
     pressed_at.replace(active_at);
     let onkeydown = hands::keys(&sight, &active, &lines, &pressed_at, &go);
+    let arrivals = on_move.map(|on_move| Arrivals {
+        on_move,
+        sight: sight.clone(),
+        area: area.clone(),
+        active: active.clone(),
+        held: held.clone(),
+        redraw,
+    });
+    let onkeydown = match &arrivals {
+        Some(arrivals) => arrivals.keys(onkeydown),
+        None => onkeydown,
+    };
     let drawn = !*as_text;
     let option_id = |place: usize| format!("diagram-{number_of}-{place}");
     {
@@ -204,6 +228,11 @@ fn Opened(props: &Turning) -> Html {
     }
     html! {
         <>
+            if let Some(arrivals) = &arrivals {
+                { arrivals.buttons() }
+            } else {
+                <p class="diagram-title">{ "Who sent what to whom, and when" }</p>
+            }
             { tools(&sight, &as_text) }
             <div
                 class={classes!("lanes", (picture.lanes.len() > LANES_LOW).then_some("many"), as_text.then_some("as-text"), app.is_exam.then_some("exam"))}
@@ -223,7 +252,8 @@ fn Opened(props: &Turning) -> Html {
                     <svg class="scene" width={number(size.0)} height={number(size.1)} aria-hidden="true">
                         { drawing::drawing(&seen, lit.as_ref()) }
                     </svg>
-                    if let Some((words, at)) = words { <Tip {words} {at} size={size}/> }
+                    if let Some(arrivals) = &arrivals { { arrivals.handles(size) } }
+                    if let Some((words, at)) = words.filter(|_| held.borrow().is_none()) { <Tip {words} {at} size={size}/> }
                 }
                 <ol class={if *as_text { "told" } else { "told unseen" }} role="presentation">
                     for (place, (thing, words)) in lines.iter().enumerate() {

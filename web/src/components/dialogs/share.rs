@@ -11,6 +11,7 @@ use crate::app::context::{AppContext, AppProps};
 use crate::app::links;
 use crate::components::dialogs::help::use_modal;
 use crate::components::dialogs::scorm::Scorm;
+use crate::pages::Page;
 use crate::platform;
 use crate::platform::files;
 
@@ -50,6 +51,11 @@ pub fn Share(props: &AppProps) -> Html {
         shared(&address, &platform::site(), &scenario.title, below)
     };
     let (link, figure) = (texts(*link_here).link, texts(*figure_here));
+    // A link from the editor leads to the editor.
+    let link = match Page::asked() {
+        Some(Page::Write) => link.replacen("#?", "#write?", 1),
+        _ => link,
+    };
     let moment = |here: &UseStateHandle<bool>, words: &'static str| {
         let (is_here, here, copied) = (**here, here.setter(), copied.setter());
         let onchange = Callback::from(move |_: Event| {

@@ -1,6 +1,5 @@
 //! What stands around the stage: the toolbar, the lamps and the offer of a fix.
 
-pub mod document;
 pub mod exercise;
 pub mod explore;
 pub mod lamps;

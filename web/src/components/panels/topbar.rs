@@ -85,7 +85,7 @@ pub fn Ways(props: &AppProps) -> Html {
                 { playground }
                 <a class="tab learn" href="learn.html">{ "Learn" }</a>
                 <a class="tab" href="#everyone-reads-and-writes?often=designs">{ "Compare designs" }</a>
-                <button type="button" class="tab" aria-haspopup="dialog" onclick={shows(Open::Document)}>{ "Open or edit…" }</button>
+                <a class="tab" href="#write" aria-current={(Page::asked() == Some(Page::Write)).then_some("page")}>{ "Write your own" }</a>
                 <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ "Share" }</button>
                 <div class="other-ways">
                     <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.does(AppContext::toggle_comparing)}>{ "Compare" }</button>

@@ -35,8 +35,6 @@ pub fn read_chosen(
 pub enum FileError {
     /// What is wrong with the text in the box.
     Text(String),
-    /// What may be wrong with the text in the box. It can be used all the same.
-    Doubt(String),
     /// What is wrong with a file. Its text does not get into the box, so that nobody uses it by mistake.
     File { name: String, why: String },
 }
@@ -46,7 +44,6 @@ impl FileError {
     pub fn words(&self) -> String {
         match self {
             FileError::Text(why) => why.clone(),
-            FileError::Doubt(why) => format!("{why} If this is what you mean, press “Run this”."),
             FileError::File { name, why } => {
                 let why = why.trim_end_matches('.');
                 format!(

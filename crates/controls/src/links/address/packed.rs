@@ -1,4 +1,4 @@
-//! A whole scenario in an address: its JSON, compressed, in the letters that every address can hold.
+//! A whole scenario in an address: its text, compressed, in the letters that every address can hold.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

@@ -14,6 +14,7 @@ use super::changes::between;
 use super::{Address, Made, Patch, Position, StorySource};
 use crate::edits::untold;
 use crate::store::{Beside, PageState, Rival};
+use crate::writing;
 
 /// If its changes take more characters than this, an address has the whole scenario, packed.
 const READABLE: usize = 400;
@@ -40,9 +41,9 @@ pub struct Opened {
 /// Opens the run that an address names. `text` is that of its story.
 ///
 /// # Errors
-/// As [`Scenario::from_bytes`].
+/// As [`writing::read`].
 pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
-    let story = Scenario::from_bytes(text.as_bytes()).map_err(in_words)?;
+    let story = writing::read(text)?;
     let mut scenario = story.clone();
     if !address.changes.is_empty() {
         let untold = untold(&scenario).map_err(in_words)?;
@@ -162,7 +163,7 @@ pub fn of_whole_run(store: &PageState, base: Option<StorySource>) -> Address {
 
 /// The run as its story with a few changes; `None` if there are too many.
 fn from_story(story: StorySource, written: &str, run: &Json) -> Option<Address> {
-    let mut read = Scenario::from_bytes(written.as_bytes()).ok()?;
+    let mut read = writing::read(written).ok()?;
     let seed = run["seed"].as_u64().filter(|seed| *seed != read.seed);
     if let Some(seed) = seed {
         read = read.with("/seed", json!(seed)).ok()?;

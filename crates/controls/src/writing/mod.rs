@@ -1,0 +1,159 @@
+//! A scenario as its author writes it, in the text form or in JSON: its run, its mistakes, and the moment of each line.
+
+pub mod arrivals;
+pub mod hints;
+mod json;
+#[cfg(test)]
+mod tests;
+mod text_form;
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use replication::primitives::ids::OpId;
+use replication::primitives::time::SimTime;
+use replication::run::Run;
+use replication::scenario::Scenario;
+use replication::trace::Kind;
+pub use text_form::{EXAMPLE, EXTENSION, is_text_form};
+
+use crate::editing::lints;
+use crate::playback::violations::moment_of;
+use crate::playback::watched::Watched;
+
+/// What is wrong with a text, or may be wrong.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Problem {
+    /// Where it is, in bytes.
+    pub span: Range<usize>,
+    /// What it is. It begins with the line, if it has one.
+    pub message: String,
+    /// Whether the text can't run. Otherwise it is only a warning.
+    pub is_error: bool,
+}
+
+/// Reads a scenario in either form.
+///
+/// # Errors
+/// The first mistake.
+pub fn read(text: &str) -> Result<Scenario, String> {
+    match is_text_form(text) {
+        true => (text_form::read(text).map(|figure| figure.scenario)).map_err(|e| e.to_string()),
+        false => Scenario::from_typed(text.as_bytes()).map_err(|error| error.to_string()),
+    }
+}
+
+/// Whether a text is laid out for people. The page packs JSON into an address on one line, which nobody can read.
+pub fn is_laid_out(text: &str) -> bool {
+    text.trim().contains('\n') || is_text_form(text)
+}
+
+/// The ending of a file with this text.
+pub fn extension_of(text: &str) -> &'static str {
+    if is_text_form(text) {
+        EXTENSION
+    } else {
+        "json"
+    }
+}
+
+/// A text without mistakes.
+pub struct Written {
+    /// What it describes.
+    pub scenario: Arc<Scenario>,
+    /// The parts of the text that happen at some moment, in bytes.
+    moments: Vec<(Range<usize>, Moment)>,
+    /// The moment for all other parts.
+    otherwise: Moment,
+}
+
+impl Written {
+    /// Reads a text.
+    ///
+    /// # Errors
+    /// The first mistake.
+    pub fn read(text: &str) -> Result<Self, Problem> {
+        if !is_text_form(text) {
+            let scenario = Scenario::from_typed(text.as_bytes());
+            let scenario = scenario.map_err(|error| json::error(text, &error))?;
+            return Ok(Written {
+                moments: json::moments(text, &scenario),
+                scenario: Arc::new(scenario),
+                otherwise: Moment::Outcome,
+            });
+        }
+        let figure = text_form::read(text).map_err(|error| Problem {
+            message: error.to_string(),
+            span: error.span,
+            is_error: true,
+        })?;
+        let (mut moments, mut start, mut at) = (Vec::new(), 0, SimTime::ZERO);
+        for (place, line) in text.split('\n').enumerate() {
+            // A line in which nothing happens shows how things stand after the lines above it.
+            let own = figure.moments.iter().find(|(line, _)| *line == place + 1);
+            at = own.map_or(at, |(_, at)| *at);
+            moments.push((start..start + line.len(), Moment::At(at)));
+            start += line.len() + 1;
+        }
+        Ok(Written {
+            scenario: Arc::new(figure.scenario),
+            moments,
+            otherwise: Moment::At(at),
+        })
+    }
+
+    /// The moment of the line with the cursor. Without a cursor, it is the one that shows how the story ends.
+    pub fn moment(&self, text: &str, cursor: Option<usize>) -> Moment {
+        let touching = |from: usize, to: usize| {
+            let mut all = self.moments.iter();
+            let found = all.find(|(span, _)| span.start <= to && from <= span.end);
+            found.map(|(_, moment)| *moment)
+        };
+        let own = cursor.and_then(|cursor| {
+            let (before, after) = text.split_at_checked(cursor)?;
+            let start = before.rfind('\n').map_or(0, |at| at + 1);
+            let end = cursor + after.find('\n').unwrap_or(after.len());
+            touching(cursor, cursor).or_else(|| touching(start, end))
+        });
+        own.unwrap_or(self.otherwise)
+    }
+
+    /// What its author probably did not mean. This runs the scenario. Warnings name places in JSON, so only that has any.
+    pub fn warnings(&self, text: &str) -> Vec<Problem> {
+        match is_text_form(text) {
+            true => Vec::new(),
+            false => json::warnings(text, &lints::warnings(&self.scenario, text)),
+        }
+    }
+}
+
+/// A moment of a run, as a text names it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Moment {
+    /// This time.
+    At(SimTime),
+    /// When this step of a client is over.
+    After(OpId),
+    /// When the first promise is broken, or else at the end.
+    Outcome,
+}
+
+impl Moment {
+    /// Its time, as soon as the run is known that far. What never happens is at the end.
+    pub fn find(self, watched: &Watched) -> Option<SimTime> {
+        let found = match self {
+            Moment::At(at) => watched.is_known_at(at).then_some(at),
+            Moment::After(step) => watched.with(|run, _| end_of(run, step)),
+            Moment::Outcome => {
+                watched.with(|run, _| (!run.all_violations().is_empty()).then(|| moment_of(run, 0)))
+            }
+        };
+        found.or_else(|| watched.with(|run, _| Some(run.ended()?.1)))
+    }
+}
+
+fn end_of(run: &dyn Run, step: OpId) -> Option<SimTime> {
+    let mut records = run.records().iter();
+    let end = records.find(|it| matches!(it.kind, Kind::Ended { op, .. } if op == step));
+    end.map(|record| record.at)
+}

@@ -1,0 +1,131 @@
+use replication::run;
+use replication::trace::{MessageKind, Seq};
+
+use super::arrivals::{Move, moved};
+use super::*;
+
+const JSON: &str = r#"{
+  // Zoë’s story 🙂
+  version: 1, "title": "Mine",
+  "protocol": { "kind": "leaderless", "nodes": 3 },
+  "script": [
+    { "at_ms": 700, "crash": "R3" }
+  ],
+  "clients": [{ "name": "Ann", "does": [
+    { "write": { "x": 1 } },
+    { "wait_ms": 200, "write": { "x": 2 } }
+  ] }] // the last field
+}"#;
+
+fn watched(text: &str) -> Watched {
+    let scenario = Written::read(text).unwrap().scenario;
+    let watched = Watched::of(run::open(scenario.clone(), scenario.seed));
+    while !watched.is_known() {
+        watched.look_ahead(&|| 0.0);
+    }
+    watched
+}
+
+/// The writes on their way to a copy, each with its arrival.
+fn stores(text: &str) -> Vec<(Seq, Option<SimTime>)> {
+    watched(text).with(|run, _| {
+        let stores = run.records().iter().filter_map(|record| match record.kind {
+            Kind::Sent {
+                message: MessageKind::Store,
+                arrives,
+                ..
+            } => Some((record.seq, arrives)),
+            _ => None,
+        });
+        stores.collect()
+    })
+}
+
+fn after(text: &str, store: usize, to: Move) -> String {
+    let sent = stores(text)[store].0;
+    watched(text).with(|run, _| moved(text, run, sent, to).unwrap())
+}
+
+#[test]
+fn a_mistake_is_marked_where_it_stands() {
+    for (right, wrong, marked, line) in [
+        ("\"nodes\": 3", "\"nodes\": -3", "\"nodes\": -3", "line 4"),
+        ("\"title\"", "\"titel\"", "\"titel\": \"Mine\"", "line 3"),
+        ("\"x\": 2", "\"ë\": two", "two", "line 10"),
+    ] {
+        let text = JSON.replace(right, wrong);
+        let problem = Written::read(&text).err().unwrap();
+        assert_eq!(&text[problem.span], marked);
+        assert!(problem.message.starts_with(line), "{}", problem.message);
+    }
+}
+
+#[test]
+fn each_beginning_of_a_text_is_read_or_refused_at_a_place_within_it() {
+    for whole in [JSON, EXAMPLE] {
+        for (end, _) in whole.char_indices() {
+            let text = &whole[..end];
+            hints::hints(text, Some(end));
+            if let Err(problem) = Written::read(text) {
+                assert!(text.get(problem.span).is_some(), "{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_line_has_its_moment() {
+    let (written, run) = (Written::read(JSON).unwrap(), watched(JSON));
+    let at = |words| written.moment(JSON, JSON.find(words)).find(&run).unwrap();
+    assert_eq!(at("    { \"at_ms"), SimTime(700_000));
+    assert!(at("\"x\": 1") < SimTime(200_000));
+    assert!((SimTime(200_000)..SimTime(700_000)).contains(&at("\"x\": 2")));
+    assert_eq!(written.moment(JSON, JSON.find("Mine")), Moment::Outcome);
+}
+
+#[test]
+fn a_moved_arrival_is_one_entry_and_all_else_stays() {
+    // The second write to this copy.
+    let once = after(JSON, 4, Move::To(SimTime(500_000)));
+    assert_eq!(stores(&once)[4].1, Some(SimTime(500_000)));
+    let twice = after(&once, 4, Move::Drop);
+    assert_eq!(stores(&twice)[4].1, None);
+    let added = twice.replace(&JSON[..JSON.find(" // the last").unwrap()], "");
+    assert_eq!(added.lines().count(), 5, "{added}");
+    assert!(added.starts_with(", // the last field\n  \"deliveries\": [\n    { "));
+    assert!(added.ends_with("\"number\": 2, \"lost\": true }\n  ]\n}"));
+    let other = after(&twice, 0, Move::Drop);
+    assert_eq!(read(&other).unwrap().deliveries.len(), 2);
+}
+
+#[test]
+fn an_entry_fits_into_any_layout() {
+    let one_line = read(JSON).unwrap().document.to_string();
+    let with_comma = JSON.replace("] //", "], //");
+    let with_empty = JSON.replace("version", "deliveries: [], version");
+    for text in [one_line, with_comma, with_empty] {
+        assert_eq!(stores(&after(&text, 1, Move::Drop))[1].1, None);
+    }
+}
+
+#[test]
+fn a_step_goes_past_the_next_event_and_brings_a_lost_message_back() {
+    let arrival = |text: &str| stores(text)[0].1.unwrap();
+    assert!(arrival(&after(JSON, 0, Move::Later)) > arrival(JSON));
+    assert!(arrival(&after(JSON, 0, Move::Earlier)) < arrival(JSON));
+    let lost = after(JSON, 0, Move::Drop);
+    assert!(stores(&after(&lost, 0, Move::Later))[0].1.is_some());
+}
+
+#[test]
+fn places_are_counted_as_browsers_count() {
+    let text = "ë🙂x";
+    assert_eq!([1, 3, 4].map(|unit| hints::byte_at(text, unit)), [2, 6, 7]);
+    let problem = Problem {
+        span: 6..7,
+        message: String::new(),
+        is_error: true,
+    };
+    let marked = &hints::diagnostics(text, &[problem])[0];
+    assert_eq!([&marked["from"], &marked["to"]], [3, 4]);
+}

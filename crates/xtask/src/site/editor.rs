@@ -1,0 +1,22 @@
+//! `editor.js`: the editor of "Write your own", from `web/editor` and its npm packages.
+
+use std::fs;
+use std::path::Path;
+
+use super::parts::run;
+use crate::project::Project;
+
+/// Writes it into a site. Without the packages, as in a plain `trunk serve`, it is empty, and the page has a plain text box.
+///
+/// # Errors
+/// If it can't be put together or written.
+pub fn write(project: &Project, dist: &Path) -> Result<(), String> {
+    let file = dist.join("editor.js");
+    let has_packages = project.npm().join("node_modules/@codemirror").is_dir();
+    if !has_packages || project.find_program(&["node"]).is_none() {
+        return fs::write(&file, "").map_err(|error| format!("{}: {error}", file.display()));
+    }
+    let mut node = project.command("node");
+    node.arg("web/editor/bundle.mjs").arg(file);
+    run(node)
+}

@@ -1,0 +1,270 @@
+// "Write your own": the picture follows the text, the text follows the diagram, and nothing is lost.
+import { readFile } from 'node:fs/promises';
+import { test, expect } from '../../fixtures.mjs';
+import { choose, editor, leaveEditor, now_us, open, openEditor, openInPlayer, paste, scrub, storyTitle, turnTo, typed } from '../../helpers.mjs';
+
+const ONCE = { tag: '@once' };
+
+const JSON_TEXT = `{
+  // Ann reads what she wrote.
+  "version": 1, "title": "Mine",
+  "protocol": { "kind": "single_leader", "nodes": 2 },
+  "network": { "replication_lag_ms": 10 }, "reads": { "policy": "any" }, "limits": { "time_ms": 400 },
+  "clients": [{ "name": "Ann", "does": [
+    { "write": { "x": 1 } },
+    { "wait_ms": 100, "read": ["x"] }, { "read": ["x"] }, { "read": ["x"] }, { "read": ["x"] }
+  ] }]
+}`;
+
+const stage = (page) => page.locator('.write .stage');
+const error = (page) => page.locator('.problems .refused');
+const button = (page, name) => page.getByRole('button', { name, exact: true });
+const hasText = (page, text) => expect(editor(page)).toHaveJSProperty('value', text);
+const openFile = (page, name, content) => page.locator('input[type=file]').setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(content) });
+
+/** Opens the editor without a run to come from, and with another text if one is given. */
+async function write(page, text) {
+  await page.goto('./#write');
+  await expect(page.getByRole('textbox', { name: 'Scenario' })).toContainText('Alice');
+  if (text) await paste(page, text);
+}
+
+test('the picture follows keys and the cursor, and stays while the text has an error', { tag: ['@once', '@firefox'] }, async ({ page, axe }) => {
+  await write(page);
+  const line = (words) => editor(page).locator('.cm-line', { hasText: words });
+  const shown_us = async () => Number(await stage(page).locator('[data-at-us]').getAttribute('data-at-us'));
+  await expect.poll(shown_us).toBeGreaterThan(0);
+  const end_us = await shown_us();
+  await line('Alice writes').click();
+  await expect.poll(shown_us).toBeLessThan(end_us);
+
+  await page.keyboard.press('ControlOrMeta+End');
+  await page.keyboard.type('\nZoe wri');
+  await expect(page.getByRole('option', { name: 'writes', exact: true })).toBeVisible();
+  await expect(error(page)).toHaveText(/^line \d+: /);
+  await expect(stage(page)).toContainText('Alice');
+  await expect(stage(page)).not.toContainText('Zoe');
+  await axe();
+  await page.keyboard.press('Tab');
+  await page.keyboard.type(' y = 7');
+  await expect(stage(page)).toContainText('Zoe');
+  await expect(error(page)).toHaveCount(0);
+  // Without a list of words, Tab leaves the editor.
+  await page.keyboard.press('Tab');
+  await expect(button(page, 'Open in the player')).toBeFocused();
+});
+
+test('JSON is completed from the schema, and its errors and warnings are marked', ONCE, async ({ page }) => {
+  await write(page, JSON_TEXT.replace('"nodes": 2', '"nodes": -2'));
+  await expect(editor(page).locator('.cm-lintRange-error')).toHaveText(['"nodes": -2']);
+  await paste(page, JSON_TEXT.replace('"read": ["x"]', '"read": ["y"]'));
+  await expect(page.locator('.problems .doubted')).toContainText('Clients read "y", but nobody writes it.');
+  await paste(page, '{ "protocol": { ');
+  await page.getByRole('textbox').press('ControlOrMeta+End');
+  for (const [keys, option] of [['"kin', '"kind"'], ['"leaderl', '"leaderless"']]) {
+    await page.keyboard.type(keys);
+    await page.getByRole('option', { name: option }).click();
+  }
+  await hasText(page, '{ "protocol": { "kind": "leaderless"');
+});
+
+test('an arrival is dragged, moved by keys and dropped, and the verdicts and the text follow', async ({ page, isMobile }) => {
+  await write(page, JSON_TEXT);
+  const verdicts = page.locator('.broken-promises');
+  await expect(stage(page)).toContainText('Ann');
+  await expect(verdicts).toHaveText(/No promise is broken/);
+  // The keys find the write on its way to the follower.
+  const lanes = page.getByRole('listbox', { name: 'What happened' });
+  await lanes.focus();
+  const chosen = lanes.getByRole('option', { selected: true });
+  const all = await lanes.getByRole('option').allTextContents();
+  const place = all.findIndex((words) => /L.* (sends|to) .*F1/.test(words) && /x/.test(words));
+  for (let step = all.length; step > place; step -= 1) await page.keyboard.press('ArrowUp');
+  await expect(chosen).toHaveText(all[place]);
+
+  const ring = await page.locator('.arrivals .chosen').boundingBox();
+  const area = await lanes.boundingBox();
+  const y = ring.y + ring.height / 2;
+  const way = [ring.x + ring.width / 2, area.x + area.width * 0.7, area.x + area.width * 0.95];
+  if (isMobile) {
+    const finger = await page.context().newCDPSession(page);
+    for (const x of way) await finger.send('Input.dispatchTouchEvent', { type: x === way[0] ? 'touchStart' : 'touchMove', touchPoints: [{ x, y }] });
+    await finger.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+  } else {
+    await page.mouse.move(way[0], y);
+    await page.mouse.down();
+    for (const x of way) await page.mouse.move(x, y);
+    await page.mouse.up();
+  }
+  await expect(verdicts).toContainText('Read your writes');
+  const arrival_ms = async () => Number(/"at_(?:ms": (\d+)|us": (\d+)\d{3})/.exec(await typed(page)).slice(1).join(''));
+  const dragged_ms = await arrival_ms();
+  expect(await typed(page)).toContain(JSON_TEXT.slice(0, -2));
+  await lanes.press('ArrowLeft');
+  await expect.poll(arrival_ms).toBeLessThan(dragged_ms);
+  await (isMobile ? button(page, 'Drop it').tap() : lanes.press('Delete'));
+  await expect.poll(() => typed(page)).toMatch(/"deliveries": \[\n.*"lost": true }\n {2}]/);
+});
+
+test('a text is saved, and its link opens the editor with it', ONCE, async ({ page }) => {
+  await write(page);
+  const example = await typed(page);
+  // A message that is dropped changes the text form, too.
+  await page.locator('.arrivals circle').first().click();
+  await button(page, 'Drop it').click();
+  await expect(editor(page)).not.toHaveJSProperty('value', example);
+  const mine = `${example}# my comment\n`;
+  await paste(page, mine);
+  const [file] = await Promise.all([page.waitForEvent('download'), button(page, 'Save as a file').click()]);
+  expect(file.suggestedFilename()).toMatch(/\.replicascope$/);
+  expect(await readFile(await file.path(), 'utf8')).toBe(mine);
+  await choose(page, 'Share');
+  const link = await page.getByRole('textbox', { name: 'Link' }).inputValue();
+  await page.keyboard.press('Escape');
+  await paste(page, '{ half');
+  await page.goto(link);
+  await hasText(page, mine);
+  await button(page, 'Show my text again').click();
+  await hasText(page, '{ half');
+  // Without the name of the editor, it opens the player. The editor then has its text, and not an older draft.
+  await page.goto(link.replace('#write', '#'));
+  await expect(storyTitle(page)).toHaveText(/^title (.*)$/m.exec(mine)[1]);
+  await openEditor(page);
+  await hasText(page, mine);
+});
+
+test.describe('from a story', () => {
+  let shipped = '';
+  test.beforeEach(async ({ page }) => {
+    await open(page);
+    await scrub(page, 0.4);
+    await openEditor(page);
+    shipped = await typed(page);
+    expect(shipped).toContain('The double transfer');
+  });
+
+  test('a bad text is refused with its field, and the run stays as it was', { tag: '@desk' }, async ({ page, axe }) => {
+    await leaveEditor(page);
+    const at_us = await now_us(page);
+    expect(at_us).toBeGreaterThan(0);
+    await openEditor(page);
+    const broken = JSON.parse(shipped);
+    for (const [bad, says] of /** @type {[string, RegExp][]} */ ([
+      ['{ "version": 1, ', /ends in the middle/],
+      [JSON.stringify({ ...broken, network: { replication_lag_ms: -5 } }), /\/network\/replication_lag_ms.*-5.*0/],
+      [JSON.stringify({ ...broken, sed: 7 }), /sed/],
+      ['['.repeat(100_000), /^line 1/],
+    ])) {
+      await paste(page, bad);
+      await button(page, 'Open in the player').click();
+      await expect(error(page)).toContainText(says);
+    }
+    await axe();
+    await leaveEditor(page);
+    expect(await now_us(page)).toBe(at_us);
+
+    await openEditor(page);
+    expect(await typed(page)).toMatch(/^\[+$/);
+    await button(page, 'Text of the last run').click();
+    await hasText(page, shipped);
+    await paste(page, shipped.replace('The double transfer', 'My own story'));
+    await openInPlayer(page);
+    await expect(storyTitle(page)).toHaveText('My own story');
+  });
+
+  test('a typed scenario outlives a reload, and keeps its comments in the player', ONCE, async ({ page }) => {
+    const mine = shipped.replace('{', '{ // my comment').replace('The double transfer', 'My own story');
+    await paste(page, mine);
+    await page.reload();
+    await hasText(page, mine);
+    await openInPlayer(page);
+    for (const again of [() => {}, () => page.reload()]) {
+      await again();
+      await expect(storyTitle(page)).toHaveText('My own story');
+      await openEditor(page);
+      await hasText(page, mine);
+      await leaveEditor(page);
+    }
+  });
+
+  test('a half-written scenario comes back after the text of a run, and after a file', ONCE, async ({ page }) => {
+    const again = button(page, 'Show my text again');
+    await paste(page, '{ half');
+    await turnTo(page, 'split-brain');
+    await expect(storyTitle(page)).toHaveText('Split brain');
+    await openEditor(page);
+    expect(await typed(page)).toContain('Split brain');
+    await again.click();
+    await hasText(page, '{ half');
+    await expect(again).toHaveCount(0);
+
+    const file = shipped.replace('The double transfer', 'From a file');
+    await openFile(page, 'good.json', file);
+    await hasText(page, file);
+    await leaveEditor(page);
+    await openEditor(page);
+    await hasText(page, file);
+    await openInPlayer(page);
+    await expect(storyTitle(page)).toHaveText('From a file');
+    await openEditor(page);
+    await hasText(page, file);
+    await again.click();
+    await hasText(page, '{ half');
+  });
+
+  test('a file with a mistake can be corrected, and one that is no text is refused', ONCE, async ({ page }) => {
+    await openFile(page, 'not.json', [0xff, 0xfe, 0x00]);
+    await expect(error(page)).toContainText('“not.json” was not opened');
+    const wrong = shipped.replace('"title"', '"titel"');
+    await openFile(page, 'mine.json', wrong.replaceAll('\n', '\r\n'));
+    await expect(error(page)).toHaveText(/^line \d+: .*titel/);
+    await hasText(page, wrong);
+    await paste(page, shipped);
+    await openInPlayer(page);
+  });
+
+  test('what is typed is still there on the next visit', ONCE, async ({ page, context }) => {
+    await paste(page, '{ half');
+    await page.goto('./#history');
+    await page.getByRole('textbox', { name: 'The history' }).fill('half a line');
+    await page.close();
+    const next = await context.newPage();
+    await next.goto('./#history');
+    await expect(next.getByRole('textbox', { name: 'The history' })).toHaveValue('half a line');
+    await open(next);
+    await openEditor(next);
+    await hasText(next, '{ half');
+  });
+
+  test('own stories stay in the gallery', ONCE, async ({ page }) => {
+    const mine = shipped.replace('{', '{ // my comment').replace('The double transfer', 'My own story');
+    // The second one has the title of a story of the site.
+    for (const [own, title] of [[mine, 'My own story'], [shipped.replace('{', '{ // the same title'), 'The double transfer']]) {
+      await paste(page, own);
+      await openInPlayer(page);
+      await expect(storyTitle(page)).toHaveText(title);
+      await openEditor(page);
+    }
+    await choose(page, 'Stories');
+    const own = page.locator('h2:text("Your stories") + ul').getByRole('link');
+    await expect(own).toHaveText(['The double transfer', 'My own story']);
+    await own.last().click();
+    await expect(page).toHaveURL(/#\?story=/);
+    await expect(storyTitle(page)).toHaveText('My own story');
+    await openEditor(page);
+    await hasText(page, mine);
+  });
+
+  test('Back leads from an own story to its text, and then to the story before', ONCE, async ({ page }) => {
+    const mine = shipped.replace('The double transfer', 'My own story');
+    await paste(page, mine);
+    await openInPlayer(page);
+    await expect(page).toHaveURL(/story=/);
+    await expect(storyTitle(page)).toHaveText('My own story');
+    await page.goBack();
+    await hasText(page, mine);
+    await page.goBack();
+    await expect(page).toHaveURL(/#double-transfer/);
+    await expect(storyTitle(page)).toHaveText('The double transfer');
+  });
+});

@@ -1,0 +1,202 @@
+//! The text that the visitor works on, and how the picture follows it.
+
+use std::cell::{Ref, RefCell};
+use std::rc::{Rc, Weak};
+
+use controls::storage::drafts;
+use controls::writing::{Moment, Problem, Written, arrivals};
+use gloo_timers::callback::Timeout;
+use yew::Callback;
+
+use super::field::Field;
+use crate::app::context::AppContext;
+use crate::components::diagram::arrivals::Moved;
+
+/// A half-typed line is no mistake yet. Problems are shown once the keys have rested this long, in milliseconds.
+const REST_MS: u32 = 400;
+
+/// A text in its field, and the context that shows its run.
+pub struct Editing {
+    /// The field.
+    pub field: Field,
+    /// The context of the picture. It has the last text without an error.
+    pub picture: AppContext,
+    state: RefCell<State>,
+    redraw: Callback<()>,
+    /// What happens when the keys rest. If it is dropped, it never fires.
+    waiting: RefCell<Option<Timeout>>,
+    this: Weak<Self>,
+}
+
+/// What is known about the text.
+#[derive(Default)]
+pub struct State {
+    /// The text.
+    pub text: Rc<str>,
+    /// The problems that are shown.
+    pub problems: Vec<Problem>,
+    /// Why a file was not opened, or a message was not moved.
+    pub refusal: Option<String>,
+    /// The text, read. `None` while a long one waits for that.
+    read: Option<Result<Written, Problem>>,
+    /// `None` until the visitor has been in this text.
+    cursor: Option<usize>,
+    /// The text from before the last drag. Each move of a drag starts from it again.
+    before_drag: Rc<str>,
+}
+
+impl Editing {
+    /// Without a text. `redraw` is called when the state has changed.
+    pub fn new(picture: AppContext, redraw: Callback<()>) -> Rc<Self> {
+        Rc::new_cyclic(|this| Editing {
+            field: Field::default(),
+            picture,
+            state: RefCell::default(),
+            redraw,
+            waiting: RefCell::default(),
+            this: this.clone(),
+        })
+    }
+
+    /// What is known about the text.
+    pub fn state(&self) -> Ref<'_, State> {
+        self.state.borrow()
+    }
+
+    /// Puts a text into the field.
+    pub fn show(&self, text: &str) {
+        // A field has only one kind of line end.
+        let text = text.replace("\r\n", "\n").replace('\r', "\n");
+        self.take(text.into(), None);
+        self.fill_field();
+    }
+
+    /// Gives the field all that it shows.
+    pub fn fill_field(&self) {
+        let state = self.state();
+        self.field.set_text(&state.text);
+        self.field.hint(&state.text, state.cursor);
+        self.field.mark(&state.text, &state.problems);
+    }
+
+    /// Call this when the visitor has typed, or moved the cursor. Returns whether the text has changed.
+    pub fn follow_field(&self) -> bool {
+        let text = self.field.text();
+        let cursor = self.field.cursor(&text);
+        self.field.hint(&text, cursor);
+        if *self.state().text != text {
+            self.take(text.into(), cursor);
+            return true;
+        }
+        if std::mem::replace(&mut self.state.borrow_mut().cursor, cursor) != cursor
+            && let Some(moment) = self.moment()
+        {
+            self.picture.go_to_written(moment);
+        }
+        false
+    }
+
+    /// Moves the arrival of a message. Returns whether the text has changed.
+    pub fn move_arrival(&self, moved: Moved) -> bool {
+        if self.moment().is_none() {
+            self.refuse("The picture is older than the text. Correct the text first.".to_owned());
+            return false;
+        }
+        let text = self.state().text.clone();
+        if !moved.continues {
+            self.state.borrow_mut().before_drag = text.clone();
+        }
+        let before = self.state().before_drag.clone();
+        let after =
+            (self.picture).with(|run, _| arrivals::moved(&before, run, moved.sent, moved.to));
+        match after {
+            Ok(after) if after != *text => {
+                self.show(&after);
+                return true;
+            }
+            Ok(_) => {}
+            Err(why) => self.refuse(why),
+        }
+        false
+    }
+
+    /// Says why something was not done.
+    pub fn refuse(&self, why: String) {
+        self.state.borrow_mut().refusal = Some(why);
+        self.redraw.emit(());
+    }
+
+    /// Whether the picture shows the text as it is now. If it can't, the error is shown at once.
+    pub fn is_valid(&self) -> bool {
+        if self.state().read.is_none() {
+            self.read();
+        }
+        let is_valid = self.moment().is_some();
+        if !is_valid {
+            self.show_problems();
+        }
+        is_valid
+    }
+
+    fn take(&self, text: Rc<str>, cursor: Option<usize>) {
+        let is_long = drafts::is_long(&text);
+        let mut state = self.state.borrow_mut();
+        (state.text, state.cursor) = (text, cursor);
+        (state.read, state.refusal) = (None, None);
+        if cursor.is_none() {
+            state.problems.clear();
+        }
+        drop(state);
+        match is_long {
+            true => self.later(Self::read),
+            false => self.read(),
+        }
+        self.redraw.emit(());
+    }
+
+    fn read(&self) {
+        let (text, cursor) = (self.state().text.clone(), self.state().cursor);
+        let read = Written::read(&text);
+        let shown = (read.as_ref().ok()).map(|it| (it.scenario.clone(), it.moment(&text, cursor)));
+        self.state.borrow_mut().read = Some(read);
+        if let Some((scenario, moment)) = shown {
+            if self.state().problems.iter().any(|problem| problem.is_error) {
+                self.set_problems(Vec::new());
+            }
+            self.picture.show_written(scenario, text, moment);
+        }
+        self.later(Self::show_problems);
+    }
+
+    /// The moment of the cursor, if the text has no error.
+    fn moment(&self) -> Option<Moment> {
+        let state = self.state();
+        let written = state.read.as_ref()?.as_ref().ok()?;
+        Some(written.moment(&state.text, state.cursor))
+    }
+
+    fn show_problems(&self) {
+        let state = self.state();
+        let problems = match &state.read {
+            Some(Ok(written)) => written.warnings(&state.text),
+            Some(Err(error)) => vec![error.clone()],
+            None => Vec::new(),
+        };
+        drop(state);
+        self.set_problems(problems);
+    }
+
+    fn set_problems(&self, problems: Vec<Problem>) {
+        self.field.mark(&self.state().text, &problems);
+        self.state.borrow_mut().problems = problems;
+        self.redraw.emit(());
+    }
+
+    fn later(&self, act: fn(&Self)) {
+        let this = self.this.clone();
+        let timeout = Timeout::new(REST_MS, move || {
+            this.upgrade().iter().for_each(|it| act(it))
+        });
+        self.waiting.replace(Some(timeout));
+    }
+}

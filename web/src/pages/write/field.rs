@@ -1,0 +1,111 @@
+//! The field with the text: the editor of `web/editor`, or a plain text box if that is not there.
+//!
+//! Both have a `value` and a `selectionStart`, and send the event `input`.
+
+use controls::writing::{Problem, hints};
+use gloo_events::EventListener;
+use js_sys::Reflect;
+use serde_json::Value as Json;
+use yew::prelude::*;
+
+use crate::components::panels::topbar::is_one_file;
+use crate::platform;
+
+/// The script that defines the element `<scenario-editor>`.
+const SCRIPT: &str = "editor.js";
+/// The script gives its tag this attribute if the element works in this browser.
+const WORKS: &str = "data-works";
+
+/// Which of the two it is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum FieldKind {
+    /// The editor.
+    Editor,
+    /// A plain text box.
+    Plain,
+}
+
+/// Loads the editor. Returns `None` until it is known whether that works.
+#[hook]
+pub fn use_field_kind() -> Option<FieldKind> {
+    let kind = use_state_eq(|| match is_one_file() {
+        true => Some(FieldKind::Plain),
+        false => works().then_some(FieldKind::Editor),
+    });
+    let (is_known, found) = (kind.is_some(), kind.setter());
+    use_effect_with((), move |()| {
+        let listeners = (!is_known).then(|| {
+            let page = platform::document()?;
+            let script = page.create_element("script").ok()?;
+            script.set_attribute("src", SCRIPT).ok()?;
+            page.body()?.append_child(&script).ok()?;
+            Some(["load", "error"].map(|event| {
+                let found = found.clone();
+                EventListener::new(&script, event, move |_| {
+                    found.set(Some(if works() {
+                        FieldKind::Editor
+                    } else {
+                        FieldKind::Plain
+                    }));
+                })
+            }))
+        });
+        move || drop(listeners)
+    });
+    *kind
+}
+
+fn works() -> bool {
+    let selector = format!("script[{WORKS}]");
+    let script = platform::document().and_then(|page| page.query_selector(&selector).ok()?);
+    script.is_some()
+}
+
+/// The field, once it is on the page.
+#[derive(Clone, Default)]
+pub struct Field(NodeRef);
+
+impl Field {
+    /// Its element.
+    pub fn view(&self, kind: FieldKind, has_error: bool) -> Html {
+        let invalid = has_error.then_some("true");
+        match kind {
+            FieldKind::Editor => html! { <scenario-editor class="text" ref={&self.0}/> },
+            FieldKind::Plain => html! {
+                <textarea class="text" ref={&self.0} aria-label="Scenario" aria-invalid={invalid} spellcheck="false" autocapitalize="off" autocomplete="off"/>
+            },
+        }
+    }
+
+    /// What it contains.
+    pub fn text(&self) -> String {
+        platform::value_of(&self.0)
+    }
+
+    /// Replaces that.
+    pub fn set_text(&self, text: &str) {
+        platform::set_value(&self.0, text);
+    }
+
+    /// The byte of `text` at which the cursor stands.
+    pub fn cursor(&self, text: &str) -> Option<usize> {
+        let unit = Reflect::get(self.0.get()?.as_ref(), &"selectionStart".into());
+        Some(hints::byte_at(text, unit.ok()?.as_f64()? as usize))
+    }
+
+    /// Gives the editor the colours of the text, and the words that fit at the cursor.
+    pub fn hint(&self, text: &str, cursor: Option<usize>) {
+        self.set("hints", &hints::hints(text, cursor));
+    }
+
+    /// Has the editor mark these problems.
+    pub fn mark(&self, text: &str, problems: &[Problem]) {
+        self.set("problems", &hints::diagnostics(text, problems));
+    }
+
+    fn set(&self, property: &str, value: &Json) {
+        if let Some(field) = self.0.get() {
+            let _ = Reflect::set(&field, &property.into(), &value.to_string().into());
+        }
+    }
+}

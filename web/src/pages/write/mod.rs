@@ -1,0 +1,189 @@
+//! "Write your own": a scenario's text, and beside it the picture of its run.
+//!
+//! The picture has a context of its own, so the run that the visitor came from stays as it is.
+
+mod editing;
+mod field;
+mod texts;
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use controls::playground::is_round;
+use controls::writing::{self, EXAMPLE, EXTENSION};
+use replication::scenario::limits::FILE_BYTES;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::app::context::{AppContext, AppProps, Part, use_app};
+use crate::app::drafts::SCENARIO;
+use crate::app::late::{Late, LateView};
+use crate::app::store::{Open, PageState};
+use crate::components::diagram::arrivals::OnMove;
+use crate::components::dialogs::share::Share;
+use crate::components::stage::Stage;
+use crate::components::stage::caption::caption;
+use crate::components::widgets::in_turn::in_turn;
+use crate::components::widgets::text_file::read_chosen;
+use crate::pages::Page;
+use crate::platform::listeners::use_listener;
+use editing::Editing;
+use field::use_field_kind;
+
+/// The page. Its context is that of the run that the visitor came from.
+#[component]
+pub fn Write(props: &AppProps) -> Html {
+    let app = &props.app;
+    let picture = use_app(|| first_picture(app)).to_watch();
+    let redraw = use_force_update();
+    let editing = use_memo((), |()| {
+        Editing::new(
+            picture.clone(),
+            Callback::from(move |()| redraw.force_update()),
+        )
+    });
+    let editing: Rc<Editing> = Rc::clone(&editing);
+    // A callback that calls a function with the text and the visitor's context.
+    let does = |act: fn(&Editing, &AppContext)| {
+        let editing = editing.clone();
+        app.does::<()>(move |app| act(&editing, app))
+    };
+
+    let first = does(texts::open_first);
+    use_effect_with((), move |()| first.emit(()));
+    let link = does(|editing, app| _ = texts::open_link(editing, app));
+    use_listener(web_sys::window, "hashchange", move |_| link.emit(()));
+    let kind = use_field_kind();
+    let fill = does(|editing, _| editing.fill_field());
+    use_effect_with(kind, move |_| fill.emit(()));
+    let around_field = use_node_ref();
+    let follow = does(|editing, app| {
+        if editing.follow_field() {
+            texts::keep(editing, app);
+        }
+    });
+    use_field_events(&around_field, &follow);
+    // The button is in the top bar, which knows only the visitor's context.
+    let share = does(|editing, app| {
+        app.close();
+        if editing.is_valid() {
+            editing.picture.show(Open::Share);
+        }
+    });
+    use_effect_with(app.store().open == Open::Share, move |is_asked| {
+        if *is_asked {
+            share.emit(());
+        }
+    });
+    let on_move = use_memo((), |()| {
+        let (editing, app) = (editing.clone(), app.clone());
+        OnMove(Callback::from(move |moved| {
+            if editing.move_arrival(moved) {
+                texts::keep(&editing, &app);
+            }
+        }))
+    });
+    let onfile = {
+        let (editing, app) = (editing.clone(), app.clone());
+        let opened = Callback::from(move |(name, file): (String, _)| {
+            texts::open_file(&editing, &app, &name, file);
+        });
+        Callback::from(move |event: Event| read_chosen(&event, FILE_BYTES, opened.clone()))
+    };
+    let button = |class: &'static str, words: &'static str, act| {
+        html! { <button type="button" {class} onclick={does(act).reform(|_| ())}>{ words }</button> }
+    };
+    let state = editing.state();
+    let has_error = state.problems.iter().any(|problem| problem.is_error);
+    html! {
+        <main class="write" id={Page::Write.name()} tabindex="-1" data-figure="">
+            <h2 class="unseen">{ Page::Write.title() }</h2>
+            <section class="source" aria-label="The text">
+                <div class="around-text" ref={around_field}>
+                    if let Some(kind) = kind { { editing.field.view(kind, has_error) } }
+                </div>
+                <div class="problems" role="status">
+                    if let Some(why) = &state.refusal { <p class="refused">{ why }</p> }
+                    for problem in state.problems.iter() {
+                        <p class={if problem.is_error { "refused" } else { "doubted" }}>{ &problem.message }</p>
+                    }
+                </div>
+                <div class="row">
+                    { button("primary", "Open in the player", texts::open_in_player) }
+                    <label class="file">
+                        { "Open a file…" }
+                        <input type="file" accept={format!(".{EXTENSION},.json,application/json,text/plain")} onchange={onfile}/>
+                    </label>
+                    { button("", "Save as a file", |editing, _| texts::save(editing)) }
+                </div>
+                <div class="row">
+                    if SCENARIO.has_replaced() { { button("link", "Show my text again", texts::show_own) } }
+                    { button("link", "Example", |editing, _| texts::show_other(editing, EXAMPLE)) }
+                    { button("link", "Text of the last run", |editing, app| texts::show_other(editing, &texts::text_of_run(app))) }
+                    <a class="quiet" href="scenarios.html" target="_blank">{ "How to write a story" }</a>
+                </div>
+            </section>
+            <section class="figure" aria-label="The run">
+                <div class="heading">{ in_turn(&picture, Part::Said, caption) }</div>
+                <Stage app={picture.clone()} part={Part::Stage}/>
+                { verdicts(&picture) }
+                <ContextProvider<OnMove> context={(*on_move).clone()}>
+                    <Late app={picture.clone()} view={LateView::Diagram}/>
+                </ContextProvider<OnMove>>
+            </section>
+            if picture.store().open == Open::Share { <Share app={picture.clone()}/> }
+        </main>
+    }
+}
+
+/// What the picture shows until a text without an error is read.
+fn first_picture(app: &AppContext) -> PageState {
+    let store = app.store();
+    let example = is_round(&store.scenario).then(|| writing::read(EXAMPLE).ok());
+    let scenario = (example.flatten()).map_or_else(|| store.scenario.clone(), Arc::new);
+    let seed = scenario.seed;
+    PageState::open(scenario, seed, "".into())
+}
+
+/// Calls `follow` when the text or the cursor of the field may have changed.
+#[hook]
+fn use_field_events(around: &NodeRef, follow: &Callback<()>) {
+    let [input, keys, clicks] = [(); 3].map(|()| {
+        let (around, follow) = (around.clone(), follow.clone());
+        (
+            move || around.cast::<Element>(),
+            move |_: &Event| follow.emit(()),
+        )
+    });
+    use_listener(input.0, "input", input.1);
+    // A plain text box does not tell when only its cursor moves.
+    use_listener(keys.0, "keyup", keys.1);
+    use_listener(clicks.0, "click", clicks.1);
+}
+
+/// The main button, and the promises that the whole run breaks.
+fn verdicts(picture: &AppContext) -> Html {
+    let broken: Vec<Html> = picture.with(|run, _| {
+        let lamp = |first| {
+            let number = run.all_violations().element_offset(first)?;
+            Some(html! {
+                <button type="button" class="lamp broken" title="Go to that moment" onclick={picture.does(move |app| app.show_violation(number))}>
+                    <i aria-hidden="true">{ "✗" }</i><small class="unseen">{ "Broken: " }</small>{ first.promise.title() }
+                </button>
+            })
+        };
+        scene::first_breaks(run).filter_map(lamp).collect()
+    });
+    let is_clean = broken.is_empty() && picture.player().is_known();
+    html! {
+        <div class="outcome">
+            <button type="button" class="play" onclick={picture.does(AppContext::toggle)}>
+                { if picture.store().playing { "Pause" } else { "Play" } }
+            </button>
+            <div class="broken-promises" role="status">
+                if is_clean { <span class="lamp kept"><i aria-hidden="true">{ "✓" }</i>{ "No promise is broken" }</span> }
+                <>{ for broken }</>
+            </div>
+        </div>
+    }
+}

@@ -1,0 +1,154 @@
+//! Where the text comes from, and where it goes: drafts, links, files and the player.
+
+use controls::judged::text_in;
+use controls::links::address::{Address, Position, StorySource, Theme};
+use controls::playground::is_round;
+use controls::storage::drafts::{self, Own};
+use controls::storage::files::file_name;
+use controls::writing::{self, EXAMPLE, Moment};
+use js_sys::Uint8Array;
+
+use super::editing::Editing;
+use crate::app::context::AppContext;
+use crate::app::drafts::{SCENARIO, SCENARIO_BESIDE, STORIES};
+use crate::app::stories;
+use crate::components::widgets::text_file::FileError;
+use crate::pages::Page;
+use crate::platform::{self, files};
+
+/// Shows the first text: that of a link, the visitor's draft, that of their run, or the example.
+pub fn open_first(editing: &Editing, app: &AppContext) {
+    if open_link(editing, app) {
+        return;
+    }
+    let scenario = &app.store().scenario;
+    let is_story = !is_round(scenario);
+    let came_from_another = SCENARIO_BESIDE
+        .kept()
+        .is_some_and(|it| it != scenario.title);
+    match SCENARIO.kept() {
+        Some(draft) if !(is_story && came_from_another) => editing.show(&draft),
+        _ if is_story => show_other(editing, &text_of_run(app)),
+        _ => editing.show(EXAMPLE),
+    }
+}
+
+/// Shows the text that the address has after the name of this page, if it has one.
+pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
+    let fragment = platform::fragment();
+    if Page::asked() != Some(Page::Write) || !fragment.contains('?') {
+        return false;
+    }
+    // Otherwise a reload would bring the link's text back, in place of what the visitor has made of it.
+    platform::replace_fragment(Page::Write.name());
+    let address = Address::read(&fragment).unwrap_or_else(|why| {
+        app.complain(format!("This link is damaged. The problem: {why}."));
+        Address::default()
+    });
+    let StorySource::Text(text) = &address.story else {
+        return false;
+    };
+    adopt(editing, app, text);
+    if let Some(theme) = address.theme {
+        platform::show_dark(theme == Theme::Dark);
+    }
+    if let Some(Position::Time(at)) = address.at {
+        editing.picture.go_to_written(Moment::At(at));
+    }
+    true
+}
+
+/// Shows the text of a file. If it has a mistake, it can be corrected here.
+pub fn open_file(
+    editing: &Editing,
+    app: &AppContext,
+    name: &str,
+    file: Result<Uint8Array, String>,
+) {
+    match file.and_then(|bytes| text_in(&bytes.to_vec(), "A scenario is plain text")) {
+        Ok(text) => adopt(editing, app, &text),
+        Err(why) => {
+            let name = name.to_owned();
+            editing.refuse(FileError::File { name, why }.words());
+        }
+    }
+}
+
+/// Makes a text the visitor's draft. The last draft can be brought back.
+fn adopt(editing: &Editing, app: &AppContext, text: &str) {
+    if SCENARIO.kept().as_deref() != Some(text) {
+        SCENARIO.set_aside();
+    }
+    editing.show(text);
+    keep(editing, app);
+}
+
+/// Shows a text that is not the visitor's. Their draft can be brought back.
+pub fn show_other(editing: &Editing, text: &str) {
+    SCENARIO.set_aside();
+    editing.show(text);
+}
+
+/// Brings back the draft that was set aside last.
+pub fn show_own(editing: &Editing, app: &AppContext) {
+    SCENARIO.turn();
+    editing.show(&SCENARIO.kept().unwrap_or_default());
+    keep(editing, app);
+}
+
+/// Keeps the text as the visitor's draft.
+pub fn keep(editing: &Editing, app: &AppContext) {
+    SCENARIO.keep(&editing.state().text);
+    SCENARIO_BESIDE.keep(&app.store().scenario.title);
+}
+
+/// The text of the run that the visitor came from.
+pub fn text_of_run(app: &AppContext) -> String {
+    drafts::text_of_run(&STORIES.all(), app.store())
+}
+
+/// Has the browser save the text as it is, even with a mistake.
+pub fn save(editing: &Editing) {
+    let text = editing.state().text.clone();
+    let name = file_name(&editing.picture.store().scenario.title);
+    let name = format!("{name}.{}", writing::extension_of(&text));
+    if files::file_of(&text)
+        .and_then(|file| files::offer(&file, &name))
+        .is_err()
+    {
+        editing.refuse("The file can’t be saved here. Copy the text instead.".to_owned());
+    }
+}
+
+/// Leaves for the player, with the text as one of the visitor's own stories.
+pub fn open_in_player(editing: &Editing, app: &AppContext) {
+    if !editing.is_valid() {
+        return;
+    }
+    let (text, scenario) = (
+        editing.state().text.clone(),
+        editing.picture.store().scenario.clone(),
+    );
+    let address = Address {
+        story: StorySource::Text(match drafts::is_long(&text) {
+            true => scenario.document.to_string(),
+            false => text.to_string(),
+        }),
+        ..Address::default()
+    };
+    let own = Own {
+        title: &scenario.title,
+        address: &address.to_string(),
+        text: &text,
+    };
+    STORIES.change(|kept| drafts::with_story(kept, own, &stories::shown()));
+    SCENARIO.keep("");
+    if scenario.title == app.store().scenario.title && !writing::is_text_form(&text) {
+        // It is one more run of the same story, so the visitor can compare the two.
+        app.rewrite(Ok((*scenario).clone()));
+        return platform::set_fragment(&stories::shown());
+    }
+    // Another story is opened as a link to it would be, and has runs of its own.
+    let often = app.store().often.then(String::new);
+    stories::go_to(app, &Address { often, ..address }.to_string());
+}
