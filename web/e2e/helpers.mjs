@@ -1,4 +1,5 @@
 // Functions that several tests of the page use.
+import { deflateRawSync } from 'node:zlib';
 import { expect } from '@playwright/test';
 
 /** @typedef {import('@playwright/test').Page} Page */
@@ -211,14 +212,15 @@ export async function documentOf(page) {
 }
 
 /**
- * Runs another scenario.
+ * Runs another scenario, as a link to it does.
  * @param {Page} page
  * @param {{ title: string, [field: string]: unknown }} document
  */
 export async function load(page, document) {
-  await openEditor(page);
-  await paste(page, JSON.stringify(document));
-  await openInPlayer(page);
+  await page.evaluate((packed) => new Promise((done) => {
+    addEventListener('hashchange', () => setTimeout(done), { once: true });
+    location.assign(`#?story=${packed}`);
+  }), deflateRawSync(JSON.stringify(document)).toString('base64url'));
   await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', document.title);
 }
 

@@ -8,7 +8,7 @@ export const THEME = EditorView.theme({
   '&.cm-focused': { outline: 'none' },
   '.cm-scroller': { fontFamily: 'inherit', lineHeight: 'inherit' },
   '.cm-content': { padding: '14px 0', caretColor: 'var(--ink)' },
-  '.cm-gutters': { border: 'none', background: 'var(--panel)', color: 'var(--ink-3)', fontSize: '12px' },
+  '.cm-gutters': { border: 'none', background: 'var(--panel)', color: 'var(--ink-3)' },
   '.cm-lineNumbers .cm-gutterElement': { minWidth: '32px', paddingRight: '8px' },
   '.cm-activeLine': { background: 'none' },
   '&.cm-focused .cm-activeLine': { background: 'var(--sunken)' },

@@ -26,7 +26,7 @@ use web_sys::KeyboardEvent;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Part, ToolbarRequest};
+use crate::app::context::{AppContext, AppProps, Part, ToolbarRequest};
 use crate::app::flow::Flow;
 use crate::app::links;
 use crate::app::progress::Unseen;
@@ -224,7 +224,7 @@ fn pages() -> Result<Offered, Failure> {
                 },
                 LateView::Page(Page::Glossary, back) => html! { <Glossary back={back.clone()}/> },
                 LateView::Page(Page::Limits, back) => html! { <Limits back={back.clone()}/> },
-                LateView::Page(Page::Write, _) => html! { <Write {app}/> },
+                LateView::Page(Page::Write, _) => html! { <WriteWithRest {app}/> },
                 LateView::Host => html! { <Host {app} part={Part::Player}/> },
                 // That page shares its own run.
                 LateView::Share if Page::asked() == Some(Page::Write) => Html::default(),
@@ -564,6 +564,15 @@ pub fn Asked(props: &Props) -> Html {
         State::Here(part) => (part.draw)(&props.app, &props.view),
         _ if address.is_none() => Html::default(),
         _ => html! { <main><p class="notice" role="status">{ "Loading…" }</p></main> },
+    }
+}
+
+/// The editor, once the rest of the program is there. Its text may have any protocol.
+#[component]
+fn WriteWithRest(props: &AppProps) -> Html {
+    match use_part(Later::Rest) {
+        State::Here(_) => html! { <Write app={props.app.clone()}/> },
+        _ => Html::default(),
     }
 }
 

@@ -89,20 +89,21 @@ pub fn open(app: &AppContext) {
 
 /// Goes to the run, and to its moment. Then says what was wrong with the link, if anything was.
 fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>) {
-    let opened = match address::open(address, text) {
-        Ok(opened) => opened,
-        Err(why) => return app.complain(format!("This link can’t be opened. {why}")),
-    };
-    let at = match address.at {
-        Some(Position::Time(at)) => at,
-        _ => playground::start_of(&opened.scenario),
-    };
     let (app, address, text) = (app.clone(), address.clone(), text.to_owned());
     let fragment = platform::fragment();
     late::then(move || {
         if platform::fragment() != fragment {
             return;
         }
+        // Reading the text form runs its protocol, which may be in the rest of the program.
+        let opened = match address::open(&address, &text) {
+            Ok(opened) => opened,
+            Err(why) => return app.complain(format!("This link can’t be opened. {why}")),
+        };
+        let at = match address.at {
+            Some(Position::Time(at)) => at,
+            _ => playground::start_of(&opened.scenario),
+        };
         let action = Intent::Load(opened.scenario.clone(), text.as_str().into());
         app.enter(Edit { action, at });
         if app.store().name != opened.name {

@@ -78,7 +78,7 @@ test('an arrival is dragged, moved by keys and dropped, and the verdicts and the
   await lanes.focus();
   const chosen = lanes.getByRole('option', { selected: true });
   const all = await lanes.getByRole('option').allTextContents();
-  const place = all.findIndex((words) => /L.* (sends|to) .*F1/.test(words) && /x/.test(words));
+  const place = all.findIndex((words) => words.includes('L sends F1 the message with #1'));
   for (let step = all.length; step > place; step -= 1) await page.keyboard.press('ArrowUp');
   await expect(chosen).toHaveText(all[place]);
 

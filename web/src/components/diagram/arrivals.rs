@@ -16,6 +16,8 @@ use super::Sight;
 use super::hands::{STILL, point_of};
 use crate::paint::number;
 
+/// The keys, for screen readers.
+pub const KEYS: &str = "Left and Right move the arrival of a message. Delete drops it.";
 /// With more messages than this, their ends can't be told apart.
 const MESSAGES_MAX: usize = 120;
 /// A message that is pulled this far up or down is dropped, in pixels.

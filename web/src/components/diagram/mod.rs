@@ -240,6 +240,7 @@ fn Opened(props: &Turning) -> Html {
                 tabindex="0"
                 role={if lines.is_empty() { "group" } else { "listbox" }}
                 aria-label="What happened, in order of time"
+                aria-description={arrivals.as_ref().map(|_| arrivals::KEYS)}
                 aria-activedescendant={active_at.map(option_id)}
                 onclick={drawn.then_some(onclick)}
                 {onkeydown}

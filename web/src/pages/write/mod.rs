@@ -127,10 +127,10 @@ pub fn Write(props: &AppProps) -> Html {
                 <div class="heading">{ in_turn(&picture, Part::Said, caption) }</div>
                 <Stage app={picture.clone()} part={Part::Stage}/>
                 { verdicts(&picture) }
-                <ContextProvider<OnMove> context={(*on_move).clone()}>
-                    <Late app={picture.clone()} view={LateView::Diagram}/>
-                </ContextProvider<OnMove>>
             </section>
+            <ContextProvider<OnMove> context={(*on_move).clone()}>
+                <Late app={picture.clone()} view={LateView::Diagram}/>
+            </ContextProvider<OnMove>>
             if picture.store().open == Open::Share { <Share app={picture.clone()}/> }
         </main>
     }
