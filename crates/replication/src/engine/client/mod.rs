@@ -10,6 +10,8 @@
 //! within half of the timeout, the client tries the leader that it knew.
 
 pub(crate) mod application;
+mod library;
+pub(crate) mod pinned;
 
 use std::collections::VecDeque;
 
@@ -62,6 +64,8 @@ pub struct Client {
     believes: Vec<Value>,
     /// Version vectors: what it has seen and written, by key.
     contexts: Vec<Vector>,
+    /// Causal delivery: the values that its next write depends on.
+    pub(super) past: Vec<(KeyId, Held)>,
     /// The latest entry that it was told of or saw, by partition.
     tokens: Vec<Position>,
     reported: Reported,
@@ -158,6 +162,7 @@ impl Client {
             seen: vec![Held::default(); usize::from(structure.keys)],
             siblings: Vec::new(),
             contexts: vec![Vector::default(); usize::from(structure.keys)],
+            past: Vec::new(),
             tokens: vec![Position::default(); usize::from(structure.partitions)],
             reported: Reported {
                 lags: vec![
@@ -198,6 +203,7 @@ impl Client {
             siblings,
             believes,
             contexts,
+            past,
             tokens,
             reported,
             told_done,
@@ -218,12 +224,13 @@ impl Client {
         siblings.clear();
         believes.fill(Value::Absent);
         contexts.fill(Vector::default());
+        past.clear();
         tokens.fill(Position::default());
         let Reported { lags, evicted, due } = reported;
         lags.iter_mut().for_each(|lags| lags.fill(None));
         (*evicted, *due) = (0, None);
         told_done.clear();
-        application.iter_mut().for_each(|it| it.renew());
+        application.iter_mut().for_each(|it| it.renew(believes));
         *own_reads = None;
     }
 

@@ -12,6 +12,8 @@
 //! wins. Or they are dotted version vectors (Preguiça et al., 2012): writes that did not know of each other stay as
 //! siblings, until a write that has seen them replaces them.
 //!
+//! With `last_to_arrive`, a copy does not compare timestamps when a write arrives. Then the copies may never agree.
+//!
 //! With a sloppy quorum (DeCandia et al., Dynamo, 2007), other nodes stand in for copies that are down, and their
 //! answers count. So W + R > N guarantees nothing. With a strict quorum (Cassandra), a coordinator that is not a
 //! proxy keeps hints for copies that are down, and hints do not count.
@@ -42,7 +44,7 @@ use coordinator::WriteUnderWay;
 use failure_detector::Doubt;
 use reads::ReadUnderWay;
 use stamp::Stamps;
-use store::{IncomingVersions, Made, Siblings, Waiter, take_in};
+use store::{IncomingVersions, Made, Siblings, Waiter, take_from, take_in};
 pub use store::{Store, StoreChange};
 pub use wire::Envelope;
 use wire::{About, Leg, Sent};
@@ -100,6 +102,8 @@ impl Replica for Leaderless {
     type Message = Envelope;
     type Timer = Timer;
     type Disk = Store;
+
+    const MAY_HAVE_PROXY: bool = true;
 
     fn new(id: NodeId, structure: &Structure) -> Self {
         let disk = Store::empty(structure);
@@ -175,6 +179,7 @@ impl Replica for Leaderless {
 
     fn on_connection(&mut self, node: NodeId, is_open: bool, ctx: &mut Ctx<'_, Self>) {
         match is_open {
+            _ if !self.watches(node, ctx) => {}
             true => self.ping(node, ctx),
             false => self.doubt(node, ctx),
         }
@@ -386,7 +391,7 @@ impl Leaderless {
             // A version that comes again is not recorded. One that comes too late is, if the sender asked to store
             // it.
             let comes_again = held.iter().any(|other| other.version == one.version);
-            let newest = take_in(held, one);
+            let newest = take_from(held, one, whose);
             if newest || (whose.write() == Some(write) && !comes_again) {
                 ctx.note(Kind::Stored {
                     node,
@@ -453,7 +458,7 @@ impl Leaderless {
                 node,
                 op,
                 key,
-                held: Held::default(),
+                held: ctx.options().or_first(key, Held::default()),
             });
         }
         for held in &versions {

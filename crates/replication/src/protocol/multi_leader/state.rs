@@ -20,7 +20,7 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 pub use crate::compat::protocol_multi_leader_state::*;
-use crate::primitives::ids::{Held, ItemId, ItemSet, Value, Vector, Version, WriteId};
+use crate::primitives::ids::{Held, ItemId, Value, Vector, Version, WriteId};
 use crate::protocol::multi_leader::wire::{Payload, Update};
 use crate::scenario::Conflicts;
 use crate::trace::Kept;
@@ -59,6 +59,8 @@ struct Item {
     inserted: Vector,
     /// The insertions that removals have cancelled.
     removed: Vector,
+    /// Whether it was ever removed. Every removal has seen the key's first value.
+    was_removed: bool,
 }
 
 /// What an update did to a key.
@@ -74,7 +76,7 @@ impl KeyState {
     /// Takes an update. Each update must be taken only once.
     pub fn take(&mut self, update: &Arc<Update>, conflicts: Conflicts) -> UpdateEffect {
         self.taken.cover(update.dot);
-        self.seen.join(&update.seen);
+        self.seen.join(update.context());
         if update.version.revision_hash().is_some() {
             return self.branch(update);
         }
@@ -104,7 +106,7 @@ impl KeyState {
         };
         if let Some(there) = self.heads.first() {
             taken.newest = update.version.wins_by_arrival() || rank(update) > rank(there);
-            if !update.seen.covers(there.dot) && !there.seen.covers(update.dot) {
+            if !update.context().covers(there.dot) && !there.context().covers(update.dot) {
                 let kept = if taken.newest {
                     Kept::Came
                 } else {
@@ -122,7 +124,8 @@ impl KeyState {
 
     /// Adds the update to the leaves, and lets the best of them win.
     fn branch(&mut self, update: &Arc<Update>) -> UpdateEffect {
-        self.leaves.retain(|leaf| !update.seen.covers(leaf.dot));
+        self.leaves
+            .retain(|leaf| !update.context().covers(leaf.dot));
         let best = |leaves: &[Arc<Update>]| {
             let is_edit = |leaf: &Update| leaf.payload != Payload::Put(Value::Absent);
             let leaves = leaves.iter().cloned();
@@ -147,7 +150,7 @@ impl KeyState {
 
     /// Keeps all writes that no other writer had seen, side by side.
     fn stand(&mut self, update: &Arc<Update>, kept: Kept) -> UpdateEffect {
-        self.heads.retain(|head| !update.seen.covers(head.dot));
+        self.heads.retain(|head| !update.context().covers(head.dot));
         let mut taken = UpdateEffect {
             newest: !self.seen.covers(update.dot),
             conflicts: SmallVec::new(),
@@ -172,7 +175,11 @@ impl KeyState {
                 other => *other = Merged::Counter(i128::from(by)),
             },
             Payload::Insert(id) => self.item(id).inserted.cover(update.dot),
-            Payload::Remove(id) => self.item(id).removed.join(&update.seen),
+            Payload::Remove(id) => {
+                let item = self.item(id);
+                item.removed.join(update.context());
+                item.was_removed = true;
+            }
         }
     }
 
@@ -192,6 +199,7 @@ impl KeyState {
                     id,
                     inserted,
                     removed,
+                    was_removed: false,
                 },
             );
         }
@@ -200,23 +208,37 @@ impl KeyState {
 
     /// What a read shows: all siblings in order, and always at least one item.
     pub fn held(&self) -> SmallVec<[Held; 1]> {
+        self.held_over(Value::Absent)
+    }
+
+    /// The same for a key that had this value before its first write.
+    pub(super) fn held_over(&self, first: Value) -> SmallVec<[Held; 1]> {
         let value = match &self.merged {
             Merged::Register => {
                 let mut held: SmallVec<_> = self.heads.iter().map(|head| as_held(head)).collect();
                 if held.is_empty() {
-                    held.push(Held::default());
+                    held.push(Held {
+                        value: first,
+                        ..Held::default()
+                    });
                 }
                 return held;
             }
             Merged::Counter(sum) => {
-                let bounded = (*sum).clamp(i64::MIN.into(), i64::MAX.into());
+                let first = match first {
+                    Value::Number(number) => i128::from(number),
+                    _ => 0,
+                };
+                let bounded = (first + sum).clamp(i64::MIN.into(), i64::MAX.into());
                 Value::Number(bounded as i64)
             }
             Merged::Set(items) => {
                 let inside = items
                     .iter()
                     .filter(|item| !item.removed.covers_all(&item.inserted));
-                let set = inside.fold(ItemSet::default(), |set, item| set.with(item.id));
+                let removed = items.iter().filter(|item| item.was_removed);
+                let left = removed.fold(first.items(), |set, item| set.without(item.id));
+                let set = inside.fold(left, |set, item| set.with(item.id));
                 Value::Set(set)
             }
         };

@@ -697,11 +697,16 @@ impl Group {
         self.role == Role::Leader && replaced_goes_on(structure, settings)
     }
 
-    /// Stops leading. Its clients get no more answers from it, since only the new leader knows whether their writes
+    /// Stops leading. Writers get no more answers from it, since only the new leader knows whether their writes
     /// survive.
     fn step_down(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.leading.on_disk {
             ctx.persist(self.change(WhatChanged::Leads(false)));
+        }
+        if ctx.options().refuses_waiting_reads {
+            for read in self.leading.reads.iter().filter(|read| read.by_leader) {
+                self.not_leader(read.op, self.nobody_known(), ctx);
+            }
         }
         let has_backlog = std::mem::take(&mut self.leading).backlog > 0;
         self.parked.retain(|read| !read.by_leader);

@@ -4,7 +4,24 @@
 //! shows up by itself, in a fold of the panel. A protocol reads the option with `ctx.options()`.
 
 use super::declaration::*;
+use crate::primitives::ids::{Held, KeyId, Value};
 use crate::scenario::{Backlog, RestartedLeader};
+
+impl Options {
+    /// What copies hold of a key before its first write.
+    pub fn first_value(&self, key: KeyId) -> Value {
+        self.first_values
+            .get(usize::from(key.0))
+            .copied()
+            .unwrap_or_default()
+    }
+
+    /// What a replica holds of a key: `held`, or the key's first value if no write has reached the replica.
+    pub(crate) fn or_first(&self, key: KeyId, held: Held) -> Held {
+        let value = held.version.map_or(self.first_value(key), |_| held.value);
+        Held { value, ..held }
+    }
+}
 
 options! {
     /// Version vectors: whether "done" carries the [siblings](#siblings) that the writer must know before it can
@@ -133,6 +150,11 @@ options! {
         change: ["a leader without a majority goes on", "a leader without a majority steps down"],
         swarm: EACH.in_percent(50);
 
+    /// Whether a leader that steps down refuses the reads that wait there. Otherwise their clients time out.
+    refuses_waiting_reads, REFUSES_WAITING_READS: bool = "/protocol/refuses_waiting_reads", flag(false).only(ONE),
+        knob: no_knob("It changes only how soon a reader hears that its read has failed."),
+        swarm: EACH.in_percent(50);
+
     /// `majority`: whether a follower starts an election only after a majority has said that it misses the leader too.
     /// So a replica that was cut off does not unseat a working leader when it returns.
     pre_vote, PRE_VOTE: bool = "/protocol/pre_vote", flag(false).only(ONE),
@@ -147,4 +169,21 @@ options! {
     long_timeouts, LONG_TIMEOUTS: bool = "/protocol/long_timeouts", flag(false).only(ONE | MANY),
         knob: no_knob("Presets turn it on. It changes nothing that a replica decides."),
         swarm: EACH.in_percent(50);
+
+    /// Whether the replicas form a [chain](#a-chain). Writes enter at the head. The tail says "done" and answers reads.
+    chain, CHAIN: bool = "/protocol/chain", flag(false).only(ONE).fixed(), knob: CUSTOM;
+
+    /// Whether a write waits at a replica until all that it depends on is there: see [causal delivery](#causal-delivery).
+    causal_delivery, CAUSAL_DELIVERY: bool = "/protocol/causal_delivery", flag(false).only(MANY).fixed(),
+        knob: switch("causal-delivery", "A write waits for its causes (causal delivery)")
+            .note("Each write has a vector clock. A copy shows the write only when it has all that came before it."),
+        change: ["a write shows as soon as it arrives", "a write waits for what it depends on"],
+        swarm: EACH.in_percent(80);
+
+    /// With timestamps: whether each copy keeps the write that reaches it last. Copies can then differ for ever. Reads
+    /// and repairs still prefer the later timestamp.
+    last_to_arrive, LAST_TO_ARRIVE: bool = "/protocol/last_to_arrive", flag(false).only(NONE).fixed(),
+        knob: switch("last-to-arrive", "The last to arrive wins")
+            .note("Each copy keeps the write that reached it last, whatever its timestamp is."),
+        change: ["each copy keeps the later timestamp", "each copy keeps the write that arrives last"];
 }
