@@ -5,7 +5,6 @@ use replication::run::Run;
 use replication::trace::{Kind, Seq};
 use serde_json::json;
 
-use super::text_form;
 use super::{is_text_form, json::with_delivery};
 use crate::editing::commands::name_of;
 

@@ -1,8 +1,8 @@
 //! What the editor in `web/editor` is told about a text, as JSON. Browsers count in units of UTF-16, not in bytes.
 
 use serde_json::{Value as Json, json};
+use text_form::TokenKind;
 
-use super::text_form::{self, TokenKind};
 use super::{Problem, is_text_form};
 
 /// The colours of a text, and the words that fit at the cursor. This is `null` for JSON, which the editor knows itself.

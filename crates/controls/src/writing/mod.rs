@@ -5,7 +5,6 @@ pub mod hints;
 mod json;
 #[cfg(test)]
 mod tests;
-mod text_form;
 
 use std::ops::Range;
 use std::sync::Arc;

@@ -3,6 +3,8 @@ use replication::trace::{MessageKind, Seq};
 
 use super::arrivals::{Move, moved};
 use super::*;
+use crate::links::address::{self, StorySource};
+use crate::store::PageState;
 
 const JSON: &str = r#"{
   // Zoë’s story 🙂
@@ -115,6 +117,40 @@ fn a_step_goes_past_the_next_event_and_brings_a_lost_message_back() {
     assert!(arrival(&after(JSON, 0, Move::Earlier)) < arrival(JSON));
     let lost = after(JSON, 0, Move::Drop);
     assert!(stores(&after(&lost, 0, Move::Later))[0].1.is_some());
+}
+
+#[test]
+fn a_line_of_the_text_form_shows_how_things_stand_after_it() {
+    let (written, run) = (Written::read(EXAMPLE).unwrap(), watched(EXAMPLE));
+    let at = |words| {
+        written
+            .moment(EXAMPLE, EXAMPLE.find(words))
+            .find(&run)
+            .unwrap()
+    };
+    assert_eq!(at("title"), SimTime::ZERO);
+    assert!(SimTime::ZERO < at("Alice") && at("Alice") < at("Bob reads"));
+    assert_eq!(written.moment(EXAMPLE, None).find(&run), Some(at("expect")));
+}
+
+#[test]
+fn steps_take_a_late_write_of_the_text_form_before_the_read() {
+    let to_pune = 2;
+    let mut text = EXAMPLE.to_owned();
+    for _ in 0..4 {
+        text = after(&text, to_pune, Move::Earlier);
+    }
+    assert!(text.contains("gets 1"), "{text}");
+}
+
+#[test]
+fn the_address_of_a_text_has_that_text() {
+    let story = StorySource::Text(EXAMPLE.to_owned());
+    let store = PageState::open(Written::read(EXAMPLE).unwrap().scenario, 1, EXAMPLE.into());
+    let link = address::of_whole_run(&store, Some(story.clone()));
+    assert_eq!(link.story, story);
+    let opened = address::open(&link, EXAMPLE).unwrap();
+    assert_eq!(opened.scenario.document, store.scenario.document);
 }
 
 #[test]
