@@ -43,6 +43,15 @@ async function complete({ state, pos, explicit }) {
   return { from: hinted.from, options: words.map((label) => ({ label })), filter: false };
 }
 
+// If Chrome itself replaces a selection of several lines, it writes style attributes, which the policy forbids.
+const replacing = EditorView.domEventHandlers({
+  beforeinput({ inputType, data }, view) {
+    if (inputType !== 'insertText' || !data || view.state.selection.main.empty) return false;
+    view.dispatch(view.state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
+    return true;
+  },
+});
+
 class ScenarioEditor extends HTMLElement {
   #view = new EditorView({
     // In a shadow root, CodeMirror adopts its style sheets. In the page it would write a `<style>`, which the policy forbids.
@@ -52,6 +61,7 @@ class ScenarioEditor extends HTMLElement {
       THEME,
       hints,
       colours,
+      replacing,
       lineNumbers(),
       highlightActiveLine(),
       highlightSpecialChars(),

@@ -11,7 +11,7 @@ const JSON: &str = r#"{
   version: 1, "title": "Mine",
   "protocol": { "kind": "leaderless", "nodes": 3 },
   "script": [
-    { "at_ms": 700, "crash": "R3" }
+    { "at_ms": 700, "crash": "C" }
   ],
   "clients": [{ "name": "Ann", "does": [
     { "write": { "x": 1 } },

@@ -54,6 +54,16 @@ test('the picture follows keys and the cursor, and stays while the text has an e
   await expect(button(page, 'Open in the player')).toBeFocused();
 });
 
+test('a finger or a mouse puts the cursor, and a key replaces several lines', async ({ page, isMobile }) => {
+  await write(page);
+  const before = await typed(page);
+  const line = editor(page).locator('.cm-line', { hasText: 'start x' });
+  await (isMobile ? line.tap() : line.click());
+  await expect(editor(page)).toHaveJSProperty('selectionStart', before.indexOf('\n\nAlice'));
+  for (const key of ['Shift+ArrowDown', 'Shift+ArrowDown', '#']) await page.keyboard.press(key);
+  await expect.poll(() => typed(page)).toMatch(/start x = 0#/);
+});
+
 test('JSON is completed from the schema, and its errors and warnings are marked', ONCE, async ({ page }) => {
   await write(page, JSON_TEXT.replace('"nodes": 2', '"nodes": -2'));
   await expect(editor(page).locator('.cm-lintRange-error')).toHaveText(['"nodes": -2']);

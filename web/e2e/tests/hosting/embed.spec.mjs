@@ -181,15 +181,20 @@ test('an element shows the text form that is written in it, or in its file', { t
   complaints.expect(/another host/);
   const text = (title) => `title ${title}\nleaderless Oslo, Lima, Pune  w 2  r 1\n\nAlice writes x = 1\n`;
   const indented = `\n${text('Inside').replace(/^/gm, '      ')}`;
-  const body = `<replica-scope>${indented}</replica-scope><replica-scope src="week3.replicascope"></replica-scope>`;
-  const host = await course(baseURL, body, { 'week3.replicascope': text('Beside') });
+  const host = await course(baseURL, `<replica-scope>${indented}</replica-scope>`, { 'week3.replicascope': text('Beside') });
   await page.goto(host.url);
-  const title = (place) => page.locator('iframe').nth(place).contentFrame().getByRole('heading', { level: 1 });
-  await expect(title(0)).toHaveText('Inside');
-  await expect(title(1)).toHaveText('Beside');
+  const title = page.frameLocator('iframe').locator('.head-row h1');
+  const element = page.locator('replica-scope');
+  await expect(title).toHaveText('Inside');
+  await element.evaluate((element) => element.setAttribute('src', 'week3.replicascope'));
+  await expect(title).toHaveText('Beside');
   // The frame has taken the place of the text, which still counts after a move.
-  await page.evaluate(() => document.body.append(document.querySelector('replica-scope')));
-  await expect(title(1)).toHaveText('Inside');
+  await element.evaluate((element) => {
+    element.remove();
+    element.removeAttribute('src');
+    document.body.append(element);
+  });
+  await expect(title).toHaveText('Inside');
   await host.close();
 });
 

@@ -11,6 +11,7 @@ mod tools;
 
 use std::cell::Cell;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use controls::playback::diagram_range::{RangeChange, Shown, Stretch};
 use replication::primitives::time::SimTime;
@@ -96,6 +97,13 @@ fn Opened(props: &Turning) -> Html {
     let dragged = use_mut_ref(|| None::<Drag>);
     let before = use_mut_ref(|| None::<Window>);
     let number_of = use_memo((), |()| next_number());
+    {
+        // In another run, the same number is that of another thing.
+        let pointed = pointed.setter();
+        use_effect_with(Arc::as_ptr(&app.store().scenario), move |_| {
+            pointed.set(None)
+        });
+    }
     let focus = app.focus();
     let on_move = use_context::<OnMove>();
     let held = use_mut_ref(|| None::<Held>);

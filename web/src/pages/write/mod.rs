@@ -26,6 +26,7 @@ use crate::components::stage::caption::caption;
 use crate::components::widgets::in_turn::in_turn;
 use crate::components::widgets::text_file::read_chosen;
 use crate::pages::Page;
+use crate::platform;
 use crate::platform::listeners::use_listener;
 use editing::Editing;
 use field::use_field_kind;
@@ -148,17 +149,21 @@ fn first_picture(app: &AppContext) -> PageState {
 /// Calls `follow` when the text or the cursor of the field may have changed.
 #[hook]
 fn use_field_events(around: &NodeRef, follow: &Callback<()>) {
-    let [input, keys, clicks] = [(); 3].map(|()| {
-        let (around, follow) = (around.clone(), follow.clone());
-        (
-            move || around.cast::<Element>(),
-            move |_: &Event| follow.emit(()),
-        )
-    });
-    use_listener(input.0, "input", input.1);
-    // A plain text box does not tell when only its cursor moves.
-    use_listener(keys.0, "keyup", keys.1);
-    use_listener(clicks.0, "click", clicks.1);
+    let target = || {
+        let around = around.clone();
+        move || around.cast::<Element>()
+    };
+    let typed = follow.clone();
+    use_listener(target(), "input", move |_| typed.emit(()));
+    // A plain text box does not tell when only its cursor moves. The editor does, once it knows where the cursor is.
+    let follow = follow.clone();
+    let in_plain_box = move |event: &Event| {
+        if platform::around(event, "textarea").is_some() {
+            follow.emit(());
+        }
+    };
+    use_listener(target(), "keyup", in_plain_box.clone());
+    use_listener(target(), "click", in_plain_box);
 }
 
 /// The main button, and the promises that the whole run breaks.
