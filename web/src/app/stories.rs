@@ -104,16 +104,6 @@ pub fn has_moved(app: &AppContext) -> bool {
     is_shown() && stands && (is_made || is_elsewhere || platform::fragment().contains('?'))
 }
 
-/// Opens a story.
-pub fn go_to(app: &AppContext, file: &str) {
-    if platform::fragment() == file {
-        // The address already names the story, but the visitor has changed the run. So the story is opened again.
-        open_named(app);
-    } else {
-        platform::set_fragment(file);
-    }
-}
-
 /// Leaves a story for the playground, at once. The browser's Back leads to the story again.
 pub fn turn_to_playground(app: &AppContext) {
     platform::set_fragment(catalogue::PLAYGROUND);

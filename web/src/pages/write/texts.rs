@@ -1,8 +1,9 @@
 //! Where the text comes from, and where it goes: drafts, links, files and the player.
 
+use controls::edits::Edit;
 use controls::judged::text_in;
 use controls::links::address::{Address, Position, StorySource, Theme};
-use controls::playground::is_round;
+use controls::playground::{is_round, start_of};
 use controls::storage::drafts::{self, Own};
 use controls::storage::files::file_name;
 use controls::writing::{self, EXAMPLE, Moment};
@@ -11,6 +12,7 @@ use js_sys::Uint8Array;
 use super::editing::Editing;
 use crate::app::context::AppContext;
 use crate::app::drafts::{SCENARIO, SCENARIO_BESIDE, STORIES};
+use crate::app::store::Intent;
 use crate::app::stories;
 use crate::components::widgets::text_file::FileError;
 use crate::pages::Page;
@@ -136,9 +138,10 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         }),
         ..Address::default()
     };
+    let packed = address.to_string();
     let own = Own {
         title: &scenario.title,
-        address: &address.to_string(),
+        address: &packed,
         text: &text,
     };
     STORIES.change(|kept| drafts::with_story(kept, own, &stories::shown()));
@@ -148,7 +151,15 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         app.rewrite(Ok((*scenario).clone()));
         return platform::set_fragment(&stories::shown());
     }
-    // Another story is opened as a link to it would be, and has runs of its own.
-    let often = app.store().often.then(String::new);
-    stories::go_to(app, &Address { often, ..address }.to_string());
+    // Another story has an address and runs of its own. It is not read again, because that takes a while for a long text.
+    let was_surveyed = app.store().often;
+    platform::set_fragment(&packed);
+    app.enter(Edit {
+        at: start_of(&scenario),
+        action: Intent::Load(scenario, text),
+    });
+    stories::arrive(app);
+    if was_surveyed {
+        app.toggle_often();
+    }
 }
