@@ -26,7 +26,7 @@ use web_sys::KeyboardEvent;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Part, ToolbarRequest};
+use crate::app::context::{AppContext, AppProps, Part, ToolbarRequest};
 use crate::app::flow::Flow;
 use crate::app::links;
 use crate::app::progress::Unseen;
@@ -37,7 +37,6 @@ use crate::components::dialogs::share::Share;
 use crate::components::dialogs::terms::{Prose, TermCard};
 use crate::components::host::Host;
 use crate::components::knobs::{knobs, told_knobs};
-use crate::components::panels::document::Document;
 use crate::components::panels::exercise::Exercise;
 use crate::components::panels::lamps::{lamps, unlit};
 use crate::components::panels::offer::Offer;
@@ -61,6 +60,7 @@ use crate::pages::compare::Compare;
 use crate::pages::glossary::Glossary;
 use crate::pages::history::HistoryPage;
 use crate::pages::limits::Limits;
+use crate::pages::write::Write;
 use crate::pages::{Page, watch};
 use crate::platform;
 use crate::workers::requests::{self, ExportRun, JudgeHistory, Request, RunSurvey, SearchOrders};
@@ -82,8 +82,6 @@ pub enum LateView {
     Compare,
     /// The space-time diagram.
     Diagram,
-    /// The scenario's text.
-    Document,
     /// The goal of an exercise.
     Exercise,
     /// The playground's settings that no slider shows.
@@ -218,7 +216,6 @@ fn pages() -> Result<Offered, Failure> {
             let app = app.clone();
             match view {
                 LateView::Compare => html! { <Compare {app}/> },
-                LateView::Document => html! { <Document {app}/> },
                 LateView::Exercise => html! { <Exercise {app} part={Part::Read}/> },
                 LateView::Keys => html! { <Keys {app}/> },
                 LateView::Lecture => in_turn(&app, Part::Player, lecture),
@@ -228,7 +225,10 @@ fn pages() -> Result<Offered, Failure> {
                 },
                 LateView::Page(Page::Glossary, back) => html! { <Glossary back={back.clone()}/> },
                 LateView::Page(Page::Limits, back) => html! { <Limits back={back.clone()}/> },
+                LateView::Page(Page::Write, _) => html! { <WriteWithRest {app}/> },
                 LateView::Host => html! { <Host {app} part={Part::Player}/> },
+                // That page shares its own run.
+                LateView::Share if Page::asked() == Some(Page::Write) => Html::default(),
                 LateView::Share => html! { <Share {app}/> },
                 _ => Html::default(),
             }
@@ -565,6 +565,15 @@ pub fn Asked(props: &Props) -> Html {
         State::Here(part) => (part.draw)(&props.app, &props.view),
         _ if address.is_none() => Html::default(),
         _ => html! { <main><p class="notice" role="status">{ "Loading…" }</p></main> },
+    }
+}
+
+/// The editor, once the rest of the program is there. Its text may have any protocol.
+#[component]
+fn WriteWithRest(props: &AppProps) -> Html {
+    match use_part(Later::Rest) {
+        State::Here(_) => html! { <Write app={props.app.clone()}/> },
+        _ => Html::default(),
     }
 }
 

@@ -9,6 +9,7 @@ pub mod glossary;
 pub mod history;
 pub mod limits;
 pub mod watch;
+pub mod write;
 
 /// The address of an example of a history begins with this.
 const EXAMPLE_ADDRESS: &str = "history=";
@@ -22,15 +23,24 @@ pub enum Page {
     History,
     /// What the words mean.
     Glossary,
+    /// A text, and its run.
+    Write,
 }
 
 impl Page {
     /// The page that the address asks for, if any.
     pub fn asked() -> Option<Self> {
         let address = platform::fragment();
-        let mut pages = [Page::Limits, Page::History, Page::Glossary].into_iter();
-        let is_example = address.starts_with(EXAMPLE_ADDRESS);
-        pages.find(|page| address == page.name() || is_example && *page == Page::History)
+        // A link to the editor can bring a text along.
+        let name = if address.starts_with("write?") {
+            "write"
+        } else if address.starts_with(EXAMPLE_ADDRESS) {
+            "history"
+        } else {
+            &address
+        };
+        let mut pages = [Page::Limits, Page::History, Page::Glossary, Page::Write].into_iter();
+        pages.find(|page| name == page.name())
     }
 
     /// Its heading.
@@ -39,6 +49,7 @@ impl Page {
             Page::Limits => "What this does not model",
             Page::History => "Judge a history",
             Page::Glossary => "What the words mean",
+            Page::Write => "Write your own",
         }
     }
 
@@ -48,6 +59,7 @@ impl Page {
             Page::Limits => "limits",
             Page::History => "history",
             Page::Glossary => "glossary",
+            Page::Write => "write",
         }
     }
 }
