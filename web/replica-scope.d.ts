@@ -76,6 +76,8 @@ export interface ReplicaScopeAttributes {
   play?: 'seen';
   /** Without it, the figure is as light or dark as the page. */
   theme?: 'light' | 'dark';
+  /** The figure's language, as `es` or `zh`. Without it, the reader's choice or the story decides. */
+  lang?: string;
 }
 
 /** The tag in JSX. It names none of React's types, so that projects without React can use this file. */

@@ -7,7 +7,7 @@
 //! While time runs, the page asks for the stage six to seven times a second, and more often for the
 //! [`position`] of each message.
 //!
-//! Its folders are its layers. From the ground up: [`picture`], `layout`, [`query`], [`phrases`], then what is drawn
+//! Its folders are its layers. From the ground up: [`language`], [`picture`], `layout`, [`query`], [`phrases`], then what is drawn
 //! ([`stage`](mod@stage), [`messages`], [`timeline`], [`diagram`]), and what is said about it ([`narration`]).
 
 #![forbid(unsafe_code)]
@@ -16,6 +16,7 @@ pub mod charts;
 pub mod diagram;
 pub mod export;
 pub mod glossary;
+pub mod language;
 mod layout;
 pub mod messages;
 pub mod narration;

@@ -28,6 +28,7 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, Part, ToolbarRequest};
 use crate::app::flow::Flow;
+use crate::app::language;
 use crate::app::links;
 use crate::app::progress::Unseen;
 use crate::components::diagram::Diagram;
@@ -56,6 +57,7 @@ use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::narration;
 use crate::components::stage::{Buttons, twin};
 use crate::components::title::Title;
+use crate::components::translator::Translator;
 use crate::components::widgets::in_turn::in_turn;
 use crate::pages::compare::Compare;
 use crate::pages::glossary::Glossary;
@@ -130,6 +132,8 @@ pub enum LateView {
     Share,
     /// The time line of the player.
     Timeline,
+    /// Keeps the page in another language than English.
+    Translator,
     /// The stage in words.
     Twin,
     /// The next story, for visitors who have been here before.
@@ -229,6 +233,7 @@ fn pages() -> Result<Offered, Failure> {
                 LateView::Page(Page::Limits, back) => html! { <Limits back={back.clone()}/> },
                 LateView::Host => html! { <Host {app} part={Part::Player}/> },
                 LateView::Share => html! { <Share {app}/> },
+                LateView::Translator => html! { <Translator {app}/> },
                 _ => Html::default(),
             }
         },
@@ -315,7 +320,13 @@ fn draw(app: &AppContext, view: &LateView) -> Html {
             </>
         },
         LateView::Buttons(stage) => html! { <Buttons {app} buttons={stage.buttons()}/> },
-        LateView::Flow => html! { <><Flow app={app.clone()}/><Title {app}/></> },
+        LateView::Flow => html! {
+            <>
+                <Flow app={app.clone()}/>
+                <Title app={app.clone()}/>
+                if language::is_foreign(&app) { <Asked {app} view={LateView::Translator}/> }
+            </>
+        },
         LateView::PlayerTools => html! { <PlayerTools {app}/> },
         LateView::Timeline => html! { <Timeline {app}/> },
         LateView::Prose(text, _) if app.player().is_sliding() => html! { { text } },

@@ -11,6 +11,7 @@ use yew::Callback;
 use crate::app::catalogue;
 use crate::app::context::AppContext;
 use crate::app::drafts::RUNS;
+use crate::app::language;
 use crate::app::late;
 use crate::app::store::Intent;
 use crate::app::stories;
@@ -55,6 +56,9 @@ pub fn open(app: &AppContext) {
     let damage = damage.map(|why| format!("This link is damaged, {opens}. The problem: {why}."));
     if let Some(theme) = HOST_THEME.get().or(address.theme) {
         platform::show_dark(theme == Theme::Dark);
+    }
+    if let Some(tag) = &address.language {
+        language::follow(tag);
     }
     let path = match &address.story {
         StorySource::Text(text) => return enter(app, &address, text, damage),
@@ -187,6 +191,7 @@ pub fn address(app: &AppContext, is_here: bool) -> Address {
         view: old.view,
         play: old.play,
         theme: old.theme,
+        language: old.language,
         often: app.store().often.then(|| OFTEN.with_borrow(String::clone)),
         ..run
     }

@@ -4,6 +4,7 @@ pub(crate) mod catalogue;
 pub(crate) mod context;
 pub(crate) mod drafts;
 pub(crate) mod flow;
+pub(crate) mod language;
 pub(crate) mod late;
 pub(crate) mod links;
 pub(crate) mod panic_message;

@@ -367,8 +367,8 @@ impl Player {
         self.0.is_stopped.set(true);
     }
 
-    /// Call this when there is something new to know about the run.
-    fn changed(&self) {
+    /// Call this when there is something new to know about the run, or the language has changed.
+    pub fn changed(&self) {
         self.look_ahead(&platform::now_ms);
         Inner::plan_look_ahead(&self.0);
         self.0.show(false);

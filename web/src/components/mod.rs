@@ -10,4 +10,5 @@ pub mod player;
 pub mod results;
 pub mod stage;
 pub mod title;
+pub mod translator;
 pub mod widgets;

@@ -10,7 +10,7 @@ use gloo_events::EventListener;
 use js_sys::Array;
 use replication::scenario::Scenario;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Blob, HtmlAnchorElement, Url};
+use web_sys::{Blob, Element, HtmlAnchorElement, Url};
 use yew::Callback;
 
 use crate::app::context::AppContext;
@@ -29,7 +29,7 @@ pub fn set_surveyed(scenario: Option<&Arc<Scenario>>) {
     SURVEYED.set(scenario.cloned());
 }
 
-/// Draws a picture as PNG or GIF, and saves it. It stands beside the page. The page that is a single file has an element with this id.
+/// Draws a picture as PNG or GIF, and saves it.
 const PAINTER: &str = "picture.js";
 
 /// What a file has in it.
@@ -158,19 +158,26 @@ fn offer(file: &Blob, name: &str) -> Result<(), JsValue> {
     Url::revoke_object_url(&address)
 }
 
+/// A tag for a script that stands beside the page. The page that is a single file has it in an element with this id.
+pub fn script(name: &str) -> Result<Element, JsValue> {
+    let document = platform::document().ok_or(JsValue::NULL)?;
+    let script = document.create_element("script")?;
+    match document.get_element_by_id(name) {
+        Some(inside) => script.set_text_content(inside.text_content().as_deref()),
+        None => script.set_attribute("src", name)?,
+    }
+    Ok(script)
+}
+
 /// Has the script draw a picture, which it finds in these attributes of its own tag.
 fn paint(given: &[(&str, &str)], name: &str, told: &Callback<String>) -> Result<(), JsValue> {
     told.emit("Saving…".to_owned());
     let document = platform::document().ok_or(JsValue::NULL)?;
-    let script = document.create_element("script")?;
+    let script = script(PAINTER)?;
     for (attribute, value) in given {
         script.set_attribute(attribute, value)?;
     }
     script.set_attribute("data-name", name)?;
-    match document.get_element_by_id(PAINTER) {
-        Some(inside) => script.set_text_content(inside.text_content().as_deref()),
-        None => script.set_attribute("src", PAINTER)?,
-    }
     for (event, words) in [("saved", "Saved."), ("error", REFUSED)] {
         let told = told.clone();
         EventListener::once(&script, event, move |_| told.emit(words.to_owned())).forget();

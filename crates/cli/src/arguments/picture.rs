@@ -50,6 +50,9 @@ pub struct PictureArguments {
     /// The colours
     #[arg(long, value_name = "NAME", default_value = "light")]
     pub theme: Theme,
+    /// The language of the words: `en`, `es`, `zh`, or a catalogue's file. Without it, the story's own
+    #[arg(long, value_name = "LANGUAGE", value_hint = FilePath)]
+    pub lang: Option<PathBuf>,
     /// The size in pixels, from 320x200 to 3840x2160. Without it, a picture is 800 wide, and as high as it needs to be
     #[arg(long, value_name = "WIDTHxHEIGHT", value_parser = size)]
     pub size: Option<(u32, u32)>,

@@ -1,6 +1,7 @@
 //! `picture`: a run as SVG, PNG, PDF or GIF.
 
 mod files;
+mod language;
 mod moments;
 
 use std::path::PathBuf;
@@ -31,6 +32,7 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
     let seed = arguments.seed.map(|seed| ("/seed".to_owned(), json!(seed)));
     let changes: Vec<_> = arguments.changes.iter().cloned().chain(seed).collect();
     let scenario = changed(&story, &changes)?;
+    language::choose(arguments.lang.as_deref(), &scenario)?;
     let seeds = Seeds::One(scenario.seed);
     let idle = no_effect::of_changes(&story, &arguments.changes, &[], &seeds);
     warn(&shown(&arguments.file), &scenario, &seeds);

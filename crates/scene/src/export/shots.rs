@@ -3,7 +3,6 @@
 use replication::primitives::time::SimTime;
 
 use super::still::Still;
-use super::wrap::is_square;
 use crate::diagram::Window;
 use crate::narration::captions::caption;
 use crate::narration::reading_time::reading_ms;
@@ -23,8 +22,6 @@ const FRAME_MS: (f64, f64) = (80.0, 140.0);
 const REST_MS: (f64, f64) = (1_000.0, 6_000.0);
 /// The shortest rest before a moving picture starts again.
 const LAST_MS: u32 = 3_000;
-/// How long it takes to read a Chinese character, in milliseconds.
-const SQUARE_MS: f64 = 200.0;
 
 /// A moment that becomes a picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,8 +70,7 @@ pub fn rest(still: &mut Still, at: SimTime, has_words: bool) -> Shot {
         still.seek(at);
         let said = caption(still.run(), &still.index, still.violation());
         for text in [said.headline, said.text] {
-            let squares = text.chars().filter(|it| is_square(*it)).count();
-            ms += reading_ms(&text) + squares as f64 * SQUARE_MS;
+            ms += reading_ms(&text);
         }
     }
     Shot {

@@ -1,6 +1,7 @@
 //! Breaks the words around a picture into lines, also in scripts that have no spaces.
 
-use crate::picture::label::{Face, width};
+use crate::language::{is_square, translated};
+use crate::picture::label::{Face, measure};
 
 /// No line begins with one of these.
 const CLOSING: &str = "。，、；：！？）」』》】”’…ー.,;:!?)";
@@ -14,7 +15,8 @@ pub fn wrap(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
     let mut line = String::new();
     // The last place at which the line may end.
     let mut end = 0;
-    for next in text.chars() {
+    let translation = translated(text);
+    for next in translation.as_deref().unwrap_or(text).chars() {
         let last = line.chars().next_back().unwrap_or(' ');
         if next.is_whitespace() {
             line.extend((last != ' ').then_some(' '));
@@ -26,7 +28,7 @@ pub fn wrap(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
         }
         let before = line.len();
         line.push(next);
-        if before > 0 && width(&line, face, size) > room {
+        if before > 0 && measure(&line, face, size) > room {
             let rest = line.split_off(if end > 0 { end } else { before });
             lines.push(line.trim_end().to_owned());
             (line, end) = (rest, 0);
@@ -34,11 +36,6 @@ pub fn wrap(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
     }
     lines.extend((!line.is_empty()).then(|| line.trim_end().to_owned()));
     lines
-}
-
-/// Whether a character is of a script whose characters are squares, and stand without spaces.
-pub(super) fn is_square(character: char) -> bool {
-    matches!(character, '\u{2e80}'..='\u{d7af}' | '\u{f900}'..='\u{faff}' | '\u{ff00}'..='\u{ffef}' | '\u{20000}'..='\u{3ffff}')
 }
 
 #[cfg(test)]

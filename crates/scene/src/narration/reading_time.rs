@@ -3,8 +3,12 @@
 use replication::primitives::delay::Delay;
 use replication::scenario::{ProtocolKind, Scenario};
 
+use crate::language::is_square;
+
 /// How many words a second are read by somebody who learned English later.
 const WORDS_PER_S: f64 = 3.0;
+/// How long it takes to read a Chinese character, in milliseconds.
+const SQUARE_MS: f64 = 200.0;
 /// How long a usual flight takes on a page, in milliseconds. The eye can follow that.
 const FLIGHT_MS: f64 = 1250.0;
 /// The smallest and the largest model time that passes on a page in a millisecond, in microseconds.
@@ -23,7 +27,8 @@ fn usual_flight_ms(scenario: &Scenario) -> f64 {
 
 /// How long it takes to read a text, in milliseconds.
 pub fn reading_ms(text: &str) -> f64 {
-    text.split_whitespace().count() as f64 / WORDS_PER_S * 1000.0
+    let squares = text.chars().filter(|it| is_square(*it)).count();
+    text.split_whitespace().count() as f64 / WORDS_PER_S * 1000.0 + squares as f64 * SQUARE_MS
 }
 
 /// How much model time passes on a page while somebody reads a text there, in microseconds.

@@ -4,6 +4,7 @@
 //! The widths are those of DejaVu Sans, one of the widest fonts that a page may fall back to. Any other font leaves a
 //! little more room.
 
+use crate::language::{is_square, translated};
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::tone::Tone;
 
@@ -76,10 +77,18 @@ impl Face {
     }
 }
 
-/// The width of `text` in pixels.
+/// The width of `text` in pixels, in the language in use.
 pub fn width(text: &str, face: Face, size: f64) -> f64 {
+    measure(translated(text).as_deref().unwrap_or(text), face, size)
+}
+
+/// The width of exactly these characters.
+pub(crate) fn measure(text: &str, face: Face, size: f64) -> f64 {
     let em: f64 = match face {
-        Face::Mono | Face::Value | Face::Inverse => text.chars().count() as f64 * 0.602,
+        Face::Mono | Face::Value | Face::Inverse => {
+            let squares = text.chars().filter(|it| is_square(*it)).count();
+            (text.chars().count() - squares) as f64 * 0.602 + squares as f64
+        }
         Face::Plain => text.chars().map(em).sum(),
         // This is semi-bold. A font without that weight uses bold.
         Face::Title => text.chars().map(em).sum::<f64>() * 1.13,
@@ -89,7 +98,9 @@ pub fn width(text: &str, face: Face, size: f64) -> f64 {
 
 /// `text`, or as much of it as fits into `room` pixels, with an ellipsis.
 pub fn fit(text: &str, face: Face, size: f64, room: f64) -> String {
-    if width(text, face, size) <= room {
+    let translation = translated(text);
+    let text = translation.as_deref().unwrap_or(text);
+    if measure(text, face, size) <= room {
         return text.to_owned();
     }
     let mut kept: Vec<char> = text.chars().collect();
@@ -105,7 +116,7 @@ pub fn fit(text: &str, face: Face, size: f64, room: f64) -> String {
         if is_name && kept.len() > 2 {
             shorter.push_str(number);
         }
-        if width(&shorter, face, size) <= room {
+        if measure(&shorter, face, size) <= room {
             return shorter;
         }
     }
@@ -115,13 +126,23 @@ pub fn fit(text: &str, face: Face, size: f64, room: f64) -> String {
 /// `text` in lines that are at most `room` pixels wide. A word that is wider has a line of its own.
 pub fn lines(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
-        match lines.last_mut() {
-            Some(line) if width(&format!("{line} {word}"), face, size) <= room => {
-                *line += " ";
-                *line += word;
+    let translation = translated(text);
+    for mut rest in translation.as_deref().unwrap_or(text).split_whitespace() {
+        let mut space = " ";
+        while !rest.is_empty() {
+            // A line may also end before a square character, unless that is a mark.
+            let mut later = rest.char_indices().skip(1);
+            let end = later.find(|(_, next)| matches!(next, '\u{3040}'..='\u{9fff}'));
+            let word;
+            (word, rest) = rest.split_at(end.map_or(rest.len(), |(end, _)| end));
+            match lines.last_mut() {
+                Some(line) if measure(&format!("{line}{space}{word}"), face, size) <= room => {
+                    *line += space;
+                    *line += word;
+                }
+                _ => lines.push(word.to_owned()),
             }
-            _ => lines.push(word.to_owned()),
+            space = "";
         }
     }
     lines

@@ -6,6 +6,7 @@
 use std::borrow::Cow;
 use std::fmt::Write;
 
+use crate::language::translated;
 use crate::picture::geometry::{Point, Rect, tenths};
 use crate::picture::label::{Face, Label, TextAnchor};
 
@@ -124,7 +125,7 @@ impl Shape {
             // Writing to a string can't fail.
             let _ = write!(head, " {name}=\"{value}\"");
         }
-        (head, escaped(words))
+        (head, escaped(translated(words).as_deref().unwrap_or(words)))
     }
 }
 

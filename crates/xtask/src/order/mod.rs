@@ -40,6 +40,7 @@ const ORDERS: &[Order] = &[
     Order {
         name: "scene",
         rows: &[
+            &["language"],
             &["picture", "quantity", "glossary", "records"],
             &["layout"],
             &["query"],

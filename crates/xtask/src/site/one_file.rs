@@ -68,16 +68,21 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     );
     // The pages of `docs/` are not in it, so neither are the links to them. Nor is the script of the element.
     body += "<style>a[href$=\".html\"],.shared:has(#share-element){display:none!important}</style>";
-    let painter = read(&dist.join("picture.js"))?;
-    let _ = write!(
-        body,
-        "<script type=\"text/plain\" id=\"picture.js\">{painter}</script>"
-    );
+    for name in ["picture.js", "language.js"] {
+        let text = read(&dist.join(name))?;
+        let _ = write!(
+            body,
+            "<script type=\"text/plain\" id=\"{name}\">{text}</script>"
+        );
+    }
     let program = script.trim_end_matches(".js");
     let main = format!("{program}_bg.wasm");
     let mut files = vec![dist.join(&main)];
     files.extend(in_folder(&dist.join(program), "wasm")?);
     files.extend(in_folder(&dist.join("scenarios"), "json")?);
+    // English needs no catalogue.
+    let languages = in_folder(&dist.join("languages"), "json")?.into_iter();
+    files.extend(languages.filter(|file| !file.ends_with("en.json")));
     files.extend(in_folder(&gallery, "json")?);
     files.extend(in_folder(&gallery, "svg")?);
     files.extend(scorm::OF_A_FIGURE.map(|name| dist.join(name)));

@@ -76,6 +76,7 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
         "boot.js",
         "chips.js",
         "docs.js",
+        "language.js",
         "worker.js",
         "replica-scope.js",
     ];

@@ -4,6 +4,7 @@ use scene::glossary::{Term, marked_after};
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
+use crate::app::language::use_translating;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
@@ -23,6 +24,10 @@ pub struct Props {
 /// A text in which each term of the field is a button that says what it means.
 #[component]
 pub fn Prose(props: &Props) -> Html {
+    // The terms are English, and a sentence is translated as a whole.
+    if use_translating() {
+        return html! { { &props.text } };
+    }
     let pieces = marked_after(&props.after, &props.text);
     let is_term = |place: usize| pieces.get(place).is_some_and(|piece| piece.term.is_some());
     // What stands close to a term, as a comma does, stays on its line: browsers break lines beside any button.

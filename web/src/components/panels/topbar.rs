@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use crate::app::catalogue;
 use crate::app::context::{AppContext, AppProps};
+use crate::app::language;
 use crate::app::late::{Late, LateView};
 use crate::app::store::Open;
 use crate::pages::Page;
@@ -97,6 +98,7 @@ pub fn Ways(props: &AppProps) -> Html {
                     <a href="#limits">{ "What is left out" }</a>
                     <button type="button" class="keys" aria-haspopup="dialog" onclick={shows(Open::Keys)}>{ "Help" }</button>
                     <button type="button" class="theme" aria-pressed={pressed(dark)} onclick={ontheme}>{ "Dark" }</button>
+                    { language::choice(app) }
                 </div>
             </div>
         </nav>

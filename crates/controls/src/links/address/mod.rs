@@ -46,6 +46,8 @@ pub struct Address {
     pub play: Play,
     /// Light or dark, whatever the visitor's system says.
     pub theme: Option<Theme>,
+    /// The tag of the page's language, whatever the visitor and the story say.
+    pub language: Option<String>,
     /// What made the link.
     pub made: Option<Made>,
     /// What many runs are compared with, if the link leads to those: see [`often`](crate::survey).
@@ -172,6 +174,11 @@ impl Address {
                 let pointers = pointers.split(',').filter(|pointer| !pointer.is_empty());
                 self.knobs = Some(pointers.map(str::to_owned).collect());
             }
+            "lang" if value.is_empty() => self.language = None,
+            "lang" => {
+                scene::language::catalogues_for(value)?;
+                self.language = Some(value.to_owned());
+            }
             "made" => self.made = made(value),
             "often" => self.often = Some(value.to_owned()),
             _ => return Err(format!("a link has only these parts: {}", PARTS.join(", "))),
@@ -180,9 +187,9 @@ impl Address {
     }
 }
 
-const PARTS: [&str; 12] = [
-    "src", "story", "set", "seed", "beside", "at", "view", "knobs", "play", "theme", "made",
-    "often",
+const PARTS: [&str; 13] = [
+    "src", "story", "set", "seed", "beside", "at", "view", "knobs", "play", "theme", "lang",
+    "made", "often",
 ];
 const VIEWS: [(&str, ViewMode); 2] = [("page", ViewMode::Page), ("figure", ViewMode::Figure)];
 const PLAYS: [(&str, Play); 2] = [("click", Play::Click), ("seen", Play::Seen)];
@@ -283,6 +290,9 @@ impl fmt::Display for Address {
         }
         if let Some(theme) = &self.theme {
             parts.push(("theme", name_of(theme, &THEMES).to_owned()));
+        }
+        if let Some(tag) = &self.language {
+            parts.push(("lang", tag.clone()));
         }
         if let Some(Made { engine, seen }) = self.made {
             parts.push(("made", format!("{engine}.{seen:08x}")));

@@ -48,6 +48,8 @@ objects! {
         "story": form(Text(0, limits::STORY_CHARS)), default: "empty";
         /// The heading under which the story is listed.
         "chapter": form(NAME), default: "none";
+        /// The language of its words, as a tag such as `es` or `pt-BR`. The page is then in that language too, unless the visitor or the address has chosen one.
+        "language": form(NAME), default: "English";
         /// Seed of all random draws.
         "seed": whole(0..=limits::INTEGER_MAX).or(1);
         /// A [real system](#preset), whose settings the scenario gets.

@@ -170,6 +170,7 @@ fn read(document: Json) -> Read<Scenario> {
     let chapter = root
         .or("chapter", "", |at| at.name(limits::NAME_CHARS))?
         .to_owned();
+    root.or("language", "", |at| at.name(limits::NAME_CHARS))?;
     let seed = root.or("seed", 1, |at| at.whole(0..=limits::INTEGER_MAX))?;
     let (mut structure, mut settings, regions) = settings::read(&document, &root)?;
     let mut mentioned = Mentioned::new(&structure, &settings.paths);

@@ -1,0 +1,41 @@
+//! The language of a picture's words.
+
+use std::fs::File;
+use std::io::Read;
+use std::path::Path;
+
+use replication::scenario::Scenario;
+use scene::language::{self, BYTES_MAX, Catalogue, ENGLISH};
+
+use crate::shown;
+
+const SHIPPED: [(&str, &str); 2] = [
+    ("es", include_str!("../../../../web/languages/es.json")),
+    ("zh", include_str!("../../../../web/languages/zh.json")),
+];
+
+/// From now on, pictures are in the language that `--lang` asks for. Without it they are in the story's, if the command has that.
+pub fn choose(asked: Option<&Path>, story: &Scenario) -> Result<(), String> {
+    let tag = asked.map_or(language::of_story(story), Path::to_str);
+    let names = tag.and_then(|tag| language::catalogues_for(tag).ok());
+    let name = names.and_then(|names| names.last().copied());
+    let shipped = SHIPPED.iter().find(|(each, _)| Some(*each) == name);
+    let catalogue = match (shipped, asked) {
+        (Some((_, text)), _) => Catalogue::read(text)?,
+        (None, Some(path)) if name != Some(ENGLISH) => {
+            read(path).map_err(|why| format!("--lang {}: {why}", shown(path.as_os_str())))?
+        }
+        _ => return Ok(()),
+    };
+    language::speak(catalogue);
+    language::open(story);
+    Ok(())
+}
+
+fn read(path: &Path) -> Result<Catalogue, String> {
+    let mut bytes = Vec::new();
+    File::open(path)
+        .and_then(|file| file.take(BYTES_MAX as u64 + 1).read_to_end(&mut bytes))
+        .map_err(|why| format!("{why}. Allowed are en, es, zh, or the file of a catalogue"))?;
+    Catalogue::read(&String::from_utf8_lossy(&bytes))
+}
