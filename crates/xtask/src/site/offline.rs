@@ -20,10 +20,11 @@ pub const NAME: &str = "offline.js";
 /// If the site can't be read, or the script can't be written.
 pub fn write(project: &Project, dist: &Path) -> Result<(), String> {
     let files = site::files_of(dist)?;
-    // The pictures of the manual are kept only when a visitor has seen them.
+    // The pictures of the manual and the catalogues are kept only when a visitor has used them.
     let kept: Vec<&String> = files
         .iter()
         .filter(|name| *name != one_file::NAME && !name.starts_with("pictures/"))
+        .filter(|name| !name.starts_with("languages/"))
         .collect();
     let mut hasher = DefaultHasher::new();
     for name in &kept {

@@ -48,10 +48,10 @@ objects! {
         "story": form(Text(0, limits::STORY_CHARS)), default: "empty";
         /// The heading under which the story is listed.
         "chapter": form(NAME), default: "none";
-        /// The language of its words, as a tag such as `es` or `pt-BR`. The page is then in that language too, unless the visitor or the address has chosen one.
-        "language": form(NAME), default: "English";
         /// Seed of all random draws.
         "seed": whole(0..=limits::INTEGER_MAX).or(1);
+        /// The language of its words, as a tag such as `es` or `pt-BR`. The page takes it on, unless another one is chosen.
+        "language": form(NAME), default: "English";
         /// A [real system](#preset), whose settings the scenario gets.
         "preset": form(Named(|| systems::systems().into_iter().map(|system| system.id).collect())), default: "none";
         /// The [regions](#regions) in which replicas stand.
