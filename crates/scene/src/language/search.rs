@@ -17,6 +17,8 @@ const DEPTH_MAX: u32 = 24;
 const NAME_WORDS_MAX: usize = 3;
 /// The cost of a word that stays English.
 const LEFT: usize = 10_000;
+/// The cost of a word with a capital letter that is no name of the story. It may be the first word of a text.
+const UNKNOWN_NAME: usize = 200;
 /// The cost of a text of the catalogue.
 const TEXT: usize = 10;
 /// The cost of two texts with only a space between them.
@@ -208,12 +210,21 @@ impl<'a> Search<'a> {
         let marks = count(b',') + count(b':') + count(b';') + 3 * usize::from(words.ends_with('.'));
         let length = count(b' ').min(12) * weight.min(3) + marks * CLAUSE * weight.min(1);
         let left = english_words(words);
+        let is_capital =
+            |word: &&str| word.starts_with(char::is_uppercase) && word.contains(char::is_lowercase);
+        let unknown = UNKNOWN_NAME * words.split(' ').filter(is_capital).count();
         let is_name = left <= weight.min(2) && !words.starts_with([',', ':', ';']);
         match known {
             Some(known) if !is_name || known.cost < (left + 1) * LEFT => {
                 Some(around(&known.text, known.cost + length, true))
             }
-            _ => is_name.then(|| around(words, left * LEFT + length + 4 * marks * CLAUSE, false)),
+            _ => is_name.then(|| {
+                around(
+                    words,
+                    left * LEFT + unknown + length + 4 * marks * CLAUSE,
+                    false,
+                )
+            }),
         }
     }
 }

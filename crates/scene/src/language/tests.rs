@@ -12,6 +12,8 @@ fn spanish() -> Catalogue {
         "waits for {1}": "espera a {1}",
         "{1} and {2}": "{1} y {2}",
         "{1}, {2}": "{1}, {2}",
+        "{1}: {2}": "{1}: {2}",
+        "Try: {1}": "Prueba: {1}",
         "{1} leads. {2} does not know it.": "{1} es líder. {2} no lo sabe.",
     });
     Catalogue::read(&json!({ "version": 1, "texts": texts }).to_string()).unwrap()
@@ -27,6 +29,7 @@ fn a_placeholder_holds_a_name_or_another_text() {
         ),
         ("Waits for the leader and F1", "Espera a el líder y F1"),
         ("L, waits for F1, play ", "L, espera a F1, reproducir "),
+        ("Try: waits for F1", "Prueba: espera a F1"),
         ("F1 does not know it.", "F1 no lo sabe."),
         ("Nobody has this. L leads.", "Nobody has this. L es líder."),
     ] {

@@ -3,10 +3,10 @@ import { problems, STORIES } from '../../catalogue.mjs';
 import { expect, test } from '../../fixtures.mjs';
 import { drawFrames, now_us } from '../../helpers.mjs';
 
-/** Words in small letters that are English, and not Spanish. Chinese may have none in Latin letters at all. */
+/** Words that are English, and not Spanish. Chinese may have only names in Latin letters. */
 const ENGLISH = {
   es: /\b(the|is|are|was|has|had|not|of|for|to|from|and|it|its|by|in|at|on|with|done|writes?|reads?|leader|cop(y|ies)|waits?|saw|sees|epoch)\b/i,
-  zh: /\b(?!ms\b)[a-z]{2,}\b/,
+  zh: /\b(?!(ms|Alice|Bob|Carol|Nora|Taro|Replicascope|Shift)\b)[A-Za-z][a-z]+\b/,
 };
 const PLAY = { es: 'Iniciar', zh: '播放' };
 
@@ -62,6 +62,7 @@ test.describe('on a phone', { tag: '@once' }, () => {
       for (const [place, story] of STORIES.entries()) {
         await open(`${story}?lang=${tag}&at=broken${place < 3 ? '&view=figure' : ''}`);
         await expect(page.locator('.play')).not.toHaveText(/Play|Go on|Next/);
+        if (place === 0) await expect(page.locator('.offer .best')).toBeVisible();
         await check();
         await scrub([0, 0.35, 0.7, 1]);
       }
