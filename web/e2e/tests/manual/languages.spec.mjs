@@ -6,7 +6,7 @@ import { drawFrames, now_us } from '../../helpers.mjs';
 /** Words that are English, and not Spanish. Chinese may have only names in Latin letters. */
 const ENGLISH = {
   es: /\b(the|is|are|was|has|had|not|of|for|to|from|and|it|its|by|in|at|on|with|done|writes?|reads?|leader|cop(y|ies)|waits?|saw|sees|epoch)\b/i,
-  zh: /\b(?!(ms|Alice|Bob|Carol|Nora|Taro|Replicascope|Shift)\b)[A-Za-z][a-z]+\b/,
+  zh: /\b(?!(ms|Alice|Bob|Carol|Nora|Taro|Oslo|Lima|Replicascope|Shift)\b)[A-Za-z][a-z]+\b/,
 };
 const PLAY = { es: 'Iniciar', zh: '播放' };
 
