@@ -51,7 +51,9 @@ pub(super) fn plot(statements: &[At<Statement>]) -> Result<Plot, TextError> {
     }
     let (count, most) = (cast.copies.len(), *limits::REGIONS.end());
     if system == System::ManyLeaders && !(2..=most).contains(&count) {
-        return Err(copies.span.error(format!("“leaders” takes 2 to {most} names, not {count}")));
+        return Err(copies
+            .span
+            .error(format!("“leaders” takes 2 to {most} names, not {count}")));
     }
     let fails_over =
         |it: &At<Statement>| matches!(it.it, Statement::Wait | Statement::Node(_, Fault::TakeOver));
@@ -231,12 +233,18 @@ pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<()
 fn choose_coordinators(plot: &mut Plot) {
     let mut last = vec![json!(plot.cast.copies[0]); plot.cast.clients.len()];
     for event in &plot.events {
-        let Event::Operation(it) = &event.it else { continue };
+        let Event::Operation(it) = &event.it else {
+            continue;
+        };
         let client = usize::from(it.op.client.0);
         let step = &mut plot.document["clients"][client]["does"][it.op.number as usize];
         let reached = it.reaching.as_ref().and_then(|copies| copies.it.first());
         let reached = reached.map(|copy| json!(plot.cast.name(copy.it)));
-        let named = step.get("via").or(step.pointer("/ask/0")).cloned().or(reached);
+        let named = step
+            .get("via")
+            .or(step.pointer("/ask/0"))
+            .cloned()
+            .or(reached);
         last[client] = named.unwrap_or_else(|| last[client].take());
         step["via"] = last[client].clone();
     }

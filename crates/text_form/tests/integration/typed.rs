@@ -63,6 +63,13 @@ fn a_replica_may_be_named_after_its_role() {
 }
 
 #[test]
+fn a_read_in_a_chain_goes_where_its_line_says() {
+    scenario(
+        "chain A, B, C\nstart x = 5\nAnn adds 1 to x reaching nobody\nBob reads x from A gets 6\nBob reads x gets 5",
+    );
+}
+
+#[test]
 fn json_is_not_taken_for_the_text_form() {
     for text in [
         "",

@@ -161,6 +161,9 @@ impl Page {
         {
             return Ok(format!("./#{story}"));
         }
+        if let Some(file) = path.strip_prefix("histories/") {
+            return Ok(format!("./#history={}", file.trim_end_matches(".txt")));
+        }
         if path.starts_with("figures/") {
             return Ok(format!("./#?src={path}"));
         }

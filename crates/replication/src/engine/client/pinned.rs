@@ -38,7 +38,7 @@ pub(crate) fn reroute(client: &mut Client, ctx: &mut ClientCtx<'_>) {
         let to = structure.proxy().or(via).or(ask.first().copied());
         let to = to.unwrap_or(*node);
         // A replica that is asked by name answers, whether it leads or not.
-        *by_leader &= via.is_some() || to == *node;
+        *by_leader &= via.is_some() || to == *node && !scenario.is_chain();
         *node = to;
         let parts = client.busy.iter_mut().flat_map(|busy| &mut busy.parts);
         parts
