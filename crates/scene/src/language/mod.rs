@@ -82,8 +82,7 @@ pub fn is_authors(scenario: &Scenario, text: &str) -> bool {
     let steps = scenario.step_lines();
     let lines = scenario.narration.iter().map(|line| &*line.say);
     let mut lines = lines.chain(steps.iter().map(|line| line.say));
-    !text.is_empty()
-        && (has(&scenario.title) || has(&scenario.story) || lines.any(has))
+    !text.is_empty() && (has(&scenario.title) || has(&scenario.story) || lines.any(has))
 }
 
 /// The tag of the language in which a story says that it is written.

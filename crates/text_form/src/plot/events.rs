@@ -8,6 +8,9 @@ use super::{Copies, Event, FAR_MS, Message, Operation, Plot};
 use crate::error::{Span, TextError};
 use crate::syntax::{self, At, Deed, Fate, Fault, Reply, Statement, System, Word, Words};
 
+/// How far a wrong clock is off: longer than a figure takes, unless it waits.
+const SKEW_MS: i64 = 10_000;
+
 impl Plot {
     pub(super) fn take(&mut self, statement: &At<Statement>) -> Result<(), TextError> {
         let span = statement.span;
@@ -30,6 +33,7 @@ impl Plot {
             }
             Statement::Say(text) => self.scripted(json!({ "say": text.it }), span)?,
             Statement::Operation(operation) => Event::Operation(self.step(operation, span)?),
+            Statement::Gets(client, reply) => return self.gets(client, reply),
             Statement::Node(node, fault) => self.fault(node, *fault, span)?,
             Statement::Cut(one, other) => self.link("cut", Some(one), other.as_ref(), span)?,
             Statement::Heal(one, other) => self.link("heal", one.as_ref(), other.as_ref(), span)?,
@@ -132,6 +136,9 @@ impl Plot {
         let node = self.cast.node(node)?;
         let entry = match fault {
             Fault::Crash => json!({ "crash": node }),
+            Fault::LoseDisk => json!({ "crash": node, "lose_disk": true }),
+            Fault::SlowClock => json!({ "skew": node, "by_ms": -SKEW_MS }),
+            Fault::FastClock => json!({ "skew": node, "by_ms": SKEW_MS }),
             Fault::Restart => json!({ "restart": node }),
             Fault::Pause => json!({ "pause": node }),
             Fault::Resume => json!({ "resume": node }),
@@ -172,26 +179,11 @@ impl Plot {
                 (vec![key], Some((*field, value.clone())))
             }
             Deed::Read(keys) => {
-                let keys = keys
-                    .iter()
-                    .map(|key| self.cast.key(key))
-                    .collect::<Result<Vec<_>, _>>()?;
+                let keys = self.keys_to_read(keys, span)?;
                 step["read"] = keys.clone().into();
                 (keys, None)
             }
         };
-        if let Some(At {
-            it: Reply::Values(values),
-            span,
-        }) = &said.gets
-            && keys.len() > 1
-            && values.len() != keys.len()
-        {
-            return Err(span.error(format!(
-                "the read has {} keys, so it gets as many values, in their order",
-                keys.len()
-            )));
-        }
         let via = said
             .via
             .as_ref()
@@ -237,6 +229,37 @@ impl Plot {
             reaching,
             gets: said.gets.clone(),
         })
+    }
+
+    fn keys_to_read(&self, named: &[Word], span: Span) -> Result<Vec<String>, TextError> {
+        if !named.is_empty() {
+            return named.iter().map(|key| self.cast.key(key)).collect();
+        }
+        let last = (0..self.events.len())
+            .rev()
+            .find_map(|event| self.operation(event));
+        let keys = last.map(|it| it.keys.clone());
+        keys.ok_or_else(|| span.error("no line above names a key. Add one, as in “for x”"))
+    }
+
+    fn gets(&mut self, client: &Word, reply: &At<Reply>) -> Result<(), TextError> {
+        let id = self.cast.client(client)?;
+        let last = self
+            .events
+            .iter_mut()
+            .rev()
+            .find_map(|event| match &mut event.it {
+                Event::Operation(it) if it.op.client == id => Some(&mut it.gets),
+                _ => None,
+            });
+        let open = last.filter(|gets| gets.is_none());
+        let open = open.ok_or_else(|| {
+            client
+                .span
+                .error("this client has no read or write above whose result is still open")
+        })?;
+        *open = Some(reply.clone());
+        Ok(())
     }
 
     /// The event of the last write so far that has this key and this value.

@@ -172,6 +172,13 @@ impl Judge<'_> {
 
     fn reply(&self, event: usize, operation: &Operation, said: &At<Reply>) -> Checked {
         let client = &self.plot.cast.clients[usize::from(operation.op.client.0)];
+        if let (Reply::Values(values), count @ 2..) = (&said.it, operation.keys.len())
+            && values.len() != count
+        {
+            return Err(said.span.error(format!(
+                "the read has {count} keys, so it gets as many values, in their order"
+            )));
+        }
         let ended = self
             .story
             .records

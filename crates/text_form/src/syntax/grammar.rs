@@ -286,11 +286,14 @@ fn operation(input: &mut Input<'_>) -> Found<Statement> {
         return Err(EmptyError);
     }
     let client = name(input)?;
+    if let Some(reply) = opt(preceded(keyword(GETS), at(reply))).parse_next(input)? {
+        return Ok(Statement::Gets(client, reply));
+    }
     let asks = preceded(
         keyword(ASKS),
-        separated_pair(names, keyword(&["for"]), keys),
+        (names, opt(preceded(keyword(&["for"]), keys))),
     );
-    let asks = asks.map(|(from, keys)| (Deed::Read(keys), Some(from)));
+    let asks = asks.map(|(from, keys)| (Deed::Read(keys.unwrap_or_default()), Some(from)));
     let (deed, from) = alt((deed.map(|deed| (deed, None)), asks)).parse_next(input)?;
     let is_read = matches!(deed, Deed::Read(_));
     let mut it = Operation {
@@ -310,7 +313,7 @@ fn operation(input: &mut Input<'_>) -> Found<Statement> {
             at(reply).parse_next(input)
         })
     {}
-    Ok(Statement::Operation(it))
+    Ok(Statement::Operation(Box::new(it)))
 }
 
 /// Reads a part of an operation, unless the line had it already.
@@ -359,7 +362,18 @@ fn reply(input: &mut Input<'_>) -> Found<Reply> {
         (REFUSED, Reply::Refused),
         (NO_ANSWER, Reply::NoAnswer),
     ];
-    choice(input, named).or_else(|_| values.map(Reply::Values).parse_next(input))
+    choice(input, named).or_else(|_| listed(result, input).map(Reply::Values))
+}
+
+/// "0", or "x = 0".
+fn result(input: &mut Input<'_>) -> Found<Json> {
+    if input
+        .get(1)
+        .is_some_and(|token| token.kind == Kind::Mark('='))
+    {
+        (key, mark('=')).parse_next(input)?;
+    }
+    value(input)
 }
 
 fn of_node(input: &mut Input<'_>) -> Found<Statement> {
@@ -370,6 +384,9 @@ fn of_node(input: &mut Input<'_>) -> Found<Statement> {
         (PAUSES, Fault::Pause),
         (RESUMES, Fault::Resume),
         (TAKES_OVER, Fault::TakeOver),
+        (LOSES_DISK, Fault::LoseDisk),
+        (SLOW_CLOCK, Fault::SlowClock),
+        (FAST_CLOCK, Fault::FastClock),
     ];
     if let Ok(fault) = choice(input, faults) {
         return Ok(Statement::Node(node, fault));

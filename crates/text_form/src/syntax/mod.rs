@@ -37,7 +37,9 @@ pub(crate) enum Statement {
         promises: Vec<At<PromiseId>>,
     },
     Say(Word),
-    Operation(Operation),
+    Operation(Box<Operation>),
+    /// What a client gets for its last operation.
+    Gets(Word, At<Reply>),
     Node(Word, Fault),
     Has {
         copy: Word,
@@ -94,6 +96,7 @@ pub(crate) struct Operation {
 pub(crate) enum Deed {
     /// The step's field in the scenario, the key and the value.
     Change(&'static str, Word, Json),
+    /// Without keys, it reads those of the last operation.
     Read(Vec<Word>),
 }
 
@@ -114,6 +117,9 @@ pub(crate) enum Fault {
     Pause,
     Resume,
     TakeOver,
+    LoseDisk,
+    SlowClock,
+    FastClock,
 }
 
 /// What a line says of a message.

@@ -15,6 +15,9 @@ pub(crate) const RESTARTS: Keyword = &["restarts", "recovers", "comes back"];
 pub(crate) const PAUSES: Keyword = &["pauses"];
 pub(crate) const RESUMES: Keyword = &["resumes"];
 pub(crate) const TAKES_OVER: Keyword = &["takes over", "becomes leader", "is promoted"];
+pub(crate) const LOSES_DISK: Keyword = &["loses its disk"];
+pub(crate) const SLOW_CLOCK: Keyword = &["has a slow clock"];
+pub(crate) const FAST_CLOCK: Keyword = &["has a fast clock"];
 pub(crate) const HAS: Keyword = &["has", "holds"];
 pub(crate) const REACHES: Keyword = &["reaches", "arrives at"];
 pub(crate) const NEVER_REACHES: Keyword = &["never reaches"];
@@ -32,6 +35,7 @@ pub(crate) const VERBS: &[Keyword] = &[
     PAUSES,
     RESUMES,
     TAKES_OVER,
+    LOSES_DISK,
     HAS,
     REACHES,
     NEVER_REACHES,

@@ -39,6 +39,10 @@ fn other_words_say_the_same() {
         (" w 2 r 1", " w2 r1"),
         (" w 2 r 1", "\nw 2"),
         ("leaderless", "Leaderless:"),
+        (
+            "reads x from Buenos Aires gets",
+            "asks Buenos Aires\nBob gets x =",
+        ),
         ("x = 1", "1 to X"),
         (
             " reaching Oslo, Lima",
@@ -66,6 +70,18 @@ fn a_replica_may_be_named_after_its_role() {
 fn a_read_in_a_chain_goes_where_its_line_says() {
     scenario(
         "chain A, B, C\nstart x = 5\nAnn adds 1 to x reaching nobody\nBob reads x from A gets 6\nBob reads x gets 5",
+    );
+}
+
+#[test]
+fn a_wrong_clock_or_a_lost_disk_loses_the_later_write() {
+    for fault in ["Oslo has a fast clock", "Lima has a slow clock"] {
+        scenario(&format!(
+            "leaders Oslo, Lima\n{fault}\nAnn writes x = 1 at Oslo\nBob writes x = 2 at Lima\nOslo has x = 1"
+        ));
+    }
+    scenario(
+        "leaderless 1 copies\nAnn writes x = 1\nA loses its disk\nA restarts\nA has x = nothing",
     );
 }
 
