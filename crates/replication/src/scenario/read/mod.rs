@@ -29,16 +29,41 @@ use serde_json::{Map, Value as Json};
 
 use super::fields::objects;
 use super::{
-    Expect, Goal, Limits, Names, Narration, NarrationEvent, ProtocolKind, Scenario, Structure,
-    Versions,
+    ClientPlan, Delivery, Expect, Goal, Limits, Names, Narration, NarrationEvent, ProtocolKind,
+    Scenario, Scripted, Settings, Structure, Versions,
 };
 use super::{limits, pointer};
+use crate::primitives::late::Late;
 use crate::primitives::names::Promise;
 use crate::primitives::time::SimTime;
 use clients::Mentioned;
 use reader::{At, Object, Read};
 
 use reader::ScenarioError;
+
+/// What was read before the script.
+type Before<'a> = (&'a Structure, &'a Settings, &'a [ClientPlan]);
+type ReadTimed = fn(
+    &Object<'_>,
+    &Json,
+    Before<'_>,
+    &mut Mentioned,
+    &Names,
+) -> Read<(Vec<Scripted>, Vec<Delivery>)>;
+
+static TIMED: Late<ReadTimed> = Late::new();
+
+/// Call this once all code is there. Before that, `script` and `deliveries` have no effect: the playground opens without.
+pub(crate) fn arrive() {
+    TIMED.set(
+        |root, document, (structure, settings, clients), mentioned, names| {
+            let script = script::read(
+                root, document, structure, settings, clients, mentioned, names,
+            )?;
+            Ok((script, deliveries::read(root, names)?))
+        },
+    );
+}
 
 pub(super) fn from_bytes(bytes: &[u8]) -> Read<Scenario> {
     spell_out_and_read(reader::parse(bytes)?)
@@ -204,16 +229,16 @@ fn read(document: Json) -> Read<Scenario> {
         ..Names::default()
     };
     places::check_names(&root, &structure, &names)?;
-    let script = script::read(
-        &root,
-        &document,
-        &structure,
-        &settings,
-        &clients,
-        &mut mentioned,
-        &names,
-    )?;
-    let deliveries = deliveries::read(&root, &names)?;
+    let (script, deliveries) = match TIMED.get(arrive) {
+        Some(timed) => timed(
+            &root,
+            &document,
+            (&structure, &settings, &clients),
+            &mut mentioned,
+            &names,
+        )?,
+        None => Default::default(),
+    };
     let shown_as = shown_as::read(&root, &mentioned.keys)?;
     names.keys = mentioned.keys;
     names.texts = mentioned.texts.into_names();
