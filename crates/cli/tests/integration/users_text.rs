@@ -22,11 +22,12 @@ const NAMES: [(&str, &str); 5] = [
 ];
 
 /// The commands that print for people. `SCENARIO`, `SURVEY`, `HISTORY` and `STANDBYS` stand for files.
-const FOR_PEOPLE: [&str; 11] = [
+const FOR_PEOPLE: [&str; 12] = [
     "run SCENARIO",
     "run SCENARIO --log",
     "run SCENARIO --seeds 0..3",
     "check SCENARIO",
+    "translate SCENARIO",
     "survey SCENARIO SCENARIO --seeds 0..3",
     "merge SURVEY",
     "explore SCENARIO --promise read_your_writes --max-states 200",

@@ -20,6 +20,9 @@ const RECORDS_MAX: usize = 30_000;
 /// The most labels that look for a place.
 const LABELS_MAX: usize = 300;
 
+/// How far a text stays away from the dot of an answer.
+const RING: f64 = 4.0;
+
 /// With more operations in the window, their words would hide the lines.
 const OPERATIONS_MAX: usize = 12;
 
@@ -30,7 +33,14 @@ const WORDS_MAX: usize = 24;
 const VALUE_MAX: usize = 8;
 
 /// When and where something happened, and its text.
-type Label = (u64, Place, String);
+type Label = (u64, Place, String, Side);
+
+/// On which side of its moment a text stands, if there is room.
+#[derive(Clone, Copy, PartialEq)]
+enum Side {
+    Before,
+    After,
+}
 
 /// The texts that have room, each with the point where it begins.
 pub(super) fn labels(now: &Moment<'_>, plan: &Plan<'_>, diagram: &Diagram) -> Vec<(Point, String)> {
@@ -51,17 +61,28 @@ pub(super) fn labels(now: &Moment<'_>, plan: &Plan<'_>, diagram: &Diagram) -> Ve
     let numbers = diagram.lines.iter().flat_map(|line| line.ends());
     let texts = diagram.names().into_iter().chain(numbers);
     let mut taken: Vec<Rect> = texts.filter_map(|shape| shape.bounds()).collect();
-    let place = |(at_us, place, text): Label| {
+    let place = |(at_us, place, text, side): Label| {
         let at = plan.point(at_us, place)?;
         let w = width(&text, Face::Plain, WORD_SIZE);
         let (right, left) = ((at.x + 3.0).min(plan.plot.right() - w), at.x - 3.0 - w);
         let (above, below) = (at.y - 3.0 - WORD_SIZE, at.y + 3.0);
-        let corners = [(right, above), (right, below), (left, above), (left, below)];
+        let (first, second) = match side {
+            Side::Before => (left - RING, right + RING),
+            Side::After => (right, left),
+        };
+        let corners = [
+            (first, above),
+            (first, below),
+            (second, above),
+            (second, below),
+        ];
         let mut rects = corners
             .into_iter()
             .map(|(x, y)| Rect::new(x, y, w, WORD_SIZE));
         let rect = rects.find(|rect| {
-            rect.x >= plan.plot.x && taken.iter().all(|other| !other.grown(1.0).overlaps(*rect))
+            rect.x >= plan.plot.x
+                && rect.right() <= plan.plot.right() + 0.5
+                && taken.iter().all(|other| !other.grown(1.0).overlaps(*rect))
         })?;
         taken.push(rect);
         Some((Point::new(rect.x, rect.bottom() - 2.0), text))
@@ -97,7 +118,15 @@ fn of_operations(now: &Moment<'_>, records: &[Record]) -> Vec<Label> {
             },
             _ => continue,
         };
-        labels.push((record.at.0, Place::Client(op.client), cut(&text, WORDS_MAX)));
+        // The cursor often stands at an answer, and what lies after the cursor is faint.
+        let is_answer = matches!(record.kind, Kind::Ended { .. });
+        let side = if is_answer { Side::Before } else { Side::After };
+        labels.push((
+            record.at.0,
+            Place::Client(op.client),
+            cut(&text, WORDS_MAX),
+            side,
+        ));
     }
     labels
 }
@@ -141,7 +170,7 @@ fn of_writes(now: &Moment<'_>, records: &[Record]) -> Vec<Label> {
             }
             _ => return None,
         };
-        Some((record.at.0, Place::Node(node), text))
+        Some((record.at.0, Place::Node(node), text, Side::After))
     };
     let records = records.iter().take(RECORDS_MAX);
     records.filter_map(label).take(LABELS_MAX).collect()
@@ -167,7 +196,12 @@ fn of_events(now: &Moment<'_>, plan: &Plan<'_>, records: &[Record], first: usize
         let clock = clocks.next(&event, lane);
         if let Some(place) = place.filter(|_| record.seq.index() >= first) {
             let counts: Vec<String> = clock.iter().map(u32::to_string).collect();
-            labels.push((record.at.0, place, format!("({})", counts.join(","))));
+            labels.push((
+                record.at.0,
+                place,
+                format!("({})", counts.join(",")),
+                Side::After,
+            ));
         }
         if labels.len() == LABELS_MAX {
             break;

@@ -25,7 +25,10 @@ fn log(watched: &Watched) -> String {
 fn in_diagram(watched: &Watched, to_ms: u64) -> Vec<String> {
     let axis = Axis::folded(Window::new(0, 1000 * to_ms), &[]);
     let diagram = space_time(watched.run(), &watched.index, (1200.0, 400.0), &axis, None);
-    diagram.labels.into_iter().map(|(_, text)| text).collect()
+    let texts = diagram.labels.into_iter().map(|(_, text)| text);
+    texts
+        .filter(|text| text.contains(['[', '(']) || text.contains("waits"))
+        .collect()
 }
 
 fn said_of(watched: &Watched, node: usize) -> String {

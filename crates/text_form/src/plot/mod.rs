@@ -130,7 +130,13 @@ impl Plot {
 
     /// Reads a document that was made from this plot. An error points at the words that led to it.
     pub fn scenario(&self, document: Json) -> Result<Scenario, TextError> {
-        Scenario::from_document(document).map_err(|error| self.located(&error))
+        let scenario = Scenario::from_document(document).map_err(|error| self.located(&error))?;
+        if !scenario.names.nodes.starts_with(&self.cast.copies) {
+            let (_, last) = self.sources[self.sources.len() - 1];
+            return Err(last
+                .error("“set” can't remove or rename replicas. Change the line that names them"));
+        }
+        Ok(scenario)
     }
 
     fn located(&self, error: &ScenarioError) -> TextError {

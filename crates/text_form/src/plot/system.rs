@@ -194,6 +194,7 @@ pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<()
         if !has_word(statements, "sloppy quorum") {
             plot.document["protocol"]["doubt_after_ms"] = 60_000.into();
         }
+        plot.document["knobs"] = json!(["/protocol/w", "/protocol/r"]);
         if let Some(from) = fewest {
             plot.put("/protocol/r", from.it.len().into(), from.span)?;
         }

@@ -58,6 +58,7 @@ fn errors() {
         (QUORUM, "Bob reads x; set x = 1"),
         (QUORUM, "Bob reads x; set /network/loss = 1"),
         (QUORUM, "Bob reads x; set /clients = 1"),
+        (QUORUM, "Bob reads x; set /protocol/nodes = 2"),
         (QUORUM, "Bob reads x; chain A, B"),
         (QUORUM, "Then something goes wrong"),
         (QUORUM, &many),

@@ -86,6 +86,13 @@ fn a_wrong_clock_or_a_lost_disk_loses_the_later_write() {
 }
 
 #[test]
+fn the_run_ends_although_a_paused_leader_has_a_write_to_send() {
+    scenario(
+        "leaders Oslo, Lima\ncut Oslo from Lima\nAnn writes x = 1\nOslo pauses\nwait\nheal\nOslo resumes\nwait\nLima has x = 1",
+    );
+}
+
+#[test]
 fn json_is_not_taken_for_the_text_form() {
     for text in [
         "",

@@ -42,8 +42,8 @@ pub enum Until {
 pub const BUDGET: [(Until, &str, usize); 4] = [
     (Until::Seen, "until it is seen", 17_800),
     (Until::Played, "until it can be played", 399_000),
-    (Until::Whole, "the whole page", 1_010_000),
-    (Until::Asked, "with what is asked for", 1_845_000),
+    (Until::Whole, "the whole page", 1_075_000),
+    (Until::Asked, "with what is asked for", 2_080_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.

@@ -389,7 +389,12 @@ impl<R: Replica> World<R> {
 
     /// When the system comes to rest, if nothing happens by then.
     fn rests_at(&self) -> Option<SimTime> {
-        let at = self.rest.due(self.now, self.queue.is_empty())?;
+        let is_over = self.queue.is_empty();
+        let at = self.rest.due(self.now, is_over)?;
+        // A paused replica still has work to do, which no time will end.
+        if is_over && self.unfinished_until().is_some() {
+            return None;
+        }
         self.next_event_at()
             .is_none_or(|event| at < event)
             .then_some(at)
