@@ -160,7 +160,7 @@ test('what one touches on a phone is large enough', async ({ page, isMobile }) =
   await unfoldKnobs(page);
   const small = await page.locator('button:visible, select:visible, input:visible, .stage .hit').evaluateAll((controls) =>
     controls
-      .map((control) => ({ control, box: (control.closest('.segments label, .waits') ?? control).getBoundingClientRect() }))
+      .map((control) => ({ control, box: (control.closest('.segments label, .waits, label.flip') ?? control).getBoundingClientRect() }))
       // What a small button on the stage does is also in the menu of its copy or person.
       .filter(({ control, box }) => box.height < (control.matches('.stage [role=button]:not([aria-haspopup])') ? 24 : 40))
       .filter(({ control }) => !control.matches('.link, .term, [type=file]'))

@@ -141,6 +141,7 @@ test('the one file saves a changed figure, which is complete at its end', { tag:
   await page.goto(alone);
   await expect(page).toHaveTitle(title);
   await expect(page.getByRole('status')).toContainText('No learning platform answers');
+  await expect(page.frameLocator('iframe').getByRole('combobox', { name: 'Reads go to' })).toHaveValue('leader');
 });
 
 test('the lessons report their score, and the platform keeps the progress', { tag: '@once' }, async ({ page, upload, complaints }) => {
