@@ -40,7 +40,7 @@ fn story(name: &str) -> replication::scenario::Scenario {
     shipped()
         .into_iter()
         .find(|(file, _)| file == name)
-        .unwrap()
+        .expect("a shipped story")
         .1
 }
 

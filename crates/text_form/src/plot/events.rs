@@ -11,6 +11,9 @@ use crate::syntax::{self, At, Deed, Fate, Fault, Reply, Statement, System, Word,
 /// How far a wrong clock is off: longer than a figure takes, unless it waits.
 const SKEW_MS: i64 = 10_000;
 
+/// The longest `wait`, in seconds.
+const WAIT_S_MAX: u64 = 60;
+
 impl Plot {
     pub(super) fn take(&mut self, statement: &At<Statement>) -> Result<(), TextError> {
         let span = statement.span;
@@ -37,7 +40,14 @@ impl Plot {
             Statement::Node(node, fault) => self.fault(node, *fault, span)?,
             Statement::Cut(one, other) => self.link("cut", Some(one), other.as_ref(), span)?,
             Statement::Heal(one, other) => self.link("heal", one.as_ref(), other.as_ref(), span)?,
-            Statement::Wait => Event::Wait,
+            Statement::Wait(Some(At { it, span })) if *it > WAIT_S_MAX => {
+                return Err(span.error(format!(
+                    "{it} seconds are not allowed: at most {WAIT_S_MAX}"
+                )));
+            }
+            Statement::Wait(seconds) => {
+                Event::Wait(seconds.as_ref().map(|seconds| seconds.it * 1000))
+            }
             Statement::Has { copy, key, values } => Event::Has {
                 copy: self.cast.copy(copy)?,
                 key: self.cast.key(key)?,

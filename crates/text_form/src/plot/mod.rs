@@ -50,7 +50,8 @@ pub(crate) enum Event {
         key: String,
         values: At<Vec<Json>>,
     },
-    Wait,
+    /// So many ms, or until nothing changes any more.
+    Wait(Option<u64>),
 }
 
 pub(crate) type Copies = At<Vec<At<NodeId>>>;

@@ -55,8 +55,12 @@ pub(super) fn plot(statements: &[At<Statement>]) -> Result<Plot, TextError> {
             .span
             .error(format!("“leaders” takes 2 to {most} names, not {count}")));
     }
-    let fails_over =
-        |it: &At<Statement>| matches!(it.it, Statement::Wait | Statement::Node(_, Fault::TakeOver));
+    let fails_over = |it: &At<Statement>| {
+        matches!(
+            it.it,
+            Statement::Wait(_) | Statement::Node(_, Fault::TakeOver)
+        )
+    };
     let has_manager = system == System::OneLeader
         && statements.iter().any(fails_over)
         && !has_word(statements, "majority");

@@ -6,7 +6,7 @@ use replication::primitives::ids::{Change, Held, KeyId, NodeId, Value};
 use replication::primitives::time::SimTime;
 use replication::promise::{PromiseId, State};
 use replication::run;
-use replication::trace::{Action, DetailKind, Kind, Outcome, Record};
+use replication::trace::{Action, DetailKind, Kind, MessageKind, Outcome, Record};
 use serde_json::Value as Json;
 
 use super::{Sending, Staged, Story};
@@ -63,7 +63,7 @@ impl Judge<'_> {
             Event::Scripted(entry) => {
                 self.take_over(event, &self.plot.document["script"][entry], *span)
             }
-            Event::Wait => Ok(()),
+            Event::Wait(_) => Ok(()),
         }
     }
 
@@ -250,6 +250,10 @@ impl Judge<'_> {
             .iter()
             .find(|it| Some(it.seq) == delivered.and_then(|it| it.cause))
         {
+            Some(it) if it.name.kind == MessageKind::NotLeader => format!(
+                "{} does not lead. “from” and “via” name another replica",
+                it.name.from
+            ),
             Some(it) => format!("{} answers “{}”", it.name.from, it.name.kind.name()),
             None => "no replica can take it".to_owned(),
         }
@@ -387,7 +391,20 @@ impl Judge<'_> {
                 .reached(*write, copy)
                 .is_none_or(|reached| reached > at)
         }) {
-            return format!("{} has not reached {name}", self.write_in_words(write));
+            let is_lost = self
+                .story
+                .bringing(write, copy)
+                .next()
+                .is_some_and(|it| it.arrives.is_none());
+            let lost = if is_lost {
+                ". Its message was lost. “wait” gives the protocol time to send it again"
+            } else {
+                ""
+            };
+            return format!(
+                "{} has not reached {name}{lost}",
+                self.write_in_words(write)
+            );
         }
         let own = held
             .last()

@@ -90,9 +90,11 @@ pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
             }
             _ => {
                 let begins_ms = stage.begin(&event.it, now_ms, run.as_mut());
-                let is_wait = matches!(event.it, Event::Wait);
                 let over_ms;
-                (run, over_ms) = stage.play(begins_ms, is_wait)?;
+                (run, over_ms) = match event.it {
+                    Event::Wait(ms) => stage.play(begins_ms + ms.unwrap_or(0), ms.is_none())?,
+                    _ => stage.play(begins_ms, false)?,
+                };
                 over_ms
             }
         };
@@ -363,6 +365,9 @@ fn last_change_ms(records: &[Record]) -> u64 {
                 | Kind::Applied { .. }
                 | Kind::Stored { .. }
                 | Kind::Promoted { .. }
+                | Kind::TombstoneGone { .. }
+                | Kind::HintGone { .. }
+                | Kind::LeaseLost { .. }
                 | Kind::SteppedDown { .. }
                 | Kind::Standby { .. }
                 | Kind::InSync { .. }

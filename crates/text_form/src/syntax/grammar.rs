@@ -33,12 +33,22 @@ const PROSE: [(Keyword, Rest); 4] = [
 
 pub(super) fn line(line: Line<'_>) -> Parsed {
     let mut tokens = lexer::tokens(line);
+    if tokens.len() > 1 && length_of(&tokens, THEN).is_some() {
+        tokens.drain(..1 + usize::from(tokens[1].kind == Kind::Mark(',')));
+    }
     let notes = RefCell::new(Notes::default());
     let mut input = Input {
         input: &tokens,
         state: &notes,
     };
-    if let Ok(statement) = choice(&mut input, PROSE) {
+    // A key may be called "title".
+    let is_arrival = terminated(arrival, end)
+        .parse_next(&mut Input {
+            input: &tokens,
+            state: &RefCell::default(),
+        })
+        .is_ok();
+    if !is_arrival && let Ok(statement) = choice(&mut input, PROSE) {
         let text = rest_of(line, tokens[0].span);
         let span = tokens[0].span.to(text.span);
         return Parsed {
@@ -63,6 +73,9 @@ pub(super) fn line(line: Line<'_>) -> Parsed {
     Parsed {
         statement: match found {
             _ if tokens.is_empty() => Ok(None),
+            _ if length_of(&tokens, MEANWHILE).is_some() => Err(tokens[0].span.error(
+                "each line follows the one before it. For two writes that know nothing of each other, end the first with “reaching nobody”",
+            )),
             Ok(statement) => Ok(Some(statement)),
             Err(EmptyError) => Err(notes.error(&tokens)),
         },
@@ -120,7 +133,7 @@ fn statement(input: &mut Input<'_>) -> Found<Statement> {
             .any(|verb| length_of(&tokens[index..], verb).is_some())
     });
     // A replica may be called "Leader".
-    let begins_with_name = !begins(&["expect", "start", "cut", "heal"])
+    let begins_with_name = !begins(&["expect", "start", "cut", "partition", "heal", "wait"])
         && (has_verb || !SYSTEMS.iter().any(|(word, _)| begins(word)));
     let all: [fn(&mut Input<'_>) -> Found<Statement>; 10] = [
         operation,
@@ -402,11 +415,28 @@ fn of_node(input: &mut Input<'_>) -> Found<Statement> {
 fn link(input: &mut Input<'_>) -> Found<Statement> {
     let others = || opt(preceded(keyword(FROM), names));
     alt((
-        (keyword(&["cut"]), names, others()).map(|((), one, other)| Statement::Cut(one, other)),
+        (keyword(&["cut", "partition"]), names, others())
+            .map(|((), one, other)| Statement::Cut(one, other)),
         (keyword(&["heal"]), keyword(&["all"])).value(Statement::Heal(None, None)),
         (keyword(&["heal"]), opt(names), others())
             .map(|((), one, other)| Statement::Heal(one, other)),
-        keyword(&["wait"]).value(Statement::Wait),
+        (names, keyword(&["is cut off", "are cut off"]), others())
+            .map(|(one, (), other)| Statement::Cut(one, other)),
+        preceded(keyword(&["wait"]), opt(at(seconds))).map(Statement::Wait),
+    ))
+    .parse_next(input)
+}
+
+/// "5 seconds", or "5s".
+fn seconds(input: &mut Input<'_>) -> Found<u64> {
+    let joined = |input: &mut Input<'_>| {
+        token(input, Expected::Number, |it| {
+            it.text.strip_suffix(['s', 'S'])?.parse().ok()
+        })
+    };
+    alt((
+        terminated(number, keyword(&["seconds", "second", "s"])),
+        joined,
     ))
     .parse_next(input)
 }

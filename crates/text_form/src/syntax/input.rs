@@ -160,7 +160,7 @@ impl Notes {
         if self.keywords.is_empty() {
             return tokens[0].span.to(tokens[tokens.len() - 1].span).error(
                 "this line says no event and no setting. Write, for example, “Alice writes x = 1”, “Bob reads x”, \
-                 “Oslo crashes” or “say …”. A comment begins with #",
+                 “Oslo crashes”, “cut Oslo from Lima”, “Oslo has a slow clock” or “say …”. A comment begins with #",
             );
         }
         let allowed: Vec<String> = self.expected.iter().map(|it| it.in_words()).collect();
@@ -188,26 +188,23 @@ impl Notes {
             Expected::Keyword(word) => Some(*word),
             _ => None,
         });
-        let (suspects, meant): (&[Token<'a>], Vec<&str>) = match self.keywords.is_empty() {
-            true => {
-                let all = words::VERBS
-                    .iter()
-                    .copied()
-                    .chain(words::SYSTEMS.iter().map(|(word, _)| *word));
-                let all = all.chain(words::SWITCHES.iter().map(|switch| switch.word));
-                (
-                    tokens,
-                    all.map(|word| word[0])
-                        .chain(["title", "start", "expect"])
-                        .collect(),
-                )
-            }
-            false => (tokens.get(stop..=stop)?, expected.collect()),
+        let near = |token: &Token<'a>, words: &[&'static str]| {
+            let meant = nearest(token.text, words)
+                .filter(|meant| meant.len().abs_diff(token.text.len()) <= 2)?;
+            (token.kind == Kind::Word && token.text.len() > 3).then_some((*token, meant))
         };
-        let mut words = suspects
-            .iter()
-            .filter(|token| token.kind == Kind::Word && token.text.len() > 3);
-        words.find_map(|token| Some((*token, nearest(token.text, &meant)?)))
+        if !self.keywords.is_empty() {
+            return near(tokens.get(stop)?, &expected.collect::<Vec<_>>());
+        }
+        let verbs: Vec<&str> = words::VERBS.iter().map(|word| word[0]).collect();
+        let systems = words::SYSTEMS.iter().map(|(word, _)| word[0]);
+        let switches = words::SWITCHES.iter().map(|switch| switch.word[0]);
+        let openings: Vec<&str> = systems
+            .chain(switches)
+            .chain(["title", "start", "expect"])
+            .collect();
+        let verb = tokens.iter().skip(1).find_map(|token| near(token, &verbs));
+        verb.or_else(|| near(&tokens[0], &openings))
     }
 }
 

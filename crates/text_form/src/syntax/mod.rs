@@ -48,7 +48,8 @@ pub(crate) enum Statement {
     },
     Cut(Words, Option<Words>),
     Heal(Option<Words>, Option<Words>),
-    Wait,
+    /// So many seconds, or until nothing changes any more.
+    Wait(Option<At<u64>>),
     /// The last write, or the last one with this key, or also with this value.
     Write {
         key: Option<Word>,

@@ -42,7 +42,7 @@ pub(crate) const VERBS: &[Keyword] = &[
 ];
 
 pub(crate) const REACHING: Keyword = &["reaching", "which reaches", "reaches"];
-pub(crate) const FROM: Keyword = &["from", "asking"];
+pub(crate) const FROM: Keyword = &["from", "asking", "|"];
 pub(crate) const VIA: Keyword = &["via", "at", "to", "through", "on"];
 pub(crate) const GETS: Keyword = &[
     "gets", "getting", "get", "sees", "returns", "is told", "->", "→",
@@ -53,6 +53,16 @@ pub(crate) const ARRIVES: Keyword = &["arrives"];
 pub(crate) const IS_LOST: Keyword = &["is lost"];
 pub(crate) const AND: Keyword = &["and"];
 
+/// A line may begin with one of these, which change nothing.
+pub(crate) const THEN: Keyword = &["then", "now", "later", "next", "finally"];
+/// Without an error, these would become a part of a client's name.
+pub(crate) const MEANWHILE: Keyword = &[
+    "meanwhile",
+    "concurrently",
+    "simultaneously",
+    "at the same time",
+];
+
 /// No name has one of these, or a verb, unless it stands in quotation marks.
 pub(crate) const JOINTS: &[Keyword] = &[
     REACHING,
@@ -61,7 +71,7 @@ pub(crate) const JOINTS: &[Keyword] = &[
     GETS,
     ARRIVES,
     AND,
-    &["is", "for", "with", "only"],
+    &["is", "are", "for", "with", "only"],
 ];
 
 pub(crate) const NOTHING: Keyword = &["nothing", "null", "nil"];

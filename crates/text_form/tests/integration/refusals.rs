@@ -61,6 +61,12 @@ fn errors() {
         (QUORUM, "Bob reads x; set /protocol/nodes = 2"),
         (QUORUM, "Bob reads x; chain A, B"),
         (QUORUM, "Then something goes wrong"),
+        (QUORUM, "Ann writes x = 1; meanwhile Bob writes x = 2"),
+        (QUORUM, "Bob reads x; wait 61 seconds"),
+        (
+            LEADER,
+            "cut Pune; Ann writes x = 1; heal; Bob reads x from Pune gets 1",
+        ),
         (QUORUM, &many),
         (QUORUM, ""),
         (LEADER, "Bob reads x gets 0"),

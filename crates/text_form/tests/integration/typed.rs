@@ -39,6 +39,7 @@ fn other_words_say_the_same() {
         (" w 2 r 1", " w2 r1"),
         (" w 2 r 1", "\nw 2"),
         ("leaderless", "Leaderless:"),
+        ("\nBob", "\nThen, Bob"),
         (
             "reads x from Buenos Aires gets",
             "asks Buenos Aires\nBob gets x =",
@@ -89,6 +90,23 @@ fn a_wrong_clock_or_a_lost_disk_loses_the_later_write() {
 fn the_run_ends_although_a_paused_leader_has_a_write_to_send() {
     scenario(
         "leaders Oslo, Lima\ncut Oslo from Lima\nAnn writes x = 1\nOslo pauses\nwait\nheal\nOslo resumes\nwait\nLima has x = 1",
+    );
+}
+
+#[test]
+fn a_key_may_be_called_title() {
+    let text = "leaders A, B\nAnn writes title = C reaching nobody\nB has title = nothing\ntitle = C reaches B\nB has title = C";
+    assert_eq!(scenario(text).title, "A figure");
+}
+
+#[test]
+fn a_deleted_value_comes_back_after_its_tombstone_is_gone() {
+    let text = "leaderless A, B, C\nset /protocol/tombstone_expires_ms = 1000\nAnn writes x = 1\nC is cut off\nAnn deletes x\nheal\nBob reads x from A, C gets nothing\nwait 5s\nBob reads x from A, C gets 1";
+    scenario(text);
+    scenario(
+        &text
+            .replace("C is cut off", "partition C | Ann")
+            .replace("wait 5s", "wait"),
     );
 }
 
