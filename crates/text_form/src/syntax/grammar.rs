@@ -42,12 +42,7 @@ pub(super) fn line(line: Line<'_>) -> Parsed {
         state: &notes,
     };
     // A key may be called "title".
-    let is_arrival = terminated(arrival, end)
-        .parse_next(&mut Input {
-            input: &tokens,
-            state: &RefCell::default(),
-        })
-        .is_ok();
+    let is_arrival = is_arrival(&tokens);
     if !is_arrival && let Ok(statement) = choice(&mut input, PROSE) {
         let text = rest_of(line, tokens[0].span);
         let span = tokens[0].span.to(text.span);
@@ -88,6 +83,15 @@ pub(super) fn line(line: Line<'_>) -> Parsed {
         prose: None,
         comment: comment.map(|token| token.span),
     }
+}
+
+fn is_arrival(tokens: &[Token<'_>]) -> bool {
+    let state = RefCell::default();
+    let mut input = Input {
+        input: tokens,
+        state: &state,
+    };
+    arrival(&mut input).is_ok() && input.is_empty()
 }
 
 fn rest_of(line: Line<'_>, keyword: Span) -> Word {
