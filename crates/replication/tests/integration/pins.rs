@@ -66,6 +66,20 @@ fn refusal(scenario: &Scenario, pointer: &str, value: Json) -> String {
 }
 
 #[test]
+fn a_policy_that_is_chosen_later_overrules_ask() {
+    let read = json!([{ "wait_ms": 100, "read": ["x"], "ask": ["Pune"] }]);
+    let mut document = cities("single_leader", read).document;
+    document["reads"] = json!({ "policy": "any" });
+    let pinned = Scenario::from_document(document).unwrap();
+    let with = |policy: &str| pinned.with("/reads/policy", policy.into()).unwrap();
+    let later =
+        pinned.with_intervention(SimTime(1), json!({ "set": { "/reads/policy": "leader" } }));
+    assert_eq!(seen(&with("any"), 1), ["nothing at Pune"]);
+    assert_eq!(seen(&with("leader"), 1), ["nothing at Oslo"]);
+    assert_eq!(seen(&later.unwrap(), 1), ["nothing at Oslo"]);
+}
+
+#[test]
 fn a_pinned_figure_is_the_same_under_a_hundred_seeds_and_a_higher_r_cures_it() {
     let figure = read_that_misses();
     let cured = figure.with("/protocol/r", json!(2)).unwrap();

@@ -187,6 +187,13 @@ pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<()
             _ => None,
         });
     let fewest = reads.min_by_key(|from| from.it.len());
+    let is_free_read = |it: &At<Statement>| matches!(&it.it, Statement::Operation(it) if matches!(it.deed, Deed::Read(_)) && it.from.is_none());
+    if plot.system == System::OneLeader && fewest.is_some() && !statements.iter().any(is_free_read)
+    {
+        // That is what these reads do, so reading from the leader is a fix that can be tried.
+        plot.document["reads"] = json!({ "policy": "any" });
+        plot.document["knobs"] = json!(["/reads/policy"]);
+    }
     if plot.system == System::Leaderless {
         let is_routed =
             |it: &At<Statement>| matches!(&it.it, Statement::Operation(it) if it.via.is_some());

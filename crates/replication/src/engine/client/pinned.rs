@@ -26,7 +26,12 @@ pub(crate) fn reroute(client: &mut Client, ctx: &mut ClientCtx<'_>) {
         let Some(Route { via, ask }) = route else {
             continue;
         };
-        if structure.kind == ProtocolKind::Leaderless && !ask.is_empty() {
+        let has_leaders = structure.kind != ProtocolKind::Leaderless;
+        if has_leaders && via.is_none() && ctx.settings.reads != scenario.settings.reads {
+            // The script has chosen another policy since.
+            continue;
+        }
+        if !has_leaders && !ask.is_empty() {
             // An R that nobody has chosen does not overrule `ask`.
             let r = ctx.settings.r;
             let is_chosen =

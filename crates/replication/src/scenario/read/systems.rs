@@ -117,6 +117,11 @@ fn with_its_settings(mut document: Json) -> Read<Json> {
 
 /// Puts a value into a document. At `/preset`, the value is the name of a system, and all its settings are put there.
 pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
+    if pointer == "/reads/policy"
+        && let Some(pins) = super::pins::hooks()
+    {
+        (pins.yield_to_policy)(document, &value);
+    }
     match LATER.get(arrive) {
         Some(later) if pointer == "/preset" => (later.put)(document, pointer, value),
         _ => pointer::put(document, pointer, value),

@@ -30,6 +30,8 @@ pub(crate) struct Hooks {
     pub first_values: fn(&Scenario) -> Vec<Value>,
     step_lines: fn(&Scenario) -> Vec<StepLine<'_>>,
     remove_step_lines: fn(&mut Json),
+    /// Call this before a document gets this policy for its reads.
+    pub yield_to_policy: fn(&mut Json, &Json),
     /// Checks the rest, in a scenario whose other fields are valid.
     pub finish: fn(&mut Scenario) -> Read<()>,
 }
@@ -45,6 +47,7 @@ pub(crate) fn arrive() {
         first_values: first_values::by_key,
         step_lines: steps::lines,
         remove_step_lines: steps::remove_lines,
+        yield_to_policy: steps::yield_to_policy,
         finish,
     });
 }

@@ -1,6 +1,6 @@
 //! What a step or an entry of the script can pin: where it goes (`ask`, `via`), and what is said (`say`).
 
-use serde_json::Value as Json;
+use serde_json::{Map, Value as Json};
 
 use crate::primitives::ids::{ClientId, NodeId, OpId, Place};
 use crate::primitives::time::SimTime;
@@ -79,17 +79,26 @@ impl Scenario {
     }
 }
 
-pub(super) fn remove_lines(document: &mut Json) {
+/// Changes each step of each client, and each entry of the script.
+fn edit_all(document: &mut Json, edit: fn(&mut Map<String, Json>)) {
     fn entries(list: Option<&mut Json>) -> impl Iterator<Item = &mut Json> {
         list.and_then(Json::as_array_mut).into_iter().flatten()
     }
-    let silence = |list: Option<&mut Json>| {
-        for say in entries(list).filter_map(|entry| entry.get_mut("say")) {
-            *say = Json::Null;
-        }
-    };
-    silence(document.get_mut("script"));
-    entries(document.get_mut("clients")).for_each(|client| silence(client.get_mut("does")));
+    let edit_each =
+        |list: Option<&mut Json>| entries(list).filter_map(Json::as_object_mut).for_each(edit);
+    edit_each(document.get_mut("script"));
+    entries(document.get_mut("clients")).for_each(|client| edit_each(client.get_mut("does")));
+}
+
+pub(super) fn remove_lines(document: &mut Json) {
+    edit_all(document, |entry| drop(entry.get_mut("say").map(Json::take)));
+}
+
+/// With leaders, `ask` stands in for the policy. If it stayed, no other policy could cure a figure.
+pub(super) fn yield_to_policy(document: &mut Json, policy: &Json) {
+    if document["protocol"]["kind"] != "leaderless" && document["reads"]["policy"] != *policy {
+        edit_all(document, |entry| drop(entry.shift_remove("ask")));
+    }
 }
 
 pub(super) fn check(scenario: &Scenario) -> Read<()> {
