@@ -77,6 +77,8 @@ fn a_policy_that_is_chosen_later_overrules_ask() {
     assert_eq!(seen(&with("any"), 1), ["nothing at Pune"]);
     assert_eq!(seen(&with("leader"), 1), ["nothing at Oslo"]);
     assert_eq!(seen(&later.unwrap(), 1), ["nothing at Oslo"]);
+    let own = pinned.with("/clients/0/does/0/read_policy", "leader".into());
+    assert_eq!(seen(&own.unwrap(), 1), ["nothing at Oslo"]);
 }
 
 #[test]

@@ -27,8 +27,9 @@ pub(crate) fn reroute(client: &mut Client, ctx: &mut ClientCtx<'_>) {
             continue;
         };
         let has_leaders = structure.kind != ProtocolKind::Leaderless;
-        if has_leaders && via.is_none() && ctx.settings.reads != scenario.settings.reads {
-            // The script has chosen another policy since.
+        let is_overruled = ctx.settings.reads != scenario.settings.reads
+            || scenario.own_read_policy(*op).is_some();
+        if has_leaders && via.is_none() && is_overruled {
             continue;
         }
         if !has_leaders && !ask.is_empty() {
