@@ -16,6 +16,7 @@ mod no_effect;
 mod output;
 mod picture;
 mod presets;
+mod puzzle;
 mod report;
 mod runner;
 mod seeds;
@@ -241,9 +242,13 @@ fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
         let stopped = stopped.map_or(String::new(), |limit| {
             format!(" (stopped early at {limit})")
         });
+        let solved = puzzle::solved(run.scenario()).unwrap_or_else(|why| {
+            unmet.push(why);
+            String::new()
+        });
         if unmet.is_empty() {
             outcome.print.styled(GOOD, "passed");
-            writeln!(outcome.print, " {file}{stopped}");
+            writeln!(outcome.print, " {file}{stopped}{solved}");
         } else {
             failed += 1;
             outcome.print.styled(BAD, "FAILED");

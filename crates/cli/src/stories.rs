@@ -1,10 +1,11 @@
-//! The stories of the page and the known figures, built into the command.
+//! The stories of the page, its puzzles and the known figures, built into the command.
 
 use std::ffi::OsStr;
 use std::path::Path;
 
-use include_dir::{Dir, include_dir};
+use include_dir::{Dir, File, include_dir};
 use replication::primitives::time::SimTime;
+use replication::scenario::Scenario;
 use serde::Deserialize;
 
 use crate::output::Text;
@@ -12,6 +13,7 @@ use text::suggestion::nearest;
 
 static SCENARIOS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
 static FIGURES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../figures");
+static PUZZLES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../puzzles");
 /// A new story gets a line in this file, so Cargo notices it.
 const INDEX: &str = include_str!("../../../web/stories/index.json");
 
@@ -34,7 +36,7 @@ struct Story {
 }
 
 pub fn names() -> Vec<&'static str> {
-    let files = SCENARIOS.files();
+    let files = SCENARIOS.files().chain(PUZZLES.files());
     let names = files.filter_map(|file| file.path().to_str()?.strip_suffix(".json"));
     names.chain(figures().map(|(name, _)| name)).collect()
 }
@@ -43,6 +45,11 @@ pub fn names() -> Vec<&'static str> {
 fn figures() -> impl Iterator<Item = (&'static str, &'static str)> {
     let files = FIGURES.files();
     files.filter_map(|file| file.path().file_stem()?.to_str().zip(file.contents_utf8()))
+}
+
+fn name_and_title(file: &'static File) -> Option<(&'static str, String)> {
+    let title = Scenario::from_bytes(file.contents()).ok()?.title;
+    Some((file.path().file_stem()?.to_str()?, title))
 }
 
 /// All stories by chapter, a line for each.
@@ -56,7 +63,9 @@ pub fn list() -> Text {
         let title = text.lines().find_map(|line| line.strip_prefix("title "));
         ["Known figures", name, title.unwrap_or_default()]
     });
-    let mut text = Text::listing(&rows.chain(figures).collect::<Vec<_>>());
+    let puzzles: Vec<_> = PUZZLES.files().filter_map(name_and_title).collect();
+    let puzzles = puzzles.iter().map(|(name, title)| ["Puzzles", name, title]);
+    let mut text = Text::listing(&rows.chain(figures).chain(puzzles).collect::<Vec<_>>());
     writeln!(text, "\nTo run one: replicascope run NAME");
     writeln!(text, "To change one: replicascope stories NAME > mine.json");
     text
@@ -97,7 +106,8 @@ fn index() -> Index {
 }
 
 fn find(name: &str) -> Option<&'static str> {
-    let file = SCENARIOS.get_file(format!("{name}.json"));
+    let file = format!("{name}.json");
+    let file = SCENARIOS.get_file(&file).or(PUZZLES.get_file(&file));
     let figure = || Some(figures().find(|(figure, _)| *figure == name)?.1);
     file.map_or_else(figure, |file| file.contents_utf8())
 }

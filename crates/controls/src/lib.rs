@@ -12,6 +12,7 @@ pub mod knobs;
 pub mod links;
 pub mod playback;
 pub mod playground;
+pub mod puzzles;
 pub mod searches;
 pub mod storage;
 pub mod store;

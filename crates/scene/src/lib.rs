@@ -12,6 +12,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod board;
 pub mod charts;
 pub mod diagram;
 pub mod export;

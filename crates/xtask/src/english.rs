@@ -22,6 +22,7 @@ const READ: [&str; 13] = [
     "web/src",
     "web/stories",
     "scenarios",
+    "puzzles",
     "docs",
     "README.md",
     "CHANGELOG.md",

@@ -62,6 +62,7 @@ use crate::pages::compare::Compare;
 use crate::pages::glossary::Glossary;
 use crate::pages::history::HistoryPage;
 use crate::pages::limits::Limits;
+use crate::pages::puzzle::Puzzle;
 use crate::pages::write::Write;
 use crate::pages::{Page, watch};
 use crate::platform;
@@ -120,6 +121,8 @@ pub enum LateView {
     Promises,
     /// A text in which the terms of the glossary can be clicked, and the text before it.
     Prose(AttrValue, AttrValue),
+    /// The open scenario as a puzzle.
+    Puzzle,
     /// The results of the run.
     Results,
     /// More results, which first visitors do not need.
@@ -306,6 +309,10 @@ fn searches() -> Result<Offered, Failure> {
     // The ordinary monitors check the runs that the search finds.
     replication::run::later::arrive();
     Ok(Offered {
+        draw: |app, view| match view {
+            LateView::Puzzle => html! { <Puzzle app={app.clone()}/> },
+            _ => Html::default(),
+        },
         answer: |_, request| SearchOrders::serve(request),
         ..NOTHING
     })
@@ -364,7 +371,7 @@ pub enum Later {
     Judge,
     /// Many runs of one scenario.
     Surveys,
-    /// The search through every order of events.
+    /// The search through every order of events, and puzzles.
     Searches,
     /// The search for fixes, and the runs that a worker makes for it.
     Trials,
@@ -552,6 +559,7 @@ pub fn Asked(props: &Props) -> Html {
     let part = match props.view {
         LateView::Page(Page::History, _) => Later::Judge,
         LateView::SurveyPanel => Later::Surveys,
+        LateView::Puzzle => Later::Searches,
         _ => Later::Pages,
     };
     let state = use_part(part);
@@ -597,6 +605,7 @@ pub fn Missing() -> Html {
         (Later::Pages, use_part(Later::Pages)),
         (Later::Judge, use_part(Later::Judge)),
         (Later::Surveys, use_part(Later::Surveys)),
+        (Later::Searches, use_part(Later::Searches)),
         (Later::Trials, use_part(Later::Trials)),
     ];
     let missing = parts

@@ -8,6 +8,7 @@ pub mod compare;
 pub mod glossary;
 pub mod history;
 pub mod limits;
+pub mod puzzle;
 pub mod watch;
 pub mod write;
 

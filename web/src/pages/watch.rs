@@ -72,6 +72,8 @@ pub fn Watch() -> Html {
             </div>
             if let Some(page) = beside {
                 <Asked key={page.name()} app={app.clone()} view={LateView::Page(page, back)}/>
+            } else if store.scenario.is_puzzle() {
+                <Asked app={app.clone()} view={LateView::Puzzle}/>
             } else if store.beside.is_some() {
                 <Asked app={app.clone()} view={LateView::Compare}/>
             } else if is_small {
@@ -233,7 +235,8 @@ fn use_keys(app: &AppContext) {
     let body = || platform::document()?.body();
     use_listener(body, "keydown", move |event| {
         let event = event.unchecked_ref::<KeyboardEvent>();
-        if act(&app, event) || late::act(&app, event) {
+        // A puzzle has no player.
+        if !app.store().scenario.is_puzzle() && (act(&app, event) || late::act(&app, event)) {
             event.prevent_default();
         }
     });

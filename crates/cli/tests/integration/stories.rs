@@ -33,8 +33,8 @@ fn each_shipped_scenario_is_listed_and_printed_as_it_is() {
     let rows = list.lines().filter_map(|line| line.strip_prefix("  "));
     let names: Vec<&str> = rows.filter_map(|row| row.split(' ').next()).collect();
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
-    let files =
-        ["scenarios", "figures"].map(|name| fs::read_dir(format!("{root}/{name}")).unwrap());
+    let files = ["scenarios", "figures", "puzzles"]
+        .map(|name| fs::read_dir(format!("{root}/{name}")).unwrap());
     let files: Vec<_> = files
         .into_iter()
         .flatten()

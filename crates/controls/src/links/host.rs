@@ -152,6 +152,9 @@ pub enum HostEvent {
         reached: Option<bool>,
         promises: ByPromise<RunCounts>,
     },
+    Solved {
+        moves: usize,
+    },
     Picture {
         svg: String,
     },

@@ -192,7 +192,7 @@ fn a_figure_does_what_its_lesson_says() {
     }
 }
 
-/// The figures of all lessons.
+/// The figures of all lessons that show a run.
 fn figures() -> Vec<Figure> {
     let files = fs::read_dir(format!("{ROOT}/docs/learn")).expect("the lessons can be listed");
     let paths = files.map(|file| file.expect("an entry").path());
@@ -202,6 +202,7 @@ fn figures() -> Vec<Figure> {
         .collect::<String>()
         .lines()
         .filter_map(figure)
+        .filter(|figure| !figure.scenario.is_puzzle())
         .collect();
     assert!(!figures.is_empty());
     figures

@@ -82,6 +82,12 @@ pub enum Limit {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refused(String);
 
+impl Refused {
+    pub(super) fn no_puzzle() -> Self {
+        Refused("a game needs a scenario with /puzzle".to_owned())
+    }
+}
+
 impl Display for Refused {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)

@@ -38,6 +38,7 @@
 mod bfs;
 mod bounds;
 mod draws;
+pub mod game;
 mod interner;
 mod ledger;
 #[cfg(not(target_family = "wasm"))]

@@ -19,7 +19,7 @@ use crate::primitives::time::SimTime;
 use crate::promise::{State, Violation};
 use crate::protocol::{Message, Replica};
 use crate::run;
-use crate::scenario::{Names, ProtocolKind, ReadPolicy, Scenario, limits};
+use crate::scenario::{Delivery, Names, ProtocolKind, ReadPolicy, Scenario, limits};
 use crate::view::NodeView;
 
 /// The time between two events, in microseconds. The first one that works is used: a person can follow long ones
@@ -67,6 +67,32 @@ pub fn replay<R: Replica>(
     confirmed.unwrap_or_else(|| try_gap(GAPS_US[0]))
 }
 
+/// A path that need not have reached anything, as a scenario.
+pub struct Unfinished {
+    pub scenario: Scenario,
+    /// When its last event happens.
+    pub at: SimTime,
+    /// The messages that have not arrived by then, in the order of sending, each with its number in the search.
+    pub wire: Vec<(u32, Delivery)>,
+}
+
+/// Writes a path as a scenario whose events follow so quickly that no timer fires between them.
+pub fn unfinished<R: Replica>(
+    original: &Scenario,
+    system: &System<R>,
+    way: &EventPath,
+    sought: Sought,
+    bounds: &Bounds,
+) -> Unfinished {
+    let mut plan = Plan::new(100, false, original);
+    way.entries.iter().for_each(|entry| plan.add(entry, system));
+    Unfinished {
+        scenario: plan.scenario(sought, bounds.seed),
+        at: SimTime(plan.now_us),
+        wire: plan.wire,
+    }
+}
+
 fn run_it(scenario: Arc<Scenario>, at: SimTime, steps: u32, sought: Sought) -> Found {
     let mut run = run::open(Arc::clone(&scenario), scenario.seed);
     run.seek(at);
@@ -103,8 +129,8 @@ struct Plan<'a> {
     /// By place, and by when a timer fires in the search: when it fires in the run, in microseconds. In the run,
     /// messages and steps take time. So what sets a timer happens later than in the search.
     timers: Ordered<(Place, u32), u64>,
-    /// The messages on the wire, in the order of sending, each with its entry in the scenario.
-    wire: Vec<(u32, Json)>,
+    /// The messages on the wire, in the order of sending.
+    wire: Vec<(u32, Delivery)>,
     deliveries: Vec<Json>,
     sent: Ordered<(Place, Place, MessageKind), u32>,
     script: Vec<Json>,
@@ -196,11 +222,14 @@ impl<'a> Plan<'a> {
             let kind = system.kind_of(*message);
             let number = self.sent.or_insert((from, to, kind), 0);
             *number += 1;
-            let number = *number;
-            let entry = json!({
-                "message": kind.name(), "from": self.name(from), "to": self.name(to), "number": number,
-            });
-            self.wire.push((*message, entry));
+            let delivery = Delivery {
+                from,
+                to,
+                message: kind,
+                number: *number,
+                arrives: None,
+            };
+            self.wire.push((*message, delivery));
         }
     }
 
@@ -230,9 +259,15 @@ impl<'a> Plan<'a> {
     fn end(&mut self, message: u32, how: Json) {
         let place = self.wire.iter().position(|(other, _)| *other == message);
         if let Some(place) = place {
-            let (_, entry) = self.wire.remove(place);
-            self.deliveries.push(with(entry, how));
+            let (_, delivery) = self.wire.remove(place);
+            self.deliveries.push(with(self.entry(&delivery), how));
         }
+    }
+
+    /// How `deliveries` names a message.
+    fn entry(&self, it: &Delivery) -> Json {
+        let (from, to) = (self.name(it.from), self.name(it.to));
+        json!({ "message": it.message.name(), "from": from, "to": to, "number": it.number })
     }
 
     fn name(&self, place: Place) -> &str {
@@ -256,9 +291,9 @@ impl<'a> Plan<'a> {
         let mut after_us = self.now_us;
         let mut deliveries = self.deliveries.clone();
         // Messages that did not matter arrive after everything else.
-        for (_, entry) in &self.wire {
+        for (_, delivery) in &self.wire {
             after_us += self.gap_us;
-            deliveries.push(with(entry.clone(), at(after_us)));
+            deliveries.push(with(self.entry(delivery), at(after_us)));
         }
         after_us += self.gap_us;
         let clients = document.get_mut("clients").and_then(Json::as_array_mut);
@@ -272,7 +307,7 @@ impl<'a> Plan<'a> {
                 step["wait_ms"] = plan.waits_ms.get(number).copied().unwrap_or(next_ms).into();
             }
         }
-        for field in ["goal", "narration", "backups"] {
+        for field in ["goal", "puzzle", "narration", "backups"] {
             if let Some(fields) = document.as_object_mut() {
                 fields.remove(field);
             }

@@ -47,7 +47,8 @@ impl Wires {
         }
     }
 
-    fn get(&self, wire: u32) -> &[u32] {
+    /// The messages on a wire.
+    pub fn get(&self, wire: u32) -> &[u32] {
         let wire = wire as usize;
         &self.messages[self.begins[wire] as usize..self.begins[wire + 1] as usize]
     }

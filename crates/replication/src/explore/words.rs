@@ -4,6 +4,7 @@ use text::number::grouped;
 use text::phrase::listed;
 
 use super::draws::has_one_seed;
+use super::game::Outlook;
 use super::{Answer, Bounds, FaultBounds, Found, Limit, Progress};
 use crate::scenario::{ClientOperation, Does, Scenario};
 
@@ -39,6 +40,26 @@ pub fn sentence(
             )
         }
         Answer::Open => format!("Nothing found yet with {with}. {covered}"),
+    }
+}
+
+/// What the search knows of a puzzle.
+pub fn of_outlook(level: &Scenario, bounds: &Bounds, outlook: Outlook, is_tested: bool) -> String {
+    let with = within(level, bounds);
+    match outlook {
+        Outlook::Open => "The search is not over.".to_owned(),
+        Outlook::Wins { moves } => {
+            format!("The best solution has {}.", counted(moves.into(), "move"))
+        }
+        Outlook::Never { states } => {
+            let states = counted(states.into(), "position");
+            let does = if is_tested { "breaks" } else { "even tests" };
+            format!("The search tried all {states} with {with}, and none {does} the promise.")
+        }
+        Outlook::Stopped { moves, .. } => format!(
+            "The search stopped at its limit. It knows only that {} can’t break the promise.",
+            counted(moves.into(), "move")
+        ),
     }
 }
 

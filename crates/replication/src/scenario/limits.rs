@@ -102,6 +102,8 @@ pub const IN_FLIGHT: RangeInclusive<u64> = 1..=20_000;
 pub const KNOBS: usize = 32;
 /// Characters of a JSON pointer.
 pub const POINTER_CHARS: usize = 200;
+/// Crashes, cuts and elections of a puzzle, each.
+pub const PUZZLE_FAULTS: RangeInclusive<u64> = 0..=3;
 /// Seeds of a goal.
 pub const GOAL_SEEDS: RangeInclusive<u64> = 1..=1000;
 /// Settings that a goal wants as low as possible.

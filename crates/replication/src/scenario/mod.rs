@@ -27,6 +27,7 @@ pub use fields::Options;
 pub use read::lenient_json::text_of;
 pub use read::network::PEER_MS;
 pub use read::pins::{Cue, StepLine};
+pub use read::puzzle::Puzzle;
 pub use read::reader::ScenarioError;
 pub use read::shown_as::ShownAs;
 pub use read::variants::not_for_a_chain;

@@ -46,15 +46,18 @@ impl Moment<'_> {
 
     /// What a write asks for: "$40", "−$60", "+ milk".
     pub fn requested(&self, write: WriteId) -> String {
-        let Some(facts) = self.index.write(write) else {
-            return String::new();
-        };
-        match facts.change {
+        let facts = self.index.write(write);
+        facts.map_or_else(String::new, |facts| self.change(facts.key, facts.change))
+    }
+
+    /// The same for a write that may not have begun.
+    pub fn change(&self, key: KeyId, change: Change) -> String {
+        match change {
             Change::Set(Value::Absent) => "erase".to_owned(),
-            Change::Set(value) => self.shown(facts.key, value),
+            Change::Set(value) => self.shown(key, value),
             Change::Add(by) => {
                 let sign = if by < 0 { "" } else { "+" };
-                format!("{sign}{}", self.shown(facts.key, Value::Number(by)))
+                format!("{sign}{}", self.shown(key, Value::Number(by)))
             }
             Change::Insert(item) => format!("+ {}", self.item(item)),
             Change::Remove(item) => format!("− {}", self.item(item)),

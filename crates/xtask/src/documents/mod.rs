@@ -114,7 +114,7 @@ fn read(root: &Path) -> Result<BTreeMap<String, Page>, String> {
         if let Some(missing) = page
             .stories
             .iter()
-            .find(|name| !root.join(format!("scenarios/{name}.json")).is_file())
+            .find(|name| !root.join(lesson::file_of(name)).is_file())
         {
             return Err(format!("{path}: there is no story {missing}"));
         }
@@ -220,10 +220,10 @@ mod tests {
 
     #[test]
     fn a_story_is_a_challenge_if_it_has_a_goal() {
-        let root = Project::find().root().join("scenarios");
+        let root = Project::find().root().to_owned();
         for page in read(Project::find().root()).unwrap().values() {
             for name in &page.stories {
-                let text = fs::read_to_string(root.join(format!("{name}.json"))).unwrap();
+                let text = fs::read_to_string(root.join(lesson::file_of(name))).unwrap();
                 let story: serde_json::Value = serde_json::from_str(&text).unwrap();
                 assert_eq!(
                     lesson::is_challenge(name),

@@ -155,10 +155,7 @@ impl Page {
         }
         let (file, place) = to.split_once('#').unwrap_or((to, ""));
         let path = from(&self.folder, file);
-        if let Some(story) = path
-            .strip_prefix("scenarios/")
-            .and_then(|file| file.strip_suffix(".json"))
-        {
+        if let Some(story) = lesson::story_in(&path) {
             return Ok(format!("./#{story}"));
         }
         if let Some(file) = path.strip_prefix("histories/") {

@@ -47,7 +47,7 @@ const ORDERS: &[Order] = &[
             &["phrases"],
             &["stage", "timeline", "diagram"],
             &["messages", "charts", "survey"],
-            &["narration"],
+            &["narration", "board"],
             &["export"],
         ],
     },
@@ -68,7 +68,7 @@ const ORDERS: &[Order] = &[
             &["texts", "searches"],
             &["edits", "writing"],
             &["links"],
-            &["survey", "storage"],
+            &["survey", "storage", "puzzles"],
         ],
     },
 ];

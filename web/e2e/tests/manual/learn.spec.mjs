@@ -14,7 +14,7 @@ async function figures(page) {
   for (const place of await page.locator('.live').all()) {
     await place.scrollIntoViewIfNeeded();
     const figure = place.frameLocator('iframe');
-    await expect(figure.getByRole('button', { name: 'Play' })).toBeVisible();
+    await expect(figure.getByRole('button', { name: (await place.getAttribute('data-puzzle')) === null ? 'Play' : 'Hint' })).toBeVisible();
     loaded.push(figure);
   }
   return loaded;

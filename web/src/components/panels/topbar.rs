@@ -1,5 +1,6 @@
 //! The top of the page: the ways to the playground, the stories and everything else.
 
+use controls::puzzles::levels::LEVELS;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
@@ -71,7 +72,9 @@ pub fn Ways(props: &AppProps) -> Html {
         <a class="tab to-playground" href={format!("#{}", catalogue::PLAYGROUND)} aria-current={is_here.then_some("page")}>{ "Playground" }</a>
     };
     let scenario = &app.store().scenario;
-    let is_story = !controls::playground::is_round(scenario) && Page::asked().is_none();
+    let is_puzzle = scenario.is_puzzle() && Page::asked().is_none();
+    let is_story =
+        !controls::playground::is_round(scenario) && Page::asked().is_none() && !is_puzzle;
     html! {
         <nav class={classes!("ways", is_open.then_some("open"))} aria-label="Site">
             { playground.clone() }
@@ -85,12 +88,15 @@ pub fn Ways(props: &AppProps) -> Html {
             <div class="listed">
                 { playground }
                 <a class="tab learn" href="learn.html">{ "Learn" }</a>
+                <a class="tab" href={format!("#{}", LEVELS[0])} aria-current={is_puzzle.then_some("page")}>{ "Puzzles" }</a>
                 <a class="tab" href="#everyone-reads-and-writes?often=designs">{ "Compare designs" }</a>
                 <a class="tab" href="#write" aria-current={(Page::asked() == Some(Page::Write)).then_some("page")}>{ "Write your own" }</a>
                 <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ "Share" }</button>
                 <div class="other-ways">
-                    <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.does(AppContext::toggle_comparing)}>{ "Compare" }</button>
-                    if !app.is_choosing() {
+                    if !is_puzzle {
+                        <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.does(AppContext::toggle_comparing)}>{ "Compare" }</button>
+                    }
+                    if !app.is_choosing() && !is_puzzle {
                         <button type="button" class="to-lecture" onclick={app.does(AppContext::toggle_lecture)}>{ "Lecture" }</button>
                     }
                     <a href="#history">{ "Judge a history" }</a>

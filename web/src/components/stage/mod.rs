@@ -320,7 +320,7 @@ fn actor(actor: &Actor, open: bool, app: &AppContext) -> Html {
 
 /// A transparent button over a drawing, for a click, a tap, Enter or Space. Screen readers ignore the drawing: the name
 /// of the button says the same in words. If it has a menu, `is_open` says whether that is open.
-fn hit(area: Rect, aria: &str, is_open: Option<bool>, pressed: Callback<()>) -> Html {
+pub fn hit(area: Rect, aria: &str, is_open: Option<bool>, pressed: Callback<()>) -> Html {
     let clicked = pressed.clone();
     let onclick = Callback::from(move |event: MouseEvent| {
         event.stop_propagation();

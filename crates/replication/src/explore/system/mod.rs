@@ -126,6 +126,8 @@ pub struct System<R: Replica> {
     has_stamps: bool,
     /// Whether messages to and from clients arrive at once.
     is_direct: bool,
+    /// How many crashes have to come before an election.
+    crashes_before_election: u32,
     track: Track,
     /// The messages that were sent at the start.
     started: Vec<PastEvent>,
@@ -235,6 +237,7 @@ impl<R: Replica> System<R> {
             is_direct: scenario.clients_coordinate()
                 || bounds.time_us <= scenario.settings.client_timeout_us
                     && !matches!(scenario.settings.reads, ReadPolicy::LagBudget { .. }),
+            crashes_before_election: 0,
             track: Track {
                 log: Some(Vec::new()),
                 ..Track::default()
@@ -318,6 +321,16 @@ impl<R: Replica> System<R> {
         self.around.choices(client, step)
     }
 
+    /// If crashes are allowed, allows elections only after one.
+    pub fn elect_only_after_a_crash(&mut self) {
+        self.crashes_before_election = self.bounds.faults.crashes.min(1).into();
+    }
+
+    /// The messages on the wire in a state.
+    pub fn on_wire(&self, state: &[u32]) -> &[u32] {
+        self.wires.get(state[self.at(At::Wire)])
+    }
+
     /// The message with this number.
     pub fn letter(&self, number: u32) -> &Letter<R::Message> {
         self.letters.get(number)
@@ -357,7 +370,8 @@ impl<R: Replica> System<R> {
             lost,
             elections,
         } = self.bounds.faults;
-        let may_elect = used(used_up, ELECTIONS) < u32::from(elections);
+        let may_elect = used(used_up, ELECTIONS) < u32::from(elections)
+            && used(used_up, CRASHES) >= self.crashes_before_election;
         let may_lose = used(used_up, LOSSES) < u32::from(lost);
         let may_crash = used(used_up, CRASHES) < u32::from(crashes);
         for (message, is_ordered) in self.wires.next(state[self.at(At::Wire)]) {

@@ -92,6 +92,8 @@ objects! {
         "expect": object(), default: "none";
         /// [What visitors are asked to reach](#goal).
         "goal": object().nullable(), default: "no exercise";
+        /// [A promise that visitors are asked to break](#puzzle).
+        "puzzle": object().nullable(), default: "no puzzle";
         /// The address of the JSON Schema, for editors. Replicascope does not use it.
         "$schema": form(Any), default: "none";
     }
@@ -408,6 +410,19 @@ objects! {
         "broken": form(PROMISES), default: "none";
         /// Promises that are kept, and were tested: an untested one is unknown.
         "kept": form(PROMISES), default: "none";
+    }
+
+    PUZZLE = "/puzzle" {
+        /// The promise to break. The search has to support it.
+        "break": form(Named(|| PromiseId::all().map(|it| it.name().to_owned()).collect())).required();
+        /// How many crashes the player may use. A replica can restart at any later time.
+        "crashes": whole(limits::PUZZLE_FAULTS).or(0);
+        /// How often the player may cut the wire of a log, which loses its first message. Other messages need no cut: they can wait for ever.
+        "cuts": whole(limits::PUZZLE_FAULTS).or(0);
+        /// How many elections the player may start. With `crashes`, only after a crash.
+        "elections": whole(limits::PUZZLE_FAULTS).or(0);
+        /// What is said once it is solved.
+        "why": form(Text(0, limits::TITLE_CHARS)), default: "empty";
     }
 
     GOAL = "/goal" {

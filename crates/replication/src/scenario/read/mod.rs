@@ -16,6 +16,7 @@ pub(crate) mod numbered;
 pub(crate) mod pins;
 pub(crate) mod places;
 mod promises;
+pub(crate) mod puzzle;
 pub(crate) mod reader;
 pub(crate) mod reads;
 pub(crate) mod script;
@@ -60,6 +61,7 @@ pub(crate) fn arrive() {
             let script = script::read(
                 root, document, structure, settings, clients, mentioned, names,
             )?;
+            puzzle::read(root)?;
             Ok((script, deliveries::read(root, names)?))
         },
     );

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use pulldown_cmark::{Event, Tag, TagEnd};
 
-use super::is_challenge;
+use super::{PUZZLE, is_challenge, story_in};
 
 /// The playground has no file in `scenarios/`, so a chapter links to its manual.
 const PLAYGROUND: &str = "../playground.md";
@@ -39,7 +39,7 @@ impl<'a> Figure<'a> {
         let (file, settings) = dest_url.split_once('#').unwrap_or((dest_url, ""));
         let story = match file {
             PLAYGROUND => None,
-            _ => Some(file.rsplit_once("scenarios/")?.1.strip_suffix(".json")?),
+            _ => Some(story_in(file)?),
         };
         let words = title.iter().filter_map(|event| match event {
             Event::Text(text) => Some(text.as_ref()),
@@ -83,6 +83,8 @@ impl<'a> Figure<'a> {
         let mut solved = "";
         if self.story.is_none() {
             marks += " data-playground";
+        } else if story.starts_with(PUZZLE) {
+            marks += " data-puzzle";
         // A chapter can show the run of an exercise without its task.
         } else if is_challenge(story) && !changes.contains(&"/goal:null") {
             marks += &attribute("data-challenge", story);

@@ -13,6 +13,23 @@ use figure::Figure;
 /// The names of stories with a goal begin with this.
 const CHALLENGE: &str = "exercise-";
 
+/// The names of puzzles begin with this. The site has them among its stories.
+const PUZZLE: &str = "puzzle-";
+
+/// The file of a story or a puzzle in the repository.
+pub fn file_of(story: &str) -> String {
+    match story.starts_with(PUZZLE) {
+        true => format!("puzzles/{story}.json"),
+        false => format!("scenarios/{story}.json"),
+    }
+}
+
+/// The name of the story or puzzle that a path leads to.
+pub fn story_in(path: &str) -> Option<&str> {
+    let story = path.rsplit_once('/')?.1.strip_suffix(".json")?;
+    path.ends_with(&file_of(story)).then_some(story)
+}
+
 /// Whether a story is one that the reader has to solve.
 pub fn is_challenge(story: &str) -> bool {
     story.starts_with(CHALLENGE)

@@ -1,0 +1,56 @@
+//! The levels of the site, and which of them a browser has solved.
+
+/// Their names, from easy to hard. Each is a file in `puzzles/`.
+pub const LEVELS: [&str; 12] = [
+    "puzzle-own-write",
+    "puzzle-back-in-time",
+    "puzzle-one-waits",
+    "puzzle-all-wait",
+    "puzzle-answer-first",
+    "puzzle-one-log",
+    "puzzle-lost-write",
+    "puzzle-majority",
+    "puzzle-no-overlap",
+    "puzzle-overlap",
+    "puzzle-old-leader",
+    "puzzle-quorum-back",
+];
+
+/// The first word of what the browser keeps. A word for each solved level follows: its name, and `*` for a star.
+const VERSION: &str = "1";
+
+/// How well a level was solved.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Mark {
+    /// In any way.
+    Solved,
+    /// With the best score, and without help.
+    Star,
+}
+
+fn words(kept: &str) -> impl Iterator<Item = &str> {
+    let mut words = kept.split(' ');
+    let is_known = words.next() == Some(VERSION);
+    words.filter(move |_| is_known)
+}
+
+/// The mark of a level in what the browser keeps.
+pub fn mark_of(kept: &str, level: &str) -> Option<Mark> {
+    words(kept).find_map(|word| match word.strip_prefix(level)? {
+        "" => Some(Mark::Solved),
+        "*" => Some(Mark::Star),
+        _ => None,
+    })
+}
+
+/// What the browser keeps after a level was solved. A better mark stays.
+pub fn with_mark(kept: &str, level: &str, mark: Mark) -> String {
+    let star = match mark_of(kept, level).max(Some(mark)) {
+        Some(Mark::Star) => "*",
+        _ => "",
+    };
+    let others = words(kept).filter(|word| word.trim_end_matches('*') != level);
+    let own = format!("{level}{star}");
+    let words: Vec<&str> = [VERSION].into_iter().chain(others).chain([&*own]).collect();
+    words.join(" ")
+}

@@ -1,0 +1,208 @@
+//! A puzzle that is being played. Each move is a step of the search, and each position is a moment of an ordinary run.
+
+mod outlook;
+mod rules;
+#[cfg(test)]
+mod tests;
+
+use std::fmt::{self, Debug};
+
+use super::Refused;
+use crate::primitives::ids::{ClientId, NodeId};
+use crate::run::Run;
+use crate::scenario::{Puzzle, Scenario};
+use crate::trace::Seq;
+pub use outlook::Outlook;
+use rules::{AnyRules, Turn};
+
+/// What the player can do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Move {
+    /// A client begins a step.
+    Step {
+        /// The client.
+        client: ClientId,
+        /// The step's place in its list.
+        step: usize,
+        /// The replica that it asks, if it has a choice.
+        asks: Option<NodeId>,
+    },
+    /// The message that this record sent arrives.
+    Deliver(Seq),
+    /// That message is lost.
+    Cut(Seq),
+    /// A replica crashes.
+    Crash(NodeId),
+    /// A replica restarts.
+    Restart(NodeId),
+    /// A replica stands for election.
+    Stand(NodeId),
+}
+
+/// Where a game stands.
+#[non_exhaustive]
+pub struct Position {
+    /// A run in which the moves so far happen, with its cursor after the last one.
+    pub run: Box<dyn Run>,
+    /// The messages that wait on their wires, the oldest first. Those that can no longer make a difference are left out.
+    pub waiting: Vec<Seq>,
+    /// What the player can do now.
+    pub moves: Vec<Move>,
+    /// Whether the promise is broken.
+    pub is_won: bool,
+}
+
+/// A game.
+///
+/// ```
+/// use replication::explore::game::{Game, Outlook};
+/// use replication::scenario::Scenario;
+///
+/// let level = Scenario::from_bytes(br#"{
+///     "version": 1, "title": "Make Alice miss her own write",
+///     "protocol": { "kind": "single_leader", "ack": { "mode": "async" } }, "reads": { "policy": "any" },
+///     "clients": [ { "name": "Alice", "does": [ { "write": { "x": 1 } }, { "read": ["x"] } ] } ],
+///     "puzzle": { "break": "read_your_writes" }
+/// }"#)?;
+/// let mut game = Game::new(&level)?;
+/// while !game.position().is_won {
+///     while game.look_ahead(1_000) {}
+///     game.play(game.hint().ok_or("it can't be done")?);
+/// }
+/// assert_eq!(game.best(), Outlook::Wins { moves: 2 });
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+pub struct Game {
+    level: Scenario,
+    puzzle: Puzzle,
+    rules: Box<dyn AnyRules>,
+    /// The start.
+    first: Turn,
+    /// The position after each move.
+    later: Vec<(Move, Turn)>,
+    /// After how many moves the search that is under way begins.
+    searched: Option<usize>,
+}
+
+impl Debug for Game {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_list().entries(self.played()).finish()
+    }
+}
+
+impl Game {
+    /// A game at its start.
+    ///
+    /// # Errors
+    /// If the scenario is no puzzle, or if the search can't answer it.
+    pub fn new(level: &Scenario) -> Result<Self, Refused> {
+        let puzzle = level.puzzle().ok_or_else(Refused::no_puzzle)?;
+        let mut rules = rules::of(level, &puzzle)?;
+        Ok(Game {
+            first: rules.turn(Vec::new()),
+            level: level.clone(),
+            later: Vec::new(),
+            searched: None,
+            puzzle,
+            rules,
+        })
+    }
+
+    /// What it asks for.
+    pub fn puzzle(&self) -> &Puzzle {
+        &self.puzzle
+    }
+
+    /// Where it stands.
+    pub fn position(&self) -> &Position {
+        &self.turn().position
+    }
+
+    /// Where it stood after the first `played` moves.
+    ///
+    /// # Panics
+    /// If there were fewer.
+    pub fn position_after(&self, played: usize) -> &Position {
+        &self.turn_after(played).position
+    }
+
+    /// The moves so far.
+    pub fn played(&self) -> impl ExactSizeIterator<Item = Move> {
+        self.later.iter().map(|(played, _)| *played)
+    }
+
+    /// Makes a move. Returns whether it was possible.
+    pub fn play(&mut self, chosen: Move) -> bool {
+        let Some(way) = self.turn().way_with(chosen) else {
+            return false;
+        };
+        let mut turn = self.rules.turn(way);
+        // What can't be done can't be done later either.
+        if let never @ Outlook::Never { .. } = self.outlook() {
+            turn.outlook = never;
+        }
+        self.later.push((chosen, turn));
+        true
+    }
+
+    /// Takes back all moves but the first `kept`.
+    pub fn go_back_to(&mut self, kept: usize) {
+        self.later.truncate(kept);
+        self.searched = self.searched.filter(|played| *played <= kept);
+    }
+
+    /// Explores up to `states` more states: first from the start, then from the position. Returns whether there is more
+    /// to explore.
+    pub fn look_ahead(&mut self, states: u32) -> bool {
+        let played = match (self.best(), self.outlook()) {
+            (Outlook::Open, _) => 0,
+            (_, Outlook::Open) => self.later.len(),
+            _ => return false,
+        };
+        let turn = match played.checked_sub(1) {
+            None => &mut self.first,
+            Some(last) => &mut self.later[last].1,
+        };
+        if self.searched.replace(played) != Some(played) {
+            self.rules.begin(turn);
+        }
+        self.rules.advance(turn, states);
+        self.best() == Outlook::Open || self.outlook() == Outlook::Open
+    }
+
+    /// What the search knows of the start. So this has the best score.
+    pub fn best(&self) -> Outlook {
+        self.first.outlook
+    }
+
+    /// What it knows of the position.
+    pub fn outlook(&self) -> Outlook {
+        self.turn().outlook
+    }
+
+    /// The first move of a shortest way to win from the position, once the search has found one.
+    pub fn hint(&self) -> Option<Move> {
+        self.turn().hint
+    }
+
+    /// The moves so far as an ordinary scenario, if they break the promise.
+    pub fn solution(&mut self) -> Option<Scenario> {
+        let way = self.position().is_won.then(|| self.turn().way.clone())?;
+        Some(self.rules.solution(&way))
+    }
+
+    /// What the search knows of the start, in words.
+    pub fn sentence(&self) -> String {
+        self.rules.sentence(&self.level, self.best())
+    }
+
+    fn turn(&self) -> &Turn {
+        self.turn_after(self.later.len())
+    }
+
+    fn turn_after(&self, played: usize) -> &Turn {
+        let last = played.checked_sub(1);
+        last.map_or(&self.first, |last| &self.later[last].1)
+    }
+}

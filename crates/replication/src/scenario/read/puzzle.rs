@@ -1,0 +1,54 @@
+//! Reads `puzzle`. [`Scenario`] has no field for it, so it stays in the document.
+
+use super::reader::{At, Object, Read};
+use crate::primitives::promise_id::PromiseId;
+use crate::scenario::fields::objects;
+use crate::scenario::{Scenario, limits};
+
+/// A promise that the visitor has to break by choosing the order of events, and the faults that they may use.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Puzzle {
+    /// The promise.
+    pub promise: PromiseId,
+    /// How many crashes there can be.
+    pub crashes: u8,
+    /// How often the wire of a log can be cut, which loses its first message.
+    pub cuts: u8,
+    /// How many elections there can be.
+    pub elections: u8,
+    /// What is said once it is solved.
+    pub why: String,
+}
+
+impl Scenario {
+    /// Whether it is a puzzle.
+    pub fn is_puzzle(&self) -> bool {
+        self.document["puzzle"].is_object()
+    }
+
+    /// Its puzzle, if it is one.
+    pub fn puzzle(&self) -> Option<Puzzle> {
+        read(&At::root(&self.document).object(objects::ROOT).ok()?).ok()?
+    }
+}
+
+pub(super) fn read(root: &Object<'_>) -> Read<Option<Puzzle>> {
+    let Some(at) = root.unless_null("puzzle") else {
+        return Ok(None);
+    };
+    let object = at.object(objects::PUZZLE)?;
+    if root.unless_null("goal").is_some() {
+        return Err(at.refuse("either a puzzle or a goal"));
+    }
+    let promises: Vec<_> = PromiseId::all().map(|it| (it.name(), it)).collect();
+    let faults = |name| object.or(name, 0, |at| Ok(at.whole(limits::PUZZLE_FAULTS)? as u8));
+    let why = object.or("why", "", |at| at.text(limits::TITLE_CHARS));
+    Ok(Some(Puzzle {
+        promise: object.at("break").one_of(&promises)?,
+        crashes: faults("crashes")?,
+        cuts: faults("cuts")?,
+        elections: faults("elections")?,
+        why: why?.to_owned(),
+    }))
+}

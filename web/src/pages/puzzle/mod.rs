@@ -1,0 +1,199 @@
+//! A puzzle. Any scenario with `puzzle` opens like this, in the whole page and in a figure.
+
+mod board;
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use controls::links::host::HostEvent;
+use controls::puzzles::levels::{self, LEVELS, Mark};
+use controls::puzzles::{Pointed, Session};
+use gloo_timers::callback::Interval;
+use yew::prelude::*;
+
+use crate::app::context::AppProps;
+use crate::app::stories;
+use crate::components::host::say;
+use crate::platform;
+use crate::platform::observers::use_size;
+
+/// Where the browser keeps the solved levels.
+const SOLVED: &str = "replicascope.puzzles";
+/// How long the search may keep the page busy at a time, and how many states it explores between two looks at the clock.
+const THINK_MS: f64 = 6.0;
+const THINK_STATES: u32 = 100;
+/// What gets the focus when a move has taken it away.
+const NEXT_TO_PRESS: &str = ".puzzle .hit, .puzzle .actions > *";
+
+/// The puzzle of the open scenario.
+#[component]
+pub fn Puzzle(props: &AppProps) -> Html {
+    let level = props.app.store().scenario.clone();
+    let session = use_memo(level, |level| {
+        Session::new(level).map(|session| Rc::new(RefCell::new(session)))
+    });
+    match &*session {
+        Ok(session) => {
+            html! { <Playing key={Rc::as_ptr(session).addr()} session={session.clone()}/> }
+        }
+        Err(why) => html! {
+            <main><div class="error" role="alert"><p>{ format!("This puzzle can’t be played. {why}") }</p></div></main>
+        },
+    }
+}
+
+#[derive(Properties)]
+struct Props {
+    session: Rc<RefCell<Session>>,
+}
+
+impl PartialEq for Props {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.session, &other.session)
+    }
+}
+
+#[component]
+fn Playing(props: &Props) -> Html {
+    let redraw = use_force_update();
+    let area = use_node_ref();
+    let size = use_size(&area, |_| {});
+    let was_pressed = use_mut_ref(|| false);
+    let change = {
+        let (session, redraw) = (props.session.clone(), redraw.clone());
+        let was_pressed = was_pressed.clone();
+        Callback::from(move |change: Rc<dyn Fn(&mut Session)>| {
+            change(&mut session.borrow_mut());
+            was_pressed.replace(true);
+            redraw.force_update();
+        })
+    };
+    use_search(&props.session, redraw);
+    use_effect(move || {
+        let is_lost = || platform::focused().is_none_or(|it| it.tag_name() == "BODY");
+        if was_pressed.take() && is_lost() {
+            platform::focus_on(NEXT_TO_PRESS);
+        }
+    });
+
+    let mut session = props.session.borrow_mut();
+    let (mark, pointed) = (session.mark(), session.pointed());
+    let played = session.game().played().len();
+    let address = stories::shown();
+    let level = LEVELS.iter().position(|level| is_plain(&address, level));
+    let kept = use_memo(mark, |mark| keep(level, *mark));
+    use_effect_with(mark.is_some(), move |is_solved| {
+        if *is_solved {
+            say(&HostEvent::Solved { moves: played });
+        }
+    });
+
+    let on_move = change.reform(|chosen| Rc::new(move |it: &mut Session| it.play(chosen)) as _);
+    let drawn = (size.0 > 0.0).then(|| {
+        let on_move = mark.is_none().then_some(&on_move);
+        board::view(session.board(size), played, pointed, on_move)
+    });
+    let button = |words: &'static str, class: Option<&'static str>, act: fn(&mut Session)| {
+        let onclick = change.reform(move |_: MouseEvent| Rc::new(act) as _);
+        html! { <button key={words} type="button" {class} {onclick}>{ words }</button> }
+    };
+    let points_at = |it| (pointed == Some(it)).then_some("hinted");
+    let mut actions = Vec::new();
+    if mark.is_some() {
+        let next = level.and_then(|level| LEVELS.get(level + 1));
+        actions.extend(next.filter(|_| !stories::is_small()).map(|next| {
+            html! { <a key="next" class="next" href={format!("#{next}")}>{ "Next level" }</a> }
+        }));
+        actions.extend(session.solution().map(|run| {
+            let target = stories::is_small().then_some("_blank");
+            html! { <a key="run" href={format!("#{run}")} {target}>{ "Watch this run" }</a> }
+        }));
+        actions.push(button("Play again", None, Session::restart));
+    } else {
+        if played > 0 {
+            actions.push(button("Undo", points_at(Pointed::Undo), Session::undo));
+            actions.push(button("Restart", None, Session::restart));
+        }
+        actions.push(button("Hint", None, Session::hint));
+        if session.can_claim() {
+            let class = points_at(Pointed::Claim);
+            actions.push(button("It can’t be done", class, Session::claim));
+        }
+    }
+    let (headline, line) = session.caption();
+    let (lamp, sign, state) = match (session.game().position().is_won, mark) {
+        (true, _) => ("lamp broken lit", "✗", "Broken: "),
+        (_, None) if !session.is_kept() => ("lamp", "–", "To break: "),
+        _ => ("lamp kept", "✓", "Kept: "),
+    };
+    html! {
+        <main class={classes!("puzzle", mark.map(|_| "solved"))} tabindex="-1" data-moves={played.to_string()}>
+            if !stories::is_small() { { strip(level, &kept) } }
+            <div class="task">
+                <div class="caption" role="status">
+                    <h2>{ headline }if mark == Some(Mark::Star) { <span class="star" role="img" aria-label="A star">{ " ★" }</span> }</h2>
+                    <p>{ line }</p>
+                    <p class="unseen">{ session.news().join(" ") }</p>
+                </div>
+                <span class={lamp}><i aria-hidden="true">{ sign }</i><small class="unseen">{ state }</small>{ session.game().puzzle().promise.title() }</span>
+            </div>
+            <div class="stage" ref={area} data-stage-ready={drawn.is_some().then_some("")}>{ drawn }</div>
+            <div class="actions">{ for actions }</div>
+        </main>
+    }
+}
+
+/// Whether an address names a level, and changes nothing in it.
+fn is_plain(address: &str, level: &str) -> bool {
+    address.split('?').next() == Some(level) && !address.contains("set=")
+}
+
+/// Keeps the mark of a level. Returns all that is kept.
+fn keep(level: Option<usize>, mark: Option<Mark>) -> String {
+    let kept = platform::kept(SOLVED).unwrap_or_default();
+    let Some((level, mark)) = level.zip(mark) else {
+        return kept;
+    };
+    let kept = levels::with_mark(&kept, LEVELS[level], mark);
+    platform::keep(SOLVED, &kept);
+    kept
+}
+
+/// Lets the search work between the frames, so that a hint is usually known before anybody asks.
+#[hook]
+fn use_search(session: &Rc<RefCell<Session>>, redraw: UseForceUpdateHandle) {
+    let session = session.clone();
+    use_effect(move || {
+        let is_open = session.borrow_mut().think(0);
+        let thinking = is_open.then(|| {
+            Interval::new(0, move || {
+                let (until, mut is_open) = (platform::now_ms() + THINK_MS, true);
+                while is_open && platform::now_ms() < until {
+                    is_open = session.borrow_mut().think(THINK_STATES);
+                }
+                if !is_open {
+                    redraw.force_update();
+                }
+            })
+        });
+        move || drop(thinking)
+    });
+}
+
+/// A link to each level, with its mark.
+fn strip(here: Option<usize>, kept: &str) -> Html {
+    let link = |(place, level): (usize, &&str)| {
+        let (class, sign, said) = match levels::mark_of(kept, level) {
+            None => (None, "", ""),
+            Some(Mark::Solved) => (Some("done"), "✓", ", solved"),
+            Some(Mark::Star) => (Some("done"), "★", ", solved with a star"),
+        };
+        let current = (here == Some(place)).then_some("page");
+        html! {
+            <a {class} href={format!("#{level}")} aria-current={current} aria-label={format!("Level {}{said}", place + 1)}>
+                { place + 1 }<i>{ sign }</i>
+            </a>
+        }
+    };
+    html! { <nav class="levels" aria-label="Levels">{ for LEVELS.iter().enumerate().map(link) }</nav> }
+}
