@@ -1,6 +1,10 @@
-// Finds the browsers on this machine.
+// Finds the command and the browsers on this machine.
 import { accessSync, constants } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The command of this repository. */
+export const NATIVE = process.env.REPLICASCOPE ?? fileURLToPath(new URL('../../target/debug/replicascope', import.meta.url));
 
 /**
  * The path of a program: the value of a variable, or else the first of these names that is found.

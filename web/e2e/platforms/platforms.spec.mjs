@@ -29,8 +29,12 @@ const DARK_INK = 'rgb(232, 234, 238)';
  */
 async function plays({ page, photograph }, name) {
   const figure = page.frameLocator('iframe:visible');
-  await figure.getByRole('button', { name: 'Play' }).click();
-  await expect(figure.locator('.screen.harmed')).toBeVisible();
+  const harmed = figure.locator('.screen.harmed');
+  // reveal.js starts a figure that is loaded when its slide appears.
+  await expect(async () => {
+    if (!(await harmed.isVisible())) await figure.getByRole('button', { name: 'Play' }).click({ timeout: 1000 });
+  }).toPass();
+  await expect(harmed).toBeVisible();
   await expect.poll(() => figure.locator('html').evaluate((all) => all.scrollHeight - all.clientHeight)).toBeLessThanOrEqual(1);
   await photograph(name);
 }

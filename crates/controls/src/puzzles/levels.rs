@@ -50,7 +50,6 @@ pub fn with_mark(kept: &str, level: &str, mark: Mark) -> String {
         _ => "",
     };
     let others = words(kept).filter(|word| word.trim_end_matches('*') != level);
-    let own = format!("{level}{star}");
-    let words: Vec<&str> = [VERSION].into_iter().chain(others).chain([&*own]).collect();
-    words.join(" ")
+    let others: String = others.flat_map(|word| [" ", word]).collect();
+    format!("{VERSION}{others} {level}{star}")
 }

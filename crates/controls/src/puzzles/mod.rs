@@ -77,7 +77,8 @@ impl Session {
 
     /// Takes the last move back.
     pub fn undo(&mut self) {
-        self.go_back_to(self.game.played().len().saturating_sub(1));
+        let played = self.game.played().len();
+        self.go_back_to(played.saturating_sub(1));
     }
 
     /// Takes all moves back. After a solution, the next one counts as the visitor's own.

@@ -1,12 +1,11 @@
 // The shipped WebAssembly gives the same fingerprints as the native core, in all modes.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { test, expect } from '../../fixtures.mjs';
 import { fingerprints, open } from '../../helpers.mjs';
+import { NATIVE } from '../../programs.mjs';
 
 const ROOT = new URL('../../../../', import.meta.url);
-const NATIVE = process.env.REPLICASCOPE ?? fileURLToPath(new URL('target/debug/replicascope', ROOT));
 const SEEDS = [0, 1, 2, 3, 4, 5, 77, 2 ** 53 - 1];
 
 // Every shipped scenario, and variants of the first one with every other mode and network.

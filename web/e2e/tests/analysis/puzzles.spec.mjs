@@ -1,7 +1,7 @@
 // Puzzles: each level by its shortest solution, and what helps on the way.
 import { execFileSync } from 'node:child_process';
 import { test, expect } from '../../fixtures.mjs';
-import { REPLICASCOPE } from '../../programs.mjs';
+import { NATIVE } from '../../programs.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
 
@@ -59,7 +59,7 @@ for (const [way, tag, press] of WAYS) {
       await expect(levels.getByRole('link', { name: `Level ${place + 1}`, exact: true })).toHaveAttribute('aria-current', 'page');
       await expect(page.locator('.puzzle:not(.solved)')).toHaveAttribute('data-moves', '0');
       await expect(button(page, 'It can’t be done')).toHaveCount(0);
-      const checked = execFileSync(REPLICASCOPE, ['check', `puzzle-${level}`], { encoding: 'utf8' });
+      const checked = execFileSync(NATIVE, ['check', `puzzle-${level}`], { encoding: 'utf8' });
       expect(checked).toContain(moves ? `The best solution has ${moves.length} moves` : 'The search tried all');
       for (const [made, move] of (moves ?? [/^Alice: Write/]).entries()) {
         await press(button(page, move));

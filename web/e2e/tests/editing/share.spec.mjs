@@ -1,11 +1,9 @@
 // What can be taken away from the page: pictures, files for other programs, and paper.
 import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
 import { test, expect } from '../../fixtures.mjs';
 import { choose, documentOf, fingerprints, load, open, scrub } from '../../helpers.mjs';
-
-const NATIVE = process.env.REPLICASCOPE ?? fileURLToPath(new URL('../../../../target/debug/replicascope', import.meta.url));
+import { NATIVE } from '../../programs.mjs';
 
 /**
  * The file that `replicascope picture` writes.
