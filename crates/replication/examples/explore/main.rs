@@ -4,7 +4,6 @@
 #![expect(clippy::disallowed_types, reason = "a bench has a clock")]
 
 use std::sync::Mutex;
-use std::thread;
 use std::time::Instant;
 
 use replication::explore::{Bounds, Search, Space};
@@ -51,11 +50,6 @@ impl Same {
     }
 }
 
-/// Does the work of each core on a thread of its own.
-fn on_threads(cores: usize, work: &(dyn Fn(usize) + Sync)) {
-    thread::scope(|scope| (0..cores).for_each(|core| drop(scope.spawn(move || work(core)))));
-}
-
 fn main() {
     let scenario = Scenario::from_document(json!({
         "version": 1, "title": "A register",
@@ -70,8 +64,6 @@ fn main() {
     let scenario = scenario.expect("a valid scenario");
     let (promise, bounds) = (Promise::Linearizable, Bounds::default());
     let (mut ours, mut theirs) = (0.0_f64, 0.0_f64);
-    let mut together = 0.0_f64;
-    let cores = thread::available_parallelism().map_or(1, usize::from);
     let mut counts = (0, 0);
     for _ in 0..TIMES {
         let began = Instant::now();
@@ -79,12 +71,6 @@ fn main() {
         while !search.advance(100_000).is_over {}
         counts.0 = u64::from(search.progress().states);
         ours = ours.max(counts.0 as f64 / began.elapsed().as_secs_f64());
-
-        let began = Instant::now();
-        let mut search = Search::new(&scenario, promise, bounds).expect("it can be searched");
-        while !search.advance_on(cores, on_threads, 100_000).is_over {}
-        assert_eq!(counts.0, u64::from(search.progress().states));
-        together = together.max(counts.0 as f64 / began.elapsed().as_secs_f64());
 
         let began = Instant::now();
         let space = Space::new(&scenario, promise, bounds).expect("it can be searched");
@@ -95,6 +81,6 @@ fn main() {
     assert_eq!(counts.0, counts.1, "both visit the same states");
     println!(
         "{}",
-        json!({ "states": counts.0, "search": ours, "cores": cores, "together": together, "stateright": theirs })
+        json!({ "states": counts.0, "search": ours, "stateright": theirs })
     );
 }

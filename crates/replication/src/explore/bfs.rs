@@ -4,7 +4,7 @@ use super::interner::Rows;
 use super::replay::{EventPath, Found, replay};
 use super::symmetry::DistinctPlaces;
 use super::system::{Event, System};
-use super::{Bounds, Limit, Sought};
+use super::{Bounds, Limit, Progress, Target};
 use crate::protocol::Replica;
 use crate::scenario::Scenario;
 
@@ -25,15 +25,15 @@ pub struct Breadth<R: Replica> {
     /// The places that are not interchangeable, as far as it knows.
     apart: Vec<DistinctPlaces>,
     /// The next row to explore.
-    pub next: u32,
+    next: u32,
     /// The first row that takes one event more than `next`.
     deeper: u32,
     steps: u32,
     /// How many events it has tried, whether or not they led to a new state.
-    pub tried: u64,
-    pub end: Option<SearchEnd>,
+    tried: u64,
+    end: Option<SearchEnd>,
     events: Vec<u32>,
-    pub state: Vec<u32>,
+    state: Vec<u32>,
 }
 
 /// How a search ended.
@@ -49,13 +49,13 @@ pub enum SearchEnd {
 
 impl<R: Replica> Breadth<R> {
     /// A search that has only seen the start.
-    pub fn new(scenario: &Scenario, sought: Sought, bounds: Bounds) -> Self {
-        Self::with(scenario, sought, bounds, Vec::new())
+    pub fn new(scenario: &Scenario, sought: impl Into<Target>, bounds: Bounds) -> Self {
+        Self::with(scenario, sought.into(), bounds, Vec::new())
     }
 
     fn with(
         scenario: &Scenario,
-        sought: Sought,
+        sought: Target,
         bounds: Bounds,
         mut apart: Vec<DistinctPlaces>,
     ) -> Self {
@@ -99,7 +99,7 @@ impl<R: Replica> Breadth<R> {
     }
 
     /// Begins again if two places are not interchangeable after all. Returns whether it did.
-    pub fn check_twins(&mut self) -> bool {
+    fn check_twins(&mut self) -> bool {
         let Some(pair) = self.system.apart() else {
             return false;
         };
@@ -117,14 +117,14 @@ impl<R: Replica> Breadth<R> {
         let mut events = std::mem::take(&mut self.events);
         events.clear();
         self.system.events(self.rows.get(self.next), &mut events);
-        self.count(events.len() as u32);
+        self.tried += events.len() as u64 * u64::from(self.twins[self.next as usize]);
         let end = events.iter().find_map(|event| self.try_event(*event));
         self.events = events;
         end.or_else(|| self.finish())
     }
 
     /// Call this before the events of the next row.
-    pub fn begin(&mut self) -> Option<SearchEnd> {
+    fn begin(&mut self) -> Option<SearchEnd> {
         if self.next == self.deeper {
             self.deeper = self.rows.len() as u32;
             self.steps += 1;
@@ -135,20 +135,10 @@ impl<R: Replica> Breadth<R> {
         (self.steps == self.bounds.steps).then_some(SearchEnd::Stopped(Limit::Steps))
     }
 
-    /// Counts the events of the next row.
-    pub fn count(&mut self, events: u32) {
-        self.tried += u64::from(events) * u64::from(self.twins[self.next as usize]);
-    }
-
     /// Tries one event in the next row.
-    pub fn try_event(&mut self, event: u32) -> Option<SearchEnd> {
+    fn try_event(&mut self, event: u32) -> Option<SearchEnd> {
         self.state.copy_from_slice(self.rows.get(self.next));
         let twins = self.system.lead_on(&mut self.state, Event::of(event));
-        self.reach(twins)
-    }
-
-    /// An event has led to `state`, which has so many twins.
-    pub fn reach(&mut self, twins: u8) -> Option<SearchEnd> {
         let (number, is_new) = self.rows.of(&self.state);
         if !is_new {
             return None;
@@ -161,7 +151,7 @@ impl<R: Replica> Breadth<R> {
     }
 
     /// Call this after the events of the next row.
-    pub fn finish(&mut self) -> Option<SearchEnd> {
+    fn finish(&mut self) -> Option<SearchEnd> {
         self.visited = self
             .visited
             .saturating_add(self.twins[self.next as usize].into());
@@ -175,7 +165,6 @@ impl<R: Replica> Breadth<R> {
     }
 
     /// Ends it at this limit, unless it has ended.
-    #[cfg(not(target_family = "wasm"))]
     pub fn stop_at(&mut self, limit: Limit) {
         self.end.get_or_insert(SearchEnd::Stopped(limit));
     }
@@ -185,24 +174,29 @@ impl<R: Replica> Breadth<R> {
         self.end
     }
 
-    /// How many states it has found.
-    pub fn states(&self) -> u32 {
-        self.states
+    /// How often it has begun again, counted from any number. Each time, its rows are other ones.
+    pub fn restarts(&self) -> usize {
+        self.apart.len()
     }
 
-    /// How many states it has explored.
-    pub fn visited(&self) -> u32 {
-        self.visited
+    /// Frees the memory of all rows but the start. Call it only when the search is not to go on.
+    pub fn forget(&mut self) {
+        let start = self.rows.get(0).to_vec();
+        self.rows = Rows::new(start.len());
+        self.rows.of(&start);
+        (self.before, self.twins) = (Vec::new(), Vec::new());
     }
 
-    /// How many events lead from the start to the state that it explores now.
-    pub fn steps(&self) -> u32 {
-        self.steps
-    }
-
-    /// How many events it has tried.
-    pub fn tried(&self) -> u64 {
-        self.tried
+    /// How far it has got.
+    pub fn progress(&self) -> Progress {
+        Progress {
+            states: self.states,
+            visited: self.visited,
+            steps: self.steps,
+            tried: self.tried,
+            bytes: self.bytes(),
+            is_over: self.end.is_some(),
+        }
     }
 
     /// Its memory use in bytes, as an estimate.
@@ -212,17 +206,29 @@ impl<R: Replica> Breadth<R> {
     }
 
     /// The run that leads to a row. `None` if the search had to begin again.
-    pub fn found(&mut self, row: u32, scenario: &Scenario, sought: Sought) -> Option<Found> {
+    pub fn found(
+        &mut self,
+        row: u32,
+        scenario: &Scenario,
+        sought: impl Into<Target>,
+    ) -> Option<Found> {
+        let path = self.path_to(row)?;
+        Some(replay(scenario, &self.system, &path, sought, &self.bounds))
+    }
+
+    /// All that happens on the way to a row. `None` if the search had to begin again.
+    pub fn path_to(&mut self, row: u32) -> Option<EventPath> {
         let way = self.way_to(row);
         // On the way it may have tried an event for the first time.
-        if self.check_twins() {
-            return None;
-        }
-        let way = EventPath {
+        (!self.check_twins()).then(|| self.path_of(&way))
+    }
+
+    /// All that happens with these events, from the start.
+    pub fn path_of(&mut self, way: &[Event]) -> EventPath {
+        EventPath {
             steps: way.len() as u32,
-            entries: self.system.told(self.rows.get(0), &way),
-        };
-        Some(replay(scenario, &self.system, &way, sought, &self.bounds))
+            entries: self.system.told(self.rows.get(0), way),
+        }
     }
 
     /// The events that lead from the start to a row, or to a twin of it.

@@ -3,11 +3,18 @@
 use std::error::Error;
 use std::fmt::{self, Display};
 
+use super::draws;
 use super::ledger::{self, LedgerChecker};
-use crate::promise::Promise;
-use crate::scenario::{Does, Promotion, ProtocolKind, ReadPolicy, Scenario};
+use super::target::{Aim, Target};
+use crate::primitives::ids::{Change, OpId};
+use crate::promise::{Promise, PromiseId};
+use crate::scenario::{ClientOperation, Does, Promotion, ProtocolKind, ReadPolicy, Scenario};
 
-/// What a search looks for.
+/// The most ways to choose replicas for all steps together, if results are listed. The run of each result needs a seed
+/// that draws its choices, and it takes about so many tries to find one.
+const ROUTES_MAX: u64 = 100_000;
+
+/// What a search looks for. A [`Target`] can also be any other promise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sought {
     /// A run that breaks a promise.
@@ -91,13 +98,21 @@ impl Display for Refused {
 impl Error for Refused {}
 
 /// Refuses questions that the search can't answer.
-pub(super) fn check(scenario: &Scenario, sought: Sought, bounds: &Bounds) -> Result<(), Refused> {
+pub(super) fn check(
+    scenario: &Scenario,
+    sought: impl Into<Target>,
+    bounds: &Bounds,
+) -> Result<(), Refused> {
+    let Target(aim) = sought.into();
     let refuse = |why: String| Err(Refused(why));
     let options = scenario.first_options();
     let variants = [
         (options.chain, "chain"),
         (scenario.delivers_causally(), "causal_delivery"),
-        (options.last_to_arrive, "last_to_arrive"),
+        (
+            options.last_to_arrive && aim != Aim::Results,
+            "last_to_arrive",
+        ),
     ];
     if let Some((_, name)) = variants.iter().find(|(is_on, _)| *is_on) {
         return refuse(format!(
@@ -107,12 +122,12 @@ pub(super) fn check(scenario: &Scenario, sought: Sought, bounds: &Bounds) -> Res
     let allowed = LedgerChecker::allowed(&scenario.structure);
     let has_one_log =
         scenario.structure.kind == ProtocolKind::SingleLeader && scenario.structure.partitions == 1;
-    if sought == Sought::TwoLeaders && !has_one_log {
+    if aim == Aim::TwoLeaders && !has_one_log {
         return refuse(
             "two leaders can only be searched for where one is meant to lead one log".to_owned(),
         );
     }
-    if let Sought::Broken(promise) = sought
+    if let Aim::Broken(promise) = aim
         && !allowed.contains(&promise)
     {
         let names: Vec<&str> = allowed.iter().map(|promise| promise.name()).collect();
@@ -131,10 +146,13 @@ pub(super) fn check(scenario: &Scenario, sought: Sought, bounds: &Bounds) -> Res
     if scenario.settings.flush_us.is_some() && bounds.faults.crashes > 0 {
         return refuse("a search can't have crashes together with flush_ms".to_owned());
     }
-    if let Some(client) = scenario.applications().iter().position(|has| *has) {
-        let name = &scenario.clients[client].name;
+    let has_own_routes = |client: &_| {
+        scenario.pool(*client).is_some() || !scenario.own_read_policies(*client).is_empty()
+    };
+    if let Some(client) = scenario.client_ids().find(has_own_routes) {
+        let name = scenario.names.client(client);
         return refuse(format!(
-            "a search can't have hand-overs, a read_policy, a pool or a write of what was seen, and {name} has one"
+            "a search can't have a read_policy or a pool, and {name} has one"
         ));
     }
     let mut operations = 0;
@@ -165,5 +183,35 @@ pub(super) fn check(scenario: &Scenario, sought: Sought, bounds: &Bounds) -> Res
     if bounds.faults.elections > 0 && bounds.time_us > 0 {
         return refuse("either elections at any time, or timers: not both".to_owned());
     }
-    Ok(())
+    check_values(scenario, aim, bounds).map_err(Refused)
+}
+
+/// Refuses scenarios whose values a question can't follow.
+fn check_values(scenario: &Scenario, aim: Aim, bounds: &Bounds) -> Result<(), String> {
+    let has = |is_it: fn(Change) -> bool| {
+        let mut steps = scenario.client_ids().flat_map(|it| scenario.steps_of(it));
+        steps.any(|step| matches!(step.act.deed, ClientOperation::Write(_, it) if is_it(it)))
+    };
+    let calls = has(|change| matches!(change, Change::Call(_)));
+    let choices = |op: OpId| u64::from(draws::choices(scenario, bounds, op.client, op.number));
+    let routes = (scenario.step_ops().map(choices)).fold(1, u64::saturating_mul);
+    let has_many_leaders = scenario.structure.kind == ProtocolKind::MultiLeader;
+    match aim {
+        Aim::Results if calls => Err(
+            "a list of results can't have a write with call: its value depends on time or chance"
+                .to_owned(),
+        ),
+        Aim::Results if routes > ROUTES_MAX => Err(format!(
+            "the steps can choose their replicas in {routes} ways, and a list of results allows {ROUTES_MAX}. Use fewer reads, or name their replicas with ask"
+        )),
+        Aim::Broken(PromiseId::Sequential)
+            if calls || has_many_leaders && has(|change| !matches!(change, Change::Set(_))) =>
+        {
+            Err(
+                "sequential can't be searched for if each copy computes its own value from a write"
+                    .to_owned(),
+            )
+        }
+        _ => Ok(()),
+    }
 }

@@ -4,9 +4,10 @@
 //! chosen, some seed draws the same ones.
 
 use super::Bounds;
-use crate::primitives::ids::{ClientId, OpId, PartitionId};
+use crate::primitives::ids::{ClientId, OpId, PartitionId, Place};
 use crate::primitives::rng::{ClientChoice, DrawAddress, Rng};
-use crate::scenario::{ClientOperation, Does, ProtocolKind, ReadPolicy, ReadsSentTo, Scenario};
+use crate::protocol::routing;
+use crate::scenario::{ClientOperation, ProtocolKind, ReadPolicy, ReadsSentTo, Scenario, When};
 
 /// A draw, and the result that it should have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,62 +19,94 @@ pub struct ForcedDraw {
 /// The partition under which clients draw the replica that they stick to.
 const STICKY: PartitionId = PartitionId(0xff);
 
-/// Whether the search covers only the draws of a single seed. That is so for waits before elections, for the
-/// copies that a coordinator asks, and for the replicas that parts of a view go to.
+/// Whether the search covers only the draws of a single seed. That is so for waits before elections, for the copies
+/// that a coordinator asks, for a view with very many parts, and if it is open at which step a client begins to stick.
 pub fn has_one_seed(scenario: &Scenario, bounds: &Bounds) -> bool {
-    let (structure, settings) = (&scenario.structure, &scenario.settings);
-    match structure.kind {
-        ProtocolKind::SingleLeader => {
-            bounds.time_us > 0 || (structure.partitions > 1 && settings.reads != ReadPolicy::Leader)
-        }
-        ProtocolKind::Leaderless => settings.reads_sent_to == ReadsSentTo::R,
+    let may_skip_the_first = |client| match scenario.steps_of(client) {
+        [first, _, ..] => first.when != When::default(),
+        _ => false,
+    };
+    follows_the_seed(scenario, bounds)
+        || (scenario.step_ops()).any(|op| ways(scenario, op) > u8::MAX.into())
+        || scenario.settings.reads == ReadPolicy::Sticky
+            && scenario.client_ids().any(may_skip_the_first)
+}
+
+fn follows_the_seed(scenario: &Scenario, bounds: &Bounds) -> bool {
+    match scenario.structure.kind {
+        ProtocolKind::SingleLeader => bounds.time_us > 0,
+        ProtocolKind::Leaderless => scenario.settings.reads_sent_to == ReadsSentTo::R,
         ProtocolKind::MultiLeader => false,
     }
 }
 
-/// How many replicas a client's step can choose between.
-pub fn choices(scenario: &Scenario, bounds: &Bounds, client: ClientId, step: u32) -> u8 {
-    let (structure, reads) = (&scenario.structure, scenario.settings.reads);
-    let steps = match &scenario.clients[usize::from(client.0)].does {
-        Does::Steps(steps) => steps,
-        Does::Random { .. } => return 1,
-    };
-    let writes = steps
-        .get(step as usize)
-        .is_none_or(|step| matches!(step.act.deed, ClientOperation::Write(..)));
-    let to_leader =
-        structure.kind != ProtocolKind::Leaderless && (writes || reads == ReadPolicy::Leader);
-    let is_drawn_before = reads == ReadPolicy::Sticky && step > 0;
-    match structure.proxy().is_some()
-        || to_leader
-        || scenario
-            .route(OpId {
-                client,
-                number: step,
-            })
-            .is_some()
-            && reads != ReadPolicy::Sticky
-        || is_drawn_before
-        || has_one_seed(scenario, bounds)
-    {
+/// How many choices a client's step has. Each is a number with one digit for each of its [draws](addresses).
+pub fn choices(scenario: &Scenario, bounds: &Bounds, client: ClientId, number: u32) -> u8 {
+    match follows_the_seed(scenario, bounds) {
         true => 1,
-        false => structure.nodes,
+        false => u8::try_from(ways(scenario, OpId { client, number })).unwrap_or(1),
     }
 }
 
-/// The draw that makes a step go to one of its choices.
-pub fn wish(scenario: &Scenario, client: ClientId, step: u32, pick: u8) -> ForcedDraw {
-    let address = match scenario.settings.reads {
-        ReadPolicy::Sticky => sticky(client),
-        _ => {
-            let op = OpId {
-                client,
-                number: step,
-            };
-            DrawAddress::choice(ClientChoice::Target, op, PartitionId(0))
+fn ways(scenario: &Scenario, op: OpId) -> u32 {
+    u32::from(scenario.structure.nodes).saturating_pow(addresses(scenario, op).len() as u32)
+}
+
+/// The partitions that a step has a request for.
+pub fn partitions(scenario: &Scenario, op: OpId) -> Vec<PartitionId> {
+    let step = scenario.steps_of(op.client).get(op.number as usize);
+    let mut partitions: Vec<PartitionId> = match step.map(|step| step.act.deed) {
+        Some(ClientOperation::Read(keys)) => {
+            keys.iter().map(|key| scenario.partition_of(key)).collect()
         }
+        Some(ClientOperation::Write(key, _)) => vec![scenario.partition_of(key)],
+        None => Vec::new(),
     };
-    ForcedDraw { address, pick }
+    partitions.sort_unstable();
+    partitions.dedup();
+    partitions
+}
+
+/// The draws of a step that choose a replica.
+fn addresses(scenario: &Scenario, op: OpId) -> Vec<DrawAddress> {
+    let (structure, policy) = (&scenario.structure, scenario.settings.reads);
+    let steps = scenario.steps_of(op.client);
+    let reads = |number: usize| matches!(steps[number].act.deed, ClientOperation::Read(_));
+    let number = op.number as usize;
+    if number >= steps.len() || structure.proxy().is_some() {
+        return Vec::new();
+    }
+    let is_free = match structure.kind {
+        ProtocolKind::Leaderless => true,
+        // A client chooses where it sticks at its first step, even if that goes to the leader.
+        ProtocolKind::SingleLeader if policy == ReadPolicy::Sticky => (0..steps.len()).any(reads),
+        _ => reads(number) && policy != ReadPolicy::Leader,
+    };
+    match policy {
+        ReadPolicy::Sticky if is_free && number == 0 => vec![sticky(op.client)],
+        _ if !is_free || policy == ReadPolicy::Sticky || scenario.route(op).is_some() => Vec::new(),
+        _ => {
+            let address = |partition| DrawAddress::choice(ClientChoice::Target, op, partition);
+            partitions(scenario, op).into_iter().map(address).collect()
+        }
+    }
+}
+
+/// The draws that make a step take one of its choices.
+pub fn wishes(scenario: &Scenario, client: ClientId, number: u32, mut pick: u8) -> Vec<ForcedDraw> {
+    let (structure, settings) = (&scenario.structure, &scenario.settings);
+    let region = structure.region_of(Place::Client(client));
+    let allowed = routing::coordinators(region, 0, structure, settings);
+    let wish = |address| {
+        let digit = pick % structure.nodes;
+        pick /= structure.nodes;
+        // Instead of a replica that is not near, a client takes one that no wish can choose.
+        let node = allowed.iter().find(|node| node.0 == digit);
+        let pick = node.unwrap_or(&allowed[0]).0;
+        ForcedDraw { address, pick }
+    };
+    let addresses = addresses(scenario, OpId { client, number });
+    addresses.into_iter().map(wish).collect()
 }
 
 /// The draw of this seed for the replica that a client sticks to.

@@ -95,23 +95,13 @@ impl Rows {
     pub fn of(&mut self, row: &[u32]) -> (u32, bool) {
         debug_assert_eq!(row.len(), self.length);
         let hash = hash_of(row);
-        if let Some(number) = self.find(hash, row) {
+        if let Some(number) = self.slots.find(hash, |number| self.get(number) == row) {
             return (number, false);
         }
         let number = self.len() as u32;
         self.words.extend_from_slice(row);
         self.slots.insert(hash, number);
         (number, true)
-    }
-
-    /// Whether the table has this row.
-    #[cfg(not(target_family = "wasm"))]
-    pub fn has(&self, row: &[u32]) -> bool {
-        self.find(hash_of(row), row).is_some()
-    }
-
-    fn find(&self, hash: u64, row: &[u32]) -> Option<u32> {
-        self.slots.find(hash, |number| self.get(number) == row)
     }
 
     /// The row with this number.

@@ -5,11 +5,11 @@
 //! once. The ordinary monitor judges each different ledger once, from records that say the same as the
 //! ledger.
 
-use std::sync::OnceLock;
-
 use smallvec::SmallVec;
 
-use super::Sought;
+use super::draws;
+use super::results::{Got, ReadResult, sorted};
+use super::target::{Aim, Target};
 use crate::primitives::ids::{
     ClientId, Held, KeyId, NodeId, OpId, PartitionId, Position, Version, WriteId,
 };
@@ -19,11 +19,23 @@ use crate::promise::counted::{Count, Promises};
 use crate::promise::counters::Counters;
 use crate::promise::declaration::SystemClass;
 use crate::promise::{Promise, PromiseId, belongs};
-use crate::scenario::{Does, ProtocolKind, Scenario, Structure, Versions};
+use crate::run::Run;
+use crate::scenario::{
+    ClientOperation, Conflicts, Does, ProtocolKind, ReadPolicy, Scenario, Structure, Versions,
+};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 /// The largest number of operations in a search: one bit for each.
 pub const OPERATIONS: usize = 32;
+
+/// The promises that one key can break and that have a search. Each needs at least the class of the one before it.
+pub static OF_ONE_KEY: [Promise; 5] = [
+    Promise::ReadYourWrites,
+    Promise::MonotonicReads,
+    Promise::Linearizable,
+    Promise::NoAckedWriteLost,
+    Promise::OneLeaderAtATime,
+];
 
 /// What a promise can depend on.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -52,9 +64,9 @@ struct Done {
 }
 
 /// Keeps and judges the ledgers for one question.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct LedgerChecker {
-    pub sought: Sought,
+    pub target: Target,
     keeps: Keeps,
     pub scenario: Scenario,
     /// By client: how many operations the clients before it have.
@@ -66,6 +78,10 @@ pub struct LedgerChecker {
 enum Keeps {
     /// Which write each read saw, and which operations ended before others began.
     RealTime,
+    /// The same with versions.
+    Histories,
+    /// The values that each read saw.
+    Values,
     /// What each client saw, by version.
     Sessions,
     /// Which leaders acknowledged writes.
@@ -77,25 +93,28 @@ enum Keeps {
 }
 
 impl LedgerChecker {
-    /// The promises that a search can answer questions about.
-    pub fn allowed(structure: &Structure) -> &'static [Promise] {
-        static ALLOWED: [OnceLock<Vec<Promise>>; 3] = [const { OnceLock::new() }; 3];
+    /// The promises that a search can answer questions about. Those of one key come first.
+    pub fn allowed(structure: &Structure) -> Vec<PromiseId> {
         let system = match structure.kind {
             ProtocolKind::SingleLeader => SystemClass::SingleLeader,
             ProtocolKind::Leaderless if structure.versions == Versions::Timestamps => {
                 SystemClass::Registers
             }
+            ProtocolKind::MultiLeader
+                if !matches!(structure.conflicts, Conflicts::Merge | Conflicts::Siblings) =>
+            {
+                SystemClass::OneValue
+            }
             _ => SystemClass::Any,
         };
-        let fits = |promise: &Promise| {
-            let search = PromiseId::from(*promise).search();
-            search.is_some_and(|needs| needs.system <= system)
-        };
-        ALLOWED[system as usize].get_or_init(|| Promise::ALL.into_iter().filter(fits).collect())
+        let fits = |promise: &PromiseId| promise.search().is_some_and(|it| it.system <= system);
+        let mut all: Vec<PromiseId> = PromiseId::all().filter(fits).collect();
+        all.sort_by_key(|promise| !OF_ONE_KEY.iter().any(|other| promise == other));
+        all
     }
 
     /// A checker for one question.
-    pub fn new(sought: Sought, scenario: &Scenario) -> Self {
+    pub fn new(target: Target, scenario: &Scenario) -> Self {
         let mut count = 0;
         let before = scenario.clients.iter().map(|client| {
             let before = count;
@@ -105,19 +124,65 @@ impl LedgerChecker {
             before
         });
         LedgerChecker {
-            sought,
-            keeps: match sought {
-                Sought::Broken(Promise::ReadYourWrites | Promise::MonotonicReads) => {
+            target,
+            keeps: match target.0 {
+                Aim::Broken(PromiseId::ReadYourWrites | PromiseId::MonotonicReads) => {
                     Keeps::Sessions
                 }
-                Sought::Broken(Promise::OneLeaderAtATime) => Keeps::Leaders,
-                Sought::Broken(Promise::NoAckedWriteLost) => Keeps::Logs,
-                Sought::Broken(_) => Keeps::RealTime,
-                Sought::TwoLeaders => Keeps::Leases,
+                Aim::Broken(PromiseId::OneLeaderAtATime) => Keeps::Leaders,
+                Aim::Broken(PromiseId::NoAckedWriteLost) => Keeps::Logs,
+                // These monitors need no times, but they must hear of a write before somebody sees it.
+                Aim::Broken(PromiseId::ConsistentPrefix) => Keeps::Histories,
+                Aim::Broken(_) => Keeps::RealTime,
+                Aim::TwoLeaders => Keeps::Leases,
+                Aim::Results => Keeps::Values,
             },
             before: before.collect(),
             scenario: scenario.clone(),
         }
+    }
+
+    /// Whether the search lists results.
+    pub fn lists_results(&self) -> bool {
+        self.keeps == Keeps::Values
+    }
+
+    /// Whether it matters that the requests of one read arrive at different times. A read has several if its keys are in
+    /// several partitions, or if a replica sends it on to the leader.
+    pub fn minds_requests_on_their_way(&self) -> bool {
+        let scenario = &self.scenario;
+        let has_parts =
+            || (scenario.step_ops()).any(|op| draws::partitions(scenario, op).len() > 1);
+        match self.target.0 {
+            Aim::Results => {
+                has_parts() || matches!(scenario.settings.reads, ReadPolicy::SessionToken { .. })
+            }
+            Aim::Broken(PromiseId::ConsistentPrefix | PromiseId::Sequential) => has_parts(),
+            _ => false,
+        }
+    }
+
+    /// What each read has returned. One that has not begun counts as skipped.
+    pub fn reads(&self, ledger: &Ledger) -> Vec<ReadResult> {
+        let mut results = Vec::new();
+        for op in self.scenario.step_ops() {
+            let step = &self.scenario.steps_of(op.client)[op.number as usize];
+            let ClientOperation::Read(keys) = step.act.deed else {
+                continue;
+            };
+            for key in keys.iter() {
+                let got = ledger.done.get(op).map_or(Got::Skipped, |it| it.got(key));
+                results.push(ReadResult { op, key, got });
+            }
+        }
+        results
+    }
+
+    /// The same for a run of the ordinary engine, up to its cursor.
+    pub fn reads_in(&self, run: &dyn Run) -> Vec<ReadResult> {
+        let kinds = run.records()[..run.happened()].iter().map(|it| it.kind);
+        let kinds: Vec<Kind> = kinds.filter(|kind| self.concerns(kind)).collect();
+        self.reads(&self.add(&Ledger::default(), &kinds))
     }
 
     /// Whether the ledger needs this record.
@@ -126,7 +191,7 @@ impl LedgerChecker {
             Kind::Invoked { .. } | Kind::Ended { .. } => {
                 !matches!(self.keeps, Keeps::Leaders | Keeps::Leases)
             }
-            Kind::Saw { .. } => matches!(self.keeps, Keeps::RealTime | Keeps::Sessions),
+            Kind::Saw { .. } => !matches!(self.keeps, Keeps::Leaders | Keeps::Leases | Keeps::Logs),
             Kind::Acknowledged { .. } => self.keeps == Keeps::Leaders,
             Kind::Promoted { .. } => matches!(self.keeps, Keeps::Logs | Keeps::Leases),
             Kind::Persisted { .. } | Kind::Discarded { .. } => self.keeps == Keeps::Logs,
@@ -148,9 +213,13 @@ impl LedgerChecker {
                     action: Action::Read { .. },
                     ..
                 } if self.keeps == Keeps::Logs => {}
+                Kind::Invoked {
+                    action: Action::Write { .. },
+                    ..
+                } if self.keeps == Keeps::Values => {}
                 Kind::Invoked { op, action } => {
                     let after = match self.keeps {
-                        Keeps::RealTime => ledger.over(self),
+                        Keeps::RealTime | Keeps::Histories => ledger.over(self),
                         _ => 0,
                     };
                     let done = Done {
@@ -230,6 +299,10 @@ impl LedgerChecker {
                 version: None,
                 ..held
             },
+            (Keeps::Values, _) => Held {
+                value: held.value,
+                ..Held::default()
+            },
             _ => held,
         }
     }
@@ -241,7 +314,7 @@ impl LedgerChecker {
 
     /// How often the promise was tested and broken.
     pub fn judge(&self, ledger: &Ledger) -> Count {
-        let Sought::Broken(promise) = self.sought else {
+        let Some(promise) = self.target.promise() else {
             let leaders = ledger.serve.count_ones();
             return Count {
                 tested: leaders,
@@ -325,6 +398,18 @@ impl LedgerChecker {
             }
         }
         records
+    }
+}
+
+impl Done {
+    /// What a read has got for one of its keys.
+    fn got(&self, key: KeyId) -> Got {
+        let saw = self.saw.iter().filter(|(of, _)| *of == key);
+        match self.outcome {
+            Some(Outcome::Answered) => Got::Values(sorted(saw.map(|(_, held)| held.value))),
+            Some(Outcome::Refused | Outcome::PositionLost) => Got::Refused,
+            _ => Got::NoAnswer,
+        }
     }
 }
 

@@ -4,7 +4,7 @@
 //! order in which messages arrive, clients begin their steps, and the allowed faults happen. It visits each
 //! state once, breadth first, so the first run that breaks the promise is a shortest one. Of states that differ
 //! only by the names of interchangeable replicas or clients, it visits one and counts all. The search writes the
-//! run that it found as a scenario.
+//! run that it found as a scenario. [`Outcomes`] visits all states, and lists the results that are possible.
 //!
 //! ```
 //! use replication::explore::{Answer, Bounds, Search};
@@ -33,21 +33,22 @@
 //! ```
 //!
 //! To read the code, follow this order: `interner`, `wires`, `draws`, `parts`, `ledger`, `symmetry`, `system`,
-//! `replay`, `bfs`, `parallel`, `search`.
+//! `replay`, `bfs`, `search`, `outcomes`.
 
 mod bfs;
 mod bounds;
 mod draws;
 mod interner;
 mod ledger;
-#[cfg(not(target_family = "wasm"))]
-mod parallel;
+mod outcomes;
 mod parts;
 mod replay;
+mod results;
 mod search;
 mod space;
 mod symmetry;
 mod system;
+mod target;
 #[cfg(test)]
 mod tests;
 mod wires;
@@ -55,8 +56,9 @@ mod words;
 
 pub use crate::compat::explore::*;
 pub use bounds::{Bounds, FaultBounds, Limit, Refused, Sought};
-#[cfg(not(target_family = "wasm"))]
-pub use parallel::Threads;
+pub use outcomes::{Outcomes, Possible};
 pub use replay::Found;
+pub use results::{FinalValue, Got, ReadResult};
 pub use search::{Answer, Progress, Search};
 pub use space::Space;
+pub use target::Target;

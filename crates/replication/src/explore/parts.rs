@@ -9,7 +9,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{Bounds, draws};
-use crate::engine::client::{Client, ClientCtx, ClientEffect, application, pinned};
+use crate::engine::client::application::{self, Handed};
+use crate::engine::client::{Client, ClientCtx, ClientEffect, pinned};
 use crate::faults::Faults;
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{ClientId, Held, NodeId, OpId, Place};
@@ -18,20 +19,23 @@ use crate::primitives::rng::Rng;
 use crate::primitives::time::{LocalTime, SimTime};
 use crate::protocol::streams::{Streams, Waits};
 use crate::protocol::{Ctx, Disk, Effect, Horizon, Replica, Reply, Request};
-use crate::scenario::{Does, Options, ReadPolicy, Scenario};
+use crate::scenario::{ClientOperation, Does, Handover, Options, ReadPolicy, Scenario};
 use crate::trace::Kind;
 
 /// The surroundings that all parts share.
 #[derive(Debug)]
 pub struct Around {
     pub scenario: Arc<Scenario>,
-    options: Options,
+    pub options: Options,
     chance: Rng,
     streams: Streams,
     bounds: Bounds,
     /// By client: how many steps the clients before it have. So the number of a write does not depend on the
     /// order of events.
     steps_before: Vec<u32>,
+    handovers: Vec<Handover>,
+    /// By client and step.
+    choices: Vec<Vec<u8>>,
 }
 
 impl Around {
@@ -60,8 +64,14 @@ impl Around {
             // Waiting at a replica has the same effect as arriving later.
             *wait_us = 0;
         }
+        let choices = scenario.client_ids().map(|client| {
+            let steps = 0..scenario.steps_of(client).len() as u32;
+            Vec::from_iter(steps.map(|step| draws::choices(&scenario, &bounds, client, step)))
+        });
         Around {
+            choices: choices.collect(),
             options: scenario.first_options(),
+            handovers: scenario.handovers(),
             scenario: Arc::new(scenario),
             chance: Rng::new(bounds.seed),
             streams: Streams::default(),
@@ -74,7 +84,15 @@ impl Around {
 impl Around {
     /// How many replicas a client's step can choose between.
     pub fn choices(&self, client: ClientId, step: u32) -> u8 {
-        draws::choices(&self.scenario, &self.bounds, client, step)
+        let choices = self.choices[usize::from(client.0)].get(step as usize);
+        choices.copied().unwrap_or(1)
+    }
+
+    /// How many steps a client has up to its last read.
+    pub fn steps_to_last_read(&self, client: ClientId) -> u32 {
+        let mut steps = self.scenario.steps_of(client).iter();
+        let last = steps.rposition(|step| matches!(step.act.deed, ClientOperation::Read(_)));
+        last.map_or(0, |last| last as u32 + 1)
     }
 
     /// A source of draws that makes a client's step go to the chosen replica. `None` if there is no choice.
@@ -82,7 +100,7 @@ impl Around {
         if self.choices(client, step) == 1 {
             return None;
         }
-        let mut wishes = vec![draws::wish(&self.scenario, client, step, pick)];
+        let mut wishes = draws::wishes(&self.scenario, client, step, pick);
         if self.scenario.settings.reads != ReadPolicy::Sticky {
             // The client makes this draw too, but never uses its result.
             wishes.push(draws::same_sticky(&self.scenario, client, self.bounds.seed));
@@ -136,6 +154,8 @@ pub enum Packet<M> {
     /// A reply, and the values that it returns.
     Reply(Reply, Box<[Held]>),
     Peer(M),
+    /// From one client to another.
+    HandOver(Box<Handed>),
 }
 
 /// What a part did when it handled an event.
@@ -335,6 +355,8 @@ pub struct Active {
     timeout: Option<(OpId, u32)>,
     /// When it looks for the leader again while it waits, in microseconds.
     wakes: Vec<u32>,
+    /// The hand-overs for its later steps, in their order.
+    handed: Vec<Handed>,
 }
 
 /// An event that a client handles.
@@ -345,6 +367,7 @@ pub enum Cue {
     Step(u8),
     Timer,
     Reply(NodeId, Reply, Box<[Held]>),
+    HandOver(Handed),
 }
 
 impl ClientState {
@@ -359,14 +382,30 @@ impl ClientState {
             waits: false,
             timeout: None,
             wakes: Vec::new(),
+            handed: Vec::new(),
         }))
     }
 
     /// The number of its next step, if it can begin one now.
     pub fn next_step(&self) -> Option<u32> {
         match self {
-            ClientState::Busy(active) if !active.waits => Some(active.taken),
+            ClientState::Busy(active) if !active.waits && !active.client.is_done() => {
+                Some(active.taken)
+            }
             _ => None,
+        }
+    }
+
+    /// Whether it waits for an answer.
+    pub fn waits(&self) -> bool {
+        matches!(self, ClientState::Busy(active) if active.waits)
+    }
+
+    /// Whether so many of its steps are over.
+    pub fn has_ended(&self, steps: u32) -> bool {
+        match self {
+            ClientState::Busy(active) => active.taken - u32::from(active.waits) >= steps,
+            ClientState::Over => true,
         }
     }
 
@@ -397,6 +436,7 @@ impl ClientState {
             return did;
         };
         let mut writes = around.steps_before[usize::from(id.0)] + active.begun;
+        let had_a_step = active.waits || matches!(cue, Cue::Step(_));
         let mut effects = Vec::new();
         // A step begins one microsecond after the event before it.
         let at = SimTime(u64::from(now.at_us) + u64::from(matches!(cue, Cue::Step(_))));
@@ -417,11 +457,16 @@ impl ClientState {
             Cue::Start => active.client.on_start(&mut ctx),
             Cue::Step(_) => {
                 active.taken += 1;
+                application::hasten(&mut active.client);
                 active.client.on_wake(&mut ctx);
             }
             Cue::Reply(from, reply, returned) => active
                 .client
                 .on_reply_with(from, reply, &returned, &mut ctx),
+            Cue::HandOver(handed) => {
+                let place = active.handed.partition_point(|other| other.to < handed.to);
+                active.handed.insert(place, handed);
+            }
             Cue::Timer => match active.timeout {
                 Some((op, at)) if Some(at) == due => active.client.on_timeout(op, &mut ctx),
                 _ => {
@@ -465,8 +510,18 @@ impl ClientState {
             // The search chooses when its next step begins.
             active.wakes.clear();
             active.timeout = None;
+            let ended = (active.taken.checked_sub(1)).filter(|_| had_a_step);
+            let ended = ended.map(|number| OpId { client: id, number });
+            let handovers = around.handovers.iter().filter(|it| Some(it.from) == ended);
+            did.sent.extend(handovers.map(|handover| Letter {
+                from: Place::Client(id),
+                to: Place::Client(handover.to.client),
+                packet: Packet::HandOver(Box::new(Handed::of(&active.client, handover))),
+            }));
+            let client = &mut active.client;
+            active.handed.retain(|handed| !handed.give_to(client));
         }
-        if active.client.is_done() {
+        if active.client.is_done() && active.taken as usize == around.scenario.steps_of(id).len() {
             *self = ClientState::Over;
         }
         did

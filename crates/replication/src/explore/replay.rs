@@ -11,14 +11,15 @@ use serde_json::{Value as Json, json};
 use super::draws::{self, ForcedDraw};
 use super::parts::{Letter, Packet};
 use super::system::{Event, PastEvent, System};
-use super::{Bounds, Sought};
-use crate::primitives::ids::{ClientId, Place};
+use super::target::Aim;
+use super::{Bounds, Target};
+use crate::primitives::ids::{ClientId, OpId, Place};
 use crate::primitives::names::MessageKind;
 use crate::primitives::ordered::Ordered;
 use crate::primitives::time::SimTime;
 use crate::promise::{State, Violation};
 use crate::protocol::{Message, Replica};
-use crate::run;
+use crate::run::{self, Run};
 use crate::scenario::{Names, ProtocolKind, ReadPolicy, Scenario, limits};
 use crate::view::NodeView;
 
@@ -26,7 +27,7 @@ use crate::view::NodeView;
 /// best, but timers may leave little time.
 const GAPS_US: [u64; 9] = [40_000, 20_000, 10_000, 5_000, 2_000, 1_000, 100, 10, 1];
 
-/// A run that breaks a promise.
+/// A run that breaks a promise, or that has a certain result.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Found {
     /// The scenario, with the order of events written into it.
@@ -37,7 +38,7 @@ pub struct Found {
     pub at: SimTime,
     /// Whether the ordinary engine and monitors agree. If not, the search has a bug.
     pub is_confirmed: bool,
-    /// The monitor's violation, if a promise is broken.
+    /// The monitor's violation, if one of the standard promises is broken.
     pub violation: Option<Violation>,
 }
 
@@ -52,32 +53,51 @@ pub fn replay<R: Replica>(
     original: &Scenario,
     system: &System<R>,
     way: &EventPath,
-    sought: Sought,
+    sought: impl Into<Target>,
     bounds: &Bounds,
+) -> Found {
+    replay_until(original, system, way, sought.into(), bounds, &|_| true)
+}
+
+/// The same. If results are listed, `agrees` says whether the run has the right one.
+pub fn replay_until<R: Replica>(
+    original: &Scenario,
+    system: &System<R>,
+    way: &EventPath,
+    sought: Target,
+    bounds: &Bounds,
+    agrees: &dyn Fn(&dyn Run) -> bool,
 ) -> Found {
     let try_gap = |gap_us| {
         let mut plan = Plan::new(gap_us, bounds.time_us > 0, original);
         way.entries.iter().for_each(|entry| plan.add(entry, system));
         let scenario = plan.scenario(sought, bounds.seed);
         let at = SimTime(plan.now_us);
-        run_it(Arc::new(scenario), at, way.steps, sought)
+        run_it(Arc::new(scenario), at, way.steps, sought, agrees)
     };
     let mut found = GAPS_US.into_iter().map(try_gap);
     let confirmed = found.find(|found| found.is_confirmed);
     confirmed.unwrap_or_else(|| try_gap(GAPS_US[0]))
 }
 
-fn run_it(scenario: Arc<Scenario>, at: SimTime, steps: u32, sought: Sought) -> Found {
+fn run_it(
+    scenario: Arc<Scenario>,
+    at: SimTime,
+    steps: u32,
+    sought: Target,
+    agrees: &dyn Fn(&dyn Run) -> bool,
+) -> Found {
     let mut run = run::open(Arc::clone(&scenario), scenario.seed);
     run.seek(at);
-    let (is_confirmed, violation) = match sought {
-        Sought::Broken(promise) => {
+    let (is_confirmed, violation) = match sought.0 {
+        Aim::Results => (agrees(&*run), None),
+        Aim::Broken(promise) => {
             let mut violations = run.violations().iter();
-            let violation = violations.find(|violation| violation.promise == promise);
-            let is_broken = run.verdict(promise).state == State::Broken;
+            let violation = violations.find(|violation| promise == violation.promise);
+            let is_broken = run.verdict_of(promise).state == State::Broken;
             (is_broken, violation.cloned())
         }
-        Sought::TwoLeaders => {
+        Aim::TwoLeaders => {
             let leads = |node: &&NodeView| node.up && node.logs.iter().any(|log| log.serving);
             (run.nodes().iter().filter(leads).count() > 1, None)
         }
@@ -110,6 +130,8 @@ struct Plan<'a> {
     script: Vec<Json>,
     /// By client: when it began each step, and when it was free for the next one.
     clients: Vec<Client>,
+    /// By the step that waits for it: when a hand-over leaves, and whether it has failed.
+    handed: Ordered<OpId, (u64, bool)>,
 }
 
 #[derive(Clone, Default)]
@@ -133,19 +155,32 @@ impl<'a> Plan<'a> {
             sent: Ordered::default(),
             script: Vec::new(),
             clients: vec![Client::default(); scenario.clients.len()],
+            handed: Ordered::default(),
+        }
+    }
+
+    /// When the wait of a client's next step begins, and whether a failed hand-over makes it skip the step at once.
+    fn waits_from(&self, client: ClientId) -> (u64, bool) {
+        let plan = &self.clients[usize::from(client.0)];
+        let number = plan.waits_ms.len() as u32;
+        match self.handed.get(OpId { client, number }) {
+            Some((us, true)) => (plan.free_us.max(*us), true),
+            handed => handed.copied().unwrap_or((plan.free_us, false)),
         }
     }
 
     fn add<R: Replica>(&mut self, entry: &PastEvent, system: &System<R>) {
         let place = system.place_of(entry.event);
         let at_us = self.now_us + self.gap_us;
+        let mut skipped_us = None;
         let now_us = match entry.event {
             Event::Start(_) => 0,
             // A timer fires by itself, so it needs no gap.
             Event::Timer(_) => self.fires_us(place, entry.at_us),
             // Clients wait for whole milliseconds.
-            Event::Step(ClientId(client), _) => {
-                let free_us = self.clients[usize::from(client)].free_us;
+            Event::Step(client, _) => {
+                let (free_us, skips) = self.waits_from(client);
+                skipped_us = skips.then_some(free_us);
                 free_us + (at_us - free_us).next_multiple_of(1000)
             }
             Event::Arrives(message) if self.ends(system.letter(message)).is_none() => self.now_us,
@@ -160,15 +195,20 @@ impl<'a> Plan<'a> {
         }
         match entry.event {
             Event::Start(_) | Event::Timer(_) => {}
-            Event::Arrives(message) => self.end(message, at(self.now_us)),
+            Event::Arrives(message) => match &system.letter(message).packet {
+                Packet::HandOver(it) => self.handed.insert(it.to, (self.now_us, it.has_failed())),
+                _ => self.end(message, at(self.now_us)),
+            },
             Event::Lost(message) => self.end(message, json!({ "lost": true })),
             Event::Step(id, pick) => {
+                let (free_us, _) = self.waits_from(id);
                 let client = &mut self.clients[usize::from(id.0)];
                 let step = client.waits_ms.len() as u32;
                 if system.choices(id, step) > 1 {
-                    self.wishes.push(draws::wish(self.original, id, step, pick));
+                    self.wishes
+                        .extend(draws::wishes(self.original, id, step, pick));
                 }
-                client.waits_ms.push((self.now_us - client.free_us) / 1000);
+                client.waits_ms.push((self.now_us - free_us) / 1000);
             }
             Event::Crash(node) => {
                 let node = self.names.node(node);
@@ -187,7 +227,7 @@ impl<'a> Plan<'a> {
             }
         }
         if let Some(ClientId(client)) = entry.frees {
-            self.clients[usize::from(client)].free_us = self.now_us;
+            self.clients[usize::from(client)].free_us = skipped_us.unwrap_or(self.now_us);
         }
         for message in &entry.sent {
             let Some((from, to)) = self.ends(system.letter(*message)) else {
@@ -204,9 +244,10 @@ impl<'a> Plan<'a> {
         }
     }
 
-    /// Between which places a message travels in the run. `None` if it stays within a client that coordinates.
+    /// Between which places a message travels in the run. `None` if it stays within a client that coordinates, or
+    /// is a hand-over.
     fn ends<M: Message>(&self, letter: &Letter<M>) -> Option<(Place, Place)> {
-        if !self.original.clients_coordinate() {
+        if !self.original.clients_coordinate() && !matches!(letter.packet, Packet::HandOver(_)) {
             return Some((letter.from, letter.to));
         }
         let Packet::Peer(message) = &letter.packet else {
@@ -242,7 +283,7 @@ impl<'a> Plan<'a> {
         }
     }
 
-    fn scenario(&self, sought: Sought, seed: u64) -> Scenario {
+    fn scenario(&self, sought: Target, seed: u64) -> Scenario {
         let original = self.original;
         let seed = match self.wishes[..] {
             [] => seed,
@@ -262,11 +303,11 @@ impl<'a> Plan<'a> {
         }
         after_us += self.gap_us;
         let clients = document.get_mut("clients").and_then(Json::as_array_mut);
-        for (client, plan) in clients.into_iter().flatten().zip(&self.clients) {
+        for ((client, plan), id) in clients.into_iter().flatten().zip(&self.clients).zip(0..) {
             let steps = client.get_mut("does").and_then(Json::as_array_mut);
             for (number, step) in steps.into_iter().flatten().enumerate() {
                 let next_ms = match number == plan.waits_ms.len() {
-                    true => (after_us - plan.free_us).div_ceil(1000),
+                    true => (after_us - self.waits_from(ClientId(id)).0).div_ceil(1000),
                     false => self.gap_us.div_ceil(1000),
                 };
                 step["wait_ms"] = plan.waits_ms.get(number).copied().unwrap_or(next_ms).into();
@@ -280,10 +321,14 @@ impl<'a> Plan<'a> {
         document["seed"] = seed.into();
         document["script"] = self.script.clone().into();
         document["deliveries"] = deliveries.into();
-        document["expect"] = match sought {
-            Sought::Broken(promise) => json!({ "broken": [promise.name()] }),
-            Sought::TwoLeaders => json!({}),
+        document["expect"] = match sought.promise() {
+            Some(promise) => json!({ "broken": [promise.name()] }),
+            None => json!({}),
         };
+        if let Some(promise) = sought.promise().filter(|it| !original.watches(*it)) {
+            let extra = original.promises().filter(|it| it.standard().is_none());
+            document["watch"] = extra.chain([promise]).map(|it| it.name()).collect();
+        }
         // Leaves time until nothing more happens.
         let end_ms = after_us.div_ceil(1000) + 1_000;
         document["limits"] = json!({ "time_ms": end_ms });

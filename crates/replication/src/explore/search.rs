@@ -1,27 +1,26 @@
 //! A search, for any protocol.
 
 use std::fmt::Debug;
+use std::sync::Arc;
 
 use super::bfs::{Breadth, SearchEnd};
 use super::bounds::check;
-use super::ledger::LedgerChecker;
-#[cfg(not(target_family = "wasm"))]
-use super::parallel::Threads;
-use super::system::System;
+use super::ledger::{LedgerChecker, OF_ONE_KEY};
 use super::words;
-use super::{Bounds, Found, Limit, Refused, Sought};
-use crate::promise::Promise;
+use super::{Bounds, Found, Limit, Refused, Target};
+use crate::promise::{Promise, PromiseId};
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
 use crate::protocol::single_leader::SingleLeader;
+use crate::run;
 use crate::scenario::{ProtocolKind, Scenario};
 
 /// A search for a run that breaks a promise.
 #[derive(Debug)]
 pub struct Search {
     scenario: Scenario,
-    sought: Sought,
+    sought: Target,
     bounds: Bounds,
     seeker: Box<dyn Seeker>,
     found: Option<Found>,
@@ -61,8 +60,15 @@ pub enum Answer {
 
 impl Search {
     /// The promises that a search in this scenario can answer questions about.
-    pub fn promises(scenario: &Scenario) -> &'static [Promise] {
+    pub fn all_promises(scenario: &Scenario) -> Vec<PromiseId> {
         LedgerChecker::allowed(&scenario.structure)
+    }
+
+    /// Those of [`Search::all_promises`] that one key can break.
+    pub fn promises(scenario: &Scenario) -> &'static [Promise] {
+        let all = Search::all_promises(scenario);
+        let is_allowed = |promise: &&Promise| all.contains(&(**promise).into());
+        &OF_ONE_KEY[..OF_ONE_KEY.iter().take_while(is_allowed).count()]
     }
 
     /// A search that has seen only the start.
@@ -71,7 +77,7 @@ impl Search {
     /// If the search can't answer this: see [`Refused`].
     pub fn new(
         scenario: &Scenario,
-        sought: impl Into<Sought>,
+        sought: impl Into<Target>,
         bounds: Bounds,
     ) -> Result<Self, Refused> {
         let sought = sought.into();
@@ -93,27 +99,15 @@ impl Search {
     /// Explores up to `states` more states. A page can call this again and again, and draw in between.
     pub fn advance(&mut self, states: u32) -> Progress {
         self.seeker.advance(states);
-        self.look()
-    }
-
-    /// Does the same on several cores, with the same result.
-    #[cfg(not(target_family = "wasm"))]
-    pub fn advance_on(&mut self, cores: usize, threads: Threads, states: u32) -> Progress {
-        self.seeker.advance_on(cores, threads, states);
-        self.look()
-    }
-
-    /// Ends the search as if it had reached this limit, unless it is over.
-    #[cfg(not(target_family = "wasm"))]
-    pub fn stop_at(&mut self, limit: Limit) {
-        self.seeker.stop_at(limit);
-    }
-
-    fn look(&mut self) -> Progress {
         if self.found.is_none() {
             self.found = self.seeker.found(&self.scenario, self.sought);
         }
         self.progress()
+    }
+
+    /// Ends the search as if it had reached this limit, unless it is over.
+    pub fn stop_at(&mut self, limit: Limit) {
+        self.seeker.stop_at(limit);
     }
 
     /// The progress so far.
@@ -139,62 +133,53 @@ impl Search {
             &self.bounds,
             &self.answer(),
             &self.progress(),
+            self.harm(),
         )
+    }
+
+    /// What the monitor says about the run that was found.
+    fn harm(&self) -> Option<String> {
+        let (found, promise) = (self.found.as_ref()?, self.sought.promise()?);
+        if promise.standard().is_some() {
+            return Some(found.violation.as_ref()?.sentence.clone());
+        }
+        let mut run = run::open(Arc::clone(&found.scenario), found.scenario.seed);
+        run.seek(found.at);
+        let violation = run.all_violations().iter().find(|it| it.promise == promise);
+        Some(violation?.sentence.clone())
     }
 }
 
 /// A search for one protocol.
 trait Seeker: Debug {
     fn advance(&mut self, states: u32);
-    #[cfg(not(target_family = "wasm"))]
-    fn advance_on(&mut self, cores: usize, threads: Threads, states: u32);
-    #[cfg(not(target_family = "wasm"))]
     fn stop_at(&mut self, limit: Limit);
     fn progress(&self) -> Progress;
     fn end(&self) -> Option<SearchEnd>;
     /// Whether some run tests the promise.
     fn is_tested(&self) -> bool;
-    fn found(&mut self, scenario: &Scenario, sought: Sought) -> Option<Found>;
+    fn found(&mut self, scenario: &Scenario, sought: Target) -> Option<Found>;
 }
 
 fn seeker<R: Replica + 'static>(
     scenario: &Scenario,
-    sought: Sought,
+    sought: Target,
     bounds: Bounds,
-) -> Box<dyn Seeker>
-where
-    System<R>: Sync,
-{
+) -> Box<dyn Seeker> {
     Box::new(Breadth::<R>::new(scenario, sought, bounds))
 }
 
-impl<R: Replica> Seeker for Breadth<R>
-where
-    System<R>: Sync,
-{
+impl<R: Replica> Seeker for Breadth<R> {
     fn advance(&mut self, states: u32) {
         Breadth::advance(self, states);
     }
 
-    #[cfg(not(target_family = "wasm"))]
-    fn advance_on(&mut self, cores: usize, threads: Threads, states: u32) {
-        Breadth::advance_on(self, cores, threads, states);
-    }
-
-    #[cfg(not(target_family = "wasm"))]
     fn stop_at(&mut self, limit: Limit) {
         Breadth::stop_at(self, limit);
     }
 
     fn progress(&self) -> Progress {
-        Progress {
-            states: self.states(),
-            visited: self.visited(),
-            steps: self.steps(),
-            tried: self.tried(),
-            bytes: self.bytes(),
-            is_over: Breadth::end(self).is_some(),
-        }
+        Breadth::progress(self)
     }
 
     fn end(&self) -> Option<SearchEnd> {
@@ -205,7 +190,7 @@ where
         self.system.is_tested()
     }
 
-    fn found(&mut self, scenario: &Scenario, sought: Sought) -> Option<Found> {
+    fn found(&mut self, scenario: &Scenario, sought: Target) -> Option<Found> {
         match Breadth::end(self) {
             Some(SearchEnd::Broken(row)) => Breadth::found(self, row, scenario, sought),
             _ => None,

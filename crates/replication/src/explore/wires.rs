@@ -3,6 +3,8 @@
 //! Messages can arrive in any order, so they are sorted: their order of sending does not matter. Only
 //! messages of an ordered stream stay in the order of sending.
 
+use std::ops::Range;
+
 use super::interner::{Memo, hash_of};
 
 /// An ordered stream: from, to and partition.
@@ -20,6 +22,8 @@ pub struct Wires {
     before: Vec<u32>,
     /// By message: its stream.
     streams: Vec<Option<Channel>>,
+    /// The messages of the wire that is being made.
+    draft: Vec<u32>,
 }
 
 /// Marks the end of such a chain.
@@ -35,8 +39,9 @@ impl Wires {
             last_of: Vec::new(),
             before: Vec::new(),
             streams: Vec::new(),
+            draft: Vec::new(),
         };
-        wires.add(&[]);
+        wires.of_draft();
         wires
     }
 
@@ -48,8 +53,12 @@ impl Wires {
     }
 
     fn get(&self, wire: u32) -> &[u32] {
+        &self.messages[self.range(wire)]
+    }
+
+    fn range(&self, wire: u32) -> Range<usize> {
         let wire = wire as usize;
-        &self.messages[self.begins[wire] as usize..self.begins[wire + 1] as usize]
+        self.begins[wire] as usize..self.begins[wire + 1] as usize
     }
 
     /// The messages that can arrive next, each once. The flag tells whether it is in an ordered stream, where
@@ -67,88 +76,71 @@ impl Wires {
         })
     }
 
-    /// The number of the wire with one more message. Writes the messages of that wire to `messages`. Returns
-    /// `None` if it was not [added](Self::add) yet.
-    pub fn with(&self, wire: u32, message: u32, messages: &mut Vec<u32>) -> Option<u32> {
-        messages.clear();
-        messages.extend_from_slice(self.get(wire));
-        self.put(message, messages);
-        self.find(messages)
+    /// The wire with one more message.
+    pub fn with(&mut self, wire: u32, message: u32) -> u32 {
+        self.draft.clear();
+        let range = self.range(wire);
+        self.draft.extend_from_slice(&self.messages[range]);
+        self.put(message);
+        self.of_draft()
     }
 
-    /// The wire with another message instead of each. See [`with`](Self::with).
-    pub fn instead(
-        &self,
-        wire: u32,
-        other: impl Fn(u32) -> u32,
-        messages: &mut Vec<u32>,
-    ) -> Option<u32> {
-        messages.clear();
-        let others = self.get(wire).iter();
-        others.for_each(|message| self.put(other(*message), messages));
-        self.find(messages)
+    /// The wire with another message instead of each.
+    pub fn instead(&mut self, wire: u32, other: impl Fn(u32) -> u32) -> u32 {
+        self.draft.clear();
+        for at in self.range(wire) {
+            self.put(other(self.messages[at]));
+        }
+        self.of_draft()
     }
 
-    fn put(&self, message: u32, messages: &mut Vec<u32>) {
+    fn put(&mut self, message: u32) {
         let rank = |message: u32| match self.streams[message as usize] {
             None => (None, message),
             stream => (stream, 0),
         };
-        let place = messages.partition_point(|other| rank(*other) <= rank(message));
-        messages.insert(place, message);
+        let place = (self.draft).partition_point(|other| rank(*other) <= rank(message));
+        self.draft.insert(place, message);
     }
 
-    /// The wire without one message, which must be on it. See [`with`](Self::with).
-    pub fn without(&self, wire: u32, message: u32, messages: &mut Vec<u32>) -> Option<u32> {
+    /// The wire without one message, which must be on it.
+    pub fn without(&mut self, wire: u32, message: u32) -> u32 {
         let mut is_found = false;
-        let is_out = |other| {
+        self.without_all(wire, |other| {
             let is_it = !is_found && other == message;
             is_found |= is_it;
             is_it
-        };
-        self.without_all(wire, is_out, messages)
+        })
     }
 
-    /// The wire without some messages. See [`with`](Self::with).
-    pub fn without_all(
-        &self,
-        wire: u32,
-        mut is_out: impl FnMut(u32) -> bool,
-        messages: &mut Vec<u32>,
-    ) -> Option<u32> {
-        messages.clear();
-        let others = self.get(wire).iter().copied();
-        messages.extend(others.filter(|message| !is_out(*message)));
-        self.find(messages)
+    /// The wire without some messages.
+    pub fn without_all(&mut self, wire: u32, mut is_out: impl FnMut(u32) -> bool) -> u32 {
+        self.draft.clear();
+        let others = self.messages[self.range(wire)].iter().copied();
+        self.draft
+            .extend(others.filter(|message| !is_out(*message)));
+        self.of_draft()
     }
 
-    /// The number of the wire with these messages.
-    fn find(&self, messages: &[u32]) -> Option<u32> {
-        let place = self.last.find(&key_of(messages))?;
-        let mut wire = self.last_of[place as usize];
-        while wire != NONE && self.get(wire) != messages {
+    /// The number of the wire with the messages of the draft. Adds the wire if it is new.
+    fn of_draft(&mut self) -> u32 {
+        let key = [hash_of(&self.draft) as u32, self.draft.len() as u32];
+        let place = self.last.find(&key).unwrap_or_else(|| {
+            self.last_of.push(NONE);
+            self.last.insert(key)
+        }) as usize;
+        let mut wire = self.last_of[place];
+        while wire != NONE && self.get(wire) != self.draft {
             wire = self.before[wire as usize];
         }
-        (wire != NONE).then_some(wire)
-    }
-
-    /// Adds the wire with these messages, which must be new.
-    pub fn add(&mut self, messages: &[u32]) {
-        let number = self.before.len() as u32;
-        self.messages.extend_from_slice(messages);
-        self.begins.push(self.messages.len() as u32);
-        let key = key_of(messages);
-        match self.last.find(&key) {
-            Some(place) => {
-                let last = &mut self.last_of[place as usize];
-                self.before.push(std::mem::replace(last, number));
-            }
-            None => {
-                self.last.insert(key);
-                self.last_of.push(number);
-                self.before.push(NONE);
-            }
+        if wire == NONE {
+            wire = self.before.len() as u32;
+            self.messages.extend_from_slice(&self.draft);
+            self.begins.push(self.messages.len() as u32);
+            let last = std::mem::replace(&mut self.last_of[place], wire);
+            self.before.push(last);
         }
+        wire
     }
 
     /// Its memory use in bytes.
@@ -159,8 +151,4 @@ impl Wires {
             + self.before.capacity();
         words * size_of::<u32>() + self.last.bytes()
     }
-}
-
-fn key_of(messages: &[u32]) -> [u32; 2] {
-    [hash_of(messages) as u32, messages.len() as u32]
 }

@@ -4,15 +4,16 @@ use text::number::grouped;
 use text::phrase::listed;
 
 use super::draws::has_one_seed;
-use super::{Answer, Bounds, FaultBounds, Found, Limit, Progress};
+use super::{Answer, Bounds, FaultBounds, Found, Limit, Outcomes, Progress};
 use crate::scenario::{ClientOperation, Does, Scenario};
 
-/// The answer in one or two sentences.
+/// The answer in one or two sentences. `harm` is what a monitor says about the run that was found.
 pub fn sentence(
     scenario: &Scenario,
     bounds: &Bounds,
     answer: &Answer,
     progress: &Progress,
+    harm: Option<String>,
 ) -> String {
     let with = within(scenario, bounds);
     let states = counted(progress.states.into(), "state");
@@ -21,7 +22,7 @@ pub fn sentence(
         counted(progress.steps.into(), "step")
     );
     match answer {
-        Answer::Broken(found) => broken(found),
+        Answer::Broken(found) => broken(found, harm),
         Answer::Never => {
             format!("No order of events breaks this with {with}: {states}, all of them.")
         }
@@ -29,11 +30,7 @@ pub fn sentence(
             format!("No order of events even tests this with {with}: {states}, all of them.")
         }
         Answer::Stopped(limit) => {
-            let limit = match limit {
-                Limit::States => "the limit on states",
-                Limit::Memory => "the limit on memory",
-                Limit::Steps => "the limit on steps",
-            };
+            let limit = limit_name(*limit);
             format!(
                 "Nothing found with {with}, but the search stopped at {limit}. So it may still happen. {covered}"
             )
@@ -42,13 +39,54 @@ pub fn sentence(
     }
 }
 
-fn broken(found: &Found) -> String {
-    let steps = counted(found.steps.into(), "step");
-    match &found.violation {
-        Some(violation) => {
-            let sentence = &violation.sentence;
-            format!("This can happen. The shortest run has {steps}. {sentence}")
+/// Whether a list of results is complete. If it `is_full`, a result was left out.
+pub fn of_outcomes(
+    outcomes: &Outcomes,
+    scenario: &Scenario,
+    bounds: &Bounds,
+    is_full: bool,
+) -> String {
+    let (with, progress) = (within(scenario, bounds), outcomes.progress());
+    let states = counted(progress.states.into(), "state");
+    let runs = outcomes.reads().iter().map(|it| &it.run);
+    let mut runs = runs.chain(outcomes.finals().iter().map(|it| &it.run));
+    let said = match outcomes.limit() {
+        _ if !progress.is_over => format!("More results may follow with {with}: {states} so far."),
+        Some(_) if is_full => {
+            let most = counted(Outcomes::MOST as u64, "result");
+            format!("More results are possible with {with}: a list has at most {most}.")
         }
+        Some(limit) => {
+            let limit = limit_name(limit);
+            format!(
+                "More results may be possible with {with}: the search stopped at {limit}, after {states}."
+            )
+        }
+        None if outcomes.is_complete() => {
+            format!("No other result is possible with {with}: {states}, all of them.")
+        }
+        None => format!("These are all results with {with}: {states}. Another seed may give more."),
+    };
+    match runs.all(|run| run.is_confirmed) {
+        true => said,
+        false => {
+            said + " The ordinary engine does not confirm all of them. This is a mistake in Replicascope."
+        }
+    }
+}
+
+fn limit_name(limit: Limit) -> &'static str {
+    match limit {
+        Limit::States => "the limit on states",
+        Limit::Memory => "the limit on memory",
+        Limit::Steps => "the limit on steps",
+    }
+}
+
+fn broken(found: &Found, harm: Option<String>) -> String {
+    let steps = counted(found.steps.into(), "step");
+    match harm {
+        Some(harm) => format!("This can happen. The shortest run has {steps}. {harm}"),
         None if found.is_confirmed => {
             let at = found.at.0 / 1000;
             format!(

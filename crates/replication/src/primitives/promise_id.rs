@@ -75,7 +75,7 @@ impl PromiseId {
         PromiseId::all().find(|promise| promise.name() == name)
     }
 
-    /// The same promise, if it is one of the twelve that every run judges. Surveys and searches take only these.
+    /// The same promise, if it is one of the twelve that every run judges. Surveys take only these.
     pub fn standard(self) -> Option<Promise> {
         Promise::ALL.get(self.number()).copied()
     }

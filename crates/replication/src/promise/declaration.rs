@@ -99,7 +99,7 @@ pub struct GlossaryEntry {
 #[non_exhaustive]
 pub struct SearchNeeds {
     pub(crate) system: SystemClass,
-    /// The few requests to one key with which two clients can break the promise.
+    /// The few requests with which two clients can break the promise.
     pub clients: [&'static [SearchRequest]; 2],
 }
 
@@ -111,6 +111,10 @@ pub enum SearchRequest {
     Write(u32),
     /// Reads.
     Read,
+    /// Writes this number to a second key.
+    WriteOther(u32),
+    /// Reads both keys in one view.
+    ReadBoth,
 }
 
 /// Classes of systems. Each is a part of the one before it.
@@ -118,6 +122,8 @@ pub enum SearchRequest {
 pub(crate) enum SystemClass {
     Any,
     /// A key never returns siblings or merged values.
+    OneValue,
+    /// In addition, it has no leaders that each take writes.
     Registers,
     SingleLeader,
 }

@@ -165,7 +165,7 @@ fn never_seen(scenario: &Scenario) -> Option<Warning> {
         let mut all = scenario.step_ops().zip(steps(scenario));
         all.any(|(op, (_, step))| {
             matches!(step.act.deed, ClientOperation::Write(written, _) if written == *key)
-                && scenario.refill_source(op).is_some()
+                && scenario.formula(op).is_some()
         })
     };
     let keys = (0..scenario.structure.keys).map(KeyId);

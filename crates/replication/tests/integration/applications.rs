@@ -344,9 +344,44 @@ fn what_can_not_work_is_refused_with_its_place() {
 }
 
 #[test]
-fn a_search_through_every_order_refuses_them() {
-    use replication::explore::{Bounds, Search, Sought};
-    let sought = Sought::Broken(Promise::ReadYourWrites);
-    let refused = Search::new(&job(), sought, Bounds::default()).err();
-    assert!(refused.expect("refused").to_string().contains("hand-overs"));
+fn a_search_through_every_order_refuses_a_policy_of_a_client() {
+    use replication::explore::{Bounds, Search};
+    let own = job().with_all([("/clients/1/read_policy", json!("any"))]);
+    let refused = Search::new(&own.unwrap(), Promise::ReadYourWrites, Bounds::default()).err();
+    assert!(
+        refused
+            .expect("refused")
+            .to_string()
+            .contains("read_policy")
+    );
+}
+
+#[test]
+fn a_write_computes_its_value_from_what_its_client_saw() {
+    let with = |value: serde_json::Value| {
+        Scenario::from_document(json!({
+            "version": 1, "title": "Twice as much", "protocol": { "kind": "single_leader" }, "start": { "x": 10, "word": "ten" },
+            "clients": [{ "name": "Ann", "does": [{ "read": ["x", "word"] }, { "write": { "y": value } }] }],
+        }))
+    };
+    for (value, written) in [
+        (json!({ "saw": "x", "times": 2 }), "20"),
+        (json!({ "saw": "x", "plus": -1 }), "9"),
+        (json!({ "saw": "x", "times": 3, "plus": 4 }), "34"),
+        (json!({ "saw": "word", "times": 3, "plus": 4 }), "4"),
+    ] {
+        let scenario = std::sync::Arc::new(with(value).unwrap());
+        // It is no refill of a cache.
+        assert!(!scenario.watches(PromiseId::NoStaleRefill));
+        let mut run = replication::run::open(scenario.clone(), 1);
+        run.seek(scenario.limits.time);
+        assert_eq!(scenario.names.value(run.nodes()[0].held[2].value), written);
+    }
+    for (value, place) in [
+        (json!({ "saw": "x", "times": 1.5 }), "/y/times"),
+        (json!({ "saw": "x", "minus": 1 }), "/y/minus"),
+        (json!({ "call": "NOW()", "plus": 1 }), "/y/plus"),
+    ] {
+        assert!(with(value).unwrap_err().pointer.ends_with(place));
+    }
 }

@@ -12,9 +12,6 @@ use replication::run;
 use replication::scenario::Scenario;
 use serde_json::json;
 
-/// The code that has threads, which wasm does not.
-const THREADS: [&str; 1] = ["replication/src/explore"];
-
 #[test]
 fn nothing_has_to_arrive_first() {
     static LATE: Late<u8> = Late::new();
@@ -31,13 +28,10 @@ fn nothing_has_to_arrive_first() {
 }
 
 #[test]
-fn only_threads_depend_on_the_target() {
+fn no_code_depends_on_the_target() {
     let crates = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let mut paths = Vec::from(["replication/src", "scene/src", "controls/src"].map(PathBuf::from));
     while let Some(path) = paths.pop() {
-        if THREADS.iter().any(|threads| path.starts_with(threads)) {
-            continue;
-        }
         if !crates.join(&path).is_file() {
             let entries = fs::read_dir(crates.join(&path)).unwrap();
             paths.extend(entries.map(|entry| path.join(entry.unwrap().file_name())));

@@ -5,7 +5,7 @@ use super::{Row, core};
 use crate::project::Project;
 use crate::shell;
 
-/// States a second of both, on one core, and of the search on all cores.
+/// States a second of both, on one core.
 ///
 /// # Errors
 /// If the example fails.
@@ -22,7 +22,6 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
     };
     Ok(vec![
         row("the search", "search")?,
-        row("the search, on all cores", "together")?,
         row("Stateright", "stateright")?,
     ])
 }

@@ -178,17 +178,55 @@ fn receive(clients: &mut [Client], receiver: usize, ctx: &ClientCtx<'_>) -> Opti
     client.due
 }
 
+/// For a search, which keeps each client by itself: a hand-over on its way.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Handed {
+    /// The step that waits for it.
+    pub to: OpId,
+    sent: Option<Sent>,
+}
+
+impl Handed {
+    /// What a client hands over once the step is over.
+    pub(crate) fn of(giver: &Client, handover: &Handover) -> Handed {
+        let step = handover.from.number as usize;
+        let sent = (giver.application.as_ref()).and_then(|it| it.steps[step].sent);
+        let to = handover.to;
+        Handed { to, sent }
+    }
+
+    /// Whether the giver's step has failed, so that the receiver skips its own.
+    pub(crate) fn has_failed(&self) -> bool {
+        self.sent.is_none()
+    }
+
+    /// Makes the step of a client that is free due, if this is what it waits for. Returns whether it is.
+    pub(crate) fn give_to(&self, client: &mut Client) -> bool {
+        let application = client.application.as_mut();
+        let Some(application) = application.filter(|_| client.step == self.to.number) else {
+            return false;
+        };
+        application.received = Some((client.step, self.sent));
+        client.due = Some(SimTime::ZERO);
+        true
+    }
+}
+
+/// For a search, which chooses when a step begins: the next step is due now, unless it waits for a hand-over.
+pub(crate) fn hasten(client: &mut Client) {
+    client.due = client.due.map(|_| SimTime::ZERO);
+}
+
 fn prepare(client: &mut Client, number: u32, mut act: Act, ctx: &mut ClientCtx<'_>) -> Option<Act> {
     let application = client.application.as_ref()?;
     let op = OpId {
         client: client.id,
         number,
     };
-    if let (Some(source), ClientOperation::Write(key, _)) =
-        (ctx.scenario.refill_source(op), act.deed)
-    {
-        let seen = application.answered.contains(source);
-        act.deed = ClientOperation::Write(key, Change::Set(seen.then(|| client.sees(source))?));
+    if let (Some(formula), ClientOperation::Write(key, _)) = (ctx.scenario.formula(op), act.deed) {
+        let is_seen = application.answered.contains(formula.source);
+        let value = is_seen.then(|| formula.of(client.sees(formula.source)))?;
+        act.deed = ClientOperation::Write(key, Change::Set(value));
     }
     if let Some(handover) = application.steps[number as usize].after {
         let sent = application.received?.1?;

@@ -1,8 +1,10 @@
 //! Compares what [twins](super::Symmetry) do, and chooses one of several states that differ only by names.
 
+use std::iter::successors;
+
 use smallvec::SmallVec;
 
-use super::{At, DistinctPlaces, Event, Gap, NumberKind, Outcome, System, Track, kind_of};
+use super::{At, DistinctPlaces, Event, NumberKind, Outcome, System, kind_of};
 use crate::primitives::ids::{ClientId, NodeId, Place};
 use crate::protocol::Replica;
 
@@ -29,8 +31,7 @@ impl<R: Replica> System<R> {
     /// The start has no other names: each state is as far from it as its twins.
     pub(super) fn end_start(&mut self, state: &[u32]) {
         for swap in 1..self.twins.len() {
-            let mut messages = Vec::new();
-            let is_same = |at| self.word(state, swap, at, &mut messages).ok() == Some(state[at]);
+            let is_same = |at| self.word(state, swap, at) == state[at];
             if !(0..state.len()).all(is_same) {
                 self.twins.differ(swap);
                 return;
@@ -39,46 +40,39 @@ impl<R: Replica> System<R> {
     }
 
     /// Replaces a state by the first of its twins, and returns how many twins there are, itself included.
-    pub fn settle(&self, state: &mut [u32], track: &mut Track) -> Result<u8, Gap> {
+    pub(super) fn settle(&mut self, state: &mut [u32]) -> u8 {
         let swaps = self.twins.len();
         if swaps == 1 {
-            return Ok(1);
+            return 1;
         }
-        track.before.clear();
-        track.before.extend_from_slice(state);
+        let before: SmallVec<[u32; 32]> = SmallVec::from_slice(state);
         let mut first: SmallVec<[(u32, u8); 24]> = (0..swaps as u8).map(|swap| (0, swap)).collect();
         for (at, place) in state.iter_mut().enumerate().take(self.at(At::Time)) {
             for (word, swap) in &mut first {
-                *word = self.word(&track.before, (*swap).into(), at, &mut track.wire)?;
+                *word = self.word(&before, (*swap).into(), at);
             }
             let least = first.iter().map(|(word, _)| *word).min().unwrap_or(0);
             first.retain(|(word, _)| *word == least);
             *place = least;
         }
-        Ok((swaps / first.len()) as u8)
+        (swaps / first.len()) as u8
     }
 
     /// A word of a state's twin.
-    fn word(
-        &self,
-        state: &[u32],
-        swap: usize,
-        at: usize,
-        messages: &mut Vec<u32>,
-    ) -> Result<u32, Gap> {
-        let twin = |of, word| self.twins.get(of, swap, word);
+    fn word(&mut self, state: &[u32], swap: usize, at: usize) -> u32 {
+        let twins = &self.twins;
+        let twin = |of, word| twins.get(of, swap, word);
         if at < self.nodes + self.clients {
-            return Ok(twin(self.of(at), state[self.twins.from(swap, at)]));
+            return twin(self.of(at), state[twins.from(swap, at)]);
         }
         if at == self.at(At::Ledger) {
-            return Ok(twin(NumberKind::Ledger, state[at]));
+            return twin(NumberKind::Ledger, state[at]);
         }
         if at == self.at(At::Wire) && swap > 0 {
             let other = |message| twin(NumberKind::Letter, message);
-            let wire = self.wires.instead(state[at], other, messages);
-            return wire.ok_or(Gap::Wire);
+            return self.wires.instead(state[at], other);
         }
-        Ok(state[at])
+        state[at]
     }
 
     /// What the number of a part stands for.
@@ -111,10 +105,13 @@ impl<R: Replica> System<R> {
             Event::Restart(of) => Event::Restart(node(of)),
             Event::Stands(of) => Event::Stands(node(of)),
             Event::Step(client, pick) => {
-                let pick = match self.choices_at(at, part) > 1 {
-                    true => node(NodeId(pick)).0,
-                    false => pick,
-                };
+                // A pick has one digit for each replica that it names.
+                let base = u32::from(self.around.scenario.structure.nodes);
+                let choices = u32::from(self.choices_at(at, part));
+                let units = successors(Some(1), |unit| Some(unit * base));
+                let digit = |unit| node(NodeId((u32::from(pick) / unit % base) as u8)).0;
+                let units = units.take_while(|unit| *unit < choices);
+                let pick = units.map(|unit| digit(unit) * unit as u8).sum();
                 match twin(Place::Client(client)) {
                     Place::Client(client) => Event::Step(client, pick),
                     Place::Node(_) => Event::Step(client, pick),
@@ -156,6 +153,7 @@ impl<R: Replica> System<R> {
                 self.twins
                     .learn(NumberKind::News, swap, one.news, other.news);
                 let is_same = one.ends == other.ends
+                    && one.holds == other.holds
                     && self.seen(at, one.part) == self.seen(to, other.part)
                     && self.compare_sent(swap, one, other);
                 if !is_same {
@@ -204,7 +202,9 @@ impl<R: Replica> System<R> {
             for first in 0..did.len() {
                 let (one, other) = (did[first], did[self.twins.both(first, swap)]);
                 self.twins.learn(NumberKind::Ledger, swap, one, other);
-                if self.broken[one as usize] != self.broken[other as usize] {
+                // A result names its clients and values, so only the same ledger has the same result.
+                let is_renamed = self.checker.lists_results() && one != other;
+                if is_renamed || self.broken[one as usize] != self.broken[other as usize] {
                     self.twins.differ(swap);
                 }
                 if self.apart().is_some() {

@@ -5,13 +5,15 @@
 //! looked up. This is the main reason why the search is fast.
 
 mod canonical;
+mod results;
 
 use super::interner::{Memo, Numbers};
 use super::ledger::{Ledger, LedgerChecker};
 use super::parts::{Around, ClientState, Cue, EventTime, Handled, Input, Letter, Machine, Packet};
+use super::results::FinalValue;
 use super::symmetry::{DistinctPlaces, NumberKind, Symmetry};
 use super::wires::{Channel, Wires};
-use super::{Bounds, FaultBounds, Sought};
+use super::{Bounds, FaultBounds, Target};
 use crate::engine::world::messages::{describe_reply, describe_request, is_ordered};
 use crate::primitives::ids::{ClientId, NodeId, PartitionId, Place};
 use crate::protocol::{Message, Replica, Request};
@@ -92,6 +94,8 @@ struct Outcome {
     news: u32,
     /// Whether messages on the wire may have become pointless.
     ends: bool,
+    /// If results are listed: the values that a replica holds after the event.
+    holds: u32,
 }
 
 /// A system, and everything that was computed about it.
@@ -114,6 +118,7 @@ pub struct System<R: Replica> {
     is_tested: bool,
     /// The empty list is number 0.
     news: Numbers<Vec<Kind>>,
+    holdings: Numbers<Vec<FinalValue>>,
     known: Memo<4>,
     outcomes: Vec<Outcome>,
     sent: Vec<u32>,
@@ -126,32 +131,11 @@ pub struct System<R: Replica> {
     has_stamps: bool,
     /// Whether messages to and from clients arrive at once.
     is_direct: bool,
-    track: Track,
+    /// The events and what was sent, if somebody wants to know.
+    log: Option<Vec<PastEvent>>,
     /// The messages that were sent at the start.
     started: Vec<PastEvent>,
     twins: Symmetry,
-}
-
-/// Notes that are taken while an event is followed.
-#[derive(Debug, Default)]
-pub struct Track {
-    /// The state before the event.
-    before: Vec<u32>,
-    /// The messages of the last wire that was looked up.
-    wire: Vec<u32>,
-    /// The events and what was sent, if somebody wants to know.
-    log: Option<Vec<PastEvent>>,
-}
-
-/// A result that must be computed before it is known where an event leads.
-#[derive(Debug)]
-pub enum Gap {
-    /// What a part does.
-    Part([u32; 4]),
-    /// The number of the wire in [`Track::wire`].
-    Wire,
-    /// The ledger after some news.
-    Ledger([u32; 2]),
 }
 
 /// An event that happened.
@@ -192,12 +176,13 @@ impl<R: Replica> System<R> {
     /// A system, and its state at the start. For [twins](Symmetry), it needs the places that are apart.
     pub fn new(
         scenario: &Scenario,
-        sought: Sought,
+        target: impl Into<Target>,
         bounds: Bounds,
         apart: Option<&[DistinctPlaces]>,
     ) -> (Self, Vec<u32>) {
         let structure = &scenario.structure;
         let around = Around::new(scenario, bounds);
+        let checker = LedgerChecker::new(target.into(), scenario);
         let mut news = Numbers::new();
         news.of(Vec::new());
         let mut sessions = Numbers::new();
@@ -214,7 +199,6 @@ impl<R: Replica> System<R> {
             nodes: replicas + extras,
             mortal: scenario.real_nodes().count() as u8,
             clients: scenario.clients.len(),
-            checker: LedgerChecker::new(sought, scenario),
             bounds,
             machines: Numbers::new(),
             sessions,
@@ -224,6 +208,7 @@ impl<R: Replica> System<R> {
             broken: Vec::new(),
             is_tested: false,
             news,
+            holdings: Numbers::new(),
             known: Memo::new(),
             outcomes: Vec::new(),
             sent: Vec::new(),
@@ -234,13 +219,12 @@ impl<R: Replica> System<R> {
             has_stamps: structure.kind != ProtocolKind::SingleLeader,
             is_direct: scenario.clients_coordinate()
                 || bounds.time_us <= scenario.settings.client_timeout_us
-                    && !matches!(scenario.settings.reads, ReadPolicy::LagBudget { .. }),
-            track: Track {
-                log: Some(Vec::new()),
-                ..Track::default()
-            },
+                    && !matches!(scenario.settings.reads, ReadPolicy::LagBudget { .. })
+                    && !checker.minds_requests_on_their_way(),
+            log: Some(Vec::new()),
             started: Vec::new(),
             around,
+            checker,
         };
         let ledger = system.ledger(Ledger::default());
         let mut state = vec![0; system.length()];
@@ -259,7 +243,7 @@ impl<R: Replica> System<R> {
             system.happen(&mut state, Event::Start(place));
         }
         system.end_start(&state);
-        system.started = system.track.log.take().unwrap_or_default();
+        system.started = system.log.take().unwrap_or_default();
         (system, state)
     }
 
@@ -294,8 +278,8 @@ impl<R: Replica> System<R> {
     }
 
     /// What it was made for.
-    pub fn question(&self) -> (&Scenario, Sought) {
-        (&self.checker.scenario, self.checker.sought)
+    pub fn question(&self) -> (&Scenario, Target) {
+        (&self.checker.scenario, self.checker.target)
     }
 
     /// Whether a state breaks the promise.
@@ -416,53 +400,16 @@ impl<R: Replica> System<R> {
 
     /// Changes the state to the one after an event.
     pub fn happen(&mut self, state: &mut [u32], event: Event) {
-        let mut track = std::mem::take(&mut self.track);
-        let logged = track.log.as_ref().map_or(0, Vec::len);
-        track.before.clear();
-        track.before.extend_from_slice(state);
-        while let Err(gap) = self.follow(state, event, &mut track) {
-            self.fill(gap, &track.wire);
-            state.copy_from_slice(&track.before);
-            if let Some(log) = &mut track.log {
-                log.truncate(logged);
-            }
-        }
-        self.track = track;
-    }
-
-    /// Does the same, but with the first of the state's twins. Returns how many twins there are.
-    pub fn lead_on(&mut self, state: &mut [u32], event: Event) -> u8 {
-        self.happen(state, event);
-        if self.twins.len() == 1 {
-            return 1;
-        }
-        let mut track = std::mem::take(&mut self.track);
-        let twins = loop {
-            match self.settle(state, &mut track) {
-                Ok(twins) => break twins,
-                Err(gap) => {
-                    self.fill(gap, &track.wire);
-                    state.copy_from_slice(&track.before);
-                }
-            }
-        };
-        self.track = track;
-        twins
-    }
-
-    /// Changes the state to the one after an event, if all results that this needs are already known.
-    pub fn follow(&self, state: &mut [u32], event: Event, track: &mut Track) -> Result<(), Gap> {
         let (wire, time, used_up) = (self.at(At::Wire), self.at(At::Time), self.at(At::Used));
         match event {
-            Event::Arrives(message) | Event::Lost(message) => {
-                let rest = self.wires.without(state[wire], message, &mut track.wire);
-                state[wire] = rest.ok_or(Gap::Wire)?;
-                if matches!(event, Event::Lost(_)) {
-                    state[used_up] += 1 << LOSSES;
-                    self.write_down(state, event, None, track);
-                    return Ok(());
-                }
-                return self.arrive(state, message, track);
+            Event::Arrives(message) => {
+                state[wire] = self.wires.without(state[wire], message);
+                return self.arrive(state, message);
+            }
+            Event::Lost(message) => {
+                state[wire] = self.wires.without(state[wire], message);
+                state[used_up] += 1 << LOSSES;
+                return self.write_down(state, event, None);
             }
             Event::Timer(place) => {
                 let due = self.due(state, place).unwrap_or(0);
@@ -476,144 +423,138 @@ impl<R: Replica> System<R> {
             Event::Stands(_) => state[used_up] += 1 << ELECTIONS,
             Event::Start(_) | Event::Step(..) | Event::Restart(_) => {}
         }
-        self.handle(state, self.place_of(event), event, track)
+        self.handle(state, self.place_of(event), event);
+    }
+
+    /// Does the same, but with the first of the state's twins. Returns how many twins there are.
+    pub fn lead_on(&mut self, state: &mut [u32], event: Event) -> u8 {
+        self.happen(state, event);
+        self.settle(state)
     }
 
     /// A message reaches a place.
-    fn arrive(&self, state: &mut [u32], message: u32, track: &mut Track) -> Result<(), Gap> {
+    fn arrive(&mut self, state: &mut [u32], message: u32) {
         let (to, event) = (self.letters.get(message).to, Event::Arrives(message));
         if matches!(to, Place::Node(node) if self.is_down(state, node)) {
-            self.write_down(state, event, None, track);
-            return Ok(());
+            return self.write_down(state, event, None);
         }
         if self.has_stamps && is_write(self.letters.get(message)) {
             state[self.at(At::Used)] += 1 << TICKS;
         }
-        self.handle(state, to, event, track)
+        self.handle(state, to, event);
     }
 
     /// A part handles an event.
-    fn handle(
-        &self,
-        state: &mut [u32],
-        place: Place,
-        event: Event,
-        track: &mut Track,
-    ) -> Result<(), Gap> {
+    fn handle(&mut self, state: &mut [u32], place: Place, event: Event) {
         let (wire, time) = (self.at(At::Wire), state[self.at(At::Time)]);
         let ticks = used(state[self.at(At::Used)], TICKS);
         let at = self.index(place);
         let key = [state[at], event.code(), time, (ticks << 8) + at as u32];
         let known = self.known.find(&key);
-        let known = known.ok_or(Gap::Part(key))?;
+        let known = known.unwrap_or_else(|| self.outcome_with_twins(key));
         let outcome = self.outcomes[known as usize];
+        self.write_down(state, event, Some(outcome));
         let was = std::mem::replace(&mut state[at], outcome.part);
-        let sent = outcome.sent.0 as usize..outcome.sent.1 as usize;
-        self.write_down(state, event, Some(outcome), track);
-        if let Place::Client(client) = place
-            && outcome.part == self.over
-            && was != self.over
-        {
-            let to = Place::Client(client);
-            let is_for = |message| self.letters.get(message).to == to;
-            let rest = self.wires.without_all(state[wire], is_for, &mut track.wire);
-            state[wire] = rest.ok_or(Gap::Wire)?;
+        let (letters, machines) = (&self.letters, &self.machines);
+        if matches!(place, Place::Client(_)) && outcome.part == self.over && was != self.over {
+            let is_for = |message| letters.get(message).to == place;
+            state[wire] = self.wires.without_all(state[wire], is_for);
         }
         if outcome.ends {
-            let is_out = |message| self.is_pointless(self.letters.get(message), state);
-            let rest = self.wires.without_all(state[wire], is_out, &mut track.wire);
-            state[wire] = rest.ok_or(Gap::Wire)?;
+            let around = &self.around;
+            let is_out = |message| is_pointless(letters.get(message), state, machines, around);
+            state[wire] = self.wires.without_all(state[wire], is_out);
         }
-        self.note(state, outcome.news)?;
-        self.sent[sent]
-            .iter()
-            .try_for_each(|message| self.send(state, *message, track))
+        self.note(state, outcome.news);
+        for at in outcome.sent.0..outcome.sent.1 {
+            self.send(state, self.sent[at as usize]);
+        }
     }
 
-    fn write_down(&self, state: &[u32], event: Event, did: Option<Outcome>, track: &mut Track) {
-        let Some(log) = &mut track.log else {
+    /// Notes an event. In the state, its part has not changed yet.
+    fn write_down(&mut self, state: &[u32], event: Event, did: Option<Outcome>) {
+        if self.log.is_none() {
             return;
-        };
-        let client = match event {
-            Event::Step(client, _) | Event::Timer(Place::Client(client)) => Some(client),
-            Event::Arrives(message) => match self.letters.get(message).to {
-                Place::Client(client) => Some(client),
-                Place::Node(_) => None,
-            },
+        }
+        let frees = match (self.place_of(event), did) {
+            (place @ Place::Client(client), Some(did)) => {
+                let waits = |session| self.sessions.get(session).waits();
+                let had_a_step =
+                    matches!(event, Event::Step(..)) || waits(state[self.index(place)]);
+                (had_a_step && did.part != self.over && !waits(did.part)).then_some(client)
+            }
             _ => None,
         };
-        let frees = client.filter(|client| {
-            let session = state[self.nodes + usize::from(client.0)];
-            self.sessions.get(session).next_step().is_some()
-        });
         let range = |(from, to): (u32, u32)| from as usize..to as usize;
         let (sent, timers) = did.map_or((0..0, 0..0), |did| (range(did.sent), range(did.timers)));
-        log.push(PastEvent {
+        let past = PastEvent {
             event,
             at_us: self.time_us(state),
             sent: self.sent[sent].to_vec(),
             timers: self.timers[timers].to_vec(),
             frees,
-        });
+        };
+        self.log.get_or_insert_default().push(past);
     }
 
     /// Puts a message on the wire, unless it makes no difference.
-    fn send(&self, state: &mut [u32], message: u32, track: &mut Track) -> Result<(), Gap> {
+    fn send(&mut self, state: &mut [u32], message: u32) {
         let wire = self.at(At::Wire);
         let letter = self.letters.get(message);
         if let Place::Client(ClientId(client)) = letter.to
             && state[self.nodes + usize::from(client)] == self.over
         {
-            return Ok(());
+            return;
         }
-        // If a request waits on its way, that is the same as a step that begins later. If a reply waits, that
-        // only hides which operation ended before another began. So neither needs to wait, unless a client
-        // can do something by itself in between.
-        let is_between = matches!((letter.from, letter.to), (Place::Node(_), Place::Node(_)));
-        if !is_between && self.is_direct {
-            return self.arrive(state, message, track);
+        // If a request or a hand-over waits on its way, that is the same as a step that begins later. If a reply waits,
+        // that only hides which operation ended before another began. So none needs to wait, unless a client can do
+        // something by itself in between.
+        let is_at_once = match letter.packet {
+            Packet::Peer(_) => false,
+            Packet::Request(_) | Packet::Reply(..) => self.is_direct,
+            Packet::HandOver(_) => true,
+        };
+        if is_at_once {
+            self.arrive(state, message);
+        } else if !is_pointless(letter, state, &self.machines, &self.around) {
+            state[wire] = self.wires.with(state[wire], message);
         }
-        if !self.is_pointless(letter, state) {
-            let more = self.wires.with(state[wire], message, &mut track.wire);
-            state[wire] = more.ok_or(Gap::Wire)?;
-        }
-        Ok(())
     }
 
     /// Adds what happened to the ledger.
-    fn note(&self, state: &mut [u32], news: u32) -> Result<(), Gap> {
+    fn note(&mut self, state: &mut [u32], news: u32) {
         if news == 0 {
-            return Ok(());
+            return;
         }
         let at = self.at(At::Ledger);
         let key = [state[at], news];
-        let place = self.known_ledgers.find(&key).ok_or(Gap::Ledger(key))?;
-        state[at] = self.next_ledgers[place as usize];
-        Ok(())
+        state[at] = match self.known_ledgers.find(&key) {
+            Some(known) => self.next_ledgers[known as usize],
+            None => self.next_ledger_with_twins(key),
+        };
     }
 
-    /// Computes a missing result, and the same for its twins. `wire` is the last wire that was looked up.
-    fn fill(&mut self, gap: Gap, wire: &[u32]) {
-        match gap {
-            Gap::Part(key) => {
-                let keys = (0..self.twins.len()).map(|swap| self.renamed(key, swap));
-                let keys: Vec<[u32; 4]> = keys.collect();
-                let did = keys.into_iter().map(|key| self.outcome(key));
-                let did: Vec<u32> = did.collect();
-                self.compare_outcomes((key[3] & 0xff) as usize, &did);
-            }
-            Gap::Wire => self.wires.add(wire),
-            Gap::Ledger([ledger, news]) => {
-                let did = (0..self.twins.len()).map(|swap| {
-                    let ledger = self.twins.get(NumberKind::Ledger, swap, ledger);
-                    [ledger, self.twins.get(NumberKind::News, swap, news)]
-                });
-                let did: Vec<[u32; 2]> = did.collect();
-                let did = did.into_iter().map(|key| self.next_ledger(key));
-                let did: Vec<u32> = did.collect();
-                self.compare_ledgers(&did);
-            }
-        }
+    /// Computes what a part and its twins do with an event, and compares them. Returns what the part does.
+    #[cold]
+    fn outcome_with_twins(&mut self, key: [u32; 4]) -> u32 {
+        let keys = (0..self.twins.len()).map(|swap| self.renamed(key, swap));
+        let keys: Vec<[u32; 4]> = keys.collect();
+        let did: Vec<u32> = keys.into_iter().map(|key| self.outcome(key)).collect();
+        self.compare_outcomes((key[3] & 0xff) as usize, &did);
+        did[0]
+    }
+
+    /// The same for a ledger and some news.
+    #[cold]
+    fn next_ledger_with_twins(&mut self, [ledger, news]: [u32; 2]) -> u32 {
+        let keys = (0..self.twins.len()).map(|swap| {
+            let ledger = self.twins.get(NumberKind::Ledger, swap, ledger);
+            [ledger, self.twins.get(NumberKind::News, swap, news)]
+        });
+        let keys: Vec<[u32; 2]> = keys.collect();
+        let did: Vec<u32> = keys.into_iter().map(|key| self.next_ledger(key)).collect();
+        self.compare_ledgers(&did);
+        did[0]
     }
 
     /// What a part does with an event.
@@ -664,7 +605,7 @@ impl<R: Replica> System<R> {
             }
             _ => None,
         };
-        let mut ends = matches!(event, Event::Crash(_));
+        let (mut ends, mut holds) = (matches!(event, Event::Crash(_)), 0);
         let (part, did) = match place {
             Place::Node(id) => {
                 let input = match (event, packet) {
@@ -683,13 +624,18 @@ impl<R: Replica> System<R> {
                 let before = stage(&machine);
                 let did = machine.handle(id, input, now, &mut self.around);
                 ends |= stage(&machine) != before;
-                (self.machines.of(machine), did)
+                let part = self.machines.of(machine);
+                if self.checker.lists_results() {
+                    holds = self.holding(part);
+                }
+                (part, did)
             }
             Place::Client(id) => {
                 let cue = match (event, packet) {
                     (_, Some((Place::Node(from), Packet::Reply(reply, returned)))) => {
                         Cue::Reply(from, reply, returned)
                     }
+                    (_, Some((_, Packet::HandOver(handed)))) => Cue::HandOver(*handed),
                     (Event::Start(_), _) => Cue::Start,
                     (Event::Step(_, pick), _) => Cue::Step(pick),
                     _ => Cue::Timer,
@@ -710,6 +656,7 @@ impl<R: Replica> System<R> {
             timers: (timers, self.timers.len() as u32),
             news,
             ends,
+            holds,
         }
     }
 
@@ -736,32 +683,33 @@ impl<R: Replica> System<R> {
         (sent, self.news.of(news))
     }
 
-    /// Whether a message between replicas can no longer make a difference. A message in an ordered stream
-    /// always can.
-    fn is_pointless(&self, letter: &Letter<R::Message>, state: &[u32]) -> bool {
-        let (Place::Node(from), Place::Node(to), Packet::Peer(message)) =
-            (letter.from, letter.to, &letter.packet)
-        else {
-            return false;
-        };
-        let replica = |node: NodeId| {
-            let machine = self.machines.get(state[usize::from(node.0)]);
-            machine.replica.as_ref()
-        };
-        let horizon = self.around.horizon();
-        let ignores = |replica: &R| replica.ignores(from, message, &horizon);
-        let asks_in_vain = |replica: &R| replica.asks_in_vain(message, &horizon);
-        !is_ordered(message.kind())
-            && (replica(to).is_some_and(ignores) || replica(from).is_some_and(asks_in_vain))
-    }
-
     /// Everything that happens on a path from the start, in order.
     pub fn told(&mut self, state: &[u32], way: &[Event]) -> Vec<PastEvent> {
-        self.track.log = Some(self.started.clone());
+        self.log = Some(self.started.clone());
         let mut state = state.to_vec();
         way.iter().for_each(|event| self.happen(&mut state, *event));
-        self.track.log.take().unwrap_or_default()
+        self.log.take().unwrap_or_default()
     }
+}
+
+/// Whether a message between replicas can no longer make a difference. A message in an ordered stream always can.
+fn is_pointless<R: Replica>(
+    letter: &Letter<R::Message>,
+    state: &[u32],
+    machines: &Numbers<Machine<R>>,
+    around: &Around,
+) -> bool {
+    let (Place::Node(from), Place::Node(to), Packet::Peer(message)) =
+        (letter.from, letter.to, &letter.packet)
+    else {
+        return false;
+    };
+    let replica = |node: NodeId| machines.get(state[usize::from(node.0)]).replica.as_ref();
+    let horizon = around.horizon();
+    let ignores = |replica: &R| replica.ignores(from, message, &horizon);
+    let asks_in_vain = |replica: &R| replica.asks_in_vain(message, &horizon);
+    !is_ordered(message.kind())
+        && (replica(to).is_some_and(ignores) || replica(from).is_some_and(asks_in_vain))
 }
 
 fn kind_of<M: Message>(letter: &Letter<M>) -> MessageKind {
@@ -769,6 +717,8 @@ fn kind_of<M: Message>(letter: &Letter<M>) -> MessageKind {
         Packet::Request(request) => describe_request(request).0,
         Packet::Reply(reply, _) => describe_reply(reply).0,
         Packet::Peer(message) => message.kind(),
+        // It never waits on a wire, and a run has no message for it.
+        Packet::HandOver(_) => MessageKind::Done,
     }
 }
 

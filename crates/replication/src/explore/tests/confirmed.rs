@@ -2,7 +2,6 @@
 
 use serde_json::{Value as Json, json};
 
-use super::super::ledger::LedgerChecker;
 use super::super::{Answer, Bounds, FaultBounds, Search, Sought};
 use crate::primitives::rng::{DrawAddress, Rng};
 use crate::promise::Promise;
@@ -79,7 +78,7 @@ fn question(number: u64) -> (Scenario, Sought, Bounds) {
         "clients": [{ "name": "Alice", "region": "West", "does": steps }],
     });
     let scenario = Scenario::from_document(document).unwrap();
-    let promises = LedgerChecker::allowed(&scenario.structure);
+    let promises = Search::promises(&scenario);
     let sought = match scenario.structure.kind {
         ProtocolKind::SingleLeader => dice.one_of(&[
             Promise::NoAckedWriteLost.into(),

@@ -2,13 +2,15 @@
 
 use serde_json::{Value as Json, json};
 
-use super::{Answer, Bounds, FaultBounds, Limit, Search, Sought};
+use super::{Answer, Bounds, FaultBounds, Limit, Search, Sought, Target};
 use crate::promise::Promise;
 use crate::protocol::defect::Defect;
 use crate::scenario::Scenario;
 
 mod confirmed;
 mod judges;
+mod outcomes;
+mod several_keys;
 mod surveys;
 mod symmetry;
 
@@ -53,7 +55,7 @@ fn elections(elections: u8) -> Bounds {
 }
 
 /// Searches to the end. If the search finds a run, the ordinary monitors must confirm it.
-fn search(scenario: &Scenario, sought: impl Into<Sought>, bounds: Bounds) -> Search {
+fn search(scenario: &Scenario, sought: impl Into<Target>, bounds: Bounds) -> Search {
     let mut search = Search::new(scenario, sought, bounds).unwrap();
     while !search.advance(1_000).is_over {}
     println!("{} {:?}", search.sentence(), search.progress());
@@ -72,38 +74,16 @@ fn shortest(search: &Search) -> Option<u32> {
     }
 }
 
-fn on_threads(cores: usize, work: &(dyn Fn(usize) + Sync)) {
-    std::thread::scope(|scope| (0..cores).for_each(|core| drop(scope.spawn(move || work(core)))));
-}
-
 #[test]
-fn several_cores_find_what_one_finds() {
-    let clients = json!([
-        { "name": "Alice", "does": [{ "write": { "x": 1 } }] },
-        { "name": "Bob", "does": [{ "read": ["x"] }] },
-    ]);
-    let sought = Promise::Linearizable;
-    let cases = [
-        (leaderless(2, 2, "off"), Bounds::default()),
-        (leaderless(2, 2, "write_back"), Bounds::default()),
-        (one_leader("async", clients), elections(1)),
-    ];
-    for (scenario, bounds) in cases {
-        let of = |cores: usize, states| {
-            let mut search = Search::new(&scenario, sought, bounds).unwrap();
-            while !search.advance_on(cores, on_threads, states).is_over {}
-            (search.answer(), search.progress())
-        };
-        let (answer, progress) = of(1, 100_000);
-        for (cores, states) in [(2, 700), (3, 100_000)] {
-            let (also, more) = of(cores, states);
-            assert_eq!((&also, more.states), (&answer, progress.states));
-            assert_eq!(
-                (more.visited, more.tried),
-                (progress.visited, progress.tried)
-            );
-        }
-    }
+fn advancing_on_several_cores_needs_no_thread() {
+    let scenario = leaderless(2, 2, "off");
+    let mut several = Search::new(&scenario, Promise::Linearizable, Bounds::default()).unwrap();
+    while !several
+        .advance_on(2, |_, _| panic!("a thread"), 700)
+        .is_over
+    {}
+    let one = search(&scenario, Promise::Linearizable, Bounds::default());
+    assert_eq!(several.answer(), one.answer());
 }
 
 #[test]
@@ -267,7 +247,7 @@ fn what_it_can_t_answer_is_refused() {
     let scenario = leaderless(2, 2, "off");
     assert_eq!(
         refused(&scenario, Promise::Convergence, Bounds::default()),
-        "convergence can't be searched for here; allowed: read_your_writes, monotonic_reads, linearizable"
+        "convergence can't be searched for here; allowed: read_your_writes, monotonic_reads, linearizable, consistent_prefix, sequential"
     );
     assert_eq!(
         refused(&scenario, Promise::Linearizable, elections(1)),

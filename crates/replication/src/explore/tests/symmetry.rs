@@ -154,7 +154,7 @@ fn one_of_several_twins_stands_for_all_of_them() {
 fn saved<R: Replica>(scenario: &Scenario, promise: Promise, bounds: Bounds) -> f64 {
     let mut search = Breadth::<R>::new(scenario, Sought::Broken(promise), bounds);
     search.advance(u32::MAX);
-    f64::from(search.states()) / search.rows.len() as f64
+    f64::from(search.progress().states) / search.rows.len() as f64
 }
 
 #[test]

@@ -22,8 +22,10 @@
 use std::fmt::{Display, from_fn};
 
 use crate::primitives::ids::{Held, KeyId, WriteId, covers};
+use crate::promise::declaration::SearchRequest::{ReadBoth, Write, WriteOther};
 use crate::promise::declaration::{
-    Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry, WRONG_ANSWER,
+    Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry, SearchNeeds, SystemClass,
+    WRONG_ANSWER,
 };
 use crate::promise::explain::answer::Lacking;
 use crate::promise::explain::cause::{Missing, Since};
@@ -80,7 +82,7 @@ impl Declared for ConsistentPrefix {
             ("strict_quorum", "W + R > N helps only if writes and reads go to the key’s own copies."),
             ("anti_entropy", "Copies compare their data and get what is missing, even if nobody reads it. But this takes time."),
         ],
-        search: None,
+        search: Some(SearchNeeds { system: SystemClass::Any, clients: [&[Write(1), WriteOther(2)], &[ReadBoth]] }),
     };
 }
 

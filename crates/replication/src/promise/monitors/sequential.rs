@@ -4,7 +4,10 @@
 //! answer can break it. The monitor then leaves that answer out, and goes on.
 
 use crate::primitives::ids::{KeyId, KeySet, OpId, Version, WriteId};
-use crate::promise::declaration::{Declaration, Declared, GlossaryEntry, WRONG_ANSWER};
+use crate::promise::declaration::SearchRequest::{Read, Write};
+use crate::promise::declaration::{
+    Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
+};
 use crate::promise::explain::words;
 use crate::promise::handovers::Handovers;
 use crate::promise::{AnyViolation, Case, Monitor, PromiseId, RecordFilter};
@@ -46,7 +49,7 @@ impl Declared for Sequential {
             ("linearizable_leader", "Whatever is linearizable is sequential too."),
             ("majorities_and_write_back", "Whatever is linearizable is sequential too."),
         ],
-        search: None,
+        search: Some(SearchNeeds { system: SystemClass::OneValue, clients: [&[Write(1), Read], &[Read, Read]] }),
     };
 }
 

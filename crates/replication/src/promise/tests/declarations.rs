@@ -104,8 +104,9 @@ fn each_declared_fix_exists() {
 }
 
 #[test]
-fn there_is_no_search_for_an_extra_promise() {
-    assert!(extra().all(|promise| promise.search().is_none()));
+fn of_the_extra_promises_only_sequential_has_a_search() {
+    let searched = extra().filter(|promise| promise.search().is_some());
+    assert_eq!(Vec::from_iter(searched), [PromiseId::Sequential]);
 }
 
 #[test]

@@ -242,6 +242,10 @@ objects! {
         /// A key that an earlier step of this client reads. The write [stores what that read returned](#refills). Not in
         /// the script.
         "saw": form(NAME), default: "this or `call`";
+        /// With `saw`: the write stores what was read times this number.
+        "times": form(INTEGER), default: "1";
+        /// With `saw`: the write then adds this number.
+        "plus": form(INTEGER), default: "0";
     }
 
     AFTER = "/clients/N/does/N/after" {

@@ -8,7 +8,7 @@ use serde_json::Value as Json;
 use super::reader::{At, Object, Read, ScenarioError, listed};
 use super::reads;
 use super::settings::known_key;
-use crate::primitives::ids::{ClientId, KeyId, OpId};
+use crate::primitives::ids::{ClientId, KeyId, OpId, Value};
 use crate::primitives::late::Late;
 use crate::primitives::promise_id::PromiseId;
 use crate::scenario::fields::{self, objects};
@@ -29,6 +29,27 @@ pub(crate) fn arrive() {
 /// Checks these fields in a scenario whose other fields are valid.
 pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
     FINISH.get(arrive).map_or(Ok(()), |finish| finish(scenario))
+}
+
+/// How a step computes its value from what its client saw of a key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Formula {
+    pub source: KeyId,
+    /// `times` and `plus`. Without them, the step is a refill.
+    terms: Option<(i64, i64)>,
+}
+
+impl Formula {
+    /// The value to write. As for `add`, anything but a number counts as 0.
+    pub fn of(self, seen: Value) -> Value {
+        match (self.terms, seen) {
+            (None, _) => seen,
+            (Some((times, plus)), Value::Number(seen)) => {
+                Value::Number(seen.saturating_mul(times).saturating_add(plus))
+            }
+            (Some((_, plus)), _) => Value::Number(plus),
+        }
+    }
 }
 
 impl Scenario {
@@ -68,9 +89,18 @@ impl Scenario {
 
     /// If a step stores what its client saw: the key that the client had read. The step's own value means nothing then.
     pub fn refill_source(&self, op: OpId) -> Option<KeyId> {
+        let formula = self.formula(op)?;
+        formula.terms.is_none().then_some(formula.source)
+    }
+
+    /// If a step stores what its client saw, or computes its value from that: how.
+    pub(crate) fn formula(&self, op: OpId) -> Option<Formula> {
         let written = step_json(self, op)?.get("write")?.as_object()?;
         let source = written.values().next()?.get("saw")?;
-        known_key(source.as_str(), key_names(self).as_ref()).ok()
+        Some(Formula {
+            source: known_key(source.as_str(), key_names(self).as_ref()).ok()?,
+            terms: terms(&refill(&step_field(self, op, "write")?)?).ok()?,
+        })
     }
 
     /// Whether a client has a pool or a policy of its own, takes part in a hand-over, or stores what it saw.
@@ -80,7 +110,7 @@ impl Scenario {
             .collect();
         for op in self.step_ops() {
             let giver = self.handover(op).map(|handover| handover.from.client);
-            if giver.is_some() || self.refill_source(op).is_some() {
+            if giver.is_some() || self.formula(op).is_some() {
                 all[usize::from(op.client.0)] = true;
             }
             if let Some(giver) = giver {
@@ -195,7 +225,7 @@ fn check_and_watch(scenario: &mut Scenario) -> Read<()> {
         }
         if let Some(value) = step_field(scenario, op, "write").and_then(|at| refill(&at)) {
             check_refill(scenario, op, &value)?;
-            has_refill = true;
+            has_refill |= terms(&value)?.is_none();
         }
     }
     check_script(scenario)?;
@@ -317,8 +347,18 @@ fn refill<'a>(write: &At<'a>) -> Option<Object<'a>> {
     value.any_object("").ok()
 }
 
+/// The `times` and the `plus` of such a value, if it has one of them.
+fn terms(value: &Object<'_>) -> Read<Option<(i64, i64)>> {
+    let term = |name| value.optional(name).map(|at| at.integer()).transpose();
+    let (times, plus) = (term("times")?, term("plus")?);
+    Ok(times
+        .or(plus)
+        .map(|_| (times.unwrap_or(1), plus.unwrap_or(0))))
+}
+
 fn check_refill(scenario: &Scenario, op: OpId, value: &Object<'_>) -> Read<()> {
     let (_, at) = value.exactly_one(&["call", "saw"])?;
+    value.only(&["saw", "times", "plus"], |_| None)?;
     let steps = scenario.steps_of(op.client);
     let keys = &scenario.names.keys;
     let is_read = |key: &usize| {

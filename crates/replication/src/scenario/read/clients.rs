@@ -220,12 +220,11 @@ impl Mentioned {
         if !matches!(at.json(), Some(Json::Object(_))) {
             return self.value(at, CALL).map(Change::Set);
         }
-        let object = at.object(&["call", "saw"])?;
-        if object.optional("saw").is_some() {
+        if at.json().is_some_and(|value| value.get("saw").is_some()) {
             // The client knows the value only in the run: see `applications`.
             return Ok(Change::Set(Value::Absent));
         }
-        let call = object.at("call");
+        let call = at.object(&["call", "saw"])?.at("call");
         let function = call.one_of(&[
             ("NOW()", Function::Now),
             ("RAND()", Function::Rand),

@@ -1,0 +1,98 @@
+//! The results of one run: what its reads return, and what its copies hold in the end.
+
+use crate::primitives::ids::{KeyId, OpId, Value};
+use crate::scenario::{Names, Structure};
+use crate::view::NodeView;
+
+/// What one read returns for one of its keys.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ReadResult {
+    /// The client, and the number of its step.
+    pub op: OpId,
+    /// The key.
+    pub key: KeyId,
+    /// What the client gets.
+    pub got: Got,
+}
+
+/// What a client gets for a read.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Got {
+    /// A value, or several siblings, sorted.
+    Values(Vec<Value>),
+    /// The read is refused, or its session token names a lost write.
+    Refused,
+    /// The client gives up waiting.
+    NoAnswer,
+    /// The client skips this step.
+    Skipped,
+}
+
+/// What the copies of one key hold when nothing more happens.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FinalValue {
+    /// The key.
+    pub key: KeyId,
+    /// What the copies hold, sorted and each once: a value, or several siblings. If all agree, there is one entry.
+    pub copies: Vec<Vec<Value>>,
+}
+
+impl ReadResult {
+    /// What the client gets, in a few words.
+    pub fn text(&self, names: &Names) -> String {
+        match &self.got {
+            Got::Values(values) => siblings_text(values, names),
+            Got::Refused => "(refused)".to_owned(),
+            Got::NoAnswer => "(no answer)".to_owned(),
+            Got::Skipped => "(skipped)".to_owned(),
+        }
+    }
+}
+
+impl FinalValue {
+    /// Whether its copies hold different values.
+    pub fn differs(&self) -> bool {
+        self.copies.len() > 1
+    }
+
+    /// What the copies hold, in a few words.
+    pub fn text(&self, names: &Names) -> String {
+        let copies = self.copies.iter().map(|copy| siblings_text(copy, names));
+        copies.collect::<Vec<_>>().join(" ≠ ")
+    }
+
+    /// What these replicas hold of each key that they are a copy of.
+    pub(super) fn of(nodes: &[NodeView], structure: &Structure) -> Vec<FinalValue> {
+        let of_key = |key| {
+            let is_copy = |node: &&NodeView| structure.copies_of(key).any(|copy| copy == node.id);
+            let copies = nodes.iter().filter(is_copy);
+            let mut copies: Vec<Vec<Value>> = copies.map(|node| values_at(node, key)).collect();
+            copies.sort();
+            copies.dedup();
+            FinalValue { key, copies }
+        };
+        (0..structure.keys).map(KeyId).map(of_key).collect()
+    }
+}
+
+fn values_at(node: &NodeView, key: KeyId) -> Vec<Value> {
+    let siblings = node.siblings.iter().filter(|(of, _)| *of == key);
+    let first = node.held.get(usize::from(key.0));
+    let held = first.into_iter().chain(siblings.map(|(_, held)| held));
+    sorted(held.map(|held| held.value))
+}
+
+/// Siblings have no order.
+pub(super) fn sorted(values: impl Iterator<Item = Value>) -> Vec<Value> {
+    let mut values: Vec<Value> = values.collect();
+    values.sort();
+    values
+}
+
+fn siblings_text(values: &[Value], names: &Names) -> String {
+    let values = values.iter().map(|value| names.value(*value));
+    values.collect::<Vec<_>>().join(" | ")
+}
