@@ -7,7 +7,7 @@ mod room;
 use replication::explore::game::{Move, Position};
 use replication::primitives::ids::{ClientId, NodeId, Place};
 use replication::promise::PromiseId;
-use replication::scenario::{ClientOperation, Does};
+use replication::scenario::{ClientOperation, Does, NodeList};
 use replication::trace::{Kind, Seq};
 
 use crate::messages::{ChipShape, Flight, flights_of};
@@ -243,7 +243,7 @@ impl Button {
     fn of_step(
         client: ClientId,
         step: usize,
-        asks: Option<NodeId>,
+        asks: NodeList,
         now: &Moment<'_>,
         stage: &Stage,
     ) -> Option<Button> {
@@ -258,10 +258,12 @@ impl Button {
             ClientOperation::Read(_) => ("Read".to_owned(), "from"),
         };
         let seat = stage.layout.people.get(usize::from(client.0))?;
-        let guide = asks.and_then(|it| stage.layout.route(Place::Client(client), Place::Node(it)));
-        let words = match asks {
-            Some(node) => format!("{verb} {at} {}", now.place(Place::Node(node))),
-            None => verb,
+        let asked = || asks.iter().map(Place::Node);
+        let guide = (asked().next()).and_then(|it| stage.layout.route(Place::Client(client), it));
+        let names: Vec<&str> = asked().map(|it| now.place(it)).collect();
+        let words = match names.is_empty() {
+            true => verb,
+            false => format!("{verb} {at} {}", names.join(", ")),
         };
         let places = match &guide {
             Some(curve) => room::along(&curve.between(0.3, 1.0)),

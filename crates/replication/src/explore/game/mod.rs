@@ -10,7 +10,7 @@ use std::fmt::{self, Debug};
 use super::Refused;
 use crate::primitives::ids::{ClientId, NodeId};
 use crate::run::Run;
-use crate::scenario::{Puzzle, Scenario};
+use crate::scenario::{NodeList, Puzzle, Scenario};
 use crate::trace::Seq;
 pub use outlook::Outlook;
 use rules::{AnyRules, Turn};
@@ -25,8 +25,8 @@ pub enum Move {
         client: ClientId,
         /// The step's place in its list.
         step: usize,
-        /// The replica that it asks, if it has a choice.
-        asks: Option<NodeId>,
+        /// If it has a choice: the replica that it asks for each partition.
+        asks: NodeList,
     },
     /// The message that this record sent arrives.
     Deliver(Seq),

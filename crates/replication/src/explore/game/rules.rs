@@ -4,11 +4,10 @@ use std::sync::Arc;
 
 use super::outlook::{Lookahead, Outlook};
 use super::{Move, Position};
-use crate::explore::bounds::check;
+use crate::explore::bounds::{check, check_game};
 use crate::explore::replay::{EventPath, Unfinished, replay, unfinished};
 use crate::explore::system::{Event, System};
-use crate::explore::{Bounds, FaultBounds, Refused, Sought, words};
-use crate::primitives::ids::NodeId;
+use crate::explore::{Bounds, FaultBounds, Refused, Target, draws, words};
 use crate::primitives::time::SimTime;
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
@@ -55,7 +54,7 @@ pub(super) trait AnyRules {
 
 struct Rules<R: Replica> {
     level: Scenario,
-    sought: Sought,
+    sought: Target,
     bounds: Bounds,
     system: System<R>,
     start: Vec<u32>,
@@ -75,8 +74,9 @@ pub(super) fn of(level: &Scenario, puzzle: &Puzzle) -> Result<Box<dyn AnyRules>,
         bytes: BYTES_MAX,
         steps: MOVES_MAX,
     };
-    let sought = Sought::Broken(puzzle.promise.standard().ok_or_else(Refused::no_puzzle)?);
+    let sought = Target::from(puzzle.promise);
     check(level, sought, &bounds)?;
+    check_game(level, &bounds)?;
     let rules = match level.structure.kind {
         ProtocolKind::SingleLeader => Rules::<SingleLeader>::boxed,
         ProtocolKind::MultiLeader => Rules::<MultiLeader>::boxed,
@@ -86,7 +86,7 @@ pub(super) fn of(level: &Scenario, puzzle: &Puzzle) -> Result<Box<dyn AnyRules>,
 }
 
 impl<R: Replica + 'static> Rules<R> {
-    fn boxed(level: &Scenario, sought: Sought, bounds: Bounds) -> Box<dyn AnyRules> {
+    fn boxed(level: &Scenario, sought: Target, bounds: Bounds) -> Box<dyn AnyRules> {
         let (mut system, start) = System::<R>::new(level, sought, bounds, None);
         system.elect_only_after_a_crash();
         Box::new(Rules {
@@ -142,7 +142,8 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
                 let is_its = |it: &&Event| matches!(it, Event::Step(of, _) if *of == client);
                 let step = way.iter().filter(is_its).count();
                 let has_choice = self.system.choices(client, step as u32) > 1;
-                let asks = has_choice.then_some(NodeId(pick));
+                let chosen = draws::chosen(&self.level, client, step as u32, pick);
+                let asks = chosen.into_iter().filter(|_| has_choice).collect();
                 Some(Move::Step { client, step, asks })
             }
             Event::Arrives(letter) => seq(letter).map(Move::Deliver),
@@ -152,9 +153,16 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
             Event::Stands(node) => Some(Move::Stand(node)),
             Event::Start(_) | Event::Timer(_) => None,
         };
-        let events = codes.iter().copied().map(Event::of);
-        let (events, moves): (Vec<_>, _) = events.filter_map(|it| Some((it, as_move(it)?))).unzip();
-        debug_assert_eq!(events.len(), codes.len(), "the run lacks a message");
+        let (mut events, mut moves) = (Vec::new(), Vec::new());
+        for event in codes.into_iter().map(Event::of) {
+            let its = as_move(event);
+            debug_assert!(its.is_some(), "the run lacks a message");
+            // Several choices of a step may lead to the same replica.
+            if let Some(its) = its.filter(|its| !moves.contains(its)) {
+                events.push(event);
+                moves.push(its);
+            }
+        }
         Turn {
             position: Position {
                 run,

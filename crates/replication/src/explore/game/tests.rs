@@ -70,7 +70,7 @@ fn the_search_with_twins_agrees_with_each_best_score() {
             },
             ..Bounds::default()
         };
-        let mut search = Search::new(&level, puzzle.promise.standard().unwrap(), bounds).unwrap();
+        let mut search = Search::new(&level, puzzle.promise, bounds).unwrap();
         while !search.advance(1_000).is_over {}
         // That search may elect without a crash, which saves the move.
         let saved = u32::from(puzzle.crashes > 0 && puzzle.elections > 0);
