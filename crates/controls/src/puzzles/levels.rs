@@ -6,13 +6,13 @@ pub const LEVELS: [&str; 12] = [
     "puzzle-back-in-time",
     "puzzle-one-waits",
     "puzzle-all-wait",
-    "puzzle-answer-first",
-    "puzzle-one-log",
     "puzzle-lost-write",
     "puzzle-majority",
     "puzzle-no-overlap",
     "puzzle-overlap",
     "puzzle-old-leader",
+    "puzzle-answer-first",
+    "puzzle-one-log",
     "puzzle-quorum-back",
 ];
 

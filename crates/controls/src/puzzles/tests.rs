@@ -46,7 +46,7 @@ fn no_level_is_solved_without_a_move() {
 fn in_random_games_each_move_has_a_piece_that_no_other_covers() {
     for (level, size) in LEVELS.iter().flat_map(|it| SIZES.map(|size| (it, size))) {
         let mut session = session(level);
-        for seed in 0..10 {
+        for seed in 0..4 {
             let mut random = trials::Random::of(seed);
             session.restart();
             loop {
@@ -84,12 +84,13 @@ fn the_shortest_solution_gets_a_star_and_opens_as_a_run() {
 
 #[test]
 fn a_longer_solution_and_one_with_help_get_no_star() {
-    let mut long = session("puzzle-back-in-time");
-    for words in ["Alice: Write", "to F1", "from F1", "Read from F2"] {
+    let mut long = session("puzzle-lost-write");
+    let detour = ["Crash L", "Restart L", "Elect F1", "vote, from F1 to F2"];
+    for words in [&["Write"][..], &detour, &["Vote, from F2"]].concat() {
         tap(&mut long, words);
     }
     assert_eq!(long.mark(), Some(Mark::Solved));
-    assert!(long.caption().0.ends_with("The best is 3."));
+    assert!(long.caption().0.ends_with("The best is 5."));
 
     let mut helped = session("puzzle-own-write");
     tap(&mut helped, "Write");

@@ -41,8 +41,7 @@ pub fn sentence(
 }
 
 /// What the search knows of a puzzle.
-pub fn of_outlook(level: &Scenario, bounds: &Bounds, outlook: Outlook, is_tested: bool) -> String {
-    let with = within(level, bounds);
+pub fn of_outlook(outlook: Outlook, is_tested: bool) -> String {
     match outlook {
         Outlook::Open => "The search is not over.".to_owned(),
         Outlook::Wins { moves } => {
@@ -51,7 +50,7 @@ pub fn of_outlook(level: &Scenario, bounds: &Bounds, outlook: Outlook, is_tested
         Outlook::Never { states } => {
             let states = counted(states.into(), "position");
             let does = if is_tested { "breaks" } else { "even tests" };
-            format!("The search tried all {states} with {with}, and none {does} the promise.")
+            format!("The search tried all {states}, and none {does} the promise.")
         }
         Outlook::Stopped { moves, .. } => format!(
             "The search stopped at its limit. It knows only that {} can’t break the promise.",

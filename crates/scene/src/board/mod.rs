@@ -76,10 +76,12 @@ pub fn board(
     let old = before.map_or(&[][..], |(board, _)| &board.pieces);
     let was_at = |does| Some(old.iter().find(|piece| piece.does == does)?.rect.centre());
 
-    let waiting = flights(&position.waiting);
+    let mut waiting = flights(&position.waiting);
+    // A message that can't be tapped is worth its room only if it has a value.
+    waiting.retain(|it| !it.text.is_empty() || position.moves.contains(&Move::Deliver(it.seq)));
     let mut room = Room::on(&stage);
     let is_here = |does: &Move| match does {
-        Move::Deliver(seq) => position.waiting.contains(seq),
+        Move::Deliver(seq) => waiting.iter().any(|it| it.seq == *seq),
         other => position.moves.contains(other),
     };
     for piece in old.iter().filter(|piece| is_here(&piece.does)) {
@@ -266,7 +268,7 @@ impl Button {
             false => format!("{verb} {at} {}", names.join(", ")),
         };
         let places = match &guide {
-            Some(curve) => room::along(&curve.between(0.3, 1.0)),
+            Some(curve) => room::along(&curve.between(0.55, 1.0)),
             None if seat.buttons.h > 0.0 => room::near(seat.buttons.centre()),
             None => room::around(seat.body),
         };

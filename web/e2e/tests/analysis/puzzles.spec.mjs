@@ -14,16 +14,19 @@ const elected = (copy, voter) => [`Elect ${copy}`, to('Request for a vote', copy
 /** A shortest solution of each level, in their order. `null` if it can't be done. */
 const SOLUTIONS = {
   'own-write': [WRITE, 'Alice: Read from F1'],
-  'back-in-time': [WRITE, 'Bob: Read from L', 'Bob: Read from F2'],
+  'back-in-time': [WRITE, 'Bob: Read from L', 'Bob: Read from F1'],
   'one-waits': [WRITE, to('Write', 'L', 'F1'), to('Ack', 'F1', 'L'), 'Alice: Read from F2'],
   'all-wait': null,
-  'answer-first': null,
-  'one-log': null,
   'lost-write': [WRITE, 'Crash L', ...elected('F1', 'F2')],
   majority: null,
   'no-overlap': [WRITE, ...stored('A'), ...stored('B'), READ, ...asked('Alice', 'C')],
   overlap: null,
-  'old-leader': null,
+  'old-leader': [...elected('F1', 'F2'), WRITE, ...['A new leader', 'Write'].flatMap((what) => [to(what, 'F1', 'F2'), to('Ack', 'F2', 'F1')]), 'Bob: Read'],
+  'answer-first': [
+    'Alice: Write Tea?', to('Write', 'Alice', 'L'), to('“Done”', 'L', 'Alice'), 'Alice: Write Yes', to('Write', 'Alice', 'L'), to('Write 2', 'L', 'F1'),
+    'Bob: Read', ...asked('Bob', 'F1'), ...asked('Bob', 'F1'),
+  ],
+  'one-log': null,
   'quorum-back': [WRITE, to('Write', 'Alice', 'A'), 'Bob: Read', ...asked('Bob', 'A'), ...asked('Bob', 'B'), 'Bob: Read', ...asked('Bob', 'B'), ...asked('Bob', 'C')],
 };
 

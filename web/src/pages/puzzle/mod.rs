@@ -112,7 +112,7 @@ fn Playing(props: &Props) -> Html {
     } else {
         if played > 0 {
             actions.push(button("Undo", points_at(Pointed::Undo), Session::undo));
-            actions.push(button("Restart", None, Session::restart));
+            actions.push(button("Start again", None, Session::restart));
         }
         actions.push(button("Hint", None, Session::hint));
         if session.can_claim() {

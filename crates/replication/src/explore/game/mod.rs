@@ -74,7 +74,6 @@ pub struct Position {
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 pub struct Game {
-    level: Scenario,
     puzzle: Puzzle,
     rules: Box<dyn AnyRules>,
     /// The start.
@@ -101,7 +100,6 @@ impl Game {
         let mut rules = rules::of(level, &puzzle)?;
         Ok(Game {
             first: rules.turn(Vec::new()),
-            level: level.clone(),
             later: Vec::new(),
             searched: None,
             puzzle,
@@ -194,7 +192,7 @@ impl Game {
 
     /// What the search knows of the start, in words.
     pub fn sentence(&self) -> String {
-        self.rules.sentence(&self.level, self.best())
+        self.rules.sentence(self.best())
     }
 
     fn turn(&self) -> &Turn {

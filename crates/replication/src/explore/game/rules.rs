@@ -49,7 +49,7 @@ pub(super) trait AnyRules {
     /// Continues it, and writes what it knows into that position.
     fn advance(&mut self, turn: &mut Turn, states: u32);
     fn solution(&mut self, way: &[Event]) -> Scenario;
-    fn sentence(&self, level: &Scenario, outlook: Outlook) -> String;
+    fn sentence(&self, outlook: Outlook) -> String;
 }
 
 struct Rules<R: Replica> {
@@ -200,7 +200,7 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
         Arc::unwrap_or_clone(found.scenario)
     }
 
-    fn sentence(&self, level: &Scenario, outlook: Outlook) -> String {
-        words::of_outlook(level, &self.bounds, outlook, self.system.is_tested())
+    fn sentence(&self, outlook: Outlook) -> String {
+        words::of_outlook(outlook, self.system.is_tested())
     }
 }
