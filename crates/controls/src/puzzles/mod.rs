@@ -181,7 +181,10 @@ impl Session {
             (_, _, Some(Pointed::Claim)) => "Perhaps it can’t be done.".to_owned(),
             (Some(_), Outlook::Stopped { .. }, _) => game.sentence(),
             (Some(_), ..) => "The search is still looking…".to_owned(),
-            _ if self.is_kept() => "This time the promise was kept. Try another order.".to_owned(),
+            _ if self.is_kept() => {
+                let line = "Undo, or start again. Some puzzles can’t be done in any way.";
+                return ("That did not work.".to_owned(), line.to_owned());
+            }
             _ => self.story.clone(),
         };
         (self.task.clone(), line)

@@ -73,7 +73,7 @@ fn in_random_games_each_move_has_a_piece_that_no_other_covers() {
 fn the_shortest_solution_gets_a_star_and_opens_as_a_run() {
     let mut session = session("puzzle-own-write");
     tap(&mut session, "Alice: Write $40");
-    tap(&mut session, "Read from F1");
+    tap(&mut session, "Read from Follower");
     assert_eq!(session.mark(), Some(Mark::Star));
     let address = session.solution().unwrap();
     let StorySource::Text(text) = &address.story else {
@@ -96,7 +96,7 @@ fn a_longer_solution_and_one_with_help_get_no_star() {
     tap(&mut helped, "Write");
     helped.claim();
     assert_eq!(helped.mark(), None);
-    tap(&mut helped, "Read from F1");
+    tap(&mut helped, "Read from Follower");
     assert_eq!(helped.mark(), Some(Mark::Solved));
 }
 

@@ -13,8 +13,8 @@ const elected = (copy, voter) => [`Elect ${copy}`, to('Request for a vote', copy
 
 /** A shortest solution of each level, in their order. `null` if it can't be done. */
 const SOLUTIONS = {
-  'own-write': [WRITE, 'Alice: Read from F1'],
-  'back-in-time': [WRITE, 'Bob: Read from L', 'Bob: Read from F1'],
+  'own-write': [WRITE, 'Alice: Read from Follower'],
+  'back-in-time': [WRITE, 'Bob: Read from Leader', 'Bob: Read from Follower'],
   'one-waits': [WRITE, to('Write', 'L', 'F1'), to('Ack', 'F1', 'L'), 'Alice: Read from F2'],
   'all-wait': null,
   'lost-write': [WRITE, 'Crash L', ...elected('F1', 'F2')],

@@ -121,13 +121,14 @@ fn Playing(props: &Props) -> Html {
         }
     }
     let (headline, line) = session.caption();
+    let is_lost = mark.is_none() && session.is_kept();
     let (lamp, sign, state) = match (session.game().position().is_won, mark) {
         (true, _) => ("lamp broken lit", "✗", "Broken: "),
-        (_, None) if !session.is_kept() => ("lamp", "–", "To break: "),
+        (_, None) if !is_lost => ("lamp", "–", "To break: "),
         _ => ("lamp kept", "✓", "Kept: "),
     };
     html! {
-        <main class={classes!("puzzle", mark.map(|_| "solved"))} tabindex="-1" data-moves={played.to_string()}>
+        <main class={classes!("puzzle", mark.map(|_| "solved"), is_lost.then_some("lost-game"))} tabindex="-1" data-moves={played.to_string()}>
             if !stories::is_small() { { strip(level, &kept) } }
             <div class="task">
                 <div class="caption" role="status">
