@@ -8,6 +8,9 @@
 //! contains only the code that no other part refers to. So the first part must never call a panel directly: it draws
 //! [`Late`]. `cargo xtask test --only size` shows what is in which part.
 //!
+//! The first part reads no scenario: it has only [`controls::playground::opening`]. Every other run is opened once
+//! [`Later::Rest`] is loaded, because it may need any protocol.
+//!
 //! A later part starts only when the style sheets that `index.html` disables are there. The first part can't use those.
 //!
 //! Code in other crates that only later parts should contain is behind a [`replication::primitives::late::Late`].
@@ -26,7 +29,7 @@ use web_sys::KeyboardEvent;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps, Part, ToolbarRequest};
+use crate::app::context::{AppContext, Part, ToolbarRequest};
 use crate::app::flow::Flow;
 use crate::app::language;
 use crate::app::links;
@@ -168,6 +171,8 @@ pub struct Offered {
     draw: fn(&AppContext, &LateView) -> Html,
     /// Does what a key stands for. Returns whether it did something.
     act: fn(&AppContext, &KeyboardEvent) -> bool,
+    /// Opens the scenario in a text.
+    pub load: fn(&AppContext, &str),
     /// Changes a mode or a slider of the playground.
     pub grant: fn(&AppContext, ToolbarRequest),
     /// Starts the search for changes that would keep a promise.
@@ -188,6 +193,7 @@ pub struct Offered {
 const NOTHING: Offered = Offered {
     draw: |_, _| Html::default(),
     act: |_, _| false,
+    load: |_, _| {},
     grant: |_, _| {},
     find_fixes: |_, _| {},
     answer: |_, _| Err(JsValue::NULL),
@@ -208,6 +214,7 @@ fn rest() -> Result<Offered, Failure> {
     Ok(Offered {
         draw,
         act: watch::act_more,
+        load: AppContext::load,
         grant: AppContext::grant,
         ..NOTHING
     })
@@ -229,7 +236,7 @@ fn pages() -> Result<Offered, Failure> {
                 },
                 LateView::Page(Page::Glossary, back) => html! { <Glossary back={back.clone()}/> },
                 LateView::Page(Page::Limits, back) => html! { <Limits back={back.clone()}/> },
-                LateView::Page(Page::Write, _) => html! { <WriteWithRest {app}/> },
+                LateView::Page(Page::Write, _) => html! { <Write {app}/> },
                 LateView::Host => html! { <Host {app} part={Part::Player}/> },
                 // That page shares its own run.
                 LateView::Share if Page::asked() == Some(Page::Write) => Html::default(),
@@ -547,6 +554,8 @@ pub fn Late(props: &Props) -> Html {
 }
 
 /// A page or a dialog whose part loads when this is drawn. Once a page is loaded, the browser goes to it.
+///
+/// It also waits for the rest of the program, because it may change the run or open another one.
 #[component]
 pub fn Asked(props: &Props) -> Html {
     let part = match props.view {
@@ -558,6 +567,10 @@ pub fn Asked(props: &Props) -> Html {
     if let State::Unasked = state {
         part.fetch();
     }
+    let state = match use_part(Later::Rest) {
+        State::Here(_) => state,
+        not_here => not_here,
+    };
     let is_here = matches!(state, State::Here(_));
     let came_late = use_mut_ref(|| false);
     came_late.replace_with(|late| *late || !is_here);
@@ -576,15 +589,6 @@ pub fn Asked(props: &Props) -> Html {
         State::Here(part) => (part.draw)(&props.app, &props.view),
         _ if address.is_none() => Html::default(),
         _ => html! { <main><p class="notice" role="status">{ "Loading…" }</p></main> },
-    }
-}
-
-/// The editor, once the rest of the program is there. Its text may have any protocol.
-#[component]
-fn WriteWithRest(props: &AppProps) -> Html {
-    match use_part(Later::Rest) {
-        State::Here(_) => html! { <Write app={props.app.clone()}/> },
-        _ => Html::default(),
     }
 }
 

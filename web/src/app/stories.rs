@@ -152,9 +152,9 @@ pub fn open_named(app: &AppContext) {
 
 fn open(app: &AppContext, text: &str, fragment: String) {
     let (app, text) = (app.clone(), text.to_owned());
-    late::then(move || {
+    late::with(Later::Rest, move |rest| {
         if platform::fragment() == fragment {
-            app.load(&text);
+            (rest.load)(&app, &text);
             arrive(&app);
             if app.store().is_playground() && !platform::prefers_still() {
                 app.play();

@@ -6,6 +6,7 @@
 
 mod caption;
 mod cases;
+mod opening;
 mod rounds;
 mod setup;
 #[cfg(test)]
@@ -16,6 +17,7 @@ use replication::scenario::Scenario;
 
 pub use caption::caption;
 pub use cases::{BrokenRound, case};
+pub use opening::opening;
 pub use rounds::{has_room, next_round};
 pub use setup::{Mode, Parameter, Setup, without_extras};
 
@@ -41,9 +43,4 @@ pub fn start_of(scenario: &Scenario) -> SimTime {
         true => START,
         false => SimTime::ZERO,
     }
-}
-
-/// The first round.
-pub fn opening() -> Scenario {
-    Scenario::from_bytes(OPENING.as_bytes()).expect("the first round is valid")
 }

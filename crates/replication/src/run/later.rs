@@ -15,7 +15,7 @@ use crate::protocol::{Replica, single_leader};
 use crate::run::Run;
 use crate::run::session::Session;
 use crate::scenario::Scenario;
-use crate::scenario::read::{self, applications, pins, systems};
+use crate::scenario::read::pins;
 use crate::trace::Record;
 
 /// Opens a run of one protocol.
@@ -35,10 +35,7 @@ static LATER: Late<Later> = Late::new();
 
 /// The page calls this once all code is there. Without the feature `parts`, it makes no difference.
 pub fn arrive() {
-    read::arrive();
-    systems::arrive();
     single_leader::arrive();
-    applications::arrive();
     pins::arrive();
     application::arrive();
     LATER.set(Later {

@@ -115,11 +115,11 @@ test('the page plays on where nobody has stopped it, up to the broken promise', 
   await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
 });
 
-/** Lets the first part of the code load. The rest loads when the returned function is called. */
-async function deliverFirst(page, deliver) {
+/** Lets the code load, except for the files in `held`. Those load when the returned function is called. */
+async function deliverFirst(page, deliver, held = /\/(chunk|split)_\w+\.wasm$/) {
   let deliverRest;
   const delivery = new Promise((resolve) => { deliverRest = resolve; });
-  await page.route(/\/(chunk|split)_\w+\.wasm$/, async (route) => {
+  await page.route(held, async (route) => {
     await delivery;
     await route.continue();
   });
@@ -164,6 +164,23 @@ test('a menu that was opened before the later parts came stays open', { tag: '@o
   await expect(page.locator('.menu')).toBeVisible();
   await expect(page.locator('.lamp.lit')).toHaveCount(0);
   expect(await now_us(page)).toBe(limit_us);
+});
+
+test('a menu waits for the code of failovers, even if its own part came first', { tag: '@once' }, async ({ page }) => {
+  const deliverRest = await deliverFirst(page, await openWithoutCode(page), '**/split_rest.wasm');
+  await expect(page.locator('.still')).toHaveCount(0);
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await page.getByRole('slider', { name: 'Moment of the run' }).fill('500');
+  // The part with the menus also writes the address.
+  await expect(page).toHaveURL(/#playground\?/);
+
+  const leader = page.locator('.stage [data-place="n0"] .hit');
+  await leader.click();
+  await expect(leader).toHaveAttribute('aria-expanded', 'true');
+  await drawFrames(page);
+  await expect(page.locator('.menu')).toHaveCount(0);
+  deliverRest();
+  await expect(page.locator('.menu')).toBeVisible();
 });
 
 test.describe('where motion is reduced', () => {

@@ -1,7 +1,7 @@
 //! Reads what applications do: `after`, `read_policy`, `pool`, and a write of what a client `saw`.
 //!
 //! The types of clients and steps are closed, so these fields stay in the document. They are checked once, and the
-//! methods here read them again. The first part of the page has none of this code: see `run::later`.
+//! methods here read them again.
 
 use serde_json::Value as Json;
 
@@ -9,7 +9,6 @@ use super::reader::{At, Object, Read, ScenarioError, listed};
 use super::reads;
 use super::settings::known_key;
 use crate::primitives::ids::{ClientId, KeyId, OpId};
-use crate::primitives::late::Late;
 use crate::primitives::promise_id::PromiseId;
 use crate::scenario::fields::{self, objects};
 use crate::scenario::{
@@ -18,18 +17,6 @@ use crate::scenario::{
 };
 
 const ONE_LEADER: &str = "only with the kind single_leader";
-
-static FINISH: Late<fn(&mut Scenario) -> Read<()>> = Late::new();
-
-/// Call this once all code is there. Before that, these fields have no effect.
-pub(crate) fn arrive() {
-    FINISH.set(check_and_watch);
-}
-
-/// Checks these fields in a scenario whose other fields are valid.
-pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
-    FINISH.get(arrive).map_or(Ok(()), |finish| finish(scenario))
-}
 
 impl Scenario {
     /// The hand-over that a step waits for.
@@ -171,8 +158,10 @@ pub(super) fn op_field<'a>(scenario: &'a Scenario, op: OpId, name: &str) -> Opti
     entry_field(scenario, entry, name)
 }
 
+/// Checks these fields in a scenario whose other fields are valid.
+///
 /// Also names the promises about pools and refills in `watch`, unless the document has that field.
-fn check_and_watch(scenario: &mut Scenario) -> Read<()> {
+pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
     super::variants::check(scenario)?;
     let mut promises = Vec::new();
     for client in scenario.client_ids() {

@@ -4,7 +4,7 @@ use serde_json::Value as Json;
 
 use super::places::{self, Regions};
 use super::reader::{At, Object, Read, listed};
-use super::{declared, delays, reads};
+use super::{declared, delays, pins, reads};
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{NodeId, RegionId};
 use crate::scenario::fields::{self, KIND};
@@ -212,7 +212,7 @@ fn replicas(document: &Json, at: &At<'_>, nodes: u8, least: usize) -> Read<Vec<N
         follower => format!("F{follower}"),
     };
     let mut names: Vec<String> = (0..nodes).map(name).collect();
-    places::rename(document, &mut names);
+    pins::rename(document, &mut names);
     let choices = names.iter().map(String::as_str).zip((0..).map(NodeId));
     let choices: Vec<(&str, NodeId)> = choices.collect();
     let mut list = Vec::new();

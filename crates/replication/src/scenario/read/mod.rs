@@ -29,41 +29,16 @@ use serde_json::{Map, Value as Json};
 
 use super::fields::objects;
 use super::{
-    ClientPlan, Delivery, Expect, Goal, Limits, Names, Narration, NarrationEvent, ProtocolKind,
-    Scenario, Scripted, Settings, Structure, Versions,
+    Expect, Goal, Limits, Names, Narration, NarrationEvent, ProtocolKind, Scenario, Structure,
+    Versions,
 };
 use super::{limits, pointer};
-use crate::primitives::late::Late;
 use crate::primitives::names::Promise;
 use crate::primitives::time::SimTime;
 use clients::Mentioned;
 use reader::{At, Object, Read};
 
 use reader::ScenarioError;
-
-/// What was read before the script.
-type Before<'a> = (&'a Structure, &'a Settings, &'a [ClientPlan]);
-type ReadTimed = fn(
-    &Object<'_>,
-    &Json,
-    Before<'_>,
-    &mut Mentioned,
-    &Names,
-) -> Read<(Vec<Scripted>, Vec<Delivery>)>;
-
-static TIMED: Late<ReadTimed> = Late::new();
-
-/// Call this once all code is there. Before that, `script` and `deliveries` have no effect: the playground opens without.
-pub(crate) fn arrive() {
-    TIMED.set(
-        |root, document, (structure, settings, clients), mentioned, names| {
-            let script = script::read(
-                root, document, structure, settings, clients, mentioned, names,
-            )?;
-            Ok((script, deliveries::read(root, names)?))
-        },
-    );
-}
 
 pub(super) fn from_bytes(bytes: &[u8]) -> Read<Scenario> {
     spell_out_and_read(reader::parse(bytes)?)
@@ -74,9 +49,7 @@ pub(super) fn from_document(document: Json) -> Read<Scenario> {
 }
 
 fn spell_out_and_read(mut document: Json) -> Read<Scenario> {
-    if let Some(pins) = pins::hooks() {
-        (pins.spell_out)(&mut document)?;
-    }
+    pins::spell_out(&mut document)?;
     read(systems::spelled_out(document)?)
 }
 
@@ -210,10 +183,7 @@ fn read(document: Json) -> Read<Scenario> {
     let mut mentioned = Mentioned::new(&structure, &settings.paths);
     let (clients, region_by_client) = clients::read(&root, &regions.names, &mut mentioned)?;
     structure.region_by_client = region_by_client;
-    let pins = pins::hooks();
-    if let Some(pins) = pins {
-        (pins.mention)(&document, &mut mentioned)?;
-    }
+    pins::mention(&document, &mut mentioned)?;
     settings::by_key(
         &document,
         &root,
@@ -229,16 +199,16 @@ fn read(document: Json) -> Read<Scenario> {
         ..Names::default()
     };
     places::check_names(&root, &structure, &names)?;
-    let (script, deliveries) = match TIMED.get(arrive) {
-        Some(timed) => timed(
-            &root,
-            &document,
-            (&structure, &settings, &clients),
-            &mut mentioned,
-            &names,
-        )?,
-        None => Default::default(),
-    };
+    let script = script::read(
+        &root,
+        &document,
+        &structure,
+        &settings,
+        &clients,
+        &mut mentioned,
+        &names,
+    )?;
+    let deliveries = deliveries::read(&root, &names)?;
     let shown_as = shown_as::read(&root, &mentioned.keys)?;
     names.keys = mentioned.keys;
     names.texts = mentioned.texts.into_names();
@@ -271,9 +241,7 @@ fn read(document: Json) -> Read<Scenario> {
         document,
     };
     applications::finish(&mut scenario)?;
-    if let Some(pins) = pins {
-        (pins.finish)(&mut scenario)?;
-    }
+    pins::finish(&mut scenario)?;
     Ok(scenario)
 }
 

@@ -88,15 +88,8 @@ pub(crate) fn node_names(
     });
     let replicas = structure.replicas().map(name);
     let mut names: Vec<String> = replicas.chain(proxy).chain(managers).collect();
-    rename(document, &mut names[..usize::from(structure.nodes)]);
+    pins::rename(document, &mut names[..usize::from(structure.nodes)]);
     names
-}
-
-/// Replaces the usual names of replicas by those of the document.
-pub(crate) fn rename(document: &Json, names: &mut [String]) {
-    if let Some(pins) = pins::hooks() {
-        (pins.rename)(document, names);
-    }
 }
 
 /// Refuses names that could mean two places. Without regions, such a name is only refused if a script uses it: see

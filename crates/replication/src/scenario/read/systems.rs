@@ -7,25 +7,7 @@ use serde_json::{Value as Json, json};
 
 use super::network::PEER_MS;
 use super::reader::{self, At, Read, ScenarioError};
-use crate::primitives::late::Late;
 use crate::scenario::{fields, pointer};
-
-/// The code that `preset` needs. The first part of the page does not have it: see `run::later`.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Later {
-    spelled_out: fn(Json) -> Read<Json>,
-    put: fn(&mut Json, &str, Json) -> Read<()>,
-}
-
-static LATER: Late<Later> = Late::new();
-
-/// Call this once all code is there. Before that, a file's `preset` has no effect.
-pub(crate) fn arrive() {
-    LATER.set(Later {
-        spelled_out: with_its_settings,
-        put: put_system,
-    });
-}
 
 /// Where a document says how many replicas there are, unless it has regions.
 pub(crate) const NODES: &str = "/protocol/nodes";
@@ -64,14 +46,7 @@ pub(crate) fn systems() -> Vec<System> {
 }
 
 /// The document with the settings that its `preset` names. If the document has a field itself, that field stays.
-pub(crate) fn spelled_out(document: Json) -> Read<Json> {
-    match LATER.get(arrive) {
-        Some(later) if document.get("preset").is_some() => (later.spelled_out)(document),
-        _ => Ok(document),
-    }
-}
-
-fn with_its_settings(mut document: Json) -> Read<Json> {
+pub(crate) fn spelled_out(mut document: Json) -> Read<Json> {
     let root = At::root(&document).any_object("").ok();
     let Some(at) = root.and_then(|root| root.optional("preset")) else {
         return Ok(document);
@@ -117,18 +92,16 @@ fn with_its_settings(mut document: Json) -> Read<Json> {
 
 /// Puts a value into a document. At `/preset`, the value is the name of a system, and all its settings are put there.
 pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
-    if pointer == "/reads/policy"
-        && let Some(pins) = super::pins::hooks()
-    {
-        (pins.yield_to_policy)(document, &value);
+    if pointer == "/reads/policy" {
+        super::pins::yield_to_policy(document, &value);
     }
-    match LATER.get(arrive) {
-        Some(later) if pointer == "/preset" => (later.put)(document, pointer, value),
+    match pointer {
+        "/preset" => put_system(document, value),
         _ => pointer::put(document, pointer, value),
     }
 }
 
-fn put_system(document: &mut Json, _: &str, value: Json) -> Read<()> {
+fn put_system(document: &mut Json, value: Json) -> Read<()> {
     let holder = json!({ "preset": value });
     let system = named(&At::root(&holder).any_object("")?.at("preset"))?;
     let kind = document.pointer("/protocol/kind");

@@ -1,7 +1,5 @@
 //! Reads the options that turn a kind of replication into another protocol: `chain`, `causal_delivery` and
 //! `last_to_arrive`. They can't change within a run, and a chain has no use for many other fields.
-//!
-//! The first part of the page has none of these checks: see `run::later`.
 
 use serde_json::Value as Json;
 

@@ -8,7 +8,8 @@ use crate::scenario::read::applications::bare;
 use crate::scenario::read::clients::Mentioned;
 use crate::scenario::read::reader::{At, Read};
 
-pub(super) fn mention(document: &Json, mentioned: &mut Mentioned) -> Read<()> {
+/// Checks the first values, and numbers the keys, texts and items in them.
+pub(crate) fn mention(document: &Json, mentioned: &mut Mentioned) -> Read<()> {
     let Some(start) = document.get("start") else {
         return Ok(());
     };

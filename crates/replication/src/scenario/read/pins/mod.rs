@@ -1,7 +1,7 @@
 //! Reads what pins a figure: the names of replicas, first values, `ask`, `via`, `say`, and clients that coordinate.
 //!
 //! The released types can't hold these fields, so they stay in the document. They are checked once, and the methods of
-//! [`Scenario`] in this folder read them again. The first part of the page has none of this code: see `run::later`.
+//! [`Scenario`] in this folder read them again.
 
 mod first_values;
 mod names;
@@ -9,46 +9,31 @@ mod steps;
 
 use serde_json::Value as Json;
 
+pub(super) use first_values::mention;
+pub(super) use names::{rename, spell_out};
 pub(crate) use steps::Route;
+pub(super) use steps::yield_to_policy;
 pub use steps::{Cue, StepLine};
 
-use super::clients::Mentioned;
 use super::reader::{At, Read};
 use crate::primitives::ids::{NodeId, OpId, Place, Value};
 use crate::primitives::late::Late;
 use crate::scenario::{Intervention, Scenario, Versions, fields};
 
-/// The functions of this folder that the reader calls.
+/// What a run and its stage ask of these fields. The first part of the page does not have this code: see `run::later`.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Hooks {
-    /// Checks the names of replicas, and adds the fields that follow from them.
-    pub spell_out: fn(&mut Json) -> Read<()>,
-    /// Replaces the usual names of replicas by those of a document.
-    pub rename: fn(&Json, &mut [String]),
-    /// Checks the first values, and numbers the keys, texts and items in them.
-    pub mention: fn(&Json, &mut Mentioned) -> Read<()>,
     pub first_values: fn(&Scenario) -> Vec<Value>,
     step_lines: fn(&Scenario) -> Vec<StepLine<'_>>,
-    remove_step_lines: fn(&mut Json),
-    /// Call this before a document gets this policy for its reads.
-    pub yield_to_policy: fn(&mut Json, &Json),
-    /// Checks the rest, in a scenario whose other fields are valid.
-    pub finish: fn(&mut Scenario) -> Read<()>,
 }
 
 static HOOKS: Late<Hooks> = Late::new();
 
-/// Call this once all code is there. Before that, these fields have no effect.
+/// Call this once all code is there. Before that, a scenario has no first values and no lines in `say`.
 pub(crate) fn arrive() {
     HOOKS.set(Hooks {
-        spell_out: names::spell_out,
-        rename: names::rename,
-        mention: first_values::mention,
         first_values: first_values::by_key,
         step_lines: steps::lines,
-        remove_step_lines: steps::remove_lines,
-        yield_to_policy: steps::yield_to_policy,
-        finish,
     });
 }
 
@@ -91,13 +76,12 @@ impl Scenario {
 
     /// Sets each `say` to `null`. All entries of the script stay, so the run is the same.
     pub fn remove_step_lines(&mut self) {
-        if let Some(hooks) = hooks() {
-            (hooks.remove_step_lines)(&mut self.document);
-        }
+        steps::remove_lines(&mut self.document);
     }
 }
 
-fn finish(scenario: &mut Scenario) -> Read<()> {
+/// Checks the rest, in a scenario whose other fields are valid.
+pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
     names::check_against_others(scenario)?;
     check_sets(scenario)?;
     if scenario.clients_coordinate() && scenario.structure.versions == Versions::Dotted {

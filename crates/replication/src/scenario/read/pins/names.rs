@@ -17,7 +17,7 @@ const RESERVED: [&str; 6] = [
 
 /// Checks the names. Unless the document has regions, there are as many replicas as names, and each of many leaders gets
 /// a region of its name.
-pub(super) fn spell_out(document: &mut Json) -> Read<()> {
+pub(crate) fn spell_out(document: &mut Json) -> Read<()> {
     let Some(at) = fields::NAMES.place(document) else {
         return Ok(());
     };
@@ -48,8 +48,9 @@ pub(super) fn spell_out(document: &mut Json) -> Read<()> {
     Ok(())
 }
 
-/// `names` are the usual names of the replicas. A replica beyond the document's list keeps its own, if that is free.
-pub(super) fn rename(document: &Json, names: &mut [String]) {
+/// Replaces the usual `names` of the replicas by the document's. A replica beyond the document's list keeps its own,
+/// if that is free.
+pub(crate) fn rename(document: &Json, names: &mut [String]) {
     let given = fields::NAMES.written(document).and_then(Json::as_array);
     let Some(given) = given else { return };
     let mut taken: Vec<String> = (given.iter())

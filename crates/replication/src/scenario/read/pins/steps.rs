@@ -94,8 +94,10 @@ pub(super) fn remove_lines(document: &mut Json) {
     edit_all(document, |entry| drop(entry.get_mut("say").map(Json::take)));
 }
 
+/// Call this before a document gets this policy for its reads.
+///
 /// With leaders, `ask` stands in for the policy. If it stayed, no other policy could cure a figure.
-pub(super) fn yield_to_policy(document: &mut Json, policy: &Json) {
+pub(crate) fn yield_to_policy(document: &mut Json, policy: &Json) {
     if document["protocol"]["kind"] != "leaderless" && document["reads"]["policy"] != *policy {
         edit_all(document, |entry| drop(entry.shift_remove("ask")));
     }
