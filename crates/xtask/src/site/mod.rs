@@ -41,7 +41,7 @@ pub enum Until {
 /// The limits are today's sizes with a little room. If one has to rise, `docs/adr/0004-the-size-of-the-page.md` says why.
 pub const BUDGET: [(Until, &str, usize); 4] = [
     (Until::Seen, "until it is seen", 17_800),
-    (Until::Played, "until it can be played", 392_500),
+    (Until::Played, "until it can be played", 345_500),
     (Until::Whole, "the whole page", 1_075_000),
     (Until::Asked, "with what is asked for", 2_080_000),
 ];
