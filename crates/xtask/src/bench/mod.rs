@@ -7,6 +7,7 @@ mod explore;
 mod histories;
 mod page;
 mod playground;
+mod puzzles;
 mod size;
 mod survey;
 mod typing;
@@ -56,6 +57,7 @@ const GROUPS: &[(&str, Measure)] = &[
     ("the playground: sliders", playground::sliders),
     ("the playground: an hour", playground::hour),
     ("the editor: typing", typing::rows),
+    ("puzzles", puzzles::rows),
 ];
 
 /// Builds the site, measures and prints the table. With words in `only`, it measures the groups that have one in their name.
