@@ -21,6 +21,10 @@ export interface ReplicaScopeEvents {
     seeds: number;
     reached: boolean | null;
     promises: Record<string, { tested: number; broken: number }>;
+    /** What was tried, by JSON pointer: the story's knobs, and all else that differs from the story. */
+    settings: Record<string, unknown>;
+    /** The JSON pointers of what differs although the exercise has locked it. Then `reached` is `false`. */
+    locked: string[];
   }>;
   /** Something could not be done, or no figure answers. */
   'replica-error': CustomEvent<{ text: string }>;

@@ -104,14 +104,31 @@
     });
   }
 
+  /** A line of the text form that says what there is. */
+  const SETUP = /^(title|story|start|set|leader(s|less)?|(one|single|many|multi)[ -]leaders?|primary|chain)\s/i;
+
+  /** A line of the text form in which a client does something. */
+  const OPERATION = /\s((writes?|sets|puts)\s([^=]+=|\S+\s+(in)?to\s)|(adds?|inserts|removes?|subtracts|asks)\s.+\s(to|into|from|for)\s|(reads?|deletes?)\s+\S+(,|\s+(from|asking|via|at|gets?|sees|returns|and|->|→)\s|\s*$))/i;
+
   /**
-   * The scenario that is written in an element, without the indent of the HTML. A link or a single line of words is none: that
-   * is for pages without this script.
+   * Whether a text is meant as a scenario, and not as words for pages without this script. The text form has a line that says
+   * what there is and one with a client, and it begins with one of them or with its version.
+   * @param {string} text
+   */
+  function isScenario(text) {
+    const lines = text.split('\n').map((line) => line.trim()).filter((line) => !/^(#|\/\/|$)/.test(line));
+    if (/^(\{|\/\*|version \d+\s*(#|$))/i.test(lines[0] ?? '')) return true;
+    const kinds = [SETUP, OPERATION];
+    return lines.length > 1 && kinds.some((kind) => kind.test(lines[0])) && kinds.every((kind) => lines.some((line) => kind.test(line)));
+  }
+
+  /**
+   * The scenario that is written in an element, without the indent of the HTML; nothing if the element has other content.
    * @param {Element} element
    */
   function textInside(element) {
     const text = element.querySelector('a, img') ? '' : element.textContent;
-    if (!/\S\s*\n\s*\S|^\s*\{/.test(text)) return '';
+    if (!isScenario(text)) return '';
     const lines = text.replace(/^\s*\n/, '').trimEnd().split('\n');
     const indent = lines.reduce((least, line) => (line.trim() ? Math.min(least, line.search(/\S/)) : least), Infinity);
     return lines.map((line) => line.slice(indent)).join('\n');

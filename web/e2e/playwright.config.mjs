@@ -17,8 +17,9 @@ export default defineConfig({
   testDir: 'tests',
   fullyParallel: true,
   forbidOnly: !!process.env.CI,
-  // Some tests still have rare races. `cargo xtask test` names those that needed a second try: mend them.
+  // A second try only tells a race from a lasting fault. Both fail the run.
   retries: 1,
+  failOnFlakyTests: true,
   workers: 2,
   // Tests wait for states. These limits only end a test whose state never comes, so they allow for a very busy machine.
   timeout: 180_000,

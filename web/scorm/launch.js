@@ -13,7 +13,9 @@ function report(result, saved) {
 
 if (content === 'exercise') {
   addEventListener('replica-result', (event) => {
-    const { reached } = /** @type {CustomEvent} */ (event).detail;
+    const { reached, settings } = /** @type {CustomEvent} */ (event).detail;
+    const tried = Object.entries(settings).map(([pointer, value]) => `${pointer}=${JSON.stringify(value)}`);
+    session?.noteTry(tried.join(' '), reached);
     report({ score: reached ? 100 : 0, isComplete: reached, hasPassed: reached });
   });
 }

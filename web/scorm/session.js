@@ -13,6 +13,9 @@ const completion = ({ isComplete }) => (isComplete ? 'completed' : 'incomplete')
 /** @param {Result} result */
 const success = ({ hasPassed }) => (hasPassed ? 'passed' : 'failed');
 
+/** How many characters of a response a platform must be able to keep. */
+const RESPONSE_MAX = 250;
+
 /** What the two versions call the same things. */
 const VERSIONS = {
   '1.2': {
@@ -21,6 +24,8 @@ const VERSIONS = {
     finish: 'Finish',
     core: 'cmi.core',
     status: 'cmi.core.lesson_status',
+    response: 'student_response',
+    wrong: 'wrong',
     /** @param {Result} result */
     fields: (result) => ({ 'cmi.core.lesson_status': result.hasPassed === undefined ? completion(result) : success(result) }),
     /** @param {number} seconds */
@@ -32,6 +37,8 @@ const VERSIONS = {
     finish: 'Terminate',
     core: 'cmi',
     status: 'cmi.completion_status',
+    response: 'learner_response',
+    wrong: 'incorrect',
     /** @param {Result} result */
     fields: (result) => ({
       'cmi.score.scaled': result.score / 100,
@@ -65,7 +72,7 @@ function findApi(name) {
  * @param {string} version
  */
 export function begin(version) {
-  const { api: name, prefix, finish, core, status, fields, time } = VERSIONS[version];
+  const { api: name, prefix, finish, core, status, response, wrong, fields, time } = VERSIONS[version];
   const api = findApi(name);
   const does = (verb, ...given) => String(api[prefix + verb](...given)) === 'true';
   if (!api || !does('Initialize', '')) return undefined;
@@ -88,6 +95,18 @@ export function begin(version) {
   return {
     /** What an earlier visit has left. */
     saved: () => get('cmi.suspend_data'),
+
+    /**
+     * Adds a try to the platform's list of interactions, which the next report commits. Not every platform has that list.
+     * @param {string} tried
+     * @param {boolean} isRight
+     */
+    noteTry(tried, isRight) {
+      const count = Number.parseInt(get('cmi.interactions._count'), 10);
+      if (Number.isNaN(count)) return;
+      const values = { id: `try-${count + 1}`, type: 'fill-in', [response]: tried.slice(0, RESPONSE_MAX), result: isRight ? 'correct' : wrong };
+      for (const [field, value] of Object.entries(values)) does('SetValue', `cmi.interactions.${count}.${field}`, value);
+    },
 
     /**
      * Reports a result, and returns whether the platform has taken it. A later try never makes it worse.

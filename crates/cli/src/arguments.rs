@@ -61,8 +61,8 @@ pub enum Command {
     Run(RunArguments),
     /// Compare the verdicts of scenarios with what they expect
     ///
-    /// Each scenario runs under its own seed. If it is an exercise, its answer must reach its goal. The exit code is 1 if
-    /// a scenario fails.
+    /// Each scenario runs under its own seed. If it is an exercise, its answer must reach its goal. Without an answer, a
+    /// solution is looked for among the open settings, and printed. The exit code is 1 if a scenario fails.
     Check {
         #[arg(value_name = "FILE", required = true, help = FILES, value_hint = FilePath)]
         files: Vec<OsString>,

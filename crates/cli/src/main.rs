@@ -8,6 +8,7 @@ mod arguments;
 mod excerpt;
 mod explore;
 mod fixes;
+mod goal;
 mod history;
 mod lag;
 mod lookahead;
@@ -29,7 +30,6 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use exports::Format;
-use replication::fixes::{Attempt, AttemptOutcome as Attempted};
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::limits::FILE_BYTES;
@@ -236,14 +236,18 @@ fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
         let scenario = Audience::People.scenario(scenario);
         let run = run_to_the_end(&scenario.map_err(|error| vec![error])?, seed);
         let mut unmet = unmet(run.as_ref());
-        unmet.extend(goal_missed(run.scenario()));
+        let solution = goal::check(run.scenario()).unwrap_or_else(|why| {
+            unmet.push(why);
+            None
+        });
+        let solved = solution.map_or(String::new(), |it| format!(" (solved by {it})"));
         let stopped = run.ended().and_then(|(end, _)| report::limit(end));
         let stopped = stopped.map_or(String::new(), |limit| {
             format!(" (stopped early at {limit})")
         });
         if unmet.is_empty() {
             outcome.print.styled(GOOD, "passed");
-            writeln!(outcome.print, " {file}{stopped}");
+            writeln!(outcome.print, " {file}{stopped}{solved}");
         } else {
             failed += 1;
             outcome.print.styled(BAD, "FAILED");
@@ -254,34 +258,6 @@ fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
     writeln!(outcome.print, "{passed} passed, {failed} failed");
     outcome.exit = if failed == 0 { 0 } else { UNMET };
     Ok(outcome)
-}
-
-/// What is wrong with a scenario's goal: visitors can't reach it, or it is reached from the start.
-fn goal_missed(scenario: &Arc<Scenario>) -> Option<String> {
-    let goal = scenario.goal.as_ref()?;
-    if Attempt::new(scenario, None).finish() == Some(Attempted::Reached) {
-        return Some("the goal is reached before anything is changed".to_owned());
-    }
-    let answered = match scenario.with_throughout(&goal.answer) {
-        Ok(answered) => Arc::new(answered),
-        Err(error) => return Some(format!("/goal/answer does not fit: {error}")),
-    };
-    let seeds = goal.seeds;
-    let mut attempt = Attempt::new(&answered, None);
-    attempt.run_all();
-    if let Some(why) = attempt.refutation() {
-        return Some(format!("/goal/answer does not reach the goal: {why}"));
-    }
-    let why = match attempt.outcome()? {
-        Attempted::Reached => return None,
-        Attempted::Broken { promise, runs, .. } => {
-            format!("{} is broken in {runs} of {seeds} runs", promise.name())
-        }
-        Attempted::Untested(promise) => format!("no run tests {}", promise.name()),
-        Attempted::Stale { reads, .. } => format!("{reads} reads are stale in {seeds} runs"),
-        Attempted::CouldBeLower(pointer) => format!("{pointer} could be lower"),
-    };
-    Some(format!("/goal/answer does not reach the goal: {why}"))
 }
 
 fn run_to_the_end(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {

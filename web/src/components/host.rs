@@ -6,6 +6,7 @@ use controls::knobs::KnobChange;
 use controls::links::address::Address;
 use controls::links::host::{HostEvent, HostRequest, HostState, MAX, read};
 use controls::searches::fixes::Job;
+use controls::writing::story_of;
 use gloo_timers::callback::Timeout;
 use js_sys::{JSON, Object};
 use replication::fixes::Attempt;
@@ -115,7 +116,7 @@ fn grant(app: &AppContext, attempt: &Runner<Attempt>, request: HostRequest) -> R
         HostRequest::Theme(theme) => links::follow_theme(theme),
         HostRequest::Run(seeds) => {
             let scenario = &app.store().scenario;
-            let work = Attempt::new(scenario, seeds);
+            let work = Attempt::at(&story_of(app.store()), scenario, seeds);
             attempt.start(Job::new(scenario, 0, work));
         }
     }

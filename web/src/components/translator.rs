@@ -26,7 +26,7 @@ thread_local! {
     static STORY: RefCell<Option<Arc<Scenario>>> = const { RefCell::new(None) };
 }
 
-/// Keeps the page in the language that is wanted. It draws only the error of a bad catalogue.
+/// Keeps the page in the language that is wanted. It draws only the error of a bad or missing catalogue.
 #[component]
 pub fn Translator(props: &AppProps) -> Html {
     let app = &props.app;
@@ -76,18 +76,23 @@ pub fn Translator(props: &AppProps) -> Html {
     }
 }
 
-/// Reads the first of these catalogues that the site has. It is no error if it has none.
+/// Reads the first of these catalogues that the site has. There is at least one name.
 fn find(mut names: Vec<String>, heard: Callback<Result<Option<Catalogue>, String>>) {
-    if names.last().is_none_or(|name| name == ENGLISH) {
+    if names.last().is_some_and(|name| name == ENGLISH) {
         return heard.emit(Ok(None));
     }
     let path = format!("languages/{}.json", names.remove(0));
     let file = path.clone();
-    let read = Callback::from(move |text: Option<String>| match text {
+    let read = Callback::from(move |text: Option<String>| {
+        match text {
+        None if names.is_empty() => heard.emit(Err(format!(
+            "The page stays English, because {path} did not load. Check that the site has this language, and your connection."
+        ))),
         None => find(names.clone(), heard.clone()),
         Some(text) => heard.emit(Catalogue::read(&text).map(Some).map_err(|why| {
             format!("The page stays English, because {path} can’t be used: {why}.")
         })),
+    }
     });
     platform::read_file(&file, read);
 }

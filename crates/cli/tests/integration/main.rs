@@ -4,6 +4,7 @@ mod command_line;
 mod common;
 mod explore;
 mod fixes;
+mod goal;
 mod history;
 mod judged_history;
 mod lag;

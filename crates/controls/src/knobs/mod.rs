@@ -10,6 +10,7 @@ mod done;
 mod entrance;
 mod failover;
 mod leaderless;
+mod locked;
 mod many_leaders;
 mod network;
 mod parts;
@@ -20,9 +21,10 @@ mod stream;
 
 use replication::scenario::ProtocolKind;
 
+pub use locked::with_locks;
 pub use parts::{
-    Board, Choice, ChoiceOptions, Knob, KnobChange, List, ListEntry, NoteKind, Slider, SliderStop,
-    Switch, Words,
+    Board, Choice, ChoiceOptions, Knob, KnobChange, List, ListEntry, Locked, NoteKind, Slider,
+    SliderStop, Switch, Words,
 };
 
 /// Where writes enter: the first knob, since all the others depend on it.

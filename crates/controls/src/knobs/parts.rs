@@ -55,6 +55,8 @@ pub enum Knob {
     Switch(Switch),
     /// A choice from a list.
     List(List),
+    /// A setting that an exercise has locked.
+    Locked(Locked),
     /// A sentence about the knobs beside it.
     Words(Words),
     /// The source of some numbers: a few words, then a link.
@@ -190,6 +192,19 @@ pub struct ListEntry {
     pub words: String,
     /// The change if it is chosen; `None` if the entry only shows the value in the scenario's own text.
     pub change: Option<KnobChange>,
+}
+
+/// A setting that an exercise has locked.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Locked {
+    /// Its id in the page, which no other knob has.
+    pub id: String,
+    /// Its name for visitors.
+    pub name: String,
+    /// Its value, in words.
+    pub value: String,
+    /// The knobs that belong to that value.
+    pub more: Vec<Knob>,
 }
 
 /// A sentence about the knobs beside it.

@@ -151,6 +151,8 @@ pub enum HostEvent {
         seeds: usize,
         reached: Option<bool>,
         promises: ByPromise<RunCounts>,
+        settings: Json,
+        locked: Vec<String>,
     },
     Picture {
         svg: String,
@@ -184,13 +186,18 @@ pub struct RunCounts {
 }
 
 impl HostEvent {
-    /// The result of many runs, and whether the goal is reached, if there is one.
+    /// The result of many runs, their settings, and whether the goal is reached, if there is one.
     pub fn result(attempt: &Attempt) -> Self {
         let sample = attempt.sample();
-        let outcome = attempt.outcome();
+        let (outcome, locked) = (attempt.outcome(), attempt.locked().to_vec());
         HostEvent::Result {
             seeds: sample.len(),
-            reached: outcome.map(|outcome| outcome == AttemptOutcome::Reached),
+            reached: match locked.is_empty() {
+                true => outcome.map(|outcome| outcome == AttemptOutcome::Reached),
+                false => Some(false),
+            },
+            settings: Json::Object(attempt.settings().iter().cloned().collect()),
+            locked,
             promises: ByPromise::new(|promise| RunCounts {
                 tested: sample
                     .standings(promise)

@@ -1,14 +1,23 @@
 //! An exercise in words: the goal of a scenario, and the result of an attempt.
 
-use replication::fixes::{Attempt, AttemptOutcome};
+use replication::fixes::{Attempt, AttemptOutcome, Locks};
 use replication::promise::Promise;
-use replication::scenario::Goal;
+use replication::scenario::{Goal, Scenario};
 use scene::quantity::listed;
 
 use crate::knobs::{self, Board, Knob, KnobChange};
 
 /// What a stale read misses.
 const A_DONE_WRITE: &str = "a write that was already “done”";
+
+/// What is said of a run that differs from the exercise in a locked place.
+pub const LOCKED: &str =
+    "This run does not count, because it changes something that the exercise has locked.";
+
+/// Whether a scenario differs from the exercise in a locked place.
+pub fn breaks_a_lock(exercise: &Scenario, scenario: &Scenario) -> bool {
+    Locks::of(exercise).is_some_and(|locks| !locks.changed(exercise, scenario).is_empty())
+}
 
 /// What the exercise asks the visitor to do.
 pub fn task(goal: &Goal, board: &Board) -> String {
@@ -44,6 +53,9 @@ pub fn task(goal: &Goal, board: &Board) -> String {
 
 /// The result of an attempt; empty while it runs.
 pub fn said(attempt: &Attempt, board: &Board) -> String {
+    if !attempt.locked().is_empty() {
+        return LOCKED.to_owned();
+    }
     let seeds = attempt.sample().len();
     if let Some(why) = attempt.refutation() {
         return format!("Not yet: {seeds} runs can go well by luck, but {why}.");
@@ -132,8 +144,8 @@ fn name(board: &Board, pointer: &str) -> String {
 mod tests {
     use std::sync::Arc;
 
+    use replication::fixes::solve;
     use replication::run;
-    use replication::scenario::Scenario;
     use serde_json::{Value as Json, json};
 
     use super::*;
@@ -179,9 +191,9 @@ mod tests {
         });
         let mut seen = 0;
         for (name, scenario, goal) in exercises {
-            let answer = goal.answer.iter();
-            let answer = answer.map(|(place, value)| (place.as_str(), value.clone()));
-            let solved: Arc<Scenario> = Arc::new(scenario.with_all(answer).unwrap());
+            assert_eq!(goal.answer, [], "students could read the answer of {name}");
+            let answer = solve(&scenario).unwrap();
+            let solved: Arc<Scenario> = Arc::new(scenario.with_throughout(&answer).unwrap());
             for seed in 0..u64::from(goal.seeds) {
                 let mut run = run::open(Arc::clone(&solved), seed);
                 run.seek(solved.limits.time);

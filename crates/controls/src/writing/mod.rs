@@ -19,6 +19,7 @@ pub use text_form::{EXAMPLE, EXTENSION, is_text_form};
 use crate::editing::lints;
 use crate::playback::violations::moment_of;
 use crate::playback::watched::Watched;
+use crate::store::PageState;
 
 /// What is wrong with a text, or may be wrong.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,6 +41,11 @@ pub fn read(text: &str) -> Result<Scenario, String> {
         true => (text_form::read(text).map(|figure| figure.scenario)).map_err(|e| e.to_string()),
         false => Scenario::from_typed(text.as_bytes()).map_err(|error| error.to_string()),
     }
+}
+
+/// The open story as its author wrote it, without the changes of an address or of the visitor.
+pub fn story_of(store: &PageState) -> Arc<Scenario> {
+    read(&store.written).map_or_else(|_| Arc::clone(&store.scenario), Arc::new)
 }
 
 /// Whether a text is laid out for people. The page packs JSON into an address on one line, which nobody can read.

@@ -51,7 +51,7 @@ mod variants;
 mod verdict;
 
 pub use crate::compat::fixes::*;
-pub use attempt::{Attempt, AttemptOutcome, from_the_start};
+pub use attempt::{Attempt, AttemptOutcome, Locks, Unsolved, differences, from_the_start, solve};
 pub use compare::{Comparison, FixEffect, compare, compare_for, price_changes};
 pub use retimed::Retimed;
 pub use sample::{Sample, sample};

@@ -2,7 +2,8 @@
 //!
 //! The goal's own runs come first. If none of them misses it, that may be luck. Then the quorum rule decides, if it
 //! can. Otherwise more runs look for a failure: with other seeds, and then with more jitter, which makes rare delays
-//! common. A failure with more jitter counts only if the exercise's own answer does not fail there.
+//! common. A failure with more jitter counts only if a rival does not fail there: the exercise's own answer or, without
+//! one, other values of the settings that it asks for.
 
 use std::fmt;
 use std::sync::Arc;
@@ -10,6 +11,7 @@ use std::sync::Arc;
 use serde_json::json;
 
 use super::attempt::AttemptOutcome;
+use super::attempt::open::{self, Changes, OpenSettings};
 use super::overlap::{self, Gap};
 use super::sample::Sample;
 use super::search::Task;
@@ -21,6 +23,8 @@ use crate::scenario::{Goal, Scenario, limits};
 const MORE: (u64, u64) = (2_000, 4_000_000);
 /// The same for the runs with more jitter.
 const ROUGH: (u64, u64) = (500, 1_000_000);
+/// The most rivals of a scenario that fails with more jitter.
+const RIVALS: usize = 200;
 
 /// What shows that a goal is missed, if it is not the goal's own runs.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -57,8 +61,7 @@ pub(super) struct Verdict {
     own: Runs,
     /// Those runs and the further ones. It starts when the goal's own runs are complete.
     more: Runs,
-    /// With more jitter: the scenario, and the same with the exercise's answer.
-    rough: Option<(f64, [Runs; 2])>,
+    rough: Option<Rough>,
     gap: Option<Gap>,
     is_proven: bool,
     /// Whether somebody will look at its runs. If not, it stops at the first failure.
@@ -72,12 +75,23 @@ struct Runs {
     limit: (u64, u64),
 }
 
+/// The runs with more jitter.
+struct Rough {
+    jitter: f64,
+    own: Runs,
+    /// Once those have failed: the first rival that has not failed so far.
+    rival: Option<Runs>,
+    /// The changes that make the further rivals.
+    rivals: std::vec::IntoIter<Changes>,
+}
+
 /// Which runs of a verdict.
 #[derive(Clone, Copy)]
 enum Stage {
     Own,
     More,
-    Rough(usize),
+    Rough,
+    Rival,
 }
 
 impl Verdict {
@@ -110,7 +124,7 @@ impl Verdict {
         let rough = self
             .rough
             .as_ref()
-            .map_or(0, |(_, runs)| runs[0].sample.len());
+            .map_or(0, |rough| rough.own.sample.len());
         match self.stage() {
             Some(_) => (
                 self.own.sample.len().max(self.more.sample.len()) + rough,
@@ -125,7 +139,8 @@ impl Verdict {
         let runs = match self.stage()? {
             Stage::Own => &self.own,
             Stage::More => &self.more,
-            Stage::Rough(which) => &self.rough.as_ref()?.1[which],
+            Stage::Rough => &self.rough.as_ref()?.own,
+            Stage::Rival => self.rough.as_ref()?.rival.as_ref()?,
         };
         Some(Task {
             scenario: Arc::clone(&runs.scenario),
@@ -144,9 +159,34 @@ impl Verdict {
                 }
             }
             (Some(Stage::More), _) => self.more.sample.append(sample),
-            (Some(Stage::Rough(which)), Some((_, runs))) => runs[which].sample.append(sample),
+            (Some(Stage::Rough), Some(rough)) => rough.own.sample.append(sample),
+            (
+                Some(Stage::Rival),
+                Some(Rough {
+                    rival: Some(rival), ..
+                }),
+            ) => rival.sample.append(sample),
             _ => {}
         }
+        if self.needs_a_rival()
+            && let Some(rough) = &mut self.rough
+        {
+            rough.rival = rough.rivals.find_map(|mut changes| {
+                let rival = open::changed(&self.own.scenario, &mut changes)?;
+                with_jitter(&rival, rough.jitter)
+            });
+        }
+    }
+
+    /// Whether the scenario has failed with more jitter, and no rival is left that may do better.
+    fn needs_a_rival(&self) -> bool {
+        let is_out = |rival: &Runs| {
+            self.failure(rival).is_some()
+                || (rival.next_seeds() == 0 && self.untested(rival).is_some())
+        };
+        self.rough.as_ref().is_some_and(|rough| {
+            self.failure(&rough.own).is_some() && rough.rival.as_ref().is_none_or(is_out)
+        })
     }
 
     fn stage(&self) -> Option<Stage> {
@@ -163,11 +203,10 @@ impl Verdict {
         if self.more.next_seeds() > 0 {
             return Some(Stage::More);
         }
-        let (_, [rough, answered]) = self.rough.as_ref().filter(|_| self.gap.is_none())?;
-        match self.failure(rough) {
-            None => (rough.next_seeds() > 0).then_some(Stage::Rough(0)),
-            Some(_) => (answered.next_seeds() > 0 && self.failure(answered).is_none())
-                .then_some(Stage::Rough(1)),
+        let rough = self.rough.as_ref().filter(|_| self.gap.is_none())?;
+        match self.failure(&rough.own) {
+            None => (rough.own.next_seeds() > 0).then_some(Stage::Rough),
+            Some(_) => (rough.rival.as_ref()?.next_seeds() > 0).then_some(Stage::Rival),
         }
     }
 
@@ -202,14 +241,12 @@ impl Verdict {
         if let Some(failure) = failure {
             return Some((failure, more_runs));
         }
-        if let Some(promise) = self.untested() {
+        if let Some(promise) = self.untested(&self.more) {
             return Some((AttemptOutcome::Untested(promise), None));
         }
-        let (jitter, [rough, answered]) = self.rough.as_ref()?;
-        let failure = self
-            .failure(rough)
-            .filter(|_| self.failure(answered).is_none())?;
-        Some((failure, Some(Refutation::MoreJitter { jitter: *jitter })))
+        let rough = self.rough.as_ref().filter(|rough| rough.rival.is_some())?;
+        let (failure, jitter) = (self.failure(&rough.own)?, rough.jitter);
+        Some((failure, Some(Refutation::MoreJitter { jitter })))
     }
 
     fn stale_allowed(&self) -> u32 {
@@ -248,10 +285,10 @@ impl Verdict {
 
     /// A promise of the goal that no run tests. If no read or no write succeeds, no read is stale either, and that
     /// counts as an untested [`Promise::Linearizable`].
-    fn untested(&self) -> Option<Promise> {
-        let (goal, sample) = (self.goal.as_ref()?, &self.more.sample);
+    fn untested(&self, runs: &Runs) -> Option<Promise> {
+        let (goal, sample) = (self.goal.as_ref()?, &runs.sample);
         let is_untested = |promise: &Promise| !sample.standings(*promise).any(|(tested, _)| tested);
-        let price = sample.price(&self.more.scenario);
+        let price = sample.price(&runs.scenario);
         let is_idle = goal.stale_reads.is_some() && (price.reads.ok == 0 || price.writes.ok == 0);
         let untested = goal.keep.iter().copied().find(is_untested);
         untested.or(is_idle.then_some(Promise::Linearizable))
@@ -278,20 +315,31 @@ impl Runs {
     }
 }
 
-/// The scenario and its answer with the square of the jitter. The delays can be the same as before, but the rare ones
-/// come often. `None` if delays never vary, if the goal allows some stale reads, or if there is no answer to compare with.
-fn rough(scenario: &Scenario, goal: &Goal) -> Option<(f64, [Runs; 2])> {
+/// The scenario with the square of the jitter. The delays can be the same as before, but the rare ones come often.
+/// `None` if delays never vary, if the goal allows some stale reads, or if there is no rival to compare with.
+fn rough(scenario: &Scenario, goal: &Goal) -> Option<Rough> {
     let Delay::LogNormal { p99_over_p50, .. } = scenario.settings.network.replication else {
         return None;
     };
     let jitter = (p99_over_p50 * p99_over_p50).min(*limits::JITTER.end());
-    if jitter <= p99_over_p50 || goal.stale_reads > Some(0) || goal.answer.is_empty() {
+    let rivals = match goal.answer.is_empty() {
+        true => OpenSettings::named(scenario).ways(RIVALS),
+        false => vec![goal.answer.clone()],
+    };
+    if jitter <= p99_over_p50 || goal.stale_reads > Some(0) || rivals.is_empty() {
         return None;
     }
-    let jittered = |of: &Scenario| of.with("/network/jitter", json!(jitter)).ok();
-    let answered = scenario.with_throughout(&goal.answer).ok()?;
-    let both = [jittered(scenario)?, jittered(&answered)?];
-    Some((jitter, both.map(|of| Runs::of(Arc::new(of), ROUGH))))
+    Some(Rough {
+        jitter,
+        own: with_jitter(scenario, jitter)?,
+        rival: None,
+        rivals: rivals.into_iter(),
+    })
+}
+
+fn with_jitter(scenario: &Scenario, jitter: f64) -> Option<Runs> {
+    let scenario = scenario.with("/network/jitter", json!(jitter)).ok()?;
+    Some(Runs::of(Arc::new(scenario), ROUGH))
 }
 
 /// Why the settings do not reach the goal, as a clause: "it fails if delays vary more".

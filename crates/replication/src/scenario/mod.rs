@@ -15,7 +15,7 @@ pub mod fields;
 pub mod limits;
 mod measured;
 pub mod pg_stat_replication;
-mod pointer;
+pub mod pointer;
 pub mod presets;
 pub(crate) mod read;
 #[cfg(test)]

@@ -8,7 +8,7 @@ use super::limits;
 use super::read::reader::{Read, ScenarioError};
 
 /// A field's name as it stands in a pointer.
-pub(super) fn escaped(name: &str) -> Cow<'_, str> {
+pub(crate) fn escaped(name: &str) -> Cow<'_, str> {
     match name.contains(['~', '/']) {
         true => name.replace('~', "~0").replace('/', "~1").into(),
         false => name.into(),
@@ -39,7 +39,10 @@ fn names(pointer: &str) -> Read<Vec<String>> {
 }
 
 /// Replaces the value at the pointer, or adds it. Objects on the way that are missing are added too.
-pub(super) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
+///
+/// # Errors
+/// If the pointer leads nowhere.
+pub fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
     let mut place = document;
     for name in names(pointer)? {
         // A missing field on the way becomes an object.
@@ -69,7 +72,7 @@ pub(super) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
 }
 
 /// Removes a field of an object, if it is there.
-pub(super) fn remove(document: &mut Json, pointer: &str) {
+pub(crate) fn remove(document: &mut Json, pointer: &str) {
     let (parent, _) = pointer.rsplit_once('/').unwrap_or_default();
     let name = names(pointer).ok().and_then(|mut names| names.pop());
     let fields = document.pointer_mut(parent).and_then(Json::as_object_mut);

@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use super::{Warning, WarningKind};
 use crate::primitives::ids::{NodeId, Place};
-use crate::primitives::ordered::Ordered;
 use crate::primitives::time::SimTime;
 use crate::run;
-use crate::scenario::{Intervention, Promotion, Scenario, Scripted};
+use crate::scenario::{Delivery, Intervention, Promotion, Scenario, Scripted};
 use crate::trace::{Kind, Record};
 
 /// How many failure timeouts a change of leader may take. What happens later has another cause.
@@ -198,25 +197,13 @@ fn no_message(entry: &Scripted, records: &[Record]) -> Option<String> {
 /// For each entry of `deliveries`: words if it has decided nothing.
 fn undelivered(scenario: &Scenario, records: &[Record]) -> Vec<Option<String>> {
     let deliveries = &scenario.deliveries;
-    let mut counts = Ordered::default();
-    let mut is_lost = vec![false; deliveries.len()];
-    for record in records {
-        let Kind::Sent {
-            from,
-            to,
-            message,
-            arrives,
-            ..
-        } = record.kind
-        else {
-            continue;
-        };
-        let count = counts.or_insert((from, to, message), 0_u32);
-        *count += 1;
-        if arrives.is_none() {
-            for (one, is_lost) in deliveries.iter().zip(&mut is_lost) {
-                *is_lost |=
-                    (one.number, one.from, one.to, one.message) == (*count, from, to, message);
+    // For each entry: the number of the last such message, and whether the one that it names is lost.
+    let mut seen = vec![(0, false); deliveries.len()];
+    for (_, sent) in Delivery::of_each_sent(records) {
+        for (one, (count, is_lost)) in deliveries.iter().zip(&mut seen) {
+            if (one.from, one.to, one.message) == (sent.from, sent.to, sent.message) {
+                *count = sent.number;
+                *is_lost |= one.number == sent.number && sent.arrives.is_none();
             }
         }
     }
@@ -224,11 +211,11 @@ fn undelivered(scenario: &Scenario, records: &[Record]) -> Vec<Option<String>> {
         Place::Node(node) => scenario.names.node(node),
         Place::Client(client) => scenario.names.client(client),
     };
-    let all = deliveries.iter().zip(is_lost).map(|(one, is_lost)| {
+    let all = deliveries.iter().zip(seen).map(|(one, (count, is_lost))| {
         let (from, to, message) = (name(one.from), name(one.to), one.message.name());
-        let why = match counts.get((one.from, one.to, one.message)) {
-            None => format!("{from} sends no “{message}” to {to}"),
-            Some(count) if *count < one.number => {
+        let why = match count {
+            0 => format!("{from} sends no “{message}” to {to}"),
+            _ if count < one.number => {
                 format!("the last “{message}” from {from} to {to} is number {count}")
             }
             _ if is_lost && one.arrives.is_some() => "the link is cut".to_owned(),

@@ -1,8 +1,9 @@
-//! The verdict on an exercise does not depend on the luck of its own runs.
+//! The verdict on an exercise does not depend on the luck of its own runs, and nothing gets around its locks.
 
 use std::sync::Arc;
 
-use replication::fixes::{Attempt, AttemptOutcome, Refutation, sample, trial};
+use replication::fixes::{Attempt, AttemptOutcome, Refutation, sample, solve, trial};
+use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
@@ -153,4 +154,148 @@ fn if_some_stale_reads_are_allowed_their_average_counts() {
         matches!(outcome, Some(AttemptOutcome::Stale { .. })),
         "{outcome:?}"
     );
+}
+
+/// W is 2 of 5, and R is asked for. The file has no answer.
+fn locked(locks: Json) -> Arc<Scenario> {
+    let goal = json!({ "stale_reads": 0, "seeds": 3, "least": ["/protocol/r"], "locked": locks });
+    changed(LOWEST_R, &[("/goal", goal)])
+}
+
+/// The locked places that these changes give another value.
+fn locks_broken(exercise: &Scenario, changes: Json) -> Vec<String> {
+    let changes = Vec::from_iter(changes.as_object().expect("an object").clone());
+    let tried = exercise.with_throughout(&changes).expect("valid");
+    Attempt::at(exercise, &Arc::new(tried), None)
+        .locked()
+        .to_vec()
+}
+
+#[test]
+fn a_try_that_changes_a_locked_setting_has_no_outcome_and_says_what_it_was() {
+    let exercise = locked(json!(["/protocol/w"]));
+    let late = json!({ "set": { "/protocol/w": 5 } });
+    let cheat = Arc::new(exercise.with_intervention(SimTime(9), late).expect("valid"));
+    assert_eq!(attempt(&cheat).outcome(), Some(AttemptOutcome::Reached));
+    let mut refused = Attempt::at(&exercise, &cheat, None);
+    refused.run_all();
+    assert_eq!((refused.outcome(), refused.sample().len()), (None, 3));
+    assert_eq!(refused.locked(), ["/protocol/w"]);
+    let tried = [("/protocol/r", 1), ("/protocol/w", 5)];
+    assert_eq!(
+        refused.settings(),
+        tried.map(|(at, it)| (at.to_owned(), json!(it)))
+    );
+    let right = Arc::new(exercise.with("/protocol/r", json!(4)).expect("valid"));
+    assert_eq!(
+        Attempt::at(&exercise, &right, None).finish(),
+        Some(AttemptOutcome::Reached)
+    );
+}
+
+#[test]
+fn nothing_gets_around_a_lock() {
+    for exercise in [json!(true), json!(["/protocol/w"])].map(locked) {
+        for changes in [
+            json!({ "/protocol/w": 5, "/knobs": ["/protocol/w"] }),
+            json!({ "/protocol": { "kind": "leaderless", "nodes": 5 } }),
+            json!({ "/protocol": { "kind": "single_leader" } }),
+            json!({ "/preset": "cassandra" }),
+            json!({ "/goal/locked": false }),
+            json!({ "/goal/least": [] }),
+            json!({ "/script": [{ "at_ms": 0, "set": { "/protocol/w": 5 } }] }),
+            json!({ "/script": [{ "at_ms": 0, "crash": "A" }] }),
+            json!({ "/clients/0/random/writes_per_s": 0.1 }),
+            json!({ "/limits/time_ms": 10 }),
+        ] {
+            assert_ne!(
+                locks_broken(&exercise, changes.clone()),
+                [""; 0],
+                "{changes}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_nearest_pointer_decides_what_is_locked() {
+    let jitter = json!({ "/network/jitter": 1, "/protocol/r": 2 });
+    for (locks, broken) in [
+        (json!(true), &["/network/jitter"][..]),
+        (json!(["/network", "/protocol"]), &["/network/jitter"]),
+        (json!(["/protocol/r"]), &["/protocol/r"]),
+        (json!(["/protocol/w"]), &[]),
+        (json!(false), &[]),
+    ] {
+        assert_eq!(
+            locks_broken(&locked(locks.clone()), jitter.clone()),
+            broken,
+            "{locks}"
+        );
+    }
+}
+
+#[test]
+fn what_changes_no_run_breaks_no_lock() {
+    let same = json!({
+        "/title": "Mine", "/story": "", "/seed": 9, "/script": [], "/network/jitter": 4.0,
+        "/protocol/copies": 5, "/protocol/quorum": "strict", "/reads": {},
+    });
+    assert_eq!(locks_broken(&locked(json!(true)), same), [""; 0]);
+    let script = json!([{ "at_ms": 500, "set": { "/protocol/r": 2 } }]);
+    let exercise = locked(json!(true)).with("/script", script).expect("valid");
+    assert_eq!(
+        locks_broken(&exercise, json!({ "/protocol/r": 4 })),
+        [""; 0]
+    );
+}
+
+#[test]
+fn a_solution_is_found_among_the_open_settings_or_there_is_none() {
+    let exercise = locked(json!(true));
+    assert_eq!(
+        solve(&exercise),
+        Ok(vec![("/protocol/r".to_owned(), json!(4))])
+    );
+    let changes = [
+        ("/goal/least", json!([])),
+        ("/knobs", json!(["/protocol/repair"])),
+    ];
+    let unsolved = solve(&exercise.with_all(changes).expect("valid")).expect_err("R stays 1");
+    assert_eq!(unsolved.open, ["/protocol/repair"]);
+    assert!(unsolved.is_complete && unsolved.tried > 0, "{unsolved:?}");
+}
+
+#[test]
+fn a_solution_between_the_steps_of_a_scale_is_as_low_as_it_can_be() {
+    let wait = "/clients/0/does/2/wait_ms";
+    let goal = json!({ "keep": ["read_your_writes"], "seeds": 1, "least": [wait], "locked": true });
+    let changes = [
+        ("/goal", goal),
+        ("/knobs", json!([])),
+        ("/network/jitter", json!(1)),
+    ];
+    let exercise = reading_after(0, json!({}))
+        .with_all(changes)
+        .expect("valid");
+    let solution = solve(&exercise).expect("Alice can wait");
+    let solved = Arc::new(exercise.with_throughout(&solution).expect("valid"));
+    assert_eq!(
+        attempt(&solved).outcome(),
+        Some(AttemptOutcome::Reached),
+        "{solution:?}"
+    );
+}
+
+#[test]
+fn without_an_answer_a_rare_failure_counts_if_other_settings_survive_it() {
+    let lucky = reading_after(1_200, json!({}));
+    let why = attempt(&lucky).refutation();
+    assert!(
+        matches!(why, Some(Refutation::MoreJitter { .. })),
+        "{why:?}"
+    );
+    let no_better = lucky.with("/knobs", json!(["/protocol/ack/unclean"]));
+    let no_better = Arc::new(no_better.expect("valid"));
+    assert_eq!(attempt(&no_better).outcome(), Some(AttemptOutcome::Reached));
 }

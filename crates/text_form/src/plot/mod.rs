@@ -7,7 +7,7 @@ mod system;
 use replication::primitives::ids::{NodeId, OpId};
 use replication::primitives::names::MessageKind;
 use replication::promise::PromiseId;
-use replication::scenario::{Scenario, ScenarioError};
+use replication::scenario::{Scenario, ScenarioError, pointer};
 use serde_json::{Value as Json, json};
 
 use crate::error::{Span, TextError};
@@ -159,19 +159,8 @@ impl Plot {
 
     /// Sets a field, and makes the objects on the way to it.
     fn put(&mut self, pointer: &str, value: Json, source: Span) -> Result<(), TextError> {
-        let mut place = &mut self.document;
-        for step in pointer.split('/').skip(1) {
-            place = match place {
-                Json::Null | Json::Object(_) => Some(&mut place[step]),
-                Json::Array(list) => step
-                    .parse()
-                    .ok()
-                    .and_then(|index: usize| list.get_mut(index)),
-                _ => None,
-            }
-            .ok_or_else(|| source.error(format!("the scenario has no place {pointer}")))?;
-        }
-        *place = value;
+        pointer::put(&mut self.document, pointer, value)
+            .map_err(|refused| source.error(refused.to_string()))?;
         self.sources.push((pointer.to_owned(), source));
         Ok(())
     }

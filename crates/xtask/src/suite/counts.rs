@@ -67,7 +67,8 @@ pub fn of_cargo_test(output: &str) -> Counts {
         .sum()
 }
 
-/// Reads Playwright's JSON report: the counts, and the tests that passed only in their second run.
+/// Reads Playwright's JSON report: the counts, and the tests that passed only in their second run. Those count as
+/// failed.
 ///
 /// # Errors
 /// If this is not such a report.
@@ -79,8 +80,8 @@ pub fn of_playwright(report: &str) -> Result<(Counts, Vec<String>), String> {
             .ok_or(format!("the report has no stats.{name}"))
     };
     let counts = Counts {
-        passed: stat("expected")? + stat("flaky")?,
-        failed: stat("unexpected")?,
+        passed: stat("expected")?,
+        failed: stat("unexpected")? + stat("flaky")?,
         skipped: stat("skipped")?,
     };
     let mut again = Vec::new();
@@ -186,7 +187,7 @@ ok 1 - the story
     }
 
     #[test]
-    fn a_page_test_that_passed_in_its_second_run_is_named() {
+    fn a_page_test_that_passed_in_its_second_run_is_named_and_has_failed() {
         let report = r#"{
             "suites": [{ "suites": [{ "specs": [
                 { "title": "plays", "tests": [{ "status": "expected" }] },
@@ -195,8 +196,8 @@ ok 1 - the story
             "stats": { "expected": 7, "skipped": 1, "unexpected": 1, "flaky": 1 }
         }"#;
         let counts = Counts {
-            passed: 8,
-            failed: 1,
+            passed: 7,
+            failed: 2,
             skipped: 1,
         };
         assert_eq!(

@@ -1,4 +1,5 @@
 // An exercise, from a wrong try to the solution.
+import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
 import { unfoldKnobs } from '../../helpers.mjs';
 
@@ -35,4 +36,32 @@ test('a check right after an arrow key is about the new setting', { tag: '@once'
     await check.press('Enter');
     await expect(exercise.getByRole('status')).toContainText(verdict);
   }
+});
+
+test('a locked setting can’t be turned, and neither an address nor a preset gets around it', { tag: '@once' }, async ({ page, axe }) => {
+  const story = JSON.parse(await readFile(new URL('../../../../crates/replication/tests/exercises/lowest-r.json', import.meta.url), 'utf8'));
+  story.goal = { stale_reads: 0, seeds: 5, least: ['/protocol/r'], locked: true };
+  await page.route('**/locked.json', (route) => route.fulfill({ json: story }));
+  const exercise = page.getByRole('region', { name: 'Exercise' });
+  const said = exercise.getByRole('status');
+  const writes = page.locator('.knob.locked > #write-quorum');
+  await page.goto('./#?src=locked.json&set=/protocol/w:5&set=/goal/least:[]');
+  await expect(said).toContainText('This run does not count');
+  await unfoldKnobs(page);
+  await expect(writes).toHaveText(/locked\s*5$/);
+  await expect(page.getByRole('slider', { name: 'Copies for a write (W)' })).toHaveCount(0);
+  await axe('.knobs');
+
+  await exercise.getByRole('button', { name: 'Start again' }).click();
+  await expect(writes).toHaveText(/locked\s*2$/);
+  await expect(said).toHaveText('');
+  await page.getByRole('slider', { name: 'Copies for a read (R)' }).fill('4');
+  await exercise.getByRole('button', { name: 'Check my settings' }).click();
+  await expect(said).toContainText('Solved');
+
+  await page.locator('#preset').selectOption('cassandra');
+  await expect(said).toContainText('This run does not count');
+  await expect(page).toHaveURL(/src=locked\.json.*nodes/);
+  await page.reload();
+  await expect(said).toContainText('This run does not count');
 });

@@ -67,8 +67,11 @@ test('a finger or a mouse puts the cursor, and a key replaces several lines', as
 test('JSON is completed from the schema, and its errors and warnings are marked', ONCE, async ({ page }) => {
   await write(page, JSON_TEXT.replace('"nodes": 2', '"nodes": -2'));
   await expect(editor(page).locator('.cm-lintRange-error')).toHaveText(['"nodes": -2']);
+  const picture = page.locator('.stage .scene').first();
+  await expect(picture).toHaveCSS('filter', /grayscale/);
   await paste(page, JSON_TEXT.replace('"read": ["x"]', '"read": ["y"]'));
   await expect(page.locator('.problems .doubted')).toContainText('Clients read "y", but nobody writes it.');
+  await expect(picture).toHaveCSS('filter', 'none');
   await paste(page, '{ "protocol": { ');
   await page.getByRole('textbox').press('ControlOrMeta+End');
   for (const [keys, option] of [['"kin', '"kind"'], ['"leaderl', '"leaderless"']]) {

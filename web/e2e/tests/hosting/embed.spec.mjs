@@ -1,7 +1,7 @@
 // Figures in other people's pages.
 import { test, expect } from '../../fixtures.mjs';
 import { choose, drawFrames, now_us } from '../../helpers.mjs';
-import { mkdtemp, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { serve } from '../../server.mjs';
@@ -177,6 +177,34 @@ test('an element has the colours of the page around it', { tag: '@once' }, async
   await host.close();
 });
 
+test('words in an element are for pages without the script, and a scenario is shown however it begins', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const words = [
+    'This figure needs JavaScript.\nPlease turn it on.',
+    'A figure with one\nleader and two followers, in which\nAlice reads data from a follower.',
+    'Leader and followers\nAlice writes a value, and Bob reads an old one.',
+    '<p>Story of a stale read.</p>\n<p>Version 2 of the notes has a picture.</p>',
+  ];
+  const folder = new URL('../../../../figures/', import.meta.url);
+  const figures = await Promise.all((await readdir(folder)).map((name) => readFile(new URL(name, folder), 'utf8')));
+  const scenarios = [
+    ...figures.map((text) => text.replace(/^version.*\n/, '')),
+    '# Week 3\nchain Oslo, Lima\nAlice reads x',
+    'Alice writes x = 1\nleaders Oslo, Lima',
+    'version 1\nan error that its author wants to see',
+    '// Week 3\n{ "version": 1 }',
+  ];
+  const host = await course(baseURL, '');
+  await page.goto(host.url);
+  // Frames that are hidden never load, so only the addresses are made.
+  await page.evaluate((texts) => {
+    document.body.insertAdjacentHTML('beforeend', `<div hidden>${texts.map((text) => `<replica-scope>${text}</replica-scope>`).join('')}</div>`);
+  }, [...words, ...scenarios]);
+  const sources = () => page.locator('replica-scope iframe').evaluateAll((frames) => frames.map((frame) => /#\?(\w+)=/.exec(frame.getAttribute('src'))?.[1]));
+  await expect.poll(sources).toEqual([...words.map(() => 'view'), ...scenarios.map(() => 'story')]);
+  await host.close();
+});
+
 test('an element shows the text form that is written in it, or in its file', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const text = (title) => `title ${title}\nleaderless Oslo, Lima, Pune  w 2  r 1\n\nAlice writes x = 1\n`;
@@ -247,7 +275,7 @@ test('a figure is run many times, and an exercise says when it is solved', { tag
   const figure = page.frameLocator('iframe');
   await figure.getByRole('combobox', { name: 'Reads go to' }).selectOption('leader');
   await figure.getByRole('button', { name: 'Check my settings' }).click();
-  await expect.poll(async () => (await heard(page, 'result'))[1]).toMatchObject({ seeds: 50, reached: true });
+  await expect.poll(async () => (await heard(page, 'result'))[1]).toMatchObject({ seeds: 50, reached: true, settings: { '/reads/policy': 'leader' }, locked: [] });
   await host.close();
 });
 

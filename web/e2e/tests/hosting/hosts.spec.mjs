@@ -15,6 +15,9 @@ import { serve, SITE } from '../../server.mjs';
 
 const [FIRST, SECOND] = ['web-1111111111111111', 'web-2222222222222222'];
 
+/** How the names of files begin that are only on the server in these tests. */
+const UNUSED = /(gallery\/|figures\/|pictures\/|reference)/;
+
 /** A host that caches, redirects `.html`, and does not know `.wasm`. */
 const AWKWARD = { maxAge: 3600, dropsHtml: true, knowsNoWasm: true };
 
@@ -60,6 +63,9 @@ async function publish(host, site, program) {
   const built = (await readdir(folder)).find((name) => /^web-\w+\.js$/.test(name)).slice(0, -3);
   for (const end of ['', '.js', '_bg.wasm']) await rename(join(folder, built + end), join(folder, program + end));
   for (const name of ['index.html', 'offline.js', `${program}.js`, `${program}/parts.js`]) await edit(host, `${site}/${name}`, built, program, false);
+  // Keeping files takes most of these tests' time, and none of them needs these offline. `offline.spec.mjs` keeps all.
+  const worker = await readFile(join(folder, 'offline.js'), 'utf8');
+  await writeFile(join(folder, 'offline.js'), worker.replace(new RegExp(`"${UNUSED.source}[^"]+",`, 'g'), ''));
 }
 
 /** @param {Host} host */
@@ -72,7 +78,7 @@ async function edit(host, name, old, text, mustBeThere = true) {
 /** Gives a site the service worker of version 1. */
 async function useOldWorker(host, site) {
   const folder = join(host.folder, site);
-  const files = (await readdir(folder, { recursive: true })).filter((name) => name.includes('.') && name !== 'offline.js');
+  const files = (await readdir(folder, { recursive: true })).filter((name) => name.includes('.') && name !== 'offline.js' && name.search(UNUSED) !== 0);
   const constants = `globalThis.SITE_VERSION = '${site}'; globalThis.SITE_FILES = ${JSON.stringify(['./', ...files])};`;
   await writeFile(join(folder, 'offline.js'), constants + (await readFile(new URL('../../version-1/offline.js', import.meta.url))));
 }

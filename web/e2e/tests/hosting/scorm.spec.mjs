@@ -117,6 +117,9 @@ for (const [name, { failed, passed }] of Object.entries(VERSIONS)) {
     await inner.getByRole('combobox', { name: 'Reads go to' }).selectOption('leader');
     await check.click();
     await expect.poll(result).toBe(passed);
+    const tries = await page.evaluate(() => (globalThis.API ?? globalThis.API_1484_11).renderCMIToJSONObject().cmi.interactions);
+    expect(Object.values(tries).map((it) => `${it.student_response ?? it.learner_response} ${it.result === 'correct'}`))
+      .toEqual(['/reads/policy="any" false', '/reads/policy="leader" true']);
 
     await page.reload();
     await page.frames()[1].waitForLoadState();

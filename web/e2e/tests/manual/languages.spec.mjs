@@ -120,4 +120,11 @@ test.describe('who chooses', { tag: '@once' }, () => {
     await expect(page.getByRole('alert')).toHaveText(/languages\/fr\.json can’t be used: the translation of “Try: \{1\}” has the placeholder \{2\}/);
     await expect(page.locator('.play')).toHaveText('Play');
   });
+
+  test('a language that the site does not have gets one error', async ({ page, complaints }) => {
+    complaints.expect(/404/);
+    await page.goto('./#double-transfer?lang=pt-BR');
+    await expect(page.getByRole('alert')).toHaveText(/stays English, because languages\/pt\.json did not load/);
+    await expect(page.locator('.play')).toHaveText('Play');
+  });
 });

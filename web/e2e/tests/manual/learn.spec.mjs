@@ -79,14 +79,16 @@ test('a chapter is done when its question is answered and its challenge solved, 
   await expect(page.getByText('You have done 0 of 8 chapters.')).toBeVisible();
 });
 
-test('every chapter leads to the next, and its figures can be played', async ({ page, axe }) => {
+test('every chapter leads to the next, and its figures can be played', async ({ page, axe, isMobile }) => {
   test.slow();
   await page.goto('./learn-why-copies.html');
   for (let chapter = 1; chapter <= 8; chapter += 1) {
     await expect(page.getByText(`Chapter ${chapter} of 8`)).toBeVisible();
     const tooWide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
     expect(tooWide, 'nothing is wider than the page').toBe(0);
-    expect((await figures(page)).length, 'runs, a challenge and the playground').toBeGreaterThan(4);
+    expect(await page.locator('.live').count(), 'runs, a challenge and the playground').toBeGreaterThan(4);
+    // A figure opens the same run at any width, so loading each of them once is enough.
+    if (isMobile) await figures(page);
     await axe();
     const next = page.getByRole('link', { name: 'Next chapter' });
     if (chapter < 8) await next.click();

@@ -25,6 +25,15 @@ pub fn draw(app: &AppContext, knob: Knob) -> Html {
         Knob::Slider(slider) => draw_slider(app, slider),
         Knob::Switch(switch) => draw_switch(app, switch),
         Knob::List(list) => draw_list(app, list),
+        Knob::Locked(locked) => html! {
+            <div key={locked.id.clone()} class="knob locked">
+                <div class="head" id={locked.id}>
+                    <span class="name">{ locked.name }<span class="tag">{ "locked" }</span></span>
+                    <strong>{ locked.value }</strong>
+                </div>
+                <>{ for all(locked.more) }</>
+            </div>
+        },
         Knob::Words(words) => draw_words(words),
         Knob::Source { says, title, link } => html! {
             <p key={link} class="why">

@@ -4,7 +4,7 @@ mod draw;
 mod pasted_lag;
 mod presets;
 
-use controls::knobs::{Board, IN_A_FIGURE, entrance, others, told};
+use controls::knobs::{Board, IN_A_FIGURE, entrance, others, told, with_locks};
 use replication::primitives::time::SimTime;
 use yew::prelude::*;
 
@@ -42,7 +42,10 @@ pub fn knobs(app: &AppContext) -> Html {
 /// The knobs that the story is about. In a figure, if they are many, most of them are folded away.
 pub fn told_knobs(app: &AppContext) -> Html {
     let app = &app.to_renew();
-    let mut knobs = app.with(|run, _| told(&Board::of(&app.store().scenario, run)));
+    let mut knobs = app.with(|run, _| {
+        let board = Board::of(&app.store().scenario, run);
+        with_locks(&board, told(&board))
+    });
     let shown = match stories::is_small() {
         true => knobs.len().min(IN_A_FIGURE),
         false => knobs.len(),
@@ -89,14 +92,17 @@ fn all(props: &Props) -> Html {
     let app = &props.app;
     let (entrance, others) = app.with(|run, _| {
         let board = Board::of(&app.store().scenario, run);
-        (entrance(&board), others(&board))
+        (
+            with_locks(&board, vec![entrance(&board)]),
+            with_locks(&board, others(&board)),
+        )
     });
     html! {
         <>
             <p class="lead">
                 { lead(props.standing) }
             </p>
-            { draw(app, entrance) }
+            <>{ for entrance.into_iter().map(|knob| draw(app, knob)) }</>
             <Presets app={app.clone()}/>
             <>{ for others.into_iter().map(|knob| draw(app, knob)) }</>
             <fieldset><legend>{ "Chance" }</legend><Seed app={app.clone()}/></fieldset>

@@ -2,15 +2,20 @@
 
 use std::sync::Arc;
 
+use controls::edits::Edit;
 use controls::knobs::Board;
 use controls::links::host::HostEvent;
-use controls::searches::exercise::{said, task};
+use controls::searches::exercise::{LOCKED, breaks_a_lock, said, task};
 use controls::searches::fixes::{Job, WorkProgress};
+use controls::writing::story_of;
 use replication::fixes::Attempt;
+use replication::primitives::time::SimTime;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
+use crate::app::store::Intent;
 use crate::components::host::say;
+use crate::platform;
 use crate::workers::fixes::{Runner, use_runner};
 
 /// The exercise, if the scenario is one.
@@ -30,6 +35,7 @@ pub fn Exercise(props: &Turning) -> Html {
             }
         }
     });
+    let exercise = use_memo(app.store().written.clone(), |_| story_of(app.store()));
     let Some(goal) = &scenario.goal else {
         return Html::default();
     };
@@ -41,10 +47,11 @@ pub fn Exercise(props: &Turning) -> Html {
         is_it.then(|| (job.progress(), runs, said, job.work().example()))
     });
     let start = {
-        let (attempt, scenario) = (attempt.clone(), Arc::clone(scenario));
+        let (attempt, scenario, exercise) =
+            (attempt.clone(), Arc::clone(scenario), exercise.clone());
         app.does(move |app| {
             app.pause();
-            let work = Attempt::new(&scenario, None);
+            let work = Attempt::at(&exercise, &scenario, None);
             attempt.start(Job::new(&scenario, 0, work));
         })
     };
@@ -53,6 +60,7 @@ pub fn Exercise(props: &Turning) -> Html {
         Callback::from(move |_: MouseEvent| attempt.forget())
     };
     let is_going = matches!(found, Some(Some((WorkProgress::Going, ..))));
+    let is_void = breaks_a_lock(&exercise, scenario);
     html! {
         <section class="exercise" aria-label="Exercise">
             <p>{ task(goal, &board) }</p>
@@ -63,14 +71,26 @@ pub fn Exercise(props: &Turning) -> Html {
                     <progress max={of.to_string()} value={made.to_string()} aria-label="Runs tried"></progress>
                 }
                 <p role="status">
-                    if let Some(Some((_, _, said, _))) = &found { { said } }
+                    if is_void { { LOCKED } } else if let Some(Some((_, _, said, _))) = &found { { said } }
                 </p>
+                if is_void {
+                    <button type="button" class="link" onclick={app.does(start_again)}>{ "Start again" }</button>
+                }
                 if let Some(Some((_, _, _, Some(seed)))) = found {
                     <button type="button" class="link" onclick={app.does(move |app| show(app, seed))}>{ "Show me such a run" }</button>
                 }
             </div>
         </section>
     }
+}
+
+/// Opens the exercise as its author wrote it. A locked knob can't be turned back.
+fn start_again(app: &AppContext) {
+    let action = Intent::Load(story_of(app.store()), app.store().written.clone());
+    let at = SimTime::ZERO;
+    app.enter(Edit { action, at });
+    // The button that had the focus is gone.
+    platform::focus_on(".exercise button");
 }
 
 /// Goes to the first broken promise under a seed.

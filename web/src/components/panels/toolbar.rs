@@ -34,7 +34,7 @@ pub fn Toolbar(props: &Props) -> Html {
                 { modes(app, Setup::of(&store.scenario).mode) }
                 { dials(app, Setup::of(&store.scenario)) }
                 <Late app={app.clone()} view={LateView::Extras}/>
-            } else if !explores {
+            } else if !explores && !store.scenario.knobs.is_empty() {
                 <div class="story-knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
             }
             if props.has_more {

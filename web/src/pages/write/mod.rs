@@ -97,7 +97,7 @@ pub fn Write(props: &AppProps) -> Html {
     let state = editing.state();
     let has_error = state.problems.iter().any(|problem| problem.is_error);
     html! {
-        <main class="write" id={Page::Write.name()} tabindex="-1" data-figure="">
+        <main class={classes!("write", has_error.then_some("outdated"))} id={Page::Write.name()} tabindex="-1" data-figure="">
             <h2 class="unseen">{ Page::Write.title() }</h2>
             <section class="source" aria-label="The text">
                 <div class="around-text" ref={around_field}>

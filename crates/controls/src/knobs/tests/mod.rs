@@ -10,6 +10,7 @@ use crate::tests::shipped;
 
 mod declared;
 mod effects;
+mod locked;
 mod systems;
 
 /// All knobs at the start of a scenario's run, with the knobs inside others.

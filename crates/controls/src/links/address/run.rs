@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replication::fixes::{self, from_the_start};
+use replication::fixes::{self, Locks, from_the_start};
 use replication::primitives::time::SimTime;
 use replication::run::ENGINE;
 use replication::scenario::{Scenario, ScenarioError};
@@ -11,7 +11,7 @@ use scene::Branches;
 use serde_json::{Value as Json, json};
 
 use super::changes::between;
-use super::{Address, Made, Patch, Position, StorySource};
+use super::{Address, CHANGES_MAX, Made, Patch, Position, StorySource};
 use crate::edits::untold;
 use crate::store::{Beside, PageState, Rival};
 use crate::writing;
@@ -53,6 +53,11 @@ pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
         scenario = scenario.with("/seed", json!(seed)).map_err(in_words)?;
     }
     if let Some(knobs) = &address.knobs {
+        let mut knobs = knobs.clone();
+        // Only the exercise itself can open a knob.
+        if let Some(locks) = Locks::of(&story).filter(|_| scenario.goal.is_some()) {
+            knobs.retain(|it| story.knobs.contains(it) || !locks.forbid(std::slice::from_ref(it)));
+        }
         scenario = scenario.with(KNOBS, json!(knobs)).map_err(in_words)?;
     }
     let beside = match address.beside.as_deref() {
@@ -117,10 +122,23 @@ pub fn of_run(
     records: &[Record],
 ) -> Address {
     let run = seeded(&store.scenario, store.seed);
+    // A run that is packed whole becomes a story of its own, with its values as the locked ones.
+    let is_locked = store.scenario.goal.is_some() && Locks::of(&writing::story_of(store)).is_some();
+    let base = base.or_else(|| is_locked.then(|| StorySource::Text(store.written.to_string())));
     let based = base.and_then(|base| from_story(base, &store.written, &run));
-    let story = || Address {
-        story: StorySource::Text(run.to_string()),
-        ..Address::default()
+    let based = based.filter(|it| match is_locked {
+        true => it.changes.len() <= CHANGES_MAX,
+        false => it.changes.is_empty() || it.to_string().len() <= READABLE,
+    });
+    let story = || {
+        let mut run = run.clone();
+        if is_locked {
+            run["goal"] = Json::Null;
+        }
+        Address {
+            story: StorySource::Text(run.to_string()),
+            ..Address::default()
+        }
     };
     let beside = store.beside.as_ref().map(|beside| match beside {
         Beside::Nothing => Vec::new(),
@@ -161,7 +179,7 @@ pub fn of_whole_run(store: &PageState, base: Option<StorySource>) -> Address {
     of_run(&whole, base, SimTime::ZERO, &[])
 }
 
-/// The run as its story with a few changes; `None` if there are too many.
+/// The run as its story with changes; `None` if no changes lead there.
 fn from_story(story: StorySource, written: &str, run: &Json) -> Option<Address> {
     let mut read = writing::read(written).ok()?;
     let seed = run["seed"].as_u64().filter(|seed| *seed != read.seed);
@@ -176,14 +194,13 @@ fn from_story(story: StorySource, written: &str, run: &Json) -> Option<Address> 
         true => Vec::new(),
         false => between(&untold(&read).ok()?.document, run)?,
     };
-    let address = Address {
+    Some(Address {
         story,
         changes,
         seed,
         knobs: knobs.and_then(|knobs| serde_json::from_value(knobs).ok()),
         ..Address::default()
-    };
-    (address.changes.is_empty() || address.to_string().len() <= READABLE).then_some(address)
+    })
 }
 
 /// The document of a run: its seed may be another than the scenario's own.

@@ -356,3 +356,39 @@ fn only_the_story_as_it_was_is_called_so() {
         assert_eq!(names(link), expected, "{link}");
     }
 }
+
+/// The store of the run that an address names.
+fn store_at(address: &Address, written: &str) -> PageState {
+    let scenario = open(address, written).unwrap().scenario;
+    let seed = scenario.seed;
+    PageState::open(scenario, seed, written.into())
+}
+
+#[test]
+fn no_address_makes_a_changed_lock_part_of_the_exercise() {
+    let exercise = shipped::one("exercise-quorums").with("/goal/locked", json!(true));
+    let written = exercise.unwrap().document.to_string();
+    let long = "x".repeat(450);
+    let link = format!(
+        "?set=/goal/locked:false&set=/network/jitter:1&set=/story:{long}&knobs=/protocol/r,/network/jitter"
+    );
+    let store = store_at(&Address::read(&link).unwrap(), &written);
+    assert_eq!(store.scenario.knobs, ["/protocol/r"]);
+    let address = Address::read(&of_whole_run(&store, None).to_string()).unwrap();
+    let StorySource::Text(text) = &address.story else {
+        panic!("the exercise has no name");
+    };
+    let again = store_at(&address, text);
+    let mut attempt =
+        fixes::Attempt::at(&crate::writing::story_of(&again), &again.scenario, Some(2));
+    attempt.run_all();
+    let result = json!(crate::links::host::HostEvent::result(&attempt).message());
+    assert_eq!(
+        (&result["reached"], &result["seeds"]),
+        (&json!(false), &json!(2))
+    );
+    assert_eq!(result["locked"], json!(["/network/jitter", "/goal/locked"]));
+    let settings =
+        json!({ "/protocol/w": 1, "/protocol/r": 1, "/network/jitter": 1, "/goal/locked": false });
+    assert_eq!(result["settings"], settings);
+}

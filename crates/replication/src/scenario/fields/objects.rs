@@ -5,7 +5,7 @@
 
 use super::declaration::*;
 use super::field::FieldForm::{
-    Any, Choice, Either, Like, List, Map, Named, Null, Object, Text, Whole,
+    Any, Choice, Either, Flag, Like, List, Map, Named, Null, Object, Text, Whole,
 };
 use crate::primitives::names::{MessageKind, Promise};
 use crate::primitives::promise_id::PromiseId;
@@ -420,7 +420,9 @@ objects! {
         /// Settings, as JSON pointers to whole numbers, that have to be as low as possible: with any of them one lower,
         /// the goal is missed.
         "least": list(0..=limits::LEAST, &POINTER), default: "none";
-        /// Changes that reach the goal, as JSON pointers and values.
-        "answer": form(Map(&Any)).required();
+        /// [What visitors may not change](#locked-settings): `true` for everything but `knobs` and `least`, or JSON pointers.
+        "locked": form(Either(&[Flag, List(0, limits::KNOBS, &POINTER)])), default: "nothing";
+        /// Changes that reach the goal, as JSON pointers and values. Students can read them.
+        "answer": form(Map(&Any)), default: "`check` finds some";
     }
 }

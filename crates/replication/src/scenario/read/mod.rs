@@ -409,14 +409,19 @@ fn goal(at: &At<'_>) -> Read<Goal> {
     if keep.is_empty() && stale_reads.is_none() {
         return Err(at.refuse("a goal with keep or stale_reads"));
     }
-    let answer = object.at("answer");
-    let changes = answer.json().and_then(Json::as_object);
-    let is_pointer = |name: &String| name.starts_with('/');
-    let Some(changes) = changes.filter(|changes| changes.keys().all(is_pointer)) else {
-        return Err(answer.refuse("an object, as {\"/reads/policy\": \"leader\"}"));
-    };
+    let locked = object.at("locked");
+    if !matches!(locked.json(), None | Some(Json::Bool(_))) {
+        pointers(&locked, limits::KNOBS).map_err(|refused| refused.or("true"))?;
+    }
     let mut answer = Vec::new();
-    answer.extend(changes.clone());
+    if let Some(at) = object.optional("answer") {
+        let changes = at.json().and_then(Json::as_object);
+        let is_pointer = |name: &String| name.starts_with('/');
+        let Some(changes) = changes.filter(|changes| changes.keys().all(is_pointer)) else {
+            return Err(at.refuse("an object, as {\"/reads/policy\": \"leader\"}"));
+        };
+        answer.extend(changes.clone());
+    }
     Ok(Goal {
         keep,
         stale_reads: stale_reads.map(|most| most as u32),

@@ -90,7 +90,7 @@ pub struct Goal {
     pub seeds: u32,
     /// JSON pointers of whole numbers. The goal is not reached if one of them could be lower by 1.
     pub least: Vec<String>,
-    /// JSON pointers and values: a change that reaches the goal.
+    /// JSON pointers and values: a change that reaches the goal. Empty if the file has none.
     pub answer: Vec<(String, Json)>,
 }
 

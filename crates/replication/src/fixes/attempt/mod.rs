@@ -3,15 +3,21 @@
 //! Like a [`Search`](super::FixSearch), an [`Attempt`] does not run anything itself. It gives the next [`Task`],
 //! and takes the results. A lower setting is judged exactly as the visitor's own, so the two verdicts always fit together.
 
+mod locks;
+pub(super) mod open;
+mod solve;
+
 use std::sync::Arc;
 
-use serde_json::Value as Json;
+use serde_json::{Map, Value as Json};
 
 use super::sample::Sample;
 use super::search::{Given, Task};
 use super::verdict::{Refutation, Verdict};
 use crate::promise::Promise;
 use crate::scenario::{Scenario, ScenarioError};
+pub use locks::{Locks, differences};
+pub use solve::{Unsolved, solve};
 
 /// Runs of one scenario under many seeds, compared with its goal if it has one.
 pub struct Attempt {
@@ -20,6 +26,8 @@ pub struct Attempt {
     own: Verdict,
     /// For each setting that should be as low as possible, its JSON pointer and the scenario with a lower value.
     lower: Vec<(String, Verdict)>,
+    settings: Vec<(String, Json)>,
+    locked: Vec<String>,
 }
 
 /// How an attempt ended.
@@ -55,8 +63,40 @@ impl Attempt {
     ///
     /// `seeds` is the number of seeds to try. With `None`, the goal decides.
     pub fn new(scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
-        let goal = scenario.goal.as_ref();
         let settled = from_the_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new);
+        Self::running(scenario, settled, seeds)
+    }
+
+    /// The same for a scenario that a visitor has made from an exercise. If it has changed what the exercise has
+    /// [`locked`](Attempt::locked), its runs are only counted, and it has no outcome.
+    pub fn at(exercise: &Scenario, scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
+        let mut settled = from_the_start(scenario).unwrap_or_else(|_| Scenario::clone(scenario));
+        let seeds = seeds.or(settled.goal.as_ref().map(|goal| goal.seeds));
+        let [before, after] = locks::comparable(exercise, &settled);
+        let named = open::named(exercise).into_iter().map(str::to_owned);
+        let places = named.chain(differences(&before, &after, ""));
+        let with_value = |place: String| (place.clone(), open::value_at(&settled, &place));
+        // A map has each place once.
+        let settings = Vec::from_iter(places.map(with_value).collect::<Map<String, Json>>());
+        let mut locked = Vec::new();
+        if let Some(locks) = Locks::of(exercise).filter(|_| scenario.goal.is_some()) {
+            locked = locks.changed(exercise, scenario);
+            let change = match locked.is_empty() {
+                // The verdict depends on the knobs, and an address can name others.
+                true => settled.with("/knobs", exercise.knobs.clone().into()),
+                false => settled.with("/goal", Json::Null),
+            };
+            settled = change.unwrap_or(settled);
+        }
+        Attempt {
+            settings,
+            locked,
+            ..Self::running(scenario, Arc::new(settled), seeds)
+        }
+    }
+
+    fn running(scenario: &Arc<Scenario>, settled: Arc<Scenario>, seeds: Option<u32>) -> Self {
+        let goal = settled.goal.as_ref();
         let seeds = seeds.or(goal.map(|goal| goal.seeds)).unwrap_or(1);
         let lowered = |pointer: &String| {
             let value = Json::from(whole_at(&settled, pointer)?.checked_sub(1)?);
@@ -67,7 +107,9 @@ impl Attempt {
         Attempt {
             scenario: Arc::clone(scenario),
             lower: least.filter_map(lowered).collect(),
-            own: Verdict::new(settled, seeds, true),
+            own: Verdict::new(Arc::clone(&settled), seeds, true),
+            settings: Vec::new(),
+            locked: Vec::new(),
         }
     }
 
@@ -87,6 +129,17 @@ impl Attempt {
     /// The scenario that was tried.
     pub fn scenario(&self) -> &Arc<Scenario> {
         &self.scenario
+    }
+
+    /// For an attempt [`at`](Attempt::at) an exercise: the values of the settings that it asks for, and of all other
+    /// places that differ from it, by JSON pointer.
+    pub fn settings(&self) -> &[(String, Json)] {
+        &self.settings
+    }
+
+    /// For an attempt [`at`](Attempt::at) an exercise: the JSON pointers of the locked places that differ from it.
+    pub fn locked(&self) -> &[String] {
+        &self.locked
     }
 
     /// The results so far, of the seeds that were asked for. The runs that rule out luck are not among them.
@@ -125,11 +178,11 @@ impl Attempt {
         lower.find(|lower| lower.next_task().is_some())
     }
 
-    /// How it ended; `None` before the end, or if there is no goal. If there is a [`refutation`](Attempt::refutation), the
-    /// numbers are about the runs that it names.
+    /// How it ended; `None` before the end, if there is no goal, or if a locked place differs.
+    /// If there is a [`refutation`](Attempt::refutation), the numbers are about the runs that it names.
     pub fn outcome(&self) -> Option<AttemptOutcome> {
         self.scenario.goal.as_ref()?;
-        if self.own.next_task().is_some() {
+        if self.own.next_task().is_some() || !self.locked.is_empty() {
             return None;
         }
         if let Some((missed, _)) = self.own.missed() {
@@ -168,16 +221,10 @@ impl Attempt {
     }
 }
 
-/// The whole number at a JSON pointer. W and R have a value even if the document leaves them out.
+/// The whole number at a JSON pointer, or its default.
 fn whole_at(scenario: &Scenario, pointer: &str) -> Option<u64> {
-    match pointer {
-        "/protocol/w" => Some(scenario.settings.w.into()),
-        "/protocol/r" => Some(scenario.settings.r.into()),
-        _ => {
-            let number = scenario.document.pointer(pointer)?.as_f64()?;
-            Some(number as u64).filter(|whole| *whole as f64 == number)
-        }
-    }
+    let number = open::value_at(scenario, pointer).as_f64()?;
+    Some(number as u64).filter(|whole| *whole as f64 == number)
 }
 
 /// The scenario with the settings that somebody changed by hand, but from its start on.
@@ -204,7 +251,7 @@ mod tests {
 
     /// Three copies without a leader, and a goal for W and R.
     fn exercise(w: u32, r: u32) -> Arc<Scenario> {
-        let text = include_str!("../../../../scenarios/quorum-no-overlap.json");
+        let text = include_str!("../../../../../scenarios/quorum-no-overlap.json");
         let scenario = Scenario::from_bytes(text.as_bytes()).expect("a shipped story can be read");
         let goal = json!({
             "stale_reads": 0, "seeds": 12, "least": ["/protocol/w", "/protocol/r"],
@@ -257,11 +304,11 @@ mod tests {
             panic!("one copy of three may lag");
         };
         assert!(runs > 0);
-        let trial = super::super::trial(&scenario, seed);
+        let trial = crate::fixes::trial(&scenario, seed);
         assert!(trial.of(Promise::MonotonicReads).violations > 0);
         let scenario = with(json!({ "keep": ["no_acked_write_lost"], "seeds": 2, "answer": {} }));
         let is_kept = outcome(&scenario) == AttemptOutcome::Reached;
-        let trial = super::super::trial(&scenario, 0);
+        let trial = crate::fixes::trial(&scenario, 0);
         assert_eq!(is_kept, trial.of(Promise::NoAckedWriteLost).checked > 0);
     }
 

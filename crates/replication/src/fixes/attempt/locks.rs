@@ -1,0 +1,211 @@
+//! What an exercise lets visitors change, and what they have changed.
+//!
+//! The values come from the exercise as its author wrote it. So it does not matter how a visitor got to another
+//! scenario: by a knob, a preset or an address.
+
+use serde_json::{Map, Value as Json, json};
+
+use super::from_the_start;
+use crate::fixes::differs;
+use crate::scenario::{Scenario, fields, pointer};
+
+/// The parts of a document that hold settings. The other parts are the story.
+const SETTINGS: [&str; 5] = ["/protocol", "/network", "/reads", "/writes", "/backups"];
+
+/// The fields of a document that change none of an attempt's runs.
+#[rustfmt::skip]
+const TOLD: [&str; 11] = [
+    "title", "story", "chapter", "language", "narration", "expect", "seed", "knobs", "shown_as", "show_clocks", "$schema",
+];
+
+/// If the first setting is open and changes, its knob may have to change the second one too.
+const FOLLOWS: [(&str, &str); 4] = [
+    ("/protocol/ack/mode", "/protocol/ack/timeout_ms"),
+    ("/protocol/copies", "/protocol/nodes"),
+    ("/protocol/nodes", "/protocol/copies"),
+    ("/protocol/quorum", "/protocol/nodes"),
+];
+
+/// The places of an exercise that must stay as they are.
+///
+/// For each place, the nearest pointer around it decides. If a pointer is both locked and open, it is locked.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Locks {
+    locked: Vec<String>,
+    open: Vec<String>,
+}
+
+impl Locks {
+    /// The locks of an exercise; `None` if it has none.
+    pub fn of(exercise: &Scenario) -> Option<Self> {
+        let goal = exercise.goal.as_ref()?;
+        // The story is locked in any case, because a script or a client can overrule a setting.
+        let mut locked = vec![String::new(), "/goal".to_owned()];
+        let mut open = [&*exercise.knobs, &goal.least].concat();
+        match &exercise.document["goal"]["locked"] {
+            Json::Bool(true) => {}
+            Json::Array(listed) if !listed.is_empty() => {
+                locked.extend(listed.iter().filter_map(Json::as_str).map(str::to_owned));
+                open.extend(SETTINGS.map(str::to_owned));
+            }
+            _ => return None,
+        }
+        Some(Locks { locked, open })
+    }
+
+    /// Whether a change of these places, all at once, may change a locked one.
+    pub fn forbid(&self, places: &[String]) -> bool {
+        let holds_a_lock = |place: &String| self.locked.iter().any(|it| is_inside(it, place));
+        places.iter().any(holds_a_lock) || !self.among(places).is_empty()
+    }
+
+    /// The first locked pointer that leads to nothing in the exercise, so that it is probably a mistake.
+    pub fn unknown(&self, exercise: &Scenario) -> Option<&str> {
+        let mut locked = self.locked.iter().map(String::as_str);
+        locked.find(|place| {
+            exercise.document.pointer(place).is_none()
+                && !fields::reference().any(|row| row.field.pointer == *place)
+        })
+    }
+
+    /// The places where a scenario differs from the exercise although they are locked.
+    pub fn changed(&self, exercise: &Scenario, tried: &Scenario) -> Vec<String> {
+        let settled = |it: &Scenario| from_the_start(it).unwrap_or_else(|_| it.clone());
+        let (exercise, mut tried) = (&settled(exercise), settled(tried));
+        let [before, after] = comparable(exercise, &tried).map(|it| self.without_open_sets(it));
+        let mut changed = differences(&before, &after, "");
+        // A change of a whole list or object may change a locked place inside it.
+        for place in &self.locked {
+            let is_replaced = changed.iter().any(|around| is_inside(place, around));
+            if is_replaced && !changed.contains(place) {
+                changed.extend(differences(at(&before, place), at(&after, place), place));
+            }
+        }
+        let mut locked = self.among(&changed);
+        // With a real system's timeouts, the page makes a run longer, so that its failover fits.
+        if exercise.first_options().long_timeouts && tried.limits.time > exercise.limits.time {
+            locked.retain(|place| place != "/limits/time_ms");
+        }
+        // A default that is written out is no change. Neither is a setting of a mode that is not in use.
+        locked.retain(|place| match put_back(exercise, &tried, place) {
+            Some(back) if !differs(&back, &tried) => {
+                tried = back;
+                false
+            }
+            _ => true,
+        });
+        locked
+    }
+
+    /// Which of these places are locked, if they change together.
+    fn among(&self, changed: &[String]) -> Vec<String> {
+        let mut wider = self.clone();
+        for (first, second) in FOLLOWS {
+            if changed.iter().any(|place| place == first) && !self.is_locked(first) {
+                wider.open.push(second.to_owned());
+            }
+        }
+        let locked = changed.iter().filter(|place| wider.is_locked(place));
+        locked.cloned().collect()
+    }
+
+    fn is_locked(&self, place: &str) -> bool {
+        let nearest = |pointers: &[String]| {
+            let around = pointers.iter().filter(|around| is_inside(place, around));
+            around.map(String::len).max()
+        };
+        nearest(&self.locked) >= nearest(&self.open)
+    }
+
+    /// A visitor's value of an open setting replaces those that the script sets later. That is no change of the story.
+    fn without_open_sets(&self, mut document: Json) -> Json {
+        if let Some(script) = document["script"].as_array_mut() {
+            let sets = script.iter_mut().filter_map(|entry| entry.get_mut("set"));
+            for set in sets.filter_map(Json::as_object_mut) {
+                set.retain(|place, _| self.forbid(std::slice::from_ref(place)));
+            }
+            script.retain(|entry| entry["set"] != json!({}));
+        }
+        document
+    }
+}
+
+/// The places where two values differ, as deep inside as they can be named. `place` is the JSON pointer of both.
+pub fn differences(before: &Json, after: &Json, place: &str) -> Vec<String> {
+    // `true` and `null` stand for an object with its defaults, or for none.
+    let may_be_object = |it: &Json| it.is_object() || it.is_null() || *it == true;
+    let inside = |name: &str, before, after| {
+        differences(
+            before,
+            after,
+            &format!("{place}/{}", pointer::escaped(name)),
+        )
+    };
+    match (before, after) {
+        _ if before == after => Vec::new(),
+        (Json::Number(one), Json::Number(other)) if one.as_f64() == other.as_f64() => Vec::new(),
+        (Json::Array(old), Json::Array(new)) if old.len() == new.len() => {
+            let pairs = old.iter().zip(new).enumerate();
+            let found = pairs.flat_map(|(at, (old, new))| inside(&at.to_string(), old, new));
+            found.collect()
+        }
+        _ if may_be_object(before) && may_be_object(after) => {
+            let [old, new] =
+                [before, after].map(|it| it.as_object().into_iter().flat_map(Map::keys));
+            let names = old.chain(new.filter(|name| before.get(name).is_none()));
+            let found = names.flat_map(|name| inside(name, &before[name], &after[name]));
+            let found: Vec<String> = found.collect();
+            match found.is_empty() && !(before.is_object() && after.is_object()) {
+                true => vec![place.to_owned()],
+                false => found,
+            }
+        }
+        _ => vec![place.to_owned()],
+    }
+}
+
+/// The documents of an exercise and of a try, without what the page changes by itself when a visitor changes anything.
+pub(super) fn comparable(exercise: &Scenario, tried: &Scenario) -> [Json; 2] {
+    // Another policy for reads overrules the replicas that the story's reads ask.
+    let policy = fields::READ_POLICY.written(&tried.document).cloned();
+    let overruled = policy.and_then(|it| exercise.with(fields::READ_POLICY.pointer, it).ok());
+    let mut exercise = exercise.clone();
+    for part in ["clients", "script"] {
+        if let Some(overruled) = &overruled {
+            exercise.document[part] = overruled.document[part].clone();
+        }
+    }
+    [exercise, tried.clone()].map(|mut scenario| {
+        scenario.remove_step_lines();
+        let mut document = scenario.document;
+        for name in TOLD {
+            document[name] = Json::Null;
+        }
+        if document["script"].is_null() {
+            document["script"] = json!([]);
+        }
+        document
+    })
+}
+
+/// A try with one setting as the exercise has it; `None` if that is no setting, or does not fit.
+fn put_back(exercise: &Scenario, tried: &Scenario, place: &str) -> Option<Scenario> {
+    SETTINGS.iter().find(|part| is_inside(place, part))?;
+    let mut document = tried.document.clone();
+    match exercise.document.pointer(place) {
+        Some(value) => pointer::put(&mut document, place, value.clone()).ok()?,
+        None => pointer::remove(&mut document, place),
+    }
+    let is_back = at(&document, place) == at(&exercise.document, place);
+    Scenario::from_document(document).ok().filter(|_| is_back)
+}
+
+fn at<'a>(document: &'a Json, place: &str) -> &'a Json {
+    document.pointer(place).unwrap_or(&Json::Null)
+}
+
+/// Whether a place is the other one, or inside it.
+pub(super) fn is_inside(place: &str, around: &str) -> bool {
+    let rest = place.strip_prefix(around);
+    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
