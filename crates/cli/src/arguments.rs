@@ -4,6 +4,7 @@
 
 mod errors;
 pub mod picture;
+pub mod questions;
 #[cfg(test)]
 mod tests;
 mod values;
@@ -112,6 +113,11 @@ pub enum Command {
     /// A GIF plays at most 90 seconds of the page, in 300 frames, and rests at each told step. A busy one gets fewer frames,
     /// so that it stays small. The built-in font has Latin, Greek and Cyrillic letters. Others come from the system's fonts.
     Picture(picture::PictureArguments),
+    /// Make questions with pictures and their key, in a variant for each student
+    ///
+    /// `replicascope questions --names class.csv -o quiz.html -o quiz.xml` writes sheets to print, and Moodle XML. They
+    /// replace older files only when all of them are ready.
+    Questions(questions::QuestionsArguments),
     /// List the built-in stories, or print one as a start for your own scenario
     ///
     /// `replicascope stories double-transfer > mine.json` gives you a file to edit. If your changes give other verdicts,
@@ -395,6 +401,7 @@ fn check(command: &Command) -> Result<(), String> {
             Err("--write keeps one run: it needs --promise".to_owned())
         }
         Command::Picture(picture) => picture.check(),
+        Command::Questions(questions) => questions.check(),
         Command::Survey(SurveyArguments { files, also, .. }) => {
             let count = files.len() * (1 + also.len());
             let also = match also.is_empty() {

@@ -16,6 +16,7 @@ mod no_effect;
 mod output;
 mod picture;
 mod presets;
+mod questions;
 mod report;
 mod runner;
 mod seeds;
@@ -115,6 +116,7 @@ fn carry_out(command: Command, audience: Audience) -> Result<Outcome, Vec<String
         Command::History(arguments) => history::judge(&arguments),
         Command::Lag(arguments) => lag::lag(&arguments),
         Command::Picture(arguments) => picture::picture(&arguments),
+        Command::Questions(arguments) => questions::questions(&arguments),
         Command::Stories { name: None } => Ok(Outcome::fine(stories::list())),
         Command::Stories { name: Some(name) } => {
             stories::text(&name).map(|text| Outcome::fine(text.to_owned()))

@@ -97,6 +97,7 @@ impl Audience {
             Command::Fixes(fixes) => fixes.json,
             Command::History(history) => history.json,
             Command::Lag(lag) => lag.json,
+            Command::Questions(questions) => questions.json,
             Command::Stories { name } | Command::Presets { name } => name.is_some(),
             Command::Completions { .. } | Command::Man | Command::Translate { .. } => true,
             Command::Check { .. } | Command::Picture(_) => false,

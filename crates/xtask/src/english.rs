@@ -12,11 +12,12 @@ use crate::project::Project;
 
 /// The folders and files whose texts are checked. In Rust, these are the texts between quotation marks, and in JSON
 /// all values.
-const READ: [&str; 13] = [
+const READ: [&str; 14] = [
     "crates/cli/src",
     "crates/controls/src",
     "crates/exports/src",
     "crates/history/src",
+    "crates/questions/src",
     "crates/replication",
     "crates/scene/src",
     "web/src",

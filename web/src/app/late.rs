@@ -62,6 +62,7 @@ use crate::pages::compare::Compare;
 use crate::pages::glossary::Glossary;
 use crate::pages::history::HistoryPage;
 use crate::pages::limits::Limits;
+use crate::pages::practice::Practice;
 use crate::pages::write::Write;
 use crate::pages::{Page, watch};
 use crate::platform;
@@ -271,6 +272,7 @@ fn judge() -> Result<Offered, Failure> {
             LateView::Page(Page::History, back) => {
                 html! { <HistoryPage app={app.clone()} back={back.clone()}/> }
             }
+            LateView::Page(Page::Practice, back) => html! { <Practice back={back.clone()}/> },
             _ => Html::default(),
         },
         answer: |_, request| JudgeHistory::serve(request),
@@ -360,7 +362,7 @@ pub enum Later {
     Panels,
     /// Pages, dialogs and links to runs, which load on request.
     Pages,
-    /// The judge of histories.
+    /// The judge of histories, and the questions, which need it.
     Judge,
     /// Many runs of one scenario.
     Surveys,
@@ -550,7 +552,7 @@ pub fn Late(props: &Props) -> Html {
 #[component]
 pub fn Asked(props: &Props) -> Html {
     let part = match props.view {
-        LateView::Page(Page::History, _) => Later::Judge,
+        LateView::Page(Page::History | Page::Practice, _) => Later::Judge,
         LateView::SurveyPanel => Later::Surveys,
         _ => Later::Pages,
     };

@@ -8,6 +8,7 @@ pub mod compare;
 pub mod glossary;
 pub mod history;
 pub mod limits;
+pub mod practice;
 pub mod watch;
 pub mod write;
 
@@ -23,6 +24,8 @@ pub enum Page {
     History,
     /// What the words mean.
     Glossary,
+    /// Questions without end.
+    Practice,
     /// A text, and its run.
     Write,
 }
@@ -34,12 +37,21 @@ impl Page {
         // A link to the editor can bring a text along.
         let name = if address.starts_with("write?") {
             "write"
+        } else if address.starts_with("practice?") {
+            "practice"
         } else if address.starts_with(EXAMPLE_ADDRESS) {
             "history"
         } else {
             &address
         };
-        let mut pages = [Page::Limits, Page::History, Page::Glossary, Page::Write].into_iter();
+        let mut pages = [
+            Page::Limits,
+            Page::History,
+            Page::Glossary,
+            Page::Practice,
+            Page::Write,
+        ]
+        .into_iter();
         pages.find(|page| name == page.name())
     }
 
@@ -49,6 +61,7 @@ impl Page {
             Page::Limits => "What this does not model",
             Page::History => "Judge a history",
             Page::Glossary => "What the words mean",
+            Page::Practice => "Practice",
             Page::Write => "Write your own",
         }
     }
@@ -59,6 +72,7 @@ impl Page {
             Page::Limits => "limits",
             Page::History => "history",
             Page::Glossary => "glossary",
+            Page::Practice => "practice",
             Page::Write => "write",
         }
     }

@@ -1,6 +1,6 @@
 //! `picture`: a run as SVG, PNG, PDF or GIF.
 
-mod files;
+pub mod files;
 mod language;
 mod moments;
 

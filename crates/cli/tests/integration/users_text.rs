@@ -21,8 +21,8 @@ const NAMES: [(&str, &str); 5] = [
     ("@Zoë <&> 東京 \\n", "@Zoë <&> 東京 \\n"),
 ];
 
-/// The commands that print for people. `SCENARIO`, `SURVEY`, `HISTORY` and `STANDBYS` stand for files.
-const FOR_PEOPLE: [&str; 12] = [
+/// The commands that print for people. `SCENARIO`, `SURVEY`, `HISTORY`, `STANDBYS` and `CLASS` stand for files.
+const FOR_PEOPLE: [&str; 13] = [
     "run SCENARIO",
     "run SCENARIO --log",
     "run SCENARIO --seeds 0..3",
@@ -35,6 +35,7 @@ const FOR_PEOPLE: [&str; 12] = [
     "history HISTORY",
     "lag STANDBYS",
     "picture SCENARIO -o PICTURE.svg",
+    "questions --names CLASS --kind read -o SHEET.html",
 ];
 
 /// A client misses its own write. The name is in every place that takes one.
@@ -79,6 +80,10 @@ impl Files {
         let lag = "00:00:00.2";
         let row = json!({ "application_name": name, "write_lag": lag, "flush_lag": lag, "replay_lag": lag });
         write("STANDBYS", json!([row]).to_string());
+        write(
+            "CLASS",
+            format!("\"{}\"\n", name.replace('"', "\"\"").replace('\0', "")),
+        );
         let survey = files.run("survey SCENARIO --seeds 0..3 --json");
         write("SURVEY", survey.stdout);
         files
@@ -86,7 +91,8 @@ impl Files {
 
     fn path(&self, word: &str) -> String {
         match word {
-            "SCENARIO" | "SURVEY" | "HISTORY" | "STANDBYS" | "MISSING" | "PICTURE.svg" => {
+            "SCENARIO" | "SURVEY" | "HISTORY" | "STANDBYS" | "MISSING" | "PICTURE.svg"
+            | "CLASS" | "SHEET.html" => {
                 format!("{}.{word}", self.stem)
             }
             _ => word.to_owned(),

@@ -22,6 +22,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         &["text", "replication", "scene", "history", "text_form"],
     ),
     ("history", &["text"]),
+    ("questions", &["text", "history"]),
     ("exports", &["text", "replication", "scene"]),
     (
         "replicascope",
@@ -32,6 +33,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "scene",
             "exports",
             "picture",
+            "questions",
             "text_form",
         ],
     ),
@@ -39,7 +41,14 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("animation", &[]),
     (
         "web",
-        &["replication", "scene", "controls", "exports", "animation"],
+        &[
+            "replication",
+            "scene",
+            "controls",
+            "exports",
+            "animation",
+            "questions",
+        ],
     ),
     ("xtask", &["replication"]),
     ("swarm", &["replication", "history"]),
@@ -56,6 +65,8 @@ const ALLOWED_IN_TESTS: &[(&str, &str)] = &[
     ("history", "trials"),
     ("controls", "trials"),
     ("text_form", "trials"),
+    ("questions", "replication"),
+    ("questions", "text_form"),
 ];
 
 /// The crates that may use any package from outside the workspace.

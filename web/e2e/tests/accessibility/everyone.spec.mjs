@@ -6,6 +6,7 @@ for (const [address, heading] of [
   ['#limits', /does not model/],
   ['#history', /history/i],
   ['#glossary', /words mean/],
+  ['#practice', /Practice/],
 ]) {
   test(`nothing keeps people out of ${address}`, async ({ page, axe }) => {
     await page.goto(`./${address}`);

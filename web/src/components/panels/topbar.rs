@@ -93,6 +93,7 @@ pub fn Ways(props: &AppProps) -> Html {
                     if !app.is_choosing() {
                         <button type="button" class="to-lecture" onclick={app.does(AppContext::toggle_lecture)}>{ "Lecture" }</button>
                     }
+                    <a href="#practice">{ "Practice" }</a>
                     <a href="#history">{ "Judge a history" }</a>
                     <a href="#glossary">{ "Words" }</a>
                     <a href="#limits">{ "What is left out" }</a>

@@ -1,0 +1,105 @@
+//! The options of `questions`.
+
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+use clap::builder::{PathBufValueParser, PossibleValuesParser, TypedValueParser};
+use clap::{Args, ValueHint::FilePath};
+use questions::{EACH_MAX, Kind, Plan, SEED_MAX, STUDENTS_MAX};
+
+use super::values::up_to;
+
+#[derive(Debug, PartialEq, Args)]
+pub struct QuestionsArguments {
+    /// The students: a name on each line, a CSV table with a header, or - for standard input
+    #[arg(long, value_name = "FILE", value_hint = FilePath, conflicts_with = "count")]
+    pub names: Option<OsString>,
+    /// Make this many variants without names, at most 1,000
+    #[arg(long, value_name = "N", default_value = "1", value_parser = one_to(STUDENTS_MAX))]
+    pub count: usize,
+    /// The file to write. Its ending says what it is: `.html` to print, `.xml` for Moodle, or `.json`. You can give this
+    /// option several times
+    #[arg(short, long, value_name = "FILE", value_hint = FilePath)]
+    #[arg(value_parser = PathBufValueParser::new().try_map(target))]
+    pub output: Vec<(PathBuf, Format)>,
+    /// Ask only these kinds of questions
+    #[arg(long = "kind", value_name = "NAME,...", value_delimiter = ',', value_parser = kind())]
+    kinds: Vec<Kind>,
+    /// How many questions of each kind a student gets, at most 5
+    #[arg(long, value_name = "N", default_value = "1", value_parser = one_to(EACH_MAX))]
+    each: usize,
+    /// The same seed and name always give the same questions. For an exam, choose a long one and keep it secret
+    #[arg(long, value_name = "S", default_value_t = 1, value_parser = up_to(SEED_MAX))]
+    seed: u64,
+    /// The heading of the sheets, and the category in Moodle
+    #[arg(long, value_name = "TEXT", default_value = Plan::TITLE)]
+    title: String,
+    /// Leave the answer key out of the `.html` file, so that students may get the file
+    #[arg(long, overrides_with = "no_key")]
+    pub no_key: bool,
+    /// Print one JSON object, and write no file
+    #[arg(long, overrides_with = "json", conflicts_with = "output")]
+    pub json: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Format {
+    Sheet,
+    Moodle,
+    Json,
+}
+
+impl QuestionsArguments {
+    pub fn plan(&self) -> Plan {
+        let is_asked = |kind: &Kind| self.kinds.is_empty() || self.kinds.contains(kind);
+        Plan {
+            title: self.title.clone(),
+            kinds: Kind::ALL.into_iter().filter(is_asked).collect(),
+            each: self.each,
+            seed: self.seed,
+        }
+    }
+
+    /// The rules across options.
+    pub fn check(&self) -> Result<(), String> {
+        let has_answers = self.json || self.output.iter().any(|(_, it)| *it != Format::Sheet);
+        if self.output.is_empty() && !self.json {
+            Err(
+                "questions needs --output or --json, as in `questions --count 30 -o quiz.html`"
+                    .to_owned(),
+            )
+        } else if self.no_key && has_answers {
+            Err(
+                "--no-key is only for .html: Moodle XML and JSON always have the answers"
+                    .to_owned(),
+            )
+        } else {
+            Ok(())
+        }
+    }
+}
+
+fn one_to(max: usize) -> impl Fn(&str) -> Result<usize, String> + Clone {
+    move |text| {
+        let number = text
+            .parse()
+            .ok()
+            .filter(|number| (1..=max).contains(number));
+        number.ok_or_else(|| format!("a whole number from 1 to {max}"))
+    }
+}
+
+fn kind() -> impl TypedValueParser<Value = Kind> {
+    PossibleValuesParser::new(Kind::ALL.map(Kind::name))
+        .map(|name| Kind::named(&name).expect("it is listed"))
+}
+
+fn target(path: PathBuf) -> Result<(PathBuf, Format), &'static str> {
+    let ending = path.extension().unwrap_or_default().to_ascii_lowercase();
+    match ending.to_str() {
+        Some("html" | "htm") => Ok((path, Format::Sheet)),
+        Some("xml") => Ok((path, Format::Moodle)),
+        Some("json") => Ok((path, Format::Json)),
+        _ => Err("a name that ends in .html, .xml or .json"),
+    }
+}

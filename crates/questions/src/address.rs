@@ -1,0 +1,70 @@
+//! The address of a question on the page: `practice?kind=read&seed=7`.
+
+use std::fmt;
+
+use text::escape::quoted;
+
+use crate::{Kind, Question, SEED_MAX, VERSION};
+
+/// Stands for all kinds in turn.
+const ALL: &str = "all";
+
+/// Where somebody is in a series of questions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Address {
+    /// The kind. Without one, the kinds take turns.
+    pub kind: Option<Kind>,
+    /// The seed.
+    pub seed: u64,
+}
+
+impl Address {
+    /// Reads what stands after the `#`. `seed` counts if that names none.
+    ///
+    /// # Errors
+    /// One that names the part, its value and what is allowed.
+    pub fn read(fragment: &str, seed: u64) -> Result<Address, String> {
+        let mut address = Address { kind: None, seed };
+        let (_, parts) = fragment.split_once('?').unwrap_or_default();
+        for part in parts.split('&').filter(|part| !part.is_empty()) {
+            let refused = |allowed: &str| format!("{} is not allowed: {allowed}", quoted(part));
+            match part.split_once('=').unwrap_or((part, "")) {
+                ("kind", ALL) => address.kind = None,
+                ("kind", name) => {
+                    let names = Kind::ALL.map(Kind::name).join(", ");
+                    let unknown = || refused(&format!("the kinds are {names} and {ALL}"));
+                    address.kind = Some(Kind::named(name).ok_or_else(unknown)?);
+                }
+                ("seed", number) => {
+                    let seed = number.parse().ok().filter(|seed| *seed <= SEED_MAX);
+                    let allowed = format!("a seed is a whole number from 0 to {SEED_MAX}");
+                    address.seed = seed.ok_or_else(|| refused(&allowed))?;
+                }
+                ("version", number) if number.parse() == Ok(VERSION) => {}
+                ("version", _) => return Err(refused(&format!("this site has version {VERSION}"))),
+                _ => return Err(refused("the parts are kind, seed and version")),
+            }
+        }
+        Ok(address)
+    }
+
+    /// The question that is here.
+    pub fn question(self) -> Question {
+        let in_turn = Kind::ALL[(self.seed % Kind::ALL.len() as u64) as usize];
+        Question::new(self.kind.unwrap_or(in_turn), self.seed)
+    }
+
+    /// The next address of the series.
+    #[must_use]
+    pub fn next(self) -> Address {
+        let seed = (self.seed + 1) & SEED_MAX;
+        Address { seed, ..self }
+    }
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let kind = self.kind.map_or(ALL, Kind::name);
+        write!(f, "practice?kind={kind}&seed={}", self.seed)
+    }
+}

@@ -1,0 +1,101 @@
+//! A variant for each student.
+
+use serde::Serialize;
+use text::escape::quoted;
+use text::number::grouped;
+
+use crate::dice::Dice;
+use crate::{Kind, Question};
+
+/// The most students of a class.
+pub const STUDENTS_MAX: usize = 1_000;
+/// The most questions of one kind for a student.
+pub const EACH_MAX: usize = 5;
+/// The most questions of all students together.
+pub const QUESTIONS_MAX: usize = 4_000;
+/// Moodle allows 255 characters for the name of a category.
+const TITLE_CHARS_MAX: usize = 100;
+/// The seeds of a class's questions are below this, so that a teacher can type them.
+const SEEDS: u64 = 1_000_000_000;
+
+/// What each student of a class gets.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Plan {
+    /// The heading of the sheets, and the category in Moodle.
+    pub title: String,
+    /// The kinds, in their order on a sheet.
+    pub kinds: Vec<Kind>,
+    /// How many questions of each kind.
+    pub each: usize,
+    /// With the same seed, a student of the same name gets the same questions.
+    pub seed: u64,
+}
+
+/// The questions of one student.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Variant {
+    /// The student's name, or "Variant 1".
+    pub student: String,
+    /// The questions.
+    pub questions: Vec<Question>,
+}
+
+/// What stands for the names if there is only a count.
+pub fn numbered(count: usize) -> Vec<String> {
+    Vec::from_iter((1..=count).map(|number| format!("Variant {number}")))
+}
+
+impl Plan {
+    /// The title, unless a teacher gives another.
+    pub const TITLE: &str = "Replication";
+
+    /// Holds the plan for this many students against the limits.
+    ///
+    /// # Errors
+    /// What is too much, and what is allowed.
+    pub fn check(&self, students: usize) -> Result<(), String> {
+        if !(1..=TITLE_CHARS_MAX).contains(&self.title.trim().chars().count()) {
+            let title = quoted(&self.title);
+            return Err(format!(
+                "the title {title} is not allowed: it needs 1 to {TITLE_CHARS_MAX} characters"
+            ));
+        }
+        if self.kinds.is_empty() {
+            return Err("at least one kind of question is needed".to_owned());
+        }
+        let each = self.kinds.len() * self.each;
+        if students * each > QUESTIONS_MAX {
+            let [students, most] = [students, QUESTIONS_MAX].map(|count| grouped(count as u64));
+            return Err(format!(
+                "{students} students with {each} questions each are not allowed: at most {most} questions in all"
+            ));
+        }
+        Ok(())
+    }
+
+    /// The variant of the student at this place. It stays the same if other names come or go.
+    pub fn variant(&self, students: &[String], place: usize) -> Variant {
+        let student = students[place].clone();
+        let namesakes = students[..place].iter().filter(|it| **it == student);
+        let who = format!("{} {student}", namesakes.count());
+        let mut questions: Vec<Question> = Vec::new();
+        for kind in &self.kinds {
+            let mut dice = Dice::new(self.seed, &format!("{} {who}", kind.name()));
+            for _ in 0..self.each {
+                let question = dice.until(|dice| {
+                    let new = Question::new(*kind, dice.draw() % SEEDS);
+                    let is_new = questions.iter().all(|old| old.facts != new.facts);
+                    is_new.then_some(new)
+                });
+                questions.push(question);
+            }
+        }
+        Variant { student, questions }
+    }
+
+    /// The variants of all students.
+    pub fn variants(&self, students: &[String]) -> Vec<Variant> {
+        Vec::from_iter((0..students.len()).map(|place| self.variant(students, place)))
+    }
+}

@@ -1,0 +1,69 @@
+//! Moodle XML. Each kind is a category, from which a quiz draws a random question for each student.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+
+use super::escaped;
+use crate::drawing::{HEIGHT, WIDTH};
+use crate::{Picture, Plan, Question, VERSION, Variant};
+
+/// The questions of all variants, for a question bank. It has no names of students.
+pub fn moodle(plan: &Plan, variants: &[Variant]) -> String {
+    let mut xml = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<quiz>\n");
+    // A slash divides categories, unless it is doubled. So one at an end needs a blank between it and the divider.
+    let title = escaped(plan.title.trim()).replace('/', "//");
+    let pad = |has_slash| if has_slash { " " } else { "" };
+    let (before, after) = (pad(title.starts_with('/')), pad(title.ends_with('/')));
+    for kind in &plan.kinds {
+        let path = format!("$course$/top/{before}{title}{after}/{}", kind.title());
+        xml += &format!(
+            "<question type=\"category\"><category><text>{path}</text></category></question>\n"
+        );
+        let all = variants.iter().flat_map(|variant| &variant.questions);
+        xml.extend(
+            all.filter(|question| question.kind == *kind)
+                .map(multichoice),
+        );
+    }
+    xml + "</quiz>\n"
+}
+
+fn multichoice(question: &Question) -> String {
+    let answers = question.choices.iter().enumerate().map(|(place, choice)| {
+        let fraction = if place == question.key { 100 } else { 0 };
+        let feedback = format!("<p>{}</p>", escaped(&choice.evidence.words));
+        format!(
+            "<answer fraction=\"{fraction}\" format=\"html\"><text>{}</text>\n<feedback format=\"html\">{}</feedback></answer>\n",
+            escaped(&escaped(&choice.words)),
+            illustrated(&feedback, &choice.evidence.picture, "evidence.svg")
+        )
+    });
+    let asked = format!(
+        "<p><strong>{}</strong></p><p>{}</p>",
+        escaped(question.ask),
+        escaped(&question.given)
+    );
+    format!(
+        "<question type=\"multichoice\">\n<name><text>{}, seed {}, version {VERSION}</text></name>\n\
+         <questiontext format=\"html\">{}</questiontext>\n\
+         <defaultgrade>1</defaultgrade><penalty>0.3333333</penalty><hidden>0</hidden>\n\
+         <single>true</single><shuffleanswers>false</shuffleanswers><answernumbering>ABCD</answernumbering>\n{}</question>\n",
+        question.kind.title(),
+        question.seed,
+        illustrated(&asked, &question.picture, "question.svg"),
+        String::from_iter(answers)
+    )
+}
+
+/// A text in HTML with a picture below it, and the picture's file. Each text has its own folder of files.
+fn illustrated(html: &str, picture: &Picture, name: &str) -> String {
+    let image = format!(
+        "<p><img src=\"@@PLUGINFILE@@/{name}\" alt=\"{}\" width=\"{WIDTH}\" height=\"{HEIGHT}\" class=\"img-fluid\"/></p>",
+        escaped(picture.words())
+    );
+    format!(
+        "<text>{}</text><file name=\"{name}\" path=\"/\" encoding=\"base64\">{}</file>",
+        escaped(&format!("{html}{image}")),
+        STANDARD.encode(picture.svg())
+    )
+}

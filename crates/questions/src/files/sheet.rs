@@ -1,0 +1,82 @@
+//! One HTML file to print. Each student begins a page, and so does the key.
+
+use super::escaped;
+use crate::{Address, Plan, Question, VERSION, Variant};
+
+const STYLE: &str = include_str!("sheet.css");
+
+/// Whether a file has the answers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Key {
+    /// They are on the last pages.
+    AtTheEnd,
+    /// Nothing in the file tells them, so students may get it.
+    LeftOut,
+}
+
+/// The sheets of all students. Only the key names seeds, because a seed leads to its answer.
+pub fn sheet(plan: &Plan, variants: &[Variant], key: Key) -> String {
+    let title = escaped(&plan.title);
+    let mut html = format!(
+        "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n\
+         <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n\
+         <title>{title}</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n"
+    );
+    for variant in variants {
+        let questions = String::from_iter((1..).zip(&variant.questions).map(asked));
+        let head = head(&title, &escaped(&variant.student));
+        html += &format!(
+            "<section class=\"student\">\n{head}<div class=\"questions\">\n{questions}</div>\n</section>\n"
+        );
+    }
+    if key == Key::AtTheEnd {
+        html += &format!(
+            "<section class=\"key\">\n{}<p>Seed {}, version {VERSION}. An address shows the reasons on a site of Replicascope.</p>\n\
+             <table>\n<thead><tr><th>Student</th><th>Question</th><th>Answer</th><th>Address</th></tr></thead>\n{}</table>\n</section>\n",
+            head(&title, "Answer key"),
+            plan.seed,
+            String::from_iter(variants.iter().map(answers))
+        );
+    }
+    html + "</body>\n</html>\n"
+}
+
+fn head(title: &str, whose: &str) -> String {
+    format!("<header><h1 dir=\"auto\">{title}</h1><h2 dir=\"auto\">{whose}</h2></header>\n")
+}
+
+/// A choice with its letter.
+fn lettered(question: &Question, place: usize) -> String {
+    let letter = char::from(b'A' + place as u8);
+    format!(
+        "<b>{letter}</b> {}",
+        escaped(&question.choices[place].words)
+    )
+}
+
+fn asked((number, question): (usize, &Question)) -> String {
+    let choices =
+        (0..question.choices.len()).map(|place| format!("<li>{}</li>", lettered(question, place)));
+    format!(
+        "<article><h3>{number}. {}</h3><p>{}</p>{}<ol>{}</ol></article>\n",
+        escaped(question.ask),
+        escaped(&question.given),
+        question.picture.svg(),
+        String::from_iter(choices)
+    )
+}
+
+fn answers(variant: &Variant) -> String {
+    let (count, student) = (variant.questions.len(), escaped(&variant.student));
+    let name = format!("<th rowspan=\"{count}\" dir=\"auto\">{student}</th>");
+    let rows = (1..).zip(&variant.questions).map(|(number, question)| {
+        let (kind, seed) = (Some(question.kind), question.seed);
+        format!(
+            "<tr>{}<td>{number}</td><td>{}</td><td>#{}</td></tr>",
+            if number == 1 { &name } else { "" },
+            lettered(question, question.key),
+            escaped(&Address { kind, seed }.to_string())
+        )
+    });
+    format!("<tbody>{}</tbody>\n", String::from_iter(rows))
+}

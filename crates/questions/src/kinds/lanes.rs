@@ -1,0 +1,176 @@
+//! The pictures of a history: a lane for each person, and a bar for each operation.
+
+use serde::Serialize;
+
+use super::PEOPLE;
+use crate::drawing::{Colour, HEIGHT, HUES, INITIAL, Line, Picture, Pill, Point, WIDTH};
+
+/// The last moment of a history.
+pub const END: usize = 24;
+/// The shortest time whose bar has room for its words.
+pub const DURATION_MIN: usize = 6;
+const PIXELS_PER_TIME: i32 = 14;
+const AXIS_Y: i32 = HEIGHT - 22;
+const BAR_HEIGHT: i32 = 28;
+
+/// All written values differ, and each key starts at 0.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+pub struct Operation {
+    pub person: usize,
+    pub writes: bool,
+    pub key: char,
+    pub value: usize,
+    pub begins: usize,
+    pub ends: usize,
+}
+
+/// What a picture points out. Numbers are places in the history.
+#[derive(Clone, Copy)]
+pub enum Marks<'a> {
+    Nothing,
+    /// The operations that no order explains.
+    Witness(&'a [usize]),
+    /// An order that ignores time.
+    Order(&'a [usize]),
+    /// An order in which each operation has a moment.
+    Moments(&'a [usize]),
+}
+
+impl Operation {
+    fn words(self) -> String {
+        match self.writes {
+            true => format!("{} = {}", self.key, self.value),
+            false => format!("reads {}: {}", self.key, self.value),
+        }
+    }
+
+    fn told(self) -> String {
+        let verb = if self.writes { "writes " } else { "" };
+        format!("{} {verb}{}", PEOPLE[self.person], self.words())
+    }
+
+    fn draw(self, picture: &mut Picture, at: Point, size: Point) {
+        let hue: Colour = self
+            .value
+            .checked_sub(1)
+            .map_or(INITIAL, |write| HUES[write]);
+        let pill = if self.writes {
+            Pill::Filled
+        } else {
+            Pill::Hollow
+        };
+        picture.pill(at, size, hue, pill, &self.words());
+    }
+}
+
+fn x_of(time: usize) -> i32 {
+    (WIDTH - END as i32 * PIXELS_PER_TIME) / 2 + time as i32 * PIXELS_PER_TIME
+}
+
+fn told(history: &[Operation], places: &[usize], between: &str) -> String {
+    Vec::from_iter(places.iter().map(|place| history[*place].told())).join(between)
+}
+
+pub fn over_time(history: &[Operation], marks: Marks<'_>) -> Picture {
+    let mut picture = Picture::new(match marks {
+        Marks::Nothing => {
+            let each = history
+                .iter()
+                .map(|it| format!("From {} to {}, {}.", it.begins, it.ends, it.told()));
+            Vec::from_iter(each).join(" ")
+        }
+        Marks::Witness(places) => format!("These are marked: {}.", told(history, places, "; ")),
+        Marks::Order(order) | Marks::Moments(order) => told(history, order, ", then ") + ".",
+    });
+    let people = history.iter().map(|it| it.person + 1).max().unwrap_or(1);
+    let y_of = |person: usize| (2 * person as i32 + 1) * AXIS_Y / (2 * people as i32) + 4;
+    let middle = |it: &Operation| ((x_of(it.begins) + x_of(it.ends)) / 2, y_of(it.person));
+    let grid = (0..=END)
+        .step_by(2)
+        .map(|time| format!("M{} 6V{AXIS_Y}", x_of(time)));
+    picture.faded(true, |picture| {
+        picture.stroke(&String::from_iter(grid), "wire", Line::Thin)
+    });
+    picture.arrow((x_of(0), AXIS_Y), (x_of(END), AXIS_Y), "wire", Line::Solid);
+    picture.text((x_of(END) - 20, AXIS_Y + 13), 13, "ink-2", "time");
+    let numbered: Vec<Point> = match marks {
+        Marks::Nothing | Marks::Witness(_) => Vec::new(),
+        Marks::Order(order) => order.iter().map(|place| middle(&history[*place])).collect(),
+        Marks::Moments(order) => {
+            let ys = order.iter().map(|place| y_of(history[*place].person));
+            moments(history, order).into_iter().zip(ys).collect()
+        }
+    };
+    let numbered = Vec::from_iter(
+        numbered
+            .into_iter()
+            .map(|(x, y)| (x, y + BAR_HEIGHT / 2 + 6)),
+    );
+    for pair in numbered.windows(2) {
+        picture.line(pair[0], pair[1], "ink-2", Line::Thin);
+    }
+    for (person, name) in PEOPLE[..people].iter().enumerate() {
+        picture.heading((x_of(0) + 3, y_of(person) - 30), name);
+    }
+    for (place, operation) in history.iter().enumerate() {
+        let (at, width) = (
+            middle(operation),
+            x_of(operation.ends) - x_of(operation.begins),
+        );
+        let is_blamed = match marks {
+            Marks::Witness(places) => Some(places.contains(&place)),
+            _ => None,
+        };
+        if is_blamed == Some(true) {
+            picture.halo(at, (width + 9, BAR_HEIGHT + 10));
+        }
+        picture.faded(is_blamed == Some(false), |picture| {
+            operation.draw(picture, at, (width, BAR_HEIGHT))
+        });
+    }
+    for (number, at) in (1..).zip(numbered) {
+        picture.pill(at, (16, 16), "ink", Pill::Filled, &format!("{number}"));
+    }
+    picture
+}
+
+/// Where each operation of an order takes effect, in pixels: halfway between as early and as late as it can.
+fn moments(history: &[Operation], order: &[usize]) -> Vec<i32> {
+    let mut last = 0;
+    let mut moments = Vec::from_iter(order.iter().map(|place| {
+        last = x_of(history[*place].begins).max(last) + 2;
+        last
+    }));
+    last = WIDTH;
+    for (moment, place) in moments.iter_mut().zip(order).rev() {
+        last = x_of(history[*place].ends).min(last) - 2;
+        *moment = (*moment + last) / 2;
+    }
+    moments
+}
+
+/// For each of some people, the order in which they see things.
+pub fn views(history: &[Operation], views: &[(usize, Vec<usize>)]) -> Picture {
+    const IN_A_ROW: i32 = 3;
+    let each = views.iter().map(|(person, order)| {
+        format!(
+            "For {}: {}.",
+            PEOPLE[*person],
+            told(history, order, ", then ")
+        )
+    });
+    let mut picture = Picture::new(Vec::from_iter(each).join(" "));
+    let pitch = HEIGHT / views.len() as i32;
+    for (number, (person, order)) in (0..).zip(views) {
+        let top = number * pitch + (pitch - 90) / 2;
+        picture.heading((10, top + 12), &format!("{}’s order", PEOPLE[*person]));
+        for (step, place) in (0..).zip(order) {
+            let (x, y) = (72 + step % IN_A_ROW * 116, top + 38 + step / IN_A_ROW * 32);
+            if step > 0 {
+                picture.arrow((x - 66, y), (x - 50, y), "wire", Line::Solid);
+            }
+            history[*place].draw(&mut picture, (x, y), (88, 24));
+        }
+    }
+    picture
+}

@@ -1,0 +1,295 @@
+//! What can this read return? The copies hold three versions of a key, and a read takes the newest that R of them have.
+
+use serde::Serialize;
+use text::phrase::listed;
+
+use super::{CHOICES, COPIES, Facts, Setting, copies, names, run_head};
+use crate::dice::Dice;
+use crate::drawing::copies::{REACH, Row, person};
+use crate::drawing::{HUES, Line, Picture, Pill, WIDTH};
+use crate::{Choice, Evidence, Kind, Proof, Question};
+
+/// The sets of versions that can be a choice. The oldest one alone would need no thought.
+const SETS: [&[usize]; 6] = [&[1], &[2], &[0, 1], &[0, 2], &[1, 2], &[0, 1, 2]];
+const VERSIONS: usize = 3;
+const READER_Y: i32 = 254;
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Store {
+    /// The value of each version, from the oldest.
+    values: Vec<u8>,
+    copies: Vec<Replica>,
+    r: usize,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+struct Replica {
+    version: usize,
+    is_down: bool,
+    /// A newer version that is on its way to it.
+    coming: Option<usize>,
+}
+
+/// One way for the read to go.
+struct Reading {
+    asked: Vec<usize>,
+    /// The copy that gets its newer version first.
+    updated: Option<usize>,
+}
+
+pub fn question(seed: u64, dice: &mut Dice) -> Question {
+    let sets = dice.some_of(&SETS, CHOICES);
+    let key = dice.below(CHOICES);
+    // A larger number is not always the newer one.
+    let values = dice.some_of(&[1, 2, 3, 4, 5, 6, 7, 8, 9], VERSIONS);
+    let (count, r) = dice.one_of(&[(4, 2), (5, 2), (5, 3)]);
+    let store = dice.until(|dice| {
+        Store::draw(dice, &values, count, r).filter(|store| store.possible() == sets[key])
+    });
+    let choices = sets.iter().map(|set| Choice {
+        words: store.either(set),
+        evidence: store.evidence(set),
+    });
+    Question {
+        kind: Kind::Read,
+        seed,
+        ask: "What can Noah’s read return?",
+        given: format!(
+            "He asks any {r} copies that are up, and takes the newest value. No other write is on its way."
+        ),
+        picture: store.picture(None, &[]),
+        choices: choices.collect(),
+        key,
+        facts: Facts(Setting::Read(store)),
+    }
+}
+
+/// "A, B or C".
+fn one_of(all: &[impl AsRef<str>]) -> String {
+    listed(all).replace(" and ", " or ")
+}
+
+impl Store {
+    fn draw(dice: &mut Dice, values: &[u8], count: usize, r: usize) -> Option<Store> {
+        let mut copies = Vec::from_iter((0..count).map(|_| Replica {
+            version: dice.below(VERSIONS),
+            is_down: false,
+            coming: None,
+        }));
+        // If a copy were down only where that hides a version, it would give the key away.
+        copies[dice.below(count)].is_down = dice.below(4) > 0;
+        let (late, version) = (
+            &mut copies[dice.below(count)],
+            dice.between(1, VERSIONS - 1),
+        );
+        late.coming = Some(version).filter(|version| *version > late.version && !late.is_down);
+        let has_newest = copies.iter().any(|copy| copy.version == VERSIONS - 1);
+        let has_oldest = copies.iter().any(|copy| copy.version == 0 && !copy.is_down);
+        // Otherwise the values in the picture would too often be the key.
+        let shows_middle = copies
+            .iter()
+            .any(|copy| copy.version == 1 || copy.coming == Some(1));
+        let values = values.to_vec();
+        (has_newest && has_oldest && shows_middle).then_some(Store { values, copies, r })
+    }
+
+    /// The places of the copies that are up, and of which this is true.
+    fn up(&self, is_meant: impl Fn(&Replica) -> bool) -> Vec<usize> {
+        let all = self.copies.iter().enumerate();
+        let meant = all.filter(|(_, copy)| !copy.is_down && is_meant(copy));
+        meant.map(|(place, _)| place).collect()
+    }
+
+    /// A copy that can give this version. One that has it comes before one that may get it.
+    fn source(&self, version: usize) -> Option<usize> {
+        let having = self.up(|copy| copy.version == version).into_iter();
+        having
+            .chain(self.up(|copy| copy.coming == Some(version)))
+            .next()
+    }
+
+    /// A read returns a version if one copy gives it, and R - 1 others have nothing newer.
+    fn reading(&self, version: usize) -> Option<Reading> {
+        let source = self.source(version)?;
+        let mut asked = self.up(|copy| copy.version <= version);
+        asked.sort_by_key(|place| *place != source);
+        let mut asked = asked.get(..self.r)?.to_vec();
+        asked.sort_unstable();
+        let updated = Some(source).filter(|source| self.copies[*source].version != version);
+        Some(Reading { asked, updated })
+    }
+
+    fn possible(&self) -> Vec<usize> {
+        Vec::from_iter((0..VERSIONS).filter(|version| self.reading(*version).is_some()))
+    }
+
+    fn either(&self, versions: &[usize]) -> String {
+        let values = Vec::from_iter(versions.iter().map(|it| self.values[*it].to_string()));
+        match &values[..] {
+            [only] => format!("Only {only}"),
+            _ => one_of(&values),
+        }
+    }
+
+    fn evidence(&self, claimed: &[usize]) -> Evidence {
+        let possible = self.possible();
+        let missed = possible.iter().find(|version| !claimed.contains(version));
+        let too_many = claimed.iter().find(|version| !possible.contains(version));
+        match (missed, too_many) {
+            (Some(version), _) => self.can(*version),
+            (None, Some(version)) => self.cannot(*version),
+            // The oldest result is the one that surprises.
+            (None, None) => self.can(possible[0]),
+        }
+    }
+
+    fn can(&self, version: usize) -> Evidence {
+        let reading = self.reading(version).expect("the version is possible");
+        let (value, asked) = (self.values[version], listed(&names(&reading.asked)));
+        let first = reading
+            .updated
+            .map(|copy| format!("{value} reaches {} first, and ", COPIES[copy]));
+        let first = first.unwrap_or_default();
+        let words = format!("Noah gets {value} if {first}he asks {asked}.");
+        Evidence {
+            picture: self.picture(Some((&reading, version)), &[]),
+            proof: Some(Proof::Run(self.run(&reading, value, &words))),
+            words,
+        }
+    }
+
+    fn cannot(&self, version: usize) -> Evidence {
+        let value = self.values[version];
+        let (why, witness) = if self.source(version).is_some() {
+            let newer = self.up(|copy| copy.version > version);
+            let (r, names) = (self.r, one_of(&names(&newer)));
+            (
+                format!("Any {r} copies that are up include {names}, with a newer value."),
+                newer,
+            )
+        } else {
+            let having = (0..self.copies.len()).filter(|it| self.copies[*it].version == version);
+            match Vec::from_iter(having) {
+                down if down.is_empty() => ("No copy has it, or will get it.".to_owned(), down),
+                down => (
+                    format!("Only {} has it, and is down.", COPIES[down[0]]),
+                    down,
+                ),
+            }
+        };
+        Evidence {
+            words: format!("Noah can’t get {value}. {why}"),
+            picture: self.picture(None, &witness),
+            proof: Some(Proof::Witness(witness)),
+        }
+    }
+
+    fn run(&self, reading: &Reading, result: u8, says: &str) -> String {
+        let (count, start) = (self.copies.len(), format!("x = {}", self.values[0]));
+        let mut run = run_head(
+            &format!("A read that returns {result}"),
+            count,
+            1,
+            self.r,
+            &start,
+        );
+        for version in 1..VERSIONS {
+            let reached =
+                Vec::from_iter((0..count).filter(|it| self.copies[*it].version >= version));
+            let (value, reached) = (self.values[version], names(&reached).join(", "));
+            run += &format!("Mia writes x = {value} reaching {reached}\n");
+        }
+        for (copy, name) in self.copies.iter().zip(COPIES) {
+            if copy.is_down {
+                run += &format!("{name} crashes\n");
+            }
+        }
+        if let Some(copy) = reading.updated {
+            run += &format!("x = {result} reaches {}\n", COPIES[copy]);
+        }
+        let asked = names(&reading.asked).join(", ");
+        run + &format!("Noah reads x from {asked} gets {result}\nsay {says}\n")
+    }
+
+    fn words(&self) -> String {
+        let values = Vec::from_iter(self.values.iter().map(u8::to_string)).join(", then ");
+        let each = self.copies.iter().zip(COPIES).map(|(copy, name)| {
+            let more = match copy.coming {
+                Some(version) => format!(", and {} is on its way there", self.values[version]),
+                None if copy.is_down => ", and is down".to_owned(),
+                None => String::new(),
+            };
+            format!(" {name} has {}{more}.", self.values[copy.version])
+        });
+        format!("x was {values}.{}", String::from_iter(each))
+    }
+
+    /// The copies, perhaps with a read and the version that it returns, or with those that prevent a result.
+    fn picture(&self, read: Option<(&Reading, usize)>, blamed: &[usize]) -> Picture {
+        let mut picture = Picture::new(self.words());
+        let value = |version: usize| self.values[version].to_string();
+        picture.text((56, 24), 13, "ink-2", "oldest");
+        picture.text((WIDTH - 56, 24), 13, "ink-2", "newest");
+        for (version, x) in [112, 180, 248].into_iter().enumerate() {
+            picture.pill(
+                (x, 24),
+                (38, 32),
+                HUES[version],
+                Pill::Filled,
+                &value(version),
+            );
+            if version > 0 {
+                picture.arrow((x - 43, 24), (x - 25, 24), "wire", Line::Solid);
+            }
+        }
+        picture.line((8, 50), (WIDTH - 8, 50), "rule", Line::Thin);
+        let count = self.copies.len();
+        let row = Row { count, y: 150 };
+        for (place, copy) in self.copies.iter().enumerate() {
+            let (x, y) = row.at(place);
+            if blamed.contains(&place) {
+                picture.halo((x, y), row.size());
+            }
+            let has_arrived = read.is_some_and(|(reading, _)| reading.updated == Some(place));
+            if let Some(version) = copy.coming {
+                let (words, pill, line) = match has_arrived {
+                    true => ("arrives", Pill::Filled, Line::Solid),
+                    false => ("on its way", Pill::Dashed, Line::Dashed),
+                };
+                picture.text((x, 64), 13, "ink-2", words);
+                picture.pill((x, 88), (34, 26), HUES[version], pill, &value(version));
+                picture.arrow((x, 103), (x, y - REACH - 3), HUES[version], line);
+            }
+            let version = copy.coming.filter(|_| has_arrived).unwrap_or(copy.version);
+            row.copy(
+                &mut picture,
+                place,
+                HUES[version],
+                &value(version),
+                copy.is_down,
+            );
+            picture.bold((x, y + REACH + 16), 14, "ink", COPIES[place]);
+            if copy.is_down {
+                picture.bold((x, y - REACH - 16), 13, "bad", "down");
+            }
+        }
+        match read {
+            Some((reading, version)) => {
+                row.asks(
+                    &mut picture,
+                    READER_Y,
+                    &reading.asked,
+                    REACH + 28,
+                    ("read", Line::Dashed),
+                );
+                let words = format!("Noah gets {}", value(version));
+                person(&mut picture, READER_Y, HUES[version], Pill::Filled, &words);
+            }
+            None => {
+                let words = format!("Noah asks {}", copies(self.r));
+                person(&mut picture, READER_Y, "read", Pill::Dashed, &words);
+            }
+        }
+        picture
+    }
+}

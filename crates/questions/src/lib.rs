@@ -1,0 +1,38 @@
+//! Questions without end: a kind and a seed give a picture, four choices, the key, and evidence for each choice.
+//!
+//! ```
+//! use questions::{Kind, Question};
+//!
+//! let question = Question::new(Kind::Quorum, 7);
+//! assert_eq!(question.ask, "Which W and R suffice?");
+//! println!("{}", question.choices[question.key].words);
+//! ```
+//!
+//! Teachers keep keys and links. So in a [`VERSION`], a seed always gives the same facts, choices and key: the golden files
+//! hold that. For this reason no question comes from the engine, which may be corrected. Evidence names its run in the text
+//! form instead, and tests hold the engine against it.
+//!
+//! Each kind draws its key evenly among the choices, and only then facts that fit. So the choices alone tell nothing.
+
+#![forbid(unsafe_code)]
+
+mod address;
+mod class;
+mod dice;
+mod drawing;
+pub mod files;
+mod kinds;
+mod names;
+mod question;
+
+pub use address::Address;
+pub use class::{EACH_MAX, Plan, QUESTIONS_MAX, STUDENTS_MAX, Variant, numbered};
+pub use drawing::Picture;
+pub use kinds::Facts;
+pub use names::{NAMES_BYTES_MAX, Names};
+pub use question::{Choice, Evidence, Kind, Proof, Question};
+
+/// The version of the questions, and of their JSON.
+pub const VERSION: u32 = 1;
+/// The largest seed: JavaScript can still count it exactly.
+pub const SEED_MAX: u64 = (1 << 53) - 1;

@@ -1,0 +1,116 @@
+//! A question, as plain data.
+
+use serde::{Serialize, Serializer};
+
+use crate::dice::Dice;
+use crate::drawing::Picture;
+use crate::kinds::{Facts, consistency, promise, quorum, read};
+
+/// What a question is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Kind {
+    /// What can this read return?
+    Read,
+    /// Is this history linearizable, sequential or causal?
+    Consistency,
+    /// Which W and R suffice?
+    Quorum,
+    /// Which promise broke in this run?
+    Promise,
+}
+
+impl Kind {
+    /// All kinds of version 1.
+    pub const ALL: [Kind; 4] = [Kind::Read, Kind::Consistency, Kind::Quorum, Kind::Promise];
+
+    /// Its name in addresses, options and JSON.
+    pub fn name(self) -> &'static str {
+        ["read", "consistency", "quorum", "promise"][self as usize]
+    }
+
+    /// What people call it.
+    pub fn title(self) -> &'static str {
+        ["Reads", "Histories", "Quorums", "Promises"][self as usize]
+    }
+
+    /// The kind of this name.
+    pub fn named(name: &str) -> Option<Kind> {
+        Kind::ALL.into_iter().find(|kind| kind.name() == name)
+    }
+}
+
+impl Serialize for Kind {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.name())
+    }
+}
+
+/// A question with exactly one right choice.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Question {
+    /// What it is about.
+    pub kind: Kind,
+    /// What it is made from.
+    pub seed: u64,
+    /// The question itself.
+    pub ask: &'static str,
+    /// The rules that the picture can't show.
+    pub given: String,
+    /// What the picture shows, for programs.
+    pub facts: Facts,
+    /// The picture. It does not give the key away.
+    pub picture: Picture,
+    /// The choices.
+    pub choices: Vec<Choice>,
+    /// The place of the right choice, from 0.
+    pub key: usize,
+}
+
+/// A possible answer.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Choice {
+    /// What it says.
+    pub words: String,
+    /// Why it is wrong, or right.
+    pub evidence: Evidence,
+}
+
+/// Why a choice is wrong, or right.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Evidence {
+    /// The reason, in a sentence or two.
+    pub words: String,
+    /// The reason as a picture.
+    pub picture: Picture,
+    /// The reason for programs. Every wrong choice has one.
+    pub proof: Option<Proof>,
+}
+
+/// What a program can check. Numbers are places in the question's list of operations or copies, from 0.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Proof {
+    /// A run, in the text form.
+    Run(String),
+    /// An order that explains a history, or one for each person who reads.
+    Orders(Vec<Vec<usize>>),
+    /// The operations or copies that rule the choice out.
+    Witness(Vec<usize>),
+}
+
+impl Question {
+    /// The question of this kind and seed.
+    pub fn new(kind: Kind, seed: u64) -> Question {
+        let make = match kind {
+            Kind::Read => read::question,
+            Kind::Consistency => consistency::question,
+            Kind::Quorum => quorum::question,
+            Kind::Promise => promise::question,
+        };
+        make(seed, &mut Dice::new(seed, kind.name()))
+    }
+}

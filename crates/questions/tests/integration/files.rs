@@ -1,0 +1,179 @@
+//! The sheet, Moodle XML and JSON.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use questions::files::{Key, json, moodle, sheet};
+use questions::{Kind, Plan, Variant};
+use roxmltree::{Document, Node};
+use serde_json::Value as Json;
+
+const AWKWARD: &str = "<script>\"O'Neil\" & ]]> Zoë\u{1b}";
+
+fn class() -> (Plan, Vec<Variant>) {
+    let plan = Plan {
+        title: "Week 3 <a/b> &/".to_owned(),
+        kinds: Kind::ALL.to_vec(),
+        each: 2,
+        seed: 7,
+    };
+    let variants = plan.variants(&["Ann", AWKWARD, "Ann"].map(String::from));
+    (plan, variants)
+}
+
+fn all<'a>(node: Node<'a, 'a>, name: &str) -> Vec<Node<'a, 'a>> {
+    node.descendants()
+        .filter(|it| it.has_tag_name(name))
+        .collect()
+}
+
+fn words(node: Node) -> String {
+    node.descendants()
+        .filter(Node::is_text)
+        .filter_map(|it| it.text())
+        .collect()
+}
+
+/// The HTML of a field of Moodle has one picture, whose file is in the same field. Returns its words and that file.
+fn illustrated(field: Node) -> (String, String) {
+    assert_eq!(field.attribute("format"), Some("html"));
+    let html = format!("<div>{}</div>", words(all(field, "text")[0]));
+    let html = Document::parse(&html).expect("well-formed HTML");
+    let (image, file) = (all(html.root(), "img")[0], all(field, "file")[0]);
+    let [path, name, encoding] =
+        ["path", "name", "encoding"].map(|it| file.attribute(it).expect(it));
+    assert_eq!(
+        image.attribute("src"),
+        Some(&*format!("@@PLUGINFILE@@{path}{name}"))
+    );
+    assert!(image.attribute("alt").is_some_and(|it| it.len() > 20));
+    assert_eq!(encoding, "base64");
+    let svg = String::from_utf8(STANDARD.decode(words(file)).expect("base64")).expect("text");
+    let picture = Document::parse(&svg).expect("well-formed SVG");
+    assert!(
+        picture
+            .root_element()
+            .has_tag_name(("http://www.w3.org/2000/svg", "svg"))
+            && !svg.contains("var(")
+    );
+    (words(html.root()), svg)
+}
+
+#[test]
+fn moodle_gets_a_category_for_each_kind_with_pictures_fractions_and_feedback() {
+    let (plan, variants) = class();
+    let xml = moodle(&plan, &variants);
+    assert!(!xml.contains("Ann"));
+    let document = Document::parse(&xml).unwrap();
+    assert!(document.root_element().has_tag_name("quiz"));
+    let entries = all(document.root(), "question");
+    assert_eq!(entries.len(), 4 * 7);
+    for (entries, kind) in entries.chunks(7).zip(Kind::ALL) {
+        assert_eq!(entries[0].attribute("type"), Some("category"));
+        assert_eq!(
+            words(entries[0]),
+            format!("$course$/top/Week 3 <a//b> &// /{}", kind.title())
+        );
+        let questions = variants
+            .iter()
+            .flat_map(|it| &it.questions)
+            .filter(|it| it.kind == kind);
+        for (entry, question) in entries[1..].iter().zip(questions) {
+            assert_eq!(entry.attribute("type"), Some("multichoice"));
+            assert!(words(all(*entry, "name")[0]).contains(&question.seed.to_string()));
+            assert_eq!(words(all(*entry, "single")[0]), "true");
+            let asked = format!("{}{}", question.ask, question.given);
+            assert_eq!(
+                illustrated(all(*entry, "questiontext")[0]),
+                (asked, question.picture.svg())
+            );
+            let answers = all(*entry, "answer");
+            assert_eq!(answers.len(), question.choices.len());
+            for (place, (answer, choice)) in answers.into_iter().zip(&question.choices).enumerate()
+            {
+                assert_eq!(
+                    answer.attribute("fraction"),
+                    Some(if place == question.key { "100" } else { "0" })
+                );
+                assert_eq!(words(all(answer, "text")[0]), choice.words);
+                let evidence = (choice.evidence.words.clone(), choice.evidence.picture.svg());
+                assert_eq!(illustrated(all(answer, "feedback")[0]), evidence);
+            }
+        }
+    }
+}
+
+#[test]
+fn each_student_has_a_sheet_that_tells_no_answer_and_the_key_comes_last() {
+    let (plan, variants) = class();
+    let html = sheet(&plan, &variants, Key::AtTheEnd);
+    let document = Document::parse(html.strip_prefix("<!DOCTYPE html>").unwrap()).unwrap();
+    assert!(
+        all(document.root(), "script").is_empty()
+            && !html.contains(" src=")
+            && !html.contains(" href=")
+    );
+    let headings = Vec::from_iter(all(document.root(), "h2").into_iter().map(words));
+    assert_eq!(
+        headings,
+        [
+            "Ann",
+            "<script>\"O'Neil\" & ]]> Zoë\\u{1b}",
+            "Ann",
+            "Answer key"
+        ]
+    );
+    let sections = all(document.root(), "section");
+    let without = sheet(&plan, &variants, Key::LeftOut);
+    assert!(!without.contains("Answer key"));
+    for ((variant, section), key) in variants
+        .iter()
+        .zip(&sections)
+        .zip(all(sections[3], "tbody"))
+    {
+        assert!(without.contains(&html[section.range().start + 15..section.range().end + 15]));
+        let (asked, rows) = (all(*section, "article"), all(key, "tr"));
+        assert_eq!((asked.len(), rows.len()), (8, 8));
+        for ((question, asked), row) in variant.questions.iter().zip(asked).zip(rows) {
+            let right = words(all(asked, "li")[question.key]);
+            assert!(right.ends_with(&question.choices[question.key].words));
+            assert_eq!(words(all(row, "td")[1]), right);
+            assert!(words(row).ends_with(&format!("seed={}", question.seed)));
+            assert!(!without.contains(&question.seed.to_string()));
+        }
+    }
+}
+
+#[test]
+fn json_has_the_names_exactly() {
+    let (plan, variants) = class();
+    let all: Json = serde_json::from_str(&json(&plan, &variants)).unwrap();
+    assert_eq!(
+        (&all["version"], &all["variants"][1]["student"]),
+        (&1.into(), &AWKWARD.into())
+    );
+    let fields = |json: &Json| Vec::from_iter(json.as_object().unwrap().keys().cloned()).join(" ");
+    let question = &all["variants"][0]["questions"][0];
+    assert_eq!(
+        fields(question),
+        "kind seed ask given facts picture choices key"
+    );
+    assert_eq!(
+        fields(&question["choices"][0]["evidence"]),
+        "words picture proof"
+    );
+    assert_eq!(fields(&question["picture"]), "words svg");
+}
+
+#[test]
+fn a_variant_depends_on_the_name_and_not_on_the_others() {
+    let (plan, variants) = class();
+    assert_ne!(variants[0].questions, variants[2].questions);
+    assert_eq!(
+        plan.variants(&["Bo", "Ann"].map(String::from))[1],
+        variants[0]
+    );
+    assert_ne!(
+        Plan { seed: 8, ..plan }.variants(&["Ann".to_owned()])[0],
+        variants[0]
+    );
+}

@@ -1,0 +1,97 @@
+//! Lists of students, as people save them.
+
+use questions::{NAMES_BYTES_MAX, Names};
+
+fn students(file: impl AsRef<[u8]>) -> Vec<String> {
+    let names = Names::read(file.as_ref()).expect("a list");
+    let again = Names::read(names.text().as_bytes()).expect("its own text");
+    assert_eq!(again.students, names.students);
+    names.students
+}
+
+#[test]
+fn all_these_lists_name_the_same_two_students() {
+    let plain = "Ann Lee\nZoë Roy\n";
+    for file in [
+        plain,
+        "\u{feff}Ann Lee\r\n\r\n  Zoë\u{a0} Roy \t\r\n\u{1a}",
+        "Ann Lee\rZoë Roy",
+        "# Group B\nName\n\"Ann Lee\"\n\"Zoë Roy\"\n",
+        "Ann Lee;;\n;;\nZoë Roy;;\n",
+        "Ann\tLee\nZoë\tRoy\n",
+        "\"First name\",\"Last name\",\"ID number\",\"Email address\"\nAnn,Lee,1,a@b.c\nZoë,Roy,2,z@b.c\n",
+        "sep=;\nNr.;Name;Vorname;Note\n1;Lee;Ann;1,3\n2;Roy;Zoë;2,0\n",
+        "Students\n\nID\tSTUDENT_NAME\n1\tAnn Lee\n2\tZoë Roy\n",
+        "Student,ID,Section\n    Points Possible,,\nAnn Lee,1,B\nZoë Roy,2,B\n",
+        "| Name | Group |\n|---|---|\n| Ann Lee | 1 |\n| Zoë Roy | 2 |\n",
+        "Name,Remark\nAnn Lee,\"two\nlines\"\nZoë Roy,\n",
+    ] {
+        assert_eq!(students(file), ["Ann Lee", "Zoë Roy"], "{file:?}");
+    }
+    let wide = format!("\u{feff}{plain}");
+    assert_eq!(
+        students(Vec::from_iter(
+            wide.encode_utf16().flat_map(u16::to_le_bytes)
+        )),
+        students(plain)
+    );
+}
+
+#[test]
+fn a_comma_can_be_part_of_a_name() {
+    for file in [
+        "Lee, Ann\n李明\n",
+        "Name\nLee, Ann\n李明\n",
+        "Name,ID\n\"Lee, Ann\",1\n李明,2\n",
+        "Name;ID\nLee, Ann;1\n李明;2\n",
+    ] {
+        assert_eq!(students(file), ["Lee, Ann", "李明"], "{file:?}");
+    }
+}
+
+#[test]
+fn so_can_other_delimiters_and_quotation_marks() {
+    let file = "Name,ID\n\"Lee, Jr., Al\",1\nA|B; C,2\nJo \"Bud\" Roy,3\n";
+    assert_eq!(students(file), ["Lee, Jr., Al", "A|B; C", "Jo \"Bud\" Roy"]);
+}
+
+#[test]
+fn what_is_left_out_or_comes_twice_is_said() {
+    let names = Names::read(b"Autumn\nName,ID\nAnn,1\n\n,2\nAnn,3\n").unwrap();
+    assert_eq!(names.students, ["Ann", "Ann"]);
+    assert_eq!(
+        names.doubts,
+        [
+            "line 1: \"Autumn\" is above the header, so it is left out",
+            "line 5 has no name, so it is left out",
+            "line 6: \"Ann\" comes again, and gets another variant"
+        ]
+    );
+}
+
+#[test]
+fn what_is_no_list_is_refused_with_its_cause() {
+    let (many, long, large) = (
+        "a\n".repeat(1_001),
+        "a".repeat(101),
+        vec![b'\n'; NAMES_BYTES_MAX + 1],
+    );
+    let refused: [(&[u8], &str); 9] = [
+        (b"Name\n\n", "the list has no names"),
+        (b"Zo\xeb\n", "the list is not in UTF-8"),
+        (
+            b"PK\x03\x04[Content_Types]",
+            "the file is an Excel workbook",
+        ),
+        (b"Ann\n\"Bo\nCy\n", "line 2: a quotation mark is not closed"),
+        (b"1,Ann,a@b.c\n2,Bo,b@b.c\n", "line 1 has 3 columns"),
+        (b"Ann, Bo, Cy, Di", "line 1 has 4 columns"),
+        (many.as_bytes(), "line 1001: at most 1,000 students"),
+        (long.as_bytes(), "a name has at most 100 characters"),
+        (&large, "at most 1 MiB"),
+    ];
+    for (file, cause) in refused {
+        let error = Names::read(file).unwrap_err();
+        assert!(error.contains(cause), "{error}");
+    }
+}

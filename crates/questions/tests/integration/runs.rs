@@ -1,0 +1,54 @@
+//! The engine plays the runs that evidence names. Reading a text fails unless the real protocol gives what its lines say.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::sync::Arc;
+
+use questions::{Kind, Proof, Question};
+use replication::primitives::time::SimTime;
+use replication::{run, warning};
+
+use crate::SEEDS;
+
+const GUARANTEES: [&str; 4] = [
+    "read_your_writes",
+    "monotonic_reads",
+    "monotonic_writes",
+    "writes_follow_reads",
+];
+
+fn play(seeds: Range<u64>) {
+    let mut played = BTreeSet::new();
+    for question in seeds.flat_map(|seed| Kind::ALL.map(|kind| Question::new(kind, seed))) {
+        for choice in question.choices {
+            let Some(Proof::Run(text)) = choice.evidence.proof else {
+                continue;
+            };
+            if !played.insert(text.clone()) {
+                continue;
+            }
+            let figure = text_form::read(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
+            let warnings = warning::of_scenario(&figure.scenario, 1..2, u32::MAX);
+            assert!(warnings.is_empty(), "{}\n{text}", warnings[0]);
+            if question.kind == Kind::Promise {
+                let mut run = run::open(Arc::new(figure.scenario), 1);
+                run.seek(SimTime(u64::MAX));
+                let broken = run.all_violations().iter().map(|it| it.promise.name());
+                let broken = BTreeSet::from_iter(broken.filter(|it| GUARANTEES.contains(it)));
+                assert_eq!(Vec::from_iter(broken), [GUARANTEES[question.key]], "{text}");
+            }
+        }
+    }
+    println!("{} different runs", played.len());
+}
+
+#[test]
+fn the_engine_confirms_the_runs_of_the_first_seeds() {
+    play(0..40);
+}
+
+#[test]
+#[ignore = "it takes long; run it after a change of the questions or of the leaderless protocol"]
+fn the_engine_confirms_the_runs_of_all_seeds() {
+    play(0..SEEDS);
+}

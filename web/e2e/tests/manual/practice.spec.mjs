@@ -1,0 +1,112 @@
+// The page that asks questions, and saves them for a class.
+import { readFileSync } from 'node:fs';
+import { test, expect } from '../../fixtures.mjs';
+import { choose, open, storyTitle, tabTo } from '../../helpers.mjs';
+
+/** The questions as native code makes them. */
+const GOLDEN = readFileSync(new URL('../../../../crates/questions/tests/golden/version-1.txt', import.meta.url), 'utf8');
+const KNOWN = [...GOLDEN.matchAll(/^(\w+) (\d+): (.*); key (\d)/gm)].map(([, kind, seed, choices, key]) => ({ kind, seed, choices: choices.split(' | '), key: Number(key) }));
+const known = (kind, seed) => KNOWN.find((it) => it.kind === kind && it.seed === seed);
+
+const choices = (page) => page.getByRole('group', { name: 'Choices' }).getByRole('button');
+const picture = (page) => page.locator('.question').getByRole('img');
+const reason = (page) => page.locator('.question').getByRole('status');
+
+test('is reached from the menu, and its address names the kind and the seed', async ({ page }) => {
+  await open(page);
+  await choose(page, 'Practice');
+  await expect(page.locator('main')).toBeFocused();
+  await expect(page).toHaveURL(/#practice\?kind=all&seed=\d+$/);
+  await page.getByRole('radio', { name: 'Quorums' }).check();
+  await expect(page).toHaveURL(/#practice\?kind=quorum&seed=\d+$/);
+  await expect(page.getByRole('heading', { name: 'Which W and R suffice?' })).toBeVisible();
+});
+
+test('a seed gives the same question as in native code @once @firefox', async ({ page }) => {
+  expect(KNOWN).toHaveLength(20);
+  for (const { kind, seed, choices: words, key } of KNOWN) {
+    await page.goto(`./#practice?kind=${kind}&seed=${seed}`);
+    await expect(choices(page)).toHaveText(words);
+    await choices(page).nth(key).click();
+    await expect(reason(page)).toContainText('Right.');
+  }
+});
+
+test('a wrong answer shows the run that refutes it, and the tally waits while that plays', async ({ page, axe }) => {
+  const { key } = known('quorum', '0');
+  await page.goto('./#practice?kind=quorum&seed=0');
+  const asked = await picture(page).getAttribute('aria-label');
+  const wrong = choices(page).nth((key + 1) % 4);
+  const [, w, r] = (await wrong.textContent()).match(/W = (\d), R = (\d)/);
+  await wrong.click();
+  await expect(reason(page)).toContainText('No.');
+  await expect(picture(page)).not.toHaveAttribute('aria-label', asked);
+  await expect(choices(page).nth(key)).toHaveAccessibleName(/^right:/);
+  for (const part of [picture(page), page.getByRole('button', { name: 'Next' })]) await expect(part).toBeInViewport({ ratio: 0.99 });
+  expect(await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBe(0);
+  await axe();
+
+  await page.getByRole('link', { name: 'Watch this run' }).click();
+  await expect(storyTitle(page)).toContainText(`W = ${w} and R = ${r}`);
+  await page.goBack();
+  await expect(reason(page)).toContainText('No.');
+  // Only the first choice counts.
+  await choices(page).nth(key).click();
+  await expect(reason(page)).toContainText('Right.');
+  await expect(page.locator('.score')).toHaveText('0 of 1 right');
+});
+
+test('all kinds in turn, by keyboard @desk', async ({ page }) => {
+  await page.goto('./#practice?kind=all&seed=0');
+  await expect(page.locator('main.practice')).toBeFocused();
+  for (const [seed, kind] of ['read', 'consistency', 'quorum', 'promise'].entries()) {
+    const { choices: words, key } = known(kind, String(seed));
+    await expect(choices(page)).toHaveText(words);
+    await tabTo(page, '.answers button');
+    for (let place = 0; place < key; place++) await page.keyboard.press('Tab');
+    await page.keyboard.press('Space');
+    await expect(page.locator('.score')).toHaveText(`${seed + 1} of ${seed + 1} right`);
+    await tabTo(page, '.onward button');
+    await page.keyboard.press('Enter');
+    await expect(page).toHaveURL(new RegExp(`seed=${seed + 1}$`));
+    await expect(page.getByRole('heading', { level: 3 })).toBeFocused();
+  }
+});
+
+test('a damaged link says what is wrong, and asks another question @once', async ({ page }) => {
+  await page.goto('./#practice?kind=reed&seed=1');
+  await expect(page.getByRole('alert')).toContainText('"kind=reed" is not allowed: the kinds are read,');
+  await expect(choices(page)).toHaveCount(4);
+});
+
+test('a teacher opens a list, and saves the sheets and Moodle XML', async ({ page, axe }) => {
+  const saved = async (name) => {
+    const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name }).click()]);
+    await expect(page.locator('.for-class').getByRole('status')).toContainText(`Saved as ${file.suggestedFilename()}`);
+    return readFileSync(await file.path(), 'utf8');
+  };
+  await page.goto('./#practice');
+  await page.getByText('For teachers').click();
+  const list = Buffer.from('\ufeffID\tName\r\n1\tZoë\r\n2\t<b>Lee</b>; Ann\r\n', 'utf16le');
+  await page.getByLabel('Open a list').setInputFiles({ name: 'class.txt', mimeType: 'text/plain', buffer: list });
+  await expect(page.locator('.for-class').getByRole('status')).toContainText('Students: 2.');
+  await page.getByLabel('Questions of each kind').fill('6');
+  await page.getByRole('button', { name: 'Save for Moodle' }).click();
+  await expect(page.getByRole('alert')).toHaveText('Nothing was saved: “Questions of each kind” needs a whole number from 1 to 5.');
+  await axe();
+
+  await page.getByLabel('Questions of each kind').fill('2');
+  await page.getByLabel('Seed').fill('7');
+  await page.getByRole('checkbox', { name: 'Promises' }).uncheck();
+  const sheets = await saved('Save the sheets and the key');
+  expect(sheets).toContain('>&lt;b&gt;Lee&lt;/b&gt;; Ann</h2>');
+  // Zoë gets what the command gives her.
+  const seeds = JSON.parse(GOLDEN.match(/^Zoë: (.*)/m)[1]).slice(0, 6);
+  expect([...sheets.matchAll(/seed=(\d+)/g)].slice(0, 6).map(([, seed]) => Number(seed))).toEqual(seeds);
+  expect(await saved('Save only the sheets')).not.toContain('Answer key');
+  const types = await page.evaluate(
+    (xml) => [...new DOMParser().parseFromString(xml, 'text/xml').querySelectorAll('quiz > question')].map((it) => it.getAttribute('type')[0]).join(''),
+    await saved('Save for Moodle'),
+  );
+  expect(types).toBe('cmmmm'.repeat(3));
+});
