@@ -66,7 +66,7 @@ test('all kinds in turn, by keyboard @desk', async ({ page }) => {
     for (let place = 0; place < key; place++) await page.keyboard.press('Tab');
     await page.keyboard.press('Space');
     await expect(page.locator('.score')).toHaveText(`${seed + 1} of ${seed + 1} right`);
-    await tabTo(page, '.onward button');
+    await tabTo(page, '.answering .primary');
     await page.keyboard.press('Enter');
     await expect(page).toHaveURL(new RegExp(`seed=${seed + 1}$`));
     await expect(page.getByRole('heading', { level: 3 })).toBeFocused();

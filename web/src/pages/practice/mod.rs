@@ -146,7 +146,7 @@ pub fn Practice(props: &Back) -> Html {
                         }
                     </p>
                     if let Some((_, evidence)) = evidence {
-                        <div class="onward">
+                        <div class="what-next">
                             <button type="button" class="primary" onclick={onnext}>{ "Next" }</button>
                             if let Some(Proof::Run(run)) = &evidence.proof { <a class="quiet" href={link_to(run)}>{ "Watch this run" }</a> }
                         </div>
