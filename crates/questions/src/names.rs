@@ -21,8 +21,8 @@ const GIVEN: &str =
     "firstname firstnames givenname givennames forename first vorname prénom prenom nombre";
 const FAMILY: &str =
     "lastname surname familyname last nachname familienname nom nomdefamille apellido apellidos";
-/// Canvas puts this row below the header of its gradebook.
-const NO_STUDENT: &str = "Points Possible";
+/// Rows that spreadsheets and Canvas put among the students.
+const NO_STUDENTS: [&str; 4] = ["total", "sum", "average", "points possible"];
 
 /// A list that was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,10 +68,10 @@ impl Names {
                 let doubt = format!("line {line}: {name} comes again, and gets another variant");
                 names.doubts.push(doubt);
             }
-            if name.is_empty() {
-                let doubt = format!("line {line} has no name, so it is left out");
+            if name.is_empty() || NO_STUDENTS.contains(&name.to_lowercase().as_str()) {
+                let doubt = format!("line {line} names no student, so it is left out");
                 names.doubts.push(doubt);
-            } else if name != NO_STUDENT {
+            } else {
                 names.students.push(name);
             }
         }

@@ -22,7 +22,7 @@ fn all_these_lists_name_the_same_two_students() {
         "\"First name\",\"Last name\",\"ID number\",\"Email address\"\nAnn,Lee,1,a@b.c\nZoë,Roy,2,z@b.c\n",
         "sep=;\nNr.;Name;Vorname;Note\n1;Lee;Ann;1,3\n2;Roy;Zoë;2,0\n",
         "Students\n\nID\tSTUDENT_NAME\n1\tAnn Lee\n2\tZoë Roy\n",
-        "Student,ID,Section\n    Points Possible,,\nAnn Lee,1,B\nZoë Roy,2,B\n",
+        "Student,ID,Section\n    Points Possible,,\nAnn Lee,1,B\nZoë Roy,2,B\nTotal,2,\n",
         "| Name | Group |\n|---|---|\n| Ann Lee | 1 |\n| Zoë Roy | 2 |\n",
         "Name,Remark\nAnn Lee,\"two\nlines\"\nZoë Roy,\n",
     ] {
@@ -63,7 +63,7 @@ fn what_is_left_out_or_comes_twice_is_said() {
         names.doubts,
         [
             "line 1: \"Autumn\" is above the header, so it is left out",
-            "line 5 has no name, so it is left out",
+            "line 5 names no student, so it is left out",
             "line 6: \"Ann\" comes again, and gets another variant"
         ]
     );
