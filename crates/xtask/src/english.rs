@@ -17,6 +17,7 @@ const READ: [&str; 14] = [
     "crates/controls/src",
     "crates/exports/src",
     "crates/history/src",
+    "crates/questions/src",
     "crates/replication",
     "crates/scene/src",
     "web/src",
