@@ -14,7 +14,7 @@ use std::ops::Range;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, ValueHint::FilePath};
 use clap_complete::Shell;
 use exports::Format;
-use replication::explore::{Bounds, Sought};
+use replication::explore::{Bounds, Target};
 use replication::promise::PromiseId;
 use replication::scenario::limits::INTEGER_MAX;
 use replication::scenario::pg_stat_replication::round_trip_us;
@@ -84,7 +84,7 @@ pub enum Command {
     /// The result is exactly what one command would have given. All parts need the same version of Replicascope, the same
     /// scenarios and different seeds.
     Merge(MergeArguments),
-    /// Try every order of events, and say whether one breaks a promise
+    /// Try every order of events, and say whether one breaks a promise, or which results are possible
     ///
     /// Ctrl-C prints what is known so far. The exit code is 1 if a promise can be broken that the scenario's `expect` says
     /// is kept, unless you used `--set`.
@@ -223,9 +223,15 @@ pub struct ExploreArguments {
     #[arg(help = FILE, value_hint = FilePath)]
     pub file: OsString,
     /// Search only for a run that breaks this promise, or that has `two_leaders` at once. Without it, the search tries
-    /// each promise that it supports for this scenario
+    /// each promise that it supports and that this scenario watches
     #[arg(long = "promise", value_name = "NAME", value_parser = values::sought(), hide_possible_values = true)]
-    pub sought: Option<Sought>,
+    pub sought: Option<Target>,
+    /// Instead, list all that the reads can return together, and all final values
+    #[arg(long, overrides_with = "results")]
+    pub results: bool,
+    /// With `--results`: the number of the result whose run `--write` keeps
+    #[arg(long, value_name = "NUMBER", value_parser = up_to(2_000_u16), overrides_with = "pick")]
+    pub pick: Option<u16>,
     /// How many crashes there can be. The replica can start again at any later time, with its disk
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = up_to(FAULTS_MAX), overrides_with = "crashes")]
     crashes: u8,
@@ -250,16 +256,33 @@ pub struct ExploreArguments {
     max_mb: Option<usize>,
     #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
     pub changes: Vec<(String, Json)>,
-    /// Print JSON: a list with an object for each promise
+    /// Print JSON: a list with an object for each promise, or one object with `--results`
     #[arg(long, overrides_with = "json")]
     pub json: bool,
-    /// Keep the shortest run that was found as a scenario, which opens on the page. It needs `--promise`. FILE can't be
-    /// the input. With -, the run goes to the standard output and the answer to the standard error
+    /// Keep the shortest run that was found as a scenario, which opens on the page. It needs `--promise` or `--pick`. FILE
+    /// can't be the input. With -, the run goes to the standard output and the answer to the standard error
     #[arg(long, value_name = "FILE", value_hint = FilePath)]
     pub write: Option<OsString>,
 }
 
 impl ExploreArguments {
+    fn check(&self) -> Result<(), String> {
+        let (writes, picks) = (self.write.is_some(), self.pick.is_some());
+        Err(match self.results {
+            true if self.sought.is_some() => {
+                "--results lists what can happen under any promise: leave out --promise"
+            }
+            _ if picks && !(self.results && writes) => {
+                "--pick chooses a run to keep: it needs --results and --write"
+            }
+            _ if self.pick == Some(0) => "--pick: 0 is not allowed: the number of a result, from 1",
+            true if writes && !picks => "--write keeps one run: it needs --pick",
+            false if writes && self.sought.is_none() => "--write keeps one run: it needs --promise",
+            _ => return Ok(()),
+        }
+        .to_owned())
+    }
+
     /// How far to search in a scenario that has this seed.
     pub fn bounds(&self, own_seed: u64) -> Bounds {
         let mut bounds = Bounds {
@@ -391,9 +414,7 @@ fn respell(words: &mut [OsString]) {
 /// The rules across options that need a sentence of their own.
 fn check(command: &Command) -> Result<(), String> {
     match command {
-        Command::Explore(explore) if explore.write.is_some() && explore.sought.is_none() => {
-            Err("--write keeps one run: it needs --promise".to_owned())
-        }
+        Command::Explore(explore) => explore.check(),
         Command::Picture(picture) => picture.check(),
         Command::Survey(SurveyArguments { files, also, .. }) => {
             let count = files.len() * (1 + also.len());

@@ -1,13 +1,15 @@
-//! `replicascope explore`: tries every order of events, within bounds, to find out whether a promise can be broken.
+//! `replicascope explore`: tries every order of events, within bounds, to find out whether a promise can be broken,
+//! or which results are possible.
 
 use std::ffi::OsStr;
 use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
-use std::{fs, hint, thread};
+use std::{fs, hint};
 
-use replication::explore::{Answer, Bounds, Limit, Progress, Search, Sought};
-use replication::scenario::{Promotion, ProtocolKind, Scenario};
+use replication::explore::{Answer, Bounds, Found, Limit, Progress, Search, Target};
+use replication::promise::PromiseId;
+use replication::scenario::{ClientOperation, Does, Promotion, ProtocolKind, Scenario};
 use same_file::Handle;
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -18,11 +20,15 @@ use crate::survey::{progress::spinner, stop_with_ctrl_c};
 use crate::{INTERRUPTED, Outcome, UNMET, changed, json, load, no_effect, shown, warn_of};
 
 mod one_more;
+mod results;
 
 /// The search takes this many steps before it checks whether the user has stopped it.
 const SLICE: u32 = 16_384;
 /// About how much memory a slice and the answer need, in bytes.
 const SPARE_BYTES: usize = 64 << 20;
+
+const SCRIPT_LEFT_OUT: &str =
+    "The script of the file is left out: the search chooses what happens.";
 
 /// What a search has found out, for `--json`.
 #[derive(Debug, Serialize)]
@@ -51,7 +57,7 @@ struct Entry {
     scenario: Option<Json>,
 }
 
-/// Searches for each promise that was asked for.
+/// Searches for what was asked for.
 pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outcome, String> {
     let file = &arguments.file;
     check_target(arguments)?;
@@ -61,62 +67,63 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
         &shown(file),
         no_effect::in_a_search(&loaded, &arguments.changes),
     );
-    warn_of(
-        &shown(file),
-        replication::promise::single_runs_only(&scenario),
-    );
-    let all = || Search::promises(&scenario).iter().copied();
-    let sought = match arguments.sought {
-        Some(sought) => vec![sought],
-        None => all().map(Sought::Broken).collect(),
-    };
     let is_stopped = stop_with_ctrl_c();
-    let cores = thread::available_parallelism().map_or(1, usize::from);
+    let is_stopped = || is_stopped.load(Ordering::Relaxed);
+    let mut outcome = match arguments.results {
+        true => results::list(arguments, &scenario, audience, &is_stopped)?,
+        false => search(arguments, &scenario, audience, &is_stopped)?,
+    };
+    if is_stopped() {
+        outcome.exit = INTERRUPTED;
+        (outcome.complaints).push("interrupted: this is what was known".to_owned());
+    }
+    Ok(outcome)
+}
+
+/// Searches for each promise that was asked for.
+fn search(
+    arguments: &ExploreArguments,
+    scenario: &Scenario,
+    audience: Audience,
+    is_stopped: &dyn Fn() -> bool,
+) -> Result<Outcome, String> {
+    let file = &arguments.file;
+    if (scenario.promises()).any(|it| it.standard().is_none() && it.search().is_none()) {
+        warn_of(
+            &shown(file),
+            replication::promise::single_runs_only(scenario),
+        );
+    }
+    let sought = arguments
+        .sought
+        .map_or_else(|| usual(scenario), |it| vec![it]);
     let mut outcome = Outcome::fine(String::new());
     let mut entries = Vec::new();
     for sought in sought {
         let bounds = arguments.bounds(scenario.seed);
-        let search = Search::new(&scenario, sought, bounds);
+        let search = Search::new(scenario, sought, bounds);
         let mut search = search.map_err(|error| format!("{}: {error}", shown(file)))?;
-        let mut finish = |search: &mut Search| {
-            let spinner = spinner("");
-            while !search.advance_on(cores, on_threads, SLICE).is_over
-                && !is_stopped.load(Ordering::Relaxed)
-            {
-                let progress = search.progress();
-                spinner.set_message(so_far(&progress, spinner.elapsed()));
-                // Its tables grow by doubling.
-                if !can_allocate(progress.bytes + SPARE_BYTES) {
-                    search.stop_at(Limit::Memory);
-                    break;
-                }
-            }
-        };
+        let mut finish =
+            |search: &mut _| finish(search, Search::advance, Search::stop_at, is_stopped);
         finish(&mut search);
         let one_more = match search.answer() {
             Answer::Never | Answer::Untested => {
-                one_more::ask(&scenario, sought, bounds, &mut finish)
+                one_more::ask(scenario, sought, bounds, &mut finish)
             }
             _ => None,
         };
         if let Answer::Broken(found) = search.answer() {
-            let is_kept = |promise| scenario.expect.kept.contains(&promise);
-            let is_unexpected = matches!(sought, Sought::Broken(promise) if is_kept(promise))
+            let is_unexpected = scenario
+                .expected_kept()
+                .any(|it| Some(it) == sought.promise())
                 && arguments.changes.is_empty();
             if is_unexpected || !found.is_confirmed {
                 outcome.exit = UNMET;
             }
-            let run = || found.scenario.to_text() + "\n";
-            match &arguments.write {
-                Some(path) if path == "-" => outcome.print = run().into(),
-                Some(path) => {
-                    fs::write(path, run()).map_err(|error| format!("{}: {error}", shown(path)))?;
-                }
-                None => {}
-            }
+            save(&found, arguments, &mut outcome)?;
         }
         let untried = match search.answer() {
-            Answer::Never | Answer::Untested => untried(&scenario, &bounds),
+            Answer::Never | Answer::Untested => untried(scenario, &bounds),
             _ => None,
         };
         entries.push(Entry {
@@ -124,13 +131,11 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
             untried,
             ..entry(&search, sought)
         });
-        if is_stopped.load(Ordering::Relaxed) {
-            outcome.exit = INTERRUPTED;
-            outcome.complaints = vec!["interrupted: this is what was known".to_owned()];
+        if is_stopped() {
             break;
         }
     }
-    let notes = notes(&entries, &scenario, arguments.write.is_some());
+    let notes = notes(&entries, scenario, arguments);
     match audience {
         Audience::People => outcome.print = text(&entries, &notes),
         Audience::Programs if arguments.json => outcome.print = json(&entries).into(),
@@ -140,10 +145,56 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
                 .iter()
                 .map(|it| format!("{}: {}", it.sought, it.said()));
             let said = answers.chain(notes.into_iter().map(str::to_owned));
-            outcome.complaints.splice(..0, said);
+            outcome.complaints.extend(said);
         }
     }
     Ok(outcome)
+}
+
+/// What is searched for without `--promise`. Only a read of several keys can test a consistent prefix.
+fn usual(scenario: &Scenario) -> Vec<Target> {
+    let is_view = |deed| matches!(deed, ClientOperation::Read(keys) if keys.iter().count() > 1);
+    let has_view = scenario.clients.iter().any(|client| {
+        matches!(&client.does, Does::Steps(steps) if steps.iter().any(|step| is_view(step.act.deed)))
+    });
+    let all = Search::all_promises(scenario).into_iter();
+    all.filter(|it| scenario.watches(*it) && (has_view || *it != PromiseId::ConsistentPrefix))
+        .map(Target::from)
+        .collect()
+}
+
+/// Goes on with a search until it is over, the user stops it, or the system has no more memory for it.
+fn finish<S>(
+    search: &mut S,
+    advance: fn(&mut S, u32) -> Progress,
+    stop_at: fn(&mut S, Limit),
+    is_stopped: &dyn Fn() -> bool,
+) {
+    let spinner = spinner("");
+    loop {
+        let progress = advance(search, SLICE);
+        if progress.is_over || is_stopped() {
+            return;
+        }
+        spinner.set_message(so_far(&progress, spinner.elapsed()));
+        // Its tables grow by doubling.
+        if !can_allocate(progress.bytes + SPARE_BYTES) {
+            return stop_at(search, Limit::Memory);
+        }
+    }
+}
+
+/// Keeps a run where `--write` says.
+fn save(found: &Found, arguments: &ExploreArguments, outcome: &mut Outcome) -> Result<(), String> {
+    let run = || found.scenario.to_text() + "\n";
+    match &arguments.write {
+        Some(path) if path == "-" => outcome.print = run().into(),
+        Some(path) => {
+            fs::write(path, run()).map_err(|error| format!("{}: {error}", shown(path)))?
+        }
+        None => {}
+    }
+    Ok(())
 }
 
 /// Refuses a `--write` that would destroy the input, or mix two documents.
@@ -182,11 +233,6 @@ fn can_allocate(bytes: usize) -> bool {
     can
 }
 
-/// Does the work of each core on a thread of its own.
-fn on_threads(cores: usize, work: &(dyn Fn(usize) + Sync)) {
-    thread::scope(|scope| (0..cores).for_each(|core| drop(scope.spawn(move || work(core)))));
-}
-
 /// What breaks most promises is a crash or, with one leader, a failover.
 fn untried(scenario: &Scenario, bounds: &Bounds) -> Option<&'static str> {
     let (structure, faults) = (&scenario.structure, bounds.faults);
@@ -213,7 +259,7 @@ fn untried(scenario: &Scenario, bounds: &Bounds) -> Option<&'static str> {
     })
 }
 
-fn entry(search: &Search, sought: Sought) -> Entry {
+fn entry(search: &Search, sought: Target) -> Entry {
     let progress = search.progress();
     let (answer, found) = match search.answer() {
         Answer::Broken(found) => ("broken", Some(found)),
@@ -223,10 +269,7 @@ fn entry(search: &Search, sought: Sought) -> Entry {
         Answer::Open => ("open", None),
     };
     Entry {
-        sought: match sought {
-            Sought::Broken(promise) => promise.name(),
-            Sought::TwoLeaders => TWO_LEADERS,
-        },
+        sought: sought.promise().map_or(TWO_LEADERS, PromiseId::name),
         answer,
         sentence: search.sentence(),
         one_more: None,
@@ -264,13 +307,20 @@ fn text(entries: &[Entry], notes: &[&str]) -> Text {
 }
 
 /// What holds for all answers.
-fn notes(entries: &[Entry], scenario: &Scenario, is_written: bool) -> Vec<&'static str> {
+fn notes(
+    entries: &[Entry],
+    scenario: &Scenario,
+    arguments: &ExploreArguments,
+) -> Vec<&'static str> {
     let mut notes = Vec::from_iter(entries.iter().find_map(|entry| entry.untried));
     if !scenario.script.is_empty() {
-        notes.push("The script of the file is left out: the search chooses what happens.");
+        notes.push(SCRIPT_LEFT_OUT);
     }
-    if !is_written && entries.iter().any(|entry| entry.scenario.is_some()) {
+    if arguments.write.is_none() && entries.iter().any(|entry| entry.scenario.is_some()) {
         notes.push("To watch a run, add --promise NAME --write FILE, and open FILE on the page.");
+    }
+    if arguments.sought.is_none() {
+        notes.push("To list what the reads can return, and the final values, add --results.");
     }
     notes
 }

@@ -53,7 +53,10 @@ pub fn list() -> Text {
         stories.map(|story| [&*chapter.chapter, &story.file, &story.title])
     });
     let figures = figures().map(|(name, text)| {
-        let title = text.lines().find_map(|line| line.strip_prefix("title "));
+        let title = text.lines().find_map(|line| {
+            let in_json = || line.strip_prefix(r#"  "title": ""#)?.strip_suffix("\",");
+            line.strip_prefix("title ").or_else(in_json)
+        });
         ["Known figures", name, title.unwrap_or_default()]
     });
     let mut text = Text::listing(&rows.chain(figures).collect::<Vec<_>>());

@@ -65,7 +65,7 @@ use crate::pages::limits::Limits;
 use crate::pages::write::Write;
 use crate::pages::{Page, watch};
 use crate::platform;
-use crate::workers::requests::{self, ExportRun, JudgeHistory, Request, RunSurvey, SearchOrders};
+use crate::workers::requests::{self, ExportRun, JudgeHistory, Request, RunSurvey};
 
 /// Why a part did not load. In a program with a single part, this can't happen.
 #[cfg(not(feature = "parts"))]
@@ -306,7 +306,7 @@ fn searches() -> Result<Offered, Failure> {
     // The ordinary monitors check the runs that the search finds.
     replication::run::later::arrive();
     Ok(Offered {
-        answer: |_, request| SearchOrders::serve(request),
+        answer: requests::serve_searches,
         ..NOTHING
     })
 }

@@ -3,7 +3,9 @@
 use wasm_bindgen::prelude::*;
 
 use crate::app::late::Later;
-use crate::workers::requests::{ExportRun, JudgeHistory, Request, RunSurvey, SearchOrders};
+use crate::workers::requests::{
+    ExportRun, JudgeHistory, ListResults, Request, RunSurvey, SearchOrders,
+};
 
 /// Answers the [`Request`] of this name. It fails if the request is refused, or if its part of the program does not load.
 #[wasm_bindgen]
@@ -11,7 +13,7 @@ pub async fn answer(name: String, request: JsValue) -> Result<JsValue, JsValue> 
     let (part, needs_rest) = match name.as_str() {
         JudgeHistory::NAME => (Later::Judge, false),
         RunSurvey::NAME => (Later::Surveys, false),
-        SearchOrders::NAME => (Later::Searches, false),
+        SearchOrders::NAME | ListResults::NAME => (Later::Searches, false),
         // These open runs, which may need any protocol and monitor.
         ExportRun::NAME => (Later::Pages, true),
         _ => (Later::Trials, true),

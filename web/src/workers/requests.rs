@@ -9,6 +9,7 @@ use std::ops::Range;
 use ::exports::Format;
 use controls::judged::{self, Judged};
 use controls::searches::explore::{SearchReport, Searcher};
+use controls::searches::results::{Listed, Lister};
 use controls::worker_api::{RunSpec, SeekTimes, Throughput};
 use js_sys::Uint8Array;
 use replication::fixes::Given;
@@ -89,6 +90,9 @@ impl Request for RunSurvey {
     }
 }
 
+/// How long a worker searches before it returns what is known.
+const SEARCH_MS: f64 = 250.0;
+
 /// Searches through every order of events for a run that breaks the promise. If the document is empty, this continues
 /// the last search.
 #[derive(Serialize, Deserialize)]
@@ -102,14 +106,38 @@ impl Request for SearchOrders {
     type Response = SearchReport;
 
     fn answer(self) -> Result<SearchReport, String> {
-        /// How long a worker searches before it returns what is known.
-        const SEARCH_MS: f64 = 250.0;
         thread_local! {
             static SEARCHER: RefCell<Searcher> = RefCell::default();
         }
         SEARCHER.with_borrow_mut(|searcher| {
             searcher.go_on(&self.document, &self.promise, SEARCH_MS, &platform::now_ms)
         })
+    }
+}
+
+/// Lists the results that a scenario can have. If the document is empty, this continues the last list.
+#[derive(Serialize, Deserialize)]
+pub struct ListResults {
+    pub document: String,
+}
+
+impl Request for ListResults {
+    const NAME: &str = "results";
+    type Response = Listed;
+
+    fn answer(self) -> Result<Listed, String> {
+        thread_local! {
+            static LISTER: RefCell<Lister> = RefCell::default();
+        }
+        LISTER.with_borrow_mut(|lister| lister.go_on(&self.document, SEARCH_MS, &platform::now_ms))
+    }
+}
+
+/// Answers the requests that search through every order of events.
+pub fn serve_searches(name: &str, request: JsValue) -> Result<JsValue, JsValue> {
+    match name {
+        ListResults::NAME => ListResults::serve(request),
+        _ => SearchOrders::serve(request),
     }
 }
 

@@ -7,7 +7,7 @@ use std::str::FromStr;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{ArgMatches, Args, FromArgMatches, arg};
 use exports::Format;
-use replication::explore::Sought;
+use replication::explore::{Sought, Target};
 use replication::promise::{Promise, PromiseId};
 use replication::scenario::limits::INTEGER_MAX;
 use serde_json::Value as Json;
@@ -159,11 +159,14 @@ pub fn promise() -> impl TypedValueParser<Value = PromiseId> {
         .map(|name| PromiseId::named(&name).unwrap_or_else(|| promise_of(&name).into()))
 }
 
-pub fn sought() -> impl TypedValueParser<Value = Sought> {
-    let names = promises().chain([PossibleValue::new(TWO_LEADERS)]);
-    PossibleValuesParser::new(names).map(|name| match name == TWO_LEADERS {
-        true => Sought::TwoLeaders,
-        false => Sought::Broken(promise_of(&name)),
+pub fn sought() -> impl TypedValueParser<Value = Target> {
+    let searched = PromiseId::all().filter(|it| it.standard().is_none() && it.search().is_some());
+    let more = searched.map(PromiseId::name).chain([TWO_LEADERS]);
+    let names = promises().chain(more.map(PossibleValue::new));
+    PossibleValuesParser::new(names).map(|name| match PromiseId::named(&name) {
+        Some(promise) => promise.into(),
+        None if name == TWO_LEADERS => Sought::TwoLeaders.into(),
+        None => promise_of(&name).into(),
     })
 }
 

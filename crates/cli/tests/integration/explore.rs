@@ -106,6 +106,28 @@ fn it_says_if_no_failover_was_tried() {
 }
 
 #[test]
+fn it_searches_for_the_promises_about_several_keys() {
+    for (figure, promise) in [
+        ("answer-comes-first", "consistent_prefix"),
+        ("primary-does-not-wait", "sequential"),
+    ] {
+        let given = replicascope(&["explore", figure], b"");
+        assert!(
+            given
+                .stdout
+                .contains(&format!("{promise}: This can happen.")),
+            "{given:?}"
+        );
+        let run = replicascope(
+            &["explore", figure, "--promise", promise, "--write", "-"],
+            b"",
+        );
+        let checked = replicascope(&["check", "-"], run.stdout.as_bytes());
+        assert_eq!(checked.exit, Some(0), "{checked:?}");
+    }
+}
+
+#[test]
 fn what_it_can_t_answer_is_refused() {
     for (arguments, error) in [
         (
@@ -115,6 +137,19 @@ fn what_it_can_t_answer_is_refused() {
         (
             &["--write", "f"],
             "--write keeps one run: it needs --promise",
+        ),
+        (
+            &["--results", "--promise", "linearizable"],
+            "leave out --promise",
+        ),
+        (&["--results", "--write", "f"], "it needs --pick"),
+        (
+            &["--pick", "1", "--write", "f"],
+            "it needs --results and --write",
+        ),
+        (
+            &["--results", "--pick", "0", "--write", "f"],
+            "--pick: 0 is not allowed",
         ),
         (
             &["--crashes", "10"],

@@ -10,6 +10,7 @@ mod lag;
 mod merge_limits;
 mod no_effect;
 mod picture;
+mod results;
 mod round_trip;
 mod stories;
 mod survey;

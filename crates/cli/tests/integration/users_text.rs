@@ -22,7 +22,7 @@ const NAMES: [(&str, &str); 5] = [
 ];
 
 /// The commands that print for people. `SCENARIO`, `SURVEY`, `HISTORY` and `STANDBYS` stand for files.
-const FOR_PEOPLE: [&str; 12] = [
+const FOR_PEOPLE: [&str; 13] = [
     "run SCENARIO",
     "run SCENARIO --log",
     "run SCENARIO --seeds 0..3",
@@ -31,6 +31,7 @@ const FOR_PEOPLE: [&str; 12] = [
     "survey SCENARIO SCENARIO --seeds 0..3",
     "merge SURVEY",
     "explore SCENARIO --promise read_your_writes --max-states 200",
+    "explore SCENARIO --results --max-states 200",
     "fixes SCENARIO --promise read_your_writes",
     "history HISTORY",
     "lag STANDBYS",

@@ -65,7 +65,7 @@ fn fixes_judges_the_promise_that_it_is_asked_for() {
 
 #[test]
 fn commands_that_leave_it_out_say_so() {
-    for (_, story) in stories("broken") {
+    for (promise, story) in stories("broken") {
         let note = single_runs_only(&story).expect("a note");
         for arguments in [
             &["run", "-", "--seeds", "0..2"][..],
@@ -74,7 +74,8 @@ fn commands_that_leave_it_out_say_so() {
         ] {
             let given = replicascope(arguments, story.to_text().as_bytes());
             let said = Vec::from_iter(given.stderr.split_whitespace()).join(" ");
-            assert!(said.contains(&note), "{arguments:?}: {given:?}");
+            let judges_it = arguments[0] == "explore" && promise.search().is_some();
+            assert_eq!(said.contains(&note), !judges_it, "{arguments:?}: {given:?}");
         }
     }
 }

@@ -7,18 +7,18 @@ use std::sync::Arc;
 
 use replication::explore::{Answer, Bounds, FaultBounds, Search};
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, PromiseId, SearchRequest};
+use replication::promise::{PromiseId, SearchRequest};
 use replication::scenario::{Promotion, ProtocolKind, ReadPolicy, Scenario, Token};
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, json};
+use serde_json::json;
 
 /// The most states and bytes of one search: a phone has room for that.
 const STATES: u32 = 3_000_000;
-const BYTES: usize = 300_000_000;
+pub(super) const BYTES: usize = 300_000_000;
 /// The shortest time after which a failover manager considers a leader down, in milliseconds.
 const MANAGER_MS: u64 = 300;
 /// A searcher explores this many states before it looks at the clock.
-const SLICE: u32 = 1_000;
+pub(super) const SLICE: u32 = 1_000;
 
 /// A promise under some settings, and what is known about it.
 #[derive(Clone, Debug)]
@@ -28,7 +28,7 @@ pub struct Question {
     /// The name of the settings.
     pub settings: String,
     /// The promise.
-    pub promise: Promise,
+    pub promise: PromiseId,
     /// What the search has found so far, in words.
     pub says: String,
     /// The shortest run that breaks it, if there is one.
@@ -55,22 +55,22 @@ impl Searches {
     /// Plans a search for each promise, under each of these settings.
     pub fn of<'a>(settings: impl Iterator<Item = (&'a str, &'a Scenario)>) -> Self {
         let cases = settings.enumerate().flat_map(|(place, (name, scenario))| {
-            let case = move |promise: &Promise| {
-                let (document, says, state) = match small(scenario, *promise) {
+            let case = move |promise: PromiseId| {
+                let (document, says, state) = match small(scenario, promise) {
                     Ok(small) => (small.document.to_string(), String::new(), State::Waits),
                     Err(why) => (String::new(), why, State::Over),
                 };
                 Question {
                     place,
                     settings: name.to_owned(),
-                    promise: *promise,
+                    promise,
                     says,
                     run: None,
                     document,
                     state,
                 }
             };
-            Search::promises(scenario).iter().map(case)
+            Search::all_promises(scenario).into_iter().map(case)
         });
         Searches {
             cases: cases.collect(),
@@ -115,7 +115,26 @@ impl Searches {
 
 /// The same settings, with only the few requests of two clients that are needed to break the promise. With more
 /// requests, there would be too many orders to try.
-fn small(scenario: &Scenario, promise: Promise) -> Result<Scenario, String> {
+fn small(scenario: &Scenario, promise: PromiseId) -> Result<Scenario, String> {
+    let needs = promise.search().ok_or("no search for this promise")?;
+    let [alice, bob] = needs.clients;
+    let is_by_position = matches!(scenario.settings.reads, ReadPolicy::SessionToken { .. })
+        && scenario.settings.token == Token::Position;
+    if is_by_position && promise == PromiseId::ReadYourWrites {
+        // Only another write can take the position that a token names.
+        return with_requests(
+            scenario,
+            [alice, &[bob, &[SearchRequest::Write(2)]].concat()],
+        );
+    }
+    with_requests(scenario, [alice, bob])
+}
+
+/// The same settings, with two clients that make these requests.
+pub(super) fn with_requests(
+    scenario: &Scenario,
+    requests: [&[SearchRequest]; 2],
+) -> Result<Scenario, String> {
     let mut document = scenario.document.clone();
     let fields = document.as_object_mut().ok_or("not an object")?;
     for field in [
@@ -129,28 +148,17 @@ fn small(scenario: &Scenario, promise: Promise) -> Result<Scenario, String> {
     ] {
         fields.remove(field);
     }
-    let key = &scenario.names.keys[0];
-    let write = |value: u32| {
-        let mut write = Map::new();
-        write.insert(key.clone(), value.into());
-        json!({ "write": write })
-    };
-    let needs = PromiseId::from(promise)
-        .search()
-        .ok_or("no search for this promise")?;
+    let keys = &scenario.names.keys;
+    let key = &keys[0];
+    let spare = if key == "y" { "x" } else { "y" };
+    let other = keys.get(1).map_or(spare, String::as_str);
     let request = |request: &SearchRequest| match request {
-        SearchRequest::Write(value) => write(*value),
+        SearchRequest::Write(value) => json!({ "write": { key: value } }),
+        SearchRequest::WriteOther(value) => json!({ "write": { other: value } }),
+        SearchRequest::ReadBoth => json!({ "read": [key, other] }),
         _ => json!({ "read": [key] }),
     };
-    let [alice, mut bob] = needs
-        .clients
-        .map(|requests| Vec::from_iter(requests.iter().map(request)));
-    let is_by_position = matches!(scenario.settings.reads, ReadPolicy::SessionToken { .. })
-        && scenario.settings.token == Token::Position;
-    if is_by_position && promise == Promise::ReadYourWrites {
-        // Only another write can take the position that a token names.
-        bob.push(write(2));
-    }
+    let [alice, bob] = requests.map(|requests| Vec::from_iter(requests.iter().map(request)));
     let mut clients = vec![
         json!({ "name": "Alice", "does": alice }),
         json!({ "name": "Bob", "does": bob }),
@@ -208,9 +216,7 @@ impl Searcher {
             self.0 = None;
             let scenario = Scenario::from_bytes(document.as_bytes());
             let scenario = scenario.map_err(|error| error.to_string())?;
-            let mut promises = Promise::ALL.into_iter();
-            let promise = promises.find(|known| known.name() == promise);
-            let promise = promise.ok_or("there is no such promise")?;
+            let promise = PromiseId::named(promise).ok_or("there is no such promise")?;
             match Search::new(&scenario, promise, bounds(&scenario)) {
                 Ok(search) => self.0 = Some(search),
                 // If a case can't be searched, that is an answer too.
@@ -292,16 +298,18 @@ mod tests {
         let two = two.expect("they may be set");
         let mut searches = Searches::of([("one", &*one), ("two", &two)].into_iter());
         search(&mut searches, 1.0);
-        let broken = |settings: &str, promise: Promise| {
+        let broken = |settings: &str, promise: PromiseId| {
             let mut cases = searches.cases().iter();
             let case = cases.find(|case| case.settings == settings && case.promise == promise);
             let case = case.expect("there is such a case");
             assert!(!case.says.is_empty());
             case.run.is_some()
         };
-        assert!(broken("one", Promise::ReadYourWrites));
-        assert!(!broken("two", Promise::ReadYourWrites));
-        assert!(broken("two", Promise::Linearizable));
+        assert!(broken("one", PromiseId::ReadYourWrites));
+        assert!(!broken("two", PromiseId::ReadYourWrites));
+        assert!(broken("two", PromiseId::Linearizable));
+        assert!(broken("one", PromiseId::ConsistentPrefix));
+        assert!(broken("one", PromiseId::Sequential));
     }
 
     #[test]
@@ -314,7 +322,7 @@ mod tests {
         let mut searches = Searches::of(std::iter::once(("it", &own)));
         searches
             .cases
-            .retain(|case| case.promise == Promise::ReadYourWrites);
+            .retain(|case| case.promise == PromiseId::ReadYourWrites);
         search(&mut searches, 1000.0);
         let case = &searches.cases()[0];
         assert!(case.run.is_some(), "{}", case.says);
@@ -324,7 +332,7 @@ mod tests {
     fn a_long_search_comes_in_pieces() {
         let scenario = shipped::one("leader-crash-quorum");
         let mut searches = Searches::of(std::iter::once(("it", &*scenario)));
-        let is_it = |case: &Question| case.promise == Promise::NoAckedWriteLost;
+        let is_it = |case: &Question| case.promise == PromiseId::NoAckedWriteLost;
         searches.cases.retain(is_it);
         assert!(search(&mut searches, 0.0) > 2);
         let says = &searches.cases()[0].says;

@@ -4,3 +4,4 @@ pub mod exercise;
 pub mod explore;
 pub mod fixes;
 pub mod offers;
+pub mod results;

@@ -51,6 +51,7 @@ pub struct Outcomes {
     lister: Option<Box<dyn Lister>>,
     progress: Progress,
     limit: Option<Limit>,
+    pub(super) has_seen_all: bool,
 }
 
 /// A result, and a run that has it.
@@ -95,6 +96,7 @@ impl Outcomes {
             progress: lister.progress(),
             lister: Some(lister),
             limit: None,
+            has_seen_all: false,
             lists: Lists {
                 scenario,
                 bounds,
@@ -113,22 +115,29 @@ impl Outcomes {
             match end {
                 _ if self.lists.is_full => self.stop_at(Limit::Memory),
                 Some(SearchEnd::Stopped(limit)) => self.stop_at(limit),
-                Some(_) => self.lister = None,
+                Some(_) => (self.lister, self.has_seen_all) = (None, true),
                 None => {}
             }
         }
         self.progress()
     }
 
-    /// Ends the search as if it had reached this limit, unless it is over.
+    /// Ends the search, unless it is over.
     ///
     /// A search tries short runs first, so it may not have seen the end of any. That is why it now follows some single
     /// runs to their end, and lists their results too.
-    pub fn stop_at(&mut self, limit: Limit) {
+    pub fn stop(&mut self) {
         if let Some(mut lister) = self.lister.take() {
-            self.limit = Some(limit);
             lister.walk(&mut self.lists);
         }
+    }
+
+    /// Does the same, as if it had reached this limit.
+    pub fn stop_at(&mut self, limit: Limit) {
+        if self.lister.is_some() {
+            self.limit = Some(limit);
+        }
+        self.stop();
     }
 
     /// The progress so far.
@@ -158,8 +167,7 @@ impl Outcomes {
 
     /// Whether no other result is possible with the faults and timers of its bounds.
     pub fn is_complete(&self) -> bool {
-        let has_seen_all = self.lister.is_none() && self.limit.is_none();
-        has_seen_all && !has_one_seed(&self.lists.scenario, &self.lists.bounds)
+        self.has_seen_all && !has_one_seed(&self.lists.scenario, &self.lists.bounds)
     }
 
     /// Whether the lists are complete, in words. It says exactly what was searched, and claims no more.

@@ -60,8 +60,13 @@ impl FinalValue {
 
     /// What the copies hold, in a few words.
     pub fn text(&self, names: &Names) -> String {
-        let copies = self.copies.iter().map(|copy| siblings_text(copy, names));
-        copies.collect::<Vec<_>>().join(" ≠ ")
+        self.texts(names).join(" ≠ ")
+    }
+
+    /// The same for each entry of [`FinalValue::copies`].
+    pub fn texts(&self, names: &Names) -> Vec<String> {
+        let copies = self.copies.iter();
+        copies.map(|copy| siblings_text(copy, names)).collect()
     }
 
     /// What these replicas hold of each key that they are a copy of.

@@ -62,6 +62,11 @@ pub fn of_outcomes(
                 "More results may be possible with {with}: the search stopped at {limit}, after {states}."
             )
         }
+        None if !outcomes.has_seen_all => {
+            format!(
+                "More results may be possible with {with}: the search was stopped after {states}."
+            )
+        }
         None if outcomes.is_complete() => {
             format!("No other result is possible with {with}: {states}, all of them.")
         }

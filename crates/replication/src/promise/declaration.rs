@@ -135,11 +135,16 @@ impl Promise {
     }
 }
 
-/// A sentence if the scenario watches promises that only a single run can judge.
+/// A sentence or two if the scenario watches promises that a survey can't judge.
 pub fn single_runs_only(scenario: &Scenario) -> Option<String> {
-    let extra = scenario.promises().filter(|it| it.standard().is_none());
-    let titles: Vec<String> = extra.map(|it| format!("“{}”", it.title())).collect();
-    let titles = titles.join(", ");
-    (!titles.is_empty())
-        .then(|| format!("Only a single run judges {titles}. Surveys and searches do not."))
+    let titles = |has_search: bool| {
+        let extra = scenario.promises().filter(|it| it.standard().is_none());
+        let extra = extra.filter(|it| it.search().is_some() == has_search);
+        let titles: Vec<String> = extra.map(|it| format!("“{}”", it.title())).collect();
+        (!titles.is_empty()).then(|| titles.join(", "))
+    };
+    let single = titles(false)
+        .map(|titles| format!("Only a single run judges {titles}. Surveys and searches do not."));
+    let searched = titles(true).map(|titles| format!("Surveys do not judge {titles}."));
+    (single.into_iter().chain(searched)).reduce(|one, other| format!("{one} {other}"))
 }

@@ -184,8 +184,13 @@ impl Plot {
         let mut step = json!({ "wait_ms": FAR_MS });
         let (keys, change) = match &said.deed {
             Deed::Change(field, key, value) => {
+                let mut stored = value.clone();
+                if let Some(source) = value["saw"].as_str() {
+                    let it = source.to_owned();
+                    stored["saw"] = self.cast.key(&Word { it, span })?.into();
+                }
                 let key = self.cast.key(key)?;
-                step[field] = json!({ &key: value });
+                step[field] = json!({ &key: stored });
                 (vec![key], Some((*field, value.clone())))
             }
             Deed::Read(keys) => {
@@ -222,6 +227,12 @@ impl Plot {
         if let Some(id) = &said.id {
             step["idempotency_key"] = id.it.clone().into();
         }
+        let giver = said.after.as_ref().map(|giver| self.last_of(giver));
+        let giver = giver.transpose()?;
+        if let Some(OpId { client, number }) = giver {
+            let name = &self.cast.clients[usize::from(client.0)];
+            step["after"] = json!({ "client": name, "step": number });
+        }
         let number = self.push(&format!("/clients/{}/does", client.0), step, span)? as u32;
         if number == 0 {
             self.sources
@@ -237,8 +248,17 @@ impl Plot {
             keys,
             change,
             reaching,
+            giver: giver.map(|op| op.client),
             gets: said.gets.clone(),
         })
+    }
+
+    /// The last operation of a client so far.
+    fn last_of(&self, client: &Word) -> Result<OpId, TextError> {
+        let id = self.cast.client(client)?;
+        let mut ops = (0..self.events.len()).filter_map(|event| Some(self.operation(event)?.op));
+        let error = || client.span.error("this client has no read or write above");
+        ops.rfind(|op| op.client == id).ok_or_else(error)
     }
 
     fn keys_to_read(&self, named: &[Word], span: Span) -> Result<Vec<String>, TextError> {

@@ -4,7 +4,7 @@ mod cast;
 mod events;
 mod system;
 
-use replication::primitives::ids::{NodeId, OpId};
+use replication::primitives::ids::{ClientId, NodeId, OpId};
 use replication::primitives::names::MessageKind;
 use replication::promise::PromiseId;
 use replication::scenario::{Scenario, ScenarioError};
@@ -62,6 +62,8 @@ pub(crate) struct Operation {
     /// Of a write: the step's field, and its value.
     pub change: Option<(&'static str, Json)>,
     pub reaching: Option<Copies>,
+    /// The client that hands over to it.
+    pub giver: Option<ClientId>,
     pub gets: Option<At<Reply>>,
 }
 

@@ -134,9 +134,13 @@ impl Stage<'_> {
                 let free_ms = last_end_ms(run, at_ms(begins_ms).after_us(timeout_us), |it| {
                     it == op.client
                 });
-                begins_ms = begins_ms.max(free_ms + PAUSE_MS);
+                // After a hand-over, the wait begins when that leaves.
+                let from_ms = operation.giver.map_or(free_ms, |giver| {
+                    last_end_ms(run, at_ms(begins_ms).after_us(timeout_us), |it| it == giver)
+                });
+                begins_ms = begins_ms.max(free_ms.max(from_ms) + PAUSE_MS);
                 self.document["clients"][usize::from(op.client.0)]["does"][op.number as usize]["wait_ms"] =
-                    (begins_ms - free_ms).into();
+                    (begins_ms - from_ms).into();
             }
             Event::Scripted(entry) => {
                 let script = &mut self.document["script"];

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use replication::primitives::names::MessageKind;
 use replication::promise::PromiseId;
-use serde_json::Value as Json;
+use serde_json::{Value as Json, json};
 use winnow::Parser;
 use winnow::combinator::{
     alt, delimited, opt, preceded, repeat, separated, separated_pair, terminated,
@@ -320,12 +320,14 @@ fn operation(input: &mut Input<'_>) -> Found<Statement> {
         via: None,
         reaching: None,
         id: None,
+        after: None,
         gets: None,
     };
     while clause(input, &mut it.via, VIA, name)
         || is_read && clause(input, &mut it.from, FROM, names)
         || !is_read && clause(input, &mut it.reaching, REACHING, reached)
         || !is_read && clause(input, &mut it.id, WITH_ID, key)
+        || clause(input, &mut it.after, AFTER, name)
         || clause(input, &mut it.gets, GETS, |input| {
             at(reply).parse_next(input)
         })
@@ -353,7 +355,7 @@ fn clause<'a, T>(
 fn deed(input: &mut Input<'_>) -> Found<Deed> {
     let to = || keyword(&["to", "into"]);
     let assignment = alt((
-        separated_pair(key, mark('='), value),
+        separated_pair(key, mark('='), written),
         separated_pair(value, to(), key).map(|(value, key)| (key, value)),
     ));
     let adds = separated_pair(value, to(), key);
@@ -371,6 +373,28 @@ fn deed(input: &mut Input<'_>) -> Found<Deed> {
         preceded(keyword(DELETES), key).map(|key| Deed::Change("write", key, Json::Null)),
     ))
     .parse_next(input)
+}
+
+/// A value, or a formula with the last value that the client read of a key: "x + 1", "x * 2 - 3".
+fn written(input: &mut Input<'_>) -> Found<Json> {
+    const TIMES: &[&str] = &["*", "×"];
+    const PLUS: &[&str] = &["+"];
+    const MINUS: &[&str] = &["-", "−", "–"];
+    let is_sign = |token: Option<&Token<'_>>, signs: &[&str]| {
+        token.is_some_and(|it| it.kind == Kind::Word && signs.contains(&it.text))
+    };
+    if !is_sign(input.get(1), &[TIMES, PLUS, MINUS].concat()) {
+        return value(input);
+    }
+    let mut formula = json!({ "saw": key(input)?.it });
+    for (field, signs, factor) in [("times", TIMES, 1), ("plus", PLUS, 1), ("plus", MINUS, -1)] {
+        if is_sign(input.first(), signs) && formula.get(field).is_none() {
+            input.input = &input.input[1..];
+            let number = token(input, Expected::Number, |it| plain_value(it)?.as_i64())?;
+            formula[field] = number.saturating_mul(factor).into();
+        }
+    }
+    Ok(formula)
 }
 
 fn reply(input: &mut Input<'_>) -> Found<Reply> {
@@ -448,7 +472,7 @@ fn seconds(input: &mut Input<'_>) -> Found<u64> {
 fn arrival(input: &mut Input<'_>) -> Found<Statement> {
     let (key, value) = alt((
         keyword(&["the write"]).value((None, None)),
-        (key.map(Some), opt(preceded(mark('='), value))),
+        (key.map(Some), opt(preceded(mark('='), written))),
     ))
     .parse_next(input)?;
     let fates = [

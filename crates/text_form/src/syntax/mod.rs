@@ -90,12 +90,14 @@ pub(crate) struct Operation {
     pub from: Option<Words>,
     pub reaching: Option<Words>,
     pub id: Option<Word>,
+    /// The client whose last operation hands over to this one.
+    pub after: Option<Word>,
     pub gets: Option<At<Reply>>,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) enum Deed {
-    /// The step's field in the scenario, the key and the value.
+    /// The step's field in the scenario, the key and the value. A formula is an object, as in the scenario.
     Change(&'static str, Word, Json),
     /// Without keys, it reads those of the last operation.
     Read(Vec<Word>),
@@ -176,6 +178,11 @@ pub(crate) fn spelled_value(value: &Json) -> String {
         Json::Null => words::NOTHING[0].to_owned(),
         Json::String(text) => spelled_key(text),
         Json::Array(items) => format!("{{{}}}", spelled_values(items)),
+        Json::Object(formula) => {
+            let term = |name, sign| formula.get(name).map(|number| format!(" {sign} {number}"));
+            let terms = [term("times", '*'), term("plus", '+')];
+            spelled_value(&value["saw"]) + &String::from_iter(terms.into_iter().flatten())
+        }
         _ => value.to_string(),
     }
 }

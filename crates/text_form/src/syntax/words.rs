@@ -48,6 +48,7 @@ pub(crate) const GETS: Keyword = &[
     "gets", "getting", "get", "sees", "returns", "is told", "->", "→",
 ];
 pub(crate) const WITH_ID: Keyword = &["with id"];
+pub(crate) const AFTER: Keyword = &["after hearing from"];
 pub(crate) const FOLLOWERS: Keyword = &["followers", "follower", "backups", "backup"];
 pub(crate) const ARRIVES: Keyword = &["arrives"];
 pub(crate) const IS_LOST: Keyword = &["is lost"];
@@ -69,6 +70,7 @@ pub(crate) const JOINTS: &[Keyword] = &[
     FROM,
     VIA,
     GETS,
+    AFTER,
     ARRIVES,
     AND,
     &["is", "are", "for", "with", "only"],

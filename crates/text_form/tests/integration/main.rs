@@ -4,6 +4,7 @@ mod any_text;
 mod drag;
 mod editing;
 mod figures;
+mod formulas;
 mod refusals;
 mod typed;
 
@@ -19,7 +20,7 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// The name and the text of each known figure.
+/// The name and the text of each known figure in the text form.
 fn known() -> Vec<(String, String)> {
     let files = fs::read_dir(root().join("figures")).expect("the folder of figures");
     let one = |path: PathBuf| {
@@ -30,7 +31,12 @@ fn known() -> Vec<(String, String)> {
         )
     };
     let mut all: Vec<_> = files
-        .map(|file| one(file.expect("a file").path()))
+        .map(|file| file.expect("a file").path())
+        .filter(|path| {
+            path.extension()
+                .is_some_and(|it| it == text_form::EXTENSION)
+        })
+        .map(one)
         .collect();
     all.sort();
     assert!(all.len() >= 18);

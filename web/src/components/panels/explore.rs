@@ -1,8 +1,11 @@
 //! "Can it ever happen?": searches through every order of events, for the settings that "How often?" compares.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use controls::searches::explore::{Question, SearchReport, Searches};
+use replication::promise::PromiseId;
+use replication::scenario::Scenario;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
@@ -89,7 +92,14 @@ pub fn Ever(props: &AppProps) -> Html {
     let cases = work.searches.cases();
     // Some runs above may have broken a promise that the search can't break with few requests.
     let has_happened = |case: &Question| {
-        with_lab(|lab| Some(lab.lines().get(case.place)?.breaks(case.promise).is_some()))
+        with_lab(|lab| {
+            Some(
+                lab.lines()
+                    .get(case.place)?
+                    .breaks(case.promise.standard()?)
+                    .is_some(),
+            )
+        })
     };
     let is_found = |case: &&Question| case.run.is_some() || has_happened(case) == Some(true);
     let found = cases.iter().filter(is_found).count();
@@ -126,10 +136,10 @@ fn of_settings(cases: &[Question], app: &AppContext) -> Html {
 /// What is known about a promise. The runs above may have broken it, even if the search finds nothing.
 fn of_promise(case: &Question, app: &AppContext) -> Html {
     let title = case.promise.title();
-    let (run, promise) = (&case.run, Some(case.promise));
+    let (run, promise) = (&case.run, case.promise.standard());
     let seen = with_lab(|lab| {
         let line = lab.lines().get(case.place).filter(|_| run.is_none())?;
-        let (share, seed) = line.breaks(case.promise)?;
+        let (share, seed) = line.breaks(promise?)?;
         Some((share, show(app, &line.scenario, seed, promise)))
     });
     if seen.is_none() && case.says.is_empty() {
@@ -147,9 +157,18 @@ fn of_promise(case: &Question, app: &AppContext) -> Html {
                 }
                 if let Some(run) = run {
                     { " " }
-                    <button type="button" class="link" aria-label={format!("Show the shortest run: {title}")} onclick={show(app, run, run.seed, promise)}>{ "Show" }</button>
+                    <button type="button" class="link" aria-label={format!("Show the shortest run: {title}")} onclick={show_broken(app, run, case.promise)}>{ "Show" }</button>
                 }
             </dd>
         </>
     }
+}
+
+/// Shows a run where it breaks a promise, which need not be a standard one.
+fn show_broken(app: &AppContext, run: &Arc<Scenario>, promise: PromiseId) -> Callback<MouseEvent> {
+    let (show, app) = (show(app, run, run.seed, None), app.clone());
+    Callback::from(move |event| {
+        show.emit(event);
+        app.first_violation_of(promise);
+    })
 }

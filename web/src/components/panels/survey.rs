@@ -15,6 +15,7 @@ use crate::app::context::{AppContext, AppProps};
 use crate::app::late::{self, Later};
 use crate::app::links;
 use crate::components::panels::explore::Ever;
+use crate::components::panels::possible::Possible;
 use crate::components::panels::survey_charts;
 use crate::platform;
 use crate::platform::files;
@@ -120,7 +121,10 @@ pub fn SurveyPanel(props: &AppProps) -> Html {
                     </ul>
                 }
                 // The answers of a search only hold for these settings. The key removes them when the settings change.
-                <Ever key={lines.iter().map(|line| format!("{} ", line.id)).collect::<String>()} app={app.clone()}/>
+                <div key={lines.iter().map(|line| format!("{} ", line.id)).collect::<String>()}>
+                    <Ever app={app.clone()}/>
+                    <Possible app={app.clone()}/>
+                </div>
                 if *has_details {
                     <h3>{ "Settings of these runs" }</h3>
                     { listed(settings(lines)) }

@@ -34,7 +34,8 @@ impl<R: Replica> System<R> {
         }
         let views = machines.iter().map(|machine| self.view(*machine));
         let views: Vec<NodeView> = views.collect::<Option<_>>()?;
-        Some(FinalValue::of(&views, &self.around.scenario.structure))
+        (!lacks_a_heartbeat(&views))
+            .then(|| FinalValue::of(&views, &self.around.scenario.structure))
     }
 
     /// A number for the values that a machine holds.
@@ -49,4 +50,13 @@ impl<R: Replica> System<R> {
         let replica = self.machines.get(machine).replica.as_ref()?;
         Some(replica.view_with(&self.around.scenario.settings, &self.around.options))
     }
+}
+
+/// Whether a replica has an entry that is committed, and does not show it. The next heartbeat would change that.
+fn lacks_a_heartbeat(nodes: &[NodeView]) -> bool {
+    let logs = || nodes.iter().flat_map(|node| &node.logs);
+    logs().any(|log| {
+        let mut others = logs().filter(|other| other.partition == log.partition);
+        log.applied < log.length && others.any(|other| log.applied < other.committed)
+    })
 }

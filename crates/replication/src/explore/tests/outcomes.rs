@@ -386,6 +386,11 @@ fn no_run_has_another_result(seeds: u64) {
         }
         let counts = |lists: &Lists| lists.each_ref().map(BTreeSet::len);
         println!("{:?} of {:?}", counts(&seen), counts(&lists));
+        let differs = lists[1].iter().flatten().any(|value| value.contains('≠'));
+        assert_eq!(
+            differs,
+            scenario.document["protocol"]["conflicts"] == "last_to_arrive"
+        );
         assert!(seen[0].len() > 1, "{}", scenario.document);
     }
 }
@@ -451,6 +456,15 @@ fn at_a_limit_it_says_what_it_knows() {
         said.starts_with("More results may be") && said.contains("memory"),
         "{said}"
     );
+}
+
+#[test]
+fn a_search_that_is_stopped_at_once_is_not_complete() {
+    let scenario = scenario(json!({ "kind": "single_leader" }), "any", &["1", "r"]);
+    let mut outcomes = Outcomes::new(&scenario, Bounds::default()).unwrap();
+    outcomes.stop();
+    assert!(outcomes.progress().is_over && !outcomes.is_complete());
+    assert_eq!(outcomes.reads().len(), 2);
 }
 
 #[test]

@@ -1,0 +1,162 @@
+//! "Which results are possible?": a row of values for each result of the present settings. A click opens its run.
+
+use std::rc::Rc;
+
+use controls::searches::results::{Chip, Listed, Row, Table};
+use yew::prelude::*;
+
+use crate::app::context::{AppContext, AppProps};
+use crate::components::panels::survey::show;
+use crate::workers::pool::with_lab;
+use crate::workers::requests::ListResults;
+use crate::workers::worker::Worker;
+
+#[derive(Default)]
+struct Work {
+    listed: Option<Rc<Listed>>,
+    /// If this is dropped, the worker stops at once.
+    worker: Option<Worker>,
+    /// Whether the worker did not answer.
+    has_failed: bool,
+}
+
+impl Work {
+    /// Asks for a piece of the search: the first one of a document, or else the next one.
+    fn ask(&mut self, document: String) {
+        let request = ListResults { document };
+        self.worker.take_if(|worker| worker.send(&request).is_err());
+        self.has_failed = self.worker.is_none();
+    }
+
+    fn hear(&mut self, listed: Option<Listed>) {
+        self.has_failed = listed.is_none();
+        match &listed {
+            Some(listed) if !listed.is_over => self.ask(String::new()),
+            _ => self.worker = None,
+        }
+        self.listed = listed.map(Rc::new);
+    }
+}
+
+/// A button, and the results once they are listed.
+#[component]
+pub fn Possible(props: &AppProps) -> Html {
+    let redraw = use_force_update();
+    let work = use_mut_ref(Work::default);
+    let onclick = {
+        let work = work.clone();
+        Callback::from(move |_: MouseEvent| {
+            if work.take().worker.is_none() {
+                let heard = {
+                    let (work, redraw) = (Rc::downgrade(&work), redraw.clone());
+                    Callback::from(move |listed| {
+                        if let Some(work) = work.upgrade() {
+                            work.borrow_mut().hear(listed);
+                            redraw.force_update();
+                        }
+                    })
+                };
+                let document = with_lab(|lab| Some(lab.lines().last()?.scenario.to_text()));
+                let mut work = work.borrow_mut();
+                work.worker = Worker::spawn::<ListResults>(heard);
+                work.ask(document.unwrap_or_default());
+            }
+            redraw.force_update();
+        })
+    };
+    let work = work.borrow();
+    let is_listing = work.worker.is_some();
+    let over = work.listed.as_ref().filter(|listed| listed.is_over);
+    html! {
+        <section class="possible" aria-label="Which results are possible?">
+            <h3>{ "Which results are possible?" }</h3>
+            <div class="row">
+                <button type="button" {onclick}>{ if is_listing { "Stop listing" } else { "List them" } }</button>
+                <span role="status">
+                    if is_listing { { "Trying every order of events…" } }
+                    if work.has_failed { { "A part of the program did not answer. Try again." } }
+                    if let Some(listed) = over {
+                        if listed.is_complete {
+                            <b class="complete"><span aria-hidden="true">{ "✓ " }</span>{ "Complete" }</b>
+                        } else {
+                            <b class="partial"><span aria-hidden="true">{ "… " }</span>{ "Not complete" }</b>
+                        }
+                    }
+                </span>
+            </div>
+            if let Some(listed) = over {
+                <div class="lists">
+                    { table("The reads can return", listed, |it| &it.reads, &props.app) }
+                    { table("The final values can be", listed, |it| &it.finals, &props.app) }
+                </div>
+            }
+            if let Some(listed) = &work.listed {
+                <p>
+                    if listed.has_stand_ins { { "These clients do too much for a search, so Alice writes once and Bob reads twice. " } }
+                    { &listed.says }
+                </p>
+            }
+        </section>
+    }
+}
+
+fn table(
+    title: &'static str,
+    listed: &Rc<Listed>,
+    of: fn(&Listed) -> &Table,
+    app: &AppContext,
+) -> Html {
+    let Table { columns, rows } = of(listed);
+    let row = |(place, row): (usize, &Row)| {
+        let (listed, app) = (Rc::clone(listed), app.clone());
+        // A click on the button reaches its row too.
+        let onclick = Callback::from(move |event| {
+            if let Some((scenario, at)) = of(&listed).rows[place].run() {
+                show(&app, &scenario, scenario.seed, None).emit(event);
+                app.wait_at(at);
+            }
+        });
+        let cells = row
+            .cells
+            .iter()
+            .map(|cell| Vec::from_iter(cell.iter().map(|chip| &*chip.text)).join(" ≠ "));
+        let label = format!("Show a run. {title}: {}", Vec::from_iter(cells).join(", "));
+        html! {
+            <tr {onclick}>
+                { for row.cells.iter().map(|cell| html! { <td>{ chips(cell) }</td> }) }
+                <td><button type="button" class="link" aria-label={label}>{ "Show" }</button></td>
+            </tr>
+        }
+    };
+    let column = |(who, key): &(String, String)| {
+        html! { <th scope="col">if !who.is_empty() { <bdi>{ who }</bdi>{ " " } }<small><bdi>{ key }</bdi></small></th> }
+    };
+    html! {
+        if !rows.is_empty() {
+            <div>
+                <table>
+                    <caption>{ title }</caption>
+                    <thead><tr>{ for columns.iter().map(column) }<td/></tr></thead>
+                    <tbody>{ for rows.iter().enumerate().map(row) }</tbody>
+                </table>
+            </div>
+        }
+    }
+}
+
+fn chips(cell: &[Chip]) -> Html {
+    let chip = |(place, chip): (usize, &Chip)| {
+        html! {
+            <>
+                if place > 0 { { " ≠ " } }
+                <bdi class={format!("value v{}", chip.colour)}>{ &chip.text }</bdi>
+            </>
+        }
+    };
+    html! {
+        <>
+            { for cell.iter().enumerate().map(chip) }
+            if cell.len() > 1 { { " " }<small>{ "copies differ" }</small> }
+        </>
+    }
+}
