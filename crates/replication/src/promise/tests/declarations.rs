@@ -171,7 +171,7 @@ Every run judges the twelve standard promises. It judges another one only if the
 Such a promise has its verdict and its violations on the page, and in the commands `run` and `check`. The command `fixes`
 tries its fixes under other seeds, but not with other timings. These know only the standard promises:
 
-- surveys and other runs of many seeds, and searches. They say so;
+- surveys and other runs of many seeds, and searches other than for `sequential`. They say so;
 - the fixes on the page;
 - the table that compares two runs, and the messages that a figure sends to the page around it;
 - the `goal` of an exercise, and `broken:` in `narration`.
