@@ -25,6 +25,8 @@ export interface ReplicaScopeEvents {
     settings: Record<string, unknown>;
     /** The JSON pointers of what differs although the exercise has locked it. Then `reached` is `false`. */
     locked: string[];
+    /** Only for a solved puzzle: how many moves were made. */
+    moves?: number;
   }>;
   /** Something could not be done, or no figure answers. */
   'replica-error': CustomEvent<{ text: string }>;

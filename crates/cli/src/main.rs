@@ -239,18 +239,15 @@ fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
         let scenario = Audience::People.scenario(scenario);
         let run = run_to_the_end(&scenario.map_err(|error| vec![error])?, seed);
         let mut unmet = unmet(run.as_ref());
-        let solution = goal::check(run.scenario()).unwrap_or_else(|why| {
-            unmet.push(why);
-            None
-        });
-        let solved = solution.map_or(String::new(), |it| format!(" (solved by {it})"));
+        let solved = match run.scenario().is_puzzle() {
+            true => puzzle::check(run.scenario()).map(|best| format!(": {best}")),
+            false => goal::check(run.scenario())
+                .map(|found| found.map_or(String::new(), |it| format!(" (solved by {it})"))),
+        };
+        let solved = solved.map_err(|why| unmet.push(why)).unwrap_or_default();
         let stopped = run.ended().and_then(|(end, _)| report::limit(end));
         let stopped = stopped.map_or(String::new(), |limit| {
             format!(" (stopped early at {limit})")
-        });
-        let solved = puzzle::solved(run.scenario()).unwrap_or_else(|why| {
-            unmet.push(why);
-            String::new()
         });
         if unmet.is_empty() {
             outcome.print.styled(GOOD, "passed");

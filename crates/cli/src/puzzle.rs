@@ -3,18 +3,15 @@
 use replication::explore::game::{Game, Outlook};
 use replication::scenario::Scenario;
 
-/// What follows the name of a file that has passed: for a puzzle, its best score, or why it can't be done.
+/// Its best score, or why it can't be done, as a sentence.
 ///
 /// # Errors
 /// If the search refuses the puzzle, or does not end within the limits of the page.
-pub fn solved(scenario: &Scenario) -> Result<String, String> {
-    if !scenario.is_puzzle() {
-        return Ok(String::new());
-    }
+pub fn check(scenario: &Scenario) -> Result<String, String> {
     let mut game = Game::new(scenario).map_err(|why| format!("/puzzle: {why}"))?;
     while game.look_ahead(1_000) {}
     match game.best() {
-        Outlook::Wins { .. } | Outlook::Never { .. } => Ok(format!(": {}", game.sentence())),
+        Outlook::Wins { .. } | Outlook::Never { .. } => Ok(game.sentence()),
         _ => Err(format!("/puzzle is too large. {}", game.sentence())),
     }
 }

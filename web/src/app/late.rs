@@ -70,7 +70,7 @@ use crate::pages::puzzle::Puzzle;
 use crate::pages::write::Write;
 use crate::pages::{Page, watch};
 use crate::platform;
-use crate::workers::requests::{self, ExportRun, JudgeHistory, Request, RunSurvey, SearchOrders};
+use crate::workers::requests::{self, ExportRun, JudgeHistory, Request, RunSurvey};
 
 /// Why a part did not load. In a program with a single part, this can't happen.
 #[cfg(not(feature = "parts"))]
@@ -322,7 +322,7 @@ fn searches() -> Result<Offered, Failure> {
             LateView::Puzzle => html! { <Puzzle app={app.clone()}/> },
             _ => Html::default(),
         },
-        answer: |_, request| SearchOrders::serve(request),
+        answer: requests::serve_searches,
         ..NOTHING
     })
 }

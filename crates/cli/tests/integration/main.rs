@@ -12,6 +12,7 @@ mod merge_limits;
 mod no_effect;
 mod picture;
 mod questions;
+mod results;
 mod round_trip;
 mod stories;
 mod survey;

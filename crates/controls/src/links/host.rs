@@ -153,9 +153,8 @@ pub enum HostEvent {
         promises: ByPromise<RunCounts>,
         settings: Json,
         locked: Vec<String>,
-    },
-    Solved {
-        moves: usize,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        moves: Option<usize>,
     },
     Picture {
         svg: String,
@@ -201,6 +200,7 @@ impl HostEvent {
             },
             settings: Json::Object(attempt.settings().iter().cloned().collect()),
             locked,
+            moves: None,
             promises: ByPromise::new(|promise| RunCounts {
                 tested: sample
                     .standings(promise)
@@ -208,6 +208,21 @@ impl HostEvent {
                     .count(),
                 broken: sample.broken(promise),
             }),
+        }
+    }
+
+    /// A puzzle is solved, after so many moves. That takes no seeds and no settings.
+    pub fn solved(moves: usize) -> Self {
+        HostEvent::Result {
+            seeds: 0,
+            reached: Some(true),
+            promises: ByPromise::new(|_| RunCounts {
+                tested: 0,
+                broken: 0,
+            }),
+            settings: Json::Object(serde_json::Map::new()),
+            locked: Vec::new(),
+            moves: Some(moves),
         }
     }
 

@@ -41,7 +41,7 @@ pub fn Share(props: &AppProps) -> Html {
         from_the_start(scenario).is_ok_and(|whole| whole.script.len() != scenario.script.len());
     let below = Below {
         knobs: app.with(|run, _| told(&Board::of(scenario, run)).len()),
-        has_goal: scenario.goal.is_some(),
+        has_goal: scenario.goal.is_some() || scenario.is_puzzle(),
     };
     let texts = |is_here: bool| {
         let address = Address {

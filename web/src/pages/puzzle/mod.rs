@@ -84,7 +84,7 @@ fn Playing(props: &Props) -> Html {
     let kept = use_memo(mark, |mark| keep(level, *mark));
     use_effect_with(mark.is_some(), move |is_solved| {
         if *is_solved {
-            say(&HostEvent::Solved { moves: played });
+            say(&HostEvent::solved(played));
         }
     });
 
