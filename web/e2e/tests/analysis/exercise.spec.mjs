@@ -61,7 +61,7 @@ test('a locked setting can’t be turned, and neither an address nor a preset ge
 
   await page.locator('#preset').selectOption('cassandra');
   await expect(said).toContainText('This run does not count');
-  await expect(page).toHaveURL(/src=locked\.json.*nodes/);
+  await expect(page).toHaveURL(/src=locked\.json.*flush_ms/);
   await page.reload();
   await expect(said).toContainText('This run does not count');
 });
