@@ -11,6 +11,7 @@ mod values;
 use std::ffi::OsString;
 use std::ops::Range;
 
+use clap::builder::ArgPredicate;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, ValueHint::FilePath};
 use clap_complete::Shell;
 use exports::Format;
@@ -18,8 +19,10 @@ use replication::explore::{Bounds, Sought};
 use replication::promise::PromiseId;
 use replication::scenario::limits::INTEGER_MAX;
 use replication::scenario::pg_stat_replication::round_trip_us;
+use replication::survey::Asked;
 use serde_json::Value as Json;
 
+use crate::survey::precision::Precision;
 pub use values::{ALL_PROMISES, Shape, Shard, TWO_LEADERS};
 use values::{Names, change, expected, seed_range, up_to};
 
@@ -82,7 +85,7 @@ pub enum Command {
     /// Add up the parts of a survey
     ///
     /// The result is exactly what one command would have given. All parts need the same version of Replicascope, the same
-    /// scenarios and different seeds.
+    /// scenarios, the same `--figures` and different seeds.
     Merge(MergeArguments),
     /// Try every order of events, and say whether one breaks a promise
     ///
@@ -194,9 +197,22 @@ impl RunArguments {
 pub struct SurveyArguments {
     #[arg(value_name = "FILE", required = true, help = FILES, value_hint = FilePath)]
     pub files: Vec<OsString>,
-    /// Run under each seed from A up to B - 1. At most 1,000,000,000 seeds
+    /// Run under each seed from A up to B - 1. At most 1,000,000,000 seeds. With `--precision` this is the limit, and the
+    /// default is 0..100000
     #[arg(long, value_name = "A..B", default_value = "0..1000", value_parser = seed_range(SURVEYED_MAX))]
+    #[arg(default_value_if("precision", ArgPredicate::IsPresent, "0..100000"))]
     pub seeds: Range<u64>,
+    /// Measure only these figures, which is faster: `stale_reads`, `latencies` (with operations that fail), `lost_writes`,
+    /// `outages`, `promises`, or one promise such as `read_your_writes`
+    #[arg(long, value_name = "NAME,...", value_delimiter = ',', value_parser = values::figures(), hide_possible_values = true)]
+    figures: Vec<String>,
+    /// Stop each scenario when its main figures are known to this share of their values, as in `10%`. Not with `--shard`
+    ///
+    /// The main figures are stale reads, the median and the 99th percentile of latencies, and the runs that lose a write, have
+    /// an outage or break a promise. If such an event never happens, the survey gives up on it after 1,000 runs at 10%, or
+    /// 100,000 at 1%.
+    #[arg(long, value_name = "P%", value_parser = values::precision, conflicts_with = "shard")]
+    pub precision: Option<Precision>,
     /// Run only the Kth of N equal parts of the seeds, from 1/N to N/N. `merge` adds up the parts
     #[arg(long, value_name = "K/N", default_value = "1/1")]
     pub shard: Shard,
@@ -207,6 +223,13 @@ pub struct SurveyArguments {
     pub also: Vec<(String, Json)>,
     #[command(flatten)]
     pub shape: Shape,
+}
+
+impl SurveyArguments {
+    /// What to measure.
+    pub fn asked(&self) -> Asked {
+        values::asked(&self.figures)
+    }
 }
 
 #[derive(Debug, PartialEq, Args)]

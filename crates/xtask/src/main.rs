@@ -42,6 +42,7 @@ cargo xtask COMMAND
                         --out DIR puts them elsewhere, --scenario NAME takes only that one
   animation           make the pictures of the README and of the manual again
   bench               measure, and print a table; --only WORD measures one group
+                        BEFORE=FILE in the environment names another build of the command to compare with
   swarm               run random scenarios against what theory says of them
                         --seeds FIRST..END which (0..2000), --document N prints the scenario of a seed
   conformance [NAME]  measure real servers, and compare the presets with them; takes about 5 minutes

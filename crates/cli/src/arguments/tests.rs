@@ -64,6 +64,10 @@ fn all_spellings_mean_the_same() {
         ("run f --log --log", "run f --log"),
         ("-- run -f", "run -- -f"),
         ("survey a --csv b", "survey a b --seeds 0..1000 --csv"),
+        (
+            "survey a --precision 5%",
+            "survey a --precision 5.0% --seeds 0..100000",
+        ),
         ("explore f --lost 1 --lost 2", "explore f --lost 2"),
         ("explore f --max-mb 1 --max-mb 2", "explore f --max-mb 2"),
         (
@@ -135,6 +139,10 @@ fn what_makes_no_sense_is_refused() {
         "survey f --shard 0/3",
         "survey f --shard 1/2 --shard 2/2",
         "survey f --seeds 0..1000000001",
+        "survey f --figures stale_reads,lost_write",
+        "survey f --precision 10",
+        "survey f --precision NaN%",
+        "survey f --precision 10% --shard 1/2",
         "survey a b c d e f g --also /a=1 --also /a=2",
         "merge --json",
         "explore f --write g",

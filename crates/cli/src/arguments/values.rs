@@ -10,8 +10,10 @@ use exports::Format;
 use replication::explore::Sought;
 use replication::promise::{Promise, PromiseId};
 use replication::scenario::limits::INTEGER_MAX;
+use replication::survey::Asked;
 use serde_json::Value as Json;
 
+use crate::survey::precision::Precision;
 use text::suggestion::did_you_mean;
 
 /// The name that `explore --promise` takes for two leaders at once, which is not a promise.
@@ -165,6 +167,43 @@ pub fn sought() -> impl TypedValueParser<Value = Sought> {
         true => Sought::TwoLeaders,
         false => Sought::Broken(promise_of(&name)),
     })
+}
+
+/// A name that `survey --figures` takes.
+pub fn figures() -> PossibleValuesParser {
+    let groups = [
+        "stale_reads",
+        "latencies",
+        "lost_writes",
+        "outages",
+        "promises",
+    ];
+    PossibleValuesParser::new(groups.map(PossibleValue::new).into_iter().chain(promises()))
+}
+
+/// What these names ask for. Without a name, everything.
+pub fn asked(figures: &[String]) -> Asked {
+    let has = |name: &str| figures.is_empty() || figures.iter().any(|it| it == name);
+    let has_promise = |promise: &Promise| {
+        has("promises")
+            || has(promise.name())
+            || *promise == Promise::Causal && has(CAUSAL_CONVERGENT)
+    };
+    Asked {
+        staleness: has("stale_reads"),
+        latencies: has("latencies"),
+        losses: has("lost_writes"),
+        outages: has("outages"),
+        promises: Promise::ALL.into_iter().filter(has_promise).collect(),
+    }
+}
+
+/// A percentage. It needs its sign, because 0.5 could mean two things.
+pub fn precision(text: &str) -> Result<Precision, &'static str> {
+    let percent = text.strip_suffix('%').and_then(|it| it.trim().parse().ok());
+    let percent = percent.filter(|percent: &f64| (0.1..=50.0).contains(percent));
+    let precision = percent.map(|percent| Precision(percent / 100.0));
+    precision.ok_or("a percentage from 0.1% to 50%, as 10%")
 }
 
 /// What `history` calls the promise `causal` of a run.

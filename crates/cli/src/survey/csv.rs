@@ -9,7 +9,7 @@ use super::records::records;
 pub fn csv(surveys: &[OfFile]) -> String {
     let mut text =
         "file,title,figure,after_from_us,after_to_us,value,low,high,of,seeds,region\n".to_owned();
-    for OfFile { file, survey } in surveys {
+    for OfFile { file, survey, .. } in surveys {
         for figure in records(survey) {
             let number = |number: Option<f64>| number.map_or(String::new(), |it| it.to_string());
             let [from, to] = match figure.after_us {

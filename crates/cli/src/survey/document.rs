@@ -6,6 +6,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
 use super::OfFile;
+use super::precision::Reached;
 use super::records::{FigureRecord, records};
 
 /// The most bytes that `merge` reads of a file.
@@ -28,6 +29,8 @@ pub struct Document {
 #[serde(deny_unknown_fields)]
 struct Entry {
     file: String,
+    #[serde(rename = "precision", default)]
+    _precision: IgnoredAny,
     #[serde(rename = "figures")]
     _figures: IgnoredAny,
     counts: Survey,
@@ -44,25 +47,13 @@ struct Written<'a> {
 #[derive(Serialize)]
 struct WrittenEntry<'a> {
     file: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    precision: Option<&'a Reached>,
     figures: Vec<FigureRecord>,
     counts: &'a Survey,
 }
 
 impl Document {
-    /// A document of these surveys.
-    pub fn of(surveys: Vec<OfFile>) -> Self {
-        let entry = |OfFile { file, survey }| Entry {
-            file,
-            _figures: IgnoredAny,
-            counts: survey,
-        };
-        Document {
-            format: FORMAT.to_owned(),
-            version: VERSION,
-            surveys: surveys.into_iter().map(entry).collect(),
-        }
-    }
-
     /// Reads a document. The error is a sentence.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, String> {
         if bytes.len() > BYTES {
@@ -105,21 +96,23 @@ impl Document {
             .map(|Entry { file, counts, .. }| OfFile {
                 file,
                 survey: counts,
+                reached: None,
             })
             .collect()
     }
+}
 
-    /// The document as one line of text.
-    pub fn to_text(&self) -> String {
-        let surveys = self.surveys.iter().map(|entry| WrittenEntry {
-            file: &entry.file,
-            figures: records(&entry.counts),
-            counts: &entry.counts,
-        });
-        crate::json(&Written {
-            format: &self.format,
-            version: self.version,
-            surveys: surveys.collect(),
-        })
-    }
+/// The document of these surveys, as one line of text.
+pub fn text(surveys: &[OfFile]) -> String {
+    let surveys = surveys.iter().map(|it| WrittenEntry {
+        file: &it.file,
+        precision: it.reached.as_ref(),
+        figures: records(&it.survey),
+        counts: &it.survey,
+    });
+    crate::json(&Written {
+        format: FORMAT,
+        version: VERSION,
+        surveys: surveys.collect(),
+    })
 }

@@ -3,6 +3,7 @@
 mod csv;
 mod document;
 mod lengths;
+pub mod precision;
 pub mod progress;
 mod records;
 mod report;
@@ -22,6 +23,7 @@ use crate::{
     INTERRUPTED, Outcome, bytes_of, changed, load, name, no_effect, output, shown, warn, warn_of,
 };
 use document::Document;
+use precision::{Precision, Reached, next_look};
 use progress::Progress;
 
 /// The survey of a file.
@@ -31,6 +33,8 @@ pub struct OfFile {
     pub file: String,
     /// The results of its runs.
     pub survey: Survey,
+    /// With `--precision`: how precise they are.
+    pub reached: Option<Reached>,
 }
 
 /// Runs each scenario under many seeds. It reads all files first, so that a bad one stops everything.
@@ -80,14 +84,29 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
         ..Runner::default()
     };
     let all = seeds.end.saturating_sub(seeds.start) * scenarios.len() as u64;
-    let mut progress = Progress::new(all);
-    let mut surveys = Vec::new();
+    let (asked, precision) = (&arguments.asked(), arguments.precision);
+    let progress = &mut precision.map_or_else(|| Progress::new(all), |_| Progress::open_ended());
+    let (mut surveys, mut complaints) = (Vec::new(), Vec::new());
     for (file, scenario) in scenarios {
-        let survey = run(&runner, &scenario, seeds.clone(), &mut progress);
-        surveys.push(OfFile { file, survey });
+        let seeds = seeds.clone();
+        let survey = match precision {
+            Some(precision) => run_until(precision, &runner, &scenario, asked, seeds, progress),
+            None => run(&runner, &scenario, asked, seeds, progress),
+        };
+        let reached = precision.map(|precision| precision.of(&survey));
+        let complaint = reached.as_ref().and_then(Reached::complaint);
+        complaints.extend(complaint.map(|complaint| format!("{file}: {complaint}")));
+        surveys.push(OfFile {
+            file,
+            survey,
+            reached,
+        });
     }
     progress.clear();
-    let mut outcome = Outcome::fine(print(surveys, arguments.shape));
+    let mut outcome = Outcome {
+        complaints,
+        ..Outcome::fine(print(surveys, arguments.shape))
+    };
     if runner.is_stopped.load(Ordering::Relaxed) {
         outcome.exit = INTERRUPTED;
         outcome.complaints = vec!["interrupted: these are the runs that were over".to_owned()];
@@ -124,13 +143,14 @@ fn read(file: &OsString) -> Result<Document, String> {
 fn print(surveys: Vec<OfFile>, shape: Shape) -> String {
     match shape {
         Shape::Text => {
-            let marked = |OfFile { file, survey }| OfFile {
-                file: output::line(&file),
-                survey: output::marked_survey(survey),
+            let marked = |it: OfFile| OfFile {
+                file: output::line(&it.file),
+                survey: output::marked_survey(it.survey),
+                ..it
             };
             report::text(&Vec::from_iter(surveys.into_iter().map(marked)))
         }
-        Shape::Json => Document::of(surveys).to_text(),
+        Shape::Json => document::text(&surveys),
         Shape::Csv => csv::csv(&surveys),
     }
 }
@@ -152,12 +172,13 @@ pub fn stop_with_ctrl_c() -> Arc<AtomicBool> {
 fn run(
     runner: &Runner,
     scenario: &Arc<Scenario>,
+    asked: &Asked,
     seeds: Range<u64>,
     progress: &mut Progress,
 ) -> Survey {
     let progress = |runs| progress.add(runs);
     let parts = runner.run(seeds, progress, |batches| {
-        let mut surveyor = Surveyor::new(scenario, Asked::all());
+        let mut surveyor = Surveyor::new(scenario, asked.clone());
         batches.for_each(|seeds| surveyor.add(seeds));
         surveyor.take()
     });
@@ -169,6 +190,31 @@ fn run(
     all.expect("there is at least one thread")
 }
 
+/// The same, but only until the figures are precise enough.
+fn run_until(
+    precision: Precision,
+    runner: &Runner,
+    scenario: &Arc<Scenario>,
+    asked: &Asked,
+    mut seeds: Range<u64>,
+    progress: &mut Progress,
+) -> Survey {
+    let mut survey = Survey::new(scenario, asked.clone());
+    let first = seeds.start;
+    while !seeds.is_empty() && !runner.is_stopped.load(Ordering::Relaxed) {
+        let end = seeds.end.min(first + next_look(seeds.start - first));
+        let more = run(runner, scenario, asked, seeds.start..end, progress);
+        survey.merge(&more).expect("these are other seeds");
+        seeds.start = end;
+        let reached = precision.of(&survey);
+        progress.say(reached.worst().unwrap_or_default());
+        if reached.is_enough() {
+            break;
+        }
+    }
+    survey
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -176,7 +222,15 @@ mod tests {
 
     #[test]
     fn the_number_of_threads_changes_nothing() {
-        let on = |threads| run(&on(threads), &story(), 10..310, &mut Progress::new(300));
+        let on = |threads| {
+            run(
+                &on(threads),
+                &story(),
+                &Asked::all(),
+                10..310,
+                &mut Progress::new(300),
+            )
+        };
         let alone = on(1);
         assert_eq!(alone.seeds.len(), 300);
         assert!(alone.stale.hits > 0);
@@ -185,10 +239,35 @@ mod tests {
     }
 
     #[test]
+    fn the_number_of_threads_does_not_change_where_it_stops() {
+        let (asked, precision) = (Asked::staleness(), Precision(0.05));
+        let on = |threads| {
+            let progress = &mut Progress::open_ended();
+            run_until(
+                precision,
+                &on(threads),
+                &story(),
+                &asked,
+                7..9_000,
+                progress,
+            )
+        };
+        let alone = on(1);
+        assert!((1_000..2_000).contains(&alone.seeds.len()), "{alone:?}");
+        assert_eq!(on(5), alone);
+    }
+
+    #[test]
     fn who_stops_it_gets_what_is_known() {
         let runner = on(2);
         runner.is_stopped.store(true, Ordering::Relaxed);
-        let survey = run(&runner, &story(), 0..300, &mut Progress::new(300));
+        let survey = run(
+            &runner,
+            &story(),
+            &Asked::all(),
+            0..300,
+            &mut Progress::new(300),
+        );
         assert!(survey.seeds.is_empty());
     }
 }

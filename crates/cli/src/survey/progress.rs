@@ -15,6 +15,17 @@ impl Progress {
         Progress(styled(ProgressBar::new(of), template))
     }
 
+    /// Starts to count runs whose number is not known.
+    pub fn open_ended() -> Self {
+        let template = "{human_pos} runs in {elapsed}  {wide_msg}";
+        Progress(styled(ProgressBar::no_length(), template))
+    }
+
+    /// Says what these runs still wait for.
+    pub fn say(&mut self, message: String) {
+        self.0.set_message(message);
+    }
+
     /// Counts more runs that have ended.
     pub fn add(&mut self, runs: u64) {
         self.0.inc(runs);

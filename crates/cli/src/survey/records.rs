@@ -56,7 +56,9 @@ pub fn records(survey: &Survey) -> Vec<FigureRecord> {
             );
         }
     }
-    add(figures::OPERATIONS, whole, None);
+    if survey.asked.latencies {
+        add(figures::OPERATIONS, whole, None);
+    }
     add(figures::CONFLICTS, whole, None);
     add(figures::FAILURES, whole, None);
     add(figures::PROMISES, whole, None);

@@ -1,10 +1,11 @@
 //! Surveys for people: the sentences, the table and the warnings of the page, as lines of text.
 
-use replication::survey::Survey;
+use replication::survey::{Asked, Survey};
 use scene::quantity::count;
-use scene::survey::{Cell, RowGroup, assumptions, sentences, table, warnings};
+use scene::survey::{Cell, RowGroup, assumptions, sentences, shows_failures, table, warnings};
 
 use super::OfFile;
+use super::precision::Reached;
 use crate::output;
 
 /// The text for all surveys.
@@ -12,12 +13,18 @@ pub fn text(files: &[OfFile]) -> String {
     let surveys = Vec::from_iter(files.iter().map(|file| &file.survey));
     let numbers = Vec::from_iter((1..=files.len()).map(|number| format!("[{number}]")));
     let mut blocks: Vec<Vec<String>> = Vec::new();
-    for (OfFile { file, survey }, number) in files.iter().zip(&numbers) {
+    for (of_file, number) in files.iter().zip(&numbers) {
+        let (file, survey) = (&of_file.file, &of_file.survey);
         let title = match files.len() {
             1 => survey.title.clone(),
             _ => format!("{number} {} ({file})", survey.title),
         };
-        blocks.push([vec![title, runs(survey)], sentences(survey, &surveys)].concat());
+        let mut lines = vec![title, runs(survey)];
+        let reached = of_file.reached.iter().filter(|_| survey.ended.whole > 0);
+        lines.extend(reached.flat_map(Reached::sentences));
+        lines.extend(sentences(survey, &surveys));
+        lines.extend(without_failure(survey).map(str::to_owned));
+        blocks.push(lines);
     }
     let groups = table(&surveys, true).into_iter();
     let groups = Vec::from_iter(groups.chain(assumptions(&surveys)));
@@ -35,6 +42,15 @@ fn runs(Survey { seeds, .. }: &Survey) -> String {
     let gaps = if first == last { "" } else { ", with gaps" };
     let (runs, from, to) = (count(seeds.len(), "run", "runs"), first.start, last.end - 1);
     format!("{runs}, with the seeds {from} to {to}{gaps}.")
+}
+
+/// If nothing fails, the table has no rows about failures. Somebody who has asked only for some figures would miss them.
+fn without_failure(survey: &Survey) -> Option<&'static str> {
+    let asked = &survey.asked;
+    let is_missed = (asked.losses || asked.outages) && *asked != Asked::all();
+    (is_missed && survey.ended.whole > 0 && !shows_failures(survey)).then_some(
+        "Nothing fails in these runs. To see what a failure costs, add one to the script.",
+    )
 }
 
 /// The lines of the table. If it has several columns, their `heads` are above them.

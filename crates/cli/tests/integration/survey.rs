@@ -305,3 +305,90 @@ fn what_is_no_survey_is_refused() {
         assert!(given.stderr.contains(error), "{}", given.stderr);
     }
 }
+
+#[test]
+fn each_figure_alone_is_what_the_whole_survey_says() {
+    let busy = "scenarios/everyone-reads-and-writes.json";
+    let crash = r#"/script=[{"at_ms":4000,"crash":"leader"}]"#;
+    for scenario in [&[STORY][..], &[CRASH], &[busy, "--set", crash]] {
+        let rows = |more: &[&str]| {
+            let csv =
+                printed(&[&["survey", "--csv", "--seeds", "0..8"][..], scenario, more].concat());
+            Vec::from_iter(csv.lines().skip(1).map(str::to_owned))
+        };
+        let groups = [
+            "stale_reads",
+            "latencies",
+            "lost_writes",
+            "outages",
+            "promises",
+        ];
+        let mut parts = groups.map(|it| rows(&["--figures", it])).concat();
+        let mut whole = rows(&[]);
+        parts.sort();
+        whole.sort();
+        assert_eq!(parts, whole);
+    }
+}
+
+#[test]
+fn a_report_says_nothing_about_what_was_not_asked_for() {
+    let report =
+        |file, figures| printed(&["survey", file, "--seeds", "0..8", "--figures", figures]);
+    let losses = report(CRASH, "lost_writes");
+    assert!(
+        losses.contains("Runs that lose an acknowledged"),
+        "{losses}"
+    );
+    for other in [
+        "promise",
+        "nobody can write",
+        "miss",
+        "refused",
+        "median  none",
+    ] {
+        assert!(!losses.contains(other), "{other}: {losses}");
+    }
+    let one = report(STORY, "monotonic_writes,outages");
+    assert_eq!(one.matches("broken").count(), 1, "{one}");
+    assert!(one.contains("Nothing fails in these runs."), "{one}");
+}
+
+#[test]
+fn each_design_stops_when_it_is_precise_and_can_be_merged() {
+    let survey = ["survey", STORY, "--also", "/reads/policy=leader", "--json"];
+    let survey = [&survey[..], &["--figures", "stale_reads"]].concat();
+    let text = printed(&[&survey[..], &["--precision", "10%"]].concat());
+    let document: Json = serde_json::from_str(&text).expect("it is JSON");
+    let [often, never] = [0, 1].map(|number| &document["surveys"][number]);
+    let figures = often["figures"].as_array().expect("it is a list");
+    let stale = figures.iter().find(|it| it["figure"] == "stale_reads");
+    let [low, value, high] =
+        ["low", "value", "high"].map(|it| stale.and_then(|of| of[it].as_f64()));
+    assert!(low >= value.map(|it| it * 0.9) && high <= value.map(|it| it * 1.1));
+    assert_eq!(often["counts"]["seeds"], json!([[0, 400]]));
+    assert_eq!(never["counts"]["seeds"], json!([[0, 1000]]));
+    assert_eq!(never["precision"]["never_happened"], json!(["stale_reads"]));
+
+    let first = Kept::new("precise", &text);
+    let more = printed(&[&survey[..], &["--seeds", "1000..1010"]].concat());
+    let merged = replicascope(&["merge", first.name(), "-"], more.as_bytes());
+    assert!(merged.stdout.contains("410 runs"), "{merged:?}");
+}
+
+#[test]
+fn a_survey_says_if_its_seeds_end_before_it_is_precise() {
+    let line = [
+        "survey",
+        STORY,
+        "--figures",
+        "stale_reads",
+        "--precision",
+        "1%",
+    ];
+    let given = replicascope(&[&line[..], &["--seeds", "0..150"]].concat(), b"");
+    assert_eq!(given.exit, Some(0));
+    let said = "150 runs are too few for ±1 %: stale_reads has ±1";
+    assert!(given.stderr.contains(said), "{given:?}");
+    assert!(given.stdout.contains("too few for ±1 %"), "{given:?}");
+}

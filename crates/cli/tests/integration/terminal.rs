@@ -80,3 +80,11 @@ fn a_survey_shows_its_progress_and_removes_it() {
     assert!(output.contains(" of 7 runs"), "{output:?}");
     assert_eq!(visible(&output).concat(), "");
 }
+
+#[test]
+fn fixes_show_their_progress_and_remove_it() {
+    let line = "fixes double-transfer --promise read_your_writes > /dev/null";
+    let output = on_terminal(80, "", line);
+    assert!(output.contains(" fixes are judged"), "{output:?}");
+    assert_eq!(visible(&output).concat(), "");
+}

@@ -26,6 +26,10 @@ pub struct Queue<E> {
 #[derive(Debug)]
 struct Key<E>(u128, PhantomData<fn(E)>);
 
+/// A place in the order of events: a time, and a number among those that were given out.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Turn(SimTime, u64);
+
 /// The bits of the slot. A run ends long before 2^24 events are under way, or 2^40 were queued in all.
 const SLOT_BITS: u32 = 24;
 
@@ -96,19 +100,32 @@ impl<E> Queue<E> {
     }
 
     /// Puts an event in.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn push(&mut self, at: SimTime, event: E) {
-        let slot = match self.free.pop() {
-            Some(slot) => {
-                self.events[slot as usize] = Some(event);
-                slot
-            }
-            None => {
-                self.events.push(Some(event));
-                self.events.len() as u32 - 1
-            }
-        };
-        self.heap.push(Reverse(Key::new(at, self.next, slot)));
+        let turn = self.turn(at);
+        self.push_in(turn, event);
+    }
+
+    /// The place that an event would get if it were put in now.
+    pub(crate) fn turn(&mut self, at: SimTime) -> Turn {
         self.next += 1;
+        Turn(at, self.next - 1)
+    }
+
+    /// Puts an event in its place, which must not have passed.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(crate) fn push_in(&mut self, turn: Turn, event: E) {
+        *self.slot_for(turn) = Some(event);
+    }
+
+    /// This is separate, so that an event can be built in its slot and need not be copied there.
+    fn slot_for(&mut self, Turn(at, order): Turn) -> &mut Option<E> {
+        let slot = self.free.pop().unwrap_or_else(|| {
+            self.events.push(None);
+            self.events.len() as u32 - 1
+        });
+        self.heap.push(Reverse(Key::new(at, order, slot)));
+        &mut self.events[slot as usize]
     }
 
     /// When the next event comes.
@@ -117,6 +134,7 @@ impl<E> Queue<E> {
     }
 
     /// Takes the next event out.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn pop(&mut self) -> Option<(SimTime, E)> {
         let Reverse(key) = self.heap.pop()?;
         self.free.push(key.slot() as u32);

@@ -5,19 +5,22 @@
 
 use super::{grown, wiped};
 use crate::primitives::ids::{NodeId, PartitionId, Position, WriteId};
+use crate::primitives::in_place::clone_in_place;
 use crate::scenario::Structure;
 use crate::trace::{Kind, Record, Seq};
 
 /// The logs of all replicas.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Logs {
     nodes: usize,
     /// By partition and node.
     logs: Vec<Log>,
 }
 
+clone_in_place!(Logs: nodes, logs);
+
 /// One replica's log of one partition.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 pub struct Log {
     /// By index, from 1. The last one is never `None`.
     entries: Vec<Option<Entry>>,
@@ -25,6 +28,8 @@ pub struct Log {
     /// record shows that they are gone. If the replica crashes before that, they may come back.
     discarded: Vec<(Position, WriteId)>,
 }
+
+clone_in_place!(Log: entries, discarded);
 
 #[derive(Clone, Copy, Debug)]
 struct Entry {

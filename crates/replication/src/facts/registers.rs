@@ -4,21 +4,25 @@
 
 use smallvec::SmallVec;
 
-use super::wiped;
+use super::{grown, wiped};
 use crate::primitives::ids::{KeyId, NodeId, Vector, Version, WriteId};
+use crate::primitives::in_place::clone_in_place;
 use crate::scenario::{Conflicts, ProtocolKind, Structure};
 use crate::trace::{Kind, Record, Seq};
 
 /// The disks of all replicas.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Registers {
     /// By node and key: one version or all siblings, in the order of their writes.
     held: Vec<SmallVec<[Stored; 1]>>,
     /// By node and key. Empty unless values may be merged.
     merged: Vec<Merged>,
     keys: Vec<Key>,
-    hints: Vec<Hint>,
+    /// By write and node: the replicas for which that node keeps the write, as bits.
+    hints: Vec<[u16; Vector::NODES]>,
 }
+
+clone_in_place!(Registers: held, merged, keys, hints);
 
 /// A version on a disk.
 #[derive(Clone, Copy, Debug)]
@@ -47,14 +51,6 @@ struct Key {
     copies: u16,
     /// The deletions whose tombstone some replica has dropped. The newest is the last.
     forgotten: Vec<Version>,
-}
-
-/// A write that a replica keeps for another one, its home.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Hint {
-    node: NodeId,
-    home: NodeId,
-    write: WriteId,
 }
 
 impl Registers {
@@ -116,12 +112,10 @@ impl Registers {
             }
             Kind::HintKept {
                 node, home, write, ..
-            } => self.hints.push(Hint { node, home, write }),
+            } => *self.homes(node, write) |= 1 << home.0,
             Kind::HintGone {
                 node, home, write, ..
-            } => self
-                .hints
-                .retain(|hint| *hint != Hint { node, home, write }),
+            } => *self.homes(node, write) &= !(1 << home.0),
             _ => wiped(&record.kind)
                 .into_iter()
                 .for_each(|node| self.wipe(node)),
@@ -192,9 +186,8 @@ impl Registers {
 
     /// Whether a disk keeps a write for another replica.
     pub(crate) fn has_hint(&self, node: NodeId, write: WriteId) -> bool {
-        self.hints
-            .iter()
-            .any(|hint| (hint.node, hint.write) == (node, write))
+        let homes = self.hints.get(write.0 as usize);
+        homes.is_some_and(|homes| homes[usize::from(node.0)] != 0)
     }
 
     /// Whether no disk holds a version.
@@ -248,7 +241,13 @@ impl Registers {
             .get_mut(places)
             .unwrap_or_default()
             .fill(Merged::default());
-        self.hints.retain(|hint| hint.node != node);
+        for homes in &mut self.hints {
+            homes[usize::from(node.0)] = 0;
+        }
+    }
+
+    fn homes(&mut self, node: NodeId, write: WriteId) -> &mut u16 {
+        &mut grown(&mut self.hints, write.0 as usize)[usize::from(node.0)]
     }
 
     fn place(&self, node: NodeId, key: KeyId) -> usize {

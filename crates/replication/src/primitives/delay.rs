@@ -41,9 +41,14 @@ impl Delay {
 
     /// The delay at this draw, in microseconds.
     pub fn at(&self, draw: u64) -> u64 {
+        self.at_by(draw, &mut Sigmas::default())
+    }
+
+    /// The same, and quicker if it is called often.
+    pub(crate) fn at_by(&self, draw: u64, sigmas: &mut Sigmas) -> u64 {
         // Uses 53 bits and the centre of each cell, so that the result is never 0 or 1.
         let uniform = ((draw >> 11) as f64 + 0.5) / (1u64 << 53) as f64;
-        let us = self.quantile_ms(uniform) * 1000.0;
+        let us = self.quantile_ms(uniform, sigmas) * 1000.0;
         // A cast from float saturates, so even an absurd tail stays within the limit.
         ((us + 0.5) as u64).clamp(1, Self::MAX_US)
     }
@@ -56,13 +61,18 @@ impl Delay {
     /// The delay in this weather, in microseconds: see [`weather`](super::jitter). A steady
     /// log-normal delay is always at its median.
     pub fn in_weather(&self, weather: f64) -> u64 {
+        self.in_weather_by(weather, &mut Sigmas::default())
+    }
+
+    /// The same, and quicker if it is called often.
+    pub(super) fn in_weather_by(&self, weather: f64, sigmas: &mut Sigmas) -> u64 {
         let ms = match self {
             Delay::LogNormal { median_ms, .. } if self.is_steady() => *median_ms,
             Delay::LogNormal {
                 median_ms,
                 p99_over_p50,
-            } => median_ms * libm::exp(libm::log(*p99_over_p50) / Z99 * weather),
-            other => other.quantile_ms(0.5),
+            } => median_ms * libm::exp(sigmas.of(*p99_over_p50) * weather),
+            other => other.quantile_ms(0.5, sigmas),
         };
         // A cast from float saturates, so even an absurd tail stays within the limit.
         ((ms * 1000.0 + 0.5) as u64).min(Self::MAX_US)
@@ -81,7 +91,7 @@ impl Delay {
     }
 
     /// The delay at this quantile, in milliseconds. `uniform` must lie strictly between 0 and 1.
-    fn quantile_ms(&self, uniform: f64) -> f64 {
+    fn quantile_ms(&self, uniform: f64, sigmas: &mut Sigmas) -> f64 {
         match self {
             Delay::Constant { ms } => *ms,
             Delay::Exponential { mean_ms } => -mean_ms * libm::log1p(-uniform),
@@ -92,10 +102,7 @@ impl Delay {
             Delay::LogNormal {
                 median_ms,
                 p99_over_p50,
-            } => {
-                let sigma = libm::log(*p99_over_p50) / Z99;
-                median_ms * libm::exp(sigma * standard_normal(uniform))
-            }
+            } => median_ms * libm::exp(sigmas.of(*p99_over_p50) * standard_normal(uniform)),
             Delay::Pareto { min_ms, alpha } => min_ms * libm::exp(-libm::log1p(-uniform) / alpha),
             Delay::Mix(parts) => {
                 let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
@@ -103,17 +110,35 @@ impl Delay {
                 for (weight, delay) in parts {
                     if left < *weight {
                         // Within this part's share, the remainder is uniform again.
-                        return delay
-                            .quantile_ms((left / weight).clamp(MIN_UNIFORM, 1.0 - MIN_UNIFORM));
+                        return delay.quantile_ms(
+                            (left / weight).clamp(MIN_UNIFORM, 1.0 - MIN_UNIFORM),
+                            sigmas,
+                        );
                     }
                     left -= weight;
                 }
                 // Only rounding errors lead here.
-                parts
-                    .last()
-                    .map_or(0.0, |(_, delay)| delay.quantile_ms(1.0 - MIN_UNIFORM))
+                parts.last().map_or(0.0, |(_, delay)| {
+                    delay.quantile_ms(1.0 - MIN_UNIFORM, sigmas)
+                })
             }
         }
+    }
+}
+
+/// The last results of [`Sigmas::of`]. A scenario seldom has more than two amounts of jitter.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Sigmas([(f64, f64); 2]);
+
+impl Sigmas {
+    /// The standard deviation of the logarithm of a log-normal delay. The ratio must be above 1.
+    fn of(&mut self, p99_over_p50: f64) -> f64 {
+        if let Some((_, sigma)) = self.0.iter().find(|(of, _)| *of == p99_over_p50) {
+            return *sigma;
+        }
+        let sigma = libm::log(p99_over_p50) / Z99;
+        self.0 = [(p99_over_p50, sigma), self.0[0]];
+        sigma
     }
 }
 
@@ -230,8 +255,9 @@ mod tests {
             median_ms: 320.0,
             p99_over_p50: 4.0,
         };
-        assert!((delay.quantile_ms(0.5) - 320.0).abs() < 1e-9);
-        assert!((delay.quantile_ms(0.99) - 1280.0).abs() < 1e-6);
+        let quantile_ms = |share| delay.quantile_ms(share, &mut Sigmas::default());
+        assert!((quantile_ms(0.5) - 320.0).abs() < 1e-9);
+        assert!((quantile_ms(0.99) - 1280.0).abs() < 1e-6);
     }
 
     #[test]

@@ -445,7 +445,8 @@ impl KeySet {
 
     /// The keys in the set, lowest first.
     pub fn iter(self) -> impl Iterator<Item = KeyId> {
-        (0..32).map(KeyId).filter(move |key| self.contains(*key))
+        let end = (u32::BITS - self.0.leading_zeros()) as u8;
+        (0..end).map(KeyId).filter(move |key| self.contains(*key))
     }
 
     /// Whether the set is empty.

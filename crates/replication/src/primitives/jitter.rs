@@ -41,6 +41,7 @@ const CACHED_SPELLS: usize = 128;
 
 impl Rng {
     /// The weather at a place, where each spell lasts `changes_us`.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn weather(&mut self, place: DrawAddress, at: SimTime, changes_us: u64) -> f64 {
         let number = (at.0 / changes_us) as u32;
         let [from, to] = self.spell(place.numbered(number));
@@ -51,6 +52,7 @@ impl Rng {
     }
 
     /// How long something with this delay takes in the weather at a place, in microseconds.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn delay_us(
         &mut self,
         delay: &Delay,
@@ -58,10 +60,11 @@ impl Rng {
         at: SimTime,
         changes_us: u64,
     ) -> u64 {
-        if delay.is_steady() {
-            return delay.in_weather(0.0);
-        }
-        delay.in_weather(self.weather(place, at, changes_us))
+        let weather = match delay.is_steady() {
+            true => 0.0,
+            false => self.weather(place, at, changes_us),
+        };
+        delay.in_weather_by(weather, &mut self.sigmas)
     }
 
     /// How long a spell at this place still goes on, in microseconds; 0 if there is none now.
@@ -89,6 +92,11 @@ impl Rng {
         {
             return spell.ends;
         }
+        self.begin_spell(slot, address)
+    }
+
+    #[inline(never)]
+    fn begin_spell(&mut self, slot: usize, address: DrawAddress) -> [f64; 2] {
         let ends = [address, address.next()].map(|address| {
             let draw = self.draw(address);
             // The centre of its cell, so that it is never 0 or 1.

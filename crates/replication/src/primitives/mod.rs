@@ -3,6 +3,7 @@
 mod chacha;
 pub mod delay;
 pub mod ids;
+pub(crate) mod in_place;
 pub mod jitter;
 pub mod late;
 pub mod names;

@@ -5,6 +5,7 @@
 //! weather.
 
 use super::chacha;
+use super::delay::Sigmas;
 use super::jitter::Spell;
 pub use crate::compat::primitives_rng::*;
 use crate::primitives::ids::{ClientId, NodeId, OpId, PartitionId, Place};
@@ -209,6 +210,8 @@ pub struct Rng {
     cache: Vec<Block>,
     /// The weather that was last asked for. This is derived data, too.
     pub(super) spells: Vec<Option<Spell>>,
+    /// And so is this.
+    pub(crate) sigmas: Sigmas,
 }
 
 #[derive(Clone, Copy)]
@@ -235,6 +238,7 @@ impl Rng {
             seed,
             cache: Vec::new(),
             spells: Vec::new(),
+            sigmas: Sigmas::default(),
         }
     }
 

@@ -42,12 +42,26 @@ pub(crate) struct Count {
 }
 
 /// A monitor, and what it has counted.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct Counted<M: Declared> {
     monitor: M,
     /// New findings. Empty between two calls.
     found: Vec<M::Finding>,
     count: Count,
+}
+
+impl<M: Declared + Clone> Clone for Counted<M> {
+    fn clone(&self) -> Self {
+        Counted {
+            count: self.count,
+            ..Counted::new(self.monitor.clone())
+        }
+    }
+
+    fn clone_from(&mut self, other: &Self) {
+        self.monitor.clone_from(&other.monitor);
+        self.count = other.count;
+    }
 }
 
 impl<M: Declared> Counted<M> {
@@ -65,21 +79,19 @@ impl<M: Declared> Counted<M> {
         self.count.tested += u32::from(self.monitor.checked() > self.count.tested);
         if !self.found.is_empty() {
             lost.extend(self.found.iter().filter_map(M::lost_write));
-            self.take_found();
+            self.count.broken += self.found.len() as u32;
+            self.found.clear();
         }
     }
 
     pub fn settle(&mut self) {
-        self.monitor.settle(&mut self.found);
-        self.take_found();
+        // Most monitors have nothing to settle. With a list of its own, this then compiles to nothing.
+        let mut found = Vec::new();
+        self.monitor.settle(&mut found);
+        self.count.broken += found.len() as u32;
     }
 
     pub fn count(&self) -> Count {
         self.count
-    }
-
-    fn take_found(&mut self) {
-        self.count.broken += self.found.len() as u32;
-        self.found.clear();
     }
 }

@@ -3,18 +3,21 @@
 //! They look at each record once, as it happens, and keep no trace. [`Watch`](super::Watch) gets the same
 //! numbers from the same run, and a test compares the two.
 
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::PromiseId;
 use crate::promise::counted::{Count, LostWrite, Promises};
-use crate::promise::watch::Counting;
+use crate::promise::watch::{Counting, RecordFilter};
 use crate::scenario::Scenario;
-use crate::trace::Record;
+use crate::trace::{Kind, Record};
 
 /// The monitors of some promises.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct Counters {
     monitors: Counting,
     lost: Vec<LostWrite>,
 }
+
+clone_in_place!(Counters: monitors, lost);
 
 impl Counters {
     /// Monitors that have seen nothing yet.
@@ -23,6 +26,11 @@ impl Counters {
             monitors: Counting::new(scenario, promises),
             lost: Vec::new(),
         }
+    }
+
+    /// Whether a monitor may need such a record.
+    pub fn hears(kind: &Kind) -> bool {
+        RecordFilter::of(kind) != RecordFilter::NOTHING
     }
 
     /// Looks at what happened next: one record, or several that [belong](super::belongs) together.

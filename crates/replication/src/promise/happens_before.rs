@@ -22,6 +22,7 @@ use std::mem;
 use std::num::NonZeroU32;
 
 use crate::primitives::ids::{KeyId, OpId, Version, WriteId, covers};
+use crate::primitives::in_place::clone_in_place;
 use crate::primitives::ordered::Ordered;
 use crate::promise::Case;
 use crate::promise::explain::cause::Missing;
@@ -32,7 +33,7 @@ use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 /// What each session knows of, and what happened before each write.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct Past {
     keys: usize,
     /// By client and key: the newest write that the session knows of, with its siblings.
@@ -53,6 +54,8 @@ pub(crate) struct Past {
     /// For each operation that has handed over: its end, and by key what its session knew then.
     handed: Ordered<OpId, (Seq, Vec<Option<Known>>)>,
 }
+
+clone_in_place!(Past: keys, known, learnt, news, before, beside, after, writes, handovers, handed);
 
 /// A write that a session knows of.
 #[derive(Clone, Copy, Debug)]

@@ -151,6 +151,11 @@ pub trait Monitor<V = Violation> {
     /// How often the promise was tested so far. One call of [`Monitor::observe`] tests it at most once.
     fn checked(&self) -> u32;
 
+    /// Whether nothing in its scenario can test the promise. Then a survey leaves the monitor out.
+    fn is_idle(&self) -> bool {
+        false
+    }
+
     /// Whether one more crash could break it.
     fn at_risk(&self) -> bool {
         false

@@ -6,12 +6,15 @@
 use std::fmt::{Display, from_fn};
 
 use crate::primitives::ids::{OpId, WriteId};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::explain::words;
 use crate::trace::{Action, Seq};
 
 /// The open operation of each session.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct Sessions(Vec<Option<Open>>);
+
+clone_in_place!(Sessions: 0);
 
 /// An open operation.
 #[derive(Clone, Copy, Debug)]

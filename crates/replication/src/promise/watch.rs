@@ -6,6 +6,7 @@
 
 use std::sync::OnceLock;
 
+use crate::primitives::in_place::clone_in_place;
 use crate::primitives::promise_id::with_promises;
 use crate::promise::counted::{Count, Counted, LostWrite, Promises};
 use crate::promise::declaration::Declared;
@@ -52,7 +53,7 @@ impl RecordFilter {
     }
 
     /// The group of a record.
-    fn of(kind: &Kind) -> RecordFilter {
+    pub(super) fn of(kind: &Kind) -> RecordFilter {
         match kind {
             Kind::Invoked { .. }
             | Kind::Saw { .. }
@@ -95,17 +96,21 @@ macro_rules! monitor_sets {
         }
 
         /// The monitors of some promises. They only count violations.
-        #[derive(Clone, Debug)]
+        #[derive(Debug)]
         pub(super) struct Counting {
             $($name: Option<Counted<monitors::$name::$Monitor>>,)*
         }
+
+        clone_in_place!(Counting: $($name),*);
 
         impl Counting {
             pub fn new(scenario: &Scenario, promises: Promises) -> Self {
                 Counting {
                     $($name: promises
                         .contains(PromiseId::$Monitor)
-                        .then(|| Counted::new(monitors::$name::$Monitor::new(scenario))),)*
+                        .then(|| monitors::$name::$Monitor::new(scenario))
+                        .filter(|monitor| !monitor.is_idle())
+                        .map(Counted::new),)*
                 }
             }
 

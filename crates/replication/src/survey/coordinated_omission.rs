@@ -92,8 +92,8 @@ impl Absents {
         };
         let begun = &mut self.begun[waited.region][waited.ask as usize];
         // Mostly at the end: few operations end in another order than they begin.
-        let place = begun.partition_point(|begun| begun.since_us <= waited.since_us);
-        begun.insert(place, waited);
+        let before = begun.iter().rposition(|it| it.since_us <= waited.since_us);
+        begun.insert(before.map_or(0, |before| before + 1), waited);
         if waited.took_us > pace.every_us {
             self.long.push((waited, pace));
         }

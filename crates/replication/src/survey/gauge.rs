@@ -30,6 +30,8 @@ pub(super) struct Gauge {
     /// The time of the last record that the monitors got.
     at: SimTime,
     counters: Option<Counters>,
+    /// The monitors at the start of a run. A copy is quicker than new ones, which read the scenario.
+    fresh: Option<Counters>,
     outages: Outages,
     /// Many leaders, if losses are asked for and something can fail.
     stranded: Option<Stranded>,
@@ -120,7 +122,9 @@ impl Gauge {
         let by_client = scenario.structure.region_by_client.iter();
         let by_client = by_client.map(|region| regions.partition_point(|other| other < region));
         let settling = Premises::of(scenario).settling;
+        let promises = asked.watched();
         let mut gauge = Gauge {
+            fresh: (!promises.is_empty()).then(|| Counters::new(scenario, promises)),
             region: by_client.collect(),
             has_failed: false,
             first_done: None,
@@ -162,8 +166,7 @@ impl Gauge {
         self.at = SimTime::ZERO;
         self.has_failed = false;
         self.first_done = None;
-        let promises = self.asked.watched();
-        self.counters = (!promises.is_empty()).then(|| Counters::new(&self.scenario, promises));
+        self.counters.clone_from(&self.fresh);
         self.outages = Outages::default();
         let can_lose = self.asked.losses && !self.scenario.script.is_empty();
         self.stranded = can_lose.then(|| Stranded::new(&self.scenario)).flatten();
@@ -275,6 +278,7 @@ impl Gauge {
         self.run.lost_us = loss.goes_back_us();
     }
 
+    #[inline(never)]
     fn take_group(&mut self) {
         if !self.group.is_empty() {
             let group = std::mem::take(&mut self.group);
@@ -285,9 +289,12 @@ impl Gauge {
     }
 
     /// Takes one record, or several that belong together.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn take(&mut self, what: &[Record]) {
         let record = &what[0];
-        if let Some(counters) = &mut self.counters {
+        if let Some(counters) = &mut self.counters
+            && Counters::hears(&record.kind)
+        {
             if record.at != self.at {
                 counters.settle();
                 self.at = record.at;
@@ -296,16 +303,6 @@ impl Gauge {
         }
         if let Some(stranded) = &mut self.stranded {
             what.iter().for_each(|record| stranded.take(record));
-        }
-        if self.asked.outages {
-            self.outages
-                .take(slice::from_ref(record), Some(&self.scenario));
-        }
-        if !self.has_failed && is_a_fault(&record.kind) {
-            self.has_failed = true;
-            self.note_rate(record.at);
-            let dropped = self.count(Promise::NoSilentOverwrite).broken;
-            self.run.before_fault = Some([self.run.writes.ok, dropped.into()]);
         }
         match record.kind {
             Kind::Invoked { op, action } => self.invoked(op, action, record.at),
@@ -319,8 +316,25 @@ impl Gauge {
             Kind::Acknowledged { write, .. } if self.asked.losses => {
                 grown(&mut self.acknowledged, write.0 as usize).get_or_insert(record.at);
             }
-            Kind::Crashed { .. } => self.crashes.push((record.seq, record.at)),
-            _ => {}
+            Kind::Acknowledged { .. } | Kind::Served { .. } | Kind::Stored { .. } => {}
+            Kind::Appended { .. } | Kind::Persisted { .. } | Kind::Applied { .. } => {}
+            _ => self.take_rare(record),
+        }
+    }
+
+    /// Takes a record that may be a fault, or begin or end an outage. Stale reads and latencies depend on outages too.
+    #[inline(never)]
+    fn take_rare(&mut self, record: &Record) {
+        self.outages
+            .take(slice::from_ref(record), Some(&self.scenario));
+        if !self.has_failed && is_a_fault(&record.kind) {
+            self.has_failed = true;
+            self.note_rate(record.at);
+            let dropped = self.count(Promise::NoSilentOverwrite).broken;
+            self.run.before_fault = Some([self.run.writes.ok, dropped.into()]);
+        }
+        if let Kind::Crashed { .. } = record.kind {
+            self.crashes.push((record.seq, record.at));
         }
     }
 
@@ -335,6 +349,7 @@ impl Gauge {
         open.filter(|open| open.op == op)
     }
 
+    #[inline(never)]
     fn invoked(&mut self, op: OpId, action: Action, since: SimTime) {
         let client = usize::from(op.client.0);
         self.open[client] = Some(Open {
@@ -349,6 +364,7 @@ impl Gauge {
         }
     }
 
+    #[inline(never)]
     fn saw(&mut self, op: OpId, key: KeyId, what: &[Record]) {
         let client = usize::from(op.client.0);
         let Some(open) = self.open[client].filter(|open| open.op == op && self.asked.staleness)
@@ -387,6 +403,7 @@ impl Gauge {
         }
     }
 
+    #[inline(never)]
     fn ended(&mut self, op: OpId, outcome: Outcome, record: &Record) {
         let client = usize::from(op.client.0);
         let Some(open) = self.open[client].take_if(|open| open.op == op) else {
@@ -530,15 +547,18 @@ fn is_about_a_message(kind: &Kind) -> bool {
 
 impl Sink for Gauge {
     // Inlined into the world's code, so that unneeded records are not even created.
-    #[inline]
+    #[inline(always)]
     fn record(&mut self, record: &Record) {
-        if !is_about_a_message(&record.kind) || !self.group.is_empty() {
+        if !is_about_a_message(&record.kind) {
             self.hear(record);
+        } else if !self.group.is_empty() {
+            self.take_group();
         }
     }
 }
 
 impl Gauge {
+    #[inline(never)]
     fn hear(&mut self, record: &Record) {
         if let Some(first) = self.group.first() {
             if belongs(first, record) {

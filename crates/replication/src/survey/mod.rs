@@ -85,7 +85,7 @@ pub use warm_up::WarmUp;
 pub struct Asked {
     /// How stale reads are.
     pub staleness: bool,
-    /// How long operations take.
+    /// How long operations take, and how many fail. Without it, failures leave out what clients did not begin while they waited.
     pub latencies: bool,
     /// Which acknowledged writes are lost.
     pub losses: bool,
@@ -143,6 +143,9 @@ pub struct Survey {
     pub seeds: SeedSet,
     /// How the runs ended.
     pub ended: Ends,
+    /// Without latencies, which would tell: in how many runs something failed.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    runs_with_faults: u64,
     /// How writes ended.
     pub writes: Outcomes,
     /// How often writes were acknowledged until the first fault of each run.
@@ -332,6 +335,7 @@ impl Survey {
             premises: Premises::of(scenario),
             seeds: SeedSet::default(),
             ended: Ends::default(),
+            runs_with_faults: 0,
             writes: Outcomes::default(),
             usual_rate: Rate::default(),
             reads: Outcomes::default(),
@@ -387,6 +391,7 @@ impl Survey {
         }
         self.seeds.merge(&other.seeds);
         self.ended.merge(&other.ended);
+        self.runs_with_faults = self.runs_with_faults.saturating_add(other.runs_with_faults);
         self.writes.merge(other.writes);
         self.usual_rate.merge(other.usual_rate);
         self.reads.merge(other.reads);
@@ -420,7 +425,9 @@ impl Survey {
     /// Whether something failed in these runs: a replica crashed or was paused, or a link was cut or slow. Then operations
     /// can take longer for the rest of the run, and that is not how long they usually take.
     pub fn has_faults(&self) -> bool {
-        !self.write_latency_after_fault.is_empty() || !self.read_latency_after_fault.is_empty()
+        self.runs_with_faults > 0
+            || !self.write_latency_after_fault.is_empty()
+            || !self.read_latency_after_fault.is_empty()
     }
 
     /// How long writes usually take: those that ended before the first fault of their run.
@@ -463,6 +470,8 @@ impl Survey {
                     region.add_run(seed, took);
                 }
             }
+        } else {
+            self.runs_with_faults += u64::from(run.before_fault.is_some());
         }
         for (failed, of) in [
             (&mut self.failed_writes, run.writes),

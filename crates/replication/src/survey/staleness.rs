@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::proportion::{Estimate, Proportion};
+use crate::facts::grown;
 
 /// The beginnings of the buckets of the first decade, in microseconds. Each decade has ten, about equally
 /// wide on a logarithmic scale (the series R10). All shorter times share one bucket.
@@ -110,15 +111,18 @@ struct Tally {
 
 /// The reads of one run, to add to a [`Staleness`].
 #[derive(Clone, Debug, Default)]
-pub(super) struct RunReads(Vec<Tally>);
+pub(super) struct RunReads {
+    tallies: Vec<Tally>,
+    /// By bucket: the place of its tally.
+    places: Vec<Option<u8>>,
+}
 
 impl RunReads {
     /// Adds a read. It began `after_us` after the write was acknowledged, and perhaps during an outage.
     pub fn add(&mut self, after_us: u64, missed: bool, in_outage: bool) {
         let bucket = AFTER_US.partition_point(|begin| *begin <= after_us) - 1;
-        let known = self.0.iter().position(|tally| tally.bucket == bucket);
-        let place = known.unwrap_or_else(|| {
-            self.0.push(Tally {
+        let place = grown(&mut self.places, bucket).get_or_insert_with(|| {
+            self.tallies.push(Tally {
                 bucket,
                 reads: 0,
                 missed: 0,
@@ -126,9 +130,9 @@ impl RunReads {
                 least_us: after_us,
                 most_us: after_us,
             });
-            self.0.len() - 1
+            self.tallies.len() as u8 - 1
         });
-        let tally = &mut self.0[place];
+        let tally = &mut self.tallies[usize::from(*place)];
         tally.reads += 1;
         tally.missed += u64::from(missed);
         tally.in_outage += u64::from(missed && in_outage);
@@ -138,7 +142,9 @@ impl RunReads {
 
     /// Removes all reads.
     pub fn clear(&mut self) {
-        self.0.clear();
+        for tally in self.tallies.drain(..) {
+            self.places[tally.bucket] = None;
+        }
     }
 }
 
@@ -148,7 +154,7 @@ const ENOUGH_READS: u64 = 30;
 impl Staleness {
     /// Adds the reads of a run.
     pub(super) fn add_run(&mut self, seed: u64, run: &RunReads) {
-        for tally in &run.0 {
+        for tally in &run.tallies {
             if tally.bucket >= self.buckets.len() {
                 self.buckets.resize_with(tally.bucket + 1, Bucket::default);
             }

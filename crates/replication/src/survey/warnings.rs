@@ -65,6 +65,7 @@ impl Survey {
     fn ends_after_failover(&self) -> Option<String> {
         let [timeout_us, heartbeat_us] = self.premises.silence_us?;
         let has_failover = self.unended_outages.hits > 0
+            || self.may_hide_a_failover()
             || self.longest_outage_us.typical()? >= timeout_us.saturating_sub(heartbeat_us);
         let end = match self.premises.rest_us.filter(|_| has_failover)? {
             0 => "before the failover is over".to_owned(),
@@ -77,7 +78,7 @@ impl Survey {
 
     fn no_warm_up(&self) -> Option<String> {
         let said = "Stale reads look too frequent, because clients first have to notice which followers are late. Make the runs longer.";
-        (!self.premises.settling?.is_left_out).then(|| said.to_owned())
+        (self.asked.staleness && !self.premises.settling?.is_left_out).then(|| said.to_owned())
     }
 
     fn lag_without_leader(&self, all: &[&Survey]) -> Option<String> {
@@ -141,8 +142,13 @@ impl Survey {
     fn lucky_failover(&self) -> Option<String> {
         let said = "No write is lost here, because the failover reaches a follower that has it. If that follower is down or cut off too, writes can be lost.";
         let loses_none = self.asked.losses && self.lost_writes.some.hits == 0;
-        (self.premises.may_promote_others && self.outage_us.some.hits > 0 && loses_none)
-            .then(|| said.to_owned())
+        let has_failover = self.outage_us.some.hits > 0 || self.may_hide_a_failover();
+        (self.premises.may_promote_others && has_failover && loses_none).then(|| said.to_owned())
+    }
+
+    /// Whether something has failed, and nobody has measured the outages that would show a failover.
+    fn may_hide_a_failover(&self) -> bool {
+        !self.asked.outages && self.has_faults()
     }
 
     fn guessed_spikes(&self) -> Option<String> {

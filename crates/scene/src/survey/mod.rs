@@ -23,7 +23,7 @@ use cells::{after, lasted, percent};
 pub use charts::{Bar, Chart, Curve, Plot, Reading, charts};
 pub use designs::{DESIGNS, designs};
 pub use scale::Tick;
-pub use table::{RowGroup, SurveyRow, table};
+pub use table::{RowGroup, SurveyRow, shows_failures, table};
 
 /// What the runs say about these settings, in a few sentences. If there are several settings, all sentences are about
 /// the same moment. Empty until a run has come to its end.
@@ -41,18 +41,21 @@ pub fn sentences(survey: &Survey, all: &[&Survey]) -> Vec<String> {
     let promise = match worst {
         Some(stats) => {
             let (broken, range) = percent(stats.runs.estimate());
-            format!(
+            Some(format!(
                 "“{}” is broken in {broken} of the runs ({range}).",
                 stats.promise.title()
-            )
+            ))
         }
-        None => format!("No promise is broken in {}.", count(runs, "run", "runs")),
+        None => (survey.promises.len() == Promise::ALL.len())
+            .then(|| format!("No promise is broken in {}.", count(runs, "run", "runs"))),
     };
     let failed = [
         ("writes", &survey.failed_writes),
         ("reads", &survey.failed_reads),
     ];
-    let failed = failed.into_iter().filter(|(_, failed)| failed.hits > 0);
+    let failed = failed
+        .into_iter()
+        .filter(|(_, failed)| survey.asked.latencies && failed.hits > 0);
     let failed = failed.map(|(what, failed)| format!("{} of {what}", percent(failed.estimate()).0));
     let failed = listed(&failed.collect::<Vec<String>>());
     let failed = (!failed.is_empty()).then(|| {
@@ -62,7 +65,7 @@ pub fn sentences(survey: &Survey, all: &[&Survey]) -> Vec<String> {
         };
         format!("{failed} fail: they are refused or get no answer.{length}")
     });
-    let sentences = [Some(promise)].into_iter().chain(of_reads(survey, all));
+    let sentences = [promise].into_iter().chain(of_reads(survey, all));
     sentences.chain([failed]).flatten().collect()
 }
 

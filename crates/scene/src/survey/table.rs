@@ -51,17 +51,16 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<RowGroup> {
     let latencies = Vec::from_iter(figures::LATENCIES);
     table.group(misses, &reads, Period::Usual);
     table.group(takes, &latencies, Period::Usual);
-    // If nothing fails, "0 %" would look like a promise.
-    if table
-        .any(&|it| it.has_faults() || it.lost_writes.some.hits > 0 || it.outage_us.some.hits > 0)
-    {
+    if table.any(&shows_failures) {
         table.of_whole_runs("When something fails", figures::FAILURES);
     }
     let misses = "After a failure: reads that miss a write";
     let takes = "After a failure: how long it takes, if an answer comes";
     table.group(misses, &reads, Period::AfterFault);
     table.group(takes, &latencies, Period::AfterFault);
-    table.of_whole_runs("In whole runs", figures::OPERATIONS);
+    if table.any(&|survey| survey.asked.latencies) {
+        table.of_whole_runs("In whole runs", figures::OPERATIONS);
+    }
     if table.any(&|survey| survey.dropped.hits > 0) {
         table.of_whole_runs("“Done” writes that a conflict drops", figures::CONFLICTS);
     }
@@ -72,6 +71,11 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<RowGroup> {
         !group.rows.is_empty()
     });
     table.groups
+}
+
+/// Whether the table has rows about failures. If nothing fails, "0 %" would look like a promise.
+pub fn shows_failures(survey: &Survey) -> bool {
+    survey.has_faults() || survey.lost_writes.some.hits > 0 || survey.outage_us.some.hits > 0
 }
 
 impl SurveyRow {
@@ -183,7 +187,9 @@ impl Table<'_> {
             Source::Median(of) => {
                 self.row(figure, label, &|survey| match of(survey).typical() {
                     Some(median) => Cell::plain(amount(of(survey), median)),
-                    None if is_always => Cell::plain("none".to_owned()),
+                    None if is_always && of(survey).some.tests > 0 => {
+                        Cell::plain("none".to_owned())
+                    }
                     None => Cell::default(),
                 });
             }

@@ -1,7 +1,8 @@
 //! `cargo xtask bench`: all measurements in one table.
 //!
-//! Each file measures one group of rows. For a new group, add a file, and its function to `GROUPS`.
+//! Each file measures one group of rows. For a new group, add a file, and its function to `NATIVE` or `OF_THE_SITE`.
 
+mod command;
 mod core;
 mod explore;
 mod histories;
@@ -45,12 +46,19 @@ impl Row {
 
 type Measure = fn(&Project) -> Result<Vec<Row>, String>;
 
-/// The groups, in the table's order.
-const GROUPS: &[(&str, Measure)] = &[
-    ("the core", core::rows),
-    ("surveys: runs", survey::rows),
+/// The groups that need no site, in the table's order.
+const NATIVE: &[(&str, Measure)] = &[
+    ("surveys: runs", survey::runs),
+    ("surveys: precision", survey::precision),
+    ("long runs", survey::hints),
+    ("fixes", survey::fixes),
     ("searches", explore::rows),
     ("histories", histories::rows),
+];
+
+/// The groups that need the site and a browser.
+const OF_THE_SITE: &[(&str, Measure)] = &[
+    ("the core", core::rows),
     ("the site", size::rows),
     ("the page", page::rows),
     ("the playground: sliders", playground::sliders),
@@ -58,12 +66,13 @@ const GROUPS: &[(&str, Measure)] = &[
     ("the editor: typing", typing::rows),
 ];
 
-/// Builds the site, measures and prints the table. With words in `only`, it measures the groups that have one in their name.
+/// Measures, and prints the table. With words in `only`, it measures the groups that have one in their name.
 ///
 /// # Errors
 /// If the site can't be built or something is missing.
 pub fn bench(project: &Project, only: &[String]) -> Result<ExitCode, String> {
-    let names = || GROUPS.iter().map(|(name, _)| *name);
+    let groups = || NATIVE.iter().chain(OF_THE_SITE);
+    let names = || groups().map(|(name, _)| *name);
     if let Some(word) = only
         .iter()
         .find(|word| !names().any(|name| name.contains(*word)))
@@ -74,14 +83,16 @@ pub fn bench(project: &Project, only: &[String]) -> Result<ExitCode, String> {
         ));
     }
     let is_asked = |name: &str| only.is_empty() || only.iter().any(|word| name.contains(word));
-    install::require(project, &[&tools::CHROMIUM])?;
-    dist::build(project)?;
+    if OF_THE_SITE.iter().any(|(name, _)| is_asked(name)) {
+        install::require(project, &[&tools::CHROMIUM])?;
+        dist::build(project)?;
+    }
     let mut code = ExitCode::SUCCESS;
-    for (group, measure) in GROUPS.iter().filter(|(name, _)| is_asked(name)) {
+    for (group, measure) in groups().filter(|(name, _)| is_asked(name)) {
         println!("\n{group}");
         match measure(project) {
             Ok(rows) => rows.iter().for_each(|row| {
-                println!("  {:<40} {:>16} {}", row.what, row.value, row.unit);
+                println!("  {:<58} {:>16} {}", row.what, row.value, row.unit);
             }),
             Err(why) => {
                 println!("  {why}");

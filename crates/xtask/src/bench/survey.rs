@@ -1,39 +1,169 @@
-//! How many runs a second a survey makes, with the `survey` example of the core. For comparison, it also runs a plain
-//! Monte Carlo routine.
+//! The command's surveys, long runs and fixes. Each ratio compares measurements that were made in turns.
 
+use super::command::{Build, Cores};
 use super::{Row, core};
 use crate::project::Project;
 use crate::shell;
 
-/// Runs a second for three workloads, and how much faster the plain routine is than the smallest one.
+const WORKLOADS: &str = "crates/replication/examples/survey";
+const EVERYONE: &str = "scenarios/everyone-reads-and-writes.json";
+/// A minute of that story, in which the leader crashes.
+const CRASH: &str = r#"--set /limits/time_ms=60000 --set /script=[{"at_ms":30000,"crash":"leader"}] --set /preset=postgresql"#;
+
+/// Each figure is the best of this many measurements, because other work on the machine can only make it slower.
+const TIMES: usize = 3;
+
+/// A measurement, in seconds.
+type Seconds<'a> = Box<dyn Fn() -> Result<f64, String> + 'a>;
+
+/// Runs a second on one core, beside a plain Monte Carlo routine and the earlier build.
 ///
 /// # Errors
-/// If the example fails.
-pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
+/// If a program fails.
+pub fn runs(project: &Project) -> Result<Vec<Row>, String> {
+    let (now, before) = (Build::installed(project)?, Build::before(project));
+    let mut rows = Vec::new();
+    for (what, file, runs) in [
+        (
+            "one write and one read",
+            format!("{WORKLOADS}/smallest.json"),
+            150_000,
+        ),
+        (
+            "the opening story",
+            "scenarios/double-transfer.json".to_owned(),
+            25_000,
+        ),
+        (
+            "12 replicas, 12 clients, 2 s",
+            format!("{WORKLOADS}/twelve.json"),
+            250,
+        ),
+        (
+            "PostgreSQL, 60 s, a crash",
+            format!("{EVERYONE} {CRASH}"),
+            250,
+        ),
+    ] {
+        let all = format!("survey {file} --seeds 0..{runs}");
+        let stale = format!("{all} --figures stale_reads");
+        let mut measured = vec![on_one_core(&now, &stale), on_one_core(&now, &all)];
+        measured.push(Box::new(|| Ok(now.time(Cores::All, &all)?.wall_s)));
+        measured.extend(before.iter().map(|before| on_one_core(before, &all)));
+        let is_smallest = rows.is_empty();
+        if is_smallest {
+            measured.push(Box::new(|| {
+                Ok(f64::from(runs) / monte_carlo_per_s(project)?)
+            }));
+        }
+        let seconds = best(&measured)?;
+        let per_s = |how: &str, seconds: f64| {
+            let per_s = format!("{:.0}", f64::from(runs) / seconds);
+            Row::new(&format!("{what}: {how}"), per_s, "a second")
+        };
+        let hows = ["staleness only", "all figures", "all figures, all cores"];
+        rows.extend(hows.iter().zip(&seconds).map(|(how, s)| per_s(how, *s)));
+        if before.is_some() {
+            let what = format!("{what}: all figures, against BEFORE");
+            rows.push(ratio(&what, seconds[3] / seconds[1], "times as many"));
+        }
+        if let Some(plain_s) = seconds.last().filter(|_| is_smallest) {
+            rows.push(per_s("plain Monte Carlo", *plain_s));
+            let what = "staleness only, against plain Monte Carlo";
+            rows.push(ratio(what, seconds[0] / plain_s, "times as long"));
+        }
+    }
+    Ok(rows)
+}
+
+/// The processor time until four designs are known to ±10 %. A build without `--precision` needs 2,400 seeds of each.
+///
+/// # Errors
+/// If a program fails.
+pub fn precision(project: &Project) -> Result<Vec<Row>, String> {
+    let others =
+        ["on", "any-1", "remote-apply"].map(|it| format!("--also /preset=postgresql-{it}"));
+    let survey = format!("survey {EVERYONE} {CRASH} {}", others.join(" "));
+    let until = format!("{survey} --figures stale_reads,lost_writes --precision 10%");
+    let now_s = Build::installed(project)?
+        .time(Cores::All, &until)?
+        .processor_s;
+    let what = "four PostgreSQL designs to ±10 %";
+    let mut rows = vec![Row::new(what, format!("{now_s:.1}"), "s of processor time")];
+    if let Some(before) = Build::before(project) {
+        let took = before.time(Cores::All, &format!("{survey} --seeds 0..2400"))?;
+        let what = "against 2,400 seeds of each with BEFORE";
+        rows.push(ratio(what, now_s / took.processor_s, "times as long"));
+    }
+    Ok(rows)
+}
+
+/// What ten times the run costs while hints pile up.
+///
+/// # Errors
+/// If the command fails.
+pub fn hints(project: &Project) -> Result<Vec<Row>, String> {
+    let now = &Build::installed(project)?;
+    let run = |ms| format!("run {WORKLOADS}/hints.json --set /limits/time_ms={ms}");
+    let runs = [100_000, 1_000_000].map(run);
+    // The short run takes too few ticks of the shell's clock.
+    let wall_s = |run| -> Seconds<'_> { Box::new(move || Ok(now.time(Cores::All, run)?.wall_s)) };
+    let seconds = best(&[wall_s(&runs[0]), wall_s(&runs[1])])?;
+    Ok(vec![
+        Row::new("hinted handoff, 100 s", format!("{:.2}", seconds[0]), "s"),
+        ratio(
+            "the same for 1,000 s",
+            seconds[1] / seconds[0],
+            "times as long",
+        ),
+    ])
+}
+
+/// What more cores give to `fixes`.
+///
+/// # Errors
+/// If the command fails.
+pub fn fixes(project: &Project) -> Result<Vec<Row>, String> {
+    let now = &Build::installed(project)?;
+    let fixes = &format!("fixes {EVERYONE} --set /limits/time_ms=30000");
+    let on = |cores| -> Seconds<'_> { Box::new(move || Ok(now.time(cores, fixes)?.wall_s)) };
+    let seconds = best(&[on(Cores::One), on(Cores::All)])?;
+    Ok(vec![
+        Row::new(
+            "four clients, 30 s, one core",
+            format!("{:.1}", seconds[0]),
+            "s",
+        ),
+        ratio(
+            "the same on all cores",
+            seconds[0] / seconds[1],
+            "times as fast",
+        ),
+    ])
+}
+
+fn on_one_core<'a>(build: &'a Build<'_>, arguments: &'a str) -> Seconds<'a> {
+    Box::new(|| Ok(build.time(Cores::One, arguments)?.processor_s))
+}
+
+/// The shortest time of each.
+fn best(measured: &[Seconds<'_>]) -> Result<Vec<f64>, String> {
+    let mut best = vec![f64::INFINITY; measured.len()];
+    for _ in 0..TIMES {
+        for (best, measure) in best.iter_mut().zip(measured) {
+            *best = best.min(measure()?);
+        }
+    }
+    Ok(best)
+}
+
+fn monte_carlo_per_s(project: &Project) -> Result<f64, String> {
     let mut command = project.command("cargo");
     command.args(["run", "--quiet", "--release"]);
     command.args(["--package", "replication", "--example", "survey"]);
-    let figures = core::figures(&shell::run(command, |_| {}))?;
-    let baseline = core::number(&figures["baseline"])?;
-    let cores = core::number(&figures["cores"])?;
-    let row = |what: &str, per_s: f64| Row::new(what, format!("{per_s:.0}"), "a second");
-    let mut rows = vec![row("one write and one read, plain Monte Carlo", baseline)];
-    for (workload, what) in [
-        ("smallest", "the same, simulated"),
-        ("story", "the opening story"),
-        ("twelve", "12 replicas, 12 clients, 2 s"),
-    ] {
-        for (asked, how) in [
-            ("staleness", "staleness only"),
-            ("all", "all figures"),
-            ("all_on_all_cores", &format!("all figures, {cores} cores")),
-        ] {
-            let per_s = core::number(&figures[workload][asked])?;
-            rows.push(row(&format!("{what}: {how}"), per_s));
-        }
-    }
-    let simulated = core::number(&figures["smallest"]["staleness"])?;
-    let times = format!("{:.1}", baseline / simulated);
-    rows.push(Row::new("plain Monte Carlo is faster", times, "times"));
-    Ok(rows)
+    core::number(&core::figures(&shell::run(command, |_| {}))?)
+}
+
+fn ratio(what: &str, ratio: f64, unit: &'static str) -> Row {
+    Row::new(what, format!("{ratio:.2}"), unit)
 }

@@ -56,6 +56,7 @@ const ALLOWED_IN_TESTS: &[(&str, &str)] = &[
     ("history", "trials"),
     ("controls", "trials"),
     ("text_form", "trials"),
+    ("replicascope", "trials"),
 ];
 
 /// The crates that may use any package from outside the workspace.

@@ -288,7 +288,7 @@ fn end(client: &mut Client, busy: &Busy, outcome: Outcome, now: SimTime) {
     // A connection on which nothing comes back is broken, and every pool replaces it.
     let reconnects = application.pool.is_some_and(|it| it.reconnects_on_refusal);
     if outcome == Outcome::Unknown || outcome == Outcome::Refused && reconnects {
-        for (partition, node) in &busy.parts {
+        for (partition, node, _) in &busy.parts {
             let connection = &mut application.connections[usize::from(partition.0)];
             connection.take_if(|(connected, _)| connected == node);
         }

@@ -54,7 +54,7 @@ impl Library {
                         _ => NodeId(ctx.scenario.structure.nodes - 1),
                     };
                     let parts = client.busy.iter_mut().flat_map(|busy| &mut busy.parts);
-                    parts.for_each(|(_, asked)| *asked = *node);
+                    parts.for_each(|(_, asked, _)| *asked = *node);
                 }
                 (Library::CausalDelivery, ClientEffect::Note(Kind::Saw { key, held, .. })) => {
                     depend_on(&mut client.past, *key, *held);

@@ -46,6 +46,8 @@ pub struct Client {
     scripted: VecDeque<Act>,
     scripted_begun: u32,
     busy: Option<Busy>,
+    /// Always empty: the memory for the parts of its next operation.
+    spare: Vec<Part>,
     /// Who leads, by partition.
     leaders: Vec<KnownLeader>,
     /// As bits, the partitions for which it no longer knows who leads.
@@ -96,13 +98,16 @@ struct Busy {
     act: Act,
     /// How often a part of it was sent to another replica.
     attempt: u8,
-    /// The replica that each unanswered part was sent to.
-    parts: Vec<(PartitionId, NodeId)>,
+    /// Where each unanswered part was sent.
+    parts: Vec<Part>,
     /// When the client stops waiting to hear who leads. `None` once the operation is sent.
     held_until: Option<SimTime>,
     /// Whether the operation comes from the client's list, so that the next step waits for it.
     planned: bool,
 }
+
+/// The part of an operation that concerns one partition, the replica that gets it, and whether only a leader may answer.
+type Part = (PartitionId, NodeId, bool);
 
 /// What a client has at hand while it handles something.
 pub struct ClientCtx<'a> {
@@ -151,6 +156,7 @@ impl Client {
             scripted: VecDeque::new(),
             scripted_begun: 0,
             busy: None,
+            spare: Vec::new(),
             leaders: vec![first_leader; usize::from(structure.partitions)],
             without_leader: 0,
             sticky: None,
@@ -191,6 +197,7 @@ impl Client {
             scripted,
             scripted_begun,
             busy,
+            spare: _,
             leaders,
             without_leader,
             sticky,
@@ -325,7 +332,7 @@ impl Client {
                 let Some(busy) = self.busy.as_mut().filter(|busy| busy.op == op) else {
                     return;
                 };
-                busy.parts.retain(|(part, _)| *part != partition);
+                busy.parts.retain(|(part, ..)| *part != partition);
                 let done = busy.parts.is_empty();
                 self.take_token(partition, upto, ctx.settings.token);
                 self.see(op, &items, ctx);
@@ -380,9 +387,9 @@ impl Client {
         let silent = busy
             .parts
             .iter()
-            .fold(0, |bits, (_, node)| bits | bit(*node));
+            .fold(0, |bits, (_, node, _)| bits | bit(*node));
         self.silent |= silent;
-        for (partition, node) in busy.parts.clone() {
+        for (partition, node, _) in busy.parts.clone() {
             self.lose_leader(partition, node);
         }
         let structure = &ctx.scenario.structure;
@@ -489,7 +496,7 @@ impl Client {
         let Some(busy) = self.busy.as_mut().filter(|busy| busy.op == op) else {
             return;
         };
-        let Some(part) = busy.parts.iter_mut().find(|(part, _)| *part == partition) else {
+        let Some(part) = busy.parts.iter_mut().find(|(part, ..)| *part == partition) else {
             return;
         };
         part.1 = leader;
@@ -723,8 +730,8 @@ impl Client {
         }
     }
 
-    /// Where the parts of its operation go, and whether only a leader may answer there.
-    fn targets(&mut self, ctx: &mut ClientCtx<'_>) -> Vec<(PartitionId, NodeId, bool)> {
+    /// Where the parts of its operation go.
+    fn targets(&mut self, ctx: &mut ClientCtx<'_>) -> Vec<Part> {
         let Some(Busy {
             op, action, act, ..
         }) = self.busy
@@ -736,7 +743,7 @@ impl Client {
             Action::Write { key, .. } => KeySet::from_iter([key]),
             Action::Read { keys } => keys,
         };
-        let mut targets = Vec::new();
+        let mut targets = std::mem::take(&mut self.spare);
         for partition in (0..structure.partitions).map(PartitionId) {
             let first = keys
                 .iter()
@@ -778,16 +785,15 @@ impl Client {
         let targets = self.targets(ctx);
         let Some(busy) = &mut self.busy else { return };
         busy.held_until = None;
-        busy.parts = targets
-            .iter()
-            .map(|(partition, node, _)| (*partition, *node))
-            .collect();
         let (op, act) = (busy.op, busy.act);
-        for (partition, node, by_leader) in targets {
+        for &(partition, node, by_leader) in &targets {
             if by_leader {
                 self.without_leader &= !partition_bit(partition);
             }
             self.send_part(op, act, partition, node, by_leader, 0, ctx);
+        }
+        if let Some(busy) = &mut self.busy {
+            busy.parts = targets;
         }
     }
 
@@ -800,6 +806,8 @@ impl Client {
         if let Some(hooks) = self.hooks() {
             (hooks.end)(self, &busy, outcome, ctx.now);
         }
+        self.spare = busy.parts;
+        self.spare.clear();
         if busy.planned {
             self.unanswered = outcome == Outcome::Unknown;
             self.plan_next(ctx);

@@ -48,7 +48,7 @@ pub(crate) fn reroute(client: &mut Client, ctx: &mut ClientCtx<'_>) {
         *node = to;
         let parts = client.busy.iter_mut().flat_map(|busy| &mut busy.parts);
         parts
-            .filter(|(part, _)| part == partition)
+            .filter(|(part, ..)| part == partition)
             .for_each(|part| part.1 = to);
     }
 }

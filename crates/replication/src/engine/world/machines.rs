@@ -138,19 +138,16 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     pub(super) fn set_timer(&mut self, node: NodeId, timer: R::Timer, at: SimTime) {
         let machine = &mut self.world.nodes[index(node)];
         let life = machine.life;
-        if let Some(armed) = machine.timers.get_mut(timer) {
-            armed.at = Some(at);
-            if armed.queued <= at {
-                return;
-            }
+        let unset = Armed {
+            at: None,
+            queued: SimTime(u64::MAX),
+        };
+        let armed = machine.timers.or_insert(timer, unset);
+        armed.at = Some(at);
+        if armed.queued <= at {
+            return;
         }
-        machine.timers.insert(
-            timer,
-            Armed {
-                at: Some(at),
-                queued: at,
-            },
-        );
+        armed.queued = at;
         self.world.queue.push(
             at,
             Event {

@@ -5,6 +5,8 @@
 //! entries can't change what happens before them.
 //!
 //! This file has the state and the event loop. Each file in the folder `world` does one part of a step.
+//!
+//! Native code inlines the path of a message, which saves copies of it. The page does not: that would make it larger.
 
 mod connections;
 mod interventions;
@@ -12,12 +14,14 @@ mod machines;
 pub(crate) mod messages;
 mod network;
 mod restores;
+mod timeouts;
 mod views;
 mod wire;
 
 use std::sync::Arc;
 
 use messages::{describe_reply, describe_request};
+use timeouts::Timeouts;
 
 use crate::engine::backups::BackupStore;
 use crate::engine::client::{Client, ClientCtx, ClientEffect, application};
@@ -45,6 +49,8 @@ pub struct World<R: Replica> {
     queue: Queue<Event<R>>,
     nodes: Vec<Node<R>>,
     clients: Vec<Client>,
+    /// By client.
+    timeouts: Vec<Timeouts>,
     streams: Streams,
     faults: Faults,
     backups: BackupStore<R::Disk>,
@@ -285,6 +291,7 @@ impl<R: Replica> World<R> {
             now: SimTime::ZERO,
             queue: Queue::new(),
             nodes,
+            timeouts: vec![Timeouts::default(); clients.len()],
             clients,
             streams: Streams::default(),
             faults: Faults::default(),
@@ -319,6 +326,7 @@ impl<R: Replica> World<R> {
             queue,
             nodes,
             clients,
+            timeouts,
             streams,
             faults,
             backups,
@@ -346,6 +354,7 @@ impl<R: Replica> World<R> {
             node.renew(NodeId(number as u8), structure);
         }
         clients.iter_mut().for_each(Client::renew);
+        timeouts.fill(Timeouts::default());
         *streams = Streams::default();
         *faults = Faults::default();
         *backups = BackupStore::default();
@@ -388,6 +397,7 @@ impl<R: Replica> World<R> {
     }
 
     /// When the system comes to rest, if nothing happens by then.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn rests_at(&self) -> Option<SimTime> {
         let is_over = self.queue.is_empty();
         let at = self.rest.due(self.now, is_over)?;
@@ -401,6 +411,7 @@ impl<R: Replica> World<R> {
     }
 
     /// When the last timer goes off that continues unfinished work.
+    #[cold]
     fn unfinished_until(&self) -> Option<SimTime> {
         let timers = self.nodes.iter().flat_map(|node| node.timers.iter());
         let unfinished = timers.filter(|(timer, _)| R::is_unfinished(*timer));
@@ -534,6 +545,7 @@ struct Step<'a, R: Replica, S: Sink + ?Sized> {
 }
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn happen(&mut self, what: What<R>) {
         if self.is_paused_for(&what) {
             return self.hold_back(what);
@@ -574,9 +586,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             What::BackUp => self.back_up(),
             What::Crash { node, lose_disk } => self.crash_target(node, lose_disk),
             What::ClientWake { client } => self.client(client, Client::on_wake),
-            What::ClientTimeout { op } => {
-                self.client(op.client, |client, ctx| client.on_timeout(op, ctx))
-            }
+            What::ClientTimeout { op } => self.time_out(op),
         }
     }
 
@@ -588,7 +598,6 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let Some(replica) = &mut machine.replica else {
             return;
         };
-        let mut effects = std::mem::take(&mut world.scratch.0);
         let mut ctx = Ctx {
             now: LocalTime(world.now.0 as i64 + skew_us),
             structure: &world.scenario.structure,
@@ -596,17 +605,27 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             chance: &mut world.chance,
             waits: Waits::new(world.now, &world.streams, &world.faults)
                 .with_options(&world.options),
-            effects: &mut effects,
+            effects: &mut world.scratch.0,
         };
         handle(replica, &mut ctx);
         let details = replica.take_details();
+        if !world.scratch.0.is_empty() || !details.is_empty() {
+            self.perform_all(node, details);
+        }
+    }
+
+    fn perform_all(&mut self, node: NodeId, details: Vec<DetailKind>) {
+        let mut effects = std::mem::take(&mut self.world.scratch.0);
         for effect in effects.drain(..) {
             self.perform(node, effect, &details);
         }
-        details.into_iter().for_each(|kind| self.detail(kind));
+        if !details.is_empty() {
+            details.into_iter().for_each(|kind| self.detail(kind));
+        }
         self.world.scratch.0 = effects;
     }
 
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn perform(&mut self, node: NodeId, effect: Effect<R>, details: &[DetailKind]) {
         match effect {
             Effect::Send(to, message) => self.send_when_ready(node, to, message),
@@ -645,7 +664,6 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Lets a client handle something, and performs its effects.
     fn client(&mut self, client: ClientId, handle: impl FnOnce(&mut Client, &mut ClientCtx<'_>)) {
         let world = &mut *self.world;
-        let mut effects = std::mem::take(&mut world.scratch.1);
         let mut ctx = ClientCtx {
             now: world.now,
             scenario: &world.scenario,
@@ -653,12 +671,21 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             chance: &mut world.chance,
             writes: &mut world.writes,
             operations: &mut world.operations,
-            effects: &mut effects,
+            effects: &mut world.scratch.1,
         };
         let acting = usize::from(client.0);
         handle(&mut world.clients[acting], &mut ctx);
         let hooks = world.clients[acting].hooks();
         let woken = hooks.map(|hooks| (hooks.settle)(&mut world.clients, acting, &mut ctx));
+        self.perform_for(client);
+        for &(client, after_us) in woken.iter().flatten() {
+            self.later(after_us, What::ClientWake { client }, self.cause);
+        }
+    }
+
+    fn perform_for(&mut self, client: ClientId) {
+        let acting = usize::from(client.0);
+        let mut effects = std::mem::take(&mut self.world.scratch.1);
         for effect in effects.drain(..) {
             match effect {
                 ClientEffect::Send(to, request) => {
@@ -679,14 +706,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                     };
                     self.world.queue.push(at.max(self.world.now), event);
                 }
-                ClientEffect::Timeout(op, after_us) => {
-                    self.later(after_us, What::ClientTimeout { op }, self.cause)
-                }
+                ClientEffect::Timeout(op, after_us) => self.set_timeout(op, after_us),
                 ClientEffect::Note(kind) => self.cause = Some(self.record(kind)),
             }
-        }
-        for &(client, after_us) in woken.iter().flatten() {
-            self.later(after_us, What::ClientWake { client }, self.cause);
         }
         self.world.scratch.1 = effects;
     }
@@ -696,6 +718,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         self.world.queue.push(at, Event { cause, what });
     }
 
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn record(&mut self, kind: Kind) -> Seq {
         let seq = Seq(self.world.records);
         self.world.records += 1;

@@ -8,16 +8,27 @@ use crate::primitives::rng::{ClientChoice, Draw, DrawAddress, Topic};
 use crate::primitives::time::SimTime;
 use crate::protocol::{Message, Replica, streams};
 use crate::scenario::Delivery;
-use crate::trace::{Carries, Kind, MessageKind, Sink};
+use crate::trace::{Carries, Kind, MessageKind, Seq, Sink};
+
+/// What becomes of a message that is on the wire.
+#[derive(Clone, Copy)]
+struct Flight {
+    way: Way,
+    sent: Seq,
+    ends: SimTime,
+    /// If it is lost: whether a cut link is the reason.
+    lost: Option<bool>,
+}
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Sends to another replica, after the message has waited in its stream.
     pub(super) fn send_when_ready(&mut self, from: NodeId, to: NodeId, message: R::Message) {
         let (cause, era) = (self.cause, self.world.era);
-        let (kind, partition) = (message.kind(), message.topic().partition);
+        let kind = message.kind();
         if !is_ordered(kind) {
             return self.send_to_peer(from, to, era, message);
         }
+        let partition = message.topic().partition;
         let world = &mut *self.world;
         let (now, stream) = (world.now, (from, to, partition));
         let (structure, settings) = (&world.scenario.structure, &world.settings);
@@ -43,6 +54,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         world.queue.push(leaves, Event { cause, what });
     }
 
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn send_to_peer(&mut self, from: NodeId, to: NodeId, era: u32, message: R::Message) {
         let (kind, topic, carries) = (message.kind(), message.topic(), message.carries());
         let packet = Packet::Peer { from, era, message };
@@ -72,17 +84,46 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             && !is_ordered(message)
             && is_hit(draw.oddity << 16, self.world.settings.network.duplicate_ppm);
         if twice {
-            let again = Topic {
-                attempt: topic.attempt | 0x80_0000,
-                ..topic
-            };
-            let draw = self.luck(message, from, to, again);
-            self.put_on_the_wire(from, to, message, again, carries, packet.clone(), draw);
+            self.send_again(from, to, message, topic, carries, &packet);
         }
-        self.put_on_the_wire(from, to, message, topic, carries, packet, draw);
+        let flight = self.put_on_the_wire(from, to, message, topic, carries, draw);
+        self.await_end(flight, packet);
     }
 
-    #[allow(clippy::too_many_arguments)]
+    /// Sends the duplicate of a message.
+    #[cold]
+    fn send_again(
+        &mut self,
+        from: Place,
+        to: Place,
+        message: MessageKind,
+        mut topic: Topic,
+        carries: Carries,
+        packet: &Packet<R::Message>,
+    ) {
+        topic.attempt |= 0x80_0000;
+        let draw = self.luck(message, from, to, topic);
+        let flight = self.put_on_the_wire(from, to, message, topic, carries, draw);
+        self.await_end(flight, packet.clone());
+    }
+
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    fn await_end(&mut self, flight: Flight, packet: Packet<R::Message>) {
+        let Flight { way, ends, .. } = flight;
+        let (cause, queue) = (Some(flight.sent), &mut self.world.queue);
+        match flight.lost {
+            Some(cut) => {
+                let what = What::Lose { way, cut };
+                queue.push(ends, Event { cause, what });
+            }
+            None => {
+                let what = What::Deliver { way, packet };
+                queue.push(ends, Event { cause, what });
+            }
+        }
+    }
+
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn put_on_the_wire(
         &mut self,
         from: Place,
@@ -90,9 +131,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         message: MessageKind,
         topic: Topic,
         carries: Carries,
-        packet: Packet<R::Message>,
         draw: Draw,
-    ) {
+    ) -> Flight {
         let mut flight_us =
             self.way_us(from, to, message, draw) + self.far_us(from, to, message, carries.op);
         let world = &mut *self.world;
@@ -119,7 +159,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             flight_us += streams::late_on_the_wire_us(stream, now, lag, &mut world.chance);
         }
         let mut arrives = world.now.after_us(flight_us);
-        if let Some(decided) = world.decided(from, to, message) {
+        if !world.scenario.deliveries.is_empty()
+            && let Some(decided) = world.decided(from, to, message)
+        {
             lost = cut || decided.is_none();
             arrives = decided.map_or(arrives, |at| at.max(world.now.after_us(1)));
         }
@@ -139,21 +181,16 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             arrives: (!lost).then_some(arrives),
             flight_us,
         });
-        let (at, what) = if lost {
-            (lost_at, What::Lose { way, cut })
-        } else {
-            (arrives, What::Deliver { way, packet })
-        };
-        self.world.queue.push(
-            at,
-            Event {
-                cause: Some(sent),
-                what,
-            },
-        );
+        Flight {
+            way,
+            sent,
+            ends: if lost { lost_at } else { arrives },
+            lost: lost.then_some(cut),
+        }
     }
 
     /// Draws what happens to this message alone: whether it is lost, duplicated or reordered.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn luck(&mut self, message: MessageKind, from: Place, to: Place, topic: Topic) -> Draw {
         let network = &self.world.settings.network;
         let is_sure =
@@ -167,6 +204,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// How long a message takes between two places that are next to each other, in microseconds.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn way_us(
         &mut self,
         from: Place,
@@ -178,7 +216,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let delay = delay(network, message);
         if is_leg(message) {
             // As in the usual models of leaderless quorums, each message draws its own delay.
-            return delay.at(draw.size);
+            return delay.at_by(draw.size, &mut self.world.chance.sigmas);
         }
         let link = DrawAddress::link(from, to, PartitionId(0));
         let (now, chance) = (self.world.now, &mut self.world.chance);
@@ -186,6 +224,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// What distance and slow links add to a message's delay, in microseconds.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn far_us(
         &mut self,
         from: Place,
@@ -215,6 +254,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         far_us
     }
 
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn deliver(&mut self, mut to: Place, packet: Packet<R::Message>) {
         if let (Place::Client(_), Packet::Peer { .. }) = (to, &packet) {
             to = self.world.proxy_of_clients().unwrap_or(to);
@@ -269,9 +309,6 @@ impl<R: Replica> World<R> {
     /// When a message that is sent now arrives, if the scenario decides that. `Some(None)` if it is lost.
     fn decided(&mut self, from: Place, to: Place, message: MessageKind) -> Option<Option<SimTime>> {
         let deliveries = &self.scenario.deliveries;
-        if deliveries.is_empty() {
-            return None;
-        }
         let number = self.counted.or_insert((from, to, message), 0);
         *number += 1;
         let is_it = |one: &&Delivery| {

@@ -22,6 +22,7 @@
 use std::fmt::{Display, from_fn};
 
 use crate::primitives::ids::{Held, KeyId, WriteId, covers};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{
     Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry, WRONG_ANSWER,
 };
@@ -85,7 +86,7 @@ impl Declared for ConsistentPrefix {
 }
 
 /// The monitor.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct ConsistentPrefix {
     sessions: Sessions,
     past: Past,
@@ -93,6 +94,8 @@ pub(crate) struct ConsistentPrefix {
     views: Vec<View>,
     checked: u32,
 }
+
+clone_in_place!(ConsistentPrefix: sessions, past, views, checked);
 
 /// What a view has shown so far.
 #[derive(Clone, Debug, Default)]
@@ -265,8 +268,8 @@ impl Monitor for ConsistentPrefix {
     const HEARS: RecordFilter = RecordFilter::CLIENTS;
 
     fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        if self.past.keys() < 2 {
-            return; // A read of one key can't break this promise.
+        if self.is_idle() {
+            return;
         }
         let record = &what[0];
         match record.kind {
@@ -305,6 +308,11 @@ impl Monitor for ConsistentPrefix {
             }
             _ => {}
         }
+    }
+
+    fn is_idle(&self) -> bool {
+        // A read of one key can't break this promise.
+        self.past.keys() < 2
     }
 
     fn checked(&self) -> u32 {

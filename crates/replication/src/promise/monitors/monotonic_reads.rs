@@ -9,6 +9,7 @@
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{Held, Version};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
     Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
@@ -85,7 +86,7 @@ impl Declared for MonotonicReads {
 }
 
 /// The monitor.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct MonotonicReads {
     keys: usize,
     sessions: Sessions,
@@ -93,6 +94,8 @@ pub(crate) struct MonotonicReads {
     seen: Vec<Option<Seen>>,
     checked: u32,
 }
+
+clone_in_place!(MonotonicReads: keys, sessions, seen, checked);
 
 /// What a session saw of a key: the versions that no other seen version supersedes, each with the record in
 /// which the session saw it.

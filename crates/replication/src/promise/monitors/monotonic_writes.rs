@@ -20,6 +20,7 @@
 
 use std::fmt::{Display, from_fn};
 
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
@@ -75,10 +76,12 @@ impl Declared for MonotonicWrites {
 }
 
 /// The monitor.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct MonotonicWrites {
     arrivals: WriteOrder,
 }
+
+clone_in_place!(MonotonicWrites: arrivals);
 
 impl MonotonicWrites {
     /// A monitor that has seen nothing yet.

@@ -98,7 +98,7 @@ impl Monitor for OneLeaderAtATime {
         else {
             return;
         };
-        if epoch == 0 || !self.one_leads {
+        if epoch == 0 || self.is_idle() {
             return;
         }
         self.checked += 1;
@@ -114,6 +114,10 @@ impl Monitor for OneLeaderAtATime {
             }),
             highest => *highest = Some(said),
         }
+    }
+
+    fn is_idle(&self) -> bool {
+        !self.one_leads
     }
 
     fn checked(&self) -> u32 {

@@ -6,6 +6,7 @@
 //! one is enough.
 
 use crate::primitives::ids::{Version, WriteId};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
     Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
@@ -87,7 +88,7 @@ impl Declared for ReadYourWrites {
 }
 
 /// The monitor.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct ReadYourWrites {
     keys: usize,
     sessions: Sessions,
@@ -95,6 +96,8 @@ pub(crate) struct ReadYourWrites {
     own: Vec<Option<Own>>,
     checked: u32,
 }
+
+clone_in_place!(ReadYourWrites: keys, sessions, own, checked);
 
 /// A session's own acknowledged write.
 #[derive(Clone, Copy, Debug)]

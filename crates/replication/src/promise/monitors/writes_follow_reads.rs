@@ -16,6 +16,7 @@
 //! the promise once, when its version first shows, and not again at the replicas that it reaches. If a read returned
 //! siblings, the session has read each of them. If it returned a merged value, the session has read all writes in it.
 
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
@@ -68,10 +69,12 @@ impl Declared for WritesFollowReads {
 }
 
 /// The monitor.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct WritesFollowReads {
     arrivals: WriteOrder,
 }
+
+clone_in_place!(WritesFollowReads: arrivals);
 
 impl WritesFollowReads {
     /// A monitor that has seen nothing yet.

@@ -63,7 +63,7 @@ impl WriteUnderWay {
         };
         Sent {
             about,
-            versions: self.versions.clone(),
+            versions: Siblings::from_slice(&self.versions),
         }
     }
 
@@ -173,7 +173,7 @@ impl Leaderless {
             places.push((home, at));
         }
         if let Some(under_way) = self.writes.get_mut(op) {
-            under_way.places = places.clone();
+            under_way.places = SmallVec::from_slice(&places);
         }
         if ctx.settings.sloppy.is_some() {
             ctx.set_timer(Timer::Replace(op), ctx.settings.doubt_after_us);
@@ -202,7 +202,8 @@ impl Leaderless {
         }
         under_way.acked |= bit(home);
         let (write, version) = (under_way.write, under_way.version);
-        let has_all = under_way.lacking().is_empty();
+        let mut places = under_way.places.iter();
+        let has_all = places.all(|(home, _)| under_way.acked & bit(*home) != 0);
         if !under_way.is_done && under_way.need.is_met(under_way.acked) {
             under_way.is_done = true;
             let node = self.id;
@@ -237,7 +238,7 @@ impl Leaderless {
         };
         for (home, at) in under_way.lacking() {
             self.suspect(at, ctx);
-            if self.keeps_hints(ctx) && home != self.id && !self.disk.hints.contains((home, op)) {
+            if self.keeps_hints(ctx) && home != self.id && !self.disk.hints.contains(home, op) {
                 self.keep_hint(under_way.sent(op), home, None, ctx);
             }
         }
@@ -309,12 +310,9 @@ impl Leaderless {
     pub(super) fn within_reach(&self, key: KeyId, need: &Quorum, ctx: &Ctx<'_, Self>) -> bool {
         let nodes = match ctx.settings.sloppy {
             None => copies_of(key, ctx.structure),
-            Some(_) => u16::MAX,
+            Some(_) => (1 << ctx.structure.nodes) - 1,
         };
-        let replicas = ctx.structure.replicas();
-        let there =
-            replicas.filter(|node| nodes & bit(*node) != 0 && !self.doubt.is_doubted(*node));
-        need.is_met(there.fold(0, |all, node| all | bit(node)))
+        need.is_met(self.doubt.without_doubted(nodes))
     }
 
     /// The next node on the ring, from the key's first copy on, that is not used yet and not considered

@@ -29,6 +29,11 @@ impl Doubt {
     pub(super) fn is_doubted(&self, node: NodeId) -> bool {
         self.doubted & bit(node) != 0
     }
+
+    /// Those of these replicas that are not considered down, as bits.
+    pub(super) fn without_doubted(&self, nodes: u16) -> u16 {
+        nodes & !self.doubted
+    }
 }
 
 impl Leaderless {

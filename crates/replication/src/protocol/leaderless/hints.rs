@@ -1,11 +1,10 @@
 //! Hinted handoff: versions that are kept for a replica that is down, until it is back or they are too old.
 
-use smallvec::SmallVec;
-
 use crate::primitives::ids::{NodeId, OpId};
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
-use crate::protocol::leaderless::store::{DroppedOne, Hint, KeptOne};
+use crate::protocol::leaderless::hint_store::Hint;
+use crate::protocol::leaderless::store::{DroppedOne, KeptOne};
 use crate::protocol::leaderless::tombstones::left_us;
 use crate::protocol::leaderless::wire::{About, Leg, Sent};
 use crate::protocol::leaderless::{Envelope, Leaderless, StoreChange, Timer, failure_detector};
@@ -54,7 +53,7 @@ impl Leaderless {
         } = kept;
         let is_first = !self.has_hints_for(home);
         // A hint that comes again is not recorded.
-        if !self.disk.hints.contains((home, op)) {
+        if !self.disk.hints.contains(home, op) {
             ctx.note(Kind::HintKept {
                 node: self.id,
                 home,
@@ -99,12 +98,7 @@ impl Leaderless {
 
     /// A replica is up. Sends it the hints that are kept for it.
     pub(super) fn hand_off(&mut self, home: NodeId, ctx: &mut Ctx<'_, Self>) {
-        let of_home = self
-            .disk
-            .hints
-            .iter()
-            .filter(|((whose, _), _)| *whose == home);
-        for ((_, op), hint) in of_home {
+        for hint in self.disk.hints.of(home) {
             if is_expired(hint, ctx.now, ctx.settings) {
                 continue;
             }
@@ -115,7 +109,7 @@ impl Leaderless {
                 .max(failure_detector::ping_after_us(ctx.settings));
             ctx.set_timer(Timer::Ping(home), patience_us);
             let about = About {
-                op,
+                op: hint.op,
                 key: hint.key,
                 write: Some(hint.write),
             };
@@ -132,15 +126,15 @@ impl Leaderless {
 
     /// Drops hints that it has kept for too long.
     pub(super) fn expire_hints(&mut self, home: NodeId, ctx: &mut Ctx<'_, Self>) {
-        let of_home = self
-            .disk
-            .hints
-            .iter()
-            .filter(|((whose, _), _)| *whose == home);
+        let (hints, settings) = (&self.disk.hints, ctx.settings);
         let drops_all = defect::is(ctx.structure, Defect::HintDropped);
         let expired =
-            of_home.filter(|(_, hint)| is_expired(hint, ctx.now, ctx.settings) || drops_all);
-        let expired: SmallVec<[OpId; 4]> = expired.map(|((_, op), _)| op).collect();
+            if drops_all || hints.has_deletions() && settings.tombstone_expires_us.is_some() {
+                let is_over = |hint: &&Hint| drops_all || is_expired(hint, ctx.now, settings);
+                hints.of(home).filter(is_over).map(|hint| hint.op).collect()
+            } else {
+                hints.kept_until(home, last_expired(ctx.now, settings))
+            };
         for op in expired {
             self.drop_hint(home, op, true, ctx);
         }
@@ -154,7 +148,7 @@ impl Leaderless {
         expired: bool,
         ctx: &mut Ctx<'_, Self>,
     ) {
-        if self.disk.hints.contains((home, op)) {
+        if self.disk.hints.contains(home, op) {
             ctx.persist(StoreChange::Drop(DroppedOne { home, op, expired }));
         }
     }
@@ -162,7 +156,7 @@ impl Leaderless {
     /// A hint is gone from its disk.
     pub(super) fn hint_dropped(&mut self, dropped: DroppedOne, ctx: &mut Ctx<'_, Self>) {
         let DroppedOne { home, op, expired } = dropped;
-        if let Some(Hint { key, write, .. }) = self.disk.hints.remove((home, op)) {
+        if let Some(Hint { key, write, .. }) = self.disk.hints.remove(home, op) {
             ctx.note(Kind::HintGone {
                 node: self.id,
                 home,
@@ -175,7 +169,7 @@ impl Leaderless {
 
     /// Whether it keeps hints for a replica.
     pub(super) fn has_hints_for(&self, home: NodeId) -> bool {
-        self.disk.hints.iter().any(|((whose, _), _)| whose == home)
+        self.disk.hints.has_some_for(home)
     }
 }
 
@@ -185,10 +179,15 @@ fn is_expired(hint: &Hint, now: LocalTime, settings: &Settings) -> bool {
     if versions.any(|held| matches!(left_us(held, now, settings), Some((0, _)))) {
         return true;
     }
+    hint.since <= last_expired(now, settings)
+}
+
+/// Hints that were kept at this time or before it are too old.
+fn last_expired(now: LocalTime, settings: &Settings) -> LocalTime {
     let expires_us = settings
         .sloppy
         .map_or(STRICT_EXPIRES_US, |sloppy| sloppy.hint_expires_us);
-    now.0.saturating_sub(hint.since.0) >= expires_us as i64
+    LocalTime(now.0.saturating_sub_unsigned(expires_us))
 }
 
 /// How long a hint is kept under a strict quorum, in microseconds. Scenarios can't change that.

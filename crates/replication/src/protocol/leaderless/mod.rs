@@ -30,6 +30,7 @@ use crate::view::{HintView, NodeView, Role, Waiting};
 mod anti_entropy;
 mod coordinator;
 mod failure_detector;
+mod hint_store;
 mod hints;
 mod reads;
 mod stamp;
@@ -325,7 +326,7 @@ impl Replica for Leaderless {
         let keys = || self.disk.held.iter().enumerate();
         let beside = keys()
             .flat_map(|(key, held)| held.iter().skip(1).map(move |one| (KeyId(key as u8), *one)));
-        let hints = self.disk.hints.iter().map(|(_, hint)| HintView {
+        let hints = self.disk.hints.iter().map(|hint| HintView {
             home: hint.home,
             key: hint.key,
             write: hint.write,
@@ -444,12 +445,11 @@ impl Leaderless {
 
     /// What a read finds here. If this replica holds no copy of the key, that includes the hints that it keeps for
     /// the copies.
-    fn look_up(&self, op: OpId, key: KeyId, ctx: &mut Ctx<'_, Self>) -> Siblings {
-        let mut versions = self.disk.held[usize::from(key.0)].clone();
+    fn look_up(&mut self, op: OpId, key: KeyId, ctx: &mut Ctx<'_, Self>) -> Siblings {
+        let mut versions = Siblings::from_slice(&self.disk.held[usize::from(key.0)]);
         if !ctx.structure.copies_of(key).any(|copy| copy == self.id) {
-            let hints = self.disk.hints.iter().filter(|(_, hint)| hint.key == key);
-            for one in hints.flat_map(|(_, hint)| &hint.versions) {
-                take_in(&mut versions, *one);
+            for one in self.disk.hints.versions_of(key) {
+                take_in(&mut versions, one);
             }
         }
         let node = self.id;
@@ -510,11 +510,6 @@ impl Leaderless {
             node,
             counter: last.saturating_add(1),
         }
-    }
-
-    /// Forgets those of its own versions that `by` covers.
-    fn settle(&mut self, key: KeyId, by: &[Held]) {
-        self.made[usize::from(key.0)].settle(by);
     }
 }
 

@@ -19,7 +19,7 @@ use crate::view::Waiting;
 pub(super) struct ReadUnderWay {
     repair: Repair,
     phase: Phase,
-    keys: SmallVec<[KeyUnderWay; 2]>,
+    keys: Vec<KeyUnderWay>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -170,7 +170,8 @@ impl Leaderless {
             want: Quorum::default(),
         });
         let (repair, phase) = (ctx.settings.repair, Phase::Asks);
-        let keys_under_way = waiting.collect();
+        let mut keys_under_way = Vec::with_capacity(keys.0.count_ones() as usize);
+        keys_under_way.extend(waiting);
         self.reads.insert(
             op,
             ReadUnderWay {
@@ -356,10 +357,12 @@ impl Leaderless {
             return;
         };
         let repair = read.repair;
-        let found: SmallVec<[(KeyId, Siblings); 2]> =
-            read.keys.iter().map(|of| (of.key, of.found())).collect();
-        for (key, found) in &found {
-            self.settle(*key, found);
+        let keys = KeySet::from_iter(read.keys.iter().map(|of| of.key));
+        for of in &read.keys {
+            let made = &mut self.made[usize::from(of.key.0)];
+            if !made.versions.is_empty() {
+                made.settle(&of.found());
+            }
         }
         match repair {
             Repair::Off => self.answer_and_end(op, ctx),
@@ -368,7 +371,7 @@ impl Leaderless {
                 if let Some(read) = self.reads.get_mut(op) {
                     read.phase = Phase::Answered;
                 }
-                for (key, _) in found {
+                for key in keys.iter() {
                     self.mend(op, key, ctx);
                 }
             }

@@ -3,10 +3,11 @@
 
 use smallvec::SmallVec;
 
-use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Version, WriteId};
+use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Version, WriteId, covers};
 use crate::primitives::ordered::Ordered;
 use crate::primitives::time::LocalTime;
 use crate::protocol::Disk;
+use crate::protocol::leaderless::hint_store::{Hint, Hints};
 use crate::scenario::Structure;
 use crate::trace::Kind;
 
@@ -21,8 +22,8 @@ pub struct Store {
     /// Deletions that it has forgotten, by key. The protocol does not act on them. They are only recorded for
     /// observers.
     pub(super) forgotten: Ordered<KeyId, Held>,
-    /// The hints that it keeps, by the replica that they are for and the operation that made them.
-    pub(super) hints: Ordered<(NodeId, OpId), Hint>,
+    /// The hints that it keeps.
+    pub(super) hints: Hints,
     /// Dotted versions: what it has made as a coordinator, by key.
     pub(super) made: Vec<Made>,
     /// Dotted versions: whether a replica has started on this disk. If not, the disk is new, or was lost or restored.
@@ -65,18 +66,6 @@ impl Made {
         self.versions
             .retain(|one| !by.iter().any(|by| supersedes(by, one)));
     }
-}
-
-/// What is kept for a replica that is down.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct Hint {
-    pub home: NodeId,
-    pub op: OpId,
-    pub key: KeyId,
-    pub write: WriteId,
-    pub versions: Siblings,
-    /// When it was kept, by the keeper's own clock.
-    pub since: LocalTime,
 }
 
 /// A change to a disk.
@@ -168,7 +157,7 @@ impl Disk for Store {
         Store {
             held: vec![Siblings::new(); keys],
             forgotten: Ordered::default(),
-            hints: Ordered::default(),
+            hints: Hints::default(),
             made: vec![Made::default(); keys],
             started: false,
         }
@@ -184,7 +173,9 @@ impl Disk for Store {
         } = self;
         held.iter_mut().for_each(Siblings::clear);
         forgotten.clear();
-        hints.clear();
+        if hints.len() > 0 {
+            *hints = Hints::default();
+        }
         made.iter_mut().for_each(Made::clear);
         *started = false;
     }
@@ -201,10 +192,10 @@ impl Disk for Store {
                 self.made[usize::from(key.0)] = made.clone();
             }
             StoreChange::Keep(KeptOne { hint, .. }) => {
-                self.hints.insert((hint.home, hint.op), hint.clone());
+                self.hints.insert(hint.clone());
             }
             StoreChange::Drop(DroppedOne { home, op, .. }) => {
-                self.hints.remove((*home, *op));
+                self.hints.remove(*home, *op);
             }
             StoreChange::Forget(key, version) => {
                 self.forget(*key, *version);
@@ -240,7 +231,7 @@ impl Disk for Store {
         };
         let keys = self.held.iter().enumerate();
         let versions = keys.flat_map(|(key, held)| held.iter().map(move |one| (key, one)));
-        let hints = self.hints.iter().map(|(_, hint)| Kind::HintKept {
+        let hints = self.hints.iter().map(|hint| Kind::HintKept {
             node,
             home: hint.home,
             key: hint.key,
@@ -303,16 +294,22 @@ pub(super) fn tombstone_gone(node: NodeId, key: KeyId, deleted: &Held) -> Option
 ///
 /// Siblings are in the order of their dots, so that replicas with the same siblings show the same.
 pub(super) fn take_in(held: &mut Siblings, came: Held) -> bool {
-    if has(held, &came) {
-        return false;
+    match held.as_mut_slice() {
+        all if has(all, &came) => return false,
+        [] => held.push(came),
+        [only] if covers(came.version, only.version) => *only = came,
+        _ => add_sibling(held, came),
     }
-    held.retain(|other| !crate::primitives::ids::covers(came.version, other.version));
+    true
+}
+
+fn add_sibling(held: &mut Siblings, came: Held) {
+    held.retain(|other| !covers(came.version, other.version));
     let place = held
         .iter()
         .take_while(|other| rank(other) < rank(&came))
         .count();
     held.insert(place, came);
-    true
 }
 
 /// As [`take_in`]. But a write that wins by arrival replaces any other, unless it comes as a repair.
@@ -325,8 +322,7 @@ pub(super) fn take_from(held: &mut Siblings, came: Held, whose: Waiter) -> bool 
 
 /// Whether one of these equals or covers a version.
 pub(super) fn has(held: &[Held], wanted: &Held) -> bool {
-    held.iter()
-        .any(|one| crate::primitives::ids::covers(one.version, wanted.version))
+    held.iter().any(|one| covers(one.version, wanted.version))
 }
 
 /// Whether each wanted version equals a held one, or is covered by one.

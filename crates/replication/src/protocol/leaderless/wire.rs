@@ -52,10 +52,20 @@ pub(super) struct About {
 }
 
 /// Versions that are sent, and the operation that they belong to.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Debug, PartialEq)]
 pub(super) struct Sent {
     pub about: About,
     pub versions: Siblings,
+}
+
+/// A derived one would copy the versions one by one.
+impl Clone for Sent {
+    fn clone(&self) -> Self {
+        Sent {
+            about: self.about,
+            versions: Siblings::from_slice(&self.versions),
+        }
+    }
 }
 
 impl Message for Envelope {
@@ -103,6 +113,7 @@ impl Message for Envelope {
         }
     }
 
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn carries(&self) -> Carries {
         let of = |about: &About| Carries {
             op: Some(about.op),

@@ -97,7 +97,9 @@ impl Structure {
     /// Leaderless: the replicas that hold a key. They depend on the key alone.
     pub fn copies_of(&self, key: KeyId) -> impl Iterator<Item = NodeId> + use<> {
         let (first, nodes) = (key.0 % self.nodes, self.nodes);
-        (0..self.copies).map(move |i| NodeId((first + i) % nodes))
+        // This saves a division for each copy.
+        let on_ring = move |node| NodeId(if node < nodes { node } else { node - nodes });
+        (first..first + self.copies).map(on_ring)
     }
 
     /// The region of a node or a client.

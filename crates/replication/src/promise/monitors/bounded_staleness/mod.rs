@@ -339,7 +339,7 @@ impl Monitor for BoundedStaleness {
         .and(RecordFilter::SERVED);
 
     fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        if !self.budgets.are_set() {
+        if self.is_idle() {
             return;
         }
         let record = &what[0];
@@ -370,6 +370,10 @@ impl Monitor for BoundedStaleness {
             }
             _ => {}
         }
+    }
+
+    fn is_idle(&self) -> bool {
+        !self.budgets.are_set()
     }
 
     fn checked(&self) -> u32 {

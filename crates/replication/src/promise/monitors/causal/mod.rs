@@ -24,6 +24,7 @@
 use std::fmt::{Display, from_fn};
 
 use crate::primitives::ids::{Held, KeyId, Version, covers};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{
     Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry, WRONG_ANSWER,
 };
@@ -103,7 +104,7 @@ impl Declared for Causal {
 }
 
 /// The monitor.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct Causal {
     sessions: Sessions,
     past: Past,
@@ -111,6 +112,8 @@ pub(crate) struct Causal {
     merged: Vec<Seen>,
     checked: u32,
 }
+
+clone_in_place!(Causal: sessions, past, merged, checked);
 
 /// A read that showed a state without something that its session knew.
 #[derive(Clone, Copy, Debug)]

@@ -4,15 +4,18 @@ use smallvec::SmallVec;
 
 use crate::facts::{Log, Logs, Registers, Stored};
 use crate::primitives::ids::{KeyId, NodeId, Version, WriteId};
+use crate::primitives::in_place::clone_in_place;
 use crate::scenario::Structure;
 use crate::trace::{Kind, Record, Seq};
 
 /// The disks of all replicas.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) enum Disks {
     Logs(Logs),
     Registers(Registers),
 }
+
+clone_in_place!(enum Disks: Logs, Registers);
 
 /// A write that some copies hold, and that others have neither stored nor replaced.
 #[derive(Clone, Debug, PartialEq, Eq)]

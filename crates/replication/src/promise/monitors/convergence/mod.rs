@@ -31,6 +31,7 @@
 
 use crate::faults::Faults;
 use crate::primitives::ids::{Change, NodeId, Place, Position, WriteId};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
 use crate::promise::explain::answer::Lacking;
 use crate::promise::explain::cause::{Cause, Missing, Since};
@@ -91,7 +92,7 @@ impl Declared for Convergence {
 }
 
 /// The monitor.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct Convergence {
     partitions: usize,
     disks: Disks,
@@ -116,6 +117,9 @@ pub(crate) struct Convergence {
     apart: Vec<(WriteId, u16)>,
     checked: u32,
 }
+
+clone_in_place!(Convergence: partitions, disks, away, paused, unsure, faults, stopped,
+    has_functions, has_evaluated, repairs, repairs_since, repaired_at_first, changes, apart, checked);
 
 /// A difference that will not go away.
 #[derive(Clone, Debug)]

@@ -4,6 +4,7 @@ use std::fmt::{Display, from_fn};
 use std::slice;
 
 use crate::primitives::ids::{Change, Held, KeyId, Value, Version, WriteId, covers};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::explain::answer::{Answer, Lacking};
 use crate::promise::explain::cause::{Missing, Since};
 use crate::promise::explain::evidence::in_order;
@@ -16,7 +17,7 @@ use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 /// The monitor.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(in crate::promise) struct Linearizable {
     sessions: Sessions,
     /// By key.
@@ -25,6 +26,8 @@ pub(in crate::promise) struct Linearizable {
     clusters: Vec<Cluster>,
     checked: u32,
 }
+
+clone_in_place!(Linearizable: sessions, registers, clusters, checked);
 
 /// A key.
 #[derive(Clone, Debug, Default)]

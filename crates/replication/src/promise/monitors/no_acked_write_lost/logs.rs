@@ -2,12 +2,13 @@
 
 use crate::facts::{Log, Logs, wiped};
 use crate::primitives::ids::{NodeId, PartitionId, Position, Version};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::monitors::no_acked_write_lost::{Acked, Finding};
 use crate::scenario::Structure;
 use crate::trace::{Kind, Record, Seq};
 
 /// The acknowledged entries, and the logs that should hold them.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct InLogs {
     /// By key.
     partition_by_key: Vec<PartitionId>,
@@ -19,6 +20,8 @@ pub(super) struct InLogs {
     /// How many partitions are at risk.
     pub at_risk: usize,
 }
+
+clone_in_place!(InLogs: partition_by_key, majority, down, logs, partitions, at_risk);
 
 /// What the monitor knows of a partition.
 #[derive(Clone, Debug, Default)]

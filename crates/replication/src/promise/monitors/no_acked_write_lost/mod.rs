@@ -33,6 +33,7 @@
 
 use crate::facts::LostWrite;
 use crate::primitives::ids::{KeyId, NodeId, Position, Version, WriteId};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::SearchRequest::Write;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass};
 use crate::promise::monitors::no_acked_write_lost::logs::InLogs;
@@ -103,19 +104,23 @@ impl Declared for NoAckedWriteLost {
 }
 
 /// The monitor.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct NoAckedWriteLost {
     sessions: Sessions,
     disks: Disks,
     checked: u32,
 }
 
+clone_in_place!(NoAckedWriteLost: sessions, disks, checked);
+
 /// The acknowledged writes, and what the replicas hold.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 enum Disks {
     Logs(InLogs),
     Registers(InRegisters),
 }
+
+clone_in_place!(enum Disks: Logs, Registers);
 
 /// An acknowledged write.
 #[derive(Clone, Copy, Debug)]

@@ -2,12 +2,13 @@
 
 use crate::facts::{Frontier, Registers, Versioned, grown, wiped};
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Version};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::monitors::no_acked_write_lost::{Acked, Finding};
 use crate::scenario::Structure;
 use crate::trace::{Kind, Record, Seq};
 
 /// The newest acknowledged versions, and the disks that should hold them.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct InRegisters {
     nodes: u8,
     has_copies: bool,
@@ -20,6 +21,8 @@ pub(super) struct InRegisters {
     /// The keys that are at risk.
     pub at_risk: KeySet,
 }
+
+clone_in_place!(InRegisters: nodes, has_copies, disks, newest, reached, is_resting, at_risk);
 
 #[derive(Clone, Copy, Debug)]
 struct Watched {

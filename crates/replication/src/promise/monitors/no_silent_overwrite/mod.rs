@@ -22,6 +22,7 @@
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{ClientId, KeyId, NodeId, Vector, Version, WriteId};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
 use crate::promise::read_value;
 use crate::promise::sessions::Sessions;
@@ -70,7 +71,7 @@ impl Declared for NoSilentOverwrite {
 }
 
 /// The monitor.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct NoSilentOverwrite {
     /// Whether there can be conflicts: not with a single leader.
     has_contests: bool,
@@ -92,6 +93,9 @@ pub(crate) struct NoSilentOverwrite {
     waiting: Vec<Meeting>,
     checked: u32,
 }
+
+clone_in_place!(NoSilentOverwrite: has_contests, over_when_told, keys, sessions, known,
+    writes, seen, disks, replaced, waiting, checked);
 
 /// A write.
 #[derive(Clone, Copy, Debug)]
@@ -454,7 +458,7 @@ impl Monitor for NoSilentOverwrite {
         .and(RecordFilter::CONFLICTS);
 
     fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        if !self.has_contests {
+        if self.is_idle() {
             return;
         }
         let record = &what[0];
@@ -529,6 +533,10 @@ impl Monitor for NoSilentOverwrite {
             }
             _ => {}
         }
+    }
+
+    fn is_idle(&self) -> bool {
+        !self.has_contests
     }
 
     fn checked(&self) -> u32 {

@@ -5,12 +5,13 @@
 
 use crate::facts::Registers;
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Position, Version, WriteId};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::read_value;
 use crate::scenario::Structure;
 use crate::trace::{Kind, Record};
 
 /// The disks of all replicas.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct Disks {
     keys: usize,
     /// By node: the keys that it stores.
@@ -20,13 +21,17 @@ pub(super) struct Disks {
     kinds: [KeySet; 2],
 }
 
-#[derive(Clone, Debug)]
+clone_in_place!(Disks: keys, stores, content, kinds);
+
+#[derive(Debug)]
 enum Content {
     /// By node and key: the positions of its writes on the disk, in order. The question here is always the last write to
     /// one key, for which [`Logs`](crate::facts::Logs) would have to be searched.
     Positions(Vec<Vec<Position>>),
     Registers(Registers),
 }
+
+clone_in_place!(enum Content: Positions, Registers);
 
 impl Disks {
     /// Empty disks.

@@ -17,6 +17,7 @@
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{ClientId, KeyId, KeySet, NodeId, Version, WriteId};
+use crate::primitives::in_place::clone_in_place;
 use crate::promise::monitors::write_order::disks::Disks;
 use crate::promise::read_value;
 use crate::promise::sessions::{Again, Open, Sessions};
@@ -29,7 +30,7 @@ mod explain;
 mod tests;
 
 /// The writes of all sessions, and what all replicas hold of them.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct WriteOrder {
     nodes: usize,
     disks: Disks,
@@ -45,6 +46,8 @@ pub(crate) struct WriteOrder {
     /// on that replica.
     pub checked: u32,
 }
+
+clone_in_place!(WriteOrder: nodes, disks, operations, writes, sessions, there, unsettled, checked);
 
 /// A write.
 #[derive(Clone, Copy, Debug, Default)]
@@ -76,7 +79,7 @@ struct Begun {
     of_key: Option<u32>,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 struct Session {
     /// The writes that must come before its later ones, in the order in which it learnt of them. Each has the
     /// index of the previous one with the same key.
@@ -87,6 +90,8 @@ struct Session {
     /// Its own writes, in the order of invocation.
     writes: Vec<WriteId>,
 }
+
+clone_in_place!(Session: earlier, keys, of_key, writes);
 
 /// What a session knows of a key.
 #[derive(Clone, Debug, Default)]
@@ -192,9 +197,10 @@ impl WriteOrder {
     }
 
     /// Looks at what happened next. Returns the client's operation that has just ended, if one has.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn observe(&mut self, what: &[Record]) -> Option<Open> {
-        let Record { seq, kind, .. } = what[0];
-        match kind {
+        let seq = what[0].seq;
+        match what[0].kind {
             Kind::Invoked { op, action } => {
                 self.operations.begin(op, action, seq);
                 if let Action::Write { write, key, .. } = action {
@@ -214,6 +220,7 @@ impl WriteOrder {
                 }
                 return Some(open);
             }
+            Kind::Appended { .. } => {}
             _ => self.observe_disk(what),
         }
         None
@@ -329,6 +336,7 @@ impl WriteOrder {
     }
 
     /// A record about a disk.
+    #[inline(never)]
     fn observe_disk(&mut self, what: &[Record]) {
         let Record { seq, kind, .. } = what[0];
         match kind {
@@ -380,9 +388,13 @@ impl WriteOrder {
 
     /// Call this when all records of one moment have been observed.
     pub fn settle(&mut self, found: &mut Vec<Finding>) {
-        if self.unsettled.is_empty() {
-            return;
+        if !self.unsettled.is_empty() {
+            self.judge_unsettled(found);
         }
+    }
+
+    #[inline(never)]
+    fn judge_unsettled(&mut self, found: &mut Vec<Finding>) {
         let unsettled = std::mem::take(&mut self.unsettled);
         // The order matters here. First come the writes in a wrong place of the store's order: each is one
         // violation, on whatever replicas it is. Then come the losses of disks, because everything else is

@@ -1,0 +1,36 @@
+//! Copies that reuse memory.
+
+/// Implements `Clone` for a struct or an enum, with a `clone_from` that keeps the memory of its fields. A derived one does not. A survey
+/// resets its monitors that way, and for short runs, allocating would take a fifth of the time.
+///
+/// The compiler notices a forgotten field.
+macro_rules! clone_in_place {
+    (enum $Enum:ident: $($Variant:ident),+) => {
+        impl Clone for $Enum {
+            fn clone(&self) -> Self {
+                match self {
+                    $($Enum::$Variant(it) => $Enum::$Variant(it.clone())),+
+                }
+            }
+
+            fn clone_from(&mut self, other: &Self) {
+                match (self, other) {
+                    $(($Enum::$Variant(it), $Enum::$Variant(other)) => it.clone_from(other),)+
+                    (it, other) => *it = other.clone(),
+                }
+            }
+        }
+    };
+    ($Struct:ident: $($field:tt),+) => {
+        impl Clone for $Struct {
+            fn clone(&self) -> Self {
+                $Struct { $($field: self.$field.clone()),+ }
+            }
+
+            fn clone_from(&mut self, other: &Self) {
+                $(self.$field.clone_from(&other.$field);)+
+            }
+        }
+    };
+}
+pub(crate) use clone_in_place;
