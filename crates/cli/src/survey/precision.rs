@@ -1,9 +1,8 @@
 //! `survey --precision`: when a survey has made enough runs.
 //!
 //! The figures are looked at after fixed numbers of runs. So neither the number of threads nor the other scenarios change
-//! where a survey stops. It stops when intervals are narrow, never because of what they say. A lucky streak of events
-//! still ends it sooner, which raises a share by about the square of the precision, divided by four: 0.3 % of its value at
-//! 10 %. A test measures that, and how often the interval covers the truth.
+//! where a survey stops. A lucky streak of events ends it sooner, which raises a share a little: by about 0.2 % of its
+//! value at ±10 %. A test measures that, and how often the interval covers the truth.
 
 use replication::survey::Survey;
 use serde::Serialize;
