@@ -67,6 +67,7 @@ const ALLOWED_IN_TESTS: &[(&str, &str)] = &[
     ("text_form", "trials"),
     ("questions", "replication"),
     ("questions", "text_form"),
+    ("replicascope", "trials"),
 ];
 
 /// The crates that may use any package from outside the workspace.
