@@ -40,7 +40,23 @@ fn three_of_five_sequences_can_be_read() {
 #[test]
 fn three_of_five_values_can_stay() {
     let given = replicascope(&["explore", FINALS, "--results"], b"");
-    expect![[""]].assert_eq(&given.stdout);
+    expect![[r#"
+        The reads can return
+          No.  Mia: x  Noah: x
+          1    10      10
+          2    10      11
+
+        The final values can be
+          No.  x
+          3    11
+          4    20
+          5    22
+
+        complete: No other result is possible with 1 replica, 2 writes and 2 reads: 11 states, all of them.
+        No replica crashed, and no other one became the leader. To try that too, add --elections 1.
+        The script of the file is left out: the search chooses what happens.
+        To watch a run, add --pick NUMBER --write FILE, and open FILE on the page.
+    "#]].assert_eq(&given.stdout);
     let waits = r#"/clients/0/does/1/after={"client":"Noah","step":0}"#;
     let listed = listed(FINALS, &["--set", waits]);
     let finals = listed["finals"].as_array().unwrap().iter();
@@ -78,7 +94,7 @@ fn the_run_of_a_result_is_a_scenario_that_has_it() {
     };
     let log = replicascope(&["run", "-", "--log"], pick("5").stdout.as_bytes());
     assert!(
-        log.exit == Some(0) && log.stdout.contains("x = 22"),
+        log.exit == Some(0) && log.stdout.contains("Noah sets x to 22"),
         "{log:?}"
     );
     let beyond = pick("6");
