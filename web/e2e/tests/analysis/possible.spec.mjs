@@ -3,21 +3,20 @@ import { test, expect } from '../../fixtures.mjs';
 import { now_us } from '../../helpers.mjs';
 
 /**
- * Opens a figure under "How often?", and stops the runs there, because their table moves what is below it.
+ * Opens a scenario under "How often?", and stops the runs there, because their table moves what is below it.
  * @param {import('@playwright/test').Page} page
- * @param {string} file
+ * @param {string} address It ends where a parameter can follow.
  * @param {string} name
  */
-async function panel(page, file, name) {
-  await page.goto(`./#?src=figures/${file}`);
-  await page.getByRole('button', { name: 'How often?' }).click();
+async function panel(page, address, name) {
+  await page.goto(`./#${address}often=`);
   await expect(page.locator('.often > table tbody tr').first()).toBeVisible({ timeout: 20_000 });
   await page.getByRole('button', { name: 'Stop', exact: true }).click();
   return page.getByRole('region', { name });
 }
 
 test('each possible result is a row, and opens a run that has it', async ({ page, axe }) => {
-  const possible = await panel(page, 'which-values-can-be-read.json', 'Which results are possible?');
+  const possible = await panel(page, '?src=figures/which-values-can-be-read.json&', 'Which results are possible?');
   await possible.getByRole('button', { name: 'List them' }).click();
   await expect(possible.getByRole('status')).toHaveText('✓ Complete', { timeout: 20_000 });
   await expect(possible.getByRole('button', { name: 'List them' })).toBeFocused();
@@ -33,7 +32,7 @@ test('each possible result is a row, and opens a run that has it', async ({ page
 });
 
 test('a search finds a run that is not sequential', { tag: '@once' }, async ({ page }) => {
-  const search = await panel(page, 'which-values-can-be-read.json', 'Can it ever happen?');
+  const search = await panel(page, 'quorum-no-overlap?', 'Can it ever happen?');
   await search.getByRole('button', { name: 'Search' }).click();
   await expect(search).toContainText('Can “Consistent prefix” be broken?', { timeout: 30_000 });
   await search.getByRole('button', { name: 'Show the shortest run: Sequential' }).click({ timeout: 30_000 });

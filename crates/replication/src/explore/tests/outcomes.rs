@@ -287,7 +287,7 @@ fn the_lists_are_those_of_a_plain_enumeration() {
 
 /// Small scenarios with the features that a search treats in a way of its own.
 fn various() -> Vec<Json> {
-    let log = |mode| json!({ "kind": "single_leader", "nodes": 3, "ack": { "mode": mode }, "heartbeat_ms": 30 });
+    let log = |mode| json!({ "kind": "single_leader", "nodes": 3, "ack": { "mode": mode } });
     let leaders = |conflicts| json!({ "kind": "multi_leader", "conflicts": conflicts });
     let with = |mut document: Json, pointer: &str, value: Json| {
         *document.pointer_mut(pointer).unwrap() = value;
@@ -312,9 +312,11 @@ fn various() -> Vec<Json> {
     );
     let repairs = json!({ "kind": "leaderless", "nodes": 2, "w": 1, "r": 1, "repair": "background", "coordinator": "node" });
     let vectors = json!({ "kind": "leaderless", "nodes": 2, "w": 1, "r": 2, "versions": "dotted" });
+    // Heartbeats tell the followers of a commit while the clients still read.
+    let mut commits = log("quorum");
+    commits["heartbeat_ms"] = 30.into();
     vec![
         document(log("async"), "sticky", &["1r", "rr"]),
-        document(log("quorum"), "sticky", &["1r", "r"]),
         document(log("async"), "session_token", &["1r", "rr"]),
         with(two_logs, "/clients/1/does/0/read", json!(["x", "y"])),
         with(depends, "/clients/2/does", hands_over),
@@ -322,6 +324,7 @@ fn various() -> Vec<Json> {
         document(leaders("last_to_arrive"), "any", &["1r", "2"]),
         document(repairs, "any", &["1", "rr"]),
         document(vectors, "any", &["1r", "2"]),
+        document(commits, "sticky", &["1r", "r"]),
     ]
 }
 
@@ -369,6 +372,10 @@ fn no_run_has_another_result(seeds: u64) {
             json!({ "replication_lag_ms": 15, "peer_ms": 8, "client_ms": 8, "jitter": 12 });
         if document["protocol"]["kind"] == "multi_leader" {
             document["network"]["distance_ms"] = 5.into();
+        }
+        // The lists are those without elections and timeouts, so no delay may cause one.
+        if document["protocol"]["kind"] == "single_leader" {
+            document["protocol"]["failure_timeout_ms"] = 10_000.into();
         }
         document["network"]["client_timeout_ms"] = 10_000.into();
         document["limits"] = json!({ "time_ms": 3_000 });
