@@ -1,7 +1,6 @@
-//! Compares the judge with `todc-utils` and with Stateright's tester, on histories like those of Jepsen: one register, five
-//! clients and values, and a fifth of the outcomes unknown. Every second history has a wrong read.
+//! Compares the search for linearizability with `todc-utils` and with Stateright's tester, on histories of one register.
 //!
-//! `others OPERATIONS HISTORIES` prints one line of JSON, with the milliseconds of each for all histories.
+//! `others FILE...` prints one line of JSON, with the milliseconds of each for all files. Reading them does not count.
 
 // A benchmark needs the wall clock. Nothing else here may read it.
 #![allow(clippy::disallowed_types)]
@@ -9,118 +8,90 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
-use std::{env, thread};
+use std::{env, fs, thread};
 
 use history::{Action, Budget, Consistency, History, Judge, Operation, ValueId, Verdict};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester, SequentialSpec};
 use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action as Event, History as Events};
 use todc_utils::specifications::Specification;
-use trials::Random;
 
 /// After this time for one history, another checker is stopped. So its total is a lower bound.
 const PATIENCE: Duration = Duration::from_millis(500);
+/// Of so many runs of each checker, the fastest counts.
+const RUNS: usize = 3;
 
 fn main() {
-    let number = |place| env::args().nth(place).and_then(|text| text.parse().ok());
-    let (operations, count) = (number(1).unwrap_or(100), number(2).unwrap_or(20));
-    let texts = (0..count).map(|seed| lines(seed.into(), operations));
-    let histories: Vec<History> = texts
-        .map(|text| history::read(text.as_bytes()).expect("a history"))
+    let read = |file| history::read(&fs::read(file).expect("a file")).expect("a history");
+    let histories: Vec<History> = env::args().skip(1).map(read).collect();
+    let verdicts: Vec<bool> = histories
+        .iter()
+        .map(|it| ours(it, Stop::default()))
         .collect();
-    let ours = |promises: &[Consistency]| {
-        let begin = Instant::now();
-        let judge = |history| {
-            Judge::new(history, Budget::default())
-                .only(promises)
-                .report()
-        };
-        let reports: Vec<_> = histories.iter().map(judge).collect();
-        (begin.elapsed().as_secs_f64() * 1e3, reports)
-    };
-    let ((alone_ms, reports), (all_ms, _)) =
-        (ours(&[Consistency::Linearizable]), ours(Consistency::ALL));
-    let theirs = |checker: fn(&History, Stop) -> bool| {
-        let (begin, mut stopped) = (Instant::now(), 0);
-        for (history, report) in histories.iter().zip(&reports) {
-            match patiently(|stop| checker(history, stop)) {
-                Some(is_kept) => assert_eq!(is_kept, report.linearizable == Verdict::Yes),
-                None => stopped += 1,
-            }
+    let figures = |checker: fn(&History, Stop) -> bool| {
+        let (mut total, mut stopped) = (Duration::ZERO, 0);
+        for (history, is_kept) in histories.iter().zip(&verdicts) {
+            let runs = (0..RUNS).map_while(|_| patiently(|stop| checker(history, stop)));
+            let fastest = runs.min_by_key(|(_, took)| *took);
+            assert!(fastest.is_none_or(|(verdict, _)| verdict == *is_kept));
+            total += fastest.map_or(PATIENCE, |(_, took)| took);
+            stopped += u32::from(fastest.is_none());
         }
         format!(
-            r#"{{"ms":{:.1},"stopped":{stopped}}}"#,
-            begin.elapsed().as_secs_f64() * 1e3
+            r#"{{"ms":{:.3},"stopped":{stopped}}}"#,
+            total.as_secs_f64() * 1e3
         )
     };
     println!(
-        r#"{{"alone_ms":{alone_ms:.2},"all_ms":{all_ms:.2},"todc":{},"stateright":{}}}"#,
-        theirs(todc),
-        theirs(stateright)
+        r#"{{"broken":{},"ours":{},"todc":{},"stateright":{}}}"#,
+        verdicts.iter().filter(|is_kept| !**is_kept).count(),
+        figures(ours),
+        figures(todc),
+        figures(stateright)
     );
 }
 
-/// A history in JSON Lines. After an unknown outcome, a client goes on as a new session.
-fn lines(seed: u64, operations: u32) -> String {
-    let mut random = Random::of(seed);
-    let (mut text, mut held, mut sessions) =
-        (r#"{"initial":{"x":0}}"#.to_owned(), 0, [0, 1, 2, 3, 4]);
-    let mut is_faulty = seed % 2 == 1;
-    for place in 0..operations {
-        // Each operation takes effect at a multiple of 100, and all times differ.
-        let client = place % 5;
-        let invoke = 100 * (place + 2 - random.below(3)) - 10 - client + 100;
-        let returns = 100 * (place + 2 + random.below(3)) + 10 + client + 100;
-        let (kind, one, other) = (random.below(3), random.below(5), random.below(5));
-        let is_unknown = kind > 0 && random.percent(30);
-        let takes_effect = !is_unknown || random.percent(50);
-        let (fields, left) = match kind {
-            0 if place > operations / 2 && std::mem::take(&mut is_faulty) => (
-                format!(r#""read","value":{}"#, (held + 1 + one % 4) % 5),
-                held,
-            ),
-            0 => (format!(r#""read","value":{held}"#), held),
-            1 => (format!(r#""write","value":{one}"#), one),
-            _ => (
-                format!(r#""cas","from":{one},"to":{other},"ok":{}"#, held == one),
-                if held == one { other } else { held },
-            ),
-        };
-        held = if takes_effect { left } else { held };
-        let session = &mut sessions[client as usize];
-        let returns = if is_unknown {
-            "null".to_owned()
-        } else {
-            returns.to_string()
-        };
-        text += &format!(
-            "\n{{\"session\":{session},\"key\":\"x\",\"op\":{fields},\"invoke\":{invoke},\"return\":{returns}}}"
-        );
-        *session += 5 * u32::from(is_unknown);
-    }
-    text
+/// The time includes the search for a short proof, which the others don't give.
+fn ours(history: &History, _: Stop) -> bool {
+    let judge = Judge::new(history, Budget::default()).only(&[Consistency::Linearizable]);
+    judge.report().linearizable == Verdict::Yes
 }
 
 /// Once this is set, the register accepts everything, so that a search ends.
 type Stop = Arc<AtomicBool>;
 
-/// The verdict of another checker; `None` if it was stopped.
-fn patiently(checker: impl FnOnce(Stop) -> bool + Send) -> Option<bool> {
+/// The verdict of a checker, and how long it took; `None` if it was stopped.
+fn patiently(checker: impl FnOnce(Stop) -> bool + Send) -> Option<(bool, Duration)> {
     let stop = Stop::default();
     let (answer, answered) = std::sync::mpsc::channel();
     thread::scope(|scope| {
-        scope.spawn(|| answer.send(checker(Arc::clone(&stop))));
+        scope.spawn(|| {
+            let begin = Instant::now();
+            answer.send((checker(Arc::clone(&stop)), begin.elapsed()))
+        });
         let verdict = answered.recv_timeout(PATIENCE).ok();
         stop.store(true, Ordering::Relaxed);
         verdict
     })
 }
 
-/// An operation for the other checkers.
+/// An operation for the other checkers. For them, the first value is 0.
 #[derive(Clone, Debug)]
 struct Call(Operation, Stop);
 
 impl Call {
+    fn of(history: &History, place: usize, stop: &Stop) -> Self {
+        let one = history.operations[place];
+        let of = |value: ValueId| ValueId(value.0 ^ history.initial[0].0);
+        let action = match one.action {
+            Action::Write(value) => Action::Write(of(value)),
+            Action::Read(value) => Action::Read(of(value)),
+            Action::Swap(from, to) => Action::Swap(of(from), of(to)),
+            Action::NoSwap(value) => Action::NoSwap(of(value)),
+        };
+        Call(Operation { action, ..one }, Arc::clone(stop))
+    }
+
     /// Whether it fits a value, and what it leaves.
     fn applied(&self, value: u32) -> (bool, u32) {
         let (fits, left) = match self.0.action {
@@ -148,9 +119,6 @@ fn events(history: &History) -> Vec<(u32, bool, usize)> {
     events
 }
 
-/// The first value: `null` comes before 0 in a history's values.
-const FIRST: ValueId = ValueId(1);
-
 #[derive(Clone)]
 struct Register(u32);
 
@@ -159,7 +127,7 @@ impl Specification for Register {
     type Operation = Call;
 
     fn init() -> u32 {
-        FIRST.0
+        0
     }
 
     fn apply(call: &Call, value: &u32) -> (bool, u32) {
@@ -180,7 +148,7 @@ impl SequentialSpec for Register {
 
 fn todc(history: &History, stop: Stop) -> bool {
     let event = |(_, is_return, place): (u32, bool, usize)| {
-        let call = Call(history.operations[place], Arc::clone(&stop));
+        let call = Call::of(history, place, &stop);
         (
             place,
             if is_return {
@@ -196,11 +164,11 @@ fn todc(history: &History, stop: Stop) -> bool {
 }
 
 fn stateright(history: &History, stop: Stop) -> bool {
-    let mut tester = LinearizabilityTester::new(Register(FIRST.0));
+    let mut tester = LinearizabilityTester::new(Register(0));
     for (_, is_return, place) in events(history) {
         let operation = history.operations[place];
         let heard = match is_return {
-            false => tester.on_invoke(operation.session, Call(operation, Arc::clone(&stop))),
+            false => tester.on_invoke(operation.session, Call::of(history, place, &stop)),
             true if operation.ends.is_some() => tester.on_return(operation.session, true),
             true => continue,
         };

@@ -66,13 +66,29 @@ impl<'a> Searches<'a> {
             if history.has_appends() {
                 return None;
             }
-            let is_simple = !transactions::has_any(&history.operations);
-            let guessed = || sequential::guessed_order(&history.operations, &history.initial);
-            let no = || (history.operations.len() > LONG).then(|| causal::is_plainly_no(history));
-            let short = || sequential::short_order(history, self.budget.steps / 64);
-            (is_simple.then(guessed).flatten().map(Decided::by))
-                .or_else(|| no().flatten().map(Decided::from))
-                .or_else(|| is_simple.then(short).flatten().map(Decided::by))
+            let (operations, initial, steps) =
+                (&history.operations, &history.initial, self.budget.steps);
+            let is_simple = !transactions::has_any(operations);
+            let is_long = operations.len() > LONG;
+            let yes =
+                |order: &dyn Fn() -> Option<Vec<u32>>| is_simple.then(order)?.map(Decided::by);
+            let no = |suspects: causal::Suspects| {
+                let no = is_long.then(|| causal::is_plainly_no(history, suspects));
+                no.flatten().map(Decided::from)
+            };
+            // What is not causal has no order, and that often shows at once.
+            let may_have_one =
+                || !causal::is_no(operations, initial, &mut Steps::new(steps / 2_048));
+            yes(&|| sequential::guessed_order(operations, initial))
+                .or_else(|| no(sequential::never_written))
+                .or_else(|| yes(&|| sequential::walked_order(history, steps / 2)))
+                .or_else(|| no(sequential::overwritten))
+                .or_else(|| {
+                    yes(&|| {
+                        (is_long || may_have_one())
+                            .then(|| sequential::short_order(history, steps / 64))?
+                    })
+                })
         });
         easy.as_ref()
     }

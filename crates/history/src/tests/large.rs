@@ -113,3 +113,18 @@ fn one_very_old_read_after_many_operations_is_found() {
         assert!(is_short, "{}", verdict.word());
     }
 }
+
+/// The vectors of pasts would be too large for so many sessions.
+#[test]
+fn a_value_that_nobody_wrote_is_found_among_thousands_of_sessions() {
+    let mut table = String::from("session,op,key,value,invoke,return\n");
+    for at in 0..9_000 {
+        table += &format!("s{at},write,x,{},{},{}\n", at % 5, 2 * at, 2 * at + 1);
+    }
+    for (value, lines) in [("7", vec![9_002]), ("", vec![2, 9_002])] {
+        let table = format!("{table}s0,read,x,{value},20000,20001\n");
+        let report = judged(&crate::read(table.as_bytes()).unwrap());
+        let no = Verdict::No(lines);
+        assert_eq!([&report.sequential, &report.causal], [&no, &no]);
+    }
+}

@@ -16,6 +16,34 @@ pub(crate) fn precedes(promise: Consistency, first: &Operation, second: &Operati
     })
 }
 
+/// Checks that these lines, in this order, prove a promise.
+pub(crate) fn replay(history: &History, promise: Consistency, order: &[u32]) {
+    let (mut held, mut left) = (history.initial.clone(), history.operations.clone());
+    for line in order {
+        let step: Vec<Operation> = left.extract_if(.., |it| it.line == *line).collect();
+        assert!(!step.is_empty(), "{line} twice in {order:?}");
+        for next in step {
+            let is_early = left.iter().any(|other| precedes(promise, other, &next));
+            let held = &mut held[next.key.0 as usize];
+            let fits = match next.action {
+                Action::Write(_) => true,
+                Action::Read(value) | Action::Swap(value, _) => *held == value,
+                Action::NoSwap(value) => *held != value,
+            };
+            assert!(
+                fits && !is_early,
+                "{promise:?}: {line} in {order:?} of {:#?}",
+                history.operations
+            );
+            *held = next.wrote().unwrap_or(*held);
+        }
+    }
+    assert!(
+        left.iter().all(|it| it.ends.is_none()),
+        "{order:?} lacks {left:?}"
+    );
+}
+
 /// Replays the orders of a history. Returns how many there are.
 fn replayed(history: &History) -> usize {
     let promises = [Consistency::Linearizable, Consistency::Sequential];
@@ -23,33 +51,7 @@ fn replayed(history: &History) -> usize {
     for one in report.assessments() {
         assert_eq!(one.order().is_some(), *one.verdict() == Verdict::Yes);
         let Some(order) = one.order() else { continue };
-        let (mut held, mut left) = (history.initial.clone(), history.operations.clone());
-        for line in order {
-            let step: Vec<Operation> = left.extract_if(.., |it| it.line == *line).collect();
-            assert!(!step.is_empty(), "{line} twice in {order:?}");
-            for next in step {
-                let is_early = left
-                    .iter()
-                    .any(|other| precedes(one.promise(), other, &next));
-                let held = &mut held[next.key.0 as usize];
-                let fits = match next.action {
-                    Action::Write(_) => true,
-                    Action::Read(value) | Action::Swap(value, _) => *held == value,
-                    Action::NoSwap(value) => *held != value,
-                };
-                assert!(
-                    fits && !is_early,
-                    "{:?}: {line} in {order:?} of {:#?}",
-                    one.promise(),
-                    history.operations
-                );
-                *held = next.wrote().unwrap_or(*held);
-            }
-        }
-        assert!(
-            left.iter().all(|it| it.ends.is_none()),
-            "{order:?} lacks {left:?}"
-        );
+        replay(history, one.promise(), order);
     }
     report.assessments().filter_map(|one| one.order()).count()
 }
@@ -133,7 +135,7 @@ fn one_stale_read_among_a_thousand_sessions_needs_no_search() {
 
 /// The clients of a run of Jepsen against etcd: `etcd_043.log` in the tests of `todc-utils`.
 #[test]
-fn many_short_searches_find_an_order_among_few_values() {
+fn a_short_search_finds_an_order_among_few_values() {
     let sessions = "rN rN w2 w3 r3 r0 w2 w1 w3 w4 c13?|rN rN w3 r3 c30?|rN r2 r3 w3 r2 w3 r4 c40 w4 r2 r3 w3 w2 r2|w3 r3 w1 c30?|\
         w2 r3 w0 r3 r3 r3 w4?|w4?|w3?|r3 r3 r0 w3 w0 w1 r2|c04?|w0 r2 w0 c04 r2|r0 c42 r0 c00?|r0 r2 c33 c24?|w1?|c00?|c40?";
     let call = |short: &str| match short.split_at(1) {

@@ -12,10 +12,14 @@
 //! If an operation may have seen one of several writes, the search tries each. It begins with operations that have
 //! only one possible write. A `cas` sees and writes at once. If its outcome is unknown, what it saw matters only if
 //! something saw what it wrote. A failed `cas` saw any other value.
+//!
+//! Most choices have nothing to do with a contradiction, and trying them all again would take for ever. So the search begins anew
+//! from time to time, with the operations that led to most contradictions (Boussemart et al., "Boosting systematic search by
+//! weighting constraints", 2004).
 
 use crate::check::graph::{Graph, Pasts};
 use crate::check::parts;
-use crate::check::sequential::{overwritten, without_causes};
+use crate::check::sequential::without_causes;
 use crate::proof::evidence;
 use crate::{Action, History, Operation, Steps, ValueId, Verdict};
 
@@ -25,6 +29,9 @@ mod tests;
 
 /// How many words the vectors of pasts may take.
 const WORDS_MAX: usize = 64 << 20;
+
+/// After how many contradictions the search first begins anew.
+const FIRST_PATIENCE: usize = 8;
 
 /// Who has to agree on the order of concurrent writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,6 +88,9 @@ fn judge_part(
     }
 }
 
+/// One pass over a history. It may find operations that no causal order explains.
+pub(crate) type Suspects = fn(&[Operation], &[ValueId]) -> Option<Vec<Operation>>;
+
 /// The verdict "no" for both models, if one pass over the history shows it.
 pub(crate) fn is_plainly_no(
     History {
@@ -88,8 +98,9 @@ pub(crate) fn is_plainly_no(
         initial,
         ..
     }: &History,
+    suspects: Suspects,
 ) -> Option<Verdict> {
-    let some = overwritten(operations, initial)?;
+    let some = suspects(operations, initial)?;
     let mut proves = [Model::Memory, Model::Convergence].map(|model| proves(initial, model));
     let lines = evidence::of_sessions(operations, &some, &mut |some| {
         Some(proves[0](some)? && proves[1](some)?)
@@ -170,6 +181,8 @@ struct Search<'a> {
     sources: Vec<Option<Source>>,
     /// The nodes whose source is assumed, in order.
     taken: Vec<usize>,
+    /// By node, in how many contradictions it had a part.
+    weights: Vec<u32>,
 }
 
 /// A choice that the search made, with what is left to try.
@@ -186,6 +199,7 @@ impl<'a> Search<'a> {
         let graph = Graph::of(operations);
         (graph.size() <= WORDS_MAX).then(|| Search {
             sources: vec![None; graph.nodes.len()],
+            weights: vec![0; graph.nodes.len()],
             graph,
             initial,
             model,
@@ -196,6 +210,7 @@ impl<'a> Search<'a> {
 
     fn is_kept(&mut self, steps: &mut Steps) -> bool {
         let mut choices: Vec<Choice> = Vec::new();
+        let (mut contradictions, mut patience) = (0, FIRST_PATIENCE);
         loop {
             let (node, mut left) = match self.follow(steps) {
                 _ if steps.is_spent() => return false,
@@ -210,6 +225,15 @@ impl<'a> Search<'a> {
                     // Goes back to the last choice with something left to try.
                     let tried = choices.iter().rposition(|choice| !choice.left.is_empty());
                     let Some(tried) = tried else { return false };
+                    self.weights[choices[choices.len() - 1].node] += 1;
+                    contradictions += 1;
+                    // To begin anew must not cost more than the contradictions did.
+                    if contradictions > patience + choices.len() {
+                        (contradictions, patience) = (0, patience + patience / 2);
+                        self.forget(choices[0].taken);
+                        choices.clear();
+                        continue;
+                    }
                     choices.truncate(tried + 1);
                     let Some(choice) = choices.pop() else {
                         return false;
@@ -251,16 +275,18 @@ impl<'a> Search<'a> {
             if !self.is_consistent(&pasts, edges, steps) {
                 return Known::No;
             }
-            let mut open = None;
+            let mut open: Option<usize> = None;
             let taken = self.taken.len();
             for node in self.asked() {
                 match self.possible(&pasts, node, 2, steps).as_slice() {
                     [] => {
                         self.suspect = Some(node);
+                        self.weights[node] += 1;
                         return Known::No;
                     }
                     [only] => self.take(node, *only),
-                    _ => open = open.or(Some(node)),
+                    _ if open.is_some_and(|open| self.weights[open] >= self.weights[node]) => {}
+                    _ => open = Some(node),
                 }
                 if steps.is_spent() {
                     return Known::No;

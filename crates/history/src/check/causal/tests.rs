@@ -2,8 +2,10 @@ use trials::{Random, try_all};
 
 use crate::check::causal;
 use crate::check::causal::Model;
-use crate::tests::definitions::{Agreement, Sort, is_causal, is_causal_memory, random_history};
-use crate::{Action, History, Operation, SessionId, Steps, ValueId, Verdict};
+use crate::tests::definitions::{
+    Agreement, Sort, Store, is_causal, is_causal_memory, random_history, stored,
+};
+use crate::{Action, History, KeyId, Operation, SessionId, Steps, ValueId, Verdict};
 
 fn judged(history: &History) -> Verdict {
     causal::judge(history, Model::Convergence, &mut Steps::new(10_000_000))
@@ -122,4 +124,65 @@ fn a_long_history_of_a_causal_memory_is_decided() {
     let history = replicated(&mut Random::of(1), sort, false);
     assert_eq!(judged_as_memory(&history), Verdict::Yes);
     assert!(matches!(judged(&history), Verdict::No(_)));
+}
+
+/// Five sessions that had one copy of a key, with few values. Their clocks are far apart, so the times are no help.
+fn with_wrong_clocks(seed: u64, operations: u32) -> History {
+    let store = Store {
+        operations,
+        sessions: 5,
+        keys: 1,
+        values: 4,
+        unknown_percent: 10,
+        swap_percent: 33,
+        stale: 0,
+    };
+    let mut history = stored(seed, store);
+    for one in &mut history.operations {
+        one.begins += 10_000 * one.session.0;
+        one.ends = one.ends.map(|ends| ends + 10_000 * one.session.0);
+    }
+    history.operations.sort_by_key(Operation::order);
+    history
+}
+
+#[test]
+fn to_begin_anew_loses_no_explanation() {
+    try_all(300, |case, _| {
+        let history = with_wrong_clocks(case, 30);
+        assert_eq!(
+            [judged(&history), judged_as_memory(&history)],
+            [Verdict::Yes, Verdict::Yes]
+        );
+    });
+}
+
+#[test]
+fn a_contradiction_after_many_choices_is_found() {
+    let mut history = with_wrong_clocks(1, 60);
+    // Two sessions write the value 7. After that one, a third session reads the initial value of their key.
+    let actions = [
+        (5, Action::Write(ValueId(7))),
+        (6, Action::Write(ValueId(7))),
+        (7, Action::Read(ValueId(7))),
+        (7, Action::Read(ValueId(0))),
+    ];
+    history.initial.push(ValueId(0));
+    for ((session, action), line) in actions.into_iter().zip(100_000..) {
+        history.operations.push(Operation {
+            line,
+            session: SessionId(session),
+            key: KeyId(1),
+            action,
+            begins: line,
+            ends: Some(line),
+        });
+    }
+    for is_no in [causal::is_no, causal::is_no_memory] {
+        assert!(is_no(
+            &history.operations,
+            &history.initial,
+            &mut Steps::new(1_000_000)
+        ));
+    }
 }

@@ -2,7 +2,8 @@
 //! session's own order.
 //!
 //! Usually keys can be judged one by one, because linearizability is local. If all values written to a key
-//! differ and there are no swaps, [`zones`] decide in O(n log n). Otherwise [`frontier`] searches.
+//! differ and there are no swaps, [`zones`] decide in O(n log n). Otherwise [`descent`] looks for an order, and if it
+//! finds none, [`frontier`] decides.
 //!
 //! A coarse clock makes this harder. Several sessions may return from one operation and begin the next at the
 //! same moment. Then no [`timeline`] has exactly the right order, and each key may be linearizable alone but
@@ -15,6 +16,7 @@ use crate::check::{Decided, sequential};
 use crate::proof::evidence::{self, Closure};
 use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict, by_key};
 
+mod descent;
 mod frontier;
 mod lately;
 mod states;
@@ -174,8 +176,11 @@ fn find(operations: &[Operation], initial: ValueId, steps: &mut Steps) -> Found 
 /// Judges all keys together. Each is linearizable alone, by its entry of `orders`.
 fn together(history: &History, orders: Vec<Vec<usize>>, steps: &mut Steps) -> Decided {
     let operations = &history.operations;
+    if let [order] = orders.as_slice() {
+        return Decided::by(order.iter().map(|place| operations[*place].line).collect());
+    }
     let timeline = Timeline::of(operations, Turns::All);
-    if timeline.turns <= 1 || history.keys.len() <= 1 {
+    if timeline.turns <= 1 {
         return merged(operations, &timeline, orders);
     }
     // By one timeline without equal times for all keys, they can be judged one by one.
@@ -244,13 +249,16 @@ fn judge_key(
     initial: ValueId,
     steps: &mut Steps,
 ) -> Judged {
-    if let Some(place) = from_nowhere(operations, timeline, initial) {
-        return Judged::No(place);
+    let is_simple = is_simple(operations, initial);
+    let descend = |steps: &mut Steps| descent::order(operations, timeline, initial, steps);
+    if !is_simple && let Some(order) = within(steps.left() / 8, steps, descend) {
+        return Judged::Yes(order);
     }
-    if is_simple(operations, initial) {
-        return zones::judge(operations, timeline, initial);
+    match from_nowhere(operations, timeline, initial) {
+        Some(place) => Judged::No(place),
+        None if is_simple => zones::judge(operations, timeline, initial),
+        None => frontier::judge(operations, timeline, initial, steps),
     }
-    frontier::judge(operations, timeline, initial, steps)
 }
 
 /// No order explains the operations that began up to this place. Returns those that may be the reason,

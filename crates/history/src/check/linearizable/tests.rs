@@ -6,12 +6,13 @@ use trials::try_all;
 
 use crate::check::linearizable;
 use crate::check::linearizable::timeline::{Timeline, Turns};
-use crate::check::linearizable::{Judged, frontier};
+use crate::check::linearizable::{Judged, descent, frontier};
 use crate::tests::definitions::{
     Agreement, Sort, Store, by_coarse_clock, by_pairs, is_linearizable, only, random_history,
     stored,
 };
-use crate::{Action, History, Operation, Steps, ValueId, Verdict, read};
+use crate::tests::orders::replay;
+use crate::{Action, Consistency, History, Operation, Steps, ValueId, Verdict, read};
 
 fn judged(history: &History) -> Verdict {
     linearizable::judge(history, &mut Steps::new(10_000_000)).verdict
@@ -120,7 +121,10 @@ fn what_too_few_configurations_decide_is_right() {
         let mut steps = Steps::new(1_000_000);
         let initial = history.initial[0];
         let is_kept = match frontier::judge_from(1, operations, &timeline, initial, &mut steps) {
-            Judged::Yes(_) => true,
+            Judged::Yes(order) => {
+                replay_places(&history, &order);
+                true
+            }
             Judged::No(_) => false,
             Judged::Unknown => return,
         };
@@ -131,6 +135,83 @@ fn what_too_few_configurations_decide_is_right() {
         decided.iter().all(|decided| *decided > 5_000),
         "{decided:?}"
     );
+}
+
+fn replay_places(history: &History, order: &[usize]) {
+    let lines = order.iter().map(|place| history.operations[*place].line);
+    replay(history, Consistency::Linearizable, &Vec::from_iter(lines));
+}
+
+/// Like the histories of Jepsen: five values, and a fifth of the outcomes unknown.
+fn like_jepsen(operations: u32, stale: u32) -> Store {
+    Store {
+        operations,
+        sessions: 5,
+        keys: 1,
+        values: 5,
+        unknown_percent: 20,
+        swap_percent: 33,
+        stale,
+    }
+}
+
+/// These histories are too long to try all orders. But an order that can be replayed shows a wrong `no`.
+#[test]
+fn the_descent_finds_nearly_every_order_and_the_frontier_denies_none() {
+    let (mut found, mut missed, mut denied) = (0, 0, 0);
+    try_all(1_500, |case, _| {
+        let store = Store {
+            sessions: 2 + case as u32 % 5,
+            values: [3, 5, 12, 0][case as usize / 5 % 4],
+            ..like_jepsen(50, 1_000)
+        };
+        let history = stored(case, store);
+        let (operations, initial) = (&history.operations, history.initial[0]);
+        let timeline = Timeline::of(operations, Turns::All);
+        let steps = &mut Steps::new(10_000_000);
+        let order = descent::order(operations, &timeline, initial, steps);
+        order
+            .iter()
+            .for_each(|order| replay_places(&history, order));
+        match frontier::judge(operations, &timeline, initial, steps) {
+            Judged::Yes(other) => {
+                replay_places(&history, &other);
+                *(if order.is_some() {
+                    &mut found
+                } else {
+                    &mut missed
+                }) += 1;
+            }
+            Judged::No(_) if order.is_none() => denied += 1,
+            other => panic!("{other:?} of {operations:#?}"),
+        }
+    });
+    assert!(
+        found > 300 && denied > 300 && missed * 20 < found,
+        "{found} {missed} {denied}"
+    );
+}
+
+#[test]
+fn a_history_like_those_of_jepsen_takes_few_steps_for_each_operation() {
+    let mut history = stored(1, like_jepsen(2_000, 0));
+    let verdict = |history: &History, each: u64| {
+        linearizable::judge(history, &mut Steps::new(2_000 * each))
+            .verdict
+            .word()
+    };
+    assert_eq!(verdict(&history, 300), "yes");
+    // Nobody writes this value, so it can't come back.
+    history.initial[0] = ValueId(9);
+    history.operations[0].action = Action::Write(ValueId(0));
+    history.operations[0].begins = 0;
+    assert_eq!(verdict(&history, 300), "yes");
+    let last = history
+        .operations
+        .iter_mut()
+        .rfind(|one| one.ends.is_some());
+    last.unwrap().action = Action::Read(ValueId(9));
+    assert_eq!(verdict(&history, 10_000), "no");
 }
 
 /// A register for the other judges, which need a return for each operation. So an operation of unknown outcome

@@ -49,6 +49,23 @@ fn turn(place: usize) -> (u32, u32) {
 impl Timeline {
     /// The timeline of operations that are in the order of a history.
     pub(crate) fn of(operations: &[Operation], turns: Turns) -> Self {
+        // Each event is one number, which sorts faster: its moment, whether it is a return, and its operation.
+        const RETURNS: u64 = 1 << 31;
+        let mut events = Vec::with_capacity(2 * operations.len());
+        for (operation, place) in operations.iter().zip(0..) {
+            events.push(u64::from(operation.begins) << 32 | place);
+            events.extend((operation.ends).map(|ends| u64::from(ends) << 32 | RETURNS | place));
+        }
+        events.sort_unstable();
+        if events.windows(2).any(|two| (two[0] ^ two[1]) >> 31 == 1) {
+            return Self::with_ties(operations, turns);
+        }
+        let event = |event: u64| ((event % RETURNS) as usize, event & RETURNS != 0);
+        Self::of_events(operations.len(), events.into_iter().map(event).collect(), 0)
+    }
+
+    /// The same if some operations touch.
+    fn with_ties(operations: &[Operation], turns: Turns) -> Self {
         let sessions = operations.iter().map(|one| one.session.0 as usize + 1);
         let mut stands = vec![(FIRST, LAST); operations.len()];
         let mut most = 0;
@@ -91,16 +108,22 @@ impl Timeline {
             order.extend(operation.ends.map(|ends| (ends, returns, place, true)));
         }
         order.sort_unstable();
-        let mut timeline = Timeline {
-            spans: vec![(0, OPEN); operations.len()],
-            events: Vec::new(),
-            turns: most,
-        };
-        for (place, (_, _, operation, is_return)) in (1..).zip(order) {
-            let span = &mut timeline.spans[operation];
-            *(if is_return { &mut span.1 } else { &mut span.0 }) = place;
-            timeline.events.push((operation, is_return));
+        let events = order
+            .into_iter()
+            .map(|(.., place, is_return)| (place, is_return));
+        Self::of_events(operations.len(), events.collect(), most)
+    }
+
+    fn of_events(operations: usize, events: Vec<(usize, bool)>, turns: usize) -> Self {
+        let mut spans = vec![(0, OPEN); operations];
+        for (place, (operation, is_return)) in (1..).zip(&events) {
+            let span = &mut spans[*operation];
+            *(if *is_return { &mut span.1 } else { &mut span.0 }) = place;
         }
-        timeline
+        Timeline {
+            spans,
+            events,
+            turns,
+        }
     }
 }

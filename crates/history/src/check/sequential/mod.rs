@@ -7,7 +7,6 @@
 //! The same search can also respect real time. Then it decides what is linearizable, if the clock is too
 //! coarse for simpler methods.
 
-use crate::check::graph::Graph;
 use crate::check::sequential::forced::Forced;
 use crate::check::sequential::lanes::Lanes;
 use crate::check::sequential::replay::Pace;
@@ -18,8 +17,9 @@ use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict};
 pub(crate) use forced::without_causes;
 pub(crate) use guess::guessed_order;
 pub(crate) use installed::went_back;
-pub(crate) use overwritten::overwritten;
+pub(crate) use overwritten::{never_written, overwritten};
 
+mod cells;
 mod forced;
 mod guess;
 mod installed;
@@ -28,6 +28,7 @@ mod overwritten;
 mod replay;
 #[cfg(test)]
 mod tests;
+mod walk;
 
 /// How many steps a short search has for each operation.
 const SHORT_STEPS: u64 = 200;
@@ -39,8 +40,10 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
         let initial = history.initial[surplus.key.0 as usize];
         return Verdict::No(surplus.lines(operations, initial)).into();
     }
-    by_parts(history, steps, |operations, initial, steps| {
-        match find(operations, initial, steps) {
+    by_parts(
+        history,
+        steps,
+        &|operations, initial, steps| match find(operations, initial, steps) {
             Found::Yes(order) => Decided::by(order),
             Found::Unknown => Verdict::Unknown.into(),
             Found::No(some) => {
@@ -48,56 +51,56 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
                 let mut proves = |some: &[Operation]| find(some, initial, &mut steps).is_no();
                 Verdict::No(evidence::of_sessions(operations, &some, &mut proves)).into()
             }
+        },
+    )
+}
+
+/// An order of the lines, if a short [`walk`] finds one.
+pub(crate) fn walked_order(history: &History, steps: u64) -> Option<Vec<u32>> {
+    of_all_parts(history, steps, |operations, initial, steps| {
+        walk::order(operations, initial, short(operations), steps)
+    })
+}
+
+/// The same by a short search, or by a walk with all the steps.
+pub(crate) fn short_order(history: &History, steps: u64) -> Option<Vec<u32>> {
+    of_all_parts(history, steps, |operations, initial, steps| {
+        steps.take(short(operations)).then_some(())?;
+        match find(operations, initial, &mut Steps::new(short(operations))) {
+            Found::Yes(order) => Some(order),
+            Found::No(_) => None,
+            Found::Unknown => walk::order(operations, initial, steps.left() / 2, steps),
         }
     })
 }
 
-/// An order of the lines, if a few short searches find one.
-pub(crate) fn short_order(history: &History, steps: u64) -> Option<Vec<u32>> {
+/// The steps of a short search.
+fn short(operations: &[Operation]) -> u64 {
+    SHORT_STEPS * (operations.len() as u64 + 10)
+}
+
+/// An order of the lines, if each part has one.
+fn of_all_parts(
+    history: &History,
+    steps: u64,
+    order: fn(&[Operation], &[ValueId], &mut Steps) -> Option<Vec<u32>>,
+) -> Option<Vec<u32>> {
     let decided = by_parts(
         history,
         &mut Steps::new(steps),
-        |operations, initial, steps| {
+        &|operations, initial, steps| {
             // A `no` ends the search. Its lines are never shown.
-            let order = by_short_searches(operations, initial, steps);
-            order.map_or(Verdict::No(Vec::new()).into(), Decided::by)
+            order(operations, initial, steps).map_or(Verdict::No(Vec::new()).into(), Decided::by)
         },
     );
     (decided.verdict == Verdict::Yes).then_some(decided.order)
-}
-
-/// A search that takes a wrong turn early can need very long to come back. So many short ones find more than a long one.
-fn by_short_searches(
-    operations: &[Operation],
-    initial: &[ValueId],
-    steps: &mut Steps,
-) -> Option<Vec<u32>> {
-    let each = SHORT_STEPS * (operations.len() as u64 + 10);
-    steps.take(each).then_some(())?;
-    match find(operations, initial, &mut Steps::new(each)) {
-        Found::Yes(order) => return Some(order),
-        Found::No(_) => return None,
-        Found::Unknown => {}
-    }
-    let graph = Graph::of(operations);
-    let spared = steps.left() - steps.left() / 4;
-    let mut seeds = (0..).take_while(|_| steps.take(each) && steps.left() > spared);
-    seeds.find_map(|seed| {
-        replay::search(
-            &graph,
-            &[],
-            initial,
-            Pace::Shuffled(seed),
-            &mut Steps::new(each),
-        )
-    })?
 }
 
 /// Judges each part alone. Their orders follow each other.
 fn by_parts(
     history: &History,
     steps: &mut Steps,
-    judge: fn(&[Operation], &[ValueId], &mut Steps) -> Decided,
+    judge: &dyn Fn(&[Operation], &[ValueId], &mut Steps) -> Decided,
 ) -> Decided {
     let mut order = Vec::new();
     let verdict = parts::judge(history, steps, |operations, initial, steps| {

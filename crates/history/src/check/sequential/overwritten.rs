@@ -3,12 +3,38 @@
 //! One pass finds it, and a proof with few operations. The general searches would find a long circle instead, and have no
 //! steps left to make it shorter.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use super::forced::{Following, Source, WORDS_MAX};
 use crate::check::graph::Graph;
 use crate::check::lists::Lists;
-use crate::{Operation, Steps, ValueId};
+use crate::{Action, Operation, Steps, ValueId};
+
+/// An operation that saw a value which nobody wrote. If that is the initial one, the result also has an earlier write of its
+/// session to the key. Unlike [`overwritten`], this costs the same however many sessions there are.
+pub(crate) fn never_written(
+    operations: &[Operation],
+    initial: &[ValueId],
+) -> Option<Vec<Operation>> {
+    let written = operations
+        .iter()
+        .filter_map(|one| Some((one.key, one.wrote()?)));
+    let mut written: Vec<_> = written.collect();
+    written.sort_unstable();
+    let mut own_writes = BTreeMap::new();
+    operations.iter().find_map(|one| {
+        if matches!(one.action, Action::Write(_)) && one.ends.is_some() {
+            own_writes.insert((one.session, one.key), one);
+        }
+        let seen = one
+            .saw()
+            .filter(|seen| written.binary_search(&(one.key, *seen)).is_err())?;
+        match seen == initial[one.key.0 as usize] {
+            true => Some(vec![**own_writes.get(&(one.session, one.key))?, *one]),
+            false => Some(vec![*one]),
+        }
+    })
+}
 
 /// Operations that no causal order explains: one saw a write, although another write to the key had happened after that one
 /// and before the operation. It only looks at operations that have no choice in what they saw.
@@ -78,14 +104,16 @@ mod tests {
 
     #[test]
     fn what_it_finds_is_not_causal_by_the_definition() {
-        let mut found = 0;
+        let mut found = [0; 2];
         try_all(30_000, |case, random| {
             let history = random_history(random, Sort::of(case, (1, 6)));
-            if overwritten(&history.operations, &history.initial).is_some() {
-                found += 1;
-                assert!(!is_causal(&history), "{history:?}");
+            for (pass, found) in [overwritten, never_written].iter().zip(&mut found) {
+                if pass(&history.operations, &history.initial).is_some() {
+                    *found += 1;
+                    assert!(!is_causal(&history), "{history:?}");
+                }
             }
         });
-        assert!(found > 20, "{found}");
+        assert!(found.iter().all(|found| *found > 20), "{found:?}");
     }
 }

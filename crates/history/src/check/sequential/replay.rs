@@ -6,7 +6,9 @@
 //! overwritten if nobody will write it again.
 
 use crate::check::graph::Graph;
-use crate::{Action, Operation, Steps, ValueId};
+use crate::check::mixed;
+use crate::check::sequential::cells::Cells;
+use crate::{Operation, Steps, ValueId};
 
 /// How many words the remembered states may take.
 const WORDS_MAX: usize = 32 << 20;
@@ -18,8 +20,6 @@ pub(super) enum Pace {
     Any,
     /// An operation takes effect between its invocation and its return.
     RealTime,
-    /// Like `Any`, but this number decides what is tried first, and not the times.
-    Shuffled(u64),
 }
 
 /// The lines in the order of a replay that explains all operations, if there is one; `None` if the budget is too small.
@@ -53,7 +53,7 @@ pub(super) fn search(
                 done: replay.done.len(),
                 ways: ways.len(),
             });
-            ways.extend(replay.ways(pace, steps));
+            ways.extend(replay.ways(steps));
         }
         // Goes back to the last state with something left to try.
         loop {
@@ -79,14 +79,6 @@ struct Branch {
     done: usize,
     /// Where its operations begin in the list of all that are left to try.
     ways: usize,
-}
-
-/// What a node saw, wrote, and must not have seen, as places in the list of keys and values.
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct Cells {
-    saw: Option<usize>,
-    wrote: Option<usize>,
-    shuns: Option<usize>,
 }
 
 struct Replay<'a> {
@@ -151,18 +143,7 @@ impl Due {
 impl<'a> Replay<'a> {
     fn of(graph: &'a Graph, edges: &[(usize, usize)], initial: &[ValueId]) -> Self {
         let nodes = graph.nodes.as_slice();
-        let mut all: Vec<(u32, ValueId)> = (0..).zip(initial.iter().copied()).collect();
-        for node in nodes {
-            match node.action {
-                Action::Write(value) | Action::Read(value) | Action::NoSwap(value) => {
-                    all.push((node.key.0, value));
-                }
-                Action::Swap(from, to) => all.extend([(node.key.0, from), (node.key.0, to)]),
-            }
-        }
-        all.sort_unstable();
-        all.dedup();
-        let cell = |key: u32, value| all.partition_point(|other| *other < (key, value));
+        let (cells, held, count) = Cells::of(nodes, initial);
         let sessions = nodes
             .iter()
             .map(|node| node.session.0 as usize + 1)
@@ -170,20 +151,17 @@ impl<'a> Replay<'a> {
             .unwrap_or(0);
         let mut replay = Replay {
             nodes,
-            cells: Vec::new(),
+            cells,
             sessions: vec![Vec::new(); sessions],
             at: vec![0; sessions],
             unknown: Vec::new(),
             before: vec![Vec::new(); nodes.len()],
             is_done: vec![false; nodes.len()],
             done: Vec::new(),
-            held: (0..)
-                .zip(initial)
-                .map(|(key, value)| cell(key, *value))
-                .collect(),
-            wanted: vec![0; all.len()],
-            written: vec![0; all.len()],
-            swapped: vec![0; all.len()],
+            held,
+            wanted: vec![0; count],
+            written: vec![0; count],
+            swapped: vec![0; count],
             shunned: vec![0; initial.len()],
             left: 0,
             due: Due::default(),
@@ -193,19 +171,6 @@ impl<'a> Replay<'a> {
             replay.before[*to].push(*from);
         }
         for (node, operation) in nodes.iter().enumerate() {
-            let key = operation.key.0;
-            let (saw, wrote, shuns) = match operation.action {
-                Action::Write(value) => (None, Some(value), None),
-                Action::Read(value) => (Some(value), None, None),
-                Action::Swap(from, to) => (Some(from), Some(to), None),
-                Action::NoSwap(value) => (None, None, Some(value)),
-            };
-            let cells = Cells {
-                saw: saw.map(|value| cell(key, value)),
-                wrote: wrote.map(|value| cell(key, value)),
-                shuns: shuns.map(|value| cell(key, value)),
-            };
-            replay.cells.push(cells);
             if operation.ends.is_some() {
                 replay.sessions[operation.session.0 as usize].push(node);
                 replay.left += 1;
@@ -286,7 +251,7 @@ impl<'a> Replay<'a> {
             steps.take(self.sessions.len() as u64);
             for session in 0..self.sessions.len() {
                 while let Some(node) = self.head(session)
-                    && (self.changes_nothing(node) || self.is_idle(node))
+                    && (self.cells[node].changes_nothing(self.held_by(node)) || self.is_idle(node))
                 {
                     self.carry_out(node);
                     changed = true;
@@ -316,18 +281,6 @@ impl<'a> Replay<'a> {
         self.held[self.nodes[node].key.0 as usize]
     }
 
-    /// Whether the current value explains what the operation saw.
-    fn is_possible(&self, node: usize) -> bool {
-        let (cells, held) = (self.cells[node], self.held_by(node));
-        cells.saw.is_none_or(|saw| saw == held) && cells.shuns != Some(held)
-    }
-
-    fn changes_nothing(&self, node: usize) -> bool {
-        let cells = self.cells[node];
-        self.is_possible(node)
-            && (cells.wrote.is_none() || cells.saw.is_some() && cells.wrote == cells.saw)
-    }
-
     /// Whether it is a write that nobody needs to see, over a value that nobody needs.
     fn is_idle(&self, node: usize) -> bool {
         let (cells, held) = (self.cells[node], self.held_by(node));
@@ -346,7 +299,7 @@ impl<'a> Replay<'a> {
     }
 
     /// The operations to try next, the likeliest last.
-    fn ways(&self, pace: Pace, steps: &mut Steps) -> impl Iterator<Item = u32> {
+    fn ways(&self, steps: &mut Steps) -> impl Iterator<Item = u32> {
         steps.take((self.sessions.len() + self.unknown.len()) as u64);
         // The next operation of each session, even if something else must come before it.
         let next = self.sessions.iter().zip(&self.at);
@@ -359,12 +312,10 @@ impl<'a> Replay<'a> {
             wrote.is_some_and(|wrote| awaited.binary_search(&wrote).is_ok())
         };
         let is_way = |node: &usize| {
-            self.cells[*node].wrote.is_some() && self.is_possible(*node) && !self.is_fatal(*node)
+            let cells = self.cells[*node];
+            cells.wrote.is_some() && cells.fits(self.held_by(*node)) && !self.is_fatal(*node)
         };
-        let rank = |node: usize| match pace {
-            Pace::Shuffled(seed) => mixed(mixed(seed ^ self.hash) ^ node as u64) as u32,
-            Pace::Any | Pace::RealTime => u32::MAX - self.nodes[node].begins,
-        };
+        let rank = |node: usize| u32::MAX - self.nodes[node].begins;
         let mut ways: Vec<(bool, bool, u32, usize)> = Vec::new();
         for node in heads
             .iter()
@@ -460,12 +411,4 @@ impl Remembered {
         let places = (0..length).map(move |step| (hash as usize).wrapping_add(step) & mask);
         places.take_while(|place| self.table[*place].is_some())
     }
-}
-
-/// Spreads a number over all bits, with the last step of SplitMix64.
-fn mixed(number: u64) -> u64 {
-    let mut z = number.wrapping_add(0x9e37_79b9_7f4a_7c15);
-    z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-    z ^ (z >> 31)
 }

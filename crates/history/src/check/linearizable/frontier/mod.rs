@@ -17,13 +17,16 @@
 //! If there are still too many, two approximations decide what they can. One keeps the likeliest
 //! configurations: if one of them survives, an order exists. The other merges them into configurations that
 //! can do more: if even these die, there is no order.
+//!
+//! Most configurations differ only in the operations of unknown outcome that they used. So a first sweep lets those take effect
+//! any number of times. That is cheap, and most violations show even then.
 
-use crate::check::linearizable::Judged;
 use crate::check::linearizable::frontier::configuration::{
     Configuration, Kinds, Seen, keep_likeliest, merge,
 };
 use crate::check::linearizable::frontier::trail::{Taken, Trail};
 use crate::check::linearizable::timeline::{OPEN, Timeline};
+use crate::check::linearizable::{Judged, within};
 use crate::{Action, Operation, Steps, ValueId};
 
 mod configuration;
@@ -49,6 +52,13 @@ pub(super) fn judge_from(
 ) -> Judged {
     let sweep =
         |width: usize, surplus: Surplus| Sweep::of(operations, timeline, initial, width, surplus);
+    if operations.iter().any(|one| one.ends.is_none()) {
+        let mut reusing = sweep(width * MERGED, Surplus::Merge);
+        reusing.reuses = true;
+        if let Swept::Died(place) = within(steps.left() / 8, steps, |steps| reusing.run(steps)) {
+            return Judged::No(place);
+        }
+    }
     let mut approximations = [
         sweep(width, Surplus::Drop),
         sweep(width * MERGED, Surplus::Merge),
@@ -62,10 +72,9 @@ pub(super) fn judge_from(
                 Surplus::Drop => share,
                 Surplus::Merge => share / 4,
             };
-            let given = given.min(steps.left());
-            let mut own = Steps::new(given);
-            let swept = approximation.run(&mut own);
-            steps.take(given - own.left());
+            let swept = within(given.min(steps.left()), steps, |steps| {
+                approximation.run(steps)
+            });
             let is_exact = !approximation.at.is_approximate;
             match swept {
                 Swept::Survived if is_exact || approximation.surplus == Surplus::Drop => {
@@ -164,6 +173,8 @@ struct Sweep<'a> {
     /// By value, the classes of swaps that write it.
     swaps_to: Vec<Vec<usize>>,
     surplus: Surplus,
+    /// Whether an operation of unknown outcome may take effect any number of times.
+    reuses: bool,
     /// How many configurations are kept.
     width: usize,
     /// How many are kept up to `wide_upto`, because the sweep did not get past that place with fewer.
@@ -231,6 +242,7 @@ impl<'a> Sweep<'a> {
             swaps_from: vec![Vec::new(); values.len()],
             swaps_to: vec![Vec::new(); values.len()],
             surplus,
+            reuses: false,
             width,
             wide: width,
             wide_upto: 0,
@@ -572,7 +584,9 @@ impl<'a> Sweep<'a> {
                 })
             }
             Step::Unknown(place) => {
-                to.use_one(place);
+                if !self.reuses {
+                    to.use_one(place);
+                }
                 to.trail.push(Taken::Unknown(place), now);
                 Some(self.classes[place].does())
             }
