@@ -2,6 +2,7 @@
 //!
 //! Each file measures one group of rows. For a new group, add a file, and its function to `GROUPS`.
 
+mod command;
 mod core;
 mod explore;
 mod histories;
