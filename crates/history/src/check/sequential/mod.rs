@@ -4,6 +4,8 @@
 //! This problem is NP-hard. So first [`forced`] finds all pairs of operations whose order is certain. If they form a
 //! circle, no order exists. Then [`replay`] replays the sessions side by side. It respects these pairs and a budget.
 //!
+//! Before all that, a [`guess`] or a [`walk`] often finds an order at little cost.
+//!
 //! The same search can also respect real time. Then it decides what is linearizable, if the clock is too
 //! coarse for simpler methods.
 
@@ -33,6 +35,9 @@ mod walk;
 /// How many steps a short search has for each operation.
 const SHORT_STEPS: u64 = 200;
 
+/// Judges the operations of a part, with the initial values of its keys.
+type OfPart<'a, T> = dyn Fn(&[Operation], &[ValueId], &mut Steps) -> T + 'a;
+
 /// Judges all operations.
 pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
     let operations = &history.operations;
@@ -57,14 +62,14 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
 
 /// An order of the lines, if a short [`walk`] finds one.
 pub(crate) fn walked_order(history: &History, steps: u64) -> Option<Vec<u32>> {
-    of_all_parts(history, steps, |operations, initial, steps| {
+    of_all_parts(history, steps, &|operations, initial, steps| {
         walk::order(operations, initial, short(operations), steps)
     })
 }
 
 /// The same by a short search, or by a walk with all the steps.
 pub(crate) fn short_order(history: &History, steps: u64) -> Option<Vec<u32>> {
-    of_all_parts(history, steps, |operations, initial, steps| {
+    of_all_parts(history, steps, &|operations, initial, steps| {
         steps.take(short(operations)).then_some(())?;
         match find(operations, initial, &mut Steps::new(short(operations))) {
             Found::Yes(order) => Some(order),
@@ -83,7 +88,7 @@ fn short(operations: &[Operation]) -> u64 {
 fn of_all_parts(
     history: &History,
     steps: u64,
-    order: fn(&[Operation], &[ValueId], &mut Steps) -> Option<Vec<u32>>,
+    order: &OfPart<'_, Option<Vec<u32>>>,
 ) -> Option<Vec<u32>> {
     let decided = by_parts(
         history,
@@ -97,11 +102,7 @@ fn of_all_parts(
 }
 
 /// Judges each part alone. Their orders follow each other.
-fn by_parts(
-    history: &History,
-    steps: &mut Steps,
-    judge: &dyn Fn(&[Operation], &[ValueId], &mut Steps) -> Decided,
-) -> Decided {
+fn by_parts(history: &History, steps: &mut Steps, judge: &OfPart<'_, Decided>) -> Decided {
     let mut order = Vec::new();
     let verdict = parts::judge(history, steps, |operations, initial, steps| {
         let decided = judge(operations, initial, steps);
