@@ -120,9 +120,12 @@ for (const story of ['double-transfer', 'lag-budget', 'exercise-quorums', 'doubl
           await figure.getByRole('button', { name: 'Play' }).click();
           await expect(paused).toBeVisible();
         }
-        const [room, needed] = [(await frame.boundingBox()).height, await figure.locator('.app').evaluate(heightAtRest)];
-        expect(needed, `${story} at ${width}, frame ${place}`).toBeLessThanOrEqual(room);
-        expect(room - needed, `${story} at ${width}, frame ${place}`).toBeLessThan(130);
+        // The words at the broken promise, and the fix beside them, come after the knobs.
+        await expect(async () => {
+          const [room, needed] = [(await frame.boundingBox()).height, await figure.locator('.app').evaluate(heightAtRest)];
+          expect(needed, `${story} at ${width}, frame ${place}`).toBeLessThanOrEqual(room);
+          expect(room - needed, `${story} at ${width}, frame ${place}`).toBeLessThan(130);
+        }).toPass({ timeout: 30_000 });
       }
     }
     await host.close();
