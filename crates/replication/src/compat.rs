@@ -31,14 +31,18 @@ pub(crate) mod engine_backups {
 
 pub(crate) mod explore {
     pub use crate::explore::FaultBounds as Faults;
-    use crate::explore::{Progress, Search};
 
     /// Calls the work with each number below the first one. A search no longer uses it.
     pub type Threads = fn(usize, &(dyn Fn(usize) + Sync));
 
-    impl Search {
-        /// The same as [`Search::advance`]. A search uses one thread, because more were hardly faster.
-        pub fn advance_on(&mut self, _cores: usize, _threads: Threads, states: u32) -> Progress {
+    impl crate::explore::Search {
+        /// The same as [`advance`](Self::advance). A search uses one thread, because more were hardly faster.
+        pub fn advance_on(
+            &mut self,
+            _cores: usize,
+            _threads: Threads,
+            states: u32,
+        ) -> crate::explore::Progress {
             self.advance(states)
         }
     }

@@ -12,7 +12,7 @@ use crate::project::Project;
 
 /// The folders and files whose texts are checked. In Rust, these are the texts between quotation marks, and in JSON
 /// all values.
-const READ: [&str; 14] = [
+const READ: [&str; 15] = [
     "crates/cli/src",
     "crates/controls/src",
     "crates/exports/src",

@@ -167,7 +167,7 @@ test('a menu that was opened before the later parts came stays open', { tag: '@o
 });
 
 test('a menu waits for the code of failovers, even if its own part came first', { tag: '@once' }, async ({ page }) => {
-  const deliverRest = await deliverFirst(page, await openWithoutCode(page), '**/split_rest.wasm');
+  const deliverRest = await deliverFirst(page, await openWithoutCode(page), /split_rest\.wasm/);
   await expect(page.locator('.still')).toHaveCount(0);
   await page.getByRole('button', { name: 'Pause' }).click();
   await page.getByRole('slider', { name: 'Moment of the run' }).fill('500');

@@ -156,7 +156,7 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
         let (mut events, mut moves) = (Vec::new(), Vec::new());
         for event in codes.into_iter().map(Event::of) {
             let its = as_move(event);
-            debug_assert!(its.is_some(), "the run lacks a message");
+            debug_assert!(its.is_some(), "the run does not have this message");
             // Several choices of a step may lead to the same replica.
             if let Some(its) = its.filter(|its| !moves.contains(its)) {
                 events.push(event);
