@@ -100,7 +100,7 @@ impl<E> Queue<E> {
     }
 
     /// Puts an event in.
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn push(&mut self, at: SimTime, event: E) {
         let turn = self.turn(at);
         self.push_in(turn, event);
@@ -113,7 +113,7 @@ impl<E> Queue<E> {
     }
 
     /// Puts an event in its place, which must not have passed.
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(crate) fn push_in(&mut self, turn: Turn, event: E) {
         *self.slot_for(turn) = Some(event);
     }
@@ -134,7 +134,7 @@ impl<E> Queue<E> {
     }
 
     /// Takes the next event out.
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn pop(&mut self) -> Option<(SimTime, E)> {
         let Reverse(key) = self.heap.pop()?;
         self.free.push(key.slot() as u32);

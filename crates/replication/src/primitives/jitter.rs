@@ -41,7 +41,7 @@ const CACHED_SPELLS: usize = 128;
 
 impl Rng {
     /// The weather at a place, where each spell lasts `changes_us`.
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn weather(&mut self, place: DrawAddress, at: SimTime, changes_us: u64) -> f64 {
         let number = (at.0 / changes_us) as u32;
         let [from, to] = self.spell(place.numbered(number));
@@ -52,7 +52,7 @@ impl Rng {
     }
 
     /// How long something with this delay takes in the weather at a place, in microseconds.
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn delay_us(
         &mut self,
         delay: &Delay,

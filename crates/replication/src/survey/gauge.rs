@@ -289,7 +289,7 @@ impl Gauge {
     }
 
     /// Takes one record, or several that belong together.
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn take(&mut self, what: &[Record]) {
         let record = &what[0];
         if let Some(counters) = &mut self.counters

@@ -41,9 +41,9 @@ pub enum Until {
 /// The limits are today's sizes with a little room. If one has to rise, `docs/adr/0004-the-size-of-the-page.md` says why.
 pub const BUDGET: [(Until, &str, usize); 4] = [
     (Until::Seen, "until it is seen", 17_800),
-    (Until::Played, "until it can be played", 345_500),
-    (Until::Whole, "the whole page", 1_075_000),
-    (Until::Asked, "with what is asked for", 2_080_000),
+    (Until::Played, "until it can be played", 344_000),
+    (Until::Whole, "the whole page", 1_085_000),
+    (Until::Asked, "with what is asked for", 2_245_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.

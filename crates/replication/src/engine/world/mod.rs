@@ -397,7 +397,7 @@ impl<R: Replica> World<R> {
     }
 
     /// When the system comes to rest, if nothing happens by then.
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn rests_at(&self) -> Option<SimTime> {
         let is_over = self.queue.is_empty();
         let at = self.rest.due(self.now, is_over)?;
@@ -545,7 +545,7 @@ struct Step<'a, R: Replica, S: Sink + ?Sized> {
 }
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn happen(&mut self, what: What<R>) {
         if self.is_paused_for(&what) {
             return self.hold_back(what);
@@ -625,7 +625,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         self.world.scratch.0 = effects;
     }
 
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn perform(&mut self, node: NodeId, effect: Effect<R>, details: &[DetailKind]) {
         match effect {
             Effect::Send(to, message) => self.send_when_ready(node, to, message),
@@ -718,7 +718,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         self.world.queue.push(at, Event { cause, what });
     }
 
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn record(&mut self, kind: Kind) -> Seq {
         let seq = Seq(self.world.records);
         self.world.records += 1;

@@ -54,7 +54,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         world.queue.push(leaves, Event { cause, what });
     }
 
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(super) fn send_to_peer(&mut self, from: NodeId, to: NodeId, era: u32, message: R::Message) {
         let (kind, topic, carries) = (message.kind(), message.topic(), message.carries());
         let packet = Packet::Peer { from, era, message };
@@ -107,7 +107,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         self.await_end(flight, packet.clone());
     }
 
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn await_end(&mut self, flight: Flight, packet: Packet<R::Message>) {
         let Flight { way, ends, .. } = flight;
         let (cause, queue) = (Some(flight.sent), &mut self.world.queue);
@@ -123,7 +123,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
     }
 
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn put_on_the_wire(
         &mut self,
         from: Place,
@@ -190,7 +190,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// Draws what happens to this message alone: whether it is lost, duplicated or reordered.
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn luck(&mut self, message: MessageKind, from: Place, to: Place, topic: Topic) -> Draw {
         let network = &self.world.settings.network;
         let is_sure =
@@ -204,7 +204,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// How long a message takes between two places that are next to each other, in microseconds.
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(super) fn way_us(
         &mut self,
         from: Place,
@@ -224,7 +224,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// What distance and slow links add to a message's delay, in microseconds.
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(super) fn far_us(
         &mut self,
         from: Place,
@@ -254,7 +254,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         far_us
     }
 
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(super) fn deliver(&mut self, mut to: Place, packet: Packet<R::Message>) {
         if let (Place::Client(_), Packet::Peer { .. }) = (to, &packet) {
             to = self.world.proxy_of_clients().unwrap_or(to);

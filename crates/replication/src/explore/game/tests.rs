@@ -142,8 +142,8 @@ fn with_crashes_an_election_needs_one() {
 #[test]
 fn a_search_at_its_limit_says_what_it_knows() {
     let large = level("puzzle-overlap").with_all([
-        ("/protocol/nodes", json!(9)),
-        ("/protocol/w", json!(9)),
+        ("/protocol/nodes", json!(12)),
+        ("/protocol/w", json!(12)),
         ("/clients/0/does/1", json!({ "write": { "balance": 1 } })),
     ]);
     let game = thought_through(&large.unwrap());

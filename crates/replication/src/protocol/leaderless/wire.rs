@@ -113,7 +113,7 @@ impl Message for Envelope {
         }
     }
 
-    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn carries(&self) -> Carries {
         let of = |about: &About| Carries {
             op: Some(about.op),

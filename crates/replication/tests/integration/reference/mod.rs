@@ -155,7 +155,7 @@ fn outside(form: &FieldForm) -> Vec<Json> {
         FieldForm::Whole(least, most) => vec![
             json!(least - 1.0),
             json!(most + 1.0),
-            json!(least + 0.5),
+            json!(least.max(-1.0) + 0.5),
             json!("1"),
         ],
         FieldForm::Number(least, most) => {
