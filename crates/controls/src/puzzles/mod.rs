@@ -182,7 +182,7 @@ impl Session {
             (Some(_), Outlook::Stopped { .. }, _) => game.sentence(),
             (Some(_), ..) => "The search is still looking…".to_owned(),
             _ if self.is_kept() => {
-                let line = "Undo, or start again. Some puzzles can’t be done in any way.";
+                let line = "Undo, or start again. Some puzzles can’t be done.";
                 return ("That did not work.".to_owned(), line.to_owned());
             }
             _ => self.story.clone(),

@@ -30,7 +30,7 @@ const PASSING_MAX: usize = 3;
 pub struct Board {
     /// The stage.
     pub stage: Stage,
-    /// The lines on which buttons lie, where the stage has no wire yet.
+    /// The lines from people to the replicas that they can ask.
     pub guides: Vec<Shape>,
     /// The buttons, and then the messages that wait.
     pub pieces: Vec<Piece>,
@@ -267,8 +267,8 @@ impl Button {
             true => verb,
             false => format!("{verb} {at} {}", names.join(", ")),
         };
-        let places = match &guide {
-            Some(curve) => room::along(&curve.between(0.55, 1.0)),
+        let places = match asked().next().and_then(|it| stage.layout.body(it)) {
+            Some(copy) => room::under(copy),
             None if seat.buttons.h > 0.0 => room::near(seat.buttons.centre()),
             None => room::around(seat.body),
         };

@@ -100,6 +100,15 @@ pub fn around(body: Rect) -> Vec<Point> {
         .concat()
 }
 
+/// Places below and above a replica, where nobody takes a button for that of its neighbour. Then those around it.
+pub fn under(body: Rect) -> Vec<Point> {
+    let at = |by: f64| {
+        body.centre()
+            .moved(0.0, by.signum() * 0.5 * body.h + by * FINGER)
+    };
+    [[0.5, 1.0, -0.5, -1.5].map(at).to_vec(), around(body)].concat()
+}
+
 /// A place, and then those around it.
 pub fn near(at: Point) -> Vec<Point> {
     [vec![at], around(Rect::around(at, 0.0, 0.0))].concat()

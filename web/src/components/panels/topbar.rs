@@ -88,7 +88,6 @@ pub fn Ways(props: &AppProps) -> Html {
             <div class="listed">
                 { playground }
                 <a class="tab learn" href="learn.html">{ "Learn" }</a>
-                <a class="tab" href={format!("#{}", LEVELS[0])} aria-current={is_puzzle.then_some("page")}>{ "Puzzles" }</a>
                 <a class="tab" href="#everyone-reads-and-writes?often=designs">{ "Compare designs" }</a>
                 <a class="tab" href="#write" aria-current={(Page::asked() == Some(Page::Write)).then_some("page")}>{ "Write your own" }</a>
                 <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ "Share" }</button>
@@ -99,6 +98,7 @@ pub fn Ways(props: &AppProps) -> Html {
                     if !app.is_choosing() && !is_puzzle {
                         <button type="button" class="to-lecture" onclick={app.does(AppContext::toggle_lecture)}>{ "Lecture" }</button>
                     }
+                    <a href={format!("#{}", LEVELS[0])} aria-current={is_puzzle.then_some("page")}>{ "Puzzles" }</a>
                     <a href="#practice">{ "Practice" }</a>
                     <a href="#history">{ "Judge a history" }</a>
                     <a href="#glossary">{ "Words" }</a>

@@ -123,8 +123,9 @@ pub fn shared(address: &Address, site: &str, title: &str, below: Below) -> Share
 /// The address of a picture that can stand for the figure. The page that is one file has none beside it.
 fn poster(address: &Address, site: &str, folder: &str) -> Option<String> {
     let is_as_told = address.changes.is_empty() && address.beside.is_none();
+    let has_own = |name: &str| !name.is_empty() && !name.starts_with("puzzle-");
     let name = match &address.story {
-        StorySource::Named(name) if is_as_told && !name.is_empty() => encoded(name),
+        StorySource::Named(name) if is_as_told && has_own(name) => encoded(name),
         // That one shows no outcome, so it can't contradict the run.
         _ => "playground".to_owned(),
     };
@@ -198,6 +199,9 @@ mod tests {
         let picture = "<img src=\"https://example.org/pictures/posters/split-brain.svg\"";
         assert!(frame("https://example.org/").contains(picture));
         assert!(!frame("https://example.org/replicascope.html").contains("<img"));
+        let puzzle = Address::read("puzzle-own-write").unwrap();
+        let shared = shared(&puzzle, "https://example.org/", "A", Below::default());
+        assert!(shared.frame.contains("posters/playground.svg"));
     }
 
     #[test]
