@@ -2,10 +2,8 @@
 
 mod any_bytes;
 mod applications;
-mod claims;
 mod corners;
 mod corrections;
-mod coverage;
 mod cures;
 mod documentation;
 mod exercises;
@@ -13,14 +11,13 @@ mod fixes;
 mod idempotency;
 mod incidents;
 mod interactions;
-mod lag;
 mod mechanisms;
 mod pins;
 mod presets_page;
-mod quorum_staleness;
 mod reference;
 mod regressions;
 mod reported;
+mod statistics;
 mod targets;
 mod time_travel;
 mod variants;

@@ -100,7 +100,7 @@ fn errors() {
         )
         .unwrap();
     }
-    expect_file!["../golden/errors.txt"].assert_eq(&all);
+    expect_file!["refusals.txt"].assert_eq(&all);
 }
 
 #[test]

@@ -97,8 +97,10 @@ fn latencies() -> Asked {
 }
 
 fn double_transfer() -> Scenario {
-    Scenario::from_bytes(include_bytes!("../../../../scenarios/double-transfer.json"))
-        .expect("valid")
+    Scenario::from_bytes(include_bytes!(
+        "../../../../../scenarios/double-transfer.json"
+    ))
+    .expect("valid")
 }
 
 #[test]

@@ -3,7 +3,7 @@
 //! "Probabilistically bounded staleness for practical partial quorums" (VLDB 2012), for one write and one
 //! read.
 
-#[path = "../../examples/survey/monte_carlo.rs"]
+#[path = "../../../examples/survey/monte_carlo.rs"]
 mod monte_carlo;
 
 use std::sync::Arc;
