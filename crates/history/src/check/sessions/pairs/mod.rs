@@ -7,6 +7,8 @@
 //! Most pairs are settled by what is known about their places ([`Versions`]). The others become edges of a graph. If that has a
 //! circle, no order keeps the guarantee.
 
+use std::ops::Range;
+
 use crate::check::sessions::circles::Graph;
 use crate::check::sessions::spans::{Choice, Versions};
 use crate::check::sessions::{Guarantee, fewest};
@@ -117,6 +119,10 @@ struct Judge<'a> {
     guarantee: Guarantee,
     /// Sorted by session, key and time.
     known: Vec<Known>,
+    /// Where in that list each session and key are.
+    ranges: Vec<((SessionId, KeyId), Range<usize>)>,
+    /// The times in that list. A search among them reads far less memory.
+    since: Vec<(u32, u32)>,
     graph: Graph,
     /// The operations that require an edge. The edge has their place in this list.
     reasons: Vec<[usize; 3]>,
@@ -125,10 +131,19 @@ struct Judge<'a> {
 
 impl<'a> Judge<'a> {
     fn of(versions: &'a Versions<'a>, guarantee: Guarantee) -> Self {
+        let known = known(versions, guarantee.is_of_own());
+        let of = |it: &Known| (it.session, it.key);
+        let mut end = 0;
+        let ranges = known.chunk_by(|one, next| of(one) == of(next)).map(|same| {
+            end += same.len();
+            (of(&same[0]), end - same.len()..end)
+        });
         Judge {
             versions,
             guarantee,
-            known: known(versions, guarantee.is_of_own()),
+            ranges: ranges.collect(),
+            since: Vec::from_iter(known.iter().map(|it| (it.since.0, it.since.1 as u32))),
+            known,
             graph: Graph::new(versions.spans.len()),
             reasons: Vec::new(),
             unbroken: Unbroken::default(),
@@ -225,11 +240,13 @@ impl<'a> Judge<'a> {
     /// What the session of an operation knew of a key when it began that operation.
     fn known_before(&self, place: usize, key: KeyId) -> Option<usize> {
         let one = &self.versions.operations[place];
-        let now = (one.session, key, (one.begins, place));
-        let known = &self.known;
-        let upto = known.partition_point(|known| (known.session, known.key, known.since) < now);
-        let is_it = |last: &usize| (known[*last].session, known[*last].key) == (one.session, key);
-        upto.checked_sub(1).filter(is_it)
+        let found = self
+            .ranges
+            .binary_search_by_key(&(one.session, key), |it| it.0);
+        let range = &self.ranges[found.ok()?].1;
+        let now = (one.begins, place as u32);
+        let before = self.since[range.clone()].partition_point(|since| *since < now);
+        Some(range.start + before.checked_sub(1)?)
     }
 
     fn ask(&mut self, pair: Pair, steps: &mut Steps) -> Result<Pairs, Vec<usize>> {
