@@ -2,6 +2,7 @@
 
 use replication::explore::game::{Game, Outlook};
 use replication::scenario::Scenario;
+use scene::board::finding;
 
 /// Its best score, or why it can't be done, as a sentence.
 ///
@@ -11,7 +12,7 @@ pub fn check(scenario: &Scenario) -> Result<String, String> {
     let mut game = Game::new(scenario).map_err(|why| format!("/puzzle: {why}"))?;
     while game.look_ahead(1_000) {}
     match game.best() {
-        Outlook::Wins { .. } | Outlook::Never { .. } => Ok(game.sentence()),
-        _ => Err(format!("/puzzle is too large. {}", game.sentence())),
+        Outlook::Wins { .. } | Outlook::Never { .. } => Ok(finding(&game)),
+        _ => Err(format!("/puzzle is too large. {}", finding(&game))),
     }
 }

@@ -1,6 +1,7 @@
 //! The operations of a proof as bars over time. Places are in percent of the width, so a drawing fits a phone too.
 
 use history::{Action, History, Operation};
+use scene::picture::tone::Hue;
 use serde::{Deserialize, Serialize};
 
 /// The width that a small phone has for a drawing, in pixels.
@@ -12,8 +13,6 @@ const GAP: f64 = 8.0;
 /// How many characters the name of a session and the words of a bar have at most.
 const NAME_CHARS: usize = 16;
 const WORDS_CHARS: usize = 42;
-/// How many colours there are for values.
-const HUES: usize = 8;
 /// The least room for each numbered point of an order, in pixels.
 const POINT: f64 = 26.0;
 
@@ -242,7 +241,7 @@ fn bars(history: &History, proof: &[u32]) -> Vec<(usize, JudgedOperation)> {
             to: at(to),
             is_open: bar.to.is_none(),
             writes,
-            hue: hue % HUES,
+            hue: hue % Hue::COUNT as usize,
             words: bar.words,
             has_words_at_end: from + to > columns,
         };

@@ -6,7 +6,7 @@ mod tests;
 
 use replication::explore::game::{Game, Move, Outlook};
 use replication::scenario::Scenario;
-use scene::board::{Board, board};
+use scene::board::{Board, board, finding};
 use serde_json::json;
 
 use crate::links::address::{Address, Position, StorySource};
@@ -43,6 +43,8 @@ pub struct Session {
     has_moved: bool,
     /// The board after each move, as far as it was drawn.
     boards: Vec<Board>,
+    /// The address of the game that is won, once it is known.
+    solution: Option<String>,
 }
 
 impl Session {
@@ -59,6 +61,7 @@ impl Session {
             is_helped: false,
             has_moved: false,
             boards: Vec::new(),
+            solution: None,
         })
     }
 
@@ -90,6 +93,7 @@ impl Session {
     fn go_back_to(&mut self, kept: usize) {
         self.game.go_back_to(kept);
         self.boards.truncate(kept + 1);
+        self.solution = None;
         self.asked = None;
         // Nothing is sent again.
         if let Some(board) = self.boards.get_mut(kept) {
@@ -118,9 +122,18 @@ impl Session {
         }
     }
 
-    /// Lets the search explore up to `states` more states. Returns whether it has more to do.
-    pub fn think(&mut self, states: u32) -> bool {
-        self.game.look_ahead(states)
+    /// Whether [`Session::think`] has work.
+    pub fn is_thinking(&self) -> bool {
+        let lacks_address = self.game.position().is_won && self.solution.is_none();
+        lacks_address || [self.game.best(), self.game.outlook()].contains(&Outlook::Open)
+    }
+
+    /// Does what no move has to wait for: the search explores up to `states` more states, and a solution gets its address.
+    pub fn think(&mut self, states: u32) {
+        self.game.look_ahead(states);
+        if self.solution.is_none() {
+            self.solution = self.game.solution().map(|run| self.address_of(run));
+        }
     }
 
     /// What the hint points at, if one was asked for and is known.
@@ -169,7 +182,7 @@ impl Session {
             return (format!("Solved in {}{score}", moves(played)), why.clone());
         }
         if self.mark().is_some() {
-            let why = format!("{why} {}", game.sentence());
+            let why = format!("{why} {}", finding(game));
             return ("Right: it can’t be done.".to_owned(), why.trim().to_owned());
         }
         let line = match (self.asked, game.best(), self.pointed()) {
@@ -179,7 +192,7 @@ impl Session {
             (_, _, Some(Pointed::Move(_))) => "Next, tap what is marked in yellow.".to_owned(),
             (_, _, Some(Pointed::Undo)) => "There is no way from here. Undo a move.".to_owned(),
             (_, _, Some(Pointed::Claim)) => "Perhaps it can’t be done.".to_owned(),
-            (Some(_), Outlook::Stopped { .. }, _) => game.sentence(),
+            (Some(_), Outlook::Stopped { .. }, _) => finding(game),
             (Some(_), ..) => "The search is still looking…".to_owned(),
             _ if self.is_kept() => {
                 let line = "Undo, or start again. Some puzzles can’t be done.";
@@ -225,14 +238,18 @@ impl Session {
     }
 
     /// The address of the moves so far as an ordinary run, if they break the promise.
-    pub fn solution(&mut self) -> Option<Address> {
-        let run = self.game.solution()?;
-        let story = json!(self.game.puzzle().why);
-        Some(Address {
-            story: StorySource::Text(run.with("/story", story).ok()?.document.to_string()),
+    pub fn solution(&self) -> Option<&str> {
+        self.solution.as_deref()
+    }
+
+    fn address_of(&self, run: Scenario) -> String {
+        let told = run.with("/story", json!(self.game.puzzle().why));
+        let address = Address {
+            story: StorySource::Text(told.unwrap_or(run).document.to_string()),
             at: Some(Position::Broken),
             ..Address::default()
-        })
+        };
+        address.to_string()
     }
 }
 

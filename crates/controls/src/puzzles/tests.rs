@@ -3,7 +3,7 @@ use replication::scenario::Scenario;
 
 use super::levels::{LEVELS, Mark, mark_of, with_mark};
 use super::{Pointed, Session};
-use crate::links::address::{self, StorySource};
+use crate::links::address::{self, Address, StorySource};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../puzzles");
 /// The stage of a desktop, a phone and a figure.
@@ -17,7 +17,9 @@ fn session(name: &str) -> Session {
 }
 
 fn think(session: &mut Session) {
-    while session.think(1_000) {}
+    while session.is_thinking() {
+        session.think(1_000);
+    }
 }
 
 /// Makes the move whose piece has these words.
@@ -75,7 +77,7 @@ fn the_shortest_solution_gets_a_star_and_opens_as_a_run() {
     tap(&mut session, "Alice: Write $40");
     tap(&mut session, "Read from Follower");
     assert_eq!(session.mark(), Some(Mark::Star));
-    let address = session.solution().unwrap();
+    let address = Address::read(session.solution().unwrap()).unwrap();
     let StorySource::Text(text) = &address.story else {
         panic!("{address:?}");
     };

@@ -6,6 +6,7 @@ use replication::explore::{Bounds, FinalValue, Outcomes, Possible, ReadResult};
 use replication::primitives::time::SimTime;
 use replication::promise::SearchRequest::{Read, Write};
 use replication::scenario::{Does, Scenario};
+use scene::picture::tone::Hue;
 use serde::{Deserialize, Serialize};
 
 use super::explore::{BYTES, SLICE, with_requests};
@@ -14,8 +15,6 @@ use super::explore::{BYTES, SLICE, with_requests};
 const STATES: u32 = 1_000_000;
 /// The most steps of a scenario whose own clients are searched.
 const STEPS: usize = 12;
-/// How many colours values have.
-const COLOURS: usize = 8;
 
 /// What is known so far.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -185,7 +184,7 @@ fn table<'a, T>(
             values.push(text.clone());
             values.len() - 1
         });
-        let colour = (place % COLOURS) as u8;
+        let colour = (place as u32 % Hue::COUNT) as u8;
         Chip { text, colour }
     };
     let rows = results.iter().map(|it| Row {

@@ -4,8 +4,8 @@ use text::number::grouped;
 use text::phrase::listed;
 
 use super::draws::has_one_seed;
-use super::game::Outlook;
-use super::{Answer, Bounds, FaultBounds, Found, Limit, Outcomes, Progress};
+use super::game::{Outlook, Shown};
+use super::{Answer, Bounds, FaultBounds, Found, Got, Limit, Outcomes, Progress, ReadResult};
 use crate::scenario::{ClientOperation, Does, Scenario};
 
 /// The answer in one or two sentences. `harm` is what a monitor says about the run that was found.
@@ -57,6 +57,29 @@ pub fn of_outlook(outlook: Outlook, is_tested: bool) -> String {
             counted(moves.into(), "move")
         ),
     }
+}
+
+/// That reads can return nothing else, as a further sentence. Empty if there are no results.
+pub fn of_only_results(results: &[Vec<ReadResult>], level: &Scenario, shown: Shown<'_>) -> String {
+    let Some(first) = results.first() else {
+        return String::new();
+    };
+    let name = |read: &ReadResult| &level.clients[usize::from(read.op.client.0)].name;
+    let mut readers: Vec<_> = first.iter().map(name).collect();
+    readers.dedup();
+    let value = |read: &ReadResult| {
+        let Got::Values(values) = &read.got else {
+            return read.text(&level.names);
+        };
+        let values: Vec<_> = values.iter().map(|it| shown(read.key, *it)).collect();
+        values.join(" | ")
+    };
+    let result = |reads: &Vec<ReadResult>| match &reads[..] {
+        [only] => value(only),
+        all => format!("({})", Vec::from_iter(all.iter().map(value)).join(", ")),
+    };
+    let results = Vec::from_iter(results.iter().map(result)).join(" or ");
+    format!(" {} can only read {results}.", listed(&readers))
 }
 
 /// Whether a list of results is complete. If it `is_full`, a result was left out.

@@ -4,7 +4,7 @@
 
 mod room;
 
-use replication::explore::game::{Move, Position};
+use replication::explore::game::{Game, Move, Position};
 use replication::primitives::ids::{ClientId, NodeId, Place};
 use replication::promise::PromiseId;
 use replication::scenario::{ClientOperation, Does, NodeList};
@@ -124,6 +124,13 @@ pub fn board(
         guides,
         pieces,
     }
+}
+
+/// What the search knows of a puzzle, with values as the board shows them.
+pub fn finding(game: &Game) -> String {
+    let (run, index) = (game.position_after(0).run.as_ref(), SceneIndex::new());
+    let start = Moment::of(run, &index);
+    game.sentence(&|key, value| start.shown(key, value))
 }
 
 /// A message, at the size of a board.

@@ -8,6 +8,8 @@ use crate::stage::Stage;
 
 /// The least width and height of what is tapped.
 pub const FINGER: f64 = 44.0;
+/// The room between a piece and the sides of the stage.
+const MARGIN: f64 = 6.0;
 
 /// How much worse it is to cover a piece than to cover the stage, and how many covered pixels are as bad as a place that
 /// is one further down the list.
@@ -26,7 +28,7 @@ impl Room {
         let shapes = stage.actors().flat_map(|actor| &actor.shapes);
         let shapes = shapes.chain(&stage.signs).filter_map(Shape::bounds);
         Room {
-            stage: Rect::new(0.0, 0.0, stage.width, stage.height),
+            stage: Rect::new(0.0, 0.0, stage.width, stage.height).inset(MARGIN, 0.0),
             drawn: stage.actors().map(|it| it.rect).chain(shapes).collect(),
             pieces: Vec::new(),
         }

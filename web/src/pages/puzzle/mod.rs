@@ -165,16 +165,17 @@ fn keep(level: Option<usize>, mark: Option<Mark>) -> String {
 fn use_search(session: &Rc<RefCell<Session>>, redraw: UseForceUpdateHandle) {
     let session = session.clone();
     use_effect(move || {
-        let is_open = session.borrow_mut().think(0);
-        let thinking = is_open.then(|| {
+        let is_thinking = session.borrow().is_thinking();
+        let thinking = is_thinking.then(|| {
             Interval::new(0, move || {
-                let (until, mut is_open) = (platform::now_ms() + THINK_MS, true);
-                while is_open && platform::now_ms() < until {
-                    is_open = session.borrow_mut().think(THINK_STATES);
+                let until = platform::now_ms() + THINK_MS;
+                while session.borrow().is_thinking() {
+                    if platform::now_ms() > until {
+                        return;
+                    }
+                    session.borrow_mut().think(THINK_STATES);
                 }
-                if !is_open {
-                    redraw.force_update();
-                }
+                redraw.force_update();
             })
         });
         move || drop(thinking)

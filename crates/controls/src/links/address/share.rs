@@ -19,7 +19,7 @@ pub struct ShareTexts {
 pub struct Below {
     /// How many settings its story is about.
     pub knobs: usize,
-    /// Whether it is an exercise.
+    /// Whether it is an exercise or a puzzle.
     pub has_goal: bool,
 }
 

@@ -8,7 +8,7 @@ mod tests;
 use std::fmt::{self, Debug};
 
 use super::Refused;
-use crate::primitives::ids::{ClientId, NodeId};
+use crate::primitives::ids::{ClientId, KeyId, NodeId, Value};
 use crate::run::Run;
 use crate::scenario::{NodeList, Puzzle, Scenario};
 use crate::trace::Seq;
@@ -39,6 +39,9 @@ pub enum Move {
     /// A replica stands for election.
     Stand(NodeId),
 }
+
+/// How a value of a key is written.
+pub type Shown<'a> = &'a dyn Fn(KeyId, Value) -> String;
 
 /// Where a game stands.
 #[non_exhaustive]
@@ -191,8 +194,8 @@ impl Game {
     }
 
     /// What the search knows of the start, in words.
-    pub fn sentence(&self) -> String {
-        self.rules.sentence(self.best())
+    pub fn sentence(&self, shown: Shown<'_>) -> String {
+        self.rules.sentence(&self.first, shown)
     }
 
     fn turn(&self) -> &Turn {

@@ -5,7 +5,7 @@
 
 use crate::explore::interner::Rows;
 use crate::explore::system::{Event, System};
-use crate::explore::{Bounds, Limit};
+use crate::explore::{Bounds, Got, Limit, ReadResult};
 use crate::protocol::Replica;
 
 /// What the search knows of a position.
@@ -33,6 +33,9 @@ pub enum Outlook {
     },
 }
 
+/// The most results that are worth listing as the reason why a puzzle can't be done.
+const RESULTS_MAX: usize = 4;
+
 /// A search from one position, breadth first.
 #[derive(Debug)]
 pub(super) struct Lookahead {
@@ -52,6 +55,22 @@ impl Lookahead {
             ways: vec![(0, 0)],
             next: 0,
         }
+    }
+
+    /// All that the reads return together in the positions so far, if they get values. Empty if that is too much to list.
+    pub fn results<R: Replica>(&self, system: &System<R>) -> Vec<Vec<ReadResult>> {
+        let has_values = |read: &ReadResult| matches!(read.got, Got::Values(_));
+        let mut results = Vec::new();
+        let all = (0..self.rows.len() as u32).filter_map(|row| system.reads(self.rows.get(row)));
+        for reads in all.filter(|it| !it.is_empty() && it.iter().all(has_values)) {
+            if !results.contains(&reads) {
+                results.push(reads);
+            }
+            if results.len() > RESULTS_MAX {
+                return Vec::new();
+            }
+        }
+        results
     }
 
     /// Explores up to `states` rows. If it finds a way to win, it also returns the first event of that.

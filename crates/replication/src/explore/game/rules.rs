@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::outlook::{Lookahead, Outlook};
-use super::{Move, Position};
+use super::{Move, Position, Shown};
 use crate::explore::bounds::{check, check_game};
 use crate::explore::replay::{EventPath, Unfinished, replay, unfinished};
 use crate::explore::system::{Event, System};
-use crate::explore::{Bounds, FaultBounds, Refused, Target, draws, words};
+use crate::explore::{Bounds, FaultBounds, ReadResult, Refused, Target, draws, words};
 use crate::primitives::time::SimTime;
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
@@ -26,6 +26,8 @@ pub(super) struct Turn {
     pub position: Position,
     pub outlook: Outlook,
     pub hint: Option<Move>,
+    /// If it is the start, and can't be won: what the reads can return.
+    results: Vec<Vec<ReadResult>>,
     /// The events that lead to it.
     pub way: Vec<Event>,
     state: Vec<u32>,
@@ -49,7 +51,7 @@ pub(super) trait AnyRules {
     /// Continues it, and writes what it knows into that position.
     fn advance(&mut self, turn: &mut Turn, states: u32);
     fn solution(&mut self, way: &[Event]) -> Scenario;
-    fn sentence(&self, outlook: Outlook) -> String;
+    fn sentence(&self, start: &Turn, shown: Shown<'_>) -> String;
 }
 
 struct Rules<R: Replica> {
@@ -99,6 +101,16 @@ impl<R: Replica + 'static> Rules<R> {
         })
     }
 
+    /// Whether this is an election that changes nothing, as when the replica leads already.
+    fn is_idle(&mut self, state: &[u32], event: Event) -> bool {
+        let Event::Stands(node) = event else {
+            return false;
+        };
+        let (mut after, machine) = (state.to_vec(), usize::from(node.0));
+        self.system.happen(&mut after, event);
+        after[machine] == state[machine]
+    }
+
     fn path(&mut self, way: &[Event]) -> EventPath {
         EventPath {
             steps: way.len() as u32,
@@ -137,6 +149,7 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
         if !is_won && way.len() < MOVES_MAX as usize {
             self.system.events(&state, &mut codes);
         }
+        codes.retain(|code| !self.is_idle(&state, Event::of(*code)));
         let as_move = |event| match event {
             Event::Step(client, pick) => {
                 let is_its = |it: &&Event| matches!(it, Event::Step(of, _) if *of == client);
@@ -175,6 +188,7 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
                 false => Outlook::Open,
             },
             hint: None,
+            results: Vec::new(),
             way,
             state,
             events,
@@ -192,6 +206,9 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
         let place = turn.events.iter().position(|it| Some(*it) == first);
         turn.hint = place.map(|place| turn.position.moves[place]);
         turn.outlook = outlook;
+        if turn.way.is_empty() && matches!(outlook, Outlook::Never { .. }) {
+            turn.results = self.lookahead.results(&self.system);
+        }
     }
 
     fn solution(&mut self, way: &[Event]) -> Scenario {
@@ -200,7 +217,8 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
         Arc::unwrap_or_clone(found.scenario)
     }
 
-    fn sentence(&self, outlook: Outlook) -> String {
-        words::of_outlook(outlook, self.system.is_tested())
+    fn sentence(&self, start: &Turn, shown: Shown<'_>) -> String {
+        let found = words::of_outlook(start.outlook, self.system.is_tested());
+        found + &words::of_only_results(&start.results, &self.level, shown)
     }
 }

@@ -4,6 +4,7 @@ use serde_json::json;
 
 use super::{Game, Move, Outlook};
 use crate::explore::{Answer, Bounds, FaultBounds, Limit, Search};
+use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
 use crate::promise::State;
 use crate::run::{self, Run};
@@ -29,6 +30,10 @@ fn thought_through(level: &Scenario) -> Game {
     let mut game = Game::new(level).unwrap();
     while game.look_ahead(1_000) {}
     game
+}
+
+fn sentence(game: &Game) -> String {
+    game.sentence(&|_, value| game.position().run.scenario().names.value(value))
 }
 
 fn is_broken(game: &Game, run: &dyn Run) -> bool {
@@ -134,7 +139,7 @@ fn with_crashes_an_election_needs_one() {
     };
     let mut game = Game::new(&level("puzzle-lost-write")).unwrap();
     assert!(!can_elect(&game));
-    assert!(game.play(Move::Crash(crate::primitives::ids::NodeId(0))));
+    assert!(game.play(Move::Crash(NodeId(0))));
     assert!(can_elect(&game));
     assert!(can_elect(&Game::new(&level("puzzle-old-leader")).unwrap()));
 }
@@ -151,7 +156,25 @@ fn a_search_at_its_limit_says_what_it_knows() {
         panic!("{:?}", game.best());
     };
     assert!(limit != Limit::Steps && moves > 5);
-    assert!(game.sentence().contains(&format!("{moves} moves")));
+    assert!(sentence(&game).contains(&format!("{moves} moves")));
+}
+
+#[test]
+fn where_it_can_not_be_done_the_search_says_what_reads_return() {
+    let said = |name| sentence(&thought_through(&level(name)));
+    assert!(said("puzzle-overlap").ends_with("Alice can only read 40."));
+    let in_order = "Bob can only read (nothing, nothing) or (Tea?, nothing) or (Tea?, Yes).";
+    assert!(said("puzzle-one-log").ends_with(in_order));
+    for other in ["puzzle-majority", "puzzle-no-overlap"] {
+        assert!(!said(other).contains("read"), "{other}");
+    }
+}
+
+#[test]
+fn the_leader_does_not_stand_for_election() {
+    let game = Game::new(&level("puzzle-old-leader")).unwrap();
+    let stands = |node| game.position().moves.contains(&Move::Stand(NodeId(node)));
+    assert_eq!([0, 1, 2].map(stands), [false, true, true]);
 }
 
 #[test]
