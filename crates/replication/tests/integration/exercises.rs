@@ -218,6 +218,24 @@ fn nothing_gets_around_a_lock() {
 }
 
 #[test]
+fn a_lock_holds_what_would_overrule_it() {
+    for (lock, other, value) in [
+        ("/protocol/nodes", "/protocol/copies", json!(2)),
+        ("/protocol/copies", "/protocol/nodes", json!(2)),
+        (
+            "/protocol/w",
+            "/protocol/write_quorum",
+            json!("each_region"),
+        ),
+    ] {
+        let (exercise, change) = (locked(json!([lock])), json!({ other: value }));
+        assert_eq!(locks_broken(&exercise, change.clone()), [other]);
+        let as_knob = exercise.with("/knobs", json!([other])).expect("valid");
+        assert_eq!(locks_broken(&as_knob, change), [""; 0]);
+    }
+}
+
+#[test]
 fn the_nearest_pointer_decides_what_is_locked() {
     let jitter = json!({ "/network/jitter": 1, "/protocol/r": 2 });
     for (locks, broken) in [

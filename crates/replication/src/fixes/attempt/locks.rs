@@ -26,6 +26,14 @@ const FOLLOWS: [(&str, &str); 4] = [
     ("/protocol/quorum", "/protocol/nodes"),
 ];
 
+/// The second setting can overrule the first. So a list that locks the first locks both, unless the second is a knob.
+const OVERRULED: [(&str, &str); 4] = [
+    ("/protocol/nodes", "/protocol/copies"),
+    ("/protocol/copies", "/protocol/nodes"),
+    ("/protocol/w", "/protocol/write_quorum"),
+    ("/protocol/r", "/protocol/read_quorum"),
+];
+
 /// The places of an exercise that must stay as they are.
 ///
 /// For each place, the nearest pointer around it decides. If a pointer is both locked and open, it is locked.
@@ -46,6 +54,11 @@ impl Locks {
             Json::Bool(true) => {}
             Json::Array(listed) if !listed.is_empty() => {
                 locked.extend(listed.iter().filter_map(Json::as_str).map(str::to_owned));
+                for (first, second) in OVERRULED {
+                    if listed.contains(&json!(first)) && !open.iter().any(|it| it == second) {
+                        locked.push(second.to_owned());
+                    }
+                }
                 open.extend(SETTINGS.map(str::to_owned));
             }
             _ => return None,
