@@ -73,7 +73,8 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
         seed,
         ask: "Which W and R suffice?",
         given: format!(
-            "There are {n} copies. A write waits for W of them, and a read for R. The store needs only this:"
+            "There are {n} copies. A write waits for W of them, and a read for R. The store has only {} needs.",
+            needs.needs.len()
         ),
         picture: needs.picture(),
         choices: choices.collect(),
@@ -216,7 +217,7 @@ impl Quorums {
         Evidence {
             picture: self.picture(need, words.clone()),
             proof: Some(Proof::Run(self.run(need, &words))),
-            words,
+            words: format!("One need is “{}”. {words}", need.words()),
         }
     }
 
