@@ -1,6 +1,6 @@
 //! The stage in plain lines, for screen readers and terminals.
 
-use replication::primitives::ids::KeyId;
+use replication::primitives::ids::{KeyId, Value};
 use replication::run::{NodeView, Role, Run};
 use replication::trace::MessageKind;
 
@@ -96,9 +96,10 @@ fn node_line(now: &Moment<'_>, node: &NodeView) -> String {
     let values: Vec<String> = held
         .map(|key| {
             let name = now.names.key(key);
-            match node.held[usize::from(key.0)].write {
-                None => format!("no {name}"),
-                Some(_) => {
+            let first = node.held[usize::from(key.0)];
+            match (first.write, first.value) {
+                (None, Value::Absent) => format!("no {name}"),
+                _ => {
                     let held = now.held_words(&node.held, &node.siblings, key);
                     format!("{name} {held}")
                 }

@@ -45,6 +45,13 @@ fn each_line_is_said_at_its_moment_and_time_waits_there() {
 }
 
 #[test]
+fn a_screen_reader_hears_the_first_values() {
+    let watched = Watched::of(figure()).at_ms(0);
+    let lines = text_twin(watched.run(), &watched.index);
+    assert!(lines.contains(&"Pune shows x 0.".to_owned()), "{lines:?}");
+}
+
+#[test]
 fn nothing_shows_a_proxy_and_a_cut_hits_one_wire() {
     let mut watched = Watched::of(figure());
     for ms in [0, 38, 100, 505, 1_100] {
