@@ -1,5 +1,6 @@
 use replication::explore::game::Move;
 use replication::scenario::Scenario;
+use scene::board::Piece;
 
 use super::levels::{LEVELS, Mark, mark_of, with_mark};
 use super::{Pointed, Session};
@@ -68,6 +69,24 @@ fn in_random_games_each_move_has_a_piece_that_no_other_covers() {
                 session.play(moves[random.below(moves.len() as u32) as usize]);
             }
         }
+    }
+}
+
+#[test]
+fn on_a_phone_no_button_pushes_a_message_off_its_wire() {
+    let file = std::fs::read(format!("{FOLDER}/puzzle-overlap.json")).unwrap();
+    let level = Scenario::from_bytes(&file).unwrap();
+    let mut session = Session::new(&level.with("/puzzle/crashes", 1.into()).unwrap()).unwrap();
+    session.board(SIZES[1]);
+    session.play(session.game().position().moves[0]);
+    let board = session.board(SIZES[1]);
+    let is_message = |it: &&Piece| matches!(it.does, Move::Deliver(_));
+    let messages = Vec::from_iter(board.pieces.iter().filter(is_message));
+    assert_eq!((messages.len(), board.stage.wires.len()), (3, 3));
+    for (message, wire) in messages.iter().zip(&board.stage.wires) {
+        let mut points = (0..=100).map(|step| wire.curve.at(f64::from(step) / 100.0));
+        let is_on_it = points.any(|it| it.distance(message.rect.centre()) < 25.0);
+        assert!(is_on_it, "{}", message.aria);
     }
 }
 

@@ -20,6 +20,8 @@ const RANK_COST: f64 = 12.0;
 pub struct Room {
     stage: Rect,
     drawn: Vec<Rect>,
+    /// The middle of each way that a message may take. It would wait there.
+    wires: Vec<Rect>,
     pieces: Vec<(Move, Rect)>,
 }
 
@@ -27,9 +29,16 @@ impl Room {
     pub fn on(stage: &Stage) -> Room {
         let shapes = stage.actors().flat_map(|actor| &actor.shapes);
         let shapes = shapes.chain(&stage.signs).filter_map(Shape::bounds);
+        let pairs = stage.nodes.iter().enumerate().flat_map(|(place, to)| {
+            let others = stage.people.iter().chain(&stage.nodes[..place]);
+            others.map(|from| (from.place, to.place))
+        });
+        let routes = pairs.filter_map(|(from, to)| stage.layout.route(from, to));
+        let middles = routes.map(|it| Rect::around(it.at(0.5), FINGER, FINGER));
         Room {
             stage: Rect::new(0.0, 0.0, stage.width, stage.height).inset(MARGIN, 0.0),
             drawn: stage.actors().map(|it| it.rect).chain(shapes).collect(),
+            wires: middles.collect(),
             pieces: Vec::new(),
         }
     }
@@ -45,6 +54,12 @@ impl Room {
             return *kept;
         }
         let inside = self.stage.inset(0.5 * size.w, 0.5 * size.h);
+        let is_of_a_replica = matches!(does, Move::Crash(_) | Move::Restart(_) | Move::Stand(_));
+        let wires = if is_of_a_replica {
+            &self.wires[..]
+        } else {
+            &[]
+        };
         let mut best = (f64::INFINITY, size);
         for (rank, at) in places.iter().enumerate() {
             let x = at.x.min(inside.right()).max(inside.x);
@@ -53,7 +68,12 @@ impl Room {
             let pieces: f64 = self.pieces.iter().map(|(_, it)| shared(rect, *it)).sum();
             // A piece is lower than what reacts to a tap.
             let seen = rect.inset(0.0, 5.0);
-            let drawn: f64 = self.drawn.iter().map(|it| shared(seen, *it)).sum();
+            let drawn: f64 = self
+                .drawn
+                .iter()
+                .chain(wires)
+                .map(|it| shared(seen, *it))
+                .sum();
             let cost = PIECE_COST * pieces + drawn + RANK_COST * rank as f64;
             if cost < best.0 {
                 best = (cost, rect);
