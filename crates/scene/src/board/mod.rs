@@ -68,6 +68,9 @@ pub fn board(
     let run = position.run.as_ref();
     let mut index = SceneIndex::new();
     index.update(run);
+    if let Some((Board { stage, .. }, _)) = before {
+        index.offer(&stage.layout, (stage.width, stage.height));
+    }
     let broken = first_of(run, promise).filter(|_| position.is_won);
     let violation = broken.map(|number| &run.all_violations()[number]);
     let stage = stage(run, &index, width, height, violation);

@@ -79,6 +79,12 @@ impl SceneIndex {
         self.trace.disturbed()
     }
 
+    /// Offers the positions of another run's stage of this size. They are used if the same places take part.
+    pub(crate) fn offer(&mut self, layout: &Rc<Layout>, size: (f64, f64)) {
+        let layout = Rc::clone(layout);
+        self.placed = RefCell::new(Some(Placed { size, layout }));
+    }
+
     /// The positions on a stage of this size.
     pub(crate) fn layout(&self, cast: Cast, size: (f64, f64)) -> Rc<Layout> {
         let mut last = self.placed.borrow_mut();
