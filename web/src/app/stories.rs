@@ -119,7 +119,12 @@ pub fn open_again(app: &AppContext) {
 
 /// Opens the story or run in the address, or the playground if the address is empty.
 pub fn open_named(app: &AppContext) {
-    let fragment = platform::fragment();
+    let mut fragment = platform::fragment();
+    if fragment.contains('=') && !fragment.contains('?') {
+        // Without a name, people leave out the "?" too.
+        fragment.insert(0, '?');
+        platform::replace_fragment(&fragment);
+    }
     OPENED.set(fragment.clone());
     if fragment.contains('?') {
         let app = app.clone();

@@ -97,3 +97,8 @@ test('at=broken goes to the story’s own promise, even if another one breaks ea
     await expect(page.locator('.lamp.lit')).toBeInViewport({ ratio: 0.95 });
   }
 });
+
+test('an address without a name needs no question mark', { tag: '@once' }, async ({ page }) => {
+  await page.goto('./#set=/reads/policy:leader');
+  await expect(policy(page)).toHaveValue('leader');
+});

@@ -127,11 +127,7 @@ impl Address {
         if fragment.len() > MAX {
             return Err(format!("it is longer than {MAX} characters"));
         }
-        let (name, parts) = match fragment.split_once('=') {
-            // Without a name, people leave out the "?" too.
-            Some((first, _)) if PARTS.contains(&first) => ("", fragment),
-            _ => fragment.split_once('?').unwrap_or((fragment, "")),
-        };
+        let (name, parts) = fragment.split_once('?').unwrap_or((fragment, ""));
         let mut address = Address {
             story: StorySource::Named(decoded(name)?),
             ..Address::default()

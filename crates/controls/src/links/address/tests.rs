@@ -27,12 +27,6 @@ fn every_part_is_read_and_written() {
     assert_eq!(address.to_string(), written);
 }
 
-#[test]
-fn without_a_name_the_question_mark_is_optional() {
-    let whole = Address::read("?src=week3.json&seed=7").unwrap();
-    assert_eq!(Address::read("src=week3.json&seed=7"), Ok(whole));
-}
-
 /// Links that people have. They have to go on working.
 #[test]
 fn old_links_open() {
