@@ -2,9 +2,11 @@
 
 use replication::fixes::{Locks, differences};
 use replication::scenario::fields;
+use replication::scenario::presets::Preset;
 use serde_json::Value as Json;
 
 use super::parts::{Board, Knob, KnobChange, Locked};
+use crate::editing::presets::kind_named;
 use crate::editing::reshape::Reshape;
 
 /// The same knobs, with [`Knob::Locked`] for each one that can only change what is locked.
@@ -13,6 +15,19 @@ pub fn with_locks(board: &Board, knobs: Vec<Knob>) -> Vec<Knob> {
         Some(locks) => all(board, &locks, knobs),
         None => knobs,
     }
+}
+
+/// The presets that change nothing that is locked.
+pub fn open_presets<'a>(board: &Board, presets: &'a [Preset]) -> Vec<&'a Preset> {
+    let locks = Locks::of(board.scenario);
+    let is_open = |preset: &&Preset| {
+        locks.as_ref().is_none_or(|locks| {
+            let changes = preset.changes_in(&board.scenario.document);
+            let change = KnobChange::Set(changes.cloned().collect());
+            board.is(kind_named(&preset.kind)) && !locks.forbid(&places(board, &change))
+        })
+    };
+    presets.iter().filter(is_open).collect()
 }
 
 fn all(board: &Board, locks: &Locks, knobs: Vec<Knob>) -> Vec<Knob> {

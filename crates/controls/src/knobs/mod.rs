@@ -21,7 +21,7 @@ mod stream;
 
 use replication::scenario::ProtocolKind;
 
-pub use locked::with_locks;
+pub use locked::{open_presets, with_locks};
 pub use parts::{
     Board, Choice, ChoiceOptions, Knob, KnobChange, List, ListEntry, Locked, NoteKind, Slider,
     SliderStop, Switch, Words,

@@ -47,6 +47,8 @@ test('a locked setting can’t be turned, and neither an address nor a preset ge
   const writes = page.locator('.knob.locked > #write-quorum');
   await page.goto('./#?src=locked.json&set=/protocol/w:5&set=/goal/least:[]');
   await expect(said).toContainText('This run does not count');
+  await page.reload();
+  await expect(said).toContainText('This run does not count');
   await unfoldKnobs(page);
   await expect(writes).toHaveText(/locked\s*5$/);
   await expect(page.getByRole('slider', { name: 'Copies for a write (W)' })).toHaveCount(0);
@@ -58,10 +60,5 @@ test('a locked setting can’t be turned, and neither an address nor a preset ge
   await page.getByRole('slider', { name: 'Copies for a read (R)' }).fill('4');
   await exercise.getByRole('button', { name: 'Check my settings' }).click();
   await expect(said).toContainText('Solved');
-
-  await page.locator('#preset').selectOption('cassandra');
-  await expect(said).toContainText('This run does not count');
-  await expect(page).toHaveURL(/src=locked\.json.*flush_ms/);
-  await page.reload();
-  await expect(said).toContainText('This run does not count');
+  await expect(page.locator('#preset')).toHaveCount(0);
 });

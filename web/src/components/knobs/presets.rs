@@ -1,7 +1,7 @@
 //! The settings of real systems, by name.
 
 use controls::editing::presets::{fits_in_run, holds, kind_named, on_its_kind};
-use controls::knobs::KnobChange;
+use controls::knobs::{Board, KnobChange, open_presets};
 use replication::scenario::presets::{Preset, presets};
 use yew::prelude::*;
 
@@ -15,13 +15,17 @@ pub fn Presets(props: &AppProps) -> Html {
     let app = &props.app;
     let presets = use_memo((), |()| presets());
     let scenario = &app.store().scenario;
-    let document = app.with(|run, _| scenario.in_force(run.now()));
+    let board = app.with(|run, _| Board::of(scenario, run));
+    let open = open_presets(&board, &presets);
     // Two systems may have the same settings. Then the one that the visitor chose last is shown.
     let last = app.last_preset().get().map(|place| &presets[place].id);
     let redraw = use_force_update();
     let is_last = |preset: &&Preset| last == Some(&preset.id);
-    let mut fitting = presets.iter().filter(|preset| holds(preset, &document));
+    let mut fitting = open.iter().copied().filter(|it| holds(it, &board.document));
     let chosen = fitting.clone().find(is_last).or_else(|| fitting.next());
+    if open.is_empty() {
+        return Html::default();
+    }
     let kind = scenario.structure.kind;
     let onchange = {
         let (app, presets) = (app.clone(), presets.clone());
@@ -37,12 +41,12 @@ pub fn Presets(props: &AppProps) -> Html {
             }
         })
     };
-    let option = |preset: &Preset| {
+    let option = |preset: &&Preset| {
         let selected = chosen.is_some_and(|chosen| chosen.id == preset.id);
         html! { <option key={preset.id.clone()} value={preset.id.clone()} {selected}>{ &preset.name }</option> }
     };
-    let group = |presets: &[Preset]| {
-        let first = &presets[0];
+    let group = |presets: &[&Preset]| {
+        let first = presets[0];
         let label = match kind_named(&first.kind) == kind {
             true => first.system.clone(),
             false => format!("{} (another kind: a new run)", first.system),
@@ -54,7 +58,7 @@ pub fn Presets(props: &AppProps) -> Html {
             <legend><label for="preset">{ "Like a real system" }</label></legend>
             <select id="preset" class="wide" {onchange}>
                 <option value="" selected={chosen.is_none()} disabled={chosen.is_some()}>{ "none: your own settings" }</option>
-                { for presets.chunk_by(|one, next| one.system == next.system).map(group) }
+                { for open.chunk_by(|one, next| one.system == next.system).map(group) }
             </select>
             if let Some(preset) = chosen {
                 <p class="means">

@@ -2,9 +2,11 @@
 
 use replication::fixes::Locks;
 use replication::primitives::time::SimTime;
+use replication::scenario::presets::presets;
 use serde_json::{Value as Json, json};
 
 use super::*;
+use crate::editing::presets::on_its_kind;
 use crate::edits;
 use crate::store::PageState;
 
@@ -59,6 +61,29 @@ fn a_locked_knob_shows_its_value() {
             .any(|it| it.contains("(R)") || it.contains("Jitter")),
         "{locked:?}"
     );
+}
+
+#[test]
+fn an_exercise_offers_only_presets_that_break_no_lock() {
+    let (story, presets) = (shipped::one("exercise-quorums"), presets());
+    let offered = |locks: Json| {
+        let exercise = locked(&story, locks);
+        let run = run::open(exercise.clone(), 1);
+        let open = open_presets(&Board::of(&exercise, run.as_ref()), &presets);
+        for (locks, preset) in Locks::of(&exercise)
+            .iter()
+            .flat_map(|locks| open.iter().map(move |it| (locks, it)))
+        {
+            let tried = on_its_kind(preset, &exercise).unwrap();
+            assert_eq!(locks.changed(&exercise, &tried), [""; 0], "{}", preset.id);
+        }
+        open.len()
+    };
+    assert_eq!(offered(json!(false)), presets.len());
+    assert_eq!(offered(json!(true)), 0);
+    let of_its_kind = presets.iter().filter(|it| it.kind == "leaderless").count();
+    assert_eq!(offered(json!(["/network/jitter"])), of_its_kind);
+    assert!(offered(json!(["/protocol/w"])) < of_its_kind);
 }
 
 #[test]
