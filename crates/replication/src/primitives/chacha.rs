@@ -3,66 +3,52 @@
 //! It gives the same words as the crate `rand_chacha`, and tests compare the two. That crate always
 //! computes four blocks, but most streams of a short run need only one draw.
 
-/// A row of the state. The rounds work on whole rows, so that a processor can use vector
-/// instructions.
-type Row = [u32; 4];
-
 /// "expand 32-byte k"
-const CONSTANTS: Row = [0x6170_7865, 0x3320_646e, 0x7962_2d32, 0x6b20_6574];
+const CONSTANTS: [u32; 4] = [0x6170_7865, 0x3320_646e, 0x7962_2d32, 0x6b20_6574];
 /// Each double round has one round for the columns and one for the diagonals.
 const DOUBLE_ROUNDS: usize = 4;
 
 /// The block with this number, in this stream of this seed.
 pub(super) fn block(seed: u64, stream: u64, number: u64) -> [u32; 16] {
-    let words = |one: u64, other: u64| {
-        [
-            one as u32,
-            (one >> 32) as u32,
-            other as u32,
-            (other >> 32) as u32,
-        ]
-    };
-    let start = [CONSTANTS, words(seed, 0), [0; 4], words(number, stream)];
-    let [mut a, mut b, mut c, mut d] = start;
+    let mut start = [0; 16];
+    start[..4].copy_from_slice(&CONSTANTS);
+    [start[4], start[5]] = halves(seed);
+    [start[12], start[13]] = halves(number);
+    [start[14], start[15]] = halves(stream);
+    let mut state = start;
     for _ in 0..DOUBLE_ROUNDS {
-        quarter_rounds(&mut a, &mut b, &mut c, &mut d);
-        (b, c, d) = (turned::<1>(b), turned::<2>(c), turned::<3>(d));
-        quarter_rounds(&mut a, &mut b, &mut c, &mut d);
-        (b, c, d) = (turned::<3>(b), turned::<2>(c), turned::<1>(d));
+        quarter_round(&mut state, 0, 4, 8, 12);
+        quarter_round(&mut state, 1, 5, 9, 13);
+        quarter_round(&mut state, 2, 6, 10, 14);
+        quarter_round(&mut state, 3, 7, 11, 15);
+        quarter_round(&mut state, 0, 5, 10, 15);
+        quarter_round(&mut state, 1, 6, 11, 12);
+        quarter_round(&mut state, 2, 7, 8, 13);
+        quarter_round(&mut state, 3, 4, 9, 14);
     }
-    let mut block = [0; 16];
-    for (row, (end, start)) in [a, b, c, d].into_iter().zip(start).enumerate() {
-        for place in 0..4 {
-            block[4 * row + place] = end[place].wrapping_add(start[place]);
-        }
+    for (word, start) in state.iter_mut().zip(start) {
+        *word = word.wrapping_add(start);
     }
-    block
+    state
+}
+
+fn halves(number: u64) -> [u32; 2] {
+    [number as u32, (number >> 32) as u32]
+}
+
+// This has no loop, because the page's build unrolls none. So the state stays in registers.
+#[inline(always)]
+fn quarter_round(state: &mut [u32; 16], a: usize, b: usize, c: usize, d: usize) {
+    add_and_mix(state, a, b, d, 16);
+    add_and_mix(state, c, d, b, 12);
+    add_and_mix(state, a, b, d, 8);
+    add_and_mix(state, c, d, b, 7);
 }
 
 #[inline(always)]
-fn quarter_rounds(a: &mut Row, b: &mut Row, c: &mut Row, d: &mut Row) {
-    add_and_mix::<16>(a, b, d);
-    add_and_mix::<12>(c, d, b);
-    add_and_mix::<8>(a, b, d);
-    add_and_mix::<7>(c, d, b);
-}
-
-#[inline(always)]
-fn add_and_mix<const BY: u32>(sum: &mut Row, more: &Row, mixed: &mut Row) {
-    for place in 0..4 {
-        sum[place] = sum[place].wrapping_add(more[place]);
-        mixed[place] = (mixed[place] ^ sum[place]).rotate_left(BY);
-    }
-}
-
-#[inline(always)]
-fn turned<const BY: usize>(row: Row) -> Row {
-    [
-        row[BY],
-        row[(BY + 1) % 4],
-        row[(BY + 2) % 4],
-        row[(BY + 3) % 4],
-    ]
+fn add_and_mix(state: &mut [u32; 16], sum: usize, more: usize, mixed: usize, by: u32) {
+    state[sum] = state[sum].wrapping_add(state[more]);
+    state[mixed] = (state[mixed] ^ state[sum]).rotate_left(by);
 }
 
 #[cfg(test)]
