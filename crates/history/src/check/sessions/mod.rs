@@ -110,13 +110,17 @@ pub(crate) fn complete(
         let is_tested = by_key.is_some() || pairs::is_tested_across(history, guarantee, steps);
         return is_tested.then_some(Verdict::Yes);
     }
+    if by_key == Some(Verdict::Unknown) && !times_may_help {
+        let proof = pairs::refute(history, guarantee, context.has_one_primary, steps);
+        return Some(proof.err().map_or(Verdict::Unknown, Verdict::No));
+    }
     let unbroken = match pairs::judge(history, guarantee, context.has_one_primary, steps) {
         Ok(unbroken) => unbroken,
         Err(lines) => return Some(Verdict::No(lines)),
     };
     let within = match by_key {
         None => Pairs::Untested,
-        Some(Verdict::Unknown) if !times_may_help || unbroken.within == Pairs::Open => Pairs::Open,
+        Some(Verdict::Unknown) if unbroken.within == Pairs::Open => Pairs::Open,
         Some(_) => Pairs::Kept,
     };
     let across = match unbroken.across {

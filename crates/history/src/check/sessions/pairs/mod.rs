@@ -46,16 +46,30 @@ pub(super) fn judge(
     has_one_primary: bool,
     steps: &mut Steps,
 ) -> Result<Unbroken, Vec<u32>> {
+    if let Some(unbroken) = refute(history, guarantee, has_one_primary, steps)? {
+        return Ok(unbroken);
+    }
+    let guessed = Versions::of(
+        history,
+        &history.operations,
+        has_one_primary,
+        Choice::Likeliest,
+    );
+    let judged = Judge::of(&guessed, guarantee).judge(steps);
+    Ok(judged.unwrap_or_else(|broken| broken.as_guess))
+}
+
+/// The same without a guess, which can't prove that a guarantee is broken. It gives `None` if a guess may settle more pairs.
+pub(super) fn refute(
+    history: &History,
+    guarantee: Guarantee,
+    has_one_primary: bool,
+    steps: &mut Steps,
+) -> Result<Option<Unbroken>, Vec<u32>> {
     let operations = &history.operations;
     let versions = Versions::of(history, operations, has_one_primary, Choice::LeaveOpen);
     match Judge::of(&versions, guarantee).judge(steps) {
-        Ok(unbroken) if !versions.has_choices => Ok(unbroken),
-        Ok(_) => {
-            drop(versions);
-            let guessed = Versions::of(history, operations, has_one_primary, Choice::Likeliest);
-            let judged = Judge::of(&guessed, guarantee).judge(steps);
-            Ok(judged.unwrap_or_else(|broken| broken.as_guess))
-        }
+        Ok(unbroken) => Ok((!versions.has_choices).then_some(unbroken)),
         Err(broken) => {
             let few = fewest(operations, broken.places, &mut |some| {
                 let versions = Versions::of(history, some, has_one_primary, Choice::LeaveOpen);
