@@ -35,10 +35,10 @@ console.log(JSON.stringify(await inPage(async (page) => {
 async function runsPerSecond(document_) {
   const { js } = /** @type {HTMLElement} */ (document.querySelector('script[data-js]')).dataset;
   const core = await import(new URL(js, document.baseURI).href);
-  // The first call compiles.
+  // The first call compiles. The browser then optimises the code for a second or two.
   await core.answer('survey', { document: document_, seeds: { start: 0, end: 10 } });
   let [seeds, took_ms] = [10, 0];
-  while (took_ms < 1000) {
+  while (took_ms < 2500) {
     seeds *= 2;
     const began = performance.now();
     await core.answer('survey', { document: document_, seeds: { start: 0, end: seeds } });

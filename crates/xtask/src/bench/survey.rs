@@ -11,7 +11,7 @@ const EVERYONE: &str = "scenarios/everyone-reads-and-writes.json";
 const CRASH: &str = r#"--set /limits/time_ms=60000 --set /script=[{"at_ms":30000,"crash":"leader"}] --set /preset=postgresql"#;
 
 /// Each figure is the best of this many measurements, because other work on the machine can only make it slower.
-const TIMES: usize = 3;
+const TIMES: usize = 7;
 
 /// A measurement, in seconds.
 type Seconds<'a> = Box<dyn Fn() -> Result<f64, String> + 'a>;
