@@ -76,12 +76,16 @@ impl<'a> Searches<'a> {
                 let no = is_long.then(|| causal::is_plainly_no(history, suspects));
                 no.flatten().map(Decided::from)
             };
+            let walked = || match sequential::guess_is_enough(operations, initial) {
+                true => None,
+                false => sequential::walked_order(history, steps / 2),
+            };
             // What is not causal has no order, and that often shows at once.
             let may_have_one =
                 || !causal::is_no(operations, initial, &mut Steps::new(steps / 2_048));
             yes(&|| sequential::guessed_order(operations, initial))
                 .or_else(|| no(sequential::never_written))
-                .or_else(|| yes(&|| sequential::walked_order(history, steps / 2)))
+                .or_else(|| yes(&walked))
                 .or_else(|| no(sequential::overwritten))
                 .or_else(|| {
                     yes(&|| {

@@ -41,6 +41,11 @@ pub(crate) fn guessed_order(operations: &[Operation], initial: &[ValueId]) -> Op
     Some(order.iter().map(|place| operations[*place].line).collect())
 }
 
+/// Whether [`guessed_order`] finds an order if there is one.
+pub(crate) fn guess_is_enough(operations: &[Operation], initial: &[ValueId]) -> bool {
+    initial.len() == 1 && clusters(operations, initial).is_some()
+}
+
 /// By operation, the place of the write of its cluster. The initial values have the places after all operations. `None` if a
 /// value was written twice or never, or if there are swaps.
 fn clusters(operations: &[Operation], initial: &[ValueId]) -> Option<Vec<usize>> {
@@ -101,4 +106,26 @@ fn sorted(
         }
     }
     (order.len() == count).then_some(order)
+}
+
+#[cfg(test)]
+mod tests {
+    use trials::try_all;
+
+    use super::*;
+    use crate::tests::definitions::{Sort, is_sequential, random_history};
+
+    #[test]
+    fn where_it_is_enough_it_agrees_with_the_definition() {
+        let mut found = [0; 2];
+        try_all(30_000, |case, random| {
+            let history = random_history(random, Sort::of(case, (1, 7)));
+            if guess_is_enough(&history.operations, &history.initial) {
+                let has_order = guessed_order(&history.operations, &history.initial).is_some();
+                assert_eq!(has_order, is_sequential(&history), "{history:?}");
+                found[usize::from(has_order)] += 1;
+            }
+        });
+        assert!(found.iter().all(|found| *found > 100), "{found:?}");
+    }
 }
