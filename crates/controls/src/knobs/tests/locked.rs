@@ -70,12 +70,11 @@ fn an_exercise_offers_only_presets_that_break_no_lock() {
         let exercise = locked(&story, locks);
         let run = run::open(exercise.clone(), 1);
         let open = open_presets(&Board::of(&exercise, run.as_ref()), &presets);
-        for (locks, preset) in Locks::of(&exercise)
-            .iter()
-            .flat_map(|locks| open.iter().map(move |it| (locks, it)))
-        {
-            let tried = on_its_kind(preset, &exercise).unwrap();
-            assert_eq!(locks.changed(&exercise, &tried), [""; 0], "{}", preset.id);
+        if let Some(locks) = Locks::of(&exercise) {
+            for preset in &open {
+                let tried = on_its_kind(preset, &exercise).unwrap();
+                assert_eq!(locks.changed(&exercise, &tried), [""; 0], "{}", preset.id);
+            }
         }
         open.len()
     };

@@ -59,7 +59,7 @@ pub(super) fn judge(
     Ok(judged.unwrap_or_else(|broken| broken.as_guess))
 }
 
-/// The same without a guess, which can't prove that a guarantee is broken. It gives `None` if a guess may settle more pairs.
+/// The same, but it does not guess which versions were seen: a guess can't prove a fault. `None` if a guess may settle more pairs.
 pub(super) fn refute(
     history: &History,
     guarantee: Guarantee,
