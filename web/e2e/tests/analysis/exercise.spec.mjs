@@ -61,4 +61,5 @@ test('a locked setting can’t be turned, and neither an address nor a preset ge
   await exercise.getByRole('button', { name: 'Check my settings' }).click();
   await expect(said).toContainText('Solved');
   await expect(page.locator('#preset')).toHaveCount(0);
+  await expect(page).toHaveURL(/src=locked\.json.*\/protocol\/r:4/);
 });
