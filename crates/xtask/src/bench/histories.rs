@@ -100,12 +100,12 @@ fn growth(project: &Project, build: &Build) -> Result<Vec<Row>, String> {
     for (what, example, operations) in [
         (
             "1,000 sessions, one stale read",
-            "bench crowd {} 1 1 write",
+            "large crowd {} 1 1 write",
             3_000,
         ),
         (
             "1,000 sessions, one stale read",
-            "bench crowd {} 1 1 write",
+            "large crowd {} 1 1 write",
             30_000,
         ),
         ("like Jepsen's, fresh reads", "jepsen fresh {} 0", 3_000),
@@ -132,7 +132,7 @@ fn longest(project: &Project, build: &Build) -> Result<Vec<Row>, String> {
         ("1 lock, one fault", "lock", 1, 1),
         ("100 locks, many faults", "lock", 100, 1_000),
     ] {
-        let example = format!("bench {kind} 1000000 {keys} {faults}");
+        let example = format!("large {kind} 1000000 {keys} {faults}");
         let seconds = ms(
             build,
             Cores::All,

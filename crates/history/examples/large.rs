@@ -1,6 +1,6 @@
 //! Measures how long it takes to read and judge a history, and how much memory that needs.
 //!
-//! `bench KIND OPERATIONS KEYS FAULTS` makes a history and judges it. It prints one line of JSON. `KIND` is
+//! `large KIND OPERATIONS KEYS FAULTS` makes a history and judges it. It prints one line of JSON. `KIND` is
 //! `register`, `crowd` (registers with 1,000 sessions) or `lock`. With a last argument `write`, it prints the history instead.
 
 // A benchmark needs the wall clock. Nothing else here may read it.
@@ -22,7 +22,7 @@ fn main() -> io::Result<()> {
         (given.first(), number(1), number(2), number(3))
     else {
         return Err(io::Error::other(
-            "bench KIND OPERATIONS KEYS FAULTS [write]",
+            "large KIND OPERATIONS KEYS FAULTS [write]",
         ));
     };
     let mut history = History {
