@@ -1,57 +1,50 @@
-//! Runs instead of `wasm-bindgen` when the site is built, and splits the page's WebAssembly into parts.
+//! Runs instead of `wasm-bindgen` and `wasm-opt` when the site is built.
 //!
-//! This has to happen between the compiler and wasm-bindgen, and Trunk has no step there. So Trunk finds a copy of this
-//! program under the name wasm-bindgen. The program writes the parts to the folder `parts` beside the result, and
-//! passes the first part to the real wasm-bindgen, which the variable `WASM_BINDGEN` names. `cargo xtask` prepares
-//! this, and puts the other parts into the site: see `crates/xtask/src/site/parts.rs`.
+//! Trunk has no step between the compiler and these tools. So it finds copies of this program under their names.
+//! `cargo xtask` prepares this, and puts the later parts into the site: see `crates/xtask/src/site/parts.rs`.
 
+mod shrink;
+mod split;
+
+use std::env;
 use std::error::Error;
-use std::path::PathBuf;
 use std::process::{Command, ExitCode};
-use std::{env, fs};
 
-use wasm_split_cli_support::{Options, transform};
+type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 fn main() -> ExitCode {
-    match run() {
-        Ok(code) => code,
+    let arguments: Vec<String> = env::args().skip(1).collect();
+    let is_wasm_opt =
+        env::current_exe().is_ok_and(|it| it.with_extension("").ends_with("wasm-opt"));
+    let (verb, result) = match is_wasm_opt {
+        true => ("shrink", shrink::run(&arguments)),
+        false => ("split", split::run(arguments)),
+    };
+    match result {
+        Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            eprintln!("can't split the WebAssembly: {error}");
+            eprintln!("can't {verb} the WebAssembly: {error}");
             ExitCode::FAILURE
         }
     }
 }
 
-fn run() -> Result<ExitCode, Box<dyn Error>> {
-    let real = env::var_os("WASM_BINDGEN").ok_or("the variable WASM_BINDGEN is not set")?;
-    let mut arguments: Vec<String> = env::args().skip(1).collect();
-    let option = |name: &str| {
-        let mut values = arguments.iter().filter_map(|one| one.strip_prefix(name));
-        values.next_back().map(str::to_owned)
-    };
-    let (folder, name) = (option("--out-dir="), option("--out-name="));
-    let whole = arguments.iter_mut().find(|one| one.ends_with(".wasm"));
-    // If Trunk only asks for the version, there is nothing to split.
-    if let (Some(whole), Some(folder), Some(name)) = (whole, folder, name) {
-        let parts = PathBuf::from(folder).join("parts");
-        if parts.is_dir() {
-            fs::remove_dir_all(&parts)?;
-        }
-        let input = fs::read(&*whole)?;
-        let (first, script) = (parts.join(format!("{name}.wasm")), format!("./{name}.js"));
-        let mut options = Options::new(&input);
-        options.output_dir = &parts;
-        options.main_out_path = &first;
-        options.main_module = &script;
-        options.target.web();
-        transform(options)?;
-        *whole = first.to_string_lossy().into_owned();
-        // The other parts call the first one by the names that the linker gave.
-        arguments.push("--keep-lld-exports".to_owned());
+/// The value of the last option that begins with `name`.
+fn option<'a>(arguments: &'a [String], name: &str) -> Option<&'a str> {
+    let mut values = arguments.iter().filter_map(|one| one.strip_prefix(name));
+    values.next_back()
+}
+
+/// The value of a variable that `cargo xtask` sets.
+fn variable(name: &str) -> Result<String> {
+    env::var(name).map_err(|_| format!("the variable {name} is not set").into())
+}
+
+/// Runs a real tool, which prints its own errors.
+fn run(command: &mut Command) -> Result<()> {
+    let status = command.status()?;
+    match status.success() {
+        true => Ok(()),
+        false => Err(format!("{} ended with {status}", command.get_program().display()).into()),
     }
-    let status = Command::new(real).args(arguments).status()?;
-    Ok(match status.success() {
-        true => ExitCode::SUCCESS,
-        false => ExitCode::FAILURE,
-    })
 }

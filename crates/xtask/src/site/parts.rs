@@ -1,8 +1,8 @@
 //! The page's program in parts. The first part is enough for the opening story, and the others are loaded later.
 //!
-//! Trunk does not know about parts. So [`prepare`] puts `crates/parts` in the place of wasm-bindgen. Then [`finish`]
-//! copies the parts into a folder of the site that is named after the build. Parts of two builds don't fit together,
-//! and a cache might mix them.
+//! Trunk does not know about parts. So [`prepare`] puts `crates/parts` in the place of wasm-bindgen and wasm-opt. Then
+//! [`finish`] copies the parts into a folder of the site that is named after the build. Parts of two builds don't fit
+//! together, and a cache might mix them.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -19,9 +19,6 @@ const LOADER: &str = "__wasm_split.js";
 /// How that script starts a part. It works only if the server knows the type of `.wasm`, so `web/part.js` replaces it.
 const STREAMING: &str = "WebAssembly.instantiateStreaming(";
 
-/// A part with fewer bytes than this is done before Node.js has compiled `wasm-opt` for speed, so it need not try.
-const SMALL_BYTES: u64 = 200_000;
-
 /// Changes a command of Trunk so that it builds the page in parts.
 ///
 /// # Errors
@@ -33,15 +30,16 @@ pub fn prepare(project: &Project, trunk: &mut Command) -> Result<(), String> {
     let real = project
         .find_program(&["wasm-bindgen"])
         .ok_or("there is no wasm-bindgen")?;
-    let folder = project.root().join("target/parts");
-    let stand_in = folder.join(format!("wasm-bindgen{}", env::consts::EXE_SUFFIX));
-    let failed = |error| format!("{}: {error}", stand_in.display());
-    fs::create_dir_all(&folder).map_err(failed)?;
-    fs::copy(project.built("debug", "parts"), &stand_in).map_err(failed)?;
-
-    let path = project.path_after(&folder);
+    let folder = stand_ins(project);
+    for name in ["wasm-bindgen", "wasm-opt"] {
+        let stand_in = folder.join(format!("{name}{}", env::consts::EXE_SUFFIX));
+        let failed = |error| format!("{}: {error}", stand_in.display());
+        fs::create_dir_all(&folder).map_err(failed)?;
+        fs::copy(project.built("debug", "parts"), &stand_in).map_err(failed)?;
+    }
     trunk.args(["--features", "parts"]);
-    trunk.env("PATH", path).env("WASM_BINDGEN", real);
+    trunk.env("WASM_BINDGEN", real);
+    use_stand_ins(project, trunk);
     // The relocations show which part needs what.
     let relocations = "-Clink-arg=--emit-relocs";
     // If the program panics, it names its source files. This removes their folder on this machine.
@@ -51,6 +49,18 @@ pub fn prepare(project: &Project, trunk: &mut Command) -> Result<(), String> {
     let flags = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
     trunk.env(flags, format!("{relocations} {sources}"));
     Ok(())
+}
+
+fn stand_ins(project: &Project) -> PathBuf {
+    project.root().join("target/parts")
+}
+
+fn use_stand_ins(project: &Project, command: &mut Command) {
+    let folder = stand_ins(project);
+    let script = project.npm().join("node_modules/binaryen/bin/wasm-opt");
+    command.env("PATH", project.path_after(&folder));
+    command.env("WASM_OPT", script);
+    command.env("WASM_OPT_RESULTS", folder.join("shrunk"));
 }
 
 /// Copies the later parts into a site that Trunk has just built.
@@ -88,8 +98,9 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     offline::write(project, dist)
 }
 
-/// Makes the parts smaller, on all cores.
-fn shrink_all(project: &Project, parts: Vec<PathBuf>) -> Result<(), String> {
+/// Makes the parts smaller, on all cores. The largest ones go first, so that no core is left alone with one at the end.
+fn shrink_all(project: &Project, mut parts: Vec<PathBuf>) -> Result<(), String> {
+    parts.sort_by_cached_key(|part| fs::metadata(part).map_or(0, |file| file.len()));
     let parts = Mutex::new(parts);
     let next = || parts.lock().expect("no thread panics").pop();
     let work = || std::iter::from_fn(next).try_for_each(|part| shrink(project, &part));
@@ -103,17 +114,14 @@ fn shrink_all(project: &Project, parts: Vec<PathBuf>) -> Result<(), String> {
 }
 
 fn shrink(project: &Project, part: &Path) -> Result<(), String> {
-    let mut small = project.command("node");
-    if fs::metadata(part).is_ok_and(|file| file.len() < SMALL_BYTES) {
-        small.arg("--liftoff-only");
-    }
-    small.arg(project.npm().join("node_modules/binaryen/bin/wasm-opt"));
+    let mut small = project.command("wasm-opt");
+    use_stand_ins(project, &mut small);
     // The first kilobyte of memory is the far end of the stack, which is not used. `index.html` has the same options for
     // the first part.
     small.args(["--low-memory-unused", "--flatten", "--rereloop"]);
     small.args(["-Oz", "-Oz", "--reorder-functions-by-name"]);
     small.args(["--strip-producers", "--strip-target-features"]);
-    small.arg(part).arg("-o").arg(part);
+    small.arg(format!("--output={}", part.display())).arg(part);
     run(small)
 }
 

@@ -226,7 +226,7 @@ pub const STEPS: &[Step] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::Full,
-        check: |project, hear| cargo_test(project, "--package xtask", &[], hear),
+        check: |project, hear| cargo_test(project, "--package xtask --package parts", &[], hear),
     },
     Step {
         name: "swarm",
@@ -285,7 +285,7 @@ const LONG_TESTS: &[&str] = &[
     "best_fix::", "claims::", "corners::", "coverage::", "cures::", "each_promise::", "exercise", "explore::", "fixes::",
     "lag::", "no_luck", "quorum_staleness::", "real_runs::", "warm_up::",
     // Every story, or every size.
-    "a_link_opens", "each_lamp", "every_scenario", "everything_written", "geometry::",
+    "a_link_opens", "each_lamp", "every_scenario", "everything_written", "geometry::", "no_chip_leaves",
 ];
 
 fn cargo(project: &Project, arguments: &str, hear: Hear) -> Outcome {
