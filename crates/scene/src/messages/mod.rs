@@ -218,12 +218,14 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
     while part < TRIMMED_MAX && (covers(part, start) || covers(1.0 - part, end)) {
         part += 0.01;
     }
+    // Near the edge of the stage, a chip rides beside the middle of its wire, so that it is seen whole.
+    let whole = layout.stage.inset(half_width + 1.0, half_height + 1.0);
     let bad = focus.blames(seq, message.carries.op, [from, to]);
     Some(Flight {
         seq,
         from,
         to,
-        curve: wire.between(part, 1.0 - part),
+        curve: wire.between(part, 1.0 - part).within(whole),
         trip: Trip::of(moment, record, &message),
         shape,
         write,

@@ -202,6 +202,18 @@ impl Curve {
         }
     }
 
+    /// The same curve, moved and flattened only as much as it needs to stay in a rectangle.
+    pub fn within(self, room: Rect) -> Curve {
+        let Curve { from, bend, to } = self;
+        let x = kept_between([from.x, bend.x, to.x], room.x, room.right());
+        let y = kept_between([from.y, bend.y, to.y], room.y, room.bottom());
+        Curve {
+            from: Point::new(x[0], y[0]),
+            bend: Point::new(x[1], y[1]),
+            to: Point::new(x[2], y[2]),
+        }
+    }
+
     /// The two parts that are left if about `by` is removed on either side of the curve's middle.
     pub fn parted(self, by: f64) -> (Curve, Curve) {
         let length = self.from.distance(self.bend) + self.bend.distance(self.to);
@@ -237,6 +249,15 @@ impl Curve {
     }
 }
 
+/// One coordinate of a curve's three points, changed so that the curve stays between `low` and `high`.
+fn kept_between([from, bend, to]: [f64; 3], low: f64, high: f64) -> [f64; 3] {
+    let (from, to) = (from.min(high).max(low), to.min(high).max(low));
+    // With its bend this far beyond a limit, the curve touches that limit.
+    let beyond = |limit: f64| ((from - limit) * (to - limit)).sqrt();
+    let bend = bend.min(high + beyond(high)).max(low - beyond(low));
+    [from, bend, to]
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -245,6 +266,19 @@ mod tests {
     fn a_path_has_its_numbers_in_tenths() {
         let numbers = [0.0, -0.26, 12.349, -7.0, 1e6];
         assert_eq!(path("M# #L# #H#z", &numbers), "M0 -0.3L12.3 -7H1000000z");
+    }
+
+    #[test]
+    fn a_curve_is_flattened_only_until_it_touches_the_side() {
+        let arch = Curve {
+            from: Point::new(10.0, 40.0),
+            bend: Point::new(50.0, -60.0),
+            to: Point::new(90.0, 40.0),
+        };
+        assert_eq!(arch.within(Rect::new(0.0, -20.0, 100.0, 100.0)), arch);
+        let flat = arch.within(Rect::new(0.0, 0.0, 100.0, 100.0));
+        assert_eq!((flat.from, flat.to), (arch.from, arch.to));
+        assert_eq!(flat.at(0.5), Point::new(50.0, 0.0));
     }
 
     #[test]

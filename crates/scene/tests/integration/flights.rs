@@ -1,6 +1,9 @@
 //! Each moving message is where its record says.
 
+use std::collections::BTreeSet;
+
 use crate::common;
+use crate::common::matrix::systems;
 use crate::common::{QUORUM, STALE_READ, Watched, busy, shipped};
 use replication::primitives::ids::Place;
 use replication::trace::{Kind, Seq};
@@ -170,6 +173,34 @@ fn no_chip_covers_a_copy_at_its_ends_where_there_is_room() {
         }
     }
     assert!(seen > 1000, "{seen}");
+}
+
+#[test]
+fn no_chip_leaves_the_stage() {
+    let stories = shipped().into_iter();
+    let stories = stories.map(|(name, scenario)| (name, Watched::of(scenario)));
+    let others = [3, 6, 11].into_iter().flat_map(|nodes| systems(nodes, 2));
+    let others = others.map(|system| (system.name, Watched::new(&system.json)));
+    let (mut seen, mut cut) = (0, BTreeSet::new());
+    for (name, mut watched) in stories.chain(others) {
+        for ms in (0..3000).step_by(530) {
+            watched.seek_ms(ms);
+            for (width, height) in [(816.0, 480.0), (816.0, 300.0), (390.0, 371.0)] {
+                let stage = stage(watched.run(), &watched.index, width, height, None);
+                let all = Rect::new(0.0, 0.0, stage.width, stage.height);
+                for flight in flights(watched.run(), &watched.index, &stage, None) {
+                    let (w, h) = (2.0 * flight.half_width, 2.0 * flight.half_height);
+                    let mut places = (0..=40).map(|i| flight.curve.at(f64::from(i) / 40.0));
+                    if !places.all(|at| all.holds(Rect::around(at, w, h))) {
+                        cut.insert(format!("{name} on {width}x{height}: {w:.0}x{h:.0}"));
+                    }
+                    seen += 1;
+                }
+            }
+        }
+    }
+    assert!(seen > 1000, "{seen}");
+    assert!(cut.is_empty(), "{cut:#?}");
 }
 
 #[test]
