@@ -105,13 +105,13 @@ function learn(news) {
 /** Returns a function that paints a part of a message around its own origin. */
 function brush([kind, what], [fill, stroke, width, lineCap, lineJoin, opacity, weight, family]) {
   if (kind === 'text') {
-    const [words, size] = what;
+    const [words, size, baseline] = what;
     const font = `${weight} ${size}px ${family}`;
     return () => {
       set(opacity, fill);
       context.font = font;
       context.textAlign = 'center';
-      context.fillText(words, 0, 0.36 * size);
+      context.fillText(words, 0, baseline);
     };
   }
   const path = new Path2D(kind === 'path' ? what : undefined);

@@ -134,7 +134,7 @@ impl Plan {
 }
 
 /// A shape in the worker's format, which only has the geometry. A rectangle has its corner, its size and the radius of
-/// its corners. A path has its `d`. A text has its words and its size, and is centred.
+/// its corners. A path has its `d`. A text has its words, its size and its baseline, and is centred.
 fn told(shape: &Shape) -> Value {
     match &shape.form {
         Form::Rect(at, radius) => json!(["rect", [at.x, at.y, at.w, at.h, radius]]),
@@ -143,8 +143,8 @@ fn told(shape: &Shape) -> Value {
             json!(["rect", [x, y, across, across, radius]])
         }
         Form::Path(d) | Form::Line(d, _) => json!(["path", d]),
-        Form::Text(_, _, size, words) | Form::Upright(_, size, words) => {
-            json!(["text", [words, size]])
+        Form::Text(at, _, size, words) | Form::Upright(at, size, words) => {
+            json!(["text", [words, size, at.y]])
         }
     }
 }
@@ -234,6 +234,21 @@ mod tests {
         assert_eq!(moves.len(), HEAD + flights.len() * LEG);
         assert_eq!(moves[HEAD + LEG - 1], f64::INFINITY);
         assert_eq!(plan.take(5, pace).1.len(), HEAD);
+    }
+
+    #[test]
+    fn the_worker_gets_the_baseline_of_the_element_in_half_pixels() {
+        let mut flight = flights().remove(0);
+        flight.text = "7".to_owned();
+        for tenths in 90..200 {
+            flight.text_size = f64::from(tenths) / 10.0;
+            let text = flight.shapes(RADIUS).pop().unwrap();
+            let (_, attributes, _) = text.element();
+            let (_, written) = attributes.iter().find(|(name, _)| *name == "y").unwrap();
+            let baseline = told(&text)[1][2].as_f64().unwrap();
+            assert_eq!(written.parse(), Ok(baseline));
+            assert_eq!(baseline % 0.5, 0.0);
+        }
     }
 
     #[test]

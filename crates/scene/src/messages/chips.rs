@@ -187,7 +187,9 @@ impl Flight {
             _ => shapes.push(Shape::new("body", Form::Circle(middle, w))),
         }
         let written = |text: &str| {
-            let at = middle.moved(0.0, 0.36 * self.text_size);
+            // Half pixels are exact in SVG and on a canvas. Other baselines are rounded differently in each, so the
+            // text may jump by a pixel when time stops.
+            let at = middle.moved(0.0, 0.5 * (0.72 * self.text_size).round());
             Shape::new(
                 "f-title",
                 Form::Text(at, TextAnchor::Middle, self.text_size, text.to_owned()),
