@@ -23,6 +23,9 @@ const STEPS: u64 = 40_000_000;
 /// How many operations of an order are drawn.
 const ORDER_MAX: usize = 16;
 
+/// How many characters of a line a proof shows.
+const LINE_CHARS_MAX: usize = 2000;
+
 /// A history that was judged.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Judged {
@@ -300,10 +303,11 @@ fn order_of(
     })
 }
 
-/// An operation as the file has it.
+/// An operation as the file has it. A very long line loses its middle.
 fn written(history: &History, lines: &[&str], number: u32) -> Option<String> {
-    let line = || Some((*lines.get(number as usize - 1)?).to_owned());
-    history.written(number).or_else(line)
+    let own = history.written(number);
+    let line = (own.as_deref()).or_else(|| lines.get(number as usize - 1).copied())?;
+    Some(text::phrase::cut(line.trim_end(), LINE_CHARS_MAX))
 }
 
 #[cfg(test)]
@@ -315,6 +319,17 @@ mod tests {
 {"session":"Bob","op":"read","key":"price","value":12,"invoke":20,"return":40}
 {"session":"Carol the Third","op":"read","key":"price","value":10,"invoke":50,"return":70}
 "#;
+
+    #[test]
+    fn a_proof_shows_a_line_without_its_padding_and_only_the_ends_of_a_very_long_one() {
+        let padded = STALE.replace("90}", &format!("90}}{}", " ".repeat(100_000)));
+        let long = padded.replace("40}", &format!("40{}}}", " ".repeat(100_000)));
+        let judged = judge(&long, false).unwrap();
+        let lines = &judged.rows[0].proof.as_ref().unwrap().lines;
+        assert_eq!(Some(&*lines[0].1), STALE.lines().nth(1));
+        assert_eq!(lines[1].1.chars().count(), LINE_CHARS_MAX);
+        assert!(lines[1].1.contains("Bob") && lines[1].1.ends_with('}'));
+    }
 
     #[test]
     fn a_broken_promise_comes_with_the_lines_that_prove_it_and_a_drawing_of_them() {
