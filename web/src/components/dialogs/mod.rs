@@ -4,6 +4,7 @@ pub mod actions;
 pub mod help;
 pub mod menu;
 pub mod requests;
+mod saving;
 mod scorm;
 pub mod share;
 pub mod terms;

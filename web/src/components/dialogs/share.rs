@@ -10,10 +10,9 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, AppProps};
 use crate::app::links;
 use crate::components::dialogs::help::use_modal;
-use crate::components::dialogs::scorm::Scorm;
+use crate::components::dialogs::saving::Saving;
 use crate::pages::Page;
 use crate::platform;
-use crate::platform::files;
 
 /// The colours of what is shared.
 const THEMES: [(&str, Option<Theme>); 3] = [
@@ -96,29 +95,6 @@ pub fn Share(props: &AppProps) -> Html {
             </div>
         }
     };
-    let file = use_node_ref();
-    let has_words = use_state(|| false);
-    let onwords = {
-        let has_words = has_words.clone();
-        Callback::from(move |_: Event| has_words.set(!*has_words))
-    };
-    let saved = use_state(String::new);
-    let save = {
-        let (file, saved, has_words) = (file.clone(), saved.setter(), *has_words);
-        app.does(move |app| {
-            let chosen = platform::value_of(&file);
-            let mut offered = files::offered();
-            if let Some((_, file)) = offered.find(|(name, _)| *name == chosen) {
-                let saved = saved.clone();
-                files::save(
-                    app,
-                    file,
-                    has_words,
-                    Callback::from(move |words| saved.set(words)),
-                );
-            }
-        })
-    };
     html! {
         <dialog ref={dialog} class="share" aria-labelledby="share-title" onclose={app.does(AppContext::close)}>
             <h2 id="share-title" tabindex="-1" autofocus=true>{ "Share this run" }</h2>
@@ -142,19 +118,7 @@ pub fn Share(props: &AppProps) -> Html {
             { text("share-frame", "Figure for your page", "3", figure.frame) }
             { text("share-element", "Figure that sets its own height (needs scripts in your page)", "3", figure.element.clone()) }
             { moment(&figure_here, "The figures start at this moment") }
-            <div class="shared">
-                <label for="share-file">{ "File" }</label>
-                <select id="share-file" ref={file}>
-                    for (place, (name, _)) in files::offered().enumerate() {
-                        <option value={name} selected={place == 0}>{ name }</option>
-                    }
-                </select>
-                <button type="button" onclick={save}>{ "Save" }</button>
-            </div>
-            <label class="flip"><input type="checkbox" checked={*has_words} onchange={onwords}/><span>{ "Add title and explanation to pictures" }</span></label>
-            <label class="flip"><input type="checkbox" checked={app.is_exam} onchange={app.does(AppContext::toggle_exam)}/><span>{ "For an exam: don’t mark what went wrong" }</span></label>
-            <Scorm element={figure.element} has_goal={below.has_goal} told={Callback::from({ let saved = saved.setter(); move |words| saved.set(words) })}/>
-            <p role="status">{ &*saved }</p>
+            <Saving app={app.clone()} element={figure.element} has_goal={below.has_goal}/>
             <a class="quiet" href="embedding.html" target="_blank">{ "How to put a figure into a course page" }</a>
             <div class="row">
                 <button type="button" onclick={app.does(AppContext::close)}>{ "Close" }</button>

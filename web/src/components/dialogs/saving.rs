@@ -1,0 +1,65 @@
+//! The rows of Share that save files. They have their own state, because Share packs the whole story into its links
+//! each time that it is drawn.
+
+use yew::prelude::*;
+
+use crate::app::context::AppContext;
+use crate::components::dialogs::scorm::Scorm;
+use crate::platform::{self, files};
+
+/// The properties of the rows.
+#[derive(PartialEq, Properties)]
+pub struct Props {
+    /// The context, whose run is saved.
+    pub app: AppContext,
+    /// The figure, as HTML.
+    pub element: AttrValue,
+    /// Whether it is an exercise.
+    pub has_goal: bool,
+}
+
+/// The lists of files and packages, their options, and how the saving goes.
+#[component]
+pub fn Saving(props: &Props) -> Html {
+    let app = &props.app;
+    let file = use_node_ref();
+    let has_words = use_state(|| false);
+    let onwords = {
+        let has_words = has_words.clone();
+        Callback::from(move |_: Event| has_words.set(!*has_words))
+    };
+    let saved = use_state(String::new);
+    let save = {
+        let (file, saved, has_words) = (file.clone(), saved.setter(), *has_words);
+        app.does(move |app| {
+            let chosen = platform::value_of(&file);
+            let mut offered = files::offered();
+            if let Some((_, file)) = offered.find(|(name, _)| *name == chosen) {
+                let saved = saved.clone();
+                files::save(
+                    app,
+                    file,
+                    has_words,
+                    Callback::from(move |words| saved.set(words)),
+                );
+            }
+        })
+    };
+    html! {
+        <>
+            <div class="shared">
+                <label for="share-file">{ "File" }</label>
+                <select id="share-file" ref={file}>
+                    for (place, (name, _)) in files::offered().enumerate() {
+                        <option value={name} selected={place == 0}>{ name }</option>
+                    }
+                </select>
+                <button type="button" onclick={save}>{ "Save" }</button>
+            </div>
+            <label class="flip"><input type="checkbox" checked={*has_words} onchange={onwords}/><span>{ "Add title and explanation to pictures" }</span></label>
+            <label class="flip"><input type="checkbox" checked={app.is_exam} onchange={app.does(AppContext::toggle_exam)}/><span>{ "For an exam: don’t mark what went wrong" }</span></label>
+            <Scorm element={&props.element} has_goal={props.has_goal} told={Callback::from({ let saved = saved.setter(); move |words| saved.set(words) })}/>
+            <p role="status">{ &*saved }</p>
+        </>
+    }
+}
