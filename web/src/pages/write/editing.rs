@@ -23,7 +23,7 @@ pub struct Editing {
     pub picture: AppContext,
     state: RefCell<State>,
     redraw: Callback<()>,
-    /// What happens when the keys rest. If it is dropped, it never fires.
+    /// What happens next, if the keys rest. If it is dropped, it never fires.
     waiting: RefCell<Option<Timeout>>,
     this: Weak<Self>,
 }
@@ -148,15 +148,25 @@ impl Editing {
         }
         drop(state);
         match is_long {
-            true => self.later(Self::read),
+            true => self.after(REST_MS, Self::read_in_two_tasks),
             false => self.read(),
         }
         self.redraw.emit(());
     }
 
     fn read(&self) {
+        let read = Written::read(&self.state().text);
+        self.show_read(read);
+    }
+
+    /// Both reading a long text and drawing it take long, so the browser gets a turn between them.
+    fn read_in_two_tasks(&self) {
+        let read = Written::read(&self.state().text);
+        self.after(0, |it| it.show_read(read));
+    }
+
+    fn show_read(&self, read: Result<Written, Problem>) {
         let (text, cursor) = (self.state().text.clone(), self.state().cursor);
-        let read = Written::read(&text);
         let shown = (read.as_ref().ok()).map(|it| (it.scenario.clone(), it.moment(&text, cursor)));
         self.state.borrow_mut().read = Some(read);
         if let Some((scenario, moment)) = shown {
@@ -165,7 +175,7 @@ impl Editing {
             }
             self.picture.show_written(scenario, text, moment);
         }
-        self.later(Self::show_problems);
+        self.after(REST_MS, Self::show_problems);
     }
 
     /// The moment of the cursor, if the text has no error.
@@ -192,10 +202,13 @@ impl Editing {
         self.redraw.emit(());
     }
 
-    fn later(&self, act: fn(&Self)) {
+    /// Waits to do something. This cancels what was waiting before.
+    fn after(&self, ms: u32, act: impl FnOnce(&Self) + 'static) {
         let this = self.this.clone();
-        let timeout = Timeout::new(REST_MS, move || {
-            this.upgrade().iter().for_each(|it| act(it))
+        let timeout = Timeout::new(ms, move || {
+            if let Some(this) = this.upgrade() {
+                act(&this);
+            }
         });
         self.waiting.replace(Some(timeout));
     }
