@@ -1,7 +1,6 @@
 // The longest runs and the largest files take many seconds. The page goes on meanwhile.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, leaveEditor, load, now_us, open, openEditor, openInPlayer } from '../../helpers.mjs';
-import { BLANK } from '../../server.mjs';
+import { choose, drawFrames, leaveEditor, load, now_us, open, openEditor, openInPlayer } from '../../helpers.mjs';
 import { trace } from '../../tasks.mjs';
 
 const keys = Array.from({ length: 32 }, (_, number) => `k${number}`);
@@ -50,7 +49,7 @@ const work = () => {
 };
 
 /**
- * Puts a file into the page's input, without telling the page. Sending a large file there takes long, so it is padded there.
+ * Puts a file into the page's input, without telling the page. Sending it there is the test's work, and takes long.
  * @param {import('@playwright/test').Locator} input
  */
 const prepareFile = (input, name, text, bytes = 0) => input.evaluate((/** @type {HTMLInputElement} */ field, file) => {
@@ -59,72 +58,55 @@ const prepareFile = (input, name, text, bytes = 0) => input.evaluate((/** @type 
   field.files = chosen.files;
 }, { name, text, bytes });
 
-/**
- * Opens, runs, saves and judges the largest files, as on a first visit. `measure` gets the name of each step, and the step.
- * @param {import('@playwright/test').Page} page
- * @param {(name: string, step: () => Promise<void>) => Promise<void>} measure
- */
-async function workWithLargestFiles(page, measure) {
-  await page.goto(BLANK);
-  await page.evaluate(() => {
-    localStorage.clear();
-    sessionStorage.clear();
-  });
+test('the page answers while the largest files are opened, run, saved and judged', { tag: '@once' }, async ({ page, browser }) => {
+  test.slow();
+  const session = await browser.newBrowserCDPSession();
+  const dialog = page.getByRole('dialog');
+  const file = page.locator('input[type=file]');
   await open(page);
-  const [dialog, file] = [page.getByRole('dialog'), page.locator('input[type=file]')];
+  // A trace has only the tasks that begin and end within it.
+  const allowed_ms = await longest_ms(session, async () => {
+    await drawFrames(page, 3);
+    await page.evaluate(work);
+    await drawFrames(page, 3);
+  });
+  const goesOn = async (meanwhile) => expect(await longest_ms(session, meanwhile)).toBeLessThan(allowed_ms);
 
   // Nearly as many bytes, steps and different texts as a scenario may have.
   const steps = (client) => Array.from({ length: 780 }, (_, step) => ({ wait_ms: 10, write: { k: `${client}-${step}`.padStart(40, 't') } }));
-  await openEditor(page);
-  await prepareFile(file, 'steps.json', JSON.stringify({
+  const text = JSON.stringify({
     version: 1, title: 'Many steps', protocol: { kind: 'single_leader', nodes: 3 },
     clients: Array.from({ length: 12 }, (_, client) => ({ name: `c${client}`, does: steps(client) })),
-  }, null, 1));
-  await measure('open', async () => {
+  }, null, 1);
+  await openEditor(page);
+  await prepareFile(file, 'steps.json', text);
+  await goesOn(async () => {
     await file.dispatchEvent('change');
     await expect(page.locator('.write .stage')).toContainText('c11');
   });
-  await measure('run', async () => {
+  await goesOn(async () => {
     await openInPlayer(page);
     await expect(page.locator('[data-run-title="Many steps"]')).toBeVisible();
     await expect(page.locator('.making')).toHaveCount(0);
   });
-  await measure('edit', async () => {
+  await goesOn(async () => {
     await openEditor(page);
     await leaveEditor(page);
   });
 
   await choose(page, 'Share');
   await page.getByRole('combobox', { name: 'File' }).selectOption('All records: JSON Lines');
-  await measure('save', async () => {
+  await goesOn(async () => {
     await Promise.all([page.waitForEvent('download'), dialog.getByRole('button', { name: 'Save', exact: true }).click()]);
     await expect(dialog.getByText('Saved.')).toBeVisible();
   });
 
   await page.goto('./#history');
   await expect(page.locator('#history-text')).toBeVisible();
-  await prepareFile(file, 'large.jsonl', '{"session":"A","op":"read","key":"x","value":null,"invoke":0,"return":1}', 32 * 1024 * 1024);
-  await measure('judge', async () => {
+  const operation = '{"session":"A","op":"read","key":"x","value":null,"invoke":0,"return":1}';
+  await prepareFile(file, 'large.jsonl', operation, 32 * 1024 * 1024);
+  await goesOn(async () => {
     await file.dispatchEvent('change');
     await expect(page.locator('.verdicts > li')).toHaveCount(8, { timeout: 60_000 });
   });
-}
-
-/** Other work on the machine can make a task take twice as long, but never shorter. So the best of these turns counts. */
-const TURNS_MAX = 3;
-
-test('the page answers while the largest files are opened, run, saved and judged', { tag: '@once' }, async ({ page, browser }) => {
-  test.slow();
-  const session = await browser.newBrowserCDPSession();
-  await open(page);
-  const allowed_ms = await longest_ms(session, () => page.evaluate(work));
-  const best_ms = new Map();
-  const tooLong = () => [...best_ms].filter(([, ms]) => ms >= allowed_ms);
-  for (let turn = 0; turn < TURNS_MAX; turn += 1) {
-    await workWithLargestFiles(page, async (name, step) => {
-      best_ms.set(name, Math.min(best_ms.get(name) ?? Infinity, await longest_ms(session, step)));
-    });
-    if (tooLong().length === 0) break;
-  }
-  expect(tooLong(), `steps with a task of ${allowed_ms} ms or more`).toEqual([]);
 });
