@@ -3,33 +3,49 @@
 //! It gives the same words as the crate `rand_chacha`, and tests compare the two. That crate always
 //! computes four blocks, but most streams of a short run need only one draw.
 
+use std::array::from_fn;
+
 /// "expand 32-byte k"
 const CONSTANTS: [u32; 4] = [0x6170_7865, 0x3320_646e, 0x7962_2d32, 0x6b20_6574];
-/// Each double round has one round for the columns and one for the diagonals.
-const DOUBLE_ROUNDS: usize = 4;
 
-/// The block with this number, in this stream of this seed.
-pub(super) fn block(seed: u64, stream: u64, number: u64) -> [u32; 16] {
+/// The block with this number, in this stream of this seed, as four columns.
+///
+/// In a row, the compiler would read two words at once. That is slow just after each was written.
+pub(super) fn block(seed: u64, stream: u64, number: u64) -> [[u32; 4]; 4] {
     let mut start = [0; 16];
     start[..4].copy_from_slice(&CONSTANTS);
     [start[4], start[5]] = halves(seed);
     [start[12], start[13]] = halves(number);
     [start[14], start[15]] = halves(stream);
     let mut state = start;
-    for _ in 0..DOUBLE_ROUNDS {
-        quarter_round(&mut state, 0, 4, 8, 12);
-        quarter_round(&mut state, 1, 5, 9, 13);
-        quarter_round(&mut state, 2, 6, 10, 14);
-        quarter_round(&mut state, 3, 7, 11, 15);
-        quarter_round(&mut state, 0, 5, 10, 15);
-        quarter_round(&mut state, 1, 6, 11, 12);
-        quarter_round(&mut state, 2, 7, 8, 13);
-        quarter_round(&mut state, 3, 4, 9, 14);
+    // The loop is smaller, and slower.
+    if cfg!(feature = "parts") {
+        for _ in 0..4 {
+            double_round(&mut state);
+        }
+    } else {
+        double_round(&mut state);
+        double_round(&mut state);
+        double_round(&mut state);
+        double_round(&mut state);
     }
     for (word, start) in state.iter_mut().zip(start) {
         *word = word.wrapping_add(start);
     }
-    state
+    from_fn(|column| from_fn(|row| state[4 * row + column]))
+}
+
+/// One round for the columns and one for the diagonals.
+#[inline(always)]
+fn double_round(state: &mut [u32; 16]) {
+    quarter_round(state, 0, 4, 8, 12);
+    quarter_round(state, 1, 5, 9, 13);
+    quarter_round(state, 2, 6, 10, 14);
+    quarter_round(state, 3, 7, 11, 15);
+    quarter_round(state, 0, 5, 10, 15);
+    quarter_round(state, 1, 6, 11, 12);
+    quarter_round(state, 2, 7, 8, 13);
+    quarter_round(state, 3, 4, 9, 14);
 }
 
 fn halves(number: u64) -> [u32; 2] {
@@ -71,8 +87,9 @@ mod tests {
             let mut other = ChaCha8Rng::from_seed(key);
             other.set_stream(stream);
             other.set_word_pos(u128::from(number) * 16);
-            let expected: [u32; 16] = std::array::from_fn(|_| other.next_u32());
-            assert_eq!(block(seed, stream, number), expected);
+            let expected: [u32; 16] = from_fn(|_| other.next_u32());
+            let columns = block(seed, stream, number);
+            assert_eq!(from_fn(|i| columns[i % 4][i / 4]), expected);
         }
     }
 }

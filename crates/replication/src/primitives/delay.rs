@@ -4,6 +4,8 @@
 //! direction, and never changes their order. All arithmetic uses `libm` and basic operations, roots
 //! included, so that native code and wasm agree bit for bit.
 
+use super::estimate;
+
 /// A distribution of delays. Every delay is at least 1 us and at most [`Delay::MAX_US`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum Delay {
@@ -48,9 +50,18 @@ impl Delay {
     pub(crate) fn at_by(&self, draw: u64, sigmas: &mut Sigmas) -> u64 {
         // Uses 53 bits and the centre of each cell, so that the result is never 0 or 1.
         let uniform = ((draw >> 11) as f64 + 0.5) / (1u64 << 53) as f64;
-        let us = self.quantile_ms(uniform, sigmas) * 1000.0;
-        // A cast from float saturates, so even an absurd tail stays within the limit.
-        ((us + 0.5) as u64).clamp(1, Self::MAX_US)
+        let estimate_ms = match *self {
+            Delay::Exponential { mean_ms } => estimate::log1p(-uniform).map(|log| -mean_ms * log),
+            Delay::LogNormal {
+                median_ms,
+                p99_over_p50,
+            } if estimate::IS_USED && p99_over_p50 > 1.0 => {
+                let x = sigmas.of(p99_over_p50) * standard_normal(uniform);
+                estimate::exp(x).map(|factor| median_ms * factor)
+            }
+            _ => None,
+        };
+        whole_us(estimate_ms, || self.quantile_ms(uniform, sigmas)).max(1)
     }
 
     /// Whether the delay is the same in any weather. Only a log-normal one with jitter is not.
@@ -71,11 +82,14 @@ impl Delay {
             Delay::LogNormal {
                 median_ms,
                 p99_over_p50,
-            } => median_ms * libm::exp(sigmas.of(*p99_over_p50) * weather),
+            } => {
+                let x = sigmas.of(*p99_over_p50) * weather;
+                let estimate_ms = estimate::exp(x).map(|factor| median_ms * factor);
+                return whole_us(estimate_ms, || median_ms * libm::exp(x));
+            }
             other => other.quantile_ms(0.5, sigmas),
         };
-        // A cast from float saturates, so even an absurd tail stays within the limit.
-        ((ms * 1000.0 + 0.5) as u64).min(Self::MAX_US)
+        whole_us(None, || ms)
     }
 
     /// The 99.9th percentile of the delay, in microseconds. For a mixture, the highest of its
@@ -124,6 +138,15 @@ impl Delay {
             }
         }
     }
+}
+
+/// A delay in whole microseconds. The exact one is computed only if the estimate can't decide.
+#[inline(always)]
+fn whole_us(estimate_ms: Option<f64>, exact_ms: impl FnOnce() -> f64) -> u64 {
+    let estimate_us = estimate_ms.and_then(|ms| estimate::rounded(ms * 1000.0));
+    // A cast from float saturates, so even an absurd tail stays within the limit.
+    let us = estimate_us.unwrap_or_else(|| (exact_ms() * 1000.0 + 0.5) as u32);
+    u64::from(us).min(Delay::MAX_US)
 }
 
 /// The last results of [`Sigmas::of`]. A scenario seldom has more than two amounts of jitter.
@@ -229,6 +252,31 @@ const F: [f64; 8] = [
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn estimates_change_no_delay() {
+        let exact_us = |ms: f64| ((ms * 1000.0 + 0.5) as u64).min(Delay::MAX_US);
+        let spread = (0..20_000_u64).map(|i| i.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+        // The longer a delay is, the more of its digits matter.
+        for ms in [0.002, 1.0, 320.0, 60_000.0, 3_600_000.0] {
+            let jittery = Delay::LogNormal {
+                median_ms: ms,
+                p99_over_p50: 4.0,
+            };
+            for draw in spread.clone().chain([u64::MAX]) {
+                let uniform = ((draw >> 11) as f64 + 0.5) / (1u64 << 53) as f64;
+                let exact =
+                    |delay: &Delay| exact_us(delay.quantile_ms(uniform, &mut Sigmas::default()));
+                for delay in [&jittery, &Delay::Exponential { mean_ms: ms }] {
+                    assert_eq!(delay.at(draw), exact(delay).max(1), "{delay:?} at {draw}");
+                }
+                assert_eq!(
+                    jittery.in_weather(standard_normal(uniform)),
+                    exact(&jittery)
+                );
+            }
+        }
+    }
 
     /// Quantiles of the standard normal distribution, from published tables.
     #[test]

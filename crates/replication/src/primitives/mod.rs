@@ -2,6 +2,7 @@
 
 mod chacha;
 pub mod delay;
+mod estimate;
 pub mod ids;
 pub(crate) mod in_place;
 pub mod jitter;

@@ -192,6 +192,17 @@ pub struct Draw {
 }
 
 impl Draw {
+    /// One of the draws in a block.
+    #[inline]
+    fn of(words: &Words, row: u32) -> Self {
+        let [which, oddity, low, high] = [0, 1, 2, 3].map(|column| words[column][row as usize]);
+        Draw {
+            which,
+            oddity,
+            size: u64::from(high) << 32 | u64::from(low),
+        }
+    }
+
     /// An index below `of`, which must be at least 1.
     pub fn pick(self, of: usize) -> usize {
         ((u64::from(self.which) * of as u64) >> 32) as usize
@@ -219,13 +230,12 @@ struct Block {
     seed: u64,
     stream: u64,
     number: u32,
-    words: [u32; WORDS],
+    words: Words,
 }
 
-/// The number of words in one ChaCha block.
-const WORDS: usize = 16;
-const WORDS_PER_DRAW: usize = 4;
-const DRAWS_PER_BLOCK: u32 = (WORDS / WORDS_PER_DRAW) as u32;
+/// The columns of a ChaCha block. Each row is one draw.
+type Words = [[u32; DRAWS_PER_BLOCK as usize]; 4];
+const DRAWS_PER_BLOCK: u32 = 4;
 /// A power of two, close to the number of streams in a busy run.
 const CACHED_BLOCKS: usize = 512;
 /// The number of a block that holds nothing yet.
@@ -262,13 +272,15 @@ impl Rng {
             Some(block) if (block.seed, block.stream, block.number) == wanted => block,
             _ => self.compute(slot, address.stream, number),
         };
-        let at = offset as usize * WORDS_PER_DRAW;
-        let [which, oddity, low, high] = [0, 1, 2, 3].map(|i| block.words[at + i]);
-        Draw {
-            which,
-            oddity,
-            size: u64::from(high) << 32 | u64::from(low),
-        }
+        Draw::of(&block.words, offset)
+    }
+
+    /// The same draw, for a stream whose next draw is seldom needed. It would only push others out of the cache.
+    #[inline]
+    pub(crate) fn draw_once(&self, address: DrawAddress) -> Draw {
+        let number = address.number / DRAWS_PER_BLOCK;
+        let words = chacha::block(self.seed, address.stream, number.into());
+        Draw::of(&words, address.number % DRAWS_PER_BLOCK)
     }
 
     /// Makes a block and keeps it in this slot of the cache.
@@ -280,7 +292,7 @@ impl Rng {
                 seed: 0,
                 stream: 0,
                 number: NO_BLOCK,
-                words: [0; WORDS],
+                words: Words::default(),
             };
             self.cache = vec![nothing; CACHED_BLOCKS];
         }

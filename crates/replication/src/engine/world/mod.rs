@@ -345,7 +345,9 @@ impl<R: Replica> World<R> {
             scratch: _,
         } = self;
         let structure = &scenario.structure;
-        in_force.clone_from(&fresh.settings);
+        if !Arc::ptr_eq(in_force, &fresh.settings) {
+            in_force.clone_from(&fresh.settings);
+        }
         options.clone_from(&fresh.options);
         chance.reseed(seed);
         *now = SimTime::ZERO;
@@ -393,21 +395,20 @@ impl<R: Replica> World<R> {
 
     /// When the next thing happens, if anything does.
     pub fn next_at(&self) -> Option<SimTime> {
-        self.rests_at().or_else(|| self.next_event_at())
+        let event_at = self.next_event_at();
+        self.rests_at(event_at).or(event_at)
     }
 
-    /// When the system comes to rest, if nothing happens by then.
+    /// When the system comes to rest, if that is before the next event.
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    fn rests_at(&self) -> Option<SimTime> {
+    fn rests_at(&self, event_at: Option<SimTime>) -> Option<SimTime> {
         let is_over = self.queue.is_empty();
         let at = self.rest.due(self.now, is_over)?;
         // A paused replica still has work to do, which no time will end.
         if is_over && self.unfinished_until().is_some() {
             return None;
         }
-        self.next_event_at()
-            .is_none_or(|event| at < event)
-            .then_some(at)
+        event_at.is_none_or(|event| at < event).then_some(at)
     }
 
     /// When the last timer goes off that continues unfinished work.
@@ -441,8 +442,9 @@ impl<R: Replica> World<R> {
         if self.ended.is_some() {
             return false;
         }
-        let rests_at = self.rests_at();
-        let Some(at) = rests_at.or_else(|| self.next_event_at()) else {
+        let event_at = self.next_event_at();
+        let rests_at = self.rests_at(event_at);
+        let Some(at) = rests_at.or(event_at) else {
             self.ended = Some(End::Quiet);
             return false;
         };
@@ -547,7 +549,8 @@ struct Step<'a, R: Replica, S: Sink + ?Sized> {
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     #[cfg_attr(not(feature = "parts"), inline(always))]
     fn happen(&mut self, what: What<R>) {
-        if self.is_paused_for(&what) {
+        // Only the script pauses a replica.
+        if self.world.scripted > 0 && self.is_paused_for(&what) {
             return self.hold_back(what);
         }
         match what {
@@ -563,9 +566,25 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                     self.send_to_peer(from, to, era, message);
                 }
             }
+            // Its own arm saves two copies of the message.
+            What::Deliver {
+                way,
+                packet: Packet::Peer { from, era, message },
+            } => {
+                let to = match way.to {
+                    Place::Client(_) => self.world.proxy_of_clients().unwrap_or(way.to),
+                    node => node,
+                };
+                if self.arrives(to, era)
+                    && let Place::Node(node) = to
+                {
+                    self.replica(node, |replica, ctx| replica.on_message(from, message, ctx));
+                }
+            }
             What::Deliver { way, packet } => {
-                self.world.in_flight -= 1;
-                self.deliver(way.to, packet);
+                if self.arrives(way.to, self.world.era) {
+                    self.hand_in(way.to, packet);
+                }
             }
             What::Within { to, packet } => self.hand_in(to, packet),
             What::Lose { cut, .. } => {
@@ -614,6 +633,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
     }
 
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn perform_all(&mut self, node: NodeId, details: Vec<DetailKind>) {
         let mut effects = std::mem::take(&mut self.world.scratch.0);
         for effect in effects.drain(..) {
@@ -625,7 +645,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         self.world.scratch.0 = effects;
     }
 
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    // Inlined into its loop, it would take each effect apart into the fields of all kinds.
+    #[inline(never)]
     fn perform(&mut self, node: NodeId, effect: Effect<R>, details: &[DetailKind]) {
         match effect {
             Effect::Send(to, message) => self.send_when_ready(node, to, message),
@@ -677,40 +698,41 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         handle(&mut world.clients[acting], &mut ctx);
         let hooks = world.clients[acting].hooks();
         let woken = hooks.map(|hooks| (hooks.settle)(&mut world.clients, acting, &mut ctx));
-        self.perform_for(client);
+        let mut effects = std::mem::take(&mut self.world.scratch.1);
+        for effect in effects.drain(..) {
+            self.perform_for(client, effect);
+        }
+        self.world.scratch.1 = effects;
         for &(client, after_us) in woken.iter().flatten() {
             self.later(after_us, What::ClientWake { client }, self.cause);
         }
     }
 
-    fn perform_for(&mut self, client: ClientId) {
+    #[inline(never)]
+    fn perform_for(&mut self, client: ClientId, effect: ClientEffect) {
         let acting = usize::from(client.0);
-        let mut effects = std::mem::take(&mut self.world.scratch.1);
-        for effect in effects.drain(..) {
-            match effect {
-                ClientEffect::Send(to, request) => {
-                    let (kind, topic, carries) = describe_request(&request);
-                    self.send(
-                        Place::Client(client),
-                        Place::Node(to),
-                        kind,
-                        topic,
-                        carries,
-                        Packet::Request(request, self.world.clients[acting].past.clone()),
-                    );
-                }
-                ClientEffect::WakeAt(at) => {
-                    let event = Event {
-                        cause: self.cause,
-                        what: What::ClientWake { client },
-                    };
-                    self.world.queue.push(at.max(self.world.now), event);
-                }
-                ClientEffect::Timeout(op, after_us) => self.set_timeout(op, after_us),
-                ClientEffect::Note(kind) => self.cause = Some(self.record(kind)),
+        match effect {
+            ClientEffect::Send(to, request) => {
+                let (kind, topic, carries) = describe_request(&request);
+                self.send(
+                    Place::Client(client),
+                    Place::Node(to),
+                    kind,
+                    topic,
+                    carries,
+                    Packet::Request(request, self.world.clients[acting].past.clone()),
+                );
             }
+            ClientEffect::WakeAt(at) => {
+                let event = Event {
+                    cause: self.cause,
+                    what: What::ClientWake { client },
+                };
+                self.world.queue.push(at.max(self.world.now), event);
+            }
+            ClientEffect::Timeout(op, after_us) => self.set_timeout(op, after_us),
+            ClientEffect::Note(kind) => self.cause = Some(self.record(kind)),
         }
-        self.world.scratch.1 = effects;
     }
 
     fn later(&mut self, after_us: u64, what: What<R>, cause: Option<Seq>) {

@@ -8,25 +8,47 @@ use crate::primitives::rng::{ClientChoice, Draw, DrawAddress, Topic};
 use crate::primitives::time::SimTime;
 use crate::protocol::{Message, Replica, streams};
 use crate::scenario::Delivery;
-use crate::trace::{Carries, Kind, MessageKind, Seq, Sink};
+use crate::trace::{Carries, Kind, MessageKind, Sink};
 
 /// What becomes of a message that is on the wire.
 #[derive(Clone, Copy)]
 struct Flight {
-    way: Way,
-    sent: Seq,
-    ends: SimTime,
+    /// How long it takes, in microseconds. A lost message disappears halfway.
+    flight_us: u64,
     /// If it is lost: whether a cut link is the reason.
     lost: Option<bool>,
 }
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Sends to another replica, after the message has waited in its stream.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(super) fn send_when_ready(&mut self, from: NodeId, to: NodeId, message: R::Message) {
         let (cause, era) = (self.cause, self.world.era);
+        let Some(leaves) = self.wait_in_stream(from, to, &message) else {
+            return self.send_to_peer(from, to, era, message);
+        };
+        let life = self.world.nodes[index(from)].life;
+        let what = What::Leave {
+            from,
+            to,
+            life,
+            era,
+            message,
+        };
+        self.world.queue.push(leaves, Event { cause, what });
+    }
+
+    /// When a message leaves its sender, unless it does so at once.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
+    fn wait_in_stream(
+        &mut self,
+        from: NodeId,
+        to: NodeId,
+        message: &R::Message,
+    ) -> Option<SimTime> {
         let kind = message.kind();
         if !is_ordered(kind) {
-            return self.send_to_peer(from, to, era, message);
+            return None;
         }
         let partition = message.topic().partition;
         let world = &mut *self.world;
@@ -38,80 +60,93 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         });
         let leaves = world.streams.leave(stream, now, wait_us, takes_us);
         if leaves <= now {
-            return self.send_to_peer(from, to, era, message);
+            return None;
         }
-        let life = world.nodes[index(from)].life;
         // It counts towards the limit like a message on the wire.
         world.in_flight += 1;
         world.rest.is_under_way(kind, leaves);
-        let what = What::Leave {
-            from,
-            to,
-            life,
-            era,
-            message,
-        };
-        world.queue.push(leaves, Event { cause, what });
+        Some(leaves)
     }
 
     #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(super) fn send_to_peer(&mut self, from: NodeId, to: NodeId, era: u32, message: R::Message) {
         let (kind, topic, carries) = (message.kind(), message.topic(), message.carries());
+        let mut ends = (Place::Node(from), Place::Node(to));
+        if let Some((proxy, op)) = self.world.proxy_of_clients().zip(carries.op) {
+            // The proxy is part of the client that it works for.
+            let real = |end| {
+                if end == proxy {
+                    Place::Client(op.client)
+                } else {
+                    end
+                }
+            };
+            ends = (real(ends.0), real(ends.1));
+        }
+        if self.world.settings.network.duplicate_ppm > 0 {
+            self.duplicate(ends, from, era, &message);
+        }
         let packet = Packet::Peer { from, era, message };
-        let (from, to) = (Place::Node(from), Place::Node(to));
-        self.send(from, to, kind, topic, carries, packet);
+        self.put_on_the_wire(ends, kind, topic, carries, packet);
     }
 
+    /// Sends a request or a reply.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(super) fn send(
         &mut self,
-        mut from: Place,
-        mut to: Place,
+        from: Place,
+        to: Place,
         message: MessageKind,
         topic: Topic,
         carries: Carries,
         packet: Packet<R::Message>,
     ) {
-        if let Some((proxy, op)) = self.world.proxy_of_clients().zip(carries.op) {
-            // The proxy is part of the client that it works for.
-            if !matches!(packet, Packet::Peer { .. }) {
-                return self.later(0, What::Within { to, packet }, self.cause);
-            }
-            let client = Place::Client(op.client);
-            [from, to] = [from, to].map(|end| if end == proxy { client } else { end });
+        if self.world.proxy_of_clients().is_some() && carries.op.is_some() {
+            return self.later(0, What::Within { to, packet }, self.cause);
         }
-        let draw = self.luck(message, from, to, topic);
-        let twice = between_replicas(from, to)
-            && !is_ordered(message)
-            && is_hit(draw.oddity << 16, self.world.settings.network.duplicate_ppm);
-        if twice {
-            self.send_again(from, to, message, topic, carries, &packet);
-        }
-        let flight = self.put_on_the_wire(from, to, message, topic, carries, draw);
-        self.await_end(flight, packet);
+        self.put_on_the_wire((from, to), message, topic, carries, packet);
     }
 
-    /// Sends the duplicate of a message.
+    /// Sends a copy of a message, if that is its luck.
     #[cold]
-    fn send_again(
-        &mut self,
-        from: Place,
-        to: Place,
-        message: MessageKind,
-        mut topic: Topic,
-        carries: Carries,
-        packet: &Packet<R::Message>,
-    ) {
-        topic.attempt |= 0x80_0000;
-        let draw = self.luck(message, from, to, topic);
-        let flight = self.put_on_the_wire(from, to, message, topic, carries, draw);
-        self.await_end(flight, packet.clone());
+    fn duplicate(&mut self, ends: (Place, Place), from: NodeId, era: u32, message: &R::Message) {
+        let (kind, mut topic) = (message.kind(), message.topic());
+        let oddity = self.luck(kind, ends.0, ends.1, topic).oddity;
+        if between_replicas(ends.0, ends.1)
+            && !is_ordered(kind)
+            && is_hit(oddity << 16, self.world.settings.network.duplicate_ppm)
+        {
+            topic.attempt |= 0x80_0000;
+            let (carries, message) = (message.carries(), message.clone());
+            let packet = Packet::Peer { from, era, message };
+            self.put_on_the_wire(ends, kind, topic, carries, packet);
+        }
     }
 
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    fn await_end(&mut self, flight: Flight, packet: Packet<R::Message>) {
-        let Flight { way, ends, .. } = flight;
-        let (cause, queue) = (Some(flight.sent), &mut self.world.queue);
-        match flight.lost {
+    fn put_on_the_wire(
+        &mut self,
+        (from, to): (Place, Place),
+        message: MessageKind,
+        topic: Topic,
+        carries: Carries,
+        packet: Packet<R::Message>,
+    ) {
+        let Flight { flight_us, lost } = self.flight(from, to, message, topic, carries.op);
+        let way = Way::new(from, to, message, topic);
+        self.world.in_flight += 1;
+        let lasts_us = lost.map_or(flight_us, |_| flight_us / 2);
+        let ends = self.world.now.after_us(lasts_us);
+        let sent = self.record(Kind::Sent {
+            from,
+            to,
+            message,
+            carries,
+            arrives: lost.is_none().then_some(ends),
+            flight_us,
+        });
+        let (cause, queue) = (Some(sent), &mut self.world.queue);
+        match lost {
             Some(cut) => {
                 let what = What::Lose { way, cut };
                 queue.push(ends, Event { cause, what });
@@ -123,37 +158,31 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
     }
 
-    #[cfg_attr(not(feature = "parts"), inline(always))]
-    fn put_on_the_wire(
+    fn flight(
         &mut self,
         from: Place,
         to: Place,
         message: MessageKind,
         topic: Topic,
-        carries: Carries,
-        draw: Draw,
+        op: Option<OpId>,
     ) -> Flight {
+        let draw = self.luck(message, from, to, topic);
         let mut flight_us =
-            self.way_us(from, to, message, draw) + self.far_us(from, to, message, carries.op);
+            self.way_us(from, to, message, draw) + self.far_us(from, to, message, op);
         let world = &mut *self.world;
         let network = &world.settings.network;
         if message == MessageKind::Snapshot {
             flight_us += world.settings.snapshot_us;
         }
-        if between_replicas(from, to)
+        if is_hit(draw.oddity, network.reorder_ppm)
+            && between_replicas(from, to)
             && !is_ordered(message)
-            && is_hit(draw.oddity, network.reorder_ppm)
         {
             flight_us += network.reorder_us;
         }
         let cut = world.faults.is_cut(from, to);
         let mut lost = cut || is_hit(draw.which, network.loss_ppm);
-        let way = Way {
-            from,
-            to,
-            message,
-            stream: is_ordered(message).then_some(topic.partition),
-        };
+        let way = Way::new(from, to, message, topic);
         if let Some(stream) = way.ordered() {
             let (now, lag) = (world.now, &network.lag);
             flight_us += streams::late_on_the_wire_us(stream, now, lag, &mut world.chance);
@@ -170,21 +199,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         {
             arrives = world.streams.arrive(stream, arrives);
         }
-        let flight_us = arrives.since_us(world.now);
-        world.in_flight += 1;
-        let lost_at = world.now.after_us(flight_us / 2);
-        let sent = self.record(Kind::Sent {
-            from,
-            to,
-            message,
-            carries,
-            arrives: (!lost).then_some(arrives),
-            flight_us,
-        });
         Flight {
-            way,
-            sent,
-            ends: if lost { lost_at } else { arrives },
+            flight_us: arrives.since_us(world.now),
             lost: lost.then_some(cut),
         }
     }
@@ -200,7 +216,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             return Draw::default();
         }
         let address = DrawAddress::message(message, from, to, topic);
-        self.world.chance.draw(address)
+        match is_leg(message) {
+            true => self.world.chance.draw_once(address),
+            false => self.world.chance.draw(address),
+        }
     }
 
     /// How long a message takes between two places that are next to each other, in microseconds.
@@ -254,42 +273,45 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         far_us
     }
 
+    /// Takes a message off the wire. Returns whether its receiver gets it.
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    pub(super) fn deliver(&mut self, mut to: Place, packet: Packet<R::Message>) {
-        if let (Place::Client(_), Packet::Peer { .. }) = (to, &packet) {
-            to = self.world.proxy_of_clients().unwrap_or(to);
-        }
-        let void = matches!(packet, Packet::Peer { era, .. } if era != self.world.era);
+    pub(super) fn arrives(&mut self, to: Place, era: u32) -> bool {
+        self.world.in_flight -= 1;
         let is_down = |node| self.world.nodes[index(node)].replica.is_none();
-        if void || matches!(to, Place::Node(node) if is_down(node)) {
+        if era != self.world.era || matches!(to, Place::Node(node) if is_down(node)) {
             self.record(Kind::Undelivered);
-            return;
+            return false;
         }
         self.cause = Some(self.record(Kind::Delivered));
-        self.hand_in(to, packet);
+        true
     }
 
-    /// Lets a client or a node handle a message.
+    /// Lets a node handle a request, or a client a reply.
     pub(super) fn hand_in(&mut self, to: Place, packet: Packet<R::Message>) {
-        match (to, packet) {
-            (
-                Place::Client(client),
-                Packet::Reply {
-                    from,
-                    reply,
-                    returned,
-                },
-            ) => self.client(client, |client, ctx| {
+        match packet {
+            Packet::Reply {
+                from,
+                reply,
+                returned,
+            } if let Place::Client(client) = to => self.client(client, |client, ctx| {
                 client.on_reply_with(from, reply, &returned, ctx)
             }),
-            (Place::Node(node), Packet::Request(request, past)) => self
+            Packet::Request(request, past) if let Place::Node(node) = to => self
                 .replica(node, |replica, ctx| {
                     replica.on_request_after(request, &past, ctx)
                 }),
-            (Place::Node(node), Packet::Peer { from, message, .. }) => {
-                self.replica(node, |replica, ctx| replica.on_message(from, message, ctx))
-            }
             _ => {}
+        }
+    }
+}
+
+impl Way {
+    fn new(from: Place, to: Place, message: MessageKind, topic: Topic) -> Self {
+        Way {
+            from,
+            to,
+            message,
+            stream: is_ordered(message).then_some(topic.partition),
         }
     }
 }

@@ -1,0 +1,87 @@
+//! Quick estimates of `exp` and `log1p`, for delays.
+//!
+//! A delay is rounded to whole microseconds, so its last digits seldom matter. An estimate decides only if all values
+//! within its error round alike. Otherwise `libm` decides. So the page, which has no room for estimates, gets the same delays.
+
+use std::f64::consts::{FRAC_1_SQRT_2, LN_2, LOG2_E};
+
+pub(super) const IS_USED: bool = !cfg!(feature = "parts");
+
+/// No estimate is off by this share. Tests allow a tenth of it.
+const ERROR: f64 = 1e-9;
+
+/// The nearest whole number, unless an estimate is too close to the middle between two.
+#[inline]
+pub(super) fn rounded(estimate: f64) -> Option<u32> {
+    let [low, high] = [1.0 - ERROR, 1.0 + ERROR].map(|by| (estimate * by + 0.5) as u32);
+    (low == high).then_some(low)
+}
+
+/// e to the power of `x`, unless that is extreme.
+#[inline]
+pub(super) fn exp(x: f64) -> Option<f64> {
+    /// Adding this leaves the nearest whole number in the lowest bits.
+    const SHIFT: f64 = (3_u64 << 51) as f64;
+    (IS_USED && x.abs() < 100.0).then(|| {
+        let shifted = x * LOG2_E + SHIFT;
+        let power_of_two = f64::from_bits((shifted.to_bits() + 1023) << 52);
+        // Taylor's series for the rest, in pairs of terms that don't wait for each other.
+        let r = x - (shifted - SHIFT) * LN_2;
+        let r2 = r * r;
+        let r4 = r2 * r2;
+        let pair = |factorial: f64, next: f64| 1.0 / factorial + r * (1.0 / (factorial * next));
+        let low = pair(1.0, 1.0) + r2 * pair(2.0, 3.0);
+        let middle = pair(24.0, 5.0) + r2 * pair(720.0, 7.0);
+        power_of_two * (low + r4 * middle + r4 * r4 * pair(40_320.0, 9.0))
+    })
+}
+
+/// The natural logarithm of `1 + x`, for a negative `x` whose digits the sum keeps.
+#[inline]
+pub(super) fn log1p(x: f64) -> Option<f64> {
+    (IS_USED && -1.0 < x && x < -1e-4).then(|| {
+        let bits = (1.0 + x).to_bits() as i64;
+        let exponent = (bits - FRAC_1_SQRT_2.to_bits() as i64) >> 52;
+        let near_one = f64::from_bits((bits - (exponent << 52)) as u64);
+        // The series of 2 artanh(s).
+        let s = (near_one - 1.0) / (near_one + 1.0);
+        let s2 = s * s;
+        let s4 = s2 * s2;
+        let pair = |n: f64| 2.0 / n + s2 * (2.0 / (n + 2.0));
+        exponent as f64 * LN_2 + s * (pair(1.0) + s4 * pair(5.0) + s4 * s4 * pair(9.0))
+    })
+}
+
+#[cfg(all(test, not(feature = "parts")))]
+mod tests {
+    use super::*;
+
+    fn assert_close(estimate: fn(f64) -> Option<f64>, exact: fn(f64) -> f64, [from, to]: [f64; 2]) {
+        for step in 1..200_000 {
+            let x = from + (to - from) * f64::from(step) / 200_000.0;
+            let error = (estimate(x).unwrap() / exact(x) - 1.0).abs();
+            assert!(error < ERROR / 10.0, "{x}: {error}");
+        }
+    }
+
+    #[test]
+    fn estimates_stay_well_within_their_error() {
+        for range in [[-100.0, 100.0], [-1.0, 1.0]] {
+            assert_close(exp, libm::exp, range);
+        }
+        for range in [[-1.0, -1e-4], [-2e-4, -1e-4], [-1.0, -1.0 + 1e-10]] {
+            assert_close(log1p, libm::log1p, range);
+        }
+    }
+
+    #[test]
+    fn what_is_unsure_is_left_to_libm() {
+        let near_the_middle = [1_000.499_9, 1_000.499_999_9, 1_000.500_000_1, 1_000.500_1];
+        assert_eq!(
+            near_the_middle.map(rounded),
+            [Some(1_000), None, None, Some(1_001)]
+        );
+        assert_eq!([-800.0, 800.0, f64::NAN].map(exp), [None; 3]);
+        assert_eq!([-1.0, -1e-12, f64::NAN].map(log1p), [None; 3]);
+    }
+}
