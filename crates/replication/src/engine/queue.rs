@@ -9,10 +9,16 @@ use crate::primitives::time::SimTime;
 
 /// A priority queue over simulated time.
 ///
-/// The heap sorts small keys; the events themselves stay where they are.
+/// It sorts small keys; the events themselves stay where they are. Most events come before nearly all others, and then a
+/// sorted list is faster than a heap.
 #[derive(Clone, Debug)]
 pub struct Queue<E> {
-    heap: BinaryHeap<Reverse<Key<E>>>,
+    /// The key that was put in last. It is sorted in with the next one, so that nothing waits while its time is computed.
+    newest: Option<Key<E>>,
+    /// Sorted, with the earliest last. No key in `later` is earlier than that one.
+    soon: Vec<Key<E>>,
+    /// The keys that would have gone deeper into `soon` than [`DEPTH`].
+    later: BinaryHeap<Reverse<Key<E>>>,
     events: Vec<Option<E>>,
     free: Vec<u32>,
     next: u64,
@@ -29,6 +35,9 @@ struct Key<E>(u128, PhantomData<fn(E)>);
 /// A place in the order of events: a time, and a number among those that were given out.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Turn(SimTime, u64);
+
+/// How many keys move at most, to make room for a new one.
+const DEPTH: usize = 32;
 
 /// The bits of the slot. A run ends long before 2^24 events are under way, or 2^40 were queued in all.
 const SLOT_BITS: u32 = 24;
@@ -84,7 +93,9 @@ impl<E> Queue<E> {
     /// An empty queue.
     pub fn new() -> Self {
         Queue {
-            heap: BinaryHeap::new(),
+            newest: None,
+            soon: Vec::new(),
+            later: BinaryHeap::new(),
             events: Vec::new(),
             free: Vec::new(),
             next: 0,
@@ -93,7 +104,9 @@ impl<E> Queue<E> {
 
     /// Removes all events and starts counting from zero.
     pub fn clear(&mut self) {
-        self.heap.clear();
+        self.newest = None;
+        self.soon.clear();
+        self.later.clear();
         self.events.clear();
         self.free.clear();
         self.next = 0;
@@ -124,44 +137,81 @@ impl<E> Queue<E> {
             self.events.push(None);
             self.events.len() as u32 - 1
         });
-        self.heap.push(Reverse(Key::new(at, order, slot)));
+        if let Some(key) = self.newest.replace(Key::new(at, order, slot)) {
+            self.sort_in(key);
+        }
         &mut self.events[slot as usize]
+    }
+
+    fn sort_in(&mut self, key: Key<E>) {
+        let mut place = self.soon.len();
+        if place >= DEPTH && self.soon[place - DEPTH] < key {
+            return self.later.push(Reverse(key));
+        }
+        self.soon.push(key);
+        let soon = self.soon.as_mut_slice();
+        while place > 0 && soon[place - 1] < key {
+            soon[place] = soon[place - 1];
+            place -= 1;
+        }
+        soon[place] = key;
+    }
+
+    /// The newest key, if its event comes next.
+    fn newest_if_next(&self) -> Option<Key<E>> {
+        self.newest
+            .filter(|key| self.soon.last().is_none_or(|next| key < next))
     }
 
     /// When the next event comes.
     pub fn next_at(&self) -> Option<SimTime> {
-        self.heap.peek().map(|Reverse(key)| key.at())
+        self.newest_if_next()
+            .or(self.soon.last().copied())
+            .map(Key::at)
     }
 
     /// Takes the next event out.
     #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn pop(&mut self) -> Option<(SimTime, E)> {
-        let Reverse(key) = self.heap.pop()?;
+        let key = match self.newest_if_next() {
+            Some(_) => self.newest.take()?,
+            None => {
+                let key = self.soon.pop()?;
+                self.move_up();
+                key
+            }
+        };
         self.free.push(key.slot() as u32);
         let event = self.events[key.slot()].take();
         event.map(|event| (key.at(), event))
     }
 
+    /// Lets `soon` have the earliest key again, after it has lost one.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
+    fn move_up(&mut self) {
+        if let Some(&Reverse(first)) = self.later.peek()
+            && self.soon.last().is_none_or(|next| first < *next)
+        {
+            self.later.pop();
+            self.soon.push(first);
+        }
+    }
+
     /// Removes the events that match, and returns them in the order in which they would come.
     pub fn extract(&mut self, mut is_meant: impl FnMut(&E) -> bool) -> Vec<(SimTime, E)> {
-        let Queue {
-            heap, events, free, ..
-        } = self;
         let mut taken = Vec::new();
-        heap.retain(|Reverse(key)| {
-            let event = &mut events[key.slot()];
-            let is_meant = event.as_ref().is_some_and(&mut is_meant);
-            if is_meant {
-                taken.push((*key, event.take()));
-                free.push(key.slot() as u32);
+        for key in self.take_keys() {
+            match self.events[key.slot()].take_if(|event| is_meant(event)) {
+                Some(event) => {
+                    taken.push((key, event));
+                    self.free.push(key.slot() as u32);
+                }
+                None => self.sort_in(key),
             }
-            !is_meant
-        });
+        }
         sort_by_key(&mut taken, |(key, _)| (key.at().0, key.order()));
         let taken = taken.into_iter();
-        taken
-            .filter_map(|(key, event)| Some((key.at(), event?)))
-            .collect()
+        taken.map(|(key, event)| (key.at(), event)).collect()
     }
 
     /// All events, in no particular order.
@@ -171,17 +221,37 @@ impl<E> Queue<E> {
 
     /// How many there are.
     pub fn len(&self) -> usize {
-        self.heap.len()
+        self.events.len() - self.free.len()
     }
 
     /// Whether the queue is empty.
     pub fn is_empty(&self) -> bool {
-        self.heap.is_empty()
+        self.len() == 0
+    }
+
+    /// All keys, in no particular order.
+    fn keys(&self) -> Vec<Key<E>> {
+        let mut keys = self.soon.clone();
+        keys.extend(
+            self.later
+                .iter()
+                .map(|Reverse(key)| key)
+                .chain(&self.newest),
+        );
+        keys
+    }
+
+    fn take_keys(&mut self) -> Vec<Key<E>> {
+        let keys = self.keys();
+        self.newest = None;
+        self.soon.clear();
+        self.later.clear();
+        keys
     }
 
     /// All events in the order in which they will come.
     fn sorted(&self) -> Vec<(SimTime, u64, &E)> {
-        let mut keys: Vec<Key<E>> = self.heap.iter().map(|Reverse(key)| *key).collect();
+        let mut keys = self.keys();
         keys.sort_unstable();
         keys.iter()
             .filter_map(|key| {
@@ -209,6 +279,7 @@ impl<E: PartialEq> PartialEq for Queue<E> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::primitives::rng::{DrawAddress, Rng};
 
     #[test]
     fn events_come_by_time_then_in_the_order_put_in() {
@@ -222,6 +293,33 @@ mod tests {
             .map(|(_, name)| name)
             .collect();
         assert_eq!(rest, "bcde");
+    }
+
+    #[test]
+    fn a_queue_of_any_length_agrees_with_a_sorted_list() {
+        let mut rng = Rng::new(1);
+        for longest in [3, 2 * DEPTH, 10 * DEPTH] {
+            let (mut queue, mut list, mut now) = (Queue::new(), Vec::new(), 0);
+            for number in 0..20_000 {
+                let draw = rng.draw(DrawAddress::scripted(number));
+                if number % 1_000 == 999 {
+                    let taken: Vec<_> = list.extract_if(.., |(_, it)| *it % 3 == 0).collect();
+                    assert_eq!(queue.extract(|it| it % 3 == 0), taken);
+                } else if draw.pick(2 * longest) >= list.len() {
+                    // Many events have the same time, and some come long after the others.
+                    let at = SimTime(now + draw.size % [4, 50, 5_000][draw.oddity as usize % 3]);
+                    queue.push(at, number);
+                    list.push((at, number));
+                    list.sort_unstable();
+                } else {
+                    now = list[0].0.0;
+                    assert_eq!(queue.pop(), Some(list.remove(0)));
+                }
+                assert_eq!(queue.next_at(), list.first().map(|(at, _)| *at));
+                assert_eq!(queue.len(), list.len());
+            }
+            assert_eq!(queue.later.is_empty(), longest == 3);
+        }
     }
 
     #[test]

@@ -4,6 +4,8 @@
 //! program small: the compiler makes a new copy of the standard map and sort for each type, at kilobytes
 //! each, but these take only hundreds of bytes.
 
+use std::cmp::Ordering;
+
 /// A map in the order of its keys.
 ///
 /// Adding a key is quick if it is the highest so far. Otherwise, all higher keys move.
@@ -75,11 +77,16 @@ impl<K: Copy + Ord, V> Ordered<K, V> {
     }
 
     /// The index of a key, or the one at which it would be inserted.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn place(&self, key: K) -> Result<usize, usize> {
-        match self.0.last() {
-            Some((last, _)) if *last >= key => {
-                self.0.binary_search_by(|(other, _)| other.cmp(&key))
-            }
+        let search = || self.0.binary_search_by(|(other, _)| other.cmp(&key));
+        // Each type of map has its own copy of the shortcuts, and the page has no room for them.
+        if cfg!(feature = "parts") {
+            return search();
+        }
+        match self.0.last().map(|(last, _)| last.cmp(&key)) {
+            Some(Ordering::Greater) => search(),
+            Some(Ordering::Equal) => Ok(self.0.len() - 1),
             _ => Err(self.0.len()),
         }
     }
