@@ -1,4 +1,4 @@
-//! Measures one run as it happens. No record is kept.
+//! Measures one run as it happens, a few hundred records at a time.
 
 use std::slice;
 use std::sync::Arc;
@@ -20,18 +20,21 @@ use crate::promise::{Promise, belongs};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq, Sink};
 
+/// How many records wait at most. Measuring and simulating are both faster if they take turns less often.
+const BATCH: usize = 256;
+
 /// The measurements of a run so far.
 #[derive(Debug)]
 pub(super) struct Gauge {
     scenario: Arc<Scenario>,
     asked: Asked,
-    /// Records that belong together. They wait until another record follows.
-    group: Vec<Record>,
+    /// The records that wait to be measured.
+    batch: Vec<Record>,
     /// The time of the last record that the monitors got.
     at: SimTime,
-    counters: Option<Counters>,
+    counters: Option<Box<Counters>>,
     /// The monitors at the start of a run. A copy is quicker than new ones, which read the scenario.
-    fresh: Option<Counters>,
+    fresh: Option<Box<Counters>>,
     outages: Outages,
     /// Many leaders, if losses are asked for and something can fail.
     stranded: Option<Stranded>,
@@ -124,14 +127,14 @@ impl Gauge {
         let settling = Premises::of(scenario).settling;
         let promises = asked.watched();
         let mut gauge = Gauge {
-            fresh: (!promises.is_empty()).then(|| Counters::new(scenario, promises)),
+            fresh: (!promises.is_empty()).then(|| Box::new(Counters::new(scenario, promises))),
             region: by_client.collect(),
             has_failed: false,
             first_done: None,
             warm_up_us: settling.filter(|it| it.is_left_out).map_or(0, |it| it.us),
             scenario: Arc::clone(scenario),
             asked: asked.clone(),
-            group: Vec::new(),
+            batch: Vec::new(),
             at: SimTime::ZERO,
             counters: None,
             outages: Outages::default(),
@@ -162,7 +165,7 @@ impl Gauge {
             self.scenario.clients.len(),
             usize::from(self.scenario.structure.keys),
         );
-        self.group.clear();
+        self.batch.clear();
         self.at = SimTime::ZERO;
         self.has_failed = false;
         self.first_done = None;
@@ -194,7 +197,7 @@ impl Gauge {
 
     /// Call this when the run is over.
     pub fn end(&mut self, now: SimTime) {
-        self.take_group();
+        self.take_batch();
         if let Some(counters) = &mut self.counters {
             counters.settle();
         }
@@ -279,13 +282,20 @@ impl Gauge {
     }
 
     #[inline(never)]
-    fn take_group(&mut self) {
-        if !self.group.is_empty() {
-            let group = std::mem::take(&mut self.group);
-            self.take(&group);
-            self.group = group;
-            self.group.clear();
+    fn take_batch(&mut self) {
+        let mut batch = std::mem::take(&mut self.batch);
+        let mut rest = batch.as_slice();
+        while let [first, others @ ..] = rest {
+            // If a number is missing, a message came in between.
+            let seqs = (first.seq.0 + 1..).zip(others);
+            let group =
+                seqs.take_while(|(seq, other)| belongs(first, other) && other.seq.0 == *seq);
+            let (what, after) = rest.split_at(1 + group.count());
+            self.take(what);
+            rest = after;
         }
+        batch.clear();
+        self.batch = batch;
     }
 
     /// Takes one record, or several that belong together.
@@ -316,8 +326,7 @@ impl Gauge {
             Kind::Acknowledged { write, .. } if self.asked.losses => {
                 grown(&mut self.acknowledged, write.0 as usize).get_or_insert(record.at);
             }
-            Kind::Acknowledged { .. } | Kind::Served { .. } | Kind::Stored { .. } => {}
-            Kind::Appended { .. } | Kind::Persisted { .. } | Kind::Applied { .. } => {}
+            _ if is_routine(&record.kind) => {}
             _ => self.take_rare(record),
         }
     }
@@ -409,7 +418,6 @@ impl Gauge {
         let Some(open) = self.open[client].take_if(|open| open.op == op) else {
             return;
         };
-        self.has_ended = true;
         let outcomes = self.run.outcomes(open.action);
         let (count, fate) = match outcome {
             Outcome::Written { .. } | Outcome::Answered => (&mut outcomes.ok, Fate::Answered),
@@ -537,6 +545,19 @@ fn is_a_fault(kind: &Kind) -> bool {
     }
 }
 
+/// What replicas do for each operation. Only monitors and losses depend on it.
+fn is_routine(kind: &Kind) -> bool {
+    matches!(
+        kind,
+        Kind::Acknowledged { .. }
+            | Kind::Served { .. }
+            | Kind::Stored { .. }
+            | Kind::Appended { .. }
+            | Kind::Persisted { .. }
+            | Kind::Applied { .. }
+    )
+}
+
 /// Most records are about messages, and nothing here depends on them.
 fn is_about_a_message(kind: &Kind) -> bool {
     matches!(
@@ -549,28 +570,15 @@ impl Sink for Gauge {
     // Inlined into the world's code, so that unneeded records are not even created.
     #[inline(always)]
     fn record(&mut self, record: &Record) {
-        if !is_about_a_message(&record.kind) {
-            self.hear(record);
-        } else if !self.group.is_empty() {
-            self.take_group();
+        if is_about_a_message(&record.kind) || self.counters.is_none() && is_routine(&record.kind) {
+            return;
         }
-    }
-}
-
-impl Gauge {
-    #[inline(never)]
-    fn hear(&mut self, record: &Record) {
-        if let Some(first) = self.group.first() {
-            if belongs(first, record) {
-                self.group.push(*record);
-                return;
-            }
-            self.take_group();
+        // Records that belong together have the same time, so they stay in one batch.
+        if self.batch.len() >= BATCH && self.batch.last().is_some_and(|last| last.at < record.at) {
+            self.take_batch();
         }
-        match record.kind {
-            Kind::Saw { .. } | Kind::Restored { .. } => self.group.push(*record),
-            _ => self.take(slice::from_ref(record)),
-        }
+        self.has_ended |= matches!(record.kind, Kind::Ended { .. });
+        self.batch.push(*record);
     }
 }
 

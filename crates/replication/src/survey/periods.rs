@@ -109,13 +109,17 @@ impl Survey {
     pub(super) fn add_values(&mut self, seed: u64, run: &[Values; 3]) {
         let periods = self.growing().into_iter().zip(run);
         for (sums, run) in periods.filter(|(_, run)| run.stale[0] > 0) {
-            let counts = [run.stale, run.missed_own].into_iter().chain(run.old);
-            for (share, [tests, hits]) in sums.shares.into_iter().chain(sums.old).zip(counts) {
-                share.add_run(seed, tests, hits);
-            }
-            for (curve, reads) in sums.curves.into_iter().zip([&run.any, &run.own]) {
-                curve.add_run(seed, reads);
-            }
+            let add = |(share, [tests, hits]): (&mut Proportion, [u64; 2])| {
+                share.add_run(seed, tests, hits)
+            };
+            sums.shares
+                .into_iter()
+                .zip([run.stale, run.missed_own])
+                .for_each(add);
+            sums.old.iter_mut().zip(run.old).for_each(add);
+            let [any, own] = sums.curves;
+            any.add_run(seed, &run.any);
+            own.add_run(seed, &run.own);
         }
     }
 
