@@ -753,7 +753,7 @@ impl Client {
                 targets.push((partition, leader, false));
                 continue;
             }
-            let sticky = self.sticky(structure, ctx.chance);
+            let sticky = (structure.proxy()).unwrap_or_else(|| self.sticky(structure, ctx.chance));
             let knows = Knows {
                 client: self.id,
                 leader: self.leaders[usize::from(partition.0)]

@@ -8,7 +8,7 @@ use crate::primitives::ids::{
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::leaderless::stamp::Stamps;
-use crate::protocol::leaderless::store::{MadeOne, Siblings, Waiter, take_in};
+use crate::protocol::leaderless::store::{MadeOne, Siblings, Waiter, copied, take_in};
 use crate::protocol::leaderless::wire::{About, Leg, Sent};
 use crate::protocol::leaderless::{Envelope, Leaderless, PARTITION, StoreChange, Timer, bit};
 use crate::protocol::{Ctx, Reply, Terms};
@@ -63,7 +63,7 @@ impl WriteUnderWay {
         };
         Sent {
             about,
-            versions: Siblings::from_slice(&self.versions),
+            versions: copied(&self.versions),
         }
     }
 

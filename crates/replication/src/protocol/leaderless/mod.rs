@@ -45,7 +45,7 @@ use coordinator::WriteUnderWay;
 use failure_detector::Doubt;
 use reads::ReadUnderWay;
 use stamp::Stamps;
-use store::{IncomingVersions, Made, Siblings, Waiter, take_from, take_in};
+use store::{IncomingVersions, Made, Siblings, Waiter, copied, take_from, take_in};
 pub use store::{Store, StoreChange};
 pub use wire::Envelope;
 use wire::{About, Leg, Sent};
@@ -311,7 +311,10 @@ impl Replica for Leaderless {
     }
 
     fn take_details(&mut self) -> Vec<DetailKind> {
-        std::mem::take(&mut self.details)
+        match self.details.is_empty() {
+            true => Vec::new(),
+            false => std::mem::take(&mut self.details),
+        }
     }
 
     fn view(&self, _: &Settings) -> NodeView {
@@ -446,7 +449,7 @@ impl Leaderless {
     /// What a read finds here. If this replica holds no copy of the key, that includes the hints that it keeps for
     /// the copies.
     fn look_up(&mut self, op: OpId, key: KeyId, ctx: &mut Ctx<'_, Self>) -> Siblings {
-        let mut versions = Siblings::from_slice(&self.disk.held[usize::from(key.0)]);
+        let mut versions = copied(&self.disk.held[usize::from(key.0)]);
         if !ctx.structure.copies_of(key).any(|copy| copy == self.id) {
             for one in self.disk.hints.versions_of(key) {
                 take_in(&mut versions, one);

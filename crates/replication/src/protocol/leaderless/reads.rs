@@ -230,7 +230,7 @@ impl Leaderless {
         let mut more: SmallVec<[(NodeId, KeyId); 2]> = SmallVec::new();
         for of in read.keys.iter_mut().filter(|of| !of.has_enough()) {
             let (asked, need) = (of.asked, &of.need);
-            let may_help = |copy: &NodeId| asked & bit(*copy) == 0 && need.have(bit(*copy)) > 0;
+            let may_help = |copy: &NodeId| asked & bit(*copy) == 0 && need.counts(bit(*copy), 0);
             let is_gone = |copy: &NodeId| self.doubt.is_doubted(*copy);
             let others = ctx.structure.copies_of(of.key).filter(may_help);
             if let Some(copy) = others.min_by_key(is_gone) {
@@ -303,7 +303,7 @@ impl Leaderless {
             let mut chosen = 0;
             copies.retain(|copy| {
                 let others = if some { chosen } else { 0 };
-                let counts = need.have(others | bit(*copy)) > need.have(others);
+                let counts = need.counts(bit(*copy) & !others, others);
                 chosen |= if counts { bit(*copy) } else { 0 };
                 counts
             });

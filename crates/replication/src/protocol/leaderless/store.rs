@@ -14,6 +14,15 @@ use crate::trace::Kind;
 /// Versions of one key, none of which covers another. With timestamps there is at most one.
 pub(super) type Siblings = SmallVec<[Held; 1]>;
 
+/// A copy of these versions. Nearly always there is one, and a known length is quicker to copy.
+#[inline]
+pub(super) fn copied(versions: &[Held]) -> Siblings {
+    match *versions {
+        [only] => Siblings::from_buf([only]),
+        _ => Siblings::from_slice(versions),
+    }
+}
+
 /// A replica's disk.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Store {

@@ -3,7 +3,7 @@
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, PartitionId, WriteId};
 use crate::primitives::rng::Topic;
 use crate::protocol::Message;
-use crate::protocol::leaderless::store::Siblings;
+use crate::protocol::leaderless::store::{Siblings, copied};
 use crate::trace::{Carries, MessageKind};
 
 /// A message between replicas, or to or from a proxy.
@@ -63,7 +63,7 @@ impl Clone for Sent {
     fn clone(&self) -> Self {
         Sent {
             about: self.about,
-            versions: Siblings::from_slice(&self.versions),
+            versions: copied(&self.versions),
         }
     }
 }

@@ -97,9 +97,18 @@ impl Quorum {
         self.groups.iter().map(of).sum()
     }
 
+    /// Whether the answer of a node counts, if these others have answered. Both are bits.
+    pub(crate) fn counts(&self, node: u16, answered: u16) -> bool {
+        let mut groups = self.groups.iter();
+        groups.any(|(group, need)| {
+            group & node != 0 && (group & answered).count_ones() < u32::from(*need)
+        })
+    }
+
     /// Whether these answers are enough.
     pub fn is_met(&self, answered: u16) -> bool {
-        self.have(answered) >= self.need()
+        let mut groups = self.groups.iter();
+        groups.all(|(group, need)| (group & answered).count_ones() >= u32::from(*need))
     }
 }
 
