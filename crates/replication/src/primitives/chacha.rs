@@ -10,7 +10,7 @@ const CONSTANTS: [u32; 4] = [0x6170_7865, 0x3320_646e, 0x7962_2d32, 0x6b20_6574]
 
 /// The block with this number, in this stream of this seed, as four columns.
 ///
-/// In a row, the compiler would read two words at once. That is slow just after each was written.
+/// A draw is a row. If its words were neighbours, they would be read in pairs, which is slow just after they were written.
 pub(super) fn block(seed: u64, stream: u64, number: u64) -> [[u32; 4]; 4] {
     let mut start = [0; 16];
     start[..4].copy_from_slice(&CONSTANTS);

@@ -52,7 +52,8 @@ pub(super) fn log1p(x: f64) -> Option<f64> {
     })
 }
 
-#[cfg(all(test, not(feature = "parts")))]
+#[cfg(test)]
+#[cfg(not(feature = "parts"))]
 mod tests {
     use super::*;
 

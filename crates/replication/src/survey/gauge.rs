@@ -20,7 +20,7 @@ use crate::promise::{Promise, belongs};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq, Sink};
 
-/// How many records wait at most. Measuring and simulating are both faster if they take turns less often.
+/// About how many records wait. Measuring and simulating are both faster if they take turns less often.
 const BATCH: usize = 256;
 
 /// The measurements of a run so far.

@@ -753,6 +753,7 @@ impl Client {
                 targets.push((partition, leader, false));
                 continue;
             }
+            // Behind a proxy there is no replica to choose, which saves a draw.
             let sticky = (structure.proxy()).unwrap_or_else(|| self.sticky(structure, ctx.chance));
             let knows = Knows {
                 client: self.id,

@@ -708,6 +708,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
     }
 
+    // As `perform`.
     #[inline(never)]
     fn perform_for(&mut self, client: ClientId, effect: ClientEffect) {
         let acting = usize::from(client.0);

@@ -158,6 +158,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
     }
 
+    /// Decides what becomes of a message that is sent now.
     fn flight(
         &mut self,
         from: Place,

@@ -311,10 +311,7 @@ impl Replica for Leaderless {
     }
 
     fn take_details(&mut self) -> Vec<DetailKind> {
-        match self.details.is_empty() {
-            true => Vec::new(),
-            false => std::mem::take(&mut self.details),
-        }
+        std::mem::take(&mut self.details)
     }
 
     fn view(&self, _: &Settings) -> NodeView {

@@ -231,6 +231,7 @@ impl Group {
             false => i64::from(progress.matched),
         };
         let held = match ctx.settings.ack {
+            // Nothing is left to commit.
             _ if self.committed >= self.length() => self.committed,
             Ack::InSync { .. } if ctx.options().ack_high_watermark => {
                 self.high_watermark(ctx.settings)
