@@ -398,4 +398,26 @@ mod tests {
         let lock = std::fs::read_to_string(npm_lock(&Project::find())).unwrap();
         assert!(!lock.contains("\"resolved\""));
     }
+
+    // npm asks the registry what a tag such as `latest` means. So `npm ci` would fail after each new release.
+    #[test]
+    fn no_npm_package_follows_a_tag() {
+        let read = |file: &str| -> serde_json::Value {
+            let text = std::fs::read_to_string(Project::find().npm().join(file)).unwrap();
+            serde_json::from_str(&text).unwrap()
+        };
+        let (package, lock) = (read("package.json"), read("package-lock.json"));
+        for (folder, user) in lock["packages"].as_object().unwrap() {
+            let name = folder.rsplit("node_modules/").next().unwrap();
+            let lists = ["dependencies", "devDependencies", "optionalDependencies"];
+            for (used, wanted) in lists.iter().filter_map(|it| user[it].as_object()).flatten() {
+                let wanted = wanted.as_str().unwrap();
+                let is_tag = !wanted.is_empty() && wanted.chars().all(char::is_alphabetic);
+                assert!(
+                    !is_tag || package["overrides"][name][used].is_string(),
+                    "{name} asks for {used} {wanted}: pin it under \"overrides\" in package.json"
+                );
+            }
+        }
+    }
 }
