@@ -140,6 +140,7 @@ fn plan(
         Kind::Npm => {
             let mut command = project.command("npm");
             command.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]);
+            command.arg("--loglevel=error");
             command.current_dir(project.npm());
             Ok(command)
         }
@@ -277,20 +278,20 @@ fn install(project: &Project, tool: &Tool, command: Command) -> Option<Missing> 
             tool: tool.name,
             why: format!(
                 "it could not be installed; try it by hand:\n  {typed}\n{}",
-                tail(&finished.output)
+                excerpt(&finished.output)
             ),
         }),
     }
 }
 
-// The last lines, because programs say there what was wrong.
-fn tail(output: &str) -> String {
-    let lines: Vec<&str> = output.lines().collect();
-    let from = lines.len().saturating_sub(20);
-    lines[from..]
-        .iter()
-        .map(|line| format!("    {line}\n"))
-        .collect()
+// What went wrong. Most programs say it last. npm says it first, and then prints its whole usage.
+fn excerpt(output: &str) -> String {
+    const AT_EACH_END: usize = 12;
+    let mut lines: Vec<&str> = output.lines().collect();
+    if lines.len() > 2 * AT_EACH_END {
+        lines.splice(AT_EACH_END..lines.len() - AT_EACH_END, ["…"]);
+    }
+    lines.iter().map(|line| format!("    {line}\n")).collect()
 }
 
 #[cfg(test)]
@@ -309,6 +310,14 @@ mod tests {
                 assert_eq!(arguments.nth(1), Some(folder.as_os_str()));
             }
         }
+    }
+
+    #[test]
+    fn both_ends_of_a_long_output_are_shown() {
+        let shown = excerpt(&format!("the cause\n{}the end\n", "usage\n".repeat(99)));
+        assert!(shown.starts_with("    the cause\n") && shown.ends_with("    the end\n"));
+        assert!(shown.lines().count() < 30);
+        assert_eq!(excerpt("one\ntwo\n"), "    one\n    two\n");
     }
 
     #[test]
