@@ -6,7 +6,7 @@
 // - `axe()` checks the accessibility of the page.
 // - `page` is a tab that an earlier test may have used: see `tabs.mjs`. With the option `cold`, it is always new.
 // - `interrupted` is for tests of things that must also work on a slow machine. It is explained below.
-import { readFile } from 'node:fs/promises';
+import { mkdtemp, readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { test as base, expect } from '@playwright/test';
 import { openAllPanels } from './helpers.mjs';
@@ -159,6 +159,9 @@ export const test = /** @type {typeof base.extend<Own, OfWorker>} */ (base.exten
     });
   },
 });
+
+/** A new, empty folder among the test's results. Playwright removes those when the next run begins. */
+export const scratchFolder = () => mkdtemp(test.info().outputPath('files-'));
 
 /** This function runs in the page. */
 function slowDownDate() {

@@ -1,8 +1,7 @@
 // Figures in other people's pages.
-import { test, expect } from '../../fixtures.mjs';
+import { test, expect, scratchFolder } from '../../fixtures.mjs';
 import { choose, drawFrames, now_us } from '../../helpers.mjs';
-import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { serve } from '../../server.mjs';
 
@@ -14,7 +13,7 @@ import { serve } from '../../server.mjs';
  * @param {import('../../server.mjs').Habits} [habits]
  */
 async function course(site, body, files = {}, habits = {}) {
-  const folder = await mkdtemp(join(tmpdir(), 'course-'));
+  const folder = await scratchFolder();
   const script = `globalThis.heard = []; for (const type of ['ready', 'cursor', 'broken', 'changed', 'ended', 'result', 'error', 'resize'])
     addEventListener('replica-' + type, ({ detail }) => heard.push({ type, ...detail }));`;
   const head = `<!doctype html><link rel="icon" href="data:,"><title>Week 3</title><script>${script}</script><script src="${site}replica-scope.js"></script>`;

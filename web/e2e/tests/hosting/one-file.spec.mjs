@@ -1,9 +1,8 @@
 // The whole site in one file: from a disk, and in a frame that may do nothing but run scripts.
-import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { test, expect } from '../../fixtures.mjs';
+import { test, expect, scratchFolder } from '../../fixtures.mjs';
 import { choose, openEditor, scrub, typed } from '../../helpers.mjs';
 import { SITE, serve } from '../../server.mjs';
 
@@ -13,7 +12,7 @@ test.use({ cold: true });
 
 test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ page }) => {
   // Alone in a folder, as somebody saved it.
-  const folder = await mkdtemp(join(tmpdir(), 'saved-'));
+  const folder = await scratchFolder();
   const saved = join(folder, 'lesson.html');
   await writeFile(saved, await readFile(FILE));
   await page.goto(`${pathToFileURL(saved)}#double-transfer?set=/reads/policy:leader`);
@@ -45,7 +44,7 @@ test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ pa
 test('it plays in a frame that may only run scripts', { tag: '@once' }, async ({ page, complaints }) => {
   complaints.expect(/another host/);
   const site = await serve({ folder: SITE, headers: {} });
-  const folder = await mkdtemp(join(tmpdir(), 'course-'));
+  const folder = await scratchFolder();
   await writeFile(join(folder, 'index.html'), `<!doctype html><link rel="icon" href="data:,"><title>Week 3</title>
     <iframe sandbox="allow-scripts" width="700" height="480" src="${site.url}replicascope.html#double-transfer?view=figure"></iframe>`);
   const course = await serve({ folder, headers: {} });

@@ -1,7 +1,6 @@
 // The page for teachers, which is made from `docs/embedding.md`.
-import { test, expect } from '../../fixtures.mjs';
-import { mkdtemp, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { test, expect, scratchFolder } from '../../fixtures.mjs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { choose, open, tabTo } from '../../helpers.mjs';
 import { serve } from '../../server.mjs';
@@ -19,7 +18,7 @@ test('an example shows its figure, and its code works in a page of another site'
   await expect(page.getByRole('status')).toHaveText('Copied');
 
   // A teacher pastes the code into a page of their own.
-  const folder = await mkdtemp(join(tmpdir(), 'course-'));
+  const folder = await scratchFolder();
   await writeFile(join(folder, 'index.html'), '<!doctype html><link rel="icon" href="data:,"><title>Week 3</title><textarea></textarea>');
   const host = await serve({ folder, headers: {} });
   await page.goto(host.url);
