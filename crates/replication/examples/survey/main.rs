@@ -10,7 +10,8 @@ use std::time::Instant;
 
 use monte_carlo::{Quorum, Random};
 
-const TRIALS: u32 = 2_000_000;
+/// These take about as long as the survey that they are compared with.
+const TRIALS: u32 = 600_000;
 
 fn main() {
     let mut random = Random(1);

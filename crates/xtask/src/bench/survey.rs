@@ -11,7 +11,9 @@ const EVERYONE: &str = "scenarios/everyone-reads-and-writes.json";
 const CRASH: &str = r#"--set /limits/time_ms=60000 --set /script=[{"at_ms":30000,"crash":"leader"}] --set /preset=postgresql"#;
 
 /// Each figure is the best of this many measurements, because other work on the machine can only make it slower.
-const TIMES: usize = 7;
+const TURNS: usize = 7;
+/// The same for runs a second. A shared machine is seldom quiet for long, so these turns are many and short.
+const SHORT_TURNS: usize = 60;
 
 /// A measurement, in seconds.
 type Seconds<'a> = Box<dyn Fn() -> Result<f64, String> + 'a>;
@@ -27,36 +29,39 @@ pub fn runs(project: &Project) -> Result<Vec<Row>, String> {
         (
             "one write and one read",
             format!("{WORKLOADS}/smallest.json"),
-            150_000,
+            30_000,
         ),
         (
             "the opening story",
             "scenarios/double-transfer.json".to_owned(),
-            25_000,
+            3_000,
         ),
         (
             "12 replicas, 12 clients, 2 s",
             format!("{WORKLOADS}/twelve.json"),
-            250,
+            30,
         ),
         (
             "PostgreSQL, 60 s, a crash",
             format!("{EVERYONE} {CRASH}"),
-            250,
+            40,
         ),
     ] {
         let all = format!("survey {file} --seeds 0..{runs}");
         let stale = format!("{all} --figures stale_reads");
-        let mut measured = vec![on_one_core(&now, &stale), on_one_core(&now, &all)];
-        measured.push(Box::new(|| Ok(now.time(Cores::All, &all)?.wall_s)));
-        measured.extend(before.iter().map(|before| on_one_core(before, &all)));
+        let mut measured = vec![
+            timed(&now, Cores::One, &stale),
+            timed(&now, Cores::One, &all),
+            timed(&now, Cores::All, &all),
+        ];
+        measured.extend(before.iter().map(|before| timed(before, Cores::One, &all)));
         let is_smallest = rows.is_empty();
         if is_smallest {
             measured.push(Box::new(|| {
                 Ok(f64::from(runs) / monte_carlo_per_s(project)?)
             }));
         }
-        let seconds = best(&measured)?;
+        let seconds = best(SHORT_TURNS, &measured)?;
         let per_s = |how: &str, seconds: f64| {
             let per_s = format!("{:.0}", f64::from(runs) / seconds);
             Row::new(&format!("{what}: {how}"), per_s, "a second")
@@ -106,9 +111,10 @@ pub fn hints(project: &Project) -> Result<Vec<Row>, String> {
     let now = &Build::installed(project)?;
     let run = |ms| format!("run {WORKLOADS}/hints.json --set /limits/time_ms={ms}");
     let runs = [100_000, 1_000_000].map(run);
-    // The short run takes too few ticks of the shell's clock.
-    let wall_s = |run| -> Seconds<'_> { Box::new(move || Ok(now.time(Cores::All, run)?.wall_s)) };
-    let seconds = best(&[wall_s(&runs[0]), wall_s(&runs[1])])?;
+    let seconds = best(
+        TURNS,
+        &runs.each_ref().map(|run| timed(now, Cores::All, run)),
+    )?;
     Ok(vec![
         Row::new("hinted handoff, 100 s", format!("{:.2}", seconds[0]), "s"),
         ratio(
@@ -126,8 +132,10 @@ pub fn hints(project: &Project) -> Result<Vec<Row>, String> {
 pub fn fixes(project: &Project) -> Result<Vec<Row>, String> {
     let now = &Build::installed(project)?;
     let fixes = &format!("fixes {EVERYONE} --set /limits/time_ms=30000");
-    let on = |cores| -> Seconds<'_> { Box::new(move || Ok(now.time(cores, fixes)?.wall_s)) };
-    let seconds = best(&[on(Cores::One), on(Cores::All)])?;
+    let seconds = best(
+        TURNS,
+        &[Cores::One, Cores::All].map(|cores| timed(now, cores, fixes)),
+    )?;
     Ok(vec![
         Row::new(
             "four clients, 30 s, one core",
@@ -142,14 +150,15 @@ pub fn fixes(project: &Project) -> Result<Vec<Row>, String> {
     ])
 }
 
-fn on_one_core<'a>(build: &'a Build<'_>, arguments: &'a str) -> Seconds<'a> {
-    Box::new(|| Ok(build.time(Cores::One, arguments)?.processor_s))
+/// By the clock on the wall, with the start of the command. The shell counts processor time only in steps of 10 ms.
+fn timed<'a>(build: &'a Build<'_>, cores: Cores, arguments: &'a str) -> Seconds<'a> {
+    Box::new(move || Ok(build.time(cores, arguments)?.wall_s))
 }
 
 /// The shortest time of each.
-fn best(measured: &[Seconds<'_>]) -> Result<Vec<f64>, String> {
+fn best(turns: usize, measured: &[Seconds<'_>]) -> Result<Vec<f64>, String> {
     let mut best = vec![f64::INFINITY; measured.len()];
-    for _ in 0..TIMES {
+    for _ in 0..turns {
         for (best, measure) in best.iter_mut().zip(measured) {
             *best = best.min(measure()?);
         }
