@@ -47,6 +47,7 @@ impl Delay {
     }
 
     /// The same, and quicker if it is called often.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(crate) fn at_by(&self, draw: u64, sigmas: &mut Sigmas) -> u64 {
         // Uses 53 bits and the centre of each cell, so that the result is never 0 or 1.
         let uniform = ((draw >> 11) as f64 + 0.5) / (1u64 << 53) as f64;
@@ -56,7 +57,7 @@ impl Delay {
                 median_ms,
                 p99_over_p50,
             } if estimate::IS_USED && p99_over_p50 > 1.0 => {
-                let x = sigmas.of(p99_over_p50) * standard_normal(uniform);
+                let x = sigmas.of(p99_over_p50) * standard_normal_by(uniform, estimate::polynomial);
                 estimate::exp(x).map(|factor| median_ms * factor)
             }
             _ => None,
@@ -82,11 +83,7 @@ impl Delay {
             Delay::LogNormal {
                 median_ms,
                 p99_over_p50,
-            } => {
-                let x = sigmas.of(*p99_over_p50) * weather;
-                let estimate_ms = estimate::exp(x).map(|factor| median_ms * factor);
-                return whole_us(estimate_ms, || median_ms * libm::exp(x));
-            }
+            } => median_ms * libm::exp(sigmas.of(*p99_over_p50) * weather),
             other => other.quantile_ms(0.5, sigmas),
         };
         whole_us(None, || ms)
@@ -142,7 +139,7 @@ impl Delay {
 
 /// A delay in whole microseconds. The exact one is computed only if the estimate can't decide.
 #[inline(always)]
-fn whole_us(estimate_ms: Option<f64>, exact_ms: impl FnOnce() -> f64) -> u64 {
+pub(super) fn whole_us(estimate_ms: Option<f64>, exact_ms: impl FnOnce() -> f64) -> u64 {
     let estimate_us = estimate_ms.and_then(|ms| estimate::rounded(ms * 1000.0));
     // A cast from float saturates, so even an absurd tail stays within the limit.
     let us = estimate_us.unwrap_or_else(|| (exact_ms() * 1000.0 + 0.5) as u32);
@@ -155,7 +152,7 @@ pub(crate) struct Sigmas([(f64, f64); 2]);
 
 impl Sigmas {
     /// The standard deviation of the logarithm of a log-normal delay. The ratio must be above 1.
-    fn of(&mut self, p99_over_p50: f64) -> f64 {
+    pub(super) fn of(&mut self, p99_over_p50: f64) -> f64 {
         if let Some((_, sigma)) = self.0.iter().find(|(of, _)| *of == p99_over_p50) {
             return *sigma;
         }
@@ -172,7 +169,10 @@ const MIN_UNIFORM: f64 = 1.0 / (1u64 << 53) as f64;
 
 /// The inverse of the standard normal distribution: Wichura, algorithm AS 241 (PPND16), 1988.
 pub(super) fn standard_normal(p: f64) -> f64 {
-    let polynomial = |c: &[f64; 8], x: f64| c.iter().rev().fold(0.0, |sum, c| sum * x + c);
+    standard_normal_by(p, |c, x| c.iter().rev().fold(0.0, |sum, c| sum * x + c))
+}
+
+fn standard_normal_by(p: f64, polynomial: impl Fn(&[f64; 8], f64) -> f64) -> f64 {
     let q = p - 0.5;
     if q.abs() <= 0.425 {
         let r = 0.180_625 - q * q;

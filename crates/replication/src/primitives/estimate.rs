@@ -1,4 +1,4 @@
-//! Quick estimates of `exp` and `log1p`, for delays.
+//! Quick estimates of `exp`, `log1p` and polynomials, for delays.
 //!
 //! A delay is rounded to whole microseconds, so its last digits seldom matter. An estimate decides only if all values
 //! within its error round alike. Otherwise `libm` decides. So the page, which has no room for estimates, gets the same delays.
@@ -15,6 +15,13 @@ const ERROR: f64 = 1e-9;
 pub(super) fn rounded(estimate: f64) -> Option<u32> {
     let [low, high] = [1.0 - ERROR, 1.0 + ERROR].map(|by| (estimate * by + 0.5) as u32);
     (low == high).then_some(low)
+}
+
+/// A polynomial whose terms are all positive, by Estrin's scheme: its pairs of terms don't wait for each other.
+#[inline]
+pub(super) fn polynomial(c: &[f64; 8], x: f64) -> f64 {
+    let (pair, x2) = (|low: usize| c[low] + c[low + 1] * x, x * x);
+    pair(0) + x2 * pair(2) + x2 * x2 * (pair(4) + x2 * pair(6))
 }
 
 /// e to the power of `x`, unless that is extreme.

@@ -9,7 +9,8 @@
 //! microseconds, so each delay follows its own distribution exactly. A slower link or more jitter has its
 //! good and bad spells at the same times.
 
-use super::delay::{Delay, standard_normal};
+use super::delay::{Delay, standard_normal, whole_us};
+use super::estimate;
 use super::rng::{DrawAddress, Rng};
 use super::time::SimTime;
 
@@ -60,11 +61,50 @@ impl Rng {
         at: SimTime,
         changes_us: u64,
     ) -> u64 {
+        if estimate::IS_USED
+            && let Some(us) = self.estimate_us(delay, place, at, changes_us)
+        {
+            return us;
+        }
+        self.exact_us(delay, place, at, changes_us)
+    }
+
+    #[cfg_attr(not(feature = "parts"), inline(never))]
+    fn exact_us(&mut self, delay: &Delay, place: DrawAddress, at: SimTime, changes_us: u64) -> u64 {
         let weather = match delay.is_steady() {
             true => 0.0,
             false => self.weather(place, at, changes_us),
         };
         delay.in_weather_by(weather, &mut self.sigmas)
+    }
+
+    /// The same delay, if an [`estimate`] can decide.
+    #[inline(always)]
+    fn estimate_us(
+        &mut self,
+        delay: &Delay,
+        place: DrawAddress,
+        at: SimTime,
+        changes_us: u64,
+    ) -> Option<u64> {
+        let Delay::LogNormal {
+            median_ms,
+            p99_over_p50,
+        } = *delay
+        else {
+            return None;
+        };
+        if delay.is_steady() {
+            return Some(whole_us(None, || median_ms));
+        }
+        let [from, to] = self.spell(place.numbered((at.0 / changes_us) as u32));
+        // As in `weather`, but so that no division waits for another, or for the root.
+        let past_us = at.0 % changes_us;
+        let (one, other) = ((changes_us - past_us) as f64, past_us as f64);
+        let square = one * one + other * other;
+        let sum = self.sigmas.of(p99_over_p50) * (from * one + to * other);
+        let us = median_ms * 1000.0 * estimate::exp(sum / square * square.sqrt())?;
+        estimate::rounded(us).map(|us| u64::from(us).min(Delay::MAX_US))
     }
 
     /// How long a spell at this place still goes on, in microseconds; 0 if there is none now.
@@ -85,6 +125,7 @@ impl Rng {
         left(self, period).max(left(self, period - 1))
     }
 
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn spell(&mut self, address: DrawAddress) -> [f64; 2] {
         let slot = address.slot(CACHED_SPELLS);
         if let Some(Some(spell)) = self.spells.get(slot)
@@ -127,6 +168,25 @@ mod tests {
 
     fn weather(seed: u64, to: u8, at_us: u64) -> f64 {
         Rng::new(seed).weather(link(to), SimTime(at_us), LINK_CHANGES_US)
+    }
+
+    #[test]
+    fn estimates_change_no_delay() {
+        let mut rng = Rng::new(7);
+        // The longer a delay is, the more of its digits matter.
+        for median_ms in [0.0, 0.0025, 1.0, 320.0, 60_000.0, 3_600_000.0] {
+            for p99_over_p50 in [1.0, 1.2, 100.0] {
+                let delay = Delay::LogNormal {
+                    median_ms,
+                    p99_over_p50,
+                };
+                for at in (0..10_000).map(|step| SimTime(step * 77_773)) {
+                    let exact_us = delay.in_weather(rng.weather(link(1), at, LINK_CHANGES_US));
+                    let us = rng.delay_us(&delay, link(1), at, LINK_CHANGES_US);
+                    assert_eq!(us, exact_us, "{delay:?} at {at:?}");
+                }
+            }
+        }
     }
 
     #[test]
