@@ -4,6 +4,7 @@ use std::cmp::{Ordering, Reverse};
 use std::collections::BinaryHeap;
 use std::marker::PhantomData;
 
+use crate::primitives::in_place;
 use crate::primitives::ordered::sort_by_key;
 use crate::primitives::time::SimTime;
 
@@ -128,10 +129,11 @@ impl<E> Queue<E> {
     /// Puts an event in its place, which must not have passed.
     #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(crate) fn push_in(&mut self, turn: Turn, event: E) {
-        *self.slot_for(turn) = Some(event);
+        in_place::fill(self.slot_for(turn), Some(event));
     }
 
     /// This is separate, so that an event can be built in its slot and need not be copied there.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn slot_for(&mut self, Turn(at, order): Turn) -> &mut Option<E> {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.events.push(None);

@@ -8,10 +8,51 @@ use std::array::from_fn;
 /// "expand 32-byte k"
 const CONSTANTS: [u32; 4] = [0x6170_7865, 0x3320_646e, 0x7962_2d32, 0x6b20_6574];
 
+/// For how many seeds [`ends_of_row`] computes.
+pub(super) const LANES: usize = 32;
+/// For how many blocks [`ends_of_blocks`] computes.
+pub(super) const BLOCKS: usize = 4;
+
 /// The block with this number, in this stream of this seed, as four columns.
 ///
 /// A draw is a row. If its words were neighbours, they would be read in pairs, which is slow just after they were written.
 pub(super) fn block(seed: u64, stream: u64, number: u64) -> [[u32; 4]; 4] {
+    let words = words(seed, stream, number);
+    from_fn(|column| from_fn(|row| words[4 * row + column]))
+}
+
+/// The last two words of a row, in the same block of this seed and of the next ones.
+///
+/// The compiler uses vector instructions for this loop, and leaves out what only the other words need.
+#[inline(never)]
+pub(super) fn ends_of_row<const ROW: usize>(
+    first_seed: u64,
+    stream: u64,
+    number: u64,
+) -> [[u32; LANES]; 2] {
+    let [mut low, mut high] = [[0; LANES]; 2];
+    for lane in 0..LANES {
+        let words = words(first_seed.wrapping_add(lane as u64), stream, number);
+        (low[lane], high[lane]) = (words[4 * ROW + 2], words[4 * ROW + 3]);
+    }
+    [low, high]
+}
+
+/// The last two words of each row, in this block and the next ones: by row, then by block. Vector instructions, too.
+#[inline(never)]
+pub(super) fn ends_of_blocks(seed: u64, stream: u64, first_number: u32) -> [[[u32; BLOCKS]; 2]; 4] {
+    let mut rows = [[[0; BLOCKS]; 2]; 4];
+    for block in 0..BLOCKS {
+        let words = words(seed, stream, (first_number + block as u32).into());
+        for (row, [low, high]) in rows.iter_mut().enumerate() {
+            (low[block], high[block]) = (words[4 * row + 2], words[4 * row + 3]);
+        }
+    }
+    rows
+}
+
+#[inline(always)]
+fn words(seed: u64, stream: u64, number: u64) -> [u32; 16] {
     let mut start = [0; 16];
     start[..4].copy_from_slice(&CONSTANTS);
     [start[4], start[5]] = halves(seed);
@@ -32,7 +73,7 @@ pub(super) fn block(seed: u64, stream: u64, number: u64) -> [[u32; 4]; 4] {
     for (word, start) in state.iter_mut().zip(start) {
         *word = word.wrapping_add(start);
     }
-    from_fn(|column| from_fn(|row| state[4 * row + column]))
+    state
 }
 
 /// One round for the columns and one for the diagonals.

@@ -1,4 +1,4 @@
-//! Copies that reuse memory.
+//! Copying, assigning and appending without needless work.
 
 /// Implements `Clone` for a struct or an enum, with a `clone_from` that keeps the memory of its fields. A derived one does not. A survey
 /// resets its monitors that way, and for short runs, allocating would take a fifth of the time.
@@ -34,3 +34,18 @@ macro_rules! clone_in_place {
     };
 }
 pub(crate) use clone_in_place;
+
+/// Assigns to a place that owns nothing, such as `None`. That needs no code to drop what was there.
+#[inline(always)]
+pub(crate) fn fill<T>(empty: &mut T, value: T) {
+    std::mem::forget(std::mem::replace(empty, value));
+}
+
+/// Appends an item that is built where it stays. `Vec::push` builds it on the stack, and copies it.
+#[inline(always)]
+pub(crate) fn push<T>(items: &mut Vec<T>, item: impl FnOnce() -> T) {
+    match cfg!(feature = "parts") {
+        true => items.push(item()),
+        false => items.extend(std::iter::once_with(item)),
+    }
+}

@@ -7,6 +7,7 @@ pub mod ids;
 pub(crate) mod in_place;
 pub mod jitter;
 pub mod late;
+pub(crate) mod lookahead;
 pub mod names;
 pub mod ordered;
 pub(crate) mod promise_id;

@@ -84,6 +84,12 @@ impl<K: Copy + Ord, V> Ordered<K, V> {
         if cfg!(feature = "parts") {
             return search();
         }
+        // In a short list, testing for equality is quicker than ordering.
+        if self.0.len() <= 4
+            && let Some(place) = self.0.iter().position(|(other, _)| *other == key)
+        {
+            return Ok(place);
+        }
         match self.0.last().map(|(last, _)| last.cmp(&key)) {
             Some(Ordering::Greater) => search(),
             Some(Ordering::Equal) => Ok(self.0.len() - 1),

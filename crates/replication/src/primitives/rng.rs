@@ -14,8 +14,8 @@ use crate::primitives::names::MessageKind;
 /// What a draw is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DrawAddress {
-    stream: u64,
-    number: u32,
+    pub(super) stream: u64,
+    pub(super) number: u32,
 }
 
 impl DrawAddress {
@@ -33,6 +33,12 @@ impl DrawAddress {
     pub(super) fn slot(self, entries: usize) -> usize {
         // Fibonacci hashing: streams differ in their high and low bytes.
         (self.stream.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (64 - entries.ilog2())) as usize
+    }
+
+    /// The same for a cache of single draws.
+    pub(super) fn own_slot(self, entries: usize) -> usize {
+        let stream = self.stream ^ u64::from(self.number);
+        DrawAddress { stream, ..self }.slot(entries)
     }
 
     /// A message's loss and delay.
@@ -235,7 +241,7 @@ struct Block {
 
 /// The columns of a ChaCha block. Each row is one draw.
 type Words = [[u32; DRAWS_PER_BLOCK as usize]; 4];
-const DRAWS_PER_BLOCK: u32 = 4;
+pub(super) const DRAWS_PER_BLOCK: u32 = 4;
 /// A power of two, close to the number of streams in a busy run.
 const CACHED_BLOCKS: usize = 512;
 /// The number of a block that holds nothing yet.
@@ -281,6 +287,19 @@ impl Rng {
         let number = address.number / DRAWS_PER_BLOCK;
         let words = chacha::block(self.seed, address.stream, number.into());
         Draw::of(&words, address.number % DRAWS_PER_BLOCK)
+    }
+
+    /// The [`Draw::size`] at an address, under this seed and the next ones.
+    pub(super) fn sizes_ahead(&self, address: DrawAddress) -> [u64; chacha::LANES] {
+        let number = address.number / DRAWS_PER_BLOCK;
+        let ends = match address.number % DRAWS_PER_BLOCK {
+            0 => chacha::ends_of_row::<0>,
+            1 => chacha::ends_of_row::<1>,
+            2 => chacha::ends_of_row::<2>,
+            _ => chacha::ends_of_row::<3>,
+        };
+        let [low, high] = ends(self.seed, address.stream, number.into());
+        std::array::from_fn(|lane| u64::from(high[lane]) << 32 | u64::from(low[lane]))
     }
 
     /// Makes a block and keeps it in this slot of the cache.

@@ -10,6 +10,7 @@ use smallvec::SmallVec;
 use crate::primitives::ids::{
     ClientId, Held, IdempotencyKey, KeyId, NodeId, OpId, PartitionId, Position, Vector, Version,
 };
+use crate::primitives::in_place;
 use crate::primitives::rng::{Draw, DrawAddress, Rng, Topic};
 use crate::primitives::time::LocalTime;
 use crate::protocol::streams::{StreamId, Waits};
@@ -86,6 +87,11 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
 
     /// Whether the timer continues unfinished work, and not work that is repeated at intervals.
     fn is_unfinished(timer: Self::Timer) -> bool;
+
+    /// Whether the timer is never set again after it was cancelled.
+    fn is_set_once(_: Self::Timer) -> bool {
+        false
+    }
 
     /// For a search: drops state that can no longer matter. The replica behaves the same without it.
     fn tidy(&mut self, _: &Horizon<'_>) {}
@@ -398,33 +404,39 @@ impl<R: Replica> Ctx<'_, R> {
     }
 
     /// Sends to another replica.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn send(&mut self, to: NodeId, message: R::Message) {
-        self.effects.push(Effect::Send(to, message));
+        in_place::push(self.effects, || Effect::Send(to, message));
     }
 
     /// Answers a client.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn reply(&mut self, to: ClientId, reply: Reply) {
-        self.effects.push(Effect::Reply(to, reply));
+        in_place::push(self.effects, || Effect::Reply(to, reply));
     }
 
     /// Sets a timer, in microseconds from now; replaces the same one.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn set_timer(&mut self, timer: R::Timer, after_us: u64) {
-        self.effects.push(Effect::SetTimer(timer, after_us));
+        in_place::push(self.effects, || Effect::SetTimer(timer, after_us));
     }
 
     /// Cancels a timer, if it is set.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn cancel_timer(&mut self, timer: R::Timer) {
-        self.effects.push(Effect::CancelTimer(timer));
+        in_place::push(self.effects, || Effect::CancelTimer(timer));
     }
 
     /// Writes to disk. [`Replica::on_persisted`] is called when the change is there.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn persist(&mut self, change: <R::Disk as Disk>::Change) {
-        self.effects.push(Effect::Persist(change));
+        in_place::push(self.effects, || Effect::Persist(change));
     }
 
     /// Records that something happened.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn note(&mut self, kind: Kind) {
-        self.effects.push(Effect::Note(kind));
+        in_place::push(self.effects, || Effect::Note(kind));
     }
 
     /// How long something waits before its stream sends it, in microseconds.

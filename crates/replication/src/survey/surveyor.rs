@@ -76,7 +76,7 @@ struct Bench<R: Replica> {
 fn runner<R: Replica + 'static>(scenario: &Arc<Scenario>, gauge: Gauge) -> Box<dyn Runner> {
     Box::new(Bench::<R> {
         fresh: Fresh::of(scenario),
-        world: World::new(Arc::clone(scenario), 0),
+        world: World::for_many_seeds(Arc::clone(scenario)),
         gauge,
     })
 }

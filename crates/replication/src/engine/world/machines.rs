@@ -135,6 +135,16 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
     }
 
+    pub(super) fn cancel_timer(&mut self, node: NodeId, timer: R::Timer) {
+        let timers = &mut self.world.nodes[index(node)].timers;
+        // Its event stays in the queue. Only a timer that may be set again needs to know that.
+        if R::is_set_once(timer) {
+            timers.remove(timer);
+        } else if let Some(armed) = timers.get_mut(timer) {
+            armed.at = None;
+        }
+    }
+
     pub(super) fn set_timer(&mut self, node: NodeId, timer: R::Timer, at: SimTime) {
         let machine = &mut self.world.nodes[index(node)];
         let life = machine.life;

@@ -33,6 +33,11 @@ pub(super) fn is_leg(message: MessageKind) -> bool {
     )
 }
 
+/// Whether no message is lost, duplicated or reordered by chance.
+pub(super) fn is_sure(network: &NetworkSettings) -> bool {
+    network.loss_ppm == 0 && network.duplicate_ppm == 0 && network.reorder_ppm == 0
+}
+
 pub(super) fn delay(network: &NetworkSettings, message: MessageKind) -> &Delay {
     use MessageKind as M;
     match message {

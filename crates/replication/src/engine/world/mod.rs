@@ -13,6 +13,7 @@ mod interventions;
 mod machines;
 pub(crate) mod messages;
 mod network;
+mod plain_network;
 mod restores;
 mod timeouts;
 mod views;
@@ -29,6 +30,8 @@ use crate::engine::queue::Queue;
 use crate::engine::quiescence::Rest;
 use crate::faults::Faults;
 use crate::primitives::ids::{ClientId, Held, KeyId, NodeId, OpId, PartitionId, Place};
+use crate::primitives::in_place;
+use crate::primitives::lookahead::Lookahead;
 use crate::primitives::ordered::Ordered;
 use crate::primitives::rng::Rng;
 use crate::primitives::time::{LocalTime, SimTime};
@@ -73,13 +76,29 @@ pub struct World<R: Replica> {
     scratch: Scratch<R>,
 }
 
-/// Buffers for effects, kept to save allocations. They are empty between steps, so they are not part of the state.
+/// What only saves time, and so is not part of the state.
 #[derive(Debug)]
-struct Scratch<R: Replica>(Vec<Effect<R>>, Vec<ClientEffect>);
+struct Scratch<R: Replica> {
+    /// Empty between steps, as is the next one.
+    effects: Vec<Effect<R>>,
+    client_effects: Vec<ClientEffect>,
+    /// See [`World::for_many_seeds`].
+    lookahead: Option<Box<Lookahead>>,
+}
+
+impl<R: Replica> Scratch<R> {
+    fn new() -> Self {
+        Scratch {
+            effects: Vec::new(),
+            client_effects: Vec::new(),
+            lookahead: None,
+        }
+    }
+}
 
 impl<R: Replica> Clone for Scratch<R> {
     fn clone(&self) -> Self {
-        Scratch(Vec::new(), Vec::new())
+        Scratch::new()
     }
 }
 
@@ -308,7 +327,7 @@ impl<R: Replica> World<R> {
             writes: 0,
             in_flight: 0,
             ended: None,
-            scratch: Scratch(Vec::new(), Vec::new()),
+            scratch: Scratch::new(),
             scenario,
         }
     }
@@ -610,6 +629,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// Lets a replica handle something, if it is up, and performs its effects.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn replica(&mut self, node: NodeId, handle: impl FnOnce(&mut R, &mut Ctx<'_, R>)) {
         let world = &mut *self.world;
         let machine = &mut world.nodes[index(node)];
@@ -624,25 +644,39 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             chance: &mut world.chance,
             waits: Waits::new(world.now, &world.streams, &world.faults)
                 .with_options(&world.options),
-            effects: &mut world.scratch.0,
+            effects: &mut world.scratch.effects,
         };
         handle(replica, &mut ctx);
         let details = replica.take_details();
-        if !world.scratch.0.is_empty() || !details.is_empty() {
+        if !world.scratch.effects.is_empty() || !details.is_empty() {
             self.perform_all(node, details);
         }
     }
 
     #[cfg_attr(not(feature = "parts"), inline(always))]
     fn perform_all(&mut self, node: NodeId, details: Vec<DetailKind>) {
-        let mut effects = std::mem::take(&mut self.world.scratch.0);
-        for effect in effects.drain(..) {
-            self.perform(node, effect, &details);
+        let mut effects = std::mem::take(&mut self.world.scratch.effects);
+        let mut left = effects.drain(..);
+        loop {
+            // Timers are small, and are read where they lie: a copy of what was just written makes the processor wait.
+            match left.as_slice().first().filter(|_| !cfg!(feature = "parts")) {
+                Some(&Effect::SetTimer(timer, after_us)) => {
+                    self.set_timer(node, timer, self.world.now.after_us(after_us))
+                }
+                Some(&Effect::CancelTimer(timer)) => self.cancel_timer(node, timer),
+                _ => {
+                    let Some(effect) = left.next() else { break };
+                    self.perform(node, effect, &details);
+                    continue;
+                }
+            }
+            std::mem::forget(left.next());
         }
+        drop(left);
         if !details.is_empty() {
             details.into_iter().for_each(|kind| self.detail(kind));
         }
-        self.world.scratch.0 = effects;
+        in_place::fill(&mut self.world.scratch.effects, effects);
     }
 
     // Inlined into its loop, it would take each effect apart into the fields of all kinds.
@@ -670,11 +704,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 let at = self.world.now.after_us(after_us);
                 self.set_timer(node, timer, at);
             }
-            Effect::CancelTimer(timer) => {
-                if let Some(armed) = self.world.nodes[index(node)].timers.get_mut(timer) {
-                    armed.at = None;
-                }
-            }
+            Effect::CancelTimer(timer) => self.cancel_timer(node, timer),
             Effect::Persist(change) => self.persist(node, change),
             Effect::Note(kind) => {
                 self.record(kind);
@@ -692,17 +722,17 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             chance: &mut world.chance,
             writes: &mut world.writes,
             operations: &mut world.operations,
-            effects: &mut world.scratch.1,
+            effects: &mut world.scratch.client_effects,
         };
         let acting = usize::from(client.0);
         handle(&mut world.clients[acting], &mut ctx);
         let hooks = world.clients[acting].hooks();
         let woken = hooks.map(|hooks| (hooks.settle)(&mut world.clients, acting, &mut ctx));
-        let mut effects = std::mem::take(&mut self.world.scratch.1);
+        let mut effects = std::mem::take(&mut self.world.scratch.client_effects);
         for effect in effects.drain(..) {
             self.perform_for(client, effect);
         }
-        self.world.scratch.1 = effects;
+        in_place::fill(&mut self.world.scratch.client_effects, effects);
         for &(client, after_us) in woken.iter().flatten() {
             self.later(after_us, What::ClientWake { client }, self.cause);
         }

@@ -1,6 +1,6 @@
 //! The network: how long a message takes, whether it is lost, and how it is delivered.
 
-use super::messages::{delay, is_leg, is_ordered};
+use super::messages::{delay, is_leg, is_ordered, is_sure};
 use super::{Event, Packet, Step, Way, What, World, index};
 use crate::primitives::ids::{NodeId, OpId, PartitionId, Place};
 use crate::primitives::jitter::LINK_CHANGES_US;
@@ -132,7 +132,13 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         carries: Carries,
         packet: Packet<R::Message>,
     ) {
-        let Flight { flight_us, lost } = self.flight(from, to, message, topic, carries.op);
+        let Flight { flight_us, lost } = match self.plain_flight_us(from, to, message, topic) {
+            Some(flight_us) => Flight {
+                flight_us,
+                lost: None,
+            },
+            None => self.flight(from, to, message, topic, carries.op),
+        };
         let way = Way::new(from, to, message, topic);
         self.world.in_flight += 1;
         let lasts_us = lost.map_or(flight_us, |_| flight_us / 2);
@@ -209,10 +215,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Draws what happens to this message alone: whether it is lost, duplicated or reordered.
     #[cfg_attr(not(feature = "parts"), inline(always))]
     fn luck(&mut self, message: MessageKind, from: Place, to: Place, topic: Topic) -> Draw {
-        let network = &self.world.settings.network;
-        let is_sure =
-            network.loss_ppm == 0 && network.duplicate_ppm == 0 && network.reorder_ppm == 0;
-        if is_sure && !is_leg(message) {
+        if is_sure(&self.world.settings.network) && !is_leg(message) {
             // Nothing depends on this draw, and draws don't depend on each other.
             return Draw::default();
         }

@@ -168,7 +168,9 @@ impl Replica for Leaderless {
         if ctx.structure.versions == Versions::Dotted {
             self.skip_dots(ctx);
         }
-        self.look_after_hints(ctx);
+        if self.begins != Begins::New {
+            self.look_after_hints(ctx);
+        }
         self.plan_comparing(ctx);
         self.plan_forgetting(ctx);
     }
@@ -277,6 +279,11 @@ impl Replica for Leaderless {
             Timer::Forget(_) | Timer::Replace(_) | Timer::Ping(_) => true,
             Timer::Compare | Timer::Tombstones | Timer::AskOneMore(_) => false,
         }
+    }
+
+    fn is_set_once(timer: Timer) -> bool {
+        // A request arrives at most once, and a client's next try is a new operation.
+        matches!(timer, Timer::Forget(_))
     }
 
     fn tidy(&mut self, horizon: &Horizon<'_>) {

@@ -1,0 +1,126 @@
+//! A shortcut for surveys. On a plain network, nothing happens to a message except its own delay.
+
+use std::sync::Arc;
+
+use super::messages::{delay, is_leg, is_ordered, is_sure};
+use super::{Step, World};
+use crate::primitives::ids::Place;
+use crate::primitives::lookahead::Lookahead;
+use crate::primitives::rng::{Draw, DrawAddress, Topic};
+use crate::protocol::Replica;
+use crate::scenario::Scenario;
+use crate::trace::{MessageKind, Sink};
+
+/// The page has no room for it.
+const IS_USED: bool = !cfg!(feature = "parts");
+
+/// Delays are drawn for the next seeds until a run has this many records. More messages would push each other out.
+const OPENING_RECORDS: u32 = 256;
+
+impl<R: Replica> World<R> {
+    /// A world that is [renewed](World::renew) for one seed after another.
+    pub(crate) fn for_many_seeds(scenario: Arc<Scenario>) -> Self {
+        let network = &scenario.settings.network;
+        let is_plain = IS_USED
+            && is_sure(network)
+            && network.wan_us == 0
+            && scenario.structure.regions <= 1
+            && scenario.deliveries.is_empty();
+        let mut world = World::new(scenario, 0);
+        world.scratch.lookahead = is_plain.then(Lookahead::new);
+        world
+    }
+}
+
+impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
+    /// How long a message takes that is sent now, in microseconds, if the shortcut can tell.
+    #[inline(always)]
+    pub(super) fn plain_flight_us(
+        &mut self,
+        from: Place,
+        to: Place,
+        message: MessageKind,
+        topic: Topic,
+    ) -> Option<u64> {
+        let world = &mut *self.world;
+        let lookahead = world.scratch.lookahead.as_mut().filter(|_| IS_USED)?;
+        // Only the script cuts links, slows them and changes settings.
+        if world.scripted > 0 || is_ordered(message) {
+            return None;
+        }
+        if !is_leg(message) {
+            return Some(self.way_us(from, to, message, Draw::default()));
+        }
+        let address = DrawAddress::message(message, from, to, topic);
+        let delay = || delay(&world.settings.network, message);
+        Some(match world.records < OPENING_RECORDS {
+            true => lookahead.across_seeds_us(&mut world.chance, address, delay),
+            false => lookahead.along_stream_us(&mut world.chance, address, delay()),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::engine::world::Fresh;
+    use crate::protocol::leaderless::Leaderless;
+    use crate::protocol::single_leader::SingleLeader;
+    use crate::trace::Record;
+
+    fn records<R: Replica>(world: &mut World<R>) -> Vec<Record> {
+        let mut records = Vec::new();
+        world.start(&mut records);
+        while world.step(&mut records) {}
+        records
+    }
+
+    fn assert_same_runs<R: Replica>(scenario: Scenario) {
+        let (fresh, scenario) = (Fresh::of(&scenario), Arc::new(scenario));
+        let mut renewed = World::<R>::for_many_seeds(Arc::clone(&scenario));
+        for seed in 0..40 {
+            renewed.renew(&fresh, seed);
+            let ordinary = records(&mut World::<R>::new(Arc::clone(&scenario), seed));
+            assert!(
+                records(&mut renewed) == ordinary,
+                "seed {seed} of {}",
+                scenario.document
+            );
+        }
+    }
+
+    fn busy(kind: &str) -> Scenario {
+        Scenario::from_document(json!({
+            "version": 1, "title": "Busy", "protocol": { "kind": kind, "nodes": 3 },
+            "network": { "replication_lag_ms": 20, "jitter": 3 },
+            "clients": [{ "name": "Ann", "random": { "writes_per_s": 20, "reads_per_s": 20, "keys": ["x"] } }],
+            "limits": { "time_ms": 1000 }
+        }))
+        .unwrap()
+    }
+
+    #[test]
+    fn the_shortcut_changes_no_record_on_any_network() {
+        assert_same_runs::<SingleLeader>(busy("single_leader"));
+        assert_same_runs::<Leaderless>(busy("leaderless"));
+        let changes = json!([
+            ["/protocol/coordinator", "node"],
+            ["/protocol/legs", "ymmr"],
+            ["/protocol/legs", "wan"],
+            ["/network/loss_percent", 10],
+            ["/network/duplicate_percent", 10],
+            ["/network/reorder_percent", 10],
+            ["/regions", [{ "name": "Oslo", "nodes": 2 }, { "name": "Lima", "nodes": 1 }]],
+            ["/deliveries", [{ "message": "store", "from": "proxy", "to": "A", "lost": true }]],
+            ["/script", [{ "at_ms": 50, "cut": "A", "from": "proxy" }]],
+            ["/script", [{ "at_ms": 50, "slow": "A", "from": "proxy", "by_ms": 30 }]],
+            ["/script", [{ "at_ms": 50, "set": { "/network/replication_lag_ms": 5 } }]]
+        ]);
+        for change in changes.as_array().unwrap() {
+            let changed = busy("leaderless").with(change[0].as_str().unwrap(), change[1].clone());
+            assert_same_runs::<Leaderless>(changed.unwrap());
+        }
+    }
+}
