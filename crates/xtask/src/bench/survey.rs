@@ -47,14 +47,22 @@ pub fn runs(project: &Project) -> Result<Vec<Row>, String> {
             40,
         ),
     ] {
-        let all = format!("survey {file} --seeds 0..{runs}");
-        let stale = format!("{all} --figures stale_reads");
-        let mut measured = vec![
-            timed(&now, Cores::One, &stale),
-            timed(&now, Cores::One, &all),
-            timed(&now, Cores::All, &all),
+        let mut ways = vec![
+            (&now, Cores::One, " --figures stale_reads"),
+            (&now, Cores::One, ""),
+            (&now, Cores::All, ""),
         ];
-        measured.extend(before.iter().map(|before| timed(before, Cores::One, &all)));
+        ways.extend(before.iter().map(|before| (before, Cores::One, "")));
+        // In a short turn, starting and printing would weigh too much. So the time for a single seed is taken off.
+        let mut measured = Vec::from_iter(ways.into_iter().flat_map(|(build, cores, option)| {
+            [runs + 1, 1].map(|end| {
+                timed(
+                    build,
+                    cores,
+                    format!("survey {file} --seeds 0..{end}{option}"),
+                )
+            })
+        }));
         let is_smallest = rows.is_empty();
         if is_smallest {
             measured.push(Box::new(|| {
@@ -62,6 +70,8 @@ pub fn runs(project: &Project) -> Result<Vec<Row>, String> {
             }));
         }
         let seconds = best(SHORT_TURNS, &measured)?;
+        let (pairs, plain_s) = seconds.as_chunks();
+        let seconds = Vec::from_iter(pairs.iter().map(|[many, one]| many - one));
         let per_s = |how: &str, seconds: f64| {
             let per_s = format!("{:.0}", f64::from(runs) / seconds);
             Row::new(&format!("{what}: {how}"), per_s, "a second")
@@ -72,7 +82,7 @@ pub fn runs(project: &Project) -> Result<Vec<Row>, String> {
             let what = format!("{what}: all figures, against BEFORE");
             rows.push(ratio(&what, seconds[3] / seconds[1], "times as many"));
         }
-        if let Some(plain_s) = seconds.last().filter(|_| is_smallest) {
+        if let [plain_s] = plain_s {
             rows.push(per_s("plain Monte Carlo", *plain_s));
             let what = "staleness only, against plain Monte Carlo";
             rows.push(ratio(what, seconds[0] / plain_s, "times as long"));
@@ -111,10 +121,7 @@ pub fn hints(project: &Project) -> Result<Vec<Row>, String> {
     let now = &Build::installed(project)?;
     let run = |ms| format!("run {WORKLOADS}/hints.json --set /limits/time_ms={ms}");
     let runs = [100_000, 1_000_000].map(run);
-    let seconds = best(
-        TURNS,
-        &runs.each_ref().map(|run| timed(now, Cores::All, run)),
-    )?;
+    let seconds = best(TURNS, &runs.map(|run| timed(now, Cores::All, run)))?;
     Ok(vec![
         Row::new("hinted handoff, 100 s", format!("{:.2}", seconds[0]), "s"),
         ratio(
@@ -131,10 +138,10 @@ pub fn hints(project: &Project) -> Result<Vec<Row>, String> {
 /// If the command fails.
 pub fn fixes(project: &Project) -> Result<Vec<Row>, String> {
     let now = &Build::installed(project)?;
-    let fixes = &format!("fixes {EVERYONE} --set /limits/time_ms=30000");
+    let fixes = format!("fixes {EVERYONE} --set /limits/time_ms=30000");
     let seconds = best(
         TURNS,
-        &[Cores::One, Cores::All].map(|cores| timed(now, cores, fixes)),
+        &[Cores::One, Cores::All].map(|cores| timed(now, cores, fixes.clone())),
     )?;
     Ok(vec![
         Row::new(
@@ -150,9 +157,9 @@ pub fn fixes(project: &Project) -> Result<Vec<Row>, String> {
     ])
 }
 
-/// By the clock on the wall, with the start of the command. The shell counts processor time only in steps of 10 ms.
-fn timed<'a>(build: &'a Build<'_>, cores: Cores, arguments: &'a str) -> Seconds<'a> {
-    Box::new(move || Ok(build.time(cores, arguments)?.wall_s))
+/// By the clock on the wall. The shell counts processor time only in steps of 10 ms.
+fn timed<'a>(build: &'a Build<'_>, cores: Cores, arguments: String) -> Seconds<'a> {
+    Box::new(move || Ok(build.time(cores, &arguments)?.wall_s))
 }
 
 /// The shortest time of each.
