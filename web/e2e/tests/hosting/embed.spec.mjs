@@ -131,6 +131,24 @@ for (const story of ['double-transfer', 'lag-budget', 'exercise-quorums', 'doubl
   });
 }
 
+for (const [view, width] of [['figure', 300], ['figure', 700], ['page', 390]]) {
+  test(`the stage makes room for more words while its canvas is resized: ${view}, ${width} wide`, { tag: '@once' }, async ({ page }) => {
+    await page.setViewportSize({ width, height: 900 });
+    await page.goto(`./#double-transfer?at=broken&view=${view}`);
+    await expect(page.locator('.offer .best')).toBeVisible();
+    // The real canvas belongs to a worker, which resizes it at a moment of its own.
+    const canvas = await page.locator('canvas.moving').evaluateHandle((real) => real.parentNode.appendChild(real.cloneNode()));
+    await drawFrames(page);
+    await canvas.evaluate((canvas) => {
+      canvas.width += 1;
+      document.querySelector('.caption p').append(' More words.'.repeat(40));
+    });
+    await drawFrames(page);
+    const overflows = await page.locator('.figure, .heading').evaluateAll((boxes) => boxes.map((box) => box.scrollHeight - box.clientHeight));
+    expect(overflows).toEqual([0, 0]);
+  });
+}
+
 test('an element shows two runs, as wide as its page, even if that limits its frames', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   // reveal.js has this rule for its slides.
