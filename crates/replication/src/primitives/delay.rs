@@ -52,7 +52,9 @@ impl Delay {
         // Uses 53 bits and the centre of each cell, so that the result is never 0 or 1.
         let uniform = ((draw >> 11) as f64 + 0.5) / (1u64 << 53) as f64;
         let estimate_ms = match *self {
-            Delay::Exponential { mean_ms } => estimate::log1p(-uniform).map(|log| -mean_ms * log),
+            Delay::Exponential { mean_ms } if estimate::IS_USED => {
+                Some(mean_ms * estimate::exponential(draw))
+            }
             Delay::LogNormal {
                 median_ms,
                 p99_over_p50,
@@ -63,6 +65,29 @@ impl Delay {
             _ => None,
         };
         whole_us(estimate_ms, || self.quantile_ms(uniform, sigmas)).max(1)
+    }
+
+    /// The delays at several draws, in microseconds. [`Delay::MAX_US`] fits.
+    #[inline(never)]
+    pub(super) fn at_each<const N: usize>(
+        &self,
+        draws: &[u64; N],
+        sigmas: &mut Sigmas,
+    ) -> [u32; N] {
+        // No delay is 0, so that marks one that no estimate has decided.
+        let mut delays_us = [0; N];
+        if let Delay::Exponential { mean_ms } = *self {
+            for (us, draw) in delays_us.iter_mut().zip(draws) {
+                *us =
+                    estimate::rounded(mean_ms * 1000.0 * estimate::exponential(*draw)).unwrap_or(0);
+            }
+        }
+        if delays_us.contains(&0) {
+            for (us, draw) in delays_us.iter_mut().zip(draws) {
+                *us = self.at_by(*draw, sigmas) as u32;
+            }
+        }
+        delays_us
     }
 
     /// Whether the delay is the same in any weather. Only a log-normal one with jitter is not.
@@ -269,6 +294,9 @@ mod tests {
                     |delay: &Delay| exact_us(delay.quantile_ms(uniform, &mut Sigmas::default()));
                 for delay in [&jittery, &Delay::Exponential { mean_ms: ms }] {
                     assert_eq!(delay.at(draw), exact(delay).max(1), "{delay:?} at {draw}");
+                    let draws = [draw, !draw];
+                    let together = delay.at_each(&draws, &mut Sigmas::default());
+                    assert_eq!(together.map(u64::from), draws.map(|draw| delay.at(draw)));
                 }
                 assert_eq!(
                     jittery.in_weather(standard_normal(uniform)),

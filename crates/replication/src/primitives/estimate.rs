@@ -1,4 +1,4 @@
-//! Quick estimates of `exp`, `log1p` and polynomials, for delays.
+//! Quick estimates of `exp`, logarithms and polynomials, for delays.
 //!
 //! A delay is rounded to whole microseconds, so its last digits seldom matter. An estimate decides only if all values
 //! within its error round alike. Otherwise `libm` decides. So the page, which has no room for estimates, gets the same delays.
@@ -10,11 +10,15 @@ pub(super) const IS_USED: bool = !cfg!(feature = "parts");
 /// No estimate is off by this share. Tests allow a tenth of it.
 const ERROR: f64 = 1e-9;
 
-/// The nearest whole number, unless an estimate is too close to the middle between two.
+/// Adding this to a small number leaves the nearest whole number in the lowest bits.
+const SHIFT: f64 = (3_u64 << 51) as f64;
+
+/// The nearest whole number, unless an estimate is negative, or too close to the middle between two.
 #[inline]
 pub(super) fn rounded(estimate: f64) -> Option<u32> {
-    let [low, high] = [1.0 - ERROR, 1.0 + ERROR].map(|by| (estimate * by + 0.5) as u32);
-    (low == high).then_some(low)
+    let shifted = estimate + SHIFT;
+    let off_by = (estimate - (shifted - SHIFT)).abs() + estimate * ERROR;
+    ((estimate >= 0.0) & (off_by < 0.5)).then_some(shifted.to_bits() as u32)
 }
 
 /// A polynomial whose terms are all positive, by Estrin's scheme: its pairs of terms don't wait for each other.
@@ -27,8 +31,6 @@ pub(super) fn polynomial(c: &[f64; 8], x: f64) -> f64 {
 /// e to the power of `x`, unless that is extreme.
 #[inline]
 pub(super) fn exp(x: f64) -> Option<f64> {
-    /// Adding this leaves the nearest whole number in the lowest bits.
-    const SHIFT: f64 = (3_u64 << 51) as f64;
     (IS_USED && x.abs() < 100.0).then(|| {
         let shifted = x * LOG2_E + SHIFT;
         let power_of_two = f64::from_bits((shifted.to_bits() + 1023) << 52);
@@ -43,20 +45,27 @@ pub(super) fn exp(x: f64) -> Option<f64> {
     })
 }
 
-/// The natural logarithm of `1 + x`, for a negative `x` whose digits the sum keeps.
-#[inline]
-pub(super) fn log1p(x: f64) -> Option<f64> {
-    (IS_USED && -1.0 < x && x < -1e-4).then(|| {
-        let bits = (1.0 + x).to_bits() as i64;
-        let exponent = (bits - FRAC_1_SQRT_2.to_bits() as i64) >> 52;
-        let near_one = f64::from_bits((bits - (exponent << 52)) as u64);
-        // The series of 2 artanh(s).
-        let s = (near_one - 1.0) / (near_one + 1.0);
-        let s2 = s * s;
-        let s4 = s2 * s2;
-        let pair = |n: f64| 2.0 / n + s2 * (2.0 / (n + 2.0));
-        exponent as f64 * LN_2 + s * (pair(1.0) + s4 * pair(5.0) + s4 * s4 * pair(9.0))
-    })
+/// The exponential distribution with a mean of 1, at a draw. It is not a number in the far tails, where the draw's last
+/// bits matter. Nothing here branches or converts, so a loop over draws gets vector instructions.
+#[inline(always)]
+pub(super) fn exponential(draw: u64) -> f64 {
+    const ONE: u64 = 1.0_f64.to_bits();
+    let above = 2.0 - f64::from_bits(ONE | draw >> 12);
+    let biased = (above.to_bits() + (ONE - FRAC_1_SQRT_2.to_bits())) >> 52;
+    let exponent = f64::from_bits(SHIFT.to_bits() + biased) - (SHIFT + 1023.0);
+    let near_one = f64::from_bits(above.to_bits() + ONE - (biased << 52));
+    // The series of 2 artanh(s).
+    let s = (near_one - 1.0) / (near_one + 1.0);
+    let s2 = s * s;
+    let s4 = s2 * s2;
+    let pair = |n: f64| 2.0 / n + s2 * (2.0 / (n + 2.0));
+    let log = exponent * LN_2 + s * (pair(1.0) + s4 * pair(5.0) + s4 * s4 * pair(9.0));
+    let sign = if (above - 0.5).abs() < 0.4999 {
+        -1.0
+    } else {
+        f64::NAN
+    };
+    sign * log
 }
 
 #[cfg(test)]
@@ -77,8 +86,9 @@ mod tests {
         for range in [[-100.0, 100.0], [-1.0, 1.0]] {
             assert_close(exp, libm::exp, range);
         }
-        for range in [[-1.0, -1e-4], [-2e-4, -1e-4], [-1.0, -1.0 + 1e-10]] {
-            assert_close(log1p, libm::log1p, range);
+        let estimate = |uniform| Some(exponential((uniform * u64::MAX as f64) as u64));
+        for range in [[1e-4, 0.9999], [1e-4, 2e-4], [0.9998, 0.9999]] {
+            assert_close(estimate, |uniform| -libm::log1p(-uniform), range);
         }
     }
 
@@ -90,6 +100,7 @@ mod tests {
             [Some(1_000), None, None, Some(1_001)]
         );
         assert_eq!([-800.0, 800.0, f64::NAN].map(exp), [None; 3]);
-        assert_eq!([-1.0, -1e-12, f64::NAN].map(log1p), [None; 3]);
+        assert_eq!([-3.0, 5e9, f64::INFINITY, f64::NAN].map(rounded), [None; 4]);
+        assert!(exponential(0).is_nan() && exponential(u64::MAX).is_nan());
     }
 }

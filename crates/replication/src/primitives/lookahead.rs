@@ -105,20 +105,19 @@ fn draw(
     delay: &Delay,
     is_usual: bool,
 ) -> u64 {
-    let sizes: &[u64] = match is_usual {
-        true => &rng.sizes_ahead(address),
-        false => &[rng.draw_once(address).size],
+    let (seeds, delays_us) = if is_usual {
+        let sizes = rng.sizes_ahead(address);
+        (LANES as u64, delay.at_each(&sizes, &mut rng.sigmas))
+    } else {
+        let [delay_us] = delay.at_each(&[rng.draw_once(address).size], &mut rng.sigmas);
+        (1, [delay_us; LANES])
     };
     let drawn = kept.insert(Drawn {
         address,
         first_seed: rng.seed,
-        seeds: sizes.len() as u64,
-        delays_us: [0; LANES],
+        seeds,
+        delays_us,
     });
-    for (delay_us, size) in drawn.delays_us.iter_mut().zip(sizes) {
-        // `Delay::MAX_US` fits.
-        *delay_us = delay.at_by(*size, &mut rng.sigmas) as u32;
-    }
     drawn.delays_us[0].into()
 }
 
