@@ -132,9 +132,9 @@ impl<E> Queue<E> {
         in_place::fill(self.slot_for(turn), Some(event));
     }
 
-    /// This is separate, so that an event can be built in its slot and need not be copied there.
+    /// An empty slot, which the caller must fill. So an event can be built there and need not be copied.
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    fn slot_for(&mut self, Turn(at, order): Turn) -> &mut Option<E> {
+    pub(crate) fn slot_for(&mut self, Turn(at, order): Turn) -> &mut Option<E> {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.events.push(None);
             self.events.len() as u32 - 1
@@ -173,19 +173,29 @@ impl<E> Queue<E> {
     }
 
     /// Takes the next event out.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn pop(&mut self) -> Option<(SimTime, E)> {
-        let key = match self.newest_if_next() {
-            Some(_) => self.newest.take()?,
-            None => {
-                let key = self.soon.pop()?;
-                self.move_up();
-                key
-            }
-        };
+        let (at, slot) = self.pop_if(|_| true)?;
+        Some((at, slot.take()?))
+    }
+
+    /// Gives up the slot of the next event, if its time passes a test. The caller must take the event out of it.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
+    pub(crate) fn pop_if(
+        &mut self,
+        is_due: impl FnOnce(SimTime) -> bool,
+    ) -> Option<(SimTime, &mut Option<E>)> {
+        let newest = self.newest_if_next();
+        let key = newest
+            .or(self.soon.last().copied())
+            .filter(|key| is_due(key.at()))?;
+        if newest.is_some() {
+            self.newest = None;
+        } else {
+            self.soon.pop();
+            self.move_up();
+        }
         self.free.push(key.slot() as u32);
-        let event = self.events[key.slot()].take();
-        event.map(|event| (key.at(), event))
+        Some((key.at(), &mut self.events[key.slot()]))
     }
 
     /// Lets `soon` have the earliest key again, after it has lost one.

@@ -55,6 +55,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// Writes to the disk, after all earlier writes.
+    #[inline(never)]
     pub(super) fn persist(&mut self, node: NodeId, change: <R::Disk as Disk>::Change) {
         let now = self.world.now;
         let disk = DrawAddress::disk(node);

@@ -9,6 +9,7 @@
 //! Native code inlines the path of a message, which saves copies of it. The page does not: that would make it larger.
 
 mod connections;
+mod effects;
 mod interventions;
 mod machines;
 pub(crate) mod messages;
@@ -21,22 +22,20 @@ mod wire;
 
 use std::sync::Arc;
 
-use messages::{describe_reply, describe_request};
 use timeouts::Timeouts;
 
 use crate::engine::backups::BackupStore;
-use crate::engine::client::{Client, ClientCtx, ClientEffect, application};
+use crate::engine::client::{Client, ClientEffect, application};
 use crate::engine::queue::Queue;
 use crate::engine::quiescence::Rest;
 use crate::faults::Faults;
 use crate::primitives::ids::{ClientId, Held, KeyId, NodeId, OpId, PartitionId, Place};
-use crate::primitives::in_place;
 use crate::primitives::lookahead::Lookahead;
 use crate::primitives::ordered::Ordered;
 use crate::primitives::rng::Rng;
-use crate::primitives::time::{LocalTime, SimTime};
-use crate::protocol::streams::{Streams, Waits};
-use crate::protocol::{Ctx, Disk, Effect, Replica, Reply, Request};
+use crate::primitives::time::SimTime;
+use crate::protocol::streams::Streams;
+use crate::protocol::{Disk, Effect, Replica, Reply, Request};
 use crate::scenario::{Options, Scenario, Settings, Structure, Target};
 use crate::trace::{Detail, DetailKind, Kind, MessageKind, Record, Seq, Sink};
 use crate::view::End;
@@ -419,7 +418,6 @@ impl<R: Replica> World<R> {
     }
 
     /// When the system comes to rest, if that is before the next event.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn rests_at(&self, event_at: Option<SimTime>) -> Option<SimTime> {
         let is_over = self.queue.is_empty();
         let at = self.rest.due(self.now, is_over)?;
@@ -461,6 +459,41 @@ impl<R: Replica> World<R> {
         if self.ended.is_some() {
             return false;
         }
+        let comes_first = |at| {
+            let entry = self.scenario.script.get(self.scripted);
+            let rests_at = self.rest.due(self.now, false);
+            at <= self.scenario.limits.time
+                && entry.is_none_or(|entry| at < entry.at)
+                && rests_at.is_none_or(|rests_at| at <= rests_at)
+        };
+        if let Some((at, slot)) = self.queue.pop_if(comes_first) {
+            self.now = at;
+            if let Some(Event { cause, what }) = slot.take() {
+                Step {
+                    world: self,
+                    sink,
+                    cause,
+                }
+                .happen(what);
+            }
+        } else if !self.step_between_events(sink) {
+            return false;
+        }
+        let limits = self.scenario.limits;
+        if self.records >= limits.records {
+            self.ended = Some(End::Records);
+        } else if self.operations >= limits.operations {
+            self.ended = Some(End::Operations);
+        } else if self.in_flight >= limits.in_flight {
+            self.ended = Some(End::InFlight);
+        }
+        true
+    }
+
+    /// Takes a step that is not in the queue: the system comes to rest, or the script intervenes. Returns `false` if the
+    /// run ends instead.
+    #[cold]
+    fn step_between_events<S: Sink + ?Sized>(&mut self, sink: &mut S) -> bool {
         let event_at = self.next_event_at();
         let rests_at = self.rests_at(event_at);
         let Some(at) = rests_at.or(event_at) else {
@@ -473,11 +506,6 @@ impl<R: Replica> World<R> {
             return false;
         }
         self.now = at;
-        let scripted = self
-            .scenario
-            .script
-            .get(self.scripted)
-            .is_some_and(|entry| entry.at == at);
         if rests_at.is_some()
             && let Some(until) = self.unfinished_until()
         {
@@ -491,7 +519,7 @@ impl<R: Replica> World<R> {
                 cause,
             }
             .record(Kind::Rested { since });
-        } else if scripted {
+        } else {
             self.scripted += 1;
             let scenario = Arc::clone(&self.scenario);
             let entry = &scenario.script[self.scripted - 1];
@@ -501,21 +529,6 @@ impl<R: Replica> World<R> {
                 cause: None,
             }
             .intervene(entry.entry, &entry.does);
-        } else if let Some((_, event)) = self.queue.pop() {
-            Step {
-                world: self,
-                sink,
-                cause: event.cause,
-            }
-            .happen(event.what);
-        }
-        let limits = self.scenario.limits;
-        if self.records >= limits.records {
-            self.ended = Some(End::Records);
-        } else if self.operations >= limits.operations {
-            self.ended = Some(End::Operations);
-        } else if self.in_flight >= limits.in_flight {
-            self.ended = Some(End::InFlight);
         }
         true
     }
@@ -581,8 +594,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 message,
             } => {
                 self.world.in_flight -= 1;
-                if self.world.nodes[index(from)].life == life {
-                    self.send_to_peer(from, to, era, message);
+                if self.world.nodes[index(from)].life == life
+                    && let Some(arrival) = self.send_to_peer(from, to, era, &message)
+                {
+                    arrival.load(Packet::Peer { from, era, message });
                 }
             }
             // Its own arm saves two copies of the message.
@@ -597,7 +612,11 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 if self.arrives(to, era)
                     && let Place::Node(node) = to
                 {
-                    self.replica(node, |replica, ctx| replica.on_message(from, message, ctx));
+                    self.replica(
+                        node,
+                        #[cfg_attr(not(feature = "parts"), inline(always))]
+                        |replica, ctx| replica.on_message(from, message, ctx),
+                    );
                 }
             }
             What::Deliver { way, packet } => {
@@ -628,144 +647,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
     }
 
-    /// Lets a replica handle something, if it is up, and performs its effects.
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    fn replica(&mut self, node: NodeId, handle: impl FnOnce(&mut R, &mut Ctx<'_, R>)) {
-        let world = &mut *self.world;
-        let machine = &mut world.nodes[index(node)];
-        let skew_us = machine.skew_us;
-        let Some(replica) = &mut machine.replica else {
-            return;
-        };
-        let mut ctx = Ctx {
-            now: LocalTime(world.now.0 as i64 + skew_us),
-            structure: &world.scenario.structure,
-            settings: &world.settings,
-            chance: &mut world.chance,
-            waits: Waits::new(world.now, &world.streams, &world.faults)
-                .with_options(&world.options),
-            effects: &mut world.scratch.effects,
-        };
-        handle(replica, &mut ctx);
-        let details = replica.take_details();
-        if !world.scratch.effects.is_empty() || !details.is_empty() {
-            self.perform_all(node, details);
-        }
-    }
-
-    #[cfg_attr(not(feature = "parts"), inline(always))]
-    fn perform_all(&mut self, node: NodeId, details: Vec<DetailKind>) {
-        let mut effects = std::mem::take(&mut self.world.scratch.effects);
-        let mut left = effects.drain(..);
-        loop {
-            // Timers are small, and are read where they lie: a copy of what was just written makes the processor wait.
-            match left.as_slice().first().filter(|_| !cfg!(feature = "parts")) {
-                Some(&Effect::SetTimer(timer, after_us)) => {
-                    self.set_timer(node, timer, self.world.now.after_us(after_us))
-                }
-                Some(&Effect::CancelTimer(timer)) => self.cancel_timer(node, timer),
-                _ => {
-                    let Some(effect) = left.next() else { break };
-                    self.perform(node, effect, &details);
-                    continue;
-                }
-            }
-            std::mem::forget(left.next());
-        }
-        drop(left);
-        if !details.is_empty() {
-            details.into_iter().for_each(|kind| self.detail(kind));
-        }
-        in_place::fill(&mut self.world.scratch.effects, effects);
-    }
-
-    // Inlined into its loop, it would take each effect apart into the fields of all kinds.
-    #[inline(never)]
-    fn perform(&mut self, node: NodeId, effect: Effect<R>, details: &[DetailKind]) {
-        match effect {
-            Effect::Send(to, message) => self.send_when_ready(node, to, message),
-            Effect::Reply(client, reply) => {
-                let (kind, topic, carries) = describe_reply(&reply);
-                let returned = reply.returned(details);
-                self.send(
-                    Place::Node(node),
-                    Place::Client(client),
-                    kind,
-                    topic,
-                    carries,
-                    Packet::Reply {
-                        from: node,
-                        reply,
-                        returned,
-                    },
-                );
-            }
-            Effect::SetTimer(timer, after_us) => {
-                let at = self.world.now.after_us(after_us);
-                self.set_timer(node, timer, at);
-            }
-            Effect::CancelTimer(timer) => self.cancel_timer(node, timer),
-            Effect::Persist(change) => self.persist(node, change),
-            Effect::Note(kind) => {
-                self.record(kind);
-            }
-        }
-    }
-
-    /// Lets a client handle something, and performs its effects.
-    fn client(&mut self, client: ClientId, handle: impl FnOnce(&mut Client, &mut ClientCtx<'_>)) {
-        let world = &mut *self.world;
-        let mut ctx = ClientCtx {
-            now: world.now,
-            scenario: &world.scenario,
-            settings: &world.settings,
-            chance: &mut world.chance,
-            writes: &mut world.writes,
-            operations: &mut world.operations,
-            effects: &mut world.scratch.client_effects,
-        };
-        let acting = usize::from(client.0);
-        handle(&mut world.clients[acting], &mut ctx);
-        let hooks = world.clients[acting].hooks();
-        let woken = hooks.map(|hooks| (hooks.settle)(&mut world.clients, acting, &mut ctx));
-        let mut effects = std::mem::take(&mut self.world.scratch.client_effects);
-        for effect in effects.drain(..) {
-            self.perform_for(client, effect);
-        }
-        in_place::fill(&mut self.world.scratch.client_effects, effects);
-        for &(client, after_us) in woken.iter().flatten() {
-            self.later(after_us, What::ClientWake { client }, self.cause);
-        }
-    }
-
-    // As `perform`.
-    #[inline(never)]
-    fn perform_for(&mut self, client: ClientId, effect: ClientEffect) {
-        let acting = usize::from(client.0);
-        match effect {
-            ClientEffect::Send(to, request) => {
-                let (kind, topic, carries) = describe_request(&request);
-                self.send(
-                    Place::Client(client),
-                    Place::Node(to),
-                    kind,
-                    topic,
-                    carries,
-                    Packet::Request(request, self.world.clients[acting].past.clone()),
-                );
-            }
-            ClientEffect::WakeAt(at) => {
-                let event = Event {
-                    cause: self.cause,
-                    what: What::ClientWake { client },
-                };
-                self.world.queue.push(at.max(self.world.now), event);
-            }
-            ClientEffect::Timeout(op, after_us) => self.set_timeout(op, after_us),
-            ClientEffect::Note(kind) => self.cause = Some(self.record(kind)),
-        }
-    }
-
     fn later(&mut self, after_us: u64, what: What<R>, cause: Option<Seq>) {
         let at = self.world.now.after_us(after_us);
         self.world.queue.push(at, Event { cause, what });

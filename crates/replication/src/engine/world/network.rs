@@ -3,12 +3,13 @@
 use super::messages::{delay, is_leg, is_ordered, is_sure};
 use super::{Event, Packet, Step, Way, What, World, index};
 use crate::primitives::ids::{NodeId, OpId, PartitionId, Place};
+use crate::primitives::in_place;
 use crate::primitives::jitter::LINK_CHANGES_US;
 use crate::primitives::rng::{ClientChoice, Draw, DrawAddress, Topic};
 use crate::primitives::time::SimTime;
 use crate::protocol::{Message, Replica, streams};
 use crate::scenario::Delivery;
-use crate::trace::{Carries, Kind, MessageKind, Sink};
+use crate::trace::{Carries, Kind, MessageKind, Seq, Sink};
 
 /// What becomes of a message that is on the wire.
 #[derive(Clone, Copy)]
@@ -19,14 +20,34 @@ struct Flight {
     lost: Option<bool>,
 }
 
-impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
-    /// Sends to another replica, after the message has waited in its stream.
+/// The place in the queue of a message that will arrive. Its packet comes last, which saves copies of it.
+#[must_use]
+pub(super) struct Arrival<'a, R: Replica> {
+    slot: &'a mut Option<Event<R>>,
+    sent: Seq,
+    way: Way,
+}
+
+impl<R: Replica> Arrival<'_, R> {
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    pub(super) fn send_when_ready(&mut self, from: NodeId, to: NodeId, message: R::Message) {
+    pub(super) fn load(self, packet: Packet<R::Message>) {
+        let Arrival { slot, sent, way } = self;
+        let (cause, what) = (Some(sent), What::Deliver { way, packet });
+        in_place::fill(slot, Some(Event { cause, what }));
+    }
+}
+
+impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
+    /// Lets a message wait at its sender.
+    #[inline(never)]
+    pub(super) fn leave_at(
+        &mut self,
+        leaves: SimTime,
+        from: NodeId,
+        to: NodeId,
+        message: R::Message,
+    ) {
         let (cause, era) = (self.cause, self.world.era);
-        let Some(leaves) = self.wait_in_stream(from, to, &message) else {
-            return self.send_to_peer(from, to, era, message);
-        };
         let life = self.world.nodes[index(from)].life;
         let what = What::Leave {
             from,
@@ -40,7 +61,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
 
     /// When a message leaves its sender, unless it does so at once.
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    fn wait_in_stream(
+    pub(super) fn wait_in_stream(
         &mut self,
         from: NodeId,
         to: NodeId,
@@ -68,8 +89,15 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         Some(leaves)
     }
 
+    /// Sends to another replica. Returns `None` if the message is lost.
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    pub(super) fn send_to_peer(&mut self, from: NodeId, to: NodeId, era: u32, message: R::Message) {
+    pub(super) fn send_to_peer(
+        &mut self,
+        from: NodeId,
+        to: NodeId,
+        era: u32,
+        message: &R::Message,
+    ) -> Option<Arrival<'_, R>> {
         let (kind, topic, carries) = (message.kind(), message.topic(), message.carries());
         let mut ends = (Place::Node(from), Place::Node(to));
         if let Some((proxy, op)) = self.world.proxy_of_clients().zip(carries.op) {
@@ -84,10 +112,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             ends = (real(ends.0), real(ends.1));
         }
         if self.world.settings.network.duplicate_ppm > 0 {
-            self.duplicate(ends, from, era, &message);
+            self.duplicate(ends, from, era, message);
         }
-        let packet = Packet::Peer { from, era, message };
-        self.put_on_the_wire(ends, kind, topic, carries, packet);
+        self.put_on_the_wire(ends, kind, topic, carries)
     }
 
     /// Sends a request or a reply.
@@ -104,7 +131,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         if self.world.proxy_of_clients().is_some() && carries.op.is_some() {
             return self.later(0, What::Within { to, packet }, self.cause);
         }
-        self.put_on_the_wire((from, to), message, topic, carries, packet);
+        if let Some(arrival) = self.put_on_the_wire((from, to), message, topic, carries) {
+            arrival.load(packet);
+        }
     }
 
     /// Sends a copy of a message, if that is its luck.
@@ -119,7 +148,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             topic.attempt |= 0x80_0000;
             let (carries, message) = (message.carries(), message.clone());
             let packet = Packet::Peer { from, era, message };
-            self.put_on_the_wire(ends, kind, topic, carries, packet);
+            if let Some(arrival) = self.put_on_the_wire(ends, kind, topic, carries) {
+                arrival.load(packet);
+            }
         }
     }
 
@@ -130,8 +161,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         message: MessageKind,
         topic: Topic,
         carries: Carries,
-        packet: Packet<R::Message>,
-    ) {
+    ) -> Option<Arrival<'_, R>> {
         let Flight { flight_us, lost } = match self.plain_flight_us(from, to, message, topic) {
             Some(flight_us) => Flight {
                 flight_us,
@@ -152,16 +182,14 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             flight_us,
         });
         let (cause, queue) = (Some(sent), &mut self.world.queue);
-        match lost {
-            Some(cut) => {
-                let what = What::Lose { way, cut };
-                queue.push(ends, Event { cause, what });
-            }
-            None => {
-                let what = What::Deliver { way, packet };
-                queue.push(ends, Event { cause, what });
-            }
+        let turn = queue.turn(ends);
+        let slot = queue.slot_for(turn);
+        if let Some(cut) = lost {
+            let what = What::Lose { way, cut };
+            in_place::fill(slot, Some(Event { cause, what }));
+            return None;
         }
+        Some(Arrival { slot, sent, way })
     }
 
     /// Decides what becomes of a message that is sent now.
