@@ -142,9 +142,10 @@ impl RunReads {
 
     /// Removes all reads.
     pub fn clear(&mut self) {
-        for tally in self.tallies.drain(..) {
+        for tally in &self.tallies {
             self.places[tally.bucket] = None;
         }
+        self.tallies.clear();
     }
 }
 

@@ -130,7 +130,7 @@ impl Leaderless {
             key,
             write,
             version,
-            versions: Siblings::from_slice(&[held]),
+            versions: Siblings::from_buf([held]),
             need,
             acked: 0,
             is_done: false,
@@ -178,7 +178,7 @@ impl Leaderless {
         if ctx.settings.sloppy.is_some() {
             ctx.set_timer(Timer::Replace(op), ctx.settings.doubt_after_us);
         }
-        for (home, at) in places {
+        for &(home, at) in &places {
             if at != home {
                 self.ask_to_keep(sent.clone(), home, at, ctx);
             } else if self.keeps_hints(ctx) && self.doubt.is_doubted(home) {
@@ -327,9 +327,9 @@ impl Leaderless {
 
 /// A key's copies, as bits.
 pub(super) fn copies_of(key: KeyId, structure: &Structure) -> u16 {
-    structure
-        .copies_of(key)
-        .fold(0, |bits, copy| bits | bit(copy))
+    // They follow each other on the ring, so those past its end come round to its start.
+    let in_a_row = ((1_u32 << structure.copies) - 1) << (key.0 % structure.nodes);
+    ((in_a_row | in_a_row >> structure.nodes) & ((1 << structure.nodes) - 1)) as u16
 }
 
 /// The dots of these versions.

@@ -142,7 +142,9 @@ impl Replica for Leaderless {
         details.clear();
         *begins = Begins::New;
         disk.renew(structure);
-        made.iter_mut().for_each(Made::clear);
+        for made in made {
+            made.clear();
+        }
         writes.clear();
         reads.clear();
         *stamps = Stamps::default();
@@ -188,6 +190,8 @@ impl Replica for Leaderless {
         }
     }
 
+    // Inlined, it would take each message apart into the fields of all kinds.
+    #[inline(never)]
     fn on_message(&mut self, from: NodeId, Envelope(message): Envelope, ctx: &mut Ctx<'_, Self>) {
         self.hear_from(from, ctx);
         match message {
@@ -392,7 +396,7 @@ impl Leaderless {
         ctx: &mut Ctx<'_, Self>,
     ) {
         let (node, held) = (self.id, &mut self.disk.held[usize::from(key.0)]);
-        for one in came {
+        for &one in &came {
             let (Some(version), Some(write)) = (one.version, one.write) else {
                 continue;
             };
@@ -409,7 +413,7 @@ impl Leaderless {
                     newest,
                 });
             }
-            if newest {
+            if newest && held.len() > 1 {
                 let others = held.iter().filter(|other| other.version != one.version);
                 for there in others.filter_map(|other| other.write) {
                     ctx.note(Kind::Conflict {

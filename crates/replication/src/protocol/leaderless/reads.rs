@@ -198,7 +198,7 @@ impl Leaderless {
             if let Some(of) = self.reads.get_mut(op).and_then(|read| read.of(key)) {
                 of.asked = asked.iter().fold(0, |bits, node| bits | bit(*node));
             }
-            for node in asked {
+            for &node in &asked {
                 self.ask(node, op, key, ctx);
             }
         }
@@ -520,7 +520,9 @@ impl Leaderless {
         let mut items = Items::new();
         for of in &read.keys {
             let key = of.key;
-            items.extend(of.newest.iter().map(|(from, held)| (key, *from, *held)));
+            for &(from, held) in &of.newest {
+                items.push((key, from, held));
+            }
             if let (true, Some((from, _))) = (of.newest.is_empty(), of.responses.first()) {
                 let (from, held) = of.forgotten.unwrap_or((*from, Held::default()));
                 items.push((key, from, ctx.options().or_first(key, held)));

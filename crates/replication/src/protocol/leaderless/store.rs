@@ -56,9 +56,12 @@ pub(super) struct Made {
 
 impl Made {
     /// Forgets everything.
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(super) fn clear(&mut self) {
-        (self.counter, self.lost_upto) = (0, 0);
-        self.versions.clear();
+        // Without a dot, it has made nothing.
+        if self.counter > 0 {
+            *self = Made::default();
+        }
     }
 
     /// Leaves out dots that it may have used before its disk was lost or restored.
@@ -172,6 +175,7 @@ impl Disk for Store {
         }
     }
 
+    #[cfg_attr(not(feature = "parts"), inline(always))]
     fn renew(&mut self, _: &Structure) {
         let Store {
             held,
@@ -180,12 +184,16 @@ impl Disk for Store {
             made,
             started,
         } = self;
-        held.iter_mut().for_each(Siblings::clear);
+        for held in held {
+            *held = Siblings::new();
+        }
         forgotten.clear();
         if hints.len() > 0 {
             *hints = Hints::default();
         }
-        made.iter_mut().for_each(Made::clear);
+        for made in made {
+            made.clear();
+        }
         *started = false;
     }
 
@@ -302,10 +310,11 @@ pub(super) fn tombstone_gone(node: NodeId, key: KeyId, deleted: &Held) -> Option
 /// Takes in a version and drops those that it covers, unless a held version covers it. Returns whether it was taken.
 ///
 /// Siblings are in the order of their dots, so that replicas with the same siblings show the same.
+#[cfg_attr(not(feature = "parts"), inline(always))]
 pub(super) fn take_in(held: &mut Siblings, came: Held) -> bool {
     match held.as_mut_slice() {
+        [] => *held = Siblings::from_buf([came]),
         all if has(all, &came) => return false,
-        [] => held.push(came),
         [only] if covers(came.version, only.version) => *only = came,
         _ => add_sibling(held, came),
     }
@@ -322,6 +331,7 @@ fn add_sibling(held: &mut Siblings, came: Held) {
 }
 
 /// As [`take_in`]. But a write that wins by arrival replaces any other, unless it comes as a repair.
+#[cfg_attr(not(feature = "parts"), inline(always))]
 pub(super) fn take_from(held: &mut Siblings, came: Held, whose: Waiter) -> bool {
     if came.version.is_some_and(Version::wins_by_arrival) && whose.write().is_some() {
         held.retain(|other| other.version == came.version);

@@ -406,3 +406,21 @@ fn a_quorum_of_each_region_on_one_side_is_enough_for_fresh_reads() {
         assert!(verdict.checked > 10);
     }
 }
+
+#[test]
+fn the_bits_of_copies_are_their_places_on_any_ring() {
+    let mut structure = Scenario::from_document(document(json!({}), 0))
+        .unwrap()
+        .structure;
+    for ring in (1..=12).flat_map(|nodes| (1..=nodes).map(move |copies| (nodes, copies))) {
+        (structure.nodes, structure.copies) = ring;
+        for key in (0..32).map(KeyId) {
+            let bits: u16 = structure.copies_of(key).map(super::bit).sum();
+            assert_eq!(
+                super::coordinator::copies_of(key, &structure),
+                bits,
+                "{ring:?}, {key:?}"
+            );
+        }
+    }
+}

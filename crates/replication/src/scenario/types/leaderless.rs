@@ -53,7 +53,7 @@ pub struct Quorum {
 impl Quorum {
     /// Any nodes, as many as this.
     pub fn any(need: u8) -> Self {
-        let groups = SmallVec::from_slice(&[(u16::MAX, need)]);
+        let groups = SmallVec::from_buf([(u16::MAX, need)]);
         Quorum { groups }
     }
 
