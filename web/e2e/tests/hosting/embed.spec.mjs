@@ -131,7 +131,7 @@ for (const story of ['double-transfer', 'lag-budget', 'exercise-quorums', 'doubl
   });
 }
 
-for (const [view, width] of [['figure', 300], ['figure', 700], ['page', 390]]) {
+for (const { view, width } of [{ view: 'figure', width: 300 }, { view: 'figure', width: 700 }, { view: 'page', width: 390 }]) {
   test(`the stage makes room for more words while its canvas is resized: ${view}, ${width} wide`, { tag: '@once' }, async ({ page }) => {
     await page.setViewportSize({ width, height: 900 });
     await page.goto(`./#double-transfer?at=broken&view=${view}`);
@@ -139,7 +139,7 @@ for (const [view, width] of [['figure', 300], ['figure', 700], ['page', 390]]) {
     // The real canvas belongs to a worker, which resizes it at a moment of its own.
     const canvas = await page.locator('canvas.moving').evaluateHandle((real) => real.parentNode.appendChild(real.cloneNode()));
     await drawFrames(page);
-    await canvas.evaluate((canvas) => {
+    await canvas.evaluate((/** @type {HTMLCanvasElement} */ canvas) => {
       canvas.width += 1;
       document.querySelector('.caption p').append(' More words.'.repeat(40));
     });
