@@ -15,7 +15,7 @@ const NEEDED_SHARES: u64 = 8;
 
 /// When a frame of a GIF is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Timing {
+pub struct FrameTiming {
     /// For how long, in milliseconds.
     pub ms: u32,
     /// Whether the frame has to be there. Others are left out if the file would become too large.
@@ -35,7 +35,7 @@ pub struct Animation {
 
 impl Animation {
     /// An empty one. Only [`has_room_for`](Animation::has_room_for) needs the timings of the frames to come.
-    pub fn new(timings: &[Timing]) -> Animation {
+    pub fn new(timings: &[FrameTiming]) -> Animation {
         Animation {
             palette: Palette::new(),
             frames: Vec::new(),
@@ -45,7 +45,7 @@ impl Animation {
     }
 
     /// Whether the next frame is to be painted. A busy run gets fewer frames, and takes the same time.
-    pub fn has_room_for(&self, timing: Timing) -> bool {
+    pub fn has_room_for(&self, timing: FrameTiming) -> bool {
         let budget = BUDGET.0 * BUDGET.1.max(self.shown.0.len() as u64) / BUDGET.1;
         let spent: usize = self.frames.iter().map(|frame| frame.buffer.len()).sum();
         timing.is_needed || spent as u64 <= budget * self.shares.0 / self.shares.1.max(1)
@@ -97,7 +97,7 @@ impl Animation {
     }
 
     /// Lets the time of a frame pass, whether it was shown or not.
-    pub fn wait(&mut self, timing: Timing) {
+    pub fn wait(&mut self, timing: FrameTiming) {
         self.shares.0 += shares(timing);
         if let Some(last) = self.frames.last_mut() {
             let hundredths = u16::try_from(timing.ms / 10).unwrap_or(u16::MAX);
@@ -126,7 +126,7 @@ impl Animation {
     }
 }
 
-fn shares(timing: Timing) -> u64 {
+fn shares(timing: FrameTiming) -> u64 {
     if timing.is_needed { NEEDED_SHARES } else { 1 }
 }
 
@@ -134,7 +134,7 @@ fn shares(timing: Timing) -> u64 {
 mod tests {
     use super::*;
 
-    const MOTION: Timing = Timing {
+    const MOTION: FrameTiming = FrameTiming {
         ms: 80,
         is_needed: false,
     };

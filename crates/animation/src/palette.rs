@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 
 /// Red, green and blue.
-pub type Colour = [u8; 3];
+pub type Rgb = [u8; 3];
 
 /// The place that stands for a pixel that stays as it is.
 pub const SAME: u8 = 0;
@@ -16,22 +16,22 @@ const FLAT: u32 = 64;
 const EDGES_MAX: usize = 192;
 
 pub struct Palette {
-    colours: Vec<Colour>,
+    colours: Vec<Rgb>,
     /// The place of each colour that was seen, or of the nearest one.
-    places: HashMap<Colour, u8>,
+    places: HashMap<Rgb, u8>,
 }
 
 impl Palette {
     pub fn new() -> Palette {
         Palette {
-            colours: vec![Colour::default()],
+            colours: vec![Rgb::default()],
             places: HashMap::new(),
         }
     }
 
     /// Gives places to the colours of some pixels.
-    pub fn learn(&mut self, pixels: impl Iterator<Item = Colour>) {
-        let mut counts: HashMap<Colour, u32> = HashMap::new();
+    pub fn learn(&mut self, pixels: impl Iterator<Item = Rgb>) {
+        let mut counts: HashMap<Rgb, u32> = HashMap::new();
         pixels.for_each(|colour| *counts.entry(colour).or_default() += 1);
         let mut counts = Vec::from_iter(counts);
         counts.retain(|(colour, count)| *count >= FLAT || !self.places.contains_key(colour));
@@ -57,7 +57,7 @@ impl Palette {
     }
 
     /// The place of a colour that it has learnt.
-    pub fn place(&self, colour: Colour) -> u8 {
+    pub fn place(&self, colour: Rgb) -> u8 {
         self.places[&colour]
     }
 
@@ -69,8 +69,8 @@ impl Palette {
     }
 
     /// The square of the distance to the nearest colour, and its place.
-    fn nearest(&self, colour: Colour) -> (usize, u8) {
-        let distance = |other: &Colour| {
+    fn nearest(&self, colour: Rgb) -> (usize, u8) {
+        let distance = |other: &Rgb| {
             let pairs = colour.iter().zip(other);
             pairs
                 .map(|(one, other)| usize::from(one.abs_diff(*other)).pow(2))

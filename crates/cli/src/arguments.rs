@@ -16,7 +16,7 @@ use clap::builder::ArgPredicate;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, ValueHint::FilePath};
 use clap_complete::Shell;
 use exports::Format;
-use replication::explore::{Bounds, Target};
+use replication::explore::{Bounds, SearchTarget};
 use replication::promise::PromiseId;
 use replication::scenario::limits::INTEGER_MAX;
 use replication::scenario::pg_stat_replication::round_trip_us;
@@ -24,8 +24,8 @@ use replication::survey::Asked;
 use serde_json::Value as Json;
 
 use crate::survey::precision::Precision;
-pub use values::{ALL_PROMISES, Shape, Shard, TWO_LEADERS};
-use values::{Names, change, expected, seed_range, up_to};
+pub use values::{ALL_PROMISES, Shard, SurveyFormat, TWO_LEADERS};
+use values::{ExpectedNames, change, expected, seed_range, up_to};
 
 /// How many seeds `run` takes at most.
 const SEEDS_MAX: u64 = 1_000_000;
@@ -57,7 +57,7 @@ const SET: &str = "Change the scenario first, as in `/reads/policy=leader`. POIN
 #[derive(Debug, PartialEq, Parser)]
 #[command(name = "replicascope", bin_name = "replicascope", version)]
 #[command(after_help = "To begin, try `replicascope run double-transfer`.")]
-pub enum Command {
+pub enum CliCommand {
     /// Run a scenario, and say which promises it keeps
     ///
     /// The same scenario and the same seed always give the same run. The exit code is 1 if the verdicts are not what the
@@ -178,7 +178,7 @@ pub struct RunArguments {
 
 /// Under which seeds a scenario runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Seeds {
+pub enum SeedChoice {
     /// The scenario's own.
     Own,
     /// This one.
@@ -188,9 +188,10 @@ pub enum Seeds {
 }
 
 impl RunArguments {
-    pub fn seeds(&self) -> Seeds {
-        let each = self.seeds.clone().map(Seeds::Each);
-        each.or(self.seed.map(Seeds::One)).unwrap_or(Seeds::Own)
+    pub fn seeds(&self) -> SeedChoice {
+        let each = self.seeds.clone().map(SeedChoice::Each);
+        each.or(self.seed.map(SeedChoice::One))
+            .unwrap_or(SeedChoice::Own)
     }
 
     /// The format to print the run in, instead of a report.
@@ -228,7 +229,7 @@ pub struct SurveyArguments {
     #[arg(long, value_name = "POINTER=VALUE", value_parser = change)]
     pub also: Vec<(String, Json)>,
     #[command(flatten)]
-    pub shape: Shape,
+    pub shape: SurveyFormat,
 }
 
 impl SurveyArguments {
@@ -244,7 +245,7 @@ pub struct MergeArguments {
     #[arg(value_name = "FILE", required = true, value_hint = FilePath)]
     pub files: Vec<OsString>,
     #[command(flatten)]
-    pub shape: Shape,
+    pub shape: SurveyFormat,
 }
 
 #[derive(Debug, PartialEq, Args)]
@@ -254,7 +255,7 @@ pub struct ExploreArguments {
     /// Search only for a run that breaks this promise, or that has `two_leaders` at once. Without it, the search tries
     /// each promise that it supports and that this scenario watches
     #[arg(long = "promise", value_name = "NAME", value_parser = values::sought(), hide_possible_values = true)]
-    pub sought: Option<Target>,
+    pub sought: Option<SearchTarget>,
     /// Instead, list all that the reads can return together, and all final values
     #[arg(long, overrides_with = "results")]
     pub results: bool,
@@ -357,10 +358,10 @@ pub struct HistoryArguments {
         "Fail with exit code 1 unless the history keeps each NAME: {}, or `{ALL_PROMISES}` for those that the history tests",
         history::PROMISES.join(", "),
     ))]
-    pub expect: Vec<Names>,
+    pub expect: Vec<ExpectedNames>,
     /// Judge only these promises, and those of `--expect`. This can be much faster
     #[arg(long, value_name = "NAME,...", value_parser = expected)]
-    pub promise: Vec<Names>,
+    pub promise: Vec<ExpectedNames>,
     /// Allow N times the usual work before a search is given up, at most 1,000
     #[arg(long, value_name = "N", default_value = "1", value_parser = clap::value_parser!(u64).range(1..=1_000), overrides_with = "effort")]
     pub effort: u64,
@@ -398,15 +399,15 @@ pub fn definition() -> clap::Command {
         let has_value = !arg.is_positional() && arg.get_action().takes_values();
         arg.allow_hyphen_values(has_value)
     };
-    Command::command().mut_subcommands(|command| command.mut_args(any_value))
+    CliCommand::command().mut_subcommands(|command| command.mut_args(any_value))
 }
 
 /// Reads the words that follow the program's name.
-pub fn read(mut words: Vec<OsString>) -> Result<Command, NoCommand> {
+pub fn read(mut words: Vec<OsString>) -> Result<CliCommand, NoCommand> {
     respell(&mut words);
     let mut definition = definition().no_binary_name(true);
     let matches = definition.try_get_matches_from_mut(&words);
-    let command = matches.and_then(|matches| Command::from_arg_matches(&matches));
+    let command = matches.and_then(|matches| CliCommand::from_arg_matches(&matches));
     let command = command.map_err(|error| errors::explain(error, &definition, words.first()))?;
     check(&command).map_err(NoCommand::Refused)?;
     Ok(command)
@@ -441,12 +442,12 @@ fn respell(words: &mut [OsString]) {
 }
 
 /// The rules across options that need a sentence of their own.
-fn check(command: &Command) -> Result<(), String> {
+fn check(command: &CliCommand) -> Result<(), String> {
     match command {
-        Command::Explore(explore) => explore.check(),
-        Command::Picture(picture) => picture.check(),
-        Command::Questions(questions) => questions.check(),
-        Command::Survey(SurveyArguments { files, also, .. }) => {
+        CliCommand::Explore(explore) => explore.check(),
+        CliCommand::Picture(picture) => picture.check(),
+        CliCommand::Questions(questions) => questions.check(),
+        CliCommand::Survey(SurveyArguments { files, also, .. }) => {
             let count = files.len() * (1 + also.len());
             let also = match also.is_empty() {
                 true => "",

@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 use std::{fs, hint};
 
-use replication::explore::{Answer, Bounds, Found, Limit, Progress, Search, Target};
+use replication::explore::{Answer, Bounds, Found, Limit, Progress, Search, SearchTarget};
 use replication::promise::PromiseId;
 use replication::scenario::{ClientOperation, Does, Promotion, ProtocolKind, Scenario};
 use same_file::Handle;
@@ -152,14 +152,14 @@ fn search(
 }
 
 /// What is searched for without `--promise`. Only a read of several keys can test a consistent prefix.
-fn usual(scenario: &Scenario) -> Vec<Target> {
+fn usual(scenario: &Scenario) -> Vec<SearchTarget> {
     let is_view = |deed| matches!(deed, ClientOperation::Read(keys) if keys.iter().count() > 1);
     let has_view = scenario.clients.iter().any(|client| {
         matches!(&client.does, Does::Steps(steps) if steps.iter().any(|step| is_view(step.act.deed)))
     });
     let all = Search::all_promises(scenario).into_iter();
     all.filter(|it| scenario.watches(*it) && (has_view || *it != PromiseId::ConsistentPrefix))
-        .map(Target::from)
+        .map(SearchTarget::from)
         .collect()
 }
 
@@ -259,7 +259,7 @@ fn untried(scenario: &Scenario, bounds: &Bounds) -> Option<&'static str> {
     })
 }
 
-fn entry(search: &Search, sought: Target) -> Entry {
+fn entry(search: &Search, sought: SearchTarget) -> Entry {
     let progress = search.progress();
     let (answer, found) = match search.answer() {
         Answer::Broken(found) => ("broken", Some(found)),

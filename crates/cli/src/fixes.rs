@@ -32,7 +32,7 @@ pub struct Fixes {
     pub before_seeds: ByPromise<Seeds, PromiseId>,
     /// What was tried, for each broken promise that was asked for. The changes that hold come first, the
     /// cheapest at the top.
-    pub tried: ByPromise<Vec<Tried>, PromiseId>,
+    pub tried: ByPromise<Vec<FixReport>, PromiseId>,
     /// Siblings that pile up. That breaks no promise, so it is left out if only one promise was asked for.
     pub siblings: Option<Pile>,
     /// The promise that was asked for, if it was only one.
@@ -51,7 +51,7 @@ pub struct Pile {
 
 /// A fix, and what it did.
 #[derive(Debug, Serialize)]
-pub struct Tried {
+pub struct FixReport {
     /// The fix.
     pub fix: Fix,
     /// What it did to this run, in words.
@@ -162,14 +162,14 @@ pub fn real_system(scenario: &Scenario, file: &[u8], changes: &[(String, Json)])
     }
 }
 
-fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<Tried> {
+fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<FixReport> {
     let tried = search.tried().into_iter().zip(fix_rows(search));
     let tried = tried.map(|(tried, row)| {
         let comparison = fixes::compare_for(before, tried.after, search.promise_id());
         let [now, then] = &tried.prices;
         let other_timing = search.other_timing(tried.number);
         let other_timing = other_timing.zip(tried.fix.applied_to(scenario).ok());
-        Tried {
+        FixReport {
             other_timing: other_timing.map(|((timing, seed), changed)| OtherTiming {
                 when: timing.to_string(),
                 changes: timing.changes(&changed),
@@ -261,7 +261,7 @@ impl Pile {
     }
 }
 
-impl Tried {
+impl FixReport {
     fn write(&self, text: &mut Text) {
         let row = &self.row;
         let (style, word) = match row.finding {

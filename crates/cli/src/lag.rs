@@ -1,6 +1,6 @@
 //! Turns rows of `pg_stat_replication` into the lag of a scenario.
 
-use replication::scenario::pg_stat_replication::{self, BYTES_MAX, EMPTY, Lag, Standby};
+use replication::scenario::pg_stat_replication::{self, BYTES_MAX, EMPTY, Standby, StandbyLag};
 use serde_json::{Value as Json, json};
 use text::time::duration;
 
@@ -37,7 +37,7 @@ pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
     Ok(Outcome::fine(print))
 }
 
-fn describe(print: &mut Text, lag: Lag) {
+fn describe(print: &mut Text, lag: StandbyLag) {
     writeln!(print, " shows a write {} later", duration(lag.whole_us));
     for (place, us) in lag.places() {
         writeln!(print, "  {place:15}  {}", duration(us));
@@ -53,12 +53,12 @@ fn describe(print: &mut Text, lag: Lag) {
 }
 
 /// The field `network` of a scenario.
-fn network(lag: Lag) -> Result<Json, String> {
+fn network(lag: StandbyLag) -> Result<Json, String> {
     let field = |(pointer, value): (String, Json)| (pointer.replace("/network/", ""), value);
     Ok(lag.changes()?.into_iter().map(field).collect())
 }
 
-fn in_json(standby: &Standby, lag: Option<Lag>) -> Json {
+fn in_json(standby: &Standby, lag: Option<StandbyLag>) -> Json {
     json!({
         "name": standby.name(),
         "lag": lag.map(|lag| json!({

@@ -40,10 +40,10 @@ use replication::warning;
 use serde_json::Value as Json;
 use text::file_kind::{NoText, no_text};
 
-use crate::arguments::{Command, FixesArguments, NoCommand, RunArguments, Seeds};
+use crate::arguments::{CliCommand, FixesArguments, NoCommand, RunArguments, SeedChoice};
 use crate::fixes::Fixes;
 use crate::output::{Audience, BAD, GOOD, Text, complain};
-use crate::report::{Report, unmet};
+use crate::report::{RunReport, unmet};
 use crate::seeds::ManySeeds;
 
 /// What a command prints, its complaints and its exit code.
@@ -85,7 +85,7 @@ fn main() -> ExitCode {
 }
 
 /// Returns the exit code.
-fn carry_out_and_print(command: Command) -> Result<u8, Vec<String>> {
+fn carry_out_and_print(command: CliCommand) -> Result<u8, Vec<String>> {
     let audience = Audience::of(&command);
     let outcome = carry_out(command, audience)?;
     let printed = output::print(&outcome.print, audience);
@@ -94,7 +94,7 @@ fn carry_out_and_print(command: Command) -> Result<u8, Vec<String>> {
 }
 
 /// Says what may be wrong with a scenario. Call it before the runs, which can take long.
-fn warn(file: &str, scenario: &Scenario, seeds: &Seeds) {
+fn warn(file: &str, scenario: &Scenario, seeds: &SeedChoice) {
     let warnings = warning::of_scenario(scenario, no_effect::range(scenario, seeds), u32::MAX);
     warn_of(file, warnings.iter().map(ToString::to_string));
 }
@@ -105,27 +105,27 @@ fn warn_of(file: &str, doubts: impl IntoIterator<Item = String>) {
     }
 }
 
-fn carry_out(command: Command, audience: Audience) -> Result<Outcome, Vec<String>> {
+fn carry_out(command: CliCommand, audience: Audience) -> Result<Outcome, Vec<String>> {
     let outcome = match command {
-        Command::Run(arguments) => run_one(&arguments, audience),
-        Command::Check { files } => return check(&files),
-        Command::Translate { file } => load(&file).map(|it| Outcome::fine(it.to_text() + "\n")),
-        Command::Survey(arguments) => return survey::survey(&arguments),
-        Command::Merge(arguments) => survey::merge(&arguments),
-        Command::Explore(arguments) => explore::explore(&arguments, audience),
-        Command::Fixes(arguments) => fix(&arguments, audience),
-        Command::History(arguments) => history::judge(&arguments),
-        Command::Lag(arguments) => lag::lag(&arguments),
-        Command::Picture(arguments) => picture::picture(&arguments),
-        Command::Questions(arguments) => questions::questions(&arguments),
-        Command::Stories { name: None } => Ok(Outcome::fine(stories::list())),
-        Command::Stories { name: Some(name) } => {
+        CliCommand::Run(arguments) => run_one(&arguments, audience),
+        CliCommand::Check { files } => return check(&files),
+        CliCommand::Translate { file } => load(&file).map(|it| Outcome::fine(it.to_text() + "\n")),
+        CliCommand::Survey(arguments) => return survey::survey(&arguments),
+        CliCommand::Merge(arguments) => survey::merge(&arguments),
+        CliCommand::Explore(arguments) => explore::explore(&arguments, audience),
+        CliCommand::Fixes(arguments) => fix(&arguments, audience),
+        CliCommand::History(arguments) => history::judge(&arguments),
+        CliCommand::Lag(arguments) => lag::lag(&arguments),
+        CliCommand::Picture(arguments) => picture::picture(&arguments),
+        CliCommand::Questions(arguments) => questions::questions(&arguments),
+        CliCommand::Stories { name: None } => Ok(Outcome::fine(stories::list())),
+        CliCommand::Stories { name: Some(name) } => {
             stories::text(&name).map(|text| Outcome::fine(text.to_owned()))
         }
-        Command::Presets { name: None } => Ok(Outcome::fine(presets::list())),
-        Command::Presets { name: Some(name) } => presets::fields(&name).map(Outcome::fine),
-        Command::Completions { shell } => Ok(Outcome::fine(manual::completions(shell))),
-        Command::Man => Ok(Outcome::fine(manual::man())),
+        CliCommand::Presets { name: None } => Ok(Outcome::fine(presets::list())),
+        CliCommand::Presets { name: Some(name) } => presets::fields(&name).map(Outcome::fine),
+        CliCommand::Completions { shell } => Ok(Outcome::fine(manual::completions(shell))),
+        CliCommand::Man => Ok(Outcome::fine(manual::man())),
     };
     outcome.map_err(|error| vec![error])
 }
@@ -164,7 +164,7 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
     );
     let scenario = audience.scenario(scenario)?;
     let seed = match seeds {
-        Seeds::Each(seeds) => {
+        SeedChoice::Each(seeds) => {
             warn_of(
                 &shown(file),
                 replication::promise::single_runs_only(&scenario),
@@ -176,8 +176,8 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
                 survey.to_string()
             }));
         }
-        Seeds::One(seed) => *seed,
-        Seeds::Own => scenario.seed,
+        SeedChoice::One(seed) => *seed,
+        SeedChoice::Own => scenario.seed,
     };
     let run = run_to_the_end(&scenario, seed);
     if let Some(format) = arguments.export() {
@@ -186,13 +186,13 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
     if arguments.log {
         return Ok(logged(run.as_ref()));
     }
-    let report = Report::of(run.as_ref());
+    let report = RunReport::of(run.as_ref());
     let mut outcome = Outcome::fine(if arguments.json {
         json(&report).into()
     } else {
         report.text()
     });
-    if *seeds == Seeds::Own && arguments.changes.is_empty() {
+    if *seeds == SeedChoice::Own && arguments.changes.is_empty() {
         let unmet = unmet(run.as_ref());
         outcome.exit = if unmet.is_empty() { 0 } else { UNMET };
         outcome.complaints = unmet
@@ -208,8 +208,8 @@ fn fix(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String
     let (loaded, bytes) = load_with_bytes(&arguments.file)?;
     let scenario = changed(&loaded, &arguments.changes)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
-    warn(&shown(&arguments.file), &scenario, &Seeds::One(seed));
-    let idle = no_effect::of_changes(&loaded, &arguments.changes, &[], &Seeds::One(seed));
+    warn(&shown(&arguments.file), &scenario, &SeedChoice::One(seed));
+    let idle = no_effect::of_changes(&loaded, &arguments.changes, &[], &SeedChoice::One(seed));
     warn_of(&shown(&arguments.file), idle);
     let scenario = audience.scenario(scenario)?;
     let system = fixes::real_system(&scenario, &bytes, &arguments.changes);
@@ -235,7 +235,7 @@ fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
     let mut failed = 0;
     for (file, scenario) in files.iter().zip(loaded.into_iter().flatten()) {
         let (file, seed) = (shown(file), scenario.seed);
-        warn(&file, &scenario, &Seeds::Own);
+        warn(&file, &scenario, &SeedChoice::Own);
         let scenario = Audience::People.scenario(scenario);
         let run = run_to_the_end(&scenario.map_err(|error| vec![error])?, seed);
         let mut unmet = unmet(run.as_ref());

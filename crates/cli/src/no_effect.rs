@@ -13,7 +13,7 @@ use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use serde_json::Value as Json;
 
-use crate::arguments::Seeds;
+use crate::arguments::SeedChoice;
 
 /// A JSON pointer, and the value to put there.
 type Change = (String, Json);
@@ -42,14 +42,19 @@ const EVENTS_AT_ONCE: u32 = 1_000;
 const CHANGES_MAX: usize = 64;
 
 /// Sentences about the changes to a file that have no effect. Each of `also` is made alone, after all of `set`.
-pub fn of_changes(file: &Scenario, set: &[Change], also: &[Change], seeds: &Seeds) -> Vec<String> {
+pub fn of_changes(
+    file: &Scenario,
+    set: &[Change],
+    also: &[Change],
+    seeds: &SeedChoice,
+) -> Vec<String> {
     let found = find(file, set, also, seeds);
     found.iter().map(NoEffect::sentence).collect()
 }
 
 /// The same for a search. It tries much more than any seeds do, so runs that are the same prove nothing by themselves.
 pub fn in_a_search(file: &Scenario, set: &[Change]) -> Vec<String> {
-    let mut found = find(file, set, &[], &Seeds::Own);
+    let mut found = find(file, set, &[], &SeedChoice::Own);
     found.retain(|found| found.need.is_some() || found.same == Same::Document);
     found.iter().map(NoEffect::sentence).collect()
 }
@@ -99,7 +104,7 @@ fn find<'a>(
     file: &Scenario,
     set: &'a [Change],
     also: &'a [Change],
-    seeds: &Seeds,
+    seeds: &SeedChoice,
 ) -> Vec<NoEffect<'a>> {
     // If a scenario is refused without a change, that change has an effect.
     let changed = |left_out: Option<usize>, more: Option<&Change>| {
@@ -154,7 +159,7 @@ fn is_of_the_run(pointer: &str) -> bool {
 }
 
 /// What two scenarios have in common. `None` if they give different runs.
-fn same(one: &Arc<Scenario>, other: &Arc<Scenario>, seeds: &Seeds) -> Option<Same> {
+fn same(one: &Arc<Scenario>, other: &Arc<Scenario>, seeds: &SeedChoice) -> Option<Same> {
     let (these, those) = (range(one, seeds), range(other, seeds));
     if these != those || one.names != other.names {
         return None;
@@ -194,10 +199,10 @@ fn are_equal(one: &mut dyn Run, other: &mut dyn Run) -> bool {
 }
 
 /// The seeds to run.
-pub fn range(scenario: &Scenario, seeds: &Seeds) -> Range<u64> {
+pub fn range(scenario: &Scenario, seeds: &SeedChoice) -> Range<u64> {
     match seeds {
-        Seeds::Own => scenario.seed..scenario.seed + 1,
-        Seeds::One(seed) => *seed..seed + 1,
-        Seeds::Each(seeds) => seeds.clone(),
+        SeedChoice::Own => scenario.seed..scenario.seed + 1,
+        SeedChoice::One(seed) => *seed..seed + 1,
+        SeedChoice::Each(seeds) => seeds.clone(),
     }
 }

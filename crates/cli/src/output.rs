@@ -19,7 +19,7 @@ use replication::survey::Survey;
 use serde_json::Value as Json;
 use terminal_size::terminal_size_of;
 
-use crate::arguments::{Command, Shape};
+use crate::arguments::{CliCommand, SurveyFormat};
 
 /// Stands for a line break in a user's text. Unicode reserves this character for use inside programs. It is a single one,
 /// so a name stays within its limit, and the run stays the same.
@@ -86,21 +86,21 @@ pub enum Audience {
 
 impl Audience {
     /// Who reads what this command prints. It is people, unless an option says otherwise.
-    pub fn of(command: &Command) -> Self {
+    pub fn of(command: &CliCommand) -> Self {
         let is_data = match command {
-            Command::Run(run) => run.json || run.export().is_some(),
-            Command::Survey(survey) => survey.shape != Shape::Text,
-            Command::Merge(merge) => merge.shape != Shape::Text,
-            Command::Explore(explore) => {
+            CliCommand::Run(run) => run.json || run.export().is_some(),
+            CliCommand::Survey(survey) => survey.shape != SurveyFormat::Text,
+            CliCommand::Merge(merge) => merge.shape != SurveyFormat::Text,
+            CliCommand::Explore(explore) => {
                 explore.json || explore.write.as_ref().is_some_and(|file| file == "-")
             }
-            Command::Fixes(fixes) => fixes.json,
-            Command::History(history) => history.json,
-            Command::Lag(lag) => lag.json,
-            Command::Questions(questions) => questions.json,
-            Command::Stories { name } | Command::Presets { name } => name.is_some(),
-            Command::Completions { .. } | Command::Man | Command::Translate { .. } => true,
-            Command::Check { .. } | Command::Picture(_) => false,
+            CliCommand::Fixes(fixes) => fixes.json,
+            CliCommand::History(history) => history.json,
+            CliCommand::Lag(lag) => lag.json,
+            CliCommand::Questions(questions) => questions.json,
+            CliCommand::Stories { name } | CliCommand::Presets { name } => name.is_some(),
+            CliCommand::Completions { .. } | CliCommand::Man | CliCommand::Translate { .. } => true,
+            CliCommand::Check { .. } | CliCommand::Picture(_) => false,
         };
         match is_data {
             true => Audience::Programs,

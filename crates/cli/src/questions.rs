@@ -3,11 +3,11 @@
 use std::ffi::OsStr;
 
 use ::questions::files::{Key, json, moodle, sheet};
-use ::questions::{NAMES_BYTES_MAX, Names, numbered};
+use ::questions::{NAMES_BYTES_MAX, Roster, numbered};
 use text::escape::quoted;
 use text::number::count;
 
-use crate::arguments::questions::{Format, QuestionsArguments};
+use crate::arguments::questions::{QuestionFormat, QuestionsArguments};
 use crate::picture::files;
 use crate::{Outcome, bytes_of, shown, warn_of};
 
@@ -34,9 +34,9 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     };
     let made = arguments.output.iter().map(|(path, format)| {
         let text = match format {
-            Format::Sheet => sheet(&plan, &variants, key),
-            Format::Moodle => moodle(&plan, &variants),
-            Format::Json => json(&plan, &variants),
+            QuestionFormat::Sheet => sheet(&plan, &variants, key),
+            QuestionFormat::Moodle => moodle(&plan, &variants),
+            QuestionFormat::Json => json(&plan, &variants),
         };
         (path.clone(), text.into_bytes())
     });
@@ -60,7 +60,7 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
 }
 
 fn students_in(file: &OsStr) -> Result<Vec<String>, String> {
-    let names = Names::read(&bytes_of(file, NAMES_BYTES_MAX)?);
+    let names = Roster::read(&bytes_of(file, NAMES_BYTES_MAX)?);
     let names = names.map_err(|error| format!("{}: {error}", shown(file)))?;
     warn_of(&shown(file), names.doubts);
     Ok(names.students)

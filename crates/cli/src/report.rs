@@ -14,7 +14,7 @@ use crate::output::{BAD, FAINT, GOOD, TITLE, Text, UNSURE};
 
 /// The report on one run.
 #[derive(Debug, Serialize)]
-pub struct Report {
+pub struct RunReport {
     /// The scenario's title.
     pub scenario: String,
     /// The seed.
@@ -26,7 +26,7 @@ pub struct Report {
     /// When, in simulated time.
     pub ended_at_us: u64,
     /// How each promise stands at the end.
-    pub promises: ByPromise<Judged, PromiseId>,
+    pub promises: ByPromise<PromiseReport, PromiseId>,
     /// What was measured.
     pub metrics: Metrics,
     /// How many acknowledged writes only regions have whose leader is down.
@@ -35,7 +35,7 @@ pub struct Report {
 
 /// The verdict on a promise.
 #[derive(Debug, Serialize)]
-pub struct Judged {
+pub struct PromiseReport {
     /// Whether it was kept or broken.
     pub state: State,
     /// How often it was tested.
@@ -78,7 +78,7 @@ impl<T: Serialize, P: Serialize> Serialize for ByPromise<T, P> {
     }
 }
 
-impl Report {
+impl RunReport {
     /// Reports on a run that has ended.
     pub fn of(run: &dyn Run) -> Self {
         let (ended, at) = run.ended().expect("the run has been to its end");
@@ -100,13 +100,13 @@ impl Report {
     }
 }
 
-fn judged(run: &dyn Run, promise: PromiseId) -> Judged {
+fn judged(run: &dyn Run, promise: PromiseId) -> PromiseReport {
     let verdict = run.verdict_of(promise);
     let first = run
         .all_violations()
         .iter()
         .find(|violation| violation.promise == promise);
-    Judged {
+    PromiseReport {
         state: verdict.state,
         checked: verdict.checked,
         violations: verdict.violations,
@@ -141,7 +141,7 @@ pub fn unmet(run: &dyn Run) -> Vec<String> {
     broken.chain(kept).filter_map(unmet).collect()
 }
 
-impl Report {
+impl RunReport {
     /// The report for people.
     pub fn text(&self) -> Text {
         let mut text = Text::default();

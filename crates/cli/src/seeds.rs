@@ -22,9 +22,9 @@ pub struct ManySeeds {
     /// The scenario's title.
     pub scenario: String,
     /// Which seeds.
-    pub seeds: Seeds,
+    pub seeds: SeedRange,
     /// How the runs ended.
-    pub ended: Ends,
+    pub ended: EndCounts,
     /// The verdicts on each promise.
     pub promises: ByPromise<Tally>,
     /// What was measured, added up.
@@ -33,7 +33,7 @@ pub struct ManySeeds {
 
 /// Which seeds. The first is included, `to` is not.
 #[derive(Debug, PartialEq, Serialize)]
-pub struct Seeds {
+pub struct SeedRange {
     /// The first.
     pub from: u64,
     /// The one after the last.
@@ -45,7 +45,7 @@ pub struct Seeds {
 /// How many runs ended in each way. The last three are limits: these runs stopped early, so their numbers
 /// cover less time.
 #[derive(Debug, PartialEq, Serialize)]
-pub struct Ends {
+pub struct EndCounts {
     /// Runs that used all of their time.
     pub time: u64,
     /// Runs in which nothing was left to happen.
@@ -159,12 +159,12 @@ impl ManySeeds {
         };
         ManySeeds {
             scenario: run.scenario().title.clone(),
-            seeds: Seeds {
+            seeds: SeedRange {
                 from: seed,
                 to: seed + 1,
                 count: 1,
             },
-            ended: Ends {
+            ended: EndCounts {
                 time: (end == End::Time).into(),
                 quiet: (end == End::Quiet).into(),
                 records: (end == End::Records).into(),
@@ -257,7 +257,7 @@ fn lost_as_surveyed(run: &dyn Run) -> Option<(u64, u64)> {
 
 impl fmt::Display for ManySeeds {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Seeds { from, to, count } = self.seeds;
+        let SeedRange { from, to, count } = self.seeds;
         writeln!(f, "{}\n{count} seeds, {from} to {}", self.scenario, to - 1)?;
         let ends = &self.ended;
         for (stopped, end) in [

@@ -5,15 +5,15 @@ use std::sync::Arc;
 use replication::scenario::Scenario;
 
 use crate::experiment::{Experiment, SYSTEMS};
-use crate::figure::{Figure, Samples};
+use crate::figure::{Metric, Samples};
 use crate::files::{self, Miss};
-use crate::operation::{Log, simulate};
+use crate::operation::{ClientLogs, simulate};
 
 /// A prediction comes from this many runs.
 pub const SEEDS: u64 = 20;
 
 /// One system at one delay.
-pub struct Table {
+pub struct ComparisonTable {
     pub delay_ms: u32,
     /// What people call the system.
     pub system: &'static str,
@@ -21,11 +21,11 @@ pub struct Table {
     pub cores: u32,
     /// The highest load average of the machine.
     pub load: f64,
-    pub rows: Vec<Row>,
+    pub rows: Vec<ComparedMetric>,
 }
 
 /// One figure.
-pub struct Row {
+pub struct ComparedMetric {
     pub id: String,
     pub title: String,
     pub preset: String,
@@ -38,13 +38,13 @@ pub struct Row {
     pub reason: Option<String>,
 }
 
-impl Row {
+impl ComparedMetric {
     pub fn agrees(&self) -> bool {
         self.measured.agree_with(self.predicted)
     }
 }
 
-impl Table {
+impl ComparisonTable {
     /// All that was measured, delay by delay.
     pub fn all() -> Result<Vec<Self>, String> {
         let misses = files::misses()?;
@@ -79,7 +79,7 @@ impl Table {
                 let id = experiment.id_of(figure);
                 let is_it =
                     |it: &&Miss| it.figures.contains(&id) && it.delays_ms.contains(&delay_ms);
-                rows.push(Row {
+                rows.push(ComparedMetric {
                     title: figure.title.clone(),
                     preset: experiment.preset().to_owned(),
                     measured: figure.samples(&experiment.scenario, runs),
@@ -105,8 +105,8 @@ impl Table {
 pub fn predict(experiment: &Experiment) -> Result<Vec<Option<f64>>, String> {
     let scenario = Scenario::from_document(experiment.scenario.clone());
     let scenario = Arc::new(scenario.map_err(|why| format!("{}: {why}", experiment.id))?);
-    let runs: Vec<Log> = (0..SEEDS).map(|seed| simulate(&scenario, seed)).collect();
-    let value = |figure: &Figure| {
+    let runs: Vec<ClientLogs> = (0..SEEDS).map(|seed| simulate(&scenario, seed)).collect();
+    let value = |figure: &Metric| {
         let value = figure.samples(&experiment.scenario, &runs).value()?;
         Some((value * 10.0).round() / 10.0)
     };
@@ -114,7 +114,7 @@ pub fn predict(experiment: &Experiment) -> Result<Vec<Option<f64>>, String> {
 }
 
 /// Each figure that has no measurement, each miss that is not listed, and each listed miss that is none.
-pub fn complaints(tables: &[Table], misses: &[Miss]) -> Vec<String> {
+pub fn complaints(tables: &[ComparisonTable], misses: &[Miss]) -> Vec<String> {
     let rows = || {
         let tables = tables.iter();
         tables.flat_map(|table| table.rows.iter().map(|row| (table.delay_ms, row)))

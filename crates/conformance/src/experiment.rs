@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
-use crate::figure::Figure;
+use crate::figure::Metric;
 use crate::files;
 
 /// The systems: what files and the command call them, and what people do.
@@ -31,7 +31,7 @@ pub struct Experiment {
     pub idle: bool,
     /// A whole scenario file.
     pub scenario: Json,
-    pub figures: Vec<Figure>,
+    pub figures: Vec<Metric>,
 }
 
 fn once() -> u32 {
@@ -60,7 +60,7 @@ impl Experiment {
     }
 
     /// What the lists of misses and of predictions call one of its figures.
-    pub fn id_of(&self, figure: &Figure) -> String {
+    pub fn id_of(&self, figure: &Metric) -> String {
         let read = json!(figure.read);
         let read = read.as_str().unwrap_or_default();
         format!("{}/{}/{read}", self.id, figure.of)

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
-use crate::operation::{Log, Operation, operations};
+use crate::operation::{ClientLogs, MeasuredStep, operations};
 
 /// Times and losses may be off by this share of what was measured.
 const SHARE_OFF: f64 = 0.2;
@@ -17,8 +17,8 @@ const MANY: usize = 8;
 /// One number or verdict of an experiment.
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Figure {
-    pub read: Reading,
+pub struct Metric {
+    pub read: Statistic,
     /// The `as` of the steps that it is about.
     pub of: String,
     pub title: String,
@@ -27,7 +27,7 @@ pub struct Figure {
 /// What is read from those steps.
 #[derive(Clone, Copy, Deserialize, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Reading {
+pub enum Statistic {
     /// How long each one takes.
     Latency,
     /// How long all of them take together.
@@ -50,7 +50,7 @@ pub enum Reading {
 
 /// What kind of number a figure is.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Unit {
+pub enum MetricUnit {
     Ms,
     Writes,
     Percent,
@@ -60,60 +60,60 @@ pub enum Unit {
 
 /// All samples of a figure, in ascending order. For shares and verdicts, each is 0 or 1.
 pub struct Samples {
-    pub unit: Unit,
+    pub unit: MetricUnit,
     pub sorted: Vec<f64>,
 }
 
-impl Figure {
-    pub fn samples(&self, scenario: &Json, runs: &[Log]) -> Samples {
+impl Metric {
+    pub fn samples(&self, scenario: &Json, runs: &[ClientLogs]) -> Samples {
         let end_ms = scenario["limits"]["time_ms"].as_f64().unwrap_or_default();
         let of_run = |log| self.of_run(&operations(scenario, log), end_ms);
         let mut sorted: Vec<f64> = runs.iter().flat_map(of_run).collect();
         sorted.sort_by(f64::total_cmp);
         let unit = match self.read {
-            Reading::Latency | Reading::Duration | Reading::Outage => Unit::Ms,
-            Reading::Lost => Unit::Writes,
-            Reading::Stale => Unit::Percent,
-            Reading::EverStale
-            | Reading::Answered
-            | Reading::Unacknowledged
-            | Reading::GoesBack => Unit::Verdict,
+            Statistic::Latency | Statistic::Duration | Statistic::Outage => MetricUnit::Ms,
+            Statistic::Lost => MetricUnit::Writes,
+            Statistic::Stale => MetricUnit::Percent,
+            Statistic::EverStale
+            | Statistic::Answered
+            | Statistic::Unacknowledged
+            | Statistic::GoesBack => MetricUnit::Verdict,
         };
         Samples { unit, sorted }
     }
 
-    fn of_run(&self, all: &[Operation], end_ms: f64) -> Vec<f64> {
-        let own: Vec<&Operation> = all.iter().filter(|it| it.label == self.of).collect();
+    fn of_run(&self, all: &[MeasuredStep], end_ms: f64) -> Vec<f64> {
+        let own: Vec<&MeasuredStep> = all.iter().filter(|it| it.label == self.of).collect();
         let answered = || own.iter().filter(|it| it.answered_ms.is_some());
-        let ended_ms = |it: &&Operation| it.ended_ms.unwrap_or(end_ms);
+        let ended_ms = |it: &&MeasuredStep| it.ended_ms.unwrap_or(end_ms);
         match self.read {
-            Reading::Latency => own.iter().map(|it| ended_ms(it) - it.began_ms).collect(),
-            Reading::Duration => {
+            Statistic::Latency => own.iter().map(|it| ended_ms(it) - it.began_ms).collect(),
+            Statistic::Duration => {
                 let first = own.iter().map(|it| it.began_ms).reduce(f64::min);
                 let last = own.iter().map(ended_ms).reduce(f64::max);
                 Vec::from_iter(first.zip(last).map(|(first, last)| last - first))
             }
-            Reading::Outage => {
+            Statistic::Outage => {
                 let mut times: Vec<f64> = answered().map(ended_ms).chain([end_ms]).collect();
                 times.sort_by(f64::total_cmp);
                 let gaps = times.windows(2).map(|pair| pair[1] - pair[0]);
                 Vec::from_iter(gaps.reduce(f64::max))
             }
-            Reading::Lost => {
+            Statistic::Lost => {
                 let is_added_to = |key| own.iter().any(|it| it.key == key);
-                let is_read = |it: &&Operation| it.is_read && it.answered_ms.is_some();
+                let is_read = |it: &&MeasuredStep| it.is_read && it.answered_ms.is_some();
                 let last = all.iter().filter(is_read).rfind(|it| is_added_to(it.key));
                 Vec::from_iter(last.map(|read| (due(all, read) - read.value).max(0) as f64))
             }
-            Reading::Stale | Reading::EverStale => {
+            Statistic::Stale | Statistic::EverStale => {
                 ones(answered().map(|read| read.value < due(all, read)))
             }
-            Reading::Answered => ones(own.iter().map(|it| it.answered_ms.is_some())),
-            Reading::Unacknowledged => ones(answered().map(|read| {
+            Statistic::Answered => ones(own.iter().map(|it| it.answered_ms.is_some())),
+            Statistic::Unacknowledged => ones(answered().map(|read| {
                 let mut writes = writes(all, read).filter(|it| it.value == read.value);
                 writes.any(|it| it.answered_ms.is_none_or(|at| at > ended_ms(read)))
             })),
-            Reading::GoesBack => {
+            Statistic::GoesBack => {
                 let pairs = answered().zip(answered().skip(1));
                 let pairs = pairs.filter(|(one, next)| one.client == next.client);
                 ones(pairs.map(|(one, next)| next.value < one.value))
@@ -128,14 +128,14 @@ fn ones(answers: impl Iterator<Item = bool>) -> Vec<f64> {
 
 /// The writes to the key of a read.
 fn writes<'a>(
-    all: &'a [Operation],
-    read: &'a Operation,
-) -> impl Iterator<Item = &'a Operation<'a>> {
+    all: &'a [MeasuredStep],
+    read: &'a MeasuredStep,
+) -> impl Iterator<Item = &'a MeasuredStep<'a>> {
     all.iter().filter(|it| !it.is_read && it.key == read.key)
 }
 
 /// What a read shows if it misses no write that was acknowledged before it began. In an experiment, values only grow.
-fn due(all: &[Operation], read: &Operation) -> i64 {
+fn due(all: &[MeasuredStep], read: &MeasuredStep) -> i64 {
     let before =
         writes(all, read).filter(|it| it.answered_ms.is_some_and(|at| at <= read.began_ms));
     before.fold(0, |due, it| match it.is_addition {
@@ -149,11 +149,11 @@ impl Samples {
     pub fn value(&self) -> Option<f64> {
         let (highest, count) = (*self.sorted.last()?, self.sorted.len());
         Some(match self.unit {
-            Unit::Ms | Unit::Writes => {
+            MetricUnit::Ms | MetricUnit::Writes => {
                 (self.sorted[(count - 1) / 2] + self.sorted[count / 2]) / 2.0
             }
-            Unit::Percent => 100.0 * self.sorted.iter().sum::<f64>() / count as f64,
-            Unit::Verdict => highest,
+            MetricUnit::Percent => 100.0 * self.sorted.iter().sum::<f64>() / count as f64,
+            MetricUnit::Verdict => highest,
         })
     }
 
@@ -175,10 +175,10 @@ impl Samples {
         let off = (predicted - value).abs();
         let is_close = off <= SHARE_OFF * value || (low..=high).contains(&predicted);
         match self.unit {
-            Unit::Ms => is_close || off <= MS_OFF,
-            Unit::Writes => is_close,
-            Unit::Percent => off <= POINTS_OFF,
-            Unit::Verdict => off == 0.0,
+            MetricUnit::Ms => is_close || off <= MS_OFF,
+            MetricUnit::Writes => is_close,
+            MetricUnit::Percent => off <= POINTS_OFF,
+            MetricUnit::Verdict => off == 0.0,
         }
     }
 }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::operation::Log;
+use crate::operation::ClientLogs;
 
 pub const PAGE: &str = "docs/reference/conformance.md";
 pub const MEASURED_PRESETS: &str = "crates/replication/measured_presets.txt";
@@ -29,7 +29,7 @@ pub struct Measurements {
 pub struct Measurement {
     /// The highest load average of the machine at the end of a run.
     pub load: f64,
-    pub runs: Vec<Log>,
+    pub runs: Vec<ClientLogs>,
 }
 
 /// Figures that the simulator is known to get wrong.

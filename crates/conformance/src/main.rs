@@ -15,7 +15,7 @@ mod tests;
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
-use comparison::Table;
+use comparison::ComparisonTable;
 use experiment::{Experiment, SYSTEMS};
 
 const USAGE: &str = "\
@@ -77,7 +77,7 @@ fn predict(delay_ms: u32) -> Result<(), String> {
 }
 
 fn compare() -> Result<(), String> {
-    let tables = Table::all()?;
+    let tables = ComparisonTable::all()?;
     files::write(files::PAGE, &page::page(&tables))?;
     files::write(files::MEASURED_PRESETS, &page::measured_presets(&tables))?;
     println!("wrote {}\n\n{}", files::PAGE, page::summary(&tables));

@@ -11,14 +11,14 @@ use serde::Deserialize;
 use serde_json::Value as Json;
 
 /// By client, what became of each step that it began.
-pub type Log = BTreeMap<String, Vec<Entry>>;
+pub type ClientLogs = BTreeMap<String, Vec<StepResult>>;
 
 /// When a step began and ended in ms, whether it succeeded, and what it read. It has no end if the run ended first.
 #[derive(Clone, Copy, Deserialize)]
-pub struct Entry(pub f64, pub Option<f64>, pub bool, pub Option<i64>);
+pub struct StepResult(pub f64, pub Option<f64>, pub bool, pub Option<i64>);
 
 /// A step of a scenario together with its entry.
-pub struct Operation<'a> {
+pub struct MeasuredStep<'a> {
     pub client: &'a str,
     /// The step's `as`.
     pub label: &'a str,
@@ -34,17 +34,19 @@ pub struct Operation<'a> {
 }
 
 /// The operations of a run, client by client. Steps that did not begin are left out.
-pub fn operations<'a>(scenario: &'a Json, log: &Log) -> Vec<Operation<'a>> {
+pub fn operations<'a>(scenario: &'a Json, log: &ClientLogs) -> Vec<MeasuredStep<'a>> {
     let list = |json: &'a Json| json.as_array().into_iter().flatten();
     let text = |json: &'a Json| json.as_str().unwrap_or_default();
     let mut operations = Vec::new();
     for client in list(&scenario["clients"]) {
         let name = text(&client["name"]);
         let entries = log.get(name).into_iter().flatten();
-        for (step, &Entry(began_ms, ended_ms, is_ok, read)) in list(&client["does"]).zip(entries) {
+        for (step, &StepResult(began_ms, ended_ms, is_ok, read)) in
+            list(&client["does"]).zip(entries)
+        {
             let change = step["write"].as_object().or(step["add"].as_object());
             let change = change.and_then(|change| change.iter().next());
-            operations.push(Operation {
+            operations.push(MeasuredStep {
                 client: name,
                 label: text(&step["as"]),
                 key: change.map_or(text(&step["read"][0]), |(key, _)| key),
@@ -61,10 +63,10 @@ pub fn operations<'a>(scenario: &'a Json, log: &Log) -> Vec<Operation<'a>> {
 }
 
 /// Runs a scenario in the simulator.
-pub fn simulate(scenario: &Arc<Scenario>, seed: u64) -> Log {
+pub fn simulate(scenario: &Arc<Scenario>, seed: u64) -> ClientLogs {
     let mut run = run::open(Arc::clone(scenario), seed);
     run.seek(scenario.limits.time);
-    let mut log = Log::new();
+    let mut log = ClientLogs::new();
     for record in run.records() {
         let (Kind::Invoked { op, .. } | Kind::Saw { op, .. } | Kind::Ended { op, .. }) =
             record.kind
@@ -75,13 +77,13 @@ pub fn simulate(scenario: &Arc<Scenario>, seed: u64) -> Log {
         let client = scenario.names.client(op.client);
         let entries = log.entry(client.to_owned()).or_default();
         match (record.kind, entries.get_mut(op.number as usize)) {
-            (Kind::Invoked { .. }, _) => entries.push(Entry(at_ms, None, false, None)),
-            (Kind::Saw { held, .. }, Some(Entry(_, None, _, read))) => {
+            (Kind::Invoked { .. }, _) => entries.push(StepResult(at_ms, None, false, None)),
+            (Kind::Saw { held, .. }, Some(StepResult(_, None, _, read))) => {
                 if let Value::Number(number) = held.value {
                     *read = Some(number);
                 }
             }
-            (Kind::Ended { outcome, .. }, Some(Entry(_, ended_ms, is_ok, _))) => {
+            (Kind::Ended { outcome, .. }, Some(StepResult(_, ended_ms, is_ok, _))) => {
                 *ended_ms = Some(at_ms);
                 *is_ok = matches!(outcome, Outcome::Written { .. } | Outcome::Answered);
             }

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::comparison::{Row, SEEDS, Table};
-use crate::figure::{self, Samples, Unit};
+use crate::comparison::{ComparedMetric, ComparisonTable, SEEDS};
+use crate::figure::{self, MetricUnit, Samples};
 
-pub fn page(tables: &[Table]) -> String {
+pub fn page(tables: &[ComparisonTable]) -> String {
     let mut page = format!(
         "# Predicted and measured
 
@@ -30,7 +30,7 @@ real nodes on one machine, with a proxy that delays each message between them. T
 }
 
 /// How many figures agree at each delay.
-pub fn summary(tables: &[Table]) -> String {
+pub fn summary(tables: &[ComparisonTable]) -> String {
     let mut lines = vec![
         "| Delay | Figures | Agree today | Agreed with what was written down before measuring |"
             .to_owned(),
@@ -51,7 +51,7 @@ pub fn summary(tables: &[Table]) -> String {
 }
 
 /// A line for each preset that was measured: its id, and the server.
-pub fn measured_presets(tables: &[Table]) -> String {
+pub fn measured_presets(tables: &[ComparisonTable]) -> String {
     let mut servers = BTreeMap::new();
     for table in tables {
         for row in table.rows.iter().filter(|it| it.measured.value().is_some()) {
@@ -64,8 +64,8 @@ pub fn measured_presets(tables: &[Table]) -> String {
     "# Generated from conformance/measured.\n".to_owned() + &lines.collect::<String>()
 }
 
-fn section(table: &Table) -> String {
-    let Table {
+fn section(table: &ComparisonTable) -> String {
+    let ComparisonTable {
         delay_ms,
         system,
         server,
@@ -84,7 +84,7 @@ fn section(table: &Table) -> String {
          | Experiment | Preset |{head} Predicted | Measured | Agree? |\n|---|---|{line}---|---|---|\n"
     );
     for row in rows {
-        let Row {
+        let ComparedMetric {
             title,
             preset,
             measured,
@@ -118,7 +118,7 @@ fn with_spread(samples: &Samples) -> String {
     };
     let (low, high) = (shown(unit, Some(low)), shown(unit, Some(high)));
     let brackets = match unit {
-        Unit::Percent | Unit::Verdict => {
+        MetricUnit::Percent | MetricUnit::Verdict => {
             format!(
                 "{} of {count}",
                 samples.sorted.iter().filter(|it| **it > 0.0).count()
@@ -131,16 +131,16 @@ fn with_spread(samples: &Samples) -> String {
     format!("{value} ({brackets})")
 }
 
-fn shown(unit: Unit, value: Option<f64>) -> String {
+fn shown(unit: MetricUnit, value: Option<f64>) -> String {
     let Some(value) = value else {
         return "nothing".to_owned();
     };
     match unit {
-        Unit::Ms if value >= 999.5 => format!("{:.1} s", value / 1000.0),
-        Unit::Ms => format!("{value:.0} ms"),
-        Unit::Writes => value.to_string(),
-        Unit::Percent => format!("{value:.0} %"),
-        Unit::Verdict if value > 0.0 => "yes".to_owned(),
-        Unit::Verdict => "no".to_owned(),
+        MetricUnit::Ms if value >= 999.5 => format!("{:.1} s", value / 1000.0),
+        MetricUnit::Ms => format!("{value:.0} ms"),
+        MetricUnit::Writes => value.to_string(),
+        MetricUnit::Percent => format!("{value:.0} %"),
+        MetricUnit::Verdict if value > 0.0 => "yes".to_owned(),
+        MetricUnit::Verdict => "no".to_owned(),
     }
 }

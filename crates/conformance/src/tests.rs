@@ -5,13 +5,13 @@ use std::sync::LazyLock;
 use expect_test::expect_file;
 use serde_json::{Value as Json, json};
 
-use crate::comparison::{Row, Table, complaints};
+use crate::comparison::{ComparedMetric, ComparisonTable, complaints};
 use crate::experiment::{Experiment, SYSTEMS};
-use crate::figure::{Figure, Samples, Unit};
+use crate::figure::{Metric, MetricUnit, Samples};
 use crate::files::{self, Miss};
 use crate::page;
 
-static TABLES: LazyLock<Vec<Table>> = LazyLock::new(|| Table::all().unwrap());
+static TABLES: LazyLock<Vec<ComparisonTable>> = LazyLock::new(|| ComparisonTable::all().unwrap());
 
 #[test]
 fn each_preset_predicts_what_was_measured_or_the_miss_is_listed() {
@@ -49,7 +49,7 @@ fn an_experiment_leaves_the_protocol_to_its_preset_and_names_each_figure_once() 
     }
 }
 
-fn samples(unit: Unit, sorted: &[f64]) -> Samples {
+fn samples(unit: MetricUnit, sorted: &[f64]) -> Samples {
     let sorted = sorted.to_vec();
     Samples { unit, sorted }
 }
@@ -58,13 +58,13 @@ fn samples(unit: Unit, sorted: &[f64]) -> Samples {
 fn a_prediction_agrees_only_within_the_stated_limits() {
     let one_is_slow = [200.0, 200.0, 200.0, 200.0, 200.0, 200.0, 200.0, 900.0];
     for (unit, measured, agrees, misses) in [
-        (Unit::Ms, &[200.0][..], 239.0, 241.0),
-        (Unit::Ms, &[3.0], 12.0, 14.0),
-        (Unit::Ms, &[100.0, 100.0, 500.0], 499.0, 501.0),
-        (Unit::Ms, &one_is_slow, 239.0, 241.0),
-        (Unit::Writes, &[0.0, 0.0], 0.0, 1.0),
-        (Unit::Percent, &[0.0, 1.0], 59.0, 61.0),
-        (Unit::Verdict, &[0.0, 1.0], 1.0, 0.0),
+        (MetricUnit::Ms, &[200.0][..], 239.0, 241.0),
+        (MetricUnit::Ms, &[3.0], 12.0, 14.0),
+        (MetricUnit::Ms, &[100.0, 100.0, 500.0], 499.0, 501.0),
+        (MetricUnit::Ms, &one_is_slow, 239.0, 241.0),
+        (MetricUnit::Writes, &[0.0, 0.0], 0.0, 1.0),
+        (MetricUnit::Percent, &[0.0, 1.0], 59.0, 61.0),
+        (MetricUnit::Verdict, &[0.0, 1.0], 1.0, 0.0),
     ] {
         let measured = samples(unit, measured);
         assert!(measured.agree_with(Some(agrees)), "{agrees}");
@@ -76,16 +76,16 @@ fn a_prediction_agrees_only_within_the_stated_limits() {
 #[test]
 fn a_miss_must_be_listed_and_what_is_listed_must_be_a_miss() {
     let count = |predicted, is_listed: bool| {
-        let row = Row {
+        let row = ComparedMetric {
             id: "a".to_owned(),
             title: String::new(),
             preset: String::new(),
-            measured: samples(Unit::Ms, &[200.0]),
+            measured: samples(MetricUnit::Ms, &[200.0]),
             predicted: Some(predicted),
             written_down: None,
             reason: is_listed.then(String::new),
         };
-        let table = Table {
+        let table = ComparisonTable {
             delay_ms: 100,
             system: "",
             server: String::new(),
@@ -117,7 +117,7 @@ fn each_figure_is_read_from_a_log() {
             "B": [[30, 31, true, 2], [55, 56, true, 1], [70, 80, false, null]]
         });
         let figure = json!({ "read": read, "of": of, "title": "" });
-        let figure: Figure = serde_json::from_value(figure).unwrap();
+        let figure: Metric = serde_json::from_value(figure).unwrap();
         figure
             .samples(&scenario, &[serde_json::from_value(log).unwrap()])
             .sorted

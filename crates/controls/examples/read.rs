@@ -40,7 +40,7 @@ fn read(scenario: &Arc<Scenario>) {
                     lit.sentence
                 );
             }
-            for line in scene::text_twin(run, index) {
+            for line in scene::text_alternative(run, index) {
                 println!("- {line}");
             }
             println!();

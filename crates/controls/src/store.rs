@@ -65,7 +65,7 @@ pub struct PageState {
     /// Whether the lecture view is open: only the run, and large.
     pub lecture: bool,
     /// Whether the page shows what many runs gave, in place of the one.
-    pub often: bool,
+    pub shows_survey: bool,
 }
 
 /// An event that stays in the picture while settings change.
@@ -250,7 +250,7 @@ impl PageState {
             compared: Vec::new(),
             beside: None,
             lecture: false,
-            often: false,
+            shows_survey: false,
         }
     }
 
@@ -326,13 +326,13 @@ impl PageState {
                 store.halt();
                 store.open = Open::Nothing;
                 store.lecture = lecture;
-                store.often = false;
+                store.shows_survey = false;
             }
-            Intent::Survey(often) => {
+            Intent::Survey(shows_survey) => {
                 store.halt();
                 store.open = Open::Nothing;
                 store.beside = None;
-                store.often = often;
+                store.shows_survey = shows_survey;
             }
             Intent::Compared(compared) => store.compared = compared,
             Intent::Stop(why) => {
@@ -416,7 +416,7 @@ impl PageState {
                 store.compared.clear();
                 store.tally = Rc::default();
                 store.beside = None;
-                store.often = false;
+                store.shows_survey = false;
                 store.notice = None;
                 store.speed = Speed::USUAL;
                 let seed = scenario.seed;
@@ -440,7 +440,7 @@ impl PageState {
                 store.halt();
                 store.open = Open::Nothing;
                 store.beside = beside;
-                store.often = false;
+                store.shows_survey = false;
             }
             Intent::Refuse(why) => store.refused = Some(why),
             Intent::Accept => store.refused = None,

@@ -18,7 +18,7 @@ pub mod rows;
 mod shiviz;
 mod trace;
 
-pub use log::{LINES, Log, log};
+pub use log::{LINES, TextLog, log};
 use replication::history::{History, history};
 use replication::primitives::ids::KeyId;
 use replication::run::Run;

@@ -12,7 +12,7 @@ pub const LINES: usize = 20_000;
 
 /// A log, and how much it leaves out.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Log {
+pub struct TextLog {
     /// The lines.
     pub text: String,
     /// How many events came after the last line.
@@ -20,7 +20,7 @@ pub struct Log {
 }
 
 /// Writes what has happened in a run so far: requests, answers, leaders and broken promises.
-pub fn log(run: &dyn Run) -> Log {
+pub fn log(run: &dyn Run) -> TextLog {
     let mut index = SceneIndex::new();
     index.update(run);
     let mut broken: Vec<&AnyViolation> = run.all_violations().iter().collect();
@@ -63,5 +63,5 @@ pub fn log(run: &dyn Run) -> Log {
         );
         tell(run.now().0, &words);
     }
-    Log { text, left_out }
+    TextLog { text, left_out }
 }

@@ -594,10 +594,7 @@ impl RowBuilder<'_> {
     }
 
     fn place(&self, place: Place) -> Json {
-        match place {
-            Place::Node(node) => self.names.node(node).into(),
-            Place::Client(client) => self.names.client(client).into(),
-        }
+        self.names.place(place).into()
     }
 
     /// What a write does, and with which value.

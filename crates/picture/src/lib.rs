@@ -13,22 +13,22 @@ use resvg::tiny_skia::{Pixmap, Transform};
 use resvg::usvg::Tree;
 
 use animation::Animation;
-pub use animation::Timing;
+pub use animation::FrameTiming;
 use fonts::Fonts;
 pub use sheets::Theme;
 use style::{Styled, Styler};
 
 /// Makes files of drawings. Each method fails, with a sentence, only if a drawing is not what the scene writes.
-pub struct Painter {
+pub struct Renderer {
     styler: Styler,
     fonts: Fonts,
     scale: f32,
 }
 
-impl Painter {
+impl Renderer {
     /// A painter whose PNGs and GIFs have `scale` pixels for each pixel of a drawing.
-    pub fn new(theme: Theme, scale: f32) -> Painter {
-        Painter {
+    pub fn new(theme: Theme, scale: f32) -> Renderer {
+        Renderer {
             styler: Styler::new(theme),
             fonts: Fonts::new(),
             scale,
@@ -64,7 +64,7 @@ impl Painter {
     /// A GIF that repeats. `draw` gets the number of a frame, in rising order, and all its drawings have one size.
     pub fn gif(
         &mut self,
-        timings: &[Timing],
+        timings: &[FrameTiming],
         draw: &mut dyn FnMut(usize) -> String,
     ) -> Result<Vec<u8>, String> {
         let mut animation = Animation::new(timings);

@@ -29,7 +29,7 @@ pub enum Theme {
 }
 
 /// Properties with their values.
-pub type Values = BTreeMap<&'static str, String>;
+pub type PropertyValues = BTreeMap<&'static str, String>;
 
 /// A rule with one selector of CSS 2.
 pub struct Rule {
@@ -77,7 +77,7 @@ fn spelt_out(selector: &str) -> Vec<String> {
 }
 
 /// A value without functions. `None` if it needs a variable that is not set.
-pub fn computed(value: &str, variables: &Values, theme: Theme) -> Option<String> {
+pub fn computed(value: &str, variables: &PropertyValues, theme: Theme) -> Option<String> {
     let inner = |value: &str| computed(value, variables, theme);
     let Some((function, arguments)) = value.strip_suffix(')').and_then(|it| it.split_once('('))
     else {
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn functions_are_computed() {
-        let variables = Values::from([("--hue", "#0000ff".to_owned())]);
+        let variables = PropertyValues::from([("--hue", "#0000ff".to_owned())]);
         let of = |value| computed(value, &variables, Theme::Dark);
         assert_eq!(of("var(--tone, var(--hue))").unwrap(), "#0000ff");
         assert_eq!(of("light-dark(#111, #222)").unwrap(), "#222");

@@ -7,9 +7,10 @@ use std::rc::Rc;
 
 use resvg::usvg::roxmltree::{Document, Node};
 use simplecss::{AttributeOperator, Element, PseudoClass, Selector};
+use text::escape;
 
 use crate::fonts::{MONO, SANS};
-use crate::sheets::{Rule, Theme, Values, WITHOUT, computed, rules};
+use crate::sheets::{PropertyValues, Rule, Theme, WITHOUT, computed, rules};
 
 /// The properties that a picture has, besides those of variables. Groups pass all of them on.
 const INHERITED: [&str; 11] = [
@@ -56,7 +57,7 @@ pub struct Styler {
     /// From the weakest to the strongest.
     rules: Vec<Rule>,
     /// The values of elements, by the names and classes from the root down to them. No rule depends on anything else.
-    known: HashMap<String, Rc<Values>>,
+    known: HashMap<String, Rc<PropertyValues>>,
 }
 
 impl Styler {
@@ -86,7 +87,7 @@ impl Styler {
         let document = Document::parse(drawing).map_err(|error| error.to_string())?;
         let root = document.root_element();
         let length = |name| root.attribute(name).and_then(|it| it.parse().ok());
-        let (path, values) = self.values(root, "", &Values::new());
+        let (path, values) = self.values(root, "", &PropertyValues::new());
         let layers = root.children().filter(Node::is_element).map(|layer| {
             let mut out = String::new();
             self.write(layer, &path, &values, &mut out);
@@ -98,7 +99,7 @@ impl Styler {
         })
     }
 
-    fn write(&mut self, node: Node, around: &str, inherited: &Values, out: &mut String) {
+    fn write(&mut self, node: Node, around: &str, inherited: &PropertyValues, out: &mut String) {
         let (path, values) = self.values(node, around, inherited);
         if values.get("display").is_some_and(|it| it == "none") {
             return;
@@ -112,7 +113,7 @@ impl Styler {
             *look == "opacity" || !matches!(name, "g" | "title") && INHERITED.contains(look)
         });
         for (name, value) in own.chain(looks) {
-            let _ = write!(out, " {name}=\"{}\"", escaped(portable(name, value)));
+            let _ = write!(out, " {name}=\"{}\"", escape::markup(portable(name, value)));
         }
         out.push('>');
         match name {
@@ -122,13 +123,18 @@ impl Styler {
                     self.write(child, &path, &values, out);
                 }
             }
-            _ => *out += &escaped(node.text().unwrap_or_default()),
+            _ => *out += &escape::markup(node.text().unwrap_or_default()),
         }
         let _ = writeln!(out, "</{name}>");
     }
 
     /// The path of an element, and its values.
-    fn values(&mut self, node: Node, around: &str, inherited: &Values) -> (String, Rc<Values>) {
+    fn values(
+        &mut self,
+        node: Node,
+        around: &str,
+        inherited: &PropertyValues,
+    ) -> (String, Rc<PropertyValues>) {
         let [class, line] = ["class", "stroke-width"].map(|name| node.attribute(name));
         let path = format!("{around}>{} {class:?} {line:?}", node.tag_name().name());
         if let Some(values) = self.known.get(&path) {
@@ -139,7 +145,8 @@ impl Styler {
         };
         let matching = self.rules.iter().filter(matches);
         // Any rule is stronger than an attribute. Variables come first, because their names begin with a dash.
-        let mut declared = Values::from_iter(line.map(|width| ("stroke-width", width.to_owned())));
+        let mut declared =
+            PropertyValues::from_iter(line.map(|width| ("stroke-width", width.to_owned())));
         for (name, value) in matching.flat_map(|rule| &rule.declarations) {
             declared.insert(name, (*value).to_owned());
         }
@@ -168,11 +175,6 @@ fn portable<'a>(property: &str, value: &'a str) -> &'a str {
         ("fill" | "stroke", _) if value == "transparent" => "none",
         _ => value,
     }
-}
-
-fn escaped(text: &str) -> String {
-    let text = text.replace('&', "&amp;").replace('"', "&quot;");
-    text.replace('<', "&lt;").replace('>', "&gt;")
 }
 
 /// An element, as selectors see it.
@@ -215,7 +217,7 @@ mod tests {
         let colours = ["--hue", "--tone", "--plight"].map(|name| (name, "#000".to_owned()));
         let mut styler = Styler::new(Theme::Dark);
         let root = Document::parse("<svg/>").unwrap();
-        let (_, variables) = styler.values(root.root_element(), "", &Values::from(colours));
+        let (_, variables) = styler.values(root.root_element(), "", &PropertyValues::from(colours));
         assert!(styler.rules.len() > 150);
         for Rule {
             selector,

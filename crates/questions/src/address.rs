@@ -4,36 +4,36 @@ use std::fmt;
 
 use text::escape::quoted;
 
-use crate::{Kind, Question, SEED_MAX, VERSION};
+use crate::{Question, QuestionKind, SEED_MAX, VERSION};
 
 /// Stands for all kinds in turn.
 const ALL: &str = "all";
 
 /// Where somebody is in a series of questions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Address {
+pub struct QuestionAddress {
     /// The kind. Without one, the kinds take turns.
-    pub kind: Option<Kind>,
+    pub kind: Option<QuestionKind>,
     /// The seed.
     pub seed: u64,
 }
 
-impl Address {
+impl QuestionAddress {
     /// Reads what stands after the `#`. `seed` counts if that names none.
     ///
     /// # Errors
     /// One that names the part, its value and what is allowed.
-    pub fn read(fragment: &str, seed: u64) -> Result<Address, String> {
-        let mut address = Address { kind: None, seed };
+    pub fn read(fragment: &str, seed: u64) -> Result<QuestionAddress, String> {
+        let mut address = QuestionAddress { kind: None, seed };
         let (_, parts) = fragment.split_once('?').unwrap_or_default();
         for part in parts.split('&').filter(|part| !part.is_empty()) {
             let refused = |allowed: &str| format!("{} is not allowed: {allowed}", quoted(part));
             match part.split_once('=').unwrap_or((part, "")) {
                 ("kind", ALL) => address.kind = None,
                 ("kind", name) => {
-                    let names = Kind::ALL.map(Kind::name).join(", ");
+                    let names = QuestionKind::ALL.map(QuestionKind::name).join(", ");
                     let unknown = || refused(&format!("the kinds are {names} and {ALL}"));
-                    address.kind = Some(Kind::named(name).ok_or_else(unknown)?);
+                    address.kind = Some(QuestionKind::named(name).ok_or_else(unknown)?);
                 }
                 ("seed", number) => {
                     let seed = number.parse().ok().filter(|seed| *seed <= SEED_MAX);
@@ -50,21 +50,21 @@ impl Address {
 
     /// The question that is here.
     pub fn question(self) -> Question {
-        let in_turn = Kind::ALL[(self.seed % Kind::ALL.len() as u64) as usize];
+        let in_turn = QuestionKind::ALL[(self.seed % QuestionKind::ALL.len() as u64) as usize];
         Question::new(self.kind.unwrap_or(in_turn), self.seed)
     }
 
     /// The next address of the series.
     #[must_use]
-    pub fn next(self) -> Address {
+    pub fn next(self) -> QuestionAddress {
         let seed = (self.seed + 1) & SEED_MAX;
-        Address { seed, ..self }
+        QuestionAddress { seed, ..self }
     }
 }
 
-impl fmt::Display for Address {
+impl fmt::Display for QuestionAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let kind = self.kind.map_or(ALL, Kind::name);
+        let kind = self.kind.map_or(ALL, QuestionKind::name);
         write!(f, "practice?kind={kind}&seed={}", self.seed)
     }
 }

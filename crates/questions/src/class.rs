@@ -5,7 +5,7 @@ use text::escape::quoted;
 use text::number::grouped;
 
 use crate::dice::Dice;
-use crate::{Kind, Question};
+use crate::{Question, QuestionKind};
 
 /// The most students of a class.
 pub const STUDENTS_MAX: usize = 1_000;
@@ -20,11 +20,11 @@ const SEEDS: u64 = 1_000_000_000;
 
 /// What each student of a class gets.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Plan {
+pub struct ClassPlan {
     /// The heading of the sheets, and the category in Moodle.
     pub title: String,
     /// The kinds, in their order on a sheet.
-    pub kinds: Vec<Kind>,
+    pub kinds: Vec<QuestionKind>,
     /// How many questions of each kind.
     pub each: usize,
     /// With the same seed, a student of the same name gets the same questions.
@@ -46,7 +46,7 @@ pub fn numbered(count: usize) -> Vec<String> {
     Vec::from_iter((1..=count).map(|number| format!("Variant {number}")))
 }
 
-impl Plan {
+impl ClassPlan {
     /// The title, unless a teacher gives another.
     pub const TITLE: &str = "Replication";
 

@@ -1,9 +1,9 @@
 //! Questions without end: a kind and a seed give a picture, four choices, the key, and evidence for each choice.
 //!
 //! ```
-//! use questions::{Kind, Question};
+//! use questions::{Question, QuestionKind};
 //!
-//! let question = Question::new(Kind::Quorum, 7);
+//! let question = Question::new(QuestionKind::Quorum, 7);
 //! assert_eq!(question.ask, "Which W and R suffice?");
 //! println!("{}", question.choices[question.key].words);
 //! ```
@@ -25,12 +25,12 @@ mod kinds;
 mod names;
 mod question;
 
-pub use address::Address;
-pub use class::{EACH_MAX, Plan, QUESTIONS_MAX, STUDENTS_MAX, Variant, numbered};
-pub use drawing::Picture;
+pub use address::QuestionAddress;
+pub use class::{ClassPlan, EACH_MAX, QUESTIONS_MAX, STUDENTS_MAX, Variant, numbered};
+pub use drawing::Illustration;
 pub use kinds::Facts;
-pub use names::{NAMES_BYTES_MAX, Names};
-pub use question::{Choice, Evidence, Kind, Proof, Question};
+pub use names::{NAMES_BYTES_MAX, Roster};
+pub use question::{AnswerChoice, Evidence, Question, QuestionKind, Witness};
 
 /// The version of the questions, and of their JSON.
 pub const VERSION: u32 = 1;

@@ -27,7 +27,7 @@ const NO_STUDENTS: [&str; 4] = ["total", "sum", "average", "points possible"];
 /// A list that was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Names {
+pub struct Roster {
     /// The students, in the order of the list.
     pub students: Vec<String>,
     /// What was left out or looks odd, in sentences.
@@ -40,14 +40,14 @@ struct Row {
     cells: Vec<String>,
 }
 
-impl Names {
+impl Roster {
     /// Reads a file in UTF-8, UTF-16 or UTF-32.
     ///
     /// # Errors
     /// One that names the line, what is wrong there, and what to do.
-    pub fn read(file: &[u8]) -> Result<Names, String> {
+    pub fn read(file: &[u8]) -> Result<Roster, String> {
         let text = decoded(file)?;
-        let mut names = Names {
+        let mut names = Roster {
             students: Vec::new(),
             doubts: Vec::new(),
         };

@@ -3,13 +3,13 @@
 use serde::{Serialize, Serializer};
 
 use crate::dice::Dice;
-use crate::drawing::Picture;
+use crate::drawing::Illustration;
 use crate::kinds::{Facts, consistency, promise, quorum, read};
 
 /// What a question is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Kind {
+pub enum QuestionKind {
     /// What can this read return?
     Read,
     /// Is this history linearizable, sequential or causal?
@@ -20,9 +20,14 @@ pub enum Kind {
     Promise,
 }
 
-impl Kind {
+impl QuestionKind {
     /// All kinds of version 1.
-    pub const ALL: [Kind; 4] = [Kind::Read, Kind::Consistency, Kind::Quorum, Kind::Promise];
+    pub const ALL: [QuestionKind; 4] = [
+        QuestionKind::Read,
+        QuestionKind::Consistency,
+        QuestionKind::Quorum,
+        QuestionKind::Promise,
+    ];
 
     /// Its name in addresses, options and JSON.
     pub fn name(self) -> &'static str {
@@ -35,12 +40,14 @@ impl Kind {
     }
 
     /// The kind of this name.
-    pub fn named(name: &str) -> Option<Kind> {
-        Kind::ALL.into_iter().find(|kind| kind.name() == name)
+    pub fn named(name: &str) -> Option<QuestionKind> {
+        QuestionKind::ALL
+            .into_iter()
+            .find(|kind| kind.name() == name)
     }
 }
 
-impl Serialize for Kind {
+impl Serialize for QuestionKind {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(self.name())
     }
@@ -50,7 +57,7 @@ impl Serialize for Kind {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Question {
     /// What it is about.
-    pub kind: Kind,
+    pub kind: QuestionKind,
     /// What it is made from.
     pub seed: u64,
     /// The question itself.
@@ -60,9 +67,9 @@ pub struct Question {
     /// What the picture shows, for programs.
     pub facts: Facts,
     /// The picture. It does not give the key away.
-    pub picture: Picture,
+    pub picture: Illustration,
     /// The choices.
-    pub choices: Vec<Choice>,
+    pub choices: Vec<AnswerChoice>,
     /// The place of the right choice, from 0.
     pub key: usize,
 }
@@ -70,7 +77,7 @@ pub struct Question {
 /// A possible answer.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
-pub struct Choice {
+pub struct AnswerChoice {
     /// What it says.
     pub words: String,
     /// Why it is wrong, or right.
@@ -84,16 +91,16 @@ pub struct Evidence {
     /// The reason, in a sentence or two.
     pub words: String,
     /// The reason as a picture.
-    pub picture: Picture,
+    pub picture: Illustration,
     /// The reason for programs. Every wrong choice has one.
-    pub proof: Option<Proof>,
+    pub proof: Option<Witness>,
 }
 
 /// What a program can check. Numbers are places in the question's list of operations or copies, from 0.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
-pub enum Proof {
+pub enum Witness {
     /// A run, in the text form.
     Run(String),
     /// An order that explains a history, or one for each person who reads.
@@ -104,12 +111,12 @@ pub enum Proof {
 
 impl Question {
     /// The question of this kind and seed.
-    pub fn new(kind: Kind, seed: u64) -> Question {
+    pub fn new(kind: QuestionKind, seed: u64) -> Question {
         let make = match kind {
-            Kind::Read => read::question,
-            Kind::Consistency => consistency::question,
-            Kind::Quorum => quorum::question,
-            Kind::Promise => promise::question,
+            QuestionKind::Read => read::question,
+            QuestionKind::Consistency => consistency::question,
+            QuestionKind::Quorum => quorum::question,
+            QuestionKind::Promise => promise::question,
         };
         make(seed, &mut Dice::new(seed, kind.name()))
     }

@@ -63,7 +63,7 @@ struct Operation {
 /// The value that stands for each write in a history. No two writes to a key have the same one.
 pub struct Values<'a> {
     names: &'a Names,
-    told: Told,
+    told: RecordedOperations,
     /// By key: whether its values alone tell its writes apart.
     plain: Vec<bool>,
     /// By key: the value before its first write.
@@ -74,9 +74,9 @@ pub struct Values<'a> {
 impl<'a> Values<'a> {
     /// The values for these records, which must be the beginning of a run.
     pub fn of(scenario: &'a Scenario, records: &[Record]) -> Self {
-        let mut told = Told {
+        let mut told = RecordedOperations {
             handovers: Handovers::of(scenario),
-            ..Told::default()
+            ..RecordedOperations::default()
         };
         records.iter().for_each(|record| told.take(record));
         let keys = (0..scenario.structure.keys).map(KeyId);
@@ -172,7 +172,7 @@ pub fn history(scenario: &Scenario, records: &[Record]) -> History {
 
 /// What the records tell.
 #[derive(Default)]
-struct Told {
+struct RecordedOperations {
     /// All writes, from #1.
     writes: Vec<Write>,
     /// The operations in the order of the records. One that was refused, or that repeated an earlier write,
@@ -187,7 +187,7 @@ struct Told {
     handovers: Handovers,
 }
 
-impl Told {
+impl RecordedOperations {
     /// The time of a record in the history, in nanoseconds.
     fn moment(&mut self, record: &Record) -> u64 {
         let from = record.at.0 * 1_000;

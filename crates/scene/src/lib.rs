@@ -42,7 +42,7 @@ pub use narration::captions::{
 pub use narration::compare::{Course, OutcomeRow, RunSummary, course, outcome_rows};
 pub use narration::fixes::{BeforeAfter, FixRow, fix_rows, shown_fixes};
 pub use narration::reading_time::reading_ms;
-pub use narration::text_alternative::text_twin;
+pub use narration::text_alternative::text_alternative;
 pub use phrases::events::{event_words, foremost_event, log_words};
 pub use phrases::promises::plain_words;
 pub use phrases::settings::{

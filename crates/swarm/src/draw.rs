@@ -5,7 +5,7 @@
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};
 use replication::scenario::ProtocolKind::{self, Leaderless, MultiLeader, SingleLeader};
-use replication::scenario::fields::{self, Draw, DrawnValues, Field, FieldForm};
+use replication::scenario::fields::{self, DrawnValues, Field, FieldForm, SwarmDraw};
 use replication::trace::MessageKind;
 use serde_json::{Map, Value as Json, json};
 
@@ -162,7 +162,7 @@ fn is_open(field: &Field, document: &Json) -> bool {
 }
 
 /// The values that a draw chooses from.
-pub fn values(field: &Field, draw: &Draw) -> Vec<Json> {
+pub fn values(field: &Field, draw: &SwarmDraw) -> Vec<Json> {
     match (draw.values, field.form) {
         (DrawnValues::Among(numbers), _) => numbers.iter().copied().map(Json::from).collect(),
         (DrawnValues::Between(first, last), _) => (first..=last).map(Json::from).collect(),

@@ -19,7 +19,7 @@ use replication::trace::{Action, Kind, Outcome, fingerprint, first_divergence};
 use crate::judges::{self, Compared, Together};
 
 /// The results of a seed.
-pub struct Outcomes {
+pub struct SeedResults {
     /// Guarantees that the run broke, and other mistakes.
     pub wrong: Vec<String>,
     /// What theory does not guarantee, and the run broke.
@@ -30,10 +30,10 @@ pub struct Outcomes {
     pub counts: Vec<(String, u64)>,
 }
 
-impl Outcomes {
+impl SeedResults {
     /// The result of a run that panicked.
     pub fn panicked() -> Self {
-        Outcomes {
+        SeedResults {
             wrong: vec!["panicked".to_owned()],
             denied: Vec::new(),
             held_to: Vec::new(),
@@ -43,7 +43,7 @@ impl Outcomes {
 }
 
 /// Runs a scenario twice and judges it.
-pub fn judge(scenario: &Arc<Scenario>, seed: u64) -> Outcomes {
+pub fn judge(scenario: &Arc<Scenario>, seed: u64) -> SeedResults {
     let run = crate::locks::run_until_drained(scenario, seed);
     let scenario = run.scenario();
     let mut again = run::open(Arc::clone(scenario), seed);
@@ -58,7 +58,7 @@ pub fn judge(scenario: &Arc<Scenario>, seed: u64) -> Outcomes {
         wrong.push(format!("two runs of it part at record {at:?}"));
     }
     let facts = Facts::of(scenario);
-    let mut outcomes = Outcomes {
+    let mut outcomes = SeedResults {
         wrong,
         denied: Vec::new(),
         held_to: Vec::new(),
@@ -268,7 +268,7 @@ pub fn not_linearizable(run: &dyn Run) -> Option<KeyId> {
         .find(|key| matches!(linearizable(run.records(), *key), Judgement::No(_)))
 }
 
-fn guarantees(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
+fn guarantees(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut SeedResults) {
     let mut must = |what: &'static str, kept: bool| {
         outcomes.held_to.push(what);
         if !kept {
@@ -364,7 +364,7 @@ fn guarantees(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
 }
 
 /// The monitors and the judge of histories must give the same verdict, unless their definitions differ.
-fn one_verdict(run: &dyn Run, outcomes: &mut Outcomes) {
+fn one_verdict(run: &dyn Run, outcomes: &mut SeedResults) {
     for Compared { promise, together } in judges::compare(run) {
         let name = promise.name();
         let what = match together {
@@ -391,7 +391,7 @@ fn one_verdict(run: &dyn Run, outcomes: &mut Outcomes) {
 
 /// Checks what theory says about the promises: which ones follow from others, and which ones a configuration
 /// guarantees.
-fn implications(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
+fn implications(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut SeedResults) {
     let mut must = |what: &'static str, kept: bool| {
         outcomes.held_to.push(what);
         if !kept {
@@ -463,7 +463,7 @@ fn is_thrown_away(run: &dyn Run, violation: &Violation) -> bool {
     })
 }
 
-fn denials(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
+fn denials(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut SeedResults) {
     let mut denied = |what: &'static str, happened: bool| {
         if happened {
             outcomes.denied.push(what);
@@ -611,7 +611,7 @@ fn later_write_dropped(run: &dyn Run) -> bool {
     false
 }
 
-fn convergence(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut Outcomes) {
+fn convergence(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut SeedResults) {
     let structure = &facts.scenario.structure;
     let nodes = run.nodes();
     let forgets = !facts.always(|s| s.tombstone_expires_us.is_none());

@@ -21,8 +21,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use replication::scenario::Scenario;
 
-use judge::Outcomes;
-use report::Report;
+use judge::SeedResults;
+use report::SwarmReport;
 
 /// With fewer seeds than this, some things may not occur at all.
 const ENOUGH_TO_ASK: u64 = 2000;
@@ -60,7 +60,7 @@ fn swarm(first: u64, end: u64) -> ExitCode {
     let next = AtomicU64::new(first);
     let threads = std::thread::available_parallelism().map_or(1, |threads| threads.get());
     let work = || {
-        let mut report = Report::default();
+        let mut report = SwarmReport::default();
         loop {
             let seed = next.fetch_add(1, Ordering::Relaxed);
             if seed >= end {
@@ -71,12 +71,12 @@ fn swarm(first: u64, end: u64) -> ExitCode {
                     .unwrap_or_else(|error| panic!("no good document: {error}"));
                 judge::judge(&Arc::new(scenario), seed)
             });
-            report.add(seed, judged.unwrap_or_else(|_| Outcomes::panicked()));
+            report.add(seed, judged.unwrap_or_else(|_| SeedResults::panicked()));
         }
     };
     let report = std::thread::scope(|scope| {
         let workers: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
-        let mut all = Report::default();
+        let mut all = SwarmReport::default();
         for worker in workers {
             all.merge(worker.join().expect("its panics are caught"));
         }

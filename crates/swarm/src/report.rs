@@ -8,7 +8,7 @@ use replication::scenario::fields::{self, DrawnValues, Field};
 use serde_json::{Value as Json, json};
 
 use crate::draw;
-use crate::judge::Outcomes;
+use crate::judge::SeedResults;
 
 /// Other spellings of names that are drawn.
 const ALIASES: [&str; 2] = ["semi-sync", "version_vectors"];
@@ -147,7 +147,7 @@ const NAMED: usize = 3;
 
 /// Counts over seeds. Two reports can be merged.
 #[derive(Default)]
-pub struct Report {
+pub struct SwarmReport {
     seeds: u64,
     /// By name: how often it occurred, in how many seeds, and the first of them.
     counts: BTreeMap<String, Count>,
@@ -161,9 +161,9 @@ struct Count {
     first: Vec<u64>,
 }
 
-impl Report {
+impl SwarmReport {
     /// Adds a seed.
-    pub fn add(&mut self, seed: u64, outcomes: Outcomes) {
+    pub fn add(&mut self, seed: u64, outcomes: SeedResults) {
         self.seeds += 1;
         for (name, times) in outcomes.counts {
             self.count(name, times, seed);
@@ -189,7 +189,7 @@ impl Report {
     }
 
     /// Adds the seeds of another report.
-    pub fn merge(&mut self, other: Report) {
+    pub fn merge(&mut self, other: SwarmReport) {
         self.seeds += other.seeds;
         for (name, more) in other.counts {
             let count = self.counts.entry(name).or_default();

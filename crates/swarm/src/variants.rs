@@ -7,7 +7,7 @@ use replication::scenario::{ProtocolKind, ReadPolicy, Winner, not_for_a_chain};
 use replication::trace::{Kind, MessageKind};
 use serde_json::{Value as Json, json};
 
-use crate::judge::{Outcomes, broken, not_linearizable};
+use crate::judge::{SeedResults, broken, not_linearizable};
 
 /// What must occur. Each denial shows that the check of the same name can fail.
 pub const MUST_OCCUR: &[&str] = &[
@@ -112,7 +112,7 @@ fn chain(document: &mut Json, number: u64) {
 }
 
 /// Compares a run with what theory says of its variant.
-pub fn judge(run: &dyn Run, disks_lost: bool, outcomes: &mut Outcomes) {
+pub fn judge(run: &dyn Run, disks_lost: bool, outcomes: &mut SeedResults) {
     let scenario = run.scenario();
     let mut check = |is_promised: bool, [promise, denial]: [&'static str; 2], is_broken: bool| {
         outcomes.held_to.extend(is_promised.then_some(promise));

@@ -65,6 +65,13 @@ pub fn json(text: &str) -> Cow<'_, str> {
     })
 }
 
+/// The text as it stands in XML or HTML, between tags or in double quotation marks. Characters that act need
+/// [`line()`] first.
+pub fn markup(text: &str) -> String {
+    let text = text.replace('&', "&amp;").replace('"', "&quot;");
+    text.replace('<', "&lt;").replace('>', "&gt;")
+}
+
 /// A cell of CSV, in quotation marks if it needs them. See [`quoted_cell`].
 pub fn cell(text: &str) -> String {
     match text.contains([',', '"', '\n']) {
@@ -149,6 +156,12 @@ mod tests {
     fn a_quoted_text_is_one_line() {
         assert_eq!(quoted("a\n\"b\u{7}"), "\"a\\u{a}\\\"b\\u{7}\"");
         assert_eq!(quoted(&"x".repeat(50)).chars().count(), 43);
+    }
+
+    #[test]
+    fn no_text_ends_a_tag_or_an_attribute() {
+        assert_eq!(markup("\"><b>&lt;"), "&quot;&gt;&lt;b&gt;&amp;lt;");
+        assert_eq!(markup("]]>"), "]]&gt;");
     }
 
     #[test]

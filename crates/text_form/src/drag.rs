@@ -149,7 +149,7 @@ impl Drag<'_> {
     }
 
     fn without_old_line(&self) -> Vec<Edit> {
-        let edit = |event: &syntax::At<Event>| match (&event.it, self.sending.brings) {
+        let edit = |event: &syntax::Spanned<Event>| match (&event.it, self.sending.brings) {
             (Event::Message { which, .. }, _) if *which == self.sending.name => {
                 Some(self.without(event.span))
             }
@@ -178,7 +178,7 @@ impl Drag<'_> {
 
     /// Adds a line after an event, and after the lines that only say something about it.
     fn after(&self, event: usize, new: &str) -> Edit {
-        let is_said = |it: &&syntax::At<Event>| matches!(it.it, Event::Scripted(entry) if self.plot.document["script"][entry].get("say").is_some());
+        let is_said = |it: &&syntax::Spanned<Event>| matches!(it.it, Event::Scripted(entry) if self.plot.document["script"][entry].get("say").is_some());
         let last = self.plot.events[event + 1..]
             .iter()
             .take_while(is_said)

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use crate::BYTES_MAX;
 use crate::error::Span;
-use crate::syntax::{self, Deed, Expected, Line, Statement, spelled_key, spelled_name};
+use crate::syntax::{self, ClientAction, Expected, Line, Statement, spelled_key, spelled_name};
 
 /// What a part of the text is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,8 +88,10 @@ fn names(text: &str) -> (Vec<String>, Vec<String>, Vec<String>) {
             Statement::Operation(operation) => {
                 clients.push(spelled_name(&operation.client.it));
                 match operation.deed {
-                    Deed::Change(_, key, _) => keys.push(spelled_key(&key.it)),
-                    Deed::Read(read) => keys.extend(read.iter().map(|key| spelled_key(&key.it))),
+                    ClientAction::Change(_, key, _) => keys.push(spelled_key(&key.it)),
+                    ClientAction::Read(read) => {
+                        keys.extend(read.iter().map(|key| spelled_key(&key.it)))
+                    }
                 }
             }
             _ => {}

@@ -62,7 +62,7 @@ expect broken linearizable
 /// A text, translated.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Figure {
+pub struct Compiled {
     /// An ordinary scenario. Its run gives all that the text says.
     pub scenario: Scenario,
     /// For each line with an event: its number from 1, and when the event is over.
@@ -78,12 +78,12 @@ pub fn is_text_form(text: &str) -> bool {
 ///
 /// # Errors
 /// The first line that can't be read, or that the protocol can't make true.
-pub fn read(text: &str) -> Result<Figure, TextError> {
+pub fn read(text: &str) -> Result<Compiled, TextError> {
     let plot = plot::of(text)?;
     let staged = staging::stage(&plot)?;
     staging::check(&plot, &staged)?;
     let lines = plot.events.iter().map(|event| event.span.line);
-    Ok(Figure {
+    Ok(Compiled {
         scenario: Scenario::clone(staged.run.scenario()),
         moments: lines.zip(staged.over).collect(),
     })

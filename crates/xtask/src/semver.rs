@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use crate::install;
 use crate::project::Project;
-use crate::tools::{Kind, Tool};
+use crate::tools::{Tool, ToolSource};
 
 /// The last released commit.
 const RELEASE: &str = "8ed88b4";
@@ -17,7 +17,7 @@ const CRATES: [&str; 2] = ["replication", "history"];
 const SEMVER_CHECKS: Tool = Tool {
     name: "cargo-semver-checks",
     takes: "5 to 10 minutes",
-    kind: Kind::Crate {
+    kind: ToolSource::Crate {
         program: "cargo-semver-checks",
         version: "0.51.0",
         arguments: &["--locked"],

@@ -12,11 +12,11 @@ pub struct Tool {
     /// Roughly how long it takes to install, on two cores.
     pub takes: &'static str,
     /// How to find and install it.
-    pub kind: Kind,
+    pub kind: ToolSource,
 }
 
 /// How to find and install a tool.
-pub enum Kind {
+pub enum ToolSource {
     /// A program that the machine has to have already.
     Given {
         /// Its name.
@@ -65,14 +65,14 @@ pub enum Kind {
 pub const WASM: Tool = Tool {
     name: "wasm32-unknown-unknown",
     takes: "half a minute",
-    kind: Kind::Target,
+    kind: ToolSource::Target,
 };
 
 /// Formatting.
 pub const RUSTFMT: Tool = Tool {
     name: "rustfmt",
     takes: "half a minute",
-    kind: Kind::Component {
+    kind: ToolSource::Component {
         program: "cargo-fmt",
     },
 };
@@ -81,7 +81,7 @@ pub const RUSTFMT: Tool = Tool {
 pub const CLIPPY: Tool = Tool {
     name: "clippy",
     takes: "half a minute",
-    kind: Kind::Component {
+    kind: ToolSource::Component {
         program: "cargo-clippy",
     },
 };
@@ -90,7 +90,7 @@ pub const CLIPPY: Tool = Tool {
 pub const TRUNK: Tool = Tool {
     name: "trunk",
     takes: "3 to 6 minutes",
-    kind: Kind::Crate {
+    kind: ToolSource::Crate {
         program: "trunk",
         version: "0.21.14",
         arguments: &["--locked", "--no-default-features", "--features", "rustls"],
@@ -104,7 +104,7 @@ pub const TRUNK: Tool = Tool {
 pub const WASM_BINDGEN: Tool = Tool {
     name: "wasm-bindgen-cli",
     takes: "1 to 3 minutes",
-    kind: Kind::Crate {
+    kind: ToolSource::Crate {
         program: "wasm-bindgen",
         version: "0.2.130",
         arguments: &["--no-default-features"],
@@ -116,7 +116,7 @@ pub const WASM_BINDGEN: Tool = Tool {
 pub const NODE: Tool = Tool {
     name: "Node.js",
     takes: "",
-    kind: Kind::Given {
+    kind: ToolSource::Given {
         program: "node",
         major_min: 20,
         remedy: "install Node.js 20 or newer, with npm: https://nodejs.org/",
@@ -127,14 +127,14 @@ pub const NODE: Tool = Tool {
 pub const NPM: Tool = Tool {
     name: "npm packages",
     takes: "10 seconds",
-    kind: Kind::Npm,
+    kind: ToolSource::Npm,
 };
 
 /// Runs the rig that measures real servers, and its checks.
 pub const PYTHON: Tool = Tool {
     name: "python3",
     takes: "",
-    kind: Kind::Given {
+    kind: ToolSource::Given {
         program: "python3",
         major_min: 3,
         remedy: "install Python 3.11 or newer, with pip: https://www.python.org/",
@@ -145,14 +145,14 @@ pub const PYTHON: Tool = Tool {
 pub const PIP: Tool = Tool {
     name: "Python packages",
     takes: "15 seconds",
-    kind: Kind::Pip,
+    kind: ToolSource::Pip,
 };
 
 /// The browser that runs all tests of the page. `web/e2e/chromium.mjs` looks for the same names.
 pub const CHROMIUM: Tool = Tool {
     name: "chromium",
     takes: "half a minute",
-    kind: Kind::Package {
+    kind: ToolSource::Package {
         programs: &[
             "chromium-headless-shell",
             "chromium",
@@ -173,7 +173,7 @@ pub const CHROMIUM: Tool = Tool {
 pub const FIREFOX: Tool = Tool {
     name: "firefox",
     takes: "1 to 3 minutes",
-    kind: Kind::Package {
+    kind: ToolSource::Package {
         programs: &[
             "firefox-esr",
             "firefox",
@@ -189,7 +189,7 @@ pub const FIREFOX: Tool = Tool {
 pub const WEBKIT: Tool = Tool {
     name: "webkit",
     takes: "1 to 2 minutes",
-    kind: Kind::Package {
+    kind: ToolSource::Package {
         programs: &["WebKitWebDriver"],
         variable: None,
         packages: &["webkit2gtk-driver"],
@@ -201,7 +201,7 @@ pub const WEBKIT: Tool = Tool {
 pub const XVFB: Tool = Tool {
     name: "xvfb",
     takes: "half a minute",
-    kind: Kind::Package {
+    kind: ToolSource::Package {
         programs: &["xvfb-run"],
         variable: None,
         packages: &["xvfb", "xauth"],
@@ -213,7 +213,7 @@ pub const XVFB: Tool = Tool {
 pub const HTML_PURIFIER: Tool = Tool {
     name: "htmlpurifier",
     takes: "half a minute",
-    kind: Kind::Package {
+    kind: ToolSource::Package {
         programs: &["/usr/share/php/HTMLPurifier.auto.php"],
         variable: Some("HTML_PURIFIER"),
         packages: &["php-htmlpurifier"],
@@ -225,7 +225,7 @@ pub const HTML_PURIFIER: Tool = Tool {
 pub const SANITIZE: Tool = Tool {
     name: "sanitize",
     takes: "half a minute",
-    kind: Kind::Package {
+    kind: ToolSource::Package {
         programs: &["/usr/share/doc/ruby-sanitize/copyright"],
         variable: Some("RUBY"),
         packages: &["ruby-sanitize"],
@@ -251,18 +251,18 @@ impl Tool {
     /// Looks for the tool. If a version is required, another one does not count.
     pub fn presence(&self, project: &Project) -> Presence {
         match &self.kind {
-            Kind::Given {
+            ToolSource::Given {
                 program, major_min, ..
             } => match version(project, program) {
                 None => Presence::Missing,
                 Some(found) if major(&found) >= Some(*major_min) => Presence::Ready,
                 Some(found) => Presence::Other(found),
             },
-            Kind::Component { program } => present(version(project, program).is_some()),
-            Kind::Target => {
+            ToolSource::Component { program } => present(version(project, program).is_some()),
+            ToolSource::Target => {
                 present(target_folder(project, self.name).is_some_and(|it| it.is_dir()))
             }
-            Kind::Crate {
+            ToolSource::Crate {
                 program,
                 version: wanted,
                 ..
@@ -271,10 +271,10 @@ impl Tool {
                 Some(found) if found == *wanted => Presence::Ready,
                 Some(found) => Presence::Other(found),
             },
-            Kind::Npm | Kind::Pip => {
+            ToolSource::Npm | ToolSource::Pip => {
                 present(self.lock(project).is_some_and(|lock| is_current(&lock)))
             }
-            Kind::Package { .. } => present(self.program(project).is_some()),
+            ToolSource::Package { .. } => present(self.program(project).is_some()),
         }
     }
 
@@ -282,11 +282,11 @@ impl Tool {
     /// there is nothing to install.
     pub fn lock(&self, project: &Project) -> Option<[PathBuf; 2]> {
         match self.kind {
-            Kind::Npm => Some([
+            ToolSource::Npm => Some([
                 npm_lock(project),
                 project.npm().join("node_modules/.installed-from.json"),
             ]),
-            Kind::Pip => Some([
+            ToolSource::Pip => Some([
                 project.root().join(REQUIREMENTS),
                 project.python_packages().join(".installed-from.txt"),
             ]),
@@ -297,7 +297,7 @@ impl Tool {
     /// The path of a package's program: the one that its variable names or, without that, the first one that is
     /// found.
     pub fn program(&self, project: &Project) -> Option<PathBuf> {
-        let Kind::Package {
+        let ToolSource::Package {
             programs, variable, ..
         } = self.kind
         else {
@@ -380,7 +380,7 @@ mod tests {
     fn the_pins_here_are_those_of_the_other_files() {
         let root = Project::find().root().to_owned();
         let read = |path: &str| std::fs::read_to_string(root.join(path)).unwrap();
-        let Kind::Crate { version, .. } = WASM_BINDGEN.kind else {
+        let ToolSource::Crate { version, .. } = WASM_BINDGEN.kind else {
             panic!("wasm-bindgen comes from crates.io");
         };
         assert!(read("web/Cargo.toml").contains(&format!("wasm-bindgen = \"={version}\"")));

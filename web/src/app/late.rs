@@ -57,7 +57,7 @@ use crate::components::results::details::Figures;
 use crate::components::results::promises::Promises;
 use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::narration;
-use crate::components::stage::{Buttons, twin};
+use crate::components::stage::{Buttons, text_alternative};
 use crate::components::title::Title;
 use crate::components::translator::Translator;
 use crate::components::widgets::in_turn::in_turn;
@@ -70,7 +70,7 @@ use crate::pages::puzzle::Puzzle;
 use crate::pages::write::Write;
 use crate::pages::{Page, watch};
 use crate::platform;
-use crate::workers::requests::{self, ExportRun, JudgeHistory, Request, RunSurvey};
+use crate::workers::requests::{self, ExportRun, JudgeHistory, RunSurvey, WorkerRequest};
 
 /// Why a part did not load. In a program with a single part, this can't happen.
 #[cfg(not(feature = "parts"))]
@@ -140,7 +140,7 @@ pub enum LateView {
     /// Keeps the page in another language than English.
     Translator,
     /// The stage in words.
-    Twin,
+    TextAlternative,
     /// The next story, for visitors who have been here before.
     Unseen,
     /// The ways to the rest of the site.
@@ -161,7 +161,7 @@ impl LateView {
                 | LateView::Results
                 | LateView::TermCard
                 | LateView::Timeline
-                | LateView::Twin
+                | LateView::TextAlternative
                 | LateView::Unseen
                 | LateView::Ways
         )
@@ -181,7 +181,7 @@ pub struct Offered {
     pub grant: fn(&AppContext, ToolbarRequest),
     /// Starts the search for changes that would keep a promise.
     pub find_fixes: fn(&AppContext, PromiseId),
-    /// Answers the [`Request`] of this name.
+    /// Answers the [`WorkerRequest`] of this name.
     pub answer: fn(&str, JsValue) -> Result<JsValue, JsValue>,
     /// Opens the run in the address.
     pub open: fn(&AppContext),
@@ -355,7 +355,7 @@ fn draw(app: &AppContext, view: &LateView) -> Html {
         },
         LateView::Results => html! { <Results {app} part={Part::Read}/> },
         LateView::TermCard => html! { <TermCard/> },
-        LateView::Twin => in_turn(&app, Part::Told, twin),
+        LateView::TextAlternative => in_turn(&app, Part::Told, text_alternative),
         LateView::Unseen => html! { <Unseen/> },
         LateView::Ways => html! { <Ways {app}/> },
         LateView::Extras => html! { <Extras {app}/> },

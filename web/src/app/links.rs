@@ -3,7 +3,7 @@
 use std::cell::{Cell, RefCell};
 
 use controls::edits::Edit;
-use controls::links::address::{self, Address, Play, Position, StorySource, Theme};
+use controls::links::address::{self, Address, LinkedMoment, Play, StorySource, Theme};
 use controls::playground;
 use controls::storage::{drafts, runs};
 use controls::writing;
@@ -21,7 +21,7 @@ use crate::platform;
 
 thread_local! {
     /// What the address has to say of the settings that are compared.
-    static OFTEN: RefCell<String> = const { RefCell::new(String::new()) };
+    static SURVEY_LINK: RefCell<String> = const { RefCell::new(String::new()) };
     /// What a link said of them, until somebody takes it.
     static ASKED: RefCell<Option<String>> = const { RefCell::new(None) };
     /// The theme that the page around a figure has asked for. It is newer than that of the address.
@@ -35,12 +35,12 @@ pub fn follow_theme(theme: Theme) {
 }
 
 /// From now on the address says this of the settings that are compared, while they are shown.
-pub fn set_often(link: &str) {
-    OFTEN.set(link.to_owned());
+pub fn set_survey_link(link: &str) {
+    SURVEY_LINK.set(link.to_owned());
 }
 
 /// What the link by which one came says of settings to compare: once.
-pub fn take_often() -> Option<String> {
+pub fn take_survey_link() -> Option<String> {
     ASKED.take()
 }
 
@@ -105,7 +105,7 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
             Err(why) => return app.complain(format!("This link can’t be opened. {why}")),
         };
         let at = match address.at {
-            Some(Position::Time(at)) => at,
+            Some(LinkedMoment::Time(at)) => at,
             _ => playground::start_of(&opened.scenario),
         };
         let action = Intent::Load(opened.scenario.clone(), text.as_str().into());
@@ -121,8 +121,8 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
             app.compare(beside.clone());
         }
         match address.at {
-            Some(Position::Broken) => app.own_violation(),
-            Some(Position::Time(_)) => app.light_here(),
+            Some(LinkedMoment::Broken) => app.own_violation(),
+            Some(LinkedMoment::Time(_)) => app.light_here(),
             None => {}
         }
         let (damage, made, checked) = (damage.clone(), address.made, app.clone());
@@ -137,10 +137,10 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
         if let Some(link) = &address.often {
             // Without a text, it is a link to these settings alone. If the text is the last one that the page wrote, the
             // settings and their runs are still here.
-            let is_here = link.is_empty() || OFTEN.with_borrow(|last| last == link);
+            let is_here = link.is_empty() || SURVEY_LINK.with_borrow(|last| last == link);
             ASKED.set((!is_here).then(|| link.clone()));
             app.explore(true);
-            app.toggle_often();
+            app.toggle_survey();
         }
         if address.play == Play::Seen {
             // Where nobody sees it, time stands still.
@@ -202,7 +202,10 @@ pub fn address(app: &AppContext, is_here: bool) -> Address {
         play: old.play,
         theme: old.theme,
         language: old.language,
-        often: app.store().often.then(|| OFTEN.with_borrow(String::clone)),
+        often: app
+            .store()
+            .shows_survey
+            .then(|| SURVEY_LINK.with_borrow(String::clone)),
         ..run
     }
 }

@@ -24,7 +24,7 @@ use crate::paint::picture;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 use crate::platform::observers::use_height;
-use crate::workers::fixes::Runner;
+use crate::workers::fixes::FixWorker;
 
 /// Nothing that one sees.
 #[component]
@@ -76,7 +76,7 @@ pub fn Host(props: &Turning) -> Html {
 }
 
 /// Does what a message asks for, or says why not.
-fn hear(app: &AppContext, attempt: &Runner<Attempt>, event: &Event) {
+fn hear(app: &AppContext, attempt: &FixWorker<Attempt>, event: &Event) {
     if let Some(Err(text)) = heard(event).map(|request| grant(app, attempt, request?)) {
         say(&HostEvent::Error { text });
     }
@@ -94,7 +94,11 @@ fn heard(event: &Event) -> Option<Result<HostRequest, String>> {
     (text.len() <= MAX).then(|| read(&text))?
 }
 
-fn grant(app: &AppContext, attempt: &Runner<Attempt>, request: HostRequest) -> Result<(), String> {
+fn grant(
+    app: &AppContext,
+    attempt: &FixWorker<Attempt>,
+    request: HostRequest,
+) -> Result<(), String> {
     match request {
         HostRequest::Play => app.play(),
         HostRequest::Pause => app.pause(),

@@ -48,7 +48,7 @@ pub fn Watch() -> Html {
     let has_results = app.store().explores && !app.store().lecture;
     let shows_fixes = !has_results && app.is_searching() && app.told().is_some();
     use_focus(shows_fixes, Some(".results"));
-    use_focus(app.store().often, Some(".watch"));
+    use_focus(app.store().shows_survey, Some(".watch"));
     use_focus(app.store().lecture, Some(".lecture-bar .on"));
     use_focus(beside.is_some(), None);
     let is_small = stories::is_small();
@@ -93,20 +93,20 @@ pub fn Watch() -> Html {
 /// The run with the toolbar, and beside it what the visitor has asked for: all settings and results, or only the fixes.
 fn whole(app: &AppContext, shows_fixes: bool) -> Html {
     let store = app.store();
-    let explores = (store.explores || store.often) && !store.lecture;
+    let explores = (store.explores || store.shows_survey) && !store.lecture;
     let class = classes!(
         "watch",
         store.lecture.then_some("lecture"),
-        store.often.then_some("surveyed"),
+        store.shows_survey.then_some("surveyed"),
         explores.then_some("explores"),
         shows_fixes.then_some("shows-fixes"),
     );
-    let has_toolbar = !store.often && (!store.lecture || store.is_playground());
+    let has_toolbar = !store.shows_survey && (!store.lecture || store.is_playground());
     html! {
         <main {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()}>
             if store.lecture { <Asked app={app.clone()} view={LateView::Lecture}/> }
             if has_toolbar { <Toolbar app={app.clone()} has_more={!store.lecture}/> }
-            if store.often {
+            if store.shows_survey {
                 <Asked app={app.clone()} view={LateView::SurveyPanel}/>
             } else {
                 <Figure app={app.clone()}/>
@@ -114,7 +114,7 @@ fn whole(app: &AppContext, shows_fixes: bool) -> Html {
             }
             if explores {
                 <div class="knobs" tabindex="-1">
-                    <Fold id="knobs" name="Settings" open={store.revision > 0}><Late app={if store.often { app.to_renew() } else { app.clone() }} view={LateView::Knobs}/></Fold>
+                    <Fold id="knobs" name="Settings" open={store.revision > 0}><Late app={if store.shows_survey { app.to_renew() } else { app.clone() }} view={LateView::Knobs}/></Fold>
                 </div>
             }
         </main>

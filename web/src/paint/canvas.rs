@@ -8,7 +8,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 pub use controls::playback::paint_plan::Look;
-use controls::playback::paint_plan::Plan;
+use controls::playback::paint_plan::PaintPlan;
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Float64Array, Object, Reflect};
 use scene::Flight;
@@ -33,7 +33,7 @@ pub struct Canvas {
     hand: Hand,
     around: Surroundings,
     /// What the worker knows, and what to send it next.
-    plan: Plan,
+    plan: PaintPlan,
     is_clear: Rc<Cell<bool>>,
     clearing: Option<Timeout>,
 }
@@ -93,7 +93,7 @@ impl Canvas {
             element,
             hand: Hand::Unasked,
             around: Surroundings::default(),
-            plan: Plan::default(),
+            plan: PaintPlan::default(),
             is_clear: Rc::new(Cell::new(true)),
             clearing: None,
         }

@@ -5,7 +5,7 @@
 
 use controls::links::address::Theme;
 use scene::Face;
-use scene::export::frames::{Frames, Look};
+use scene::export::frames::{Frames, PictureStyle};
 use scene::export::shots::{longest_span, motion};
 use scene::export::still::Still;
 use scene::export::wrap::wrap;
@@ -91,10 +91,10 @@ pub fn frames(app: &AppContext, has_words: bool) -> String {
     let mut still = app.with(Still::again);
     let span = longest_span(&still, None, None, app.player().now());
     let shots = motion(&mut still, span, has_words && !app.is_exam);
-    let look = Look {
+    let look = PictureStyle {
         has_words,
         is_exam: app.is_exam,
-        ..Look::default()
+        ..PictureStyle::default()
     };
     let mut frames = Frames::new(still, &shots, look);
     let mut all = String::new();

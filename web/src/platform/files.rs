@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use ::exports::Format;
-use animation::{Animation, Timing};
+use animation::{Animation, FrameTiming};
 use controls::storage::files::file_name;
 use gloo_events::EventListener;
 use js_sys::{Array, Reflect, Uint8Array};
@@ -117,7 +117,7 @@ pub fn save(app: &AppContext, file: File, has_words: bool, told: Callback<String
 fn story(app: &AppContext) -> String {
     let store = app.store();
     let surveyed = SURVEYED.with_borrow(|scenario| Some(scenario.as_ref()?.to_text()));
-    let surveyed = surveyed.filter(|_| store.often);
+    let surveyed = surveyed.filter(|_| store.shows_survey);
     surveyed.unwrap_or_else(|| store.text())
 }
 
@@ -201,7 +201,7 @@ fn encode_for(script: &Element) {
         let pixels = field("pixels").unchecked_into::<Uint8Array>().to_vec();
         let mut animation = growing.borrow_mut();
         animation.show(&pixels, number("width") as usize);
-        animation.wait(Timing {
+        animation.wait(FrameTiming {
             ms: number("ms") as u32,
             is_needed: true,
         });

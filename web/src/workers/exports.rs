@@ -4,10 +4,10 @@ use wasm_bindgen::prelude::*;
 
 use crate::app::late::Later;
 use crate::workers::requests::{
-    ExportRun, JudgeHistory, ListResults, Request, RunSurvey, SearchOrders,
+    ExportRun, JudgeHistory, ListResults, RunSurvey, SearchOrders, WorkerRequest,
 };
 
-/// Answers the [`Request`] of this name. It fails if the request is refused, or if its part of the program does not load.
+/// Answers the [`WorkerRequest`] of this name. It fails if the request is refused, or if its part of the program does not load.
 #[wasm_bindgen]
 pub async fn answer(name: String, request: JsValue) -> Result<JsValue, JsValue> {
     let (part, needs_rest) = match name.as_str() {

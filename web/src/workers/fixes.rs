@@ -23,11 +23,11 @@ use crate::workers::worker::Worker;
 const PIECE_MS: f64 = 10.0;
 
 /// The current or the last work, if there is any. It is cheap to clone: all clones are the same.
-pub struct Runner<W = fixes::FixSearch>(Rc<Inner<W>>);
+pub struct FixWorker<W = fixes::FixSearch>(Rc<Inner<W>>);
 
-impl<W> Clone for Runner<W> {
+impl<W> Clone for FixWorker<W> {
     fn clone(&self) -> Self {
-        Runner(Rc::clone(&self.0))
+        FixWorker(Rc::clone(&self.0))
     }
 }
 
@@ -45,13 +45,13 @@ struct Inner<W> {
 
 /// A runner of the component's own. The component is drawn again when there are new results.
 #[hook]
-pub fn use_runner<W: Work + 'static>() -> Runner<W> {
+pub fn use_runner<W: Work + 'static>() -> FixWorker<W> {
     let redraw = use_force_update();
-    let runner = use_state(|| Runner::new(Callback::from(move |()| redraw.force_update())));
-    Runner::clone(&runner)
+    let runner = use_state(|| FixWorker::new(Callback::from(move |()| redraw.force_update())));
+    FixWorker::clone(&runner)
 }
 
-impl<W: Work + 'static> Runner<W> {
+impl<W: Work + 'static> FixWorker<W> {
     /// The place in the list of the preset that the visitor chose last.
     pub fn preset(&self) -> &Cell<Option<usize>> {
         &self.0.preset
@@ -59,7 +59,7 @@ impl<W: Work + 'static> Runner<W> {
 
     /// A runner without work. `listener` is called when there are new results.
     pub fn new(listener: Callback<()>) -> Self {
-        Runner(Rc::new(Inner {
+        FixWorker(Rc::new(Inner {
             job: RefCell::default(),
             worker: RefCell::default(),
             piece: RefCell::default(),
@@ -125,7 +125,7 @@ impl<W: Work + 'static> Runner<W> {
     }
 }
 
-impl Runner {
+impl FixWorker {
     /// Calls `look` with the results for a promise in this run.
     pub fn with<T>(
         &self,

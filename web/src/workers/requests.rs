@@ -1,6 +1,6 @@
 //! What a worker can be asked, and what it answers. Both cross as JavaScript values, by `serde-wasm-bindgen`.
 //!
-//! To add a request, implement [`Request`], and offer it in a part of the program (`app/late.rs`). If that part is not
+//! To add a request, implement [`WorkerRequest`], and offer it in a part of the program (`app/late.rs`). If that part is not
 //! `trials`, name it in [`exports`](crate::workers::exports).
 
 use std::cell::RefCell;
@@ -25,7 +25,7 @@ use web_sys::Blob;
 use crate::platform::{self, files};
 
 /// A message to a worker.
-pub trait Request: DeserializeOwned {
+pub trait WorkerRequest: DeserializeOwned {
     /// Its name in [`answer`](crate::workers::exports::answer).
     const NAME: &str;
 
@@ -65,7 +65,7 @@ pub struct RunTrial {
     pub seeds: u32,
 }
 
-impl Request for RunTrial {
+impl WorkerRequest for RunTrial {
     const NAME: &str = "trial";
     type Response = Given;
 
@@ -81,7 +81,7 @@ pub struct RunSurvey {
     pub seeds: Range<u64>,
 }
 
-impl Request for RunSurvey {
+impl WorkerRequest for RunSurvey {
     const NAME: &str = "survey";
     type Response = Survey;
 
@@ -101,7 +101,7 @@ pub struct SearchOrders {
     pub promise: String,
 }
 
-impl Request for SearchOrders {
+impl WorkerRequest for SearchOrders {
     const NAME: &str = "search";
     type Response = SearchReport;
 
@@ -121,7 +121,7 @@ pub struct ListResults {
     pub document: String,
 }
 
-impl Request for ListResults {
+impl WorkerRequest for ListResults {
     const NAME: &str = "results";
     type Response = Listed;
 
@@ -150,7 +150,7 @@ pub struct JudgeHistory {
     pub has_one_primary: bool,
 }
 
-impl Request for JudgeHistory {
+impl WorkerRequest for JudgeHistory {
     const NAME: &str = "judge";
     /// The error is for the visitor: it says why the file is not a history.
     type Response = Result<Judged, String>;
@@ -179,7 +179,7 @@ pub struct ExportedRun {
     pub file: Blob,
 }
 
-impl Request for ExportRun {
+impl WorkerRequest for ExportRun {
     const NAME: &str = "export";
     type Response = ExportedRun;
 
@@ -201,7 +201,7 @@ struct Fingerprint {
     run: RunSpec,
 }
 
-impl Request for Fingerprint {
+impl WorkerRequest for Fingerprint {
     const NAME: &str = "fingerprint";
     type Response = String;
 
@@ -216,7 +216,7 @@ struct BenchMessages {
     run: RunSpec,
 }
 
-impl Request for BenchMessages {
+impl WorkerRequest for BenchMessages {
     const NAME: &str = "bench_messages";
     type Response = Throughput;
 
@@ -232,7 +232,7 @@ struct BenchSeek {
     seeks: u32,
 }
 
-impl Request for BenchSeek {
+impl WorkerRequest for BenchSeek {
     const NAME: &str = "bench_seek";
     type Response = SeekTimes;
 

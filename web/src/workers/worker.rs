@@ -15,7 +15,7 @@ use yew::Callback;
 use crate::app::late::{self, Later};
 use crate::app::store::PageState;
 use crate::platform;
-use crate::workers::requests::{ExportRun, ExportedRun, Request, to_js};
+use crate::workers::requests::{ExportRun, ExportedRun, WorkerRequest, to_js};
 
 /// The worker's script, which is next to the page.
 const SCRIPT: &str = "worker.js";
@@ -55,7 +55,7 @@ impl Worker {
     /// example in a sandboxed frame.
     pub fn spawn<R>(heard: Callback<Option<R::Response>>) -> Option<Self>
     where
-        R: Request<Response: DeserializeOwned + 'static>,
+        R: WorkerRequest<Response: DeserializeOwned + 'static>,
     {
         Self::spawn_untyped(heard.reform(|response| from_value(response).ok()))
     }
@@ -92,7 +92,7 @@ impl Worker {
     ///
     /// # Errors
     /// If it can't be sent.
-    pub fn send<R: Request + Serialize>(&self, request: &R) -> Result<(), JsValue> {
+    pub fn send<R: WorkerRequest + Serialize>(&self, request: &R) -> Result<(), JsValue> {
         self.worker.post_message(&to_js(&Envelope {
             js: &self.js,
             module: wasm_bindgen::module(),

@@ -24,16 +24,16 @@ pub struct PictureArguments {
     /// The file to write. Its ending says what it is: `.svg`, `.png`, `.pdf` or `.gif`
     #[arg(short, long, value_name = "FILE", value_hint = FilePath)]
     #[arg(value_parser = PathBufValueParser::new().try_map(target))]
-    pub output: Target,
+    pub output: OutputFile,
     /// Draw this moment: milliseconds since the start, `broken` for where the story's promise breaks, or `end`
     #[arg(long, value_name = "MOMENT", value_parser = moment, conflicts_with_all = ["from", "to", "steps"])]
-    pub at: Option<Moment>,
+    pub at: Option<MomentChoice>,
     /// Begin a GIF, the steps or the diagram at this moment
     #[arg(long, value_name = "MOMENT", value_parser = moment)]
-    pub from: Option<Moment>,
+    pub from: Option<MomentChoice>,
     /// End a GIF, the steps or the diagram at this moment
     #[arg(long, value_name = "MOMENT", value_parser = moment)]
-    pub to: Option<Moment>,
+    pub to: Option<MomentChoice>,
     /// Draw each told step, at most 99, all in one size. `-o a.png` gives `a-01.png`, `a-02.png` and so on. A GIF
     /// shows them one after the other
     #[arg(long, overrides_with = "steps")]
@@ -67,13 +67,13 @@ pub struct PictureArguments {
 
 /// The file to write.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Target {
+pub struct OutputFile {
     pub path: PathBuf,
-    pub kind: Kind,
+    pub kind: PictureFormat,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum PictureFormat {
     Svg,
     Png,
     Pdf,
@@ -88,7 +88,7 @@ pub enum Theme {
 
 /// A moment of a run that is not made yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Moment {
+pub enum MomentChoice {
     At(SimTime),
     Broken,
     End,
@@ -97,7 +97,7 @@ pub enum Moment {
 impl PictureArguments {
     /// How many pixels a PNG or a GIF has for each pixel of its size.
     pub fn scale(&self) -> f32 {
-        let is_sharp = self.output.kind == Kind::Png && self.size.is_none();
+        let is_sharp = self.output.kind == PictureFormat::Png && self.size.is_none();
         self.scale.unwrap_or(if is_sharp { 2.0 } else { 1.0 })
     }
 
@@ -108,7 +108,7 @@ impl PictureArguments {
 
     pub(super) fn check(&self) -> Result<(), String> {
         let kind = self.output.kind;
-        if self.has_span() && kind != Kind::Gif && !self.steps && !self.diagram {
+        if self.has_span() && kind != PictureFormat::Gif && !self.steps && !self.diagram {
             let option = if self.from.is_some() {
                 "--from"
             } else {
@@ -118,7 +118,7 @@ impl PictureArguments {
                 "{option} needs a GIF, --steps or --diagram: one picture of the stage shows one moment, which --at chooses"
             ));
         }
-        match self.scale.is_some() && matches!(kind, Kind::Svg | Kind::Pdf) {
+        match self.scale.is_some() && matches!(kind, PictureFormat::Svg | PictureFormat::Pdf) {
             true => {
                 Err("--scale needs a PNG or a GIF: an SVG or a PDF is sharp at any size".to_owned())
             }
@@ -127,25 +127,25 @@ impl PictureArguments {
     }
 }
 
-fn target(path: PathBuf) -> Result<Target, &'static str> {
+fn target(path: PathBuf) -> Result<OutputFile, &'static str> {
     let is_folder = path.to_string_lossy().ends_with(std::path::is_separator);
     let ending = path.extension().filter(|_| !is_folder).unwrap_or_default();
     let kind = match ending.to_ascii_lowercase().to_str() {
-        Some("svg") => Kind::Svg,
-        Some("png") => Kind::Png,
-        Some("pdf") => Kind::Pdf,
-        Some("gif") => Kind::Gif,
+        Some("svg") => PictureFormat::Svg,
+        Some("png") => PictureFormat::Png,
+        Some("pdf") => PictureFormat::Pdf,
+        Some("gif") => PictureFormat::Gif,
         _ => return Err("a file that ends in .svg, .png, .pdf or .gif"),
     };
-    Ok(Target { path, kind })
+    Ok(OutputFile { path, kind })
 }
 
-fn moment(text: &str) -> Result<Moment, &'static str> {
+fn moment(text: &str) -> Result<MomentChoice, &'static str> {
     match (text, text.parse::<f64>()) {
-        ("broken", _) => Ok(Moment::Broken),
-        ("end", _) => Ok(Moment::End),
+        ("broken", _) => Ok(MomentChoice::Broken),
+        ("end", _) => Ok(MomentChoice::End),
         (_, Ok(ms)) if ms >= 0.0 && ms.is_finite() => {
-            Ok(Moment::At(SimTime((ms * 1000.0).round() as u64)))
+            Ok(MomentChoice::At(SimTime((ms * 1000.0).round() as u64)))
         }
         _ => Err("milliseconds from 0 on, as 1250.5, or broken, or end"),
     }

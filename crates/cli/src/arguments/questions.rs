@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::builder::{PathBufValueParser, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueHint::FilePath};
-use questions::{EACH_MAX, Kind, Plan, SEED_MAX, STUDENTS_MAX};
+use questions::{ClassPlan, EACH_MAX, QuestionKind, SEED_MAX, STUDENTS_MAX};
 
 use super::values::up_to;
 
@@ -21,10 +21,10 @@ pub struct QuestionsArguments {
     /// option several times
     #[arg(short, long, value_name = "FILE", value_hint = FilePath)]
     #[arg(value_parser = PathBufValueParser::new().try_map(target))]
-    pub output: Vec<(PathBuf, Format)>,
+    pub output: Vec<(PathBuf, QuestionFormat)>,
     /// Ask only these kinds of questions
     #[arg(long = "kind", value_name = "NAME,...", value_delimiter = ',', value_parser = kind())]
-    kinds: Vec<Kind>,
+    kinds: Vec<QuestionKind>,
     /// How many questions of each kind a student gets, at most 5
     #[arg(long, value_name = "N", default_value = "1", value_parser = one_to(EACH_MAX))]
     each: usize,
@@ -32,7 +32,7 @@ pub struct QuestionsArguments {
     #[arg(long, value_name = "S", default_value_t = 1, value_parser = up_to(SEED_MAX))]
     seed: u64,
     /// The heading of the sheets, and the category in Moodle
-    #[arg(long, value_name = "TEXT", default_value = Plan::TITLE)]
+    #[arg(long, value_name = "TEXT", default_value = ClassPlan::TITLE)]
     title: String,
     /// Leave the answer key out of the `.html` file, so that students may get the file
     #[arg(long, overrides_with = "no_key")]
@@ -43,18 +43,18 @@ pub struct QuestionsArguments {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Format {
+pub enum QuestionFormat {
     Sheet,
     Moodle,
     Json,
 }
 
 impl QuestionsArguments {
-    pub fn plan(&self) -> Plan {
-        let is_asked = |kind: &Kind| self.kinds.is_empty() || self.kinds.contains(kind);
-        Plan {
+    pub fn plan(&self) -> ClassPlan {
+        let is_asked = |kind: &QuestionKind| self.kinds.is_empty() || self.kinds.contains(kind);
+        ClassPlan {
             title: self.title.clone(),
-            kinds: Kind::ALL.into_iter().filter(is_asked).collect(),
+            kinds: QuestionKind::ALL.into_iter().filter(is_asked).collect(),
             each: self.each,
             seed: self.seed,
         }
@@ -62,7 +62,11 @@ impl QuestionsArguments {
 
     /// The rules across options.
     pub fn check(&self) -> Result<(), String> {
-        let has_answers = self.json || self.output.iter().any(|(_, it)| *it != Format::Sheet);
+        let has_answers = self.json
+            || self
+                .output
+                .iter()
+                .any(|(_, it)| *it != QuestionFormat::Sheet);
         if self.output.is_empty() && !self.json {
             Err(
                 "questions needs --output or --json, as in `questions --count 30 -o quiz.html`"
@@ -89,17 +93,17 @@ fn one_to(max: usize) -> impl Fn(&str) -> Result<usize, String> + Clone {
     }
 }
 
-fn kind() -> impl TypedValueParser<Value = Kind> {
-    PossibleValuesParser::new(Kind::ALL.map(Kind::name))
-        .map(|name| Kind::named(&name).expect("it is listed"))
+fn kind() -> impl TypedValueParser<Value = QuestionKind> {
+    PossibleValuesParser::new(QuestionKind::ALL.map(QuestionKind::name))
+        .map(|name| QuestionKind::named(&name).expect("it is listed"))
 }
 
-fn target(path: PathBuf) -> Result<(PathBuf, Format), &'static str> {
+fn target(path: PathBuf) -> Result<(PathBuf, QuestionFormat), &'static str> {
     let ending = path.extension().unwrap_or_default().to_ascii_lowercase();
     match ending.to_str() {
-        Some("html" | "htm") => Ok((path, Format::Sheet)),
-        Some("xml") => Ok((path, Format::Moodle)),
-        Some("json") => Ok((path, Format::Json)),
+        Some("html" | "htm") => Ok((path, QuestionFormat::Sheet)),
+        Some("xml") => Ok((path, QuestionFormat::Moodle)),
+        Some("json") => Ok((path, QuestionFormat::Json)),
         _ => Err("a name that ends in .html, .xml or .json"),
     }
 }

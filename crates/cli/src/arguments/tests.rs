@@ -4,13 +4,13 @@ use serde_json::json;
 
 use super::*;
 
-fn parsed(line: &str) -> Result<Command, NoCommand> {
+fn parsed(line: &str) -> Result<CliCommand, NoCommand> {
     read(line.split_whitespace().map(OsString::from).collect())
 }
 
 fn run(line: &str) -> RunArguments {
     match parsed(line) {
-        Ok(Command::Run(run)) => run,
+        Ok(CliCommand::Run(run)) => run,
         other => panic!("{line} gave {other:?}"),
     }
 }
@@ -45,14 +45,14 @@ fn a_run_is_printed_in_the_format_that_is_named() {
 
 #[test]
 fn seeds_reach_up_to_the_largest_integer_of_javascript() {
-    assert_eq!(run("run f").seeds(), Seeds::Own);
+    assert_eq!(run("run f").seeds(), SeedChoice::Own);
     assert_eq!(
         run("run --seed 9007199254740991 f").seeds(),
-        Seeds::One((1 << 53) - 1)
+        SeedChoice::One((1 << 53) - 1)
     );
     assert_eq!(
         run("run f --seeds 9007199254740991..9007199254740992").seeds(),
-        Seeds::Each(((1 << 53) - 1)..(1 << 53))
+        SeedChoice::Each(((1 << 53) - 1)..(1 << 53))
     );
 }
 
@@ -90,7 +90,7 @@ fn all_spellings_mean_the_same() {
 #[test]
 fn a_search_has_the_bounds_that_are_given() {
     let bounds = |line| match parsed(line) {
-        Ok(Command::Explore(explore)) => explore.bounds(Bounds::default().seed),
+        Ok(CliCommand::Explore(explore)) => explore.bounds(Bounds::default().seed),
         other => panic!("{line} gave {other:?}"),
     };
     assert_eq!(bounds("explore f"), Bounds::default());

@@ -7,7 +7,7 @@ use std::str::FromStr;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{ArgMatches, Args, FromArgMatches, arg};
 use exports::Format;
-use replication::explore::{Sought, Target};
+use replication::explore::{SearchTarget, Sought};
 use replication::promise::{Promise, PromiseId};
 use replication::scenario::limits::INTEGER_MAX;
 use replication::survey::Asked;
@@ -24,18 +24,18 @@ pub const ALL_PROMISES: &str = "all";
 const SHARDS_MAX: u64 = 100_000;
 
 /// The names in one `--expect`.
-pub type Names = Vec<&'static str>;
+pub type ExpectedNames = Vec<&'static str>;
 
 /// How a survey is printed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Shape {
+pub enum SurveyFormat {
     #[default]
     Text,
     Json,
     Csv,
 }
 
-impl Args for Shape {
+impl Args for SurveyFormat {
     fn augment_args(command: clap::Command) -> clap::Command {
         let json = arg!(--json "Print one JSON object, which `merge` can read");
         let csv = arg!(--csv "Print a table with a row for each figure");
@@ -47,12 +47,12 @@ impl Args for Shape {
     }
 }
 
-impl FromArgMatches for Shape {
+impl FromArgMatches for SurveyFormat {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
         Ok(match (matches.get_flag("json"), matches.get_flag("csv")) {
-            (true, _) => Shape::Json,
-            (_, true) => Shape::Csv,
-            _ => Shape::Text,
+            (true, _) => SurveyFormat::Json,
+            (_, true) => SurveyFormat::Csv,
+            _ => SurveyFormat::Text,
         })
     }
 
@@ -131,7 +131,7 @@ pub fn change(text: &str) -> Result<(String, Json), &'static str> {
 }
 
 /// Names of a history's promises, with commas between them.
-pub fn expected(text: &str) -> Result<Names, String> {
+pub fn expected(text: &str) -> Result<ExpectedNames, String> {
     let allowed = [history::PROMISES, &[ALL_PROMISES]].concat();
     let names = text.trim().trim_end_matches(',').split(',').map(|given| {
         let name = given.trim().to_lowercase().replace('-', "_");
@@ -161,7 +161,7 @@ pub fn promise() -> impl TypedValueParser<Value = PromiseId> {
         .map(|name| PromiseId::named(&name).unwrap_or_else(|| promise_of(&name).into()))
 }
 
-pub fn sought() -> impl TypedValueParser<Value = Target> {
+pub fn sought() -> impl TypedValueParser<Value = SearchTarget> {
     let searched = PromiseId::all().filter(|it| it.standard().is_none() && it.search().is_some());
     let more = searched.map(PromiseId::name).chain([TWO_LEADERS]);
     let names = promises().chain(more.map(PossibleValue::new));

@@ -1,6 +1,6 @@
 //! What a search can't know: whether one more read would break the promise. If the search was small, this finds out.
 
-use replication::explore::{Answer, Bounds, Search, Target};
+use replication::explore::{Answer, Bounds, Search, SearchTarget};
 use replication::scenario::Scenario;
 use serde_json::json;
 
@@ -11,7 +11,7 @@ const STATES: u32 = 300_000;
 /// sentence, or nothing if no client can read once more.
 pub fn ask(
     scenario: &Scenario,
-    sought: Target,
+    sought: SearchTarget,
     bounds: Bounds,
     finish: &mut dyn FnMut(&mut Search),
 ) -> Option<String> {

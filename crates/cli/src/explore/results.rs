@@ -1,6 +1,6 @@
 //! `replicascope explore --results`: what the reads can return, and what the copies can hold in the end.
 
-use replication::explore::{FinalValue, Found, Got, Limit, Outcomes, Possible, ReadResult};
+use replication::explore::{FinalValue, Found, Got, Limit, OutcomeSearch, Possible, ReadResult};
 use replication::primitives::ids::Value;
 use replication::scenario::{Names, Scenario};
 use serde_json::{Value as Json, json};
@@ -22,12 +22,12 @@ pub fn list(
     is_stopped: &dyn Fn() -> bool,
 ) -> Result<Outcome, String> {
     let bounds = arguments.bounds(scenario.seed);
-    let outcomes = Outcomes::new(scenario, bounds);
+    let outcomes = OutcomeSearch::new(scenario, bounds);
     let mut outcomes = outcomes.map_err(|error| format!("{}: {error}", shown(&arguments.file)))?;
     finish(
         &mut outcomes,
-        Outcomes::advance,
-        Outcomes::stop_at,
+        OutcomeSearch::advance,
+        OutcomeSearch::stop_at,
         is_stopped,
     );
     outcomes.stop();
@@ -69,7 +69,7 @@ pub fn list(
     Ok(outcome)
 }
 
-fn text(outcomes: &Outcomes, names: &Names) -> Text {
+fn text(outcomes: &OutcomeSearch, names: &Names) -> Text {
     let (mut text, reads, finals) = (Text::default(), outcomes.reads(), outcomes.finals());
     let read = |it: &ReadResult| {
         let (client, key) = (names.client(it.op.client), names.key(it.key));
@@ -136,7 +136,7 @@ fn table<T>(
     writeln!(text);
 }
 
-fn document(outcomes: &Outcomes, scenario: &Scenario) -> Json {
+fn document(outcomes: &OutcomeSearch, scenario: &Scenario) -> Json {
     let (names, reads) = (&scenario.names, outcomes.reads());
     let values = |values: &[Value]| Json::from_iter(values.iter().map(|it| value(*it, names)));
     let read = |it: &ReadResult| {

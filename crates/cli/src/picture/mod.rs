@@ -6,16 +6,16 @@ mod moments;
 
 use std::path::PathBuf;
 
-use ::picture::{Painter, Timing};
+use ::picture::{FrameTiming, Renderer};
 use replication::fixes::differs;
 use replication::scenario::Scenario;
-use scene::export::frames::{Frames, Look, Subject};
+use scene::export::frames::{Frames, PictureStyle, Subject};
 use scene::export::shots::Shot;
 use scene::export::still::Still;
 use serde_json::json;
 
-use crate::arguments::Seeds;
-use crate::arguments::picture::{Kind, PictureArguments, Theme};
+use crate::arguments::SeedChoice;
+use crate::arguments::picture::{PictureArguments, PictureFormat, Theme};
 use crate::{Outcome, changed, load, no_effect, shown, stories, warn, warn_of};
 use moments::Moments;
 
@@ -33,7 +33,7 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
     let changes: Vec<_> = arguments.changes.iter().cloned().chain(seed).collect();
     let scenario = changed(&story, &changes)?;
     language::choose(arguments.lang.as_deref(), &scenario)?;
-    let seeds = Seeds::One(scenario.seed);
+    let seeds = SeedChoice::One(scenario.seed);
     let idle = no_effect::of_changes(&story, &arguments.changes, &[], &seeds);
     warn(&shown(&arguments.file), &scenario, &seeds);
     warn_of(&shown(&arguments.file), idle);
@@ -47,7 +47,7 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
     };
     let moments = Moments::of(&mut still, &story, key);
     let plan = moments.plan(&mut still, arguments)?;
-    let look = Look {
+    let look = PictureStyle {
         subject: match arguments.diagram {
             true => Subject::Diagram(plan.span),
             false => Subject::Stage,
@@ -63,7 +63,7 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
         Theme::Light => ::picture::Theme::Light,
         Theme::Dark => ::picture::Theme::Dark,
     };
-    let mut painter = Painter::new(theme, arguments.scale());
+    let mut painter = Renderer::new(theme, arguments.scale());
     let painted = paint(&mut painter, &mut frames, &plan.shots, arguments)?;
     files::write(&painted, &arguments.file)?;
     let names = painted
@@ -111,9 +111,9 @@ fn check_size(arguments: &PictureArguments, (width, height): (u32, u32)) -> Resu
         ));
     }
     let (kind, most) = match arguments.output.kind {
-        Kind::Png => ("PNG", PNG_PIXELS_MAX),
-        Kind::Gif => ("GIF", GIF_PIXELS_MAX),
-        Kind::Svg | Kind::Pdf => return Ok(()),
+        PictureFormat::Png => ("PNG", PNG_PIXELS_MAX),
+        PictureFormat::Gif => ("GIF", GIF_PIXELS_MAX),
+        PictureFormat::Svg | PictureFormat::Pdf => return Ok(()),
     };
     let [width, height] = [width, height].map(|it| (it as f32 * arguments.scale()).round() as u32);
     match width.saturating_mul(height) <= most {
@@ -127,22 +127,22 @@ fn check_size(arguments: &PictureArguments, (width, height): (u32, u32)) -> Resu
 
 /// The files, with their contents.
 fn paint(
-    painter: &mut Painter,
+    painter: &mut Renderer,
     frames: &mut Frames,
     shots: &[Shot],
     arguments: &PictureArguments,
 ) -> Result<Vec<(PathBuf, Vec<u8>)>, String> {
     let path = &arguments.output.path;
     let one = match arguments.output.kind {
-        Kind::Svg => Painter::svg,
-        Kind::Png => Painter::png,
-        Kind::Pdf => Painter::pdf,
-        Kind::Gif => {
-            let timings = shots.iter().map(|shot| Timing {
+        PictureFormat::Svg => Renderer::svg,
+        PictureFormat::Png => Renderer::png,
+        PictureFormat::Pdf => Renderer::pdf,
+        PictureFormat::Gif => {
+            let timings = shots.iter().map(|shot| FrameTiming {
                 ms: shot.ms,
                 is_needed: shot.is_step,
             });
-            let timings: Vec<Timing> = timings.collect();
+            let timings: Vec<FrameTiming> = timings.collect();
             let gif = painter.gif(&timings, &mut |number| frames.svg(shots[number].at))?;
             return Ok(vec![(path.clone(), gif)]);
         }
@@ -157,7 +157,7 @@ fn paint(
     each.collect()
 }
 
-fn missing(painter: &Painter) -> Option<String> {
+fn missing(painter: &Renderer) -> Option<String> {
     let named = |it: char| format!("{it} (U+{:04X})", u32::from(it));
     let mut all: Vec<String> = painter.missing().map(named).collect();
     if all.len() > MISSING_MAX {

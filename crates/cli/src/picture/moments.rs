@@ -7,7 +7,7 @@ use scene::export::shots::{STEPS_MAX, Shot, longest_span, motion, rest, steps};
 use scene::export::still::Still;
 use text::number::decimal;
 
-use crate::arguments::picture::{Kind, Moment, PictureArguments};
+use crate::arguments::picture::{MomentChoice, PictureArguments, PictureFormat};
 
 /// The moments of a run that have names.
 pub struct Moments {
@@ -18,7 +18,7 @@ pub struct Moments {
 }
 
 /// What to draw.
-pub struct Plan {
+pub struct PicturePlan {
     pub shots: Vec<Shot>,
     /// The span that they are from, unless it is about one moment.
     pub span: Option<Window>,
@@ -35,7 +35,11 @@ impl Moments {
         Moments { broken, key, end }
     }
 
-    pub fn plan(&self, still: &mut Still, arguments: &PictureArguments) -> Result<Plan, String> {
+    pub fn plan(
+        &self,
+        still: &mut Still,
+        arguments: &PictureArguments,
+    ) -> Result<PicturePlan, String> {
         let at = self.find("--at", arguments.at)?;
         let (from, to) = (
             self.find("--from", arguments.from)?,
@@ -52,7 +56,7 @@ impl Moments {
         let has_words = !arguments.no_words && !arguments.exam;
         let mut span = Window::new(first.0, last.0);
         let mut complaint = None;
-        let is_moving = arguments.output.kind == Kind::Gif && at.is_none();
+        let is_moving = arguments.output.kind == PictureFormat::Gif && at.is_none();
         let shots = if arguments.steps {
             let steps = steps(still, span);
             if steps.len() > STEPS_MAX {
@@ -85,23 +89,23 @@ impl Moments {
         };
         let has_span = arguments.steps || is_moving || arguments.has_span();
         let span = has_span.then_some(span);
-        Ok(Plan {
+        Ok(PicturePlan {
             shots,
             span,
             complaint,
         })
     }
 
-    fn find(&self, option: &str, moment: Option<Moment>) -> Result<Option<SimTime>, String> {
+    fn find(&self, option: &str, moment: Option<MomentChoice>) -> Result<Option<SimTime>, String> {
         match moment {
             None => Ok(None),
-            Some(Moment::End) => Ok(Some(self.end)),
-            Some(Moment::Broken) if self.broken.is_some() => Ok(self.broken),
-            Some(Moment::Broken) => Err(format!(
+            Some(MomentChoice::End) => Ok(Some(self.end)),
+            Some(MomentChoice::Broken) if self.broken.is_some() => Ok(self.broken),
+            Some(MomentChoice::Broken) => Err(format!(
                 "{option}: \"broken\" is not allowed: this run breaks no promise that it is about. Give milliseconds, or end"
             )),
-            Some(Moment::At(at)) if at <= self.end => Ok(Some(at)),
-            Some(Moment::At(at)) => Err(format!(
+            Some(MomentChoice::At(at)) if at <= self.end => Ok(Some(at)),
+            Some(MomentChoice::At(at)) => Err(format!(
                 "{option}: {} is not allowed: the run ends at {}",
                 ms(at.0),
                 ms(self.end.0)

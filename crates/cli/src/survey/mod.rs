@@ -17,14 +17,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use replication::scenario::Scenario;
 use replication::survey::{Asked, Survey, Surveyor};
 
-use crate::arguments::{MergeArguments, Seeds, Shape, SurveyArguments};
+use crate::arguments::{MergeArguments, SeedChoice, SurveyArguments, SurveyFormat};
 use crate::runner::Runner;
 use crate::{
     INTERRUPTED, Outcome, bytes_of, changed, load, name, no_effect, output, shown, warn, warn_of,
 };
 use document::Document;
 use precision::{Precision, Reached, next_look};
-use progress::Progress;
+use progress::SurveyProgress;
 
 /// The survey of a file.
 #[derive(Debug)]
@@ -70,7 +70,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
         return Err(refused);
     }
     let seeds = arguments.shard.of(&arguments.seeds);
-    let each = Seeds::Each(seeds.clone());
+    let each = SeedChoice::Each(seeds.clone());
     for (file, scenario) in &scenarios {
         warn(file, scenario, &each);
         crate::warn_of(file, replication::promise::single_runs_only(scenario));
@@ -85,7 +85,10 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     };
     let all = seeds.end.saturating_sub(seeds.start) * scenarios.len() as u64;
     let (asked, precision) = (&arguments.asked(), arguments.precision);
-    let progress = &mut precision.map_or_else(|| Progress::new(all), |_| Progress::open_ended());
+    let progress = &mut precision.map_or_else(
+        || SurveyProgress::new(all),
+        |_| SurveyProgress::open_ended(),
+    );
     let (mut surveys, mut complaints) = (Vec::new(), Vec::new());
     for (file, scenario) in scenarios {
         let seeds = seeds.clone();
@@ -140,9 +143,9 @@ fn read(file: &OsString) -> Result<Document, String> {
     document.map_err(|error| format!("{}: {error}", shown(file)))
 }
 
-fn print(surveys: Vec<OfFile>, shape: Shape) -> String {
+fn print(surveys: Vec<OfFile>, shape: SurveyFormat) -> String {
     match shape {
-        Shape::Text => {
+        SurveyFormat::Text => {
             let marked = |it: OfFile| OfFile {
                 file: output::line(&it.file),
                 survey: output::marked_survey(it.survey),
@@ -150,8 +153,8 @@ fn print(surveys: Vec<OfFile>, shape: Shape) -> String {
             };
             report::text(&Vec::from_iter(surveys.into_iter().map(marked)))
         }
-        Shape::Json => document::text(&surveys),
-        Shape::Csv => csv::csv(&surveys),
+        SurveyFormat::Json => document::text(&surveys),
+        SurveyFormat::Csv => csv::csv(&surveys),
     }
 }
 
@@ -174,7 +177,7 @@ fn run(
     scenario: &Arc<Scenario>,
     asked: &Asked,
     seeds: Range<u64>,
-    progress: &mut Progress,
+    progress: &mut SurveyProgress,
 ) -> Survey {
     let progress = |runs| progress.add(runs);
     let parts = runner.run(seeds, progress, |batches| {
@@ -197,7 +200,7 @@ fn run_until(
     scenario: &Arc<Scenario>,
     asked: &Asked,
     mut seeds: Range<u64>,
-    progress: &mut Progress,
+    progress: &mut SurveyProgress,
 ) -> Survey {
     let mut survey = Survey::new(scenario, asked.clone());
     let first = seeds.start;
@@ -228,7 +231,7 @@ mod tests {
                 &story(),
                 &Asked::all(),
                 10..310,
-                &mut Progress::new(300),
+                &mut SurveyProgress::new(300),
             )
         };
         let alone = on(1);
@@ -242,7 +245,7 @@ mod tests {
     fn the_number_of_threads_does_not_change_where_it_stops() {
         let (asked, precision) = (Asked::staleness(), Precision(0.05));
         let on = |threads| {
-            let progress = &mut Progress::open_ended();
+            let progress = &mut SurveyProgress::open_ended();
             run_until(
                 precision,
                 &on(threads),
@@ -266,7 +269,7 @@ mod tests {
             &story(),
             &Asked::all(),
             0..300,
-            &mut Progress::new(300),
+            &mut SurveyProgress::new(300),
         );
         assert!(survey.seeds.is_empty());
     }

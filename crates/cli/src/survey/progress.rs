@@ -6,19 +6,19 @@ use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 
 /// The progress of a survey.
 #[derive(Debug)]
-pub struct Progress(ProgressBar);
+pub struct SurveyProgress(ProgressBar);
 
-impl Progress {
+impl SurveyProgress {
     /// Starts to count, up to `of` runs.
     pub fn new(of: u64) -> Self {
         let template = "{human_pos} of {human_len} runs {wide_bar} about {eta} left";
-        Progress(styled(ProgressBar::new(of), template))
+        SurveyProgress(styled(ProgressBar::new(of), template))
     }
 
     /// Starts to count runs whose number is not known.
     pub fn open_ended() -> Self {
         let template = "{human_pos} runs in {elapsed}  {wide_msg}";
-        Progress(styled(ProgressBar::no_length(), template))
+        SurveyProgress(styled(ProgressBar::no_length(), template))
     }
 
     /// Says what these runs still wait for.

@@ -6,8 +6,7 @@ use replication::primitives::ids::{Change, ClientId, Function, NodeId, Place, Re
 use replication::primitives::time::SimTime;
 use replication::run::{LinkView, Role, Run};
 use replication::scenario::{
-    ClientOperation, Conflicts, Coordinator, Does, Names, ProtocolKind, Scenario, Settings,
-    Versions,
+    ClientOperation, Conflicts, Coordinator, Does, ProtocolKind, Scenario, Settings, Versions,
 };
 use replication::trace::Seq;
 use scene::{SceneIndex, Underway, underway};
@@ -147,7 +146,7 @@ fn one_leads(scenario: &Scenario) -> bool {
 /// What can be done to all links of a place at once.
 pub fn of_links(run: &dyn Run, place: Place) -> Option<CommandGroup> {
     let scenario = run.scenario();
-    let name = name_of(&scenario.names, place);
+    let name = scenario.names.place(place);
     let mine: Vec<LinkView> = run
         .links()
         .into_iter()
@@ -191,10 +190,7 @@ pub fn of_links(run: &dyn Run, place: Place) -> Option<CommandGroup> {
 /// What can be done to the link between two places.
 pub fn of_link(run: &dyn Run, (one, other): (Place, Place)) -> CommandGroup {
     let scenario = run.scenario();
-    let (a, b) = (
-        name_of(&scenario.names, one),
-        name_of(&scenario.names, other),
-    );
+    let (a, b) = (scenario.names.place(one), scenario.names.place(other));
     let links = run.links();
     let view =
         |from: Place, to: Place| links.iter().find(|link| link.from == from && link.to == to);
@@ -285,8 +281,8 @@ fn to_message(scenario: &Scenario, all: &[Underway], message: &Underway) -> Comm
     };
     let mut which = json!({
         "message": message.kind.name(),
-        "from": name_of(&scenario.names, message.from),
-        "to": name_of(&scenario.names, message.to),
+        "from": scenario.names.place(message.from),
+        "to": scenario.names.place(message.to),
     });
     let number = all.iter().filter(is_alike).count();
     if number > 1 {
@@ -397,20 +393,12 @@ pub fn back_to(as_of: SimTime) -> Json {
     json!({ "restore": "all", "as_of_ms": as_of.0 / 1000 })
 }
 
-/// The name of a place, on the page and in scripts.
-pub fn name_of(names: &Names, place: Place) -> &str {
-    match place {
-        Place::Node(node) => names.node(node),
-        Place::Client(client) => names.client(client),
-    }
-}
-
 fn is_region(scenario: &Scenario, place: Place) -> bool {
     let names = &scenario.names;
     names
         .regions
         .iter()
-        .any(|region| region == name_of(names, place))
+        .any(|region| region == names.place(place))
 }
 
 /// Whether anything depends on the time that a replica's clock shows. Timeouts don't: they measure durations, and

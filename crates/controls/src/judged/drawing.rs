@@ -26,12 +26,12 @@ pub struct Drawing {
     /// What the direction from left to right means.
     pub axis: String,
     /// A lane for each session.
-    pub lanes: Vec<Lane>,
+    pub lanes: Vec<SessionLane>,
 }
 
 /// The operations of a session.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Lane {
+pub struct SessionLane {
     /// Its name.
     pub name: String,
     /// Its operations. Where two would touch, the second one is in another row.
@@ -186,11 +186,11 @@ fn arranged(
 ) -> Drawing {
     let needs = bars.iter().map(|(_, bar)| bar.needs());
     let width = needs.fold(WIDTH_MIN, f64::max);
-    let lanes = picture.lanes.iter().map(|name| Lane {
+    let lanes = picture.lanes.iter().map(|name| SessionLane {
         name: text::phrase::cut(name, NAME_CHARS),
         rows: Vec::new(),
     });
-    let mut lanes: Vec<Lane> = lanes.collect();
+    let mut lanes: Vec<SessionLane> = lanes.collect();
     for (lane, bar) in bars {
         let (from, to) = bar.reach(width);
         let is_clear = |other: &JudgedOperation| {

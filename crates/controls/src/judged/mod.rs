@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use text::file_kind::no_text;
 
 use drawing::drawing;
-pub use drawing::{Drawing, JudgedOperation, Lane};
+pub use drawing::{Drawing, JudgedOperation, SessionLane};
 pub use examples::{EXAMPLES, Example, example};
 
 /// The largest file that the page takes, in bytes. The command line takes more.

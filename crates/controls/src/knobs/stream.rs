@@ -31,14 +31,14 @@ pub fn knobs(board: &Board) -> Knob {
 fn upgraded(board: &Board, node: NodeId) -> Knob {
     let names = &board.scenario.names;
     let before = board.settings.upgraded;
-    let after = before ^ (1 << node.0);
+    let after = before ^ node.bit();
     let replicas = board.structure().replicas();
-    let list = replicas.filter(|other| after & (1 << other.0) != 0);
+    let list = replicas.filter(|other| after & other.bit() != 0);
     let list: Vec<Json> = list.map(|other| names.node(other).into()).collect();
     Knob::Switch(Switch {
         id: format!("upgraded-{}", node.0),
         name: format!("{} has the new storage version", names.node(node)),
-        is_on: before & (1 << node.0) != 0,
+        is_on: before & node.bit() != 0,
         note: "",
         is_told: board.is_told(&fields::UPGRADED),
         change: KnobChange::of(&fields::UPGRADED, list),

@@ -49,7 +49,7 @@ impl RangeChange {
 }
 
 /// The run that is shown.
-pub struct Shown<'a> {
+pub struct ShownRun<'a> {
     /// The run, at its cursor.
     pub run: &'a dyn Run,
     /// The index of its trace.
@@ -83,7 +83,7 @@ impl Stretch {
 
     /// Its start and end. A stretch that follows the cursor stays where it was `before` as long as the cursor is in it.
     /// It also shows some of what happened before the cursor.
-    pub fn window(self, shown: &Shown<'_>, before: Option<Window>) -> Window {
+    pub fn window(self, shown: &ShownRun<'_>, before: Option<Window>) -> Window {
         let (now_us, run_us) = (shown.run.now().0, run_us(shown.run));
         let window = match (self.from_us, self.length_us) {
             (Some(from_us), Some(length_us)) => {
@@ -103,7 +103,7 @@ impl Stretch {
     }
 
     /// Where moments are in the diagram.
-    pub fn axis(self, shown: &Shown<'_>, window: Window) -> Axis {
+    pub fn axis(self, shown: &ShownRun<'_>, window: Window) -> Axis {
         let run = shown.run;
         let known_us = run.records().last().map_or(0, |record| record.at.0);
         // While time runs, nothing is folded that is not fully known yet. Otherwise lines would jump.
@@ -116,7 +116,7 @@ impl Stretch {
 
     /// The stretch after a step. `seen` says where moments are now.
     #[must_use]
-    pub fn after(self, step: RangeChange, shown: &Shown<'_>, seen: &Axis) -> Self {
+    pub fn after(self, step: RangeChange, shown: &ShownRun<'_>, seen: &Axis) -> Self {
         let length_us = seen.window().length_us();
         let all_us = run_us(shown.run);
         match step {
@@ -153,7 +153,7 @@ impl Stretch {
     }
 
     /// A stretch of this length that has a moment at a share of the width.
-    fn held(self, shown: &Shown<'_>, hold: (u64, f64), length_us: u64) -> Self {
+    fn held(self, shown: &ShownRun<'_>, hold: (u64, f64), length_us: u64) -> Self {
         let axis = |window| self.axis(shown, window);
         let window = Window::keeping(hold, length_us, run_us(shown.run), axis);
         Stretch {
@@ -182,8 +182,8 @@ mod tests {
         cached
     }
 
-    fn shown(cached: &CachedRun) -> Shown<'_> {
-        Shown {
+    fn shown(cached: &CachedRun) -> ShownRun<'_> {
+        ShownRun {
             run: cached.run.as_ref(),
             index: &cached.index,
             playing: false,

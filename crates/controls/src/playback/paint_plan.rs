@@ -13,7 +13,7 @@ const LOOKS_MAX: usize = 1000;
 
 /// Everything that the worker knows, and what to send it next.
 #[derive(Default)]
-pub struct Plan {
+pub struct PaintPlan {
     /// An example message for each known look, and the radius of the chips there.
     looks: Vec<(Flight, f64)>,
     /// The classes whose styles the worker knows.
@@ -35,7 +35,7 @@ pub struct Look {
     number: usize,
 }
 
-impl Plan {
+impl PaintPlan {
     /// Whether the worker still has a look.
     pub fn knows(&self, look: Look) -> bool {
         look.era == self.era
@@ -192,7 +192,7 @@ mod tests {
         panic!("nobody sends three messages at once");
     }
 
-    fn look(plan: &mut Plan, flight: &Flight) -> Look {
+    fn look(plan: &mut PaintPlan, flight: &Flight) -> Look {
         plan.look(flight, RADIUS, || Some(json!(["style"])))
             .unwrap()
     }
@@ -200,7 +200,7 @@ mod tests {
     #[test]
     fn the_worker_hears_of_a_look_once_until_it_is_forgotten() {
         let flights = flights();
-        let mut plan = Plan::default();
+        let mut plan = PaintPlan::default();
         let pace = Pace::at_rest(SimTime(5));
         let first = look(&mut plan, &flights[0]);
         let (news, _) = plan.take(5, pace);
@@ -219,7 +219,7 @@ mod tests {
     #[test]
     fn a_turn_tells_how_each_message_goes_on_and_nothing_of_the_turn_before() {
         let flights = flights();
-        let mut plan = Plan::default();
+        let mut plan = PaintPlan::default();
         let pace = Pace {
             since_ms: 7.0,
             us_per_ms: 100.0,

@@ -39,10 +39,7 @@ pub fn has_room(round: &Scenario, now: SimTime) -> bool {
 
 /// The entries of a script that bring about the faults at the cursor.
 fn lasting(round: &Scenario, run: &dyn Run) -> Vec<Json> {
-    let name = |place| match place {
-        Place::Node(node) => round.names.node(node),
-        Place::Client(client) => round.names.client(client),
-    };
+    let name = |place| round.names.place(place);
     let mut script = Vec::new();
     let has_one_log = round.structure.kind == ProtocolKind::SingleLeader;
     let mut leaders = run.nodes();

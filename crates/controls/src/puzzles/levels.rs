@@ -21,7 +21,7 @@ const VERSION: &str = "1";
 
 /// How well a level was solved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Mark {
+pub enum Grade {
     /// In any way.
     Solved,
     /// With the best score, and without help.
@@ -35,18 +35,18 @@ fn words(kept: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The mark of a level in what the browser keeps.
-pub fn mark_of(kept: &str, level: &str) -> Option<Mark> {
+pub fn mark_of(kept: &str, level: &str) -> Option<Grade> {
     words(kept).find_map(|word| match word.strip_prefix(level)? {
-        "" => Some(Mark::Solved),
-        "*" => Some(Mark::Star),
+        "" => Some(Grade::Solved),
+        "*" => Some(Grade::Star),
         _ => None,
     })
 }
 
 /// What the browser keeps after a level was solved. A better mark stays.
-pub fn with_mark(kept: &str, level: &str, mark: Mark) -> String {
+pub fn with_mark(kept: &str, level: &str, mark: Grade) -> String {
     let star = match mark_of(kept, level).max(Some(mark)) {
-        Some(Mark::Star) => "*",
+        Some(Grade::Star) => "*",
         _ => "",
     };
     let others = words(kept).filter(|word| word.trim_end_matches('*') != level);

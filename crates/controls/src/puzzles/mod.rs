@@ -6,11 +6,11 @@ mod tests;
 
 use replication::explore::game::{Game, Move, Outlook};
 use replication::scenario::Scenario;
-use scene::board::{Board, board, finding};
+use scene::board::{PuzzleBoard, board, finding};
 use serde_json::json;
 
-use crate::links::address::{Address, Position, StorySource};
-use levels::Mark;
+use crate::links::address::{Address, LinkedMoment, StorySource};
+use levels::Grade;
 
 /// What the visitor has asked the search, and not yet moved on from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ pub enum Pointed {
 
 /// A game on the page.
 #[derive(Debug)]
-pub struct Session {
+pub struct PuzzleSession {
     game: Game,
     task: String,
     story: String,
@@ -42,18 +42,18 @@ pub struct Session {
     is_helped: bool,
     has_moved: bool,
     /// The board after each move, as far as it was drawn.
-    boards: Vec<Board>,
+    boards: Vec<PuzzleBoard>,
     /// The address of the game that is won, once it is known.
     solution: Option<String>,
 }
 
-impl Session {
+impl PuzzleSession {
     /// A game at its start.
     ///
     /// # Errors
     /// If the search can't answer the puzzle.
     pub fn new(level: &Scenario) -> Result<Self, String> {
-        Ok(Session {
+        Ok(PuzzleSession {
             game: Game::new(level).map_err(|why| format!("/puzzle: {why}."))?,
             task: level.title.clone(),
             story: level.story.clone(),
@@ -122,7 +122,7 @@ impl Session {
         }
     }
 
-    /// Whether [`Session::think`] has work.
+    /// Whether [`PuzzleSession::think`] has work.
     pub fn is_thinking(&self) -> bool {
         let lacks_address = self.game.position().is_won && self.solution.is_none();
         lacks_address || [self.game.best(), self.game.outlook()].contains(&Outlook::Open)
@@ -147,7 +147,7 @@ impl Session {
     }
 
     /// What the visitor has earned, if the puzzle is solved.
-    pub fn mark(&self) -> Option<Mark> {
+    pub fn mark(&self) -> Option<Grade> {
         let played = self.game.played().len() as u32;
         let is_best = match self.game.best() {
             best if self.game.position().is_won => best == Outlook::Wins { moves: played },
@@ -155,8 +155,8 @@ impl Session {
             _ => return None,
         };
         Some(match is_best && !self.is_helped {
-            true => Mark::Star,
-            false => Mark::Solved,
+            true => Grade::Star,
+            false => Grade::Solved,
         })
     }
 
@@ -204,7 +204,7 @@ impl Session {
     }
 
     /// The position, drawn at a size.
-    pub fn board(&mut self, size: (f64, f64)) -> &Board {
+    pub fn board(&mut self, size: (f64, f64)) -> &PuzzleBoard {
         self.boards
             .retain(|it| (it.stage.width, it.stage.height) == size);
         let played = self.game.played().len();
@@ -246,7 +246,7 @@ impl Session {
         let told = run.with("/story", json!(self.game.puzzle().why));
         let address = Address {
             story: StorySource::Text(told.unwrap_or(run).document.to_string()),
-            at: Some(Position::Broken),
+            at: Some(LinkedMoment::Broken),
             ..Address::default()
         };
         address.to_string()

@@ -2,29 +2,29 @@ use replication::explore::game::Move;
 use replication::scenario::Scenario;
 use scene::board::Piece;
 
-use super::levels::{LEVELS, Mark, mark_of, with_mark};
-use super::{Pointed, Session};
+use super::levels::{Grade, LEVELS, mark_of, with_mark};
+use super::{Pointed, PuzzleSession};
 use crate::links::address::{self, Address, StorySource};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../puzzles");
 /// The stage of a desktop, a phone and a figure.
 const SIZES: [(f64, f64); 3] = [(1440.0, 640.0), (390.0, 540.0), (700.0, 400.0)];
 
-fn session(name: &str) -> Session {
+fn session(name: &str) -> PuzzleSession {
     let file = std::fs::read(format!("{FOLDER}/{name}.json")).unwrap();
-    let mut session = Session::new(&Scenario::from_bytes(&file).unwrap()).unwrap();
+    let mut session = PuzzleSession::new(&Scenario::from_bytes(&file).unwrap()).unwrap();
     think(&mut session);
     session
 }
 
-fn think(session: &mut Session) {
+fn think(session: &mut PuzzleSession) {
     while session.is_thinking() {
         session.think(1_000);
     }
 }
 
 /// Makes the move whose piece has these words.
-fn tap(session: &mut Session, words: &str) {
+fn tap(session: &mut PuzzleSession, words: &str) {
     let mut pieces = session.board(SIZES[0]).pieces.iter();
     let does = pieces.find(|it| it.aria.contains(words)).expect(words).does;
     session.play(does);
@@ -76,7 +76,8 @@ fn in_random_games_each_move_has_a_piece_that_no_other_covers() {
 fn on_a_phone_no_button_pushes_a_message_off_its_wire() {
     let file = std::fs::read(format!("{FOLDER}/puzzle-overlap.json")).unwrap();
     let level = Scenario::from_bytes(&file).unwrap();
-    let mut session = Session::new(&level.with("/puzzle/crashes", 1.into()).unwrap()).unwrap();
+    let mut session =
+        PuzzleSession::new(&level.with("/puzzle/crashes", 1.into()).unwrap()).unwrap();
     session.board(SIZES[1]);
     session.play(session.game().position().moves[0]);
     let board = session.board(SIZES[1]);
@@ -95,7 +96,7 @@ fn the_shortest_solution_gets_a_star_and_opens_as_a_run() {
     let mut session = session("puzzle-own-write");
     tap(&mut session, "Alice: Write $40");
     tap(&mut session, "Read from Follower");
-    assert_eq!(session.mark(), Some(Mark::Star));
+    assert_eq!(session.mark(), Some(Grade::Star));
     let address = Address::read(session.solution().unwrap()).unwrap();
     let StorySource::Text(text) = &address.story else {
         panic!("{address:?}");
@@ -110,7 +111,7 @@ fn a_longer_solution_and_one_with_help_get_no_star() {
     for words in [&["Write"][..], &detour, &["Vote, from F2"]].concat() {
         tap(&mut long, words);
     }
-    assert_eq!(long.mark(), Some(Mark::Solved));
+    assert_eq!(long.mark(), Some(Grade::Solved));
     assert!(long.caption().0.ends_with("The best is 5."));
 
     let mut helped = session("puzzle-own-write");
@@ -118,7 +119,7 @@ fn a_longer_solution_and_one_with_help_get_no_star() {
     helped.claim();
     assert_eq!(helped.mark(), None);
     tap(&mut helped, "Read from Follower");
-    assert_eq!(helped.mark(), Some(Mark::Solved));
+    assert_eq!(helped.mark(), Some(Grade::Solved));
 }
 
 #[test]
@@ -137,16 +138,16 @@ fn a_hint_points_at_a_move_at_undo_or_at_the_claim() {
     session.hint();
     assert_eq!(session.pointed(), Some(Pointed::Claim));
     session.claim();
-    assert_eq!(session.mark(), Some(Mark::Solved));
+    assert_eq!(session.mark(), Some(Grade::Solved));
 }
 
 #[test]
 fn marks_of_version_1_are_read_and_only_get_better() {
     let kept = "1 puzzle-own-write* puzzle-overlap";
-    assert_eq!(mark_of(kept, "puzzle-own-write"), Some(Mark::Star));
-    assert_eq!(mark_of(kept, "puzzle-overlap"), Some(Mark::Solved));
+    assert_eq!(mark_of(kept, "puzzle-own-write"), Some(Grade::Star));
+    assert_eq!(mark_of(kept, "puzzle-overlap"), Some(Grade::Solved));
     assert_eq!(mark_of(kept, "puzzle-o"), None);
-    let again = with_mark(kept, "puzzle-own-write", Mark::Solved);
+    let again = with_mark(kept, "puzzle-own-write", Grade::Solved);
     assert_eq!(again, "1 puzzle-overlap puzzle-own-write*");
-    assert_eq!(with_mark("rubbish", "a", Mark::Star), "1 a*");
+    assert_eq!(with_mark("rubbish", "a", Grade::Star), "1 a*");
 }

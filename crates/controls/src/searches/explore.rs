@@ -22,7 +22,7 @@ pub(super) const SLICE: u32 = 1_000;
 
 /// A promise under some settings, and what is known about it.
 #[derive(Clone, Debug)]
-pub struct Question {
+pub struct Exploration {
     /// Which of the settings it is about, counted from 0.
     pub place: usize,
     /// The name of the settings.
@@ -48,7 +48,7 @@ enum State {
 /// Several searches, one after the other.
 #[derive(Clone, Debug, Default)]
 pub struct Searches {
-    cases: Vec<Question>,
+    cases: Vec<Exploration>,
 }
 
 impl Searches {
@@ -60,7 +60,7 @@ impl Searches {
                     Ok(small) => (small.document.to_string(), String::new(), State::Waits),
                     Err(why) => (String::new(), why, State::Over),
                 };
-                Question {
+                Exploration {
                     place,
                     settings: name.to_owned(),
                     promise,
@@ -78,7 +78,7 @@ impl Searches {
     }
 
     /// All cases.
-    pub fn cases(&self) -> &[Question] {
+    pub fn cases(&self) -> &[Exploration] {
         &self.cases
     }
 
@@ -332,7 +332,7 @@ mod tests {
     fn a_long_search_comes_in_pieces() {
         let scenario = shipped::one("leader-crash-quorum");
         let mut searches = Searches::of(std::iter::once(("it", &*scenario)));
-        let is_it = |case: &Question| case.promise == PromiseId::NoAckedWriteLost;
+        let is_it = |case: &Exploration| case.promise == PromiseId::NoAckedWriteLost;
         searches.cases.retain(is_it);
         assert!(search(&mut searches, 0.0) > 2);
         let says = &searches.cases()[0].says;

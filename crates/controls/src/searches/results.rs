@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replication::explore::{Bounds, FinalValue, Outcomes, Possible, ReadResult};
+use replication::explore::{Bounds, FinalValue, OutcomeSearch, Possible, ReadResult};
 use replication::primitives::time::SimTime;
 use replication::promise::SearchRequest::{Read, Write};
 use replication::scenario::{Does, Scenario};
@@ -28,23 +28,23 @@ pub struct Listed {
     /// Whether two simple clients stand in for those of the scenario.
     pub has_stand_ins: bool,
     /// What the reads can return.
-    pub reads: Table,
+    pub reads: ResultTable,
     /// What the copies can hold in the end.
-    pub finals: Table,
+    pub finals: ResultTable,
 }
 
 /// Results, each in a row.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct Table {
+pub struct ResultTable {
     /// For each column: who reads, or nothing, and the key.
     pub columns: Vec<(String, String)>,
     /// The results.
-    pub rows: Vec<Row>,
+    pub rows: Vec<ResultRow>,
 }
 
 /// A result.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Row {
+pub struct ResultRow {
     /// For each column: one chip, or one for each value on which copies differ.
     pub cells: Vec<Vec<Chip>>,
     document: String,
@@ -60,7 +60,7 @@ pub struct Chip {
     pub colour: u8,
 }
 
-impl Row {
+impl ResultRow {
     /// The run that has this result, and the moment from which it does.
     pub fn run(&self) -> Option<(Arc<Scenario>, SimTime)> {
         let scenario = Scenario::from_bytes(self.document.as_bytes()).ok()?;
@@ -74,7 +74,7 @@ pub struct Lister(Option<Listing>);
 
 #[derive(Debug)]
 struct Listing {
-    outcomes: Outcomes,
+    outcomes: OutcomeSearch,
     scenario: Scenario,
     has_stand_ins: bool,
 }
@@ -122,7 +122,7 @@ impl Listing {
                 bytes: BYTES,
                 ..Bounds::default()
             };
-            let outcomes = Outcomes::new(&scenario, bounds).map_err(|why| why.to_string())?;
+            let outcomes = OutcomeSearch::new(&scenario, bounds).map_err(|why| why.to_string())?;
             Ok(Listing {
                 outcomes,
                 scenario,
@@ -177,7 +177,7 @@ fn table<'a, T>(
     results: &[Possible<T>],
     values: &mut Vec<String>,
     cell: impl Fn(&T) -> ((&'a str, &'a str), Vec<String>),
-) -> Table {
+) -> ResultTable {
     let mut chip = |text: String| {
         let place = values.iter().position(|known| *known == text);
         let place = place.unwrap_or_else(|| {
@@ -187,7 +187,7 @@ fn table<'a, T>(
         let colour = (place as u32 % Hue::COUNT) as u8;
         Chip { text, colour }
     };
-    let rows = results.iter().map(|it| Row {
+    let rows = results.iter().map(|it| ResultRow {
         cells: (it.result.iter())
             .map(|part| cell(part).1.into_iter().map(&mut chip).collect())
             .collect(),
@@ -203,7 +203,7 @@ fn table<'a, T>(
     let columns = columns
         .map(|(who, key)| (who.to_owned(), key.to_owned()))
         .collect();
-    Table { columns, rows }
+    ResultTable { columns, rows }
 }
 
 #[cfg(test)]

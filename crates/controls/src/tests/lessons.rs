@@ -13,7 +13,7 @@ use scene::Hue;
 
 use crate::editing::anchor::Anchor;
 use crate::knobs::{self, Board, Knob, KnobChange};
-use crate::links::address::{self, Address, Position};
+use crate::links::address::{self, Address, LinkedMoment};
 use crate::playground;
 use Claim::{Breaks, Copies, Gets, Keeps};
 
@@ -235,8 +235,8 @@ fn anchor(figure: &Figure) -> Anchor {
     let mut run = whole(&figure.scenario);
     run.seek(match figure.address.at {
         None => SimTime::ZERO,
-        Some(Position::Time(at)) => at,
-        Some(Position::Broken) => {
+        Some(LinkedMoment::Time(at)) => at,
+        Some(LinkedMoment::Broken) => {
             let own = scene::own_violation(run.as_ref()).expect("a promise is broken");
             run.records()[run.all_violations()[own].at.index()].at
         }

@@ -98,7 +98,7 @@ mod tests {
         run.seek(SimTime(u64::MAX));
         let mut index = SceneIndex::new();
         index.update(run.as_ref());
-        let said = scene::text_twin(run.as_ref(), &index);
+        let said = scene::text_alternative(run.as_ref(), &index);
         let said = format!("{said:?}")
             .replace("\\u{2068}", "[")
             .replace("\\u{2069}", "]");

@@ -6,7 +6,6 @@ use replication::trace::{Kind, Seq};
 use serde_json::json;
 
 use super::{is_text_form, json::with_delivery};
-use crate::editing::commands::name_of;
 
 /// How far before or after another event a step puts an arrival, in microseconds.
 const PAST_US: u64 = 1000;
@@ -15,7 +14,7 @@ const STEPS_MAX: usize = 40;
 
 /// Where an arrival goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Move {
+pub enum ArrivalMove {
     /// To this time.
     To(SimTime),
     /// Before the event that comes before it.
@@ -30,11 +29,11 @@ pub enum Move {
 ///
 /// # Errors
 /// If the text can't say that.
-pub fn moved(text: &str, run: &dyn Run, sent: Seq, to: Move) -> Result<String, String> {
+pub fn moved(text: &str, run: &dyn Run, sent: Seq, to: ArrivalMove) -> Result<String, String> {
     let times = match to {
-        Move::Drop => return with_arrival(text, run, sent, None),
-        Move::To(at) => return with_arrival(text, run, sent, Some(at)),
-        Move::Earlier | Move::Later => steps(run, sent, to == Move::Later),
+        ArrivalMove::Drop => return with_arrival(text, run, sent, None),
+        ArrivalMove::To(at) => return with_arrival(text, run, sent, Some(at)),
+        ArrivalMove::Earlier | ArrivalMove::Later => steps(run, sent, to == ArrivalMove::Later),
     };
     let mut outcome = Ok(text.to_owned());
     for at in times.into_iter().take(STEPS_MAX) {
@@ -93,7 +92,7 @@ fn with_arrival(
     let (from, to, message) = own.ok_or("This is not a message.")?;
     let number = records.iter().filter(|it| way(&it.kind) == own).count();
     let names = &run.scenario().names;
-    let [sender, receiver] = [from, to].map(|place| json!(as_typed(name_of(names, place))));
+    let [sender, receiver] = [from, to].map(|place| json!(as_typed(names.place(place))));
     let when = match arrives {
         None => "\"lost\": true".to_owned(),
         Some(SimTime(us)) if us % 1000 == 0 => format!("\"at_ms\": {}", us / 1000),

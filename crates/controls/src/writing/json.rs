@@ -12,7 +12,7 @@ use replication::primitives::time::SimTime;
 use replication::scenario::{Scenario, ScenarioError};
 use replication::warning::Warning;
 
-use super::{Moment, Problem};
+use super::{NamedMoment, Problem};
 
 fn parse(text: &str) -> Option<Value<'_>> {
     let parsed = parse_to_ast(text, &CollectOptions::default(), &ParseOptions::default());
@@ -97,14 +97,14 @@ fn span_of(root: &Value, pointer: &str) -> Range<usize> {
 }
 
 /// The steps of clients, and the entries that have a time.
-pub fn moments(text: &str, scenario: &Scenario) -> Vec<(Range<usize>, Moment)> {
+pub fn moments(text: &str, scenario: &Scenario) -> Vec<(Range<usize>, NamedMoment)> {
     let Some(root) = parse(text) else {
         return Vec::new();
     };
     let mut moments = Vec::new();
     for (client, plan) in (0..).map(ClientId).zip(list(&root, "clients")) {
         for (number, step) in (0..).zip(list(plan, "does")) {
-            let over = Moment::After(OpId { client, number });
+            let over = NamedMoment::After(OpId { client, number });
             moments.push((step.start()..step.end(), over));
         }
     }
@@ -113,7 +113,7 @@ pub fn moments(text: &str, scenario: &Scenario) -> Vec<(Range<usize>, Moment)> {
             let read = &scenario.document[field][place];
             let from_ms = read["at_ms"].as_u64().map(|ms| ms * 1000);
             if let Some(us) = read["at_us"].as_u64().or(from_ms) {
-                moments.push((entry.start()..entry.end(), Moment::At(SimTime(us))));
+                moments.push((entry.start()..entry.end(), NamedMoment::At(SimTime(us))));
             }
         }
     }

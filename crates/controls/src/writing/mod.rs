@@ -67,9 +67,9 @@ pub struct Written {
     /// What it describes.
     pub scenario: Arc<Scenario>,
     /// The parts of the text that happen at some moment, in bytes.
-    moments: Vec<(Range<usize>, Moment)>,
+    moments: Vec<(Range<usize>, NamedMoment)>,
     /// The moment for all other parts.
-    otherwise: Moment,
+    otherwise: NamedMoment,
 }
 
 impl Written {
@@ -84,7 +84,7 @@ impl Written {
             return Ok(Written {
                 moments: json::moments(text, &scenario),
                 scenario: Arc::new(scenario),
-                otherwise: Moment::Outcome,
+                otherwise: NamedMoment::Outcome,
             });
         }
         let figure = text_form::read(text).map_err(|error| Problem {
@@ -97,18 +97,18 @@ impl Written {
             // A line in which nothing happens shows how things stand after the lines above it.
             let own = figure.moments.iter().find(|(line, _)| *line == place + 1);
             at = own.map_or(at, |(_, at)| *at);
-            moments.push((start..start + line.len(), Moment::At(at)));
+            moments.push((start..start + line.len(), NamedMoment::At(at)));
             start += line.len() + 1;
         }
         Ok(Written {
             scenario: Arc::new(figure.scenario),
             moments,
-            otherwise: Moment::At(at),
+            otherwise: NamedMoment::At(at),
         })
     }
 
     /// The moment of the line with the cursor. Without a cursor, it is the one that shows how the story ends.
-    pub fn moment(&self, text: &str, cursor: Option<usize>) -> Moment {
+    pub fn moment(&self, text: &str, cursor: Option<usize>) -> NamedMoment {
         let touching = |from: usize, to: usize| {
             let mut all = self.moments.iter();
             let found = all.find(|(span, _)| span.start <= to && from <= span.end);
@@ -134,7 +134,7 @@ impl Written {
 
 /// A moment of a run, as a text names it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Moment {
+pub enum NamedMoment {
     /// This time.
     At(SimTime),
     /// When this step of a client is over.
@@ -143,13 +143,13 @@ pub enum Moment {
     Outcome,
 }
 
-impl Moment {
+impl NamedMoment {
     /// Its time, as soon as the run is known that far. What never happens is at the end.
     pub fn find(self, watched: &Watched) -> Option<SimTime> {
         let found = match self {
-            Moment::At(at) => watched.is_known_at(at).then_some(at),
-            Moment::After(step) => watched.with(|run, _| end_of(run, step)),
-            Moment::Outcome => {
+            NamedMoment::At(at) => watched.is_known_at(at).then_some(at),
+            NamedMoment::After(step) => watched.with(|run, _| end_of(run, step)),
+            NamedMoment::Outcome => {
                 watched.with(|run, _| (!run.all_violations().is_empty()).then(|| moment_of(run, 0)))
             }
         };

@@ -1,7 +1,7 @@
 use replication::run;
 use replication::trace::{MessageKind, Seq};
 
-use super::arrivals::{Move, moved};
+use super::arrivals::{ArrivalMove, moved};
 use super::*;
 use crate::links::address::{self, StorySource};
 use crate::store::PageState;
@@ -43,7 +43,7 @@ fn stores(text: &str) -> Vec<(Seq, Option<SimTime>)> {
     })
 }
 
-fn after(text: &str, store: usize, to: Move) -> String {
+fn after(text: &str, store: usize, to: ArrivalMove) -> String {
     let sent = stores(text)[store].0;
     watched(text).with(|run, _| moved(text, run, sent, to).unwrap())
 }
@@ -82,21 +82,24 @@ fn a_line_has_its_moment() {
     assert_eq!(at("    { \"at_ms"), SimTime(700_000));
     assert!(at("\"x\": 1") < SimTime(200_000));
     assert!((SimTime(200_000)..SimTime(700_000)).contains(&at("\"x\": 2")));
-    assert_eq!(written.moment(JSON, JSON.find("Mine")), Moment::Outcome);
+    assert_eq!(
+        written.moment(JSON, JSON.find("Mine")),
+        NamedMoment::Outcome
+    );
 }
 
 #[test]
 fn a_moved_arrival_is_one_entry_and_all_else_stays() {
     // The second write to this copy.
-    let once = after(JSON, 4, Move::To(SimTime(500_000)));
+    let once = after(JSON, 4, ArrivalMove::To(SimTime(500_000)));
     assert_eq!(stores(&once)[4].1, Some(SimTime(500_000)));
-    let twice = after(&once, 4, Move::Drop);
+    let twice = after(&once, 4, ArrivalMove::Drop);
     assert_eq!(stores(&twice)[4].1, None);
     let added = twice.replace(&JSON[..JSON.find(" // the last").unwrap()], "");
     assert_eq!(added.lines().count(), 5, "{added}");
     assert!(added.starts_with(", // the last field\n  \"deliveries\": [\n    { "));
     assert!(added.ends_with("\"number\": 2, \"lost\": true }\n  ]\n}"));
-    let other = after(&twice, 0, Move::Drop);
+    let other = after(&twice, 0, ArrivalMove::Drop);
     assert_eq!(read(&other).unwrap().deliveries.len(), 2);
 }
 
@@ -106,17 +109,17 @@ fn an_entry_fits_into_any_layout() {
     let with_comma = JSON.replace("] //", "], //");
     let with_empty = JSON.replace("version", "deliveries: [], version");
     for text in [one_line, with_comma, with_empty] {
-        assert_eq!(stores(&after(&text, 1, Move::Drop))[1].1, None);
+        assert_eq!(stores(&after(&text, 1, ArrivalMove::Drop))[1].1, None);
     }
 }
 
 #[test]
 fn a_step_goes_past_the_next_event_and_brings_a_lost_message_back() {
     let arrival = |text: &str| stores(text)[0].1.unwrap();
-    assert!(arrival(&after(JSON, 0, Move::Later)) > arrival(JSON));
-    assert!(arrival(&after(JSON, 0, Move::Earlier)) < arrival(JSON));
-    let lost = after(JSON, 0, Move::Drop);
-    assert!(stores(&after(&lost, 0, Move::Later))[0].1.is_some());
+    assert!(arrival(&after(JSON, 0, ArrivalMove::Later)) > arrival(JSON));
+    assert!(arrival(&after(JSON, 0, ArrivalMove::Earlier)) < arrival(JSON));
+    let lost = after(JSON, 0, ArrivalMove::Drop);
+    assert!(stores(&after(&lost, 0, ArrivalMove::Later))[0].1.is_some());
 }
 
 #[test]
@@ -138,7 +141,7 @@ fn steps_take_a_late_write_of_the_text_form_before_the_read() {
     let to_pune = 2;
     let mut text = EXAMPLE.to_owned();
     for _ in 0..4 {
-        text = after(&text, to_pune, Move::Earlier);
+        text = after(&text, to_pune, ArrivalMove::Earlier);
     }
     assert!(text.contains("gets 1"), "{text}");
 }

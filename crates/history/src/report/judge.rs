@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::fewer::fewer_lines;
-use super::said::{self, Said};
+use super::said::{self, ProofText};
 use super::searches::{Results, Searches};
 use super::{Budget, Consistency, Entry, Report, Verdict};
 use crate::check::linearizable::PROOF_MAX;
@@ -178,9 +178,9 @@ impl<'a> Judge<'a> {
     }
 
     /// A verdict, and what there is to say about its proof; `None` if nothing tests the promise.
-    fn verdict(&self, promise: Consistency) -> Option<(Verdict, Option<Said>)> {
+    fn verdict(&self, promise: Consistency) -> Option<(Verdict, Option<ProofText>)> {
         let (history, searches) = (self.history(), self.searches());
-        let with_length = |verdict: Verdict, said: Option<Said>| {
+        let with_length = |verdict: Verdict, said: Option<ProofText>| {
             let said = said.or_else(|| said::long(verdict.lines()?));
             (verdict, said)
         };
@@ -374,7 +374,7 @@ impl<'a> Judge<'a> {
         &self,
         verdict: &Verdict,
         (shorter, is_least): &Shortened,
-    ) -> (Verdict, Option<Said>) {
+    ) -> (Verdict, Option<ProofText>) {
         let history = self.history();
         let verdict = shorter
             .as_ref()
@@ -383,7 +383,7 @@ impl<'a> Judge<'a> {
             .as_ref()
             .and_then(|shorter| said::found(history, shorter));
         let all = [found, said::many(history, &verdict, *is_least)];
-        (verdict, all.into_iter().flatten().reduce(Said::and))
+        (verdict, all.into_iter().flatten().reduce(ProofText::and))
     }
 }
 

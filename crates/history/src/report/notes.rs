@@ -1,6 +1,6 @@
 //! Why a promise is unknown, and what may explain a verdict.
 
-use super::said::{self, Said};
+use super::said::{self, ProofText};
 use super::{Consistency, Judge, Verdict};
 use crate::check::linearizable::PROOF_MAX;
 use crate::check::touching::overlapping;
@@ -62,7 +62,7 @@ impl Judge<'_> {
         &self,
         promise: Consistency,
         verdict: &Verdict,
-        said: Option<Said>,
+        said: Option<ProofText>,
     ) -> Option<String> {
         let history = self.history();
         let Verdict::No(lines) = verdict else {

@@ -14,24 +14,24 @@ const VALUES_MAX: usize = 4;
 
 /// What a report says about a proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Said {
+pub(super) struct ProofText {
     /// The sentences.
     pub(super) sentences: String,
     /// The `initial` that the lines need to prove it alone, as JSON. `None` if that of the whole file is right.
     pub(super) initial: Option<String>,
 }
 
-impl Said {
+impl ProofText {
     /// Adds the sentences of another one.
-    pub(super) fn and(mut self, other: Said) -> Self {
+    pub(super) fn and(mut self, other: ProofText) -> Self {
         self.sentences += &[" ", &other.sentences].concat();
         self
     }
 }
 
 /// For a proof in real time: what was true before its lines, what they leave out, and how many they are.
-pub(super) fn linearizable(history: &History, proof: &Proof) -> Option<Said> {
-    let alone = |sentences: String| Said {
+pub(super) fn linearizable(history: &History, proof: &Proof) -> Option<ProofText> {
+    let alone = |sentences: String| ProofText {
         sentences,
         initial: None,
     };
@@ -45,7 +45,7 @@ pub(super) fn linearizable(history: &History, proof: &Proof) -> Option<Said> {
     });
     let found = left_out(history, &proof.found).map(alone);
     let said = [before, whatever, found, long(&proof.lines)];
-    said.into_iter().flatten().reduce(Said::and)
+    said.into_iter().flatten().reduce(ProofText::and)
 }
 
 /// For an operation that returned a value which nobody wrote: what may be the reason. Often somebody wrote a value that
@@ -78,7 +78,7 @@ pub(super) fn unwritten(history: &History, operation: &Operation) -> String {
 }
 
 /// For a proof that begins at a later moment: which operation fits nowhere, and what the earlier ones had left.
-fn before(history: &History, before: &Before) -> Said {
+fn before(history: &History, before: &Before) -> ProofText {
     let key = name(history, before.key);
     let line = before.misfit.line;
     let (seen, found) = match before.misfit.action {
@@ -106,7 +106,7 @@ fn before(history: &History, before: &Before) -> Said {
     );
     let is_other = before.value != history.initial[before.key.0 as usize];
     let initial = is_other.then(|| first_line(history, &[(before.key, before.value)]));
-    Said { sentences, initial }
+    ProofText { sentences, initial }
 }
 
 /// The initial values of keys, as JSON.
@@ -136,9 +136,9 @@ fn left_out(history: &History, found: &[Operation]) -> Option<String> {
 }
 
 /// For a shorter proof: what operations found if it leaves out who wrote that, and that others may have been seen.
-pub(super) fn found(history: &History, shorter: &Shorter) -> Option<Said> {
+pub(super) fn found(history: &History, shorter: &Shorter) -> Option<ProofText> {
     if let Some(sentences) = left_out(history, &shorter.found) {
-        return Some(Said {
+        return Some(ProofText {
             sentences,
             initial: Some(first_line(history, &shorter.initial)),
         });
@@ -165,7 +165,7 @@ pub(super) fn found(history: &History, shorter: &Shorter) -> Option<Said> {
         let is_seen = |value| seen.binary_search(&(one.key, value)).is_ok() || of_failed(value);
         one.wrote().is_some_and(is_seen)
     })?;
-    Some(Said {
+    Some(ProofText {
         sentences: format!(
             "Other lines, such as {}, may have been seen instead. These are the latest that can have been seen, and no other choice explains the whole history.",
             other.line
@@ -175,7 +175,7 @@ pub(super) fn found(history: &History, shorter: &Shorter) -> Option<Said> {
 }
 
 /// For a value that was swapped away too often: how often.
-pub(super) fn surplus(history: &History, sequential: &Verdict) -> Option<Said> {
+pub(super) fn surplus(history: &History, sequential: &Verdict) -> Option<ProofText> {
     let Verdict::No(lines) = sequential else {
         return None;
     };
@@ -193,7 +193,7 @@ pub(super) fn surplus(history: &History, sequential: &Verdict) -> Option<Said> {
         0 => "it was never there".to_owned(),
         there => format!("it can have been there only {}", times(there)),
     };
-    Some(Said {
+    Some(ProofText {
         sentences: format!(
             "In the whole history, a cas replaced {held} in {key} {}, but {there}. No order can explain that.",
             times(surplus.taken)
@@ -203,7 +203,7 @@ pub(super) fn surplus(history: &History, sequential: &Verdict) -> Option<Said> {
 }
 
 /// For a long proof of a promise without real time: why it needs all its lines, if it does.
-pub(super) fn many(history: &History, verdict: &Verdict, is_least: bool) -> Option<Said> {
+pub(super) fn many(history: &History, verdict: &Verdict, is_least: bool) -> Option<ProofText> {
     let Verdict::No(lines) = verdict else {
         return None;
     };
@@ -227,15 +227,15 @@ pub(super) fn many(history: &History, verdict: &Verdict, is_least: bool) -> Opti
             "The proof needs all {count} lines: without one of them, some order explains the others."
         ),
     };
-    Some(Said {
+    Some(ProofText {
         sentences,
         initial: None,
     })
 }
 
 /// For a long proof of a promise on single keys: how many lines it has.
-pub(super) fn long(lines: &[u32]) -> Option<Said> {
-    (lines.len() > PROOF_MAX).then(|| Said {
+pub(super) fn long(lines: &[u32]) -> Option<ProofText> {
+    (lines.len() > PROOF_MAX).then(|| ProofText {
         sentences: format!("The proof has {} lines.", lines.len()),
         initial: None,
     })

@@ -1,29 +1,29 @@
 //! A row of copies, and the people who ask them.
 
-use super::{Colour, Line, Picture, Pill, Point, WIDTH};
+use super::{Centre, ColourName, Illustration, Line, Pill, WIDTH};
 
 /// How far a copy reaches above and below its middle.
 pub const REACH: i32 = 24;
 
 /// Where the copies stand.
 #[derive(Clone, Copy)]
-pub struct Row {
+pub struct CopyRow {
     pub count: usize,
     pub y: i32,
 }
 
-impl Row {
+impl CopyRow {
     fn pitch(self) -> i32 {
         ((WIDTH - 16) / self.count as i32).min(84)
     }
 
-    pub fn at(self, place: usize) -> Point {
+    pub fn at(self, place: usize) -> Centre {
         let from_middle = 2 * place as i32 + 1 - self.count as i32;
         (WIDTH / 2 + from_middle * self.pitch() / 2, self.y)
     }
 
     /// The room that a copy takes.
-    pub fn size(self) -> Point {
+    pub fn size(self) -> Centre {
         (2 * self.radius() + 10, 2 * REACH + 12)
     }
 
@@ -34,9 +34,9 @@ impl Row {
     /// A copy with its value. One that is down is pale, and crossed out.
     pub fn copy(
         self,
-        picture: &mut Picture,
+        picture: &mut Illustration,
         place: usize,
-        hue: Colour,
+        hue: ColourName,
         value: &str,
         is_down: bool,
     ) {
@@ -70,11 +70,11 @@ impl Row {
     /// Somebody above or below the row, with a line to each of these copies. Lines end this far from a copy's middle.
     pub fn asks(
         self,
-        picture: &mut Picture,
+        picture: &mut Illustration,
         y: i32,
         copies: &[usize],
         gap: i32,
-        (colour, line): (Colour, Line),
+        (colour, line): (ColourName, Line),
     ) {
         let side = (y - self.y).signum();
         for place in copies {
@@ -85,7 +85,7 @@ impl Row {
 }
 
 /// What somebody does or gets, in the middle of the picture.
-pub fn person(picture: &mut Picture, y: i32, hue: Colour, pill: Pill, words: &str) {
+pub fn person(picture: &mut Illustration, y: i32, hue: ColourName, pill: Pill, words: &str) {
     let width = 32 + 9 * words.chars().count() as i32;
     picture.pill((WIDTH / 2, y), (width, 34), hue, pill, words);
 }

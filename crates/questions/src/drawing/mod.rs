@@ -16,18 +16,18 @@ const TOKENS: &str = include_str!("../../../../web/styles/tokens.css");
 const FONT: &str = "system-ui, Segoe UI, Roboto, Helvetica, Arial, sans-serif";
 
 /// The name of a colour in [`TOKENS`].
-pub type Colour = &'static str;
+pub type ColourName = &'static str;
 /// The colours of three writes that follow each other.
-pub const HUES: [Colour; 3] = ["write-1", "write-2", "write-3"];
+pub const HUES: [ColourName; 3] = ["write-1", "write-2", "write-3"];
 /// The colour of a value that nobody wrote.
-pub const INITIAL: Colour = "empty";
+pub const INITIAL: ColourName = "empty";
 
 /// The middle of something, from the left and from the top.
-pub type Point = (i32, i32);
+pub type Centre = (i32, i32);
 
 /// A picture, and the same in words.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Picture {
+pub struct Illustration {
     words: String,
     shapes: String,
 }
@@ -51,7 +51,7 @@ pub(crate) enum Pill {
     Dashed,
 }
 
-impl Picture {
+impl Illustration {
     /// All that it shows, for people who can't see it.
     pub fn words(&self) -> &str {
         &self.words
@@ -82,28 +82,28 @@ impl Picture {
         svg
     }
 
-    pub(crate) fn new(words: String) -> Picture {
+    pub(crate) fn new(words: String) -> Illustration {
         let shapes = String::new();
-        Picture { words, shapes }
+        Illustration { words, shapes }
     }
 
     /// Text around a point.
-    pub(crate) fn text(&mut self, at: Point, size: i32, colour: Colour, words: &str) {
+    pub(crate) fn text(&mut self, at: Centre, size: i32, colour: ColourName, words: &str) {
         self.lettered(at, size, colour, "", words);
     }
 
     /// Bold text around a point.
-    pub(crate) fn bold(&mut self, at: Point, size: i32, colour: Colour, words: &str) {
+    pub(crate) fn bold(&mut self, at: Centre, size: i32, colour: ColourName, words: &str) {
         self.lettered(at, size, colour, " font-weight=\"600\"", words);
     }
 
     /// Bold text that begins at a point.
-    pub(crate) fn heading(&mut self, at: Point, words: &str) {
+    pub(crate) fn heading(&mut self, at: Centre, words: &str) {
         let look = " font-weight=\"600\" text-anchor=\"start\"";
         self.lettered(at, 14, "ink", look, words);
     }
 
-    fn lettered(&mut self, (x, y): Point, size: i32, colour: Colour, look: &str, words: &str) {
+    fn lettered(&mut self, (x, y): Centre, size: i32, colour: ColourName, look: &str, words: &str) {
         let (y, words) = (y + size * 7 / 20, escaped(words));
         self.shapes += &format!(
             "<text x=\"{x}\" y=\"{y}\" font-size=\"{size}\" fill=\"var(--{colour})\"{look}>{words}</text>"
@@ -111,24 +111,24 @@ impl Picture {
     }
 
     /// A path without a filling.
-    pub(crate) fn stroke(&mut self, d: &str, colour: Colour, line: Line) {
+    pub(crate) fn stroke(&mut self, d: &str, colour: ColourName, line: Line) {
         let stroke = line.attributes(colour);
         self.shapes += &format!("<path d=\"{d}\" fill=\"none\" {stroke}/>");
     }
 
     /// A filled path.
-    pub(crate) fn shape(&mut self, d: &str, fill: Colour, edge: Colour) {
+    pub(crate) fn shape(&mut self, d: &str, fill: ColourName, edge: ColourName) {
         let stroke = Line::Thin.attributes(edge);
         self.shapes += &format!("<path d=\"{d}\" fill=\"var(--{fill})\" {stroke}/>");
     }
 
-    pub(crate) fn line(&mut self, from: Point, to: Point, colour: Colour, line: Line) {
+    pub(crate) fn line(&mut self, from: Centre, to: Centre, colour: ColourName, line: Line) {
         let d = format!("M{} {}L{} {}", from.0, from.1, to.0, to.1);
         self.stroke(&d, colour, line);
     }
 
     /// A level or upright line with a head.
-    pub(crate) fn arrow(&mut self, from: Point, (x, y): Point, colour: Colour, line: Line) {
+    pub(crate) fn arrow(&mut self, from: Centre, (x, y): Centre, colour: ColourName, line: Line) {
         self.line(from, (x, y), colour, line);
         let (dx, dy) = (5 * (x - from.0).signum(), 5 * (y - from.1).signum());
         let (one, other) = ((x - dx - dy, y - dy - dx), (x - dx + dy, y - dy + dx));
@@ -136,14 +136,21 @@ impl Picture {
         self.stroke(&head, colour, Line::Solid);
     }
 
-    pub(crate) fn cross(&mut self, (x, y): Point, reach: i32) {
+    pub(crate) fn cross(&mut self, (x, y): Centre, reach: i32) {
         let (left, top, side) = (x - reach, y - reach, 2 * reach);
         let d = format!("M{left} {top}l{side} {side}m0 -{side}l-{side} {side}");
         self.stroke(&d, "bad", Line::Solid);
     }
 
     /// A rectangle with round corners around a point.
-    pub(crate) fn frame(&mut self, at: Point, size: Point, fill: Colour, edge: Colour, line: Line) {
+    pub(crate) fn frame(
+        &mut self,
+        at: Centre,
+        size: Centre,
+        fill: ColourName,
+        edge: ColourName,
+        line: Line,
+    ) {
         let ((width, height), stroke) = (size, line.attributes(edge));
         let (x, y) = (at.0 - width / 2, at.1 - height / 2);
         self.shapes += &format!(
@@ -152,11 +159,18 @@ impl Picture {
     }
 
     /// Marks what is to blame. It goes below that.
-    pub(crate) fn halo(&mut self, at: Point, size: Point) {
+    pub(crate) fn halo(&mut self, at: Centre, size: Centre) {
         self.frame(at, size, "bad-soft", "bad", Line::Solid);
     }
 
-    pub(crate) fn pill(&mut self, at: Point, size: Point, hue: Colour, pill: Pill, words: &str) {
+    pub(crate) fn pill(
+        &mut self,
+        at: Centre,
+        size: Centre,
+        hue: ColourName,
+        pill: Pill,
+        words: &str,
+    ) {
         let (fill, ink, line) = match pill {
             Pill::Filled => (hue, "write-ink", Line::Solid),
             Pill::Hollow => ("panel", "ink", Line::Solid),
@@ -167,7 +181,7 @@ impl Picture {
     }
 
     /// Draws something that does not matter now.
-    pub(crate) fn faded(&mut self, is_faded: bool, draw: impl FnOnce(&mut Picture)) {
+    pub(crate) fn faded(&mut self, is_faded: bool, draw: impl FnOnce(&mut Illustration)) {
         self.shapes += if is_faded { "<g opacity=\".35\">" } else { "" };
         draw(self);
         self.shapes += if is_faded { "</g>" } else { "" };
@@ -175,7 +189,7 @@ impl Picture {
 }
 
 impl Line {
-    fn attributes(self, colour: Colour) -> String {
+    fn attributes(self, colour: ColourName) -> String {
         let look = match self {
             Line::Thin => "",
             Line::Solid => " stroke-width=\"2\"",
@@ -185,7 +199,7 @@ impl Line {
     }
 }
 
-impl Serialize for Picture {
+impl Serialize for Illustration {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map([("words", &self.words), ("svg", &self.svg())])
     }

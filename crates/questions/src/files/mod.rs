@@ -5,12 +5,12 @@ mod sheet;
 
 use serde_json::json;
 
-use crate::{Plan, VERSION, Variant};
+use crate::{ClassPlan, VERSION, Variant};
 pub use moodle::moodle;
 pub use sheet::{Key, sheet};
 
 /// All that there is to know, as one JSON object.
-pub fn json(plan: &Plan, variants: &[Variant]) -> String {
+pub fn json(plan: &ClassPlan, variants: &[Variant]) -> String {
     let all =
         json!({ "version": VERSION, "title": plan.title, "seed": plan.seed, "variants": variants });
     text::escape::json(&all.to_string()).into_owned() + "\n"
@@ -18,8 +18,5 @@ pub fn json(plan: &Plan, variants: &[Variant]) -> String {
 
 /// Any text as it stands in XML or HTML, between tags or in double quotation marks.
 pub(crate) fn escaped(text: &str) -> String {
-    let text = text::escape::line(text)
-        .replace('&', "&amp;")
-        .replace('"', "&quot;");
-    text.replace('<', "&lt;").replace('>', "&gt;")
+    text::escape::markup(&text::escape::line(text))
 }

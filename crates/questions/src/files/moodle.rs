@@ -5,10 +5,10 @@ use base64::engine::general_purpose::STANDARD;
 
 use super::escaped;
 use crate::drawing::{HEIGHT, WIDTH};
-use crate::{Picture, Plan, Question, VERSION, Variant};
+use crate::{ClassPlan, Illustration, Question, VERSION, Variant};
 
 /// The questions of all variants, for a question bank. It has no names of students.
-pub fn moodle(plan: &Plan, variants: &[Variant]) -> String {
+pub fn moodle(plan: &ClassPlan, variants: &[Variant]) -> String {
     let mut xml = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<quiz>\n");
     // A slash divides categories, unless it is doubled. So one at an end needs a blank between it and the divider.
     let title = escaped(plan.title.trim()).replace('/', "//");
@@ -56,7 +56,7 @@ fn multichoice(question: &Question) -> String {
 }
 
 /// A text in HTML with a picture below it, and the picture's file. Each text has its own folder of files.
-fn illustrated(html: &str, picture: &Picture, name: &str) -> String {
+fn illustrated(html: &str, picture: &Illustration, name: &str) -> String {
     let image = format!(
         "<p><img src=\"@@PLUGINFILE@@/{name}\" alt=\"{}\" width=\"{WIDTH}\" height=\"{HEIGHT}\" class=\"img-fluid\"/></p>",
         escaped(picture.words())

@@ -1,7 +1,7 @@
 //! One HTML file to print. Each student begins a page, and so does the key.
 
 use super::escaped;
-use crate::{Address, Plan, Question, VERSION, Variant};
+use crate::{ClassPlan, Question, QuestionAddress, VERSION, Variant};
 
 const STYLE: &str = include_str!("sheet.css");
 
@@ -15,7 +15,7 @@ pub enum Key {
 }
 
 /// The sheets of all students. Only the key names seeds, because a seed leads to its answer.
-pub fn sheet(plan: &Plan, variants: &[Variant], key: Key) -> String {
+pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: Key) -> String {
     let title = escaped(&plan.title);
     let mut html = format!(
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n\
@@ -75,7 +75,7 @@ fn answers(variant: &Variant) -> String {
             "<tr>{}<td>{number}</td><td>{}</td><td>#{}</td></tr>",
             if number == 1 { &name } else { "" },
             lettered(question, question.key),
-            escaped(&Address { kind, seed }.to_string())
+            escaped(&QuestionAddress { kind, seed }.to_string())
         )
     });
     format!("<tbody>{}</tbody>\n", String::from_iter(rows))

@@ -2,10 +2,10 @@
 
 use history::{Budget, Consistency, Judge, Report, Verdict};
 
-use super::lanes::{self, DURATION_MIN, END, Marks, Operation};
+use super::lanes::{self, DURATION_MIN, END, LaneOperation, Marks};
 use super::{CHOICES, Facts, KEYS, Setting};
 use crate::dice::Dice;
-use crate::{Choice, Evidence, Kind, Proof, Question};
+use crate::{AnswerChoice, Evidence, Question, QuestionKind, Witness};
 
 /// From the strongest, each with the choice that names it, and what it means if it is broken.
 const MODELS: [(Consistency, &str, &str); 3] = [
@@ -36,7 +36,7 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
     let operations =
         dice.until(|dice| draw(dice, people, count, keys).filter(|all| fits(all, key)));
     let words = MODELS.iter().map(|(_, words, _)| *words).chain([NONE]);
-    let choices = words.enumerate().map(|(choice, words)| Choice {
+    let choices = words.enumerate().map(|(choice, words)| AnswerChoice {
         words: words.to_owned(),
         evidence: match choice >= key && key < MODELS.len() {
             true => kept(&operations, key),
@@ -45,7 +45,7 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
     });
     let start = ["x starts", "x and y start"][keys - 1];
     Question {
-        kind: Kind::Consistency,
+        kind: QuestionKind::Consistency,
         seed,
         ask: "How consistent is this history?",
         given: format!("{start} at 0. A bar lasts from a request to its answer."),
@@ -57,7 +57,7 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
 }
 
 /// A history in the order in which its operations begin, if it is worth a question.
-fn draw(dice: &mut Dice, people: usize, count: usize, keys: usize) -> Option<Vec<Operation>> {
+fn draw(dice: &mut Dice, people: usize, count: usize, keys: usize) -> Option<Vec<LaneOperation>> {
     let mut lengths = vec![1; people];
     for _ in people..count {
         lengths[dice.below(people)] += 1;
@@ -69,7 +69,7 @@ fn draw(dice: &mut Dice, people: usize, count: usize, keys: usize) -> Option<Vec
     for (person, length) in lengths.into_iter().enumerate() {
         for (begins, ends) in times(dice, length) {
             let (writes, key, value) = (false, dice.one_of(&KEYS[..keys]), 0);
-            all.push(Operation {
+            all.push(LaneOperation {
                 person,
                 writes,
                 key,
@@ -95,7 +95,7 @@ fn draw(dice: &mut Dice, people: usize, count: usize, keys: usize) -> Option<Vec
         read.value = dice.one_of(&Vec::from_iter(begun.map(|it| it.value).chain([0])));
     }
     let has = |key: char, writes: bool| all.iter().any(|it| (it.key, it.writes) == (key, writes));
-    let any_two = |are: fn(&Operation, &Operation) -> bool| {
+    let any_two = |are: fn(&LaneOperation, &LaneOperation) -> bool| {
         all.iter()
             .any(|one| all.iter().any(|other| are(one, other)))
     };
@@ -129,7 +129,7 @@ fn times(dice: &mut Dice, count: usize) -> Vec<(usize, usize)> {
 }
 
 /// The report on one model. The operations begin in the second line.
-fn report(operations: &[Operation], model: Consistency) -> Report {
+fn report(operations: &[LaneOperation], model: Consistency) -> Report {
     let mut text = String::from("{\"initial\":{\"x\":0,\"y\":0}}\n");
     for it in operations {
         let op = if it.writes { "write" } else { "read" };
@@ -142,7 +142,7 @@ fn report(operations: &[Operation], model: Consistency) -> Report {
     Judge::new(&history, Budget::default()).report_on(&[model])
 }
 
-fn breaks(operations: &[Operation], model: Consistency) -> bool {
+fn breaks(operations: &[LaneOperation], model: Consistency) -> bool {
     matches!(
         report(operations, model).on(model).verdict(),
         Verdict::No(_)
@@ -150,7 +150,7 @@ fn breaks(operations: &[Operation], model: Consistency) -> bool {
 }
 
 /// Whether `key` is the place of the strongest model that a history keeps.
-fn fits(operations: &[Operation], key: usize) -> bool {
+fn fits(operations: &[LaneOperation], key: usize) -> bool {
     let stronger = MODELS[..key].last();
     stronger.is_none_or(|(model, ..)| breaks(operations, *model))
         && match MODELS.get(key) {
@@ -162,7 +162,7 @@ fn fits(operations: &[Operation], key: usize) -> bool {
 
 /// Operations that break a model, and of which none can be left out. Unlike the proof in a report, they always have the write
 /// of each value that they read, so that a student can follow it.
-fn witness(all: &[Operation], model: Consistency) -> Vec<usize> {
+fn witness(all: &[LaneOperation], model: Consistency) -> Vec<usize> {
     let mut witness = Vec::from_iter(0..all.len());
     // A write can go only after its readers.
     let mut spare = witness.clone();
@@ -177,17 +177,17 @@ fn witness(all: &[Operation], model: Consistency) -> Vec<usize> {
     witness
 }
 
-fn broken(operations: &[Operation], model: usize) -> Evidence {
+fn broken(operations: &[LaneOperation], model: usize) -> Evidence {
     let (model, _, words) = MODELS[model];
     let witness = witness(operations, model);
     Evidence {
         words: words.to_owned(),
         picture: lanes::over_time(operations, Marks::Witness(&witness)),
-        proof: Some(Proof::Witness(witness)),
+        proof: Some(Witness::Witness(witness)),
     }
 }
 
-fn kept(operations: &[Operation], model: usize) -> Evidence {
+fn kept(operations: &[LaneOperation], model: usize) -> Evidence {
     let model = MODELS[model].0;
     let order = || {
         let report = report(operations, model);
@@ -220,12 +220,12 @@ fn kept(operations: &[Operation], model: usize) -> Evidence {
     Evidence {
         words: words.to_owned(),
         picture,
-        proof: Some(Proof::Orders(orders)),
+        proof: Some(Witness::Orders(orders)),
     }
 }
 
 /// For each person who reads in a causal history: an order of all writes and their own reads that has causes first.
-fn views(all: &[Operation]) -> Vec<(usize, Vec<usize>)> {
+fn views(all: &[LaneOperation]) -> Vec<(usize, Vec<usize>)> {
     // For each operation, the set of those that happened before it, as bits.
     let mut causes = vec![0_u32; all.len()];
     for _ in all {
@@ -250,7 +250,7 @@ fn views(all: &[Operation]) -> Vec<(usize, Vec<usize>)> {
 
 /// An order that begins with `done`, and goes on with all that are `left`.
 fn completed(
-    all: &[Operation],
+    all: &[LaneOperation],
     causes: &[u32],
     done: &[usize],
     left: &[usize],

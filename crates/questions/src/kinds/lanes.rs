@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::PEOPLE;
-use crate::drawing::{Colour, HEIGHT, HUES, INITIAL, Line, Picture, Pill, Point, WIDTH};
+use crate::drawing::{Centre, ColourName, HEIGHT, HUES, INITIAL, Illustration, Line, Pill, WIDTH};
 
 /// The last moment of a history.
 pub const END: usize = 24;
@@ -15,7 +15,7 @@ const BAR_HEIGHT: i32 = 28;
 
 /// All written values differ, and each key starts at 0.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub struct Operation {
+pub struct LaneOperation {
     pub person: usize,
     pub writes: bool,
     pub key: char,
@@ -36,7 +36,7 @@ pub enum Marks<'a> {
     Moments(&'a [usize]),
 }
 
-impl Operation {
+impl LaneOperation {
     fn words(self) -> String {
         match self.writes {
             true => format!("{} = {}", self.key, self.value),
@@ -49,8 +49,8 @@ impl Operation {
         format!("{} {verb}{}", PEOPLE[self.person], self.words())
     }
 
-    fn draw(self, picture: &mut Picture, at: Point, size: Point) {
-        let hue: Colour = self
+    fn draw(self, picture: &mut Illustration, at: Centre, size: Centre) {
+        let hue: ColourName = self
             .value
             .checked_sub(1)
             .map_or(INITIAL, |write| HUES[write]);
@@ -67,12 +67,12 @@ fn x_of(time: usize) -> i32 {
     (WIDTH - END as i32 * PIXELS_PER_TIME) / 2 + time as i32 * PIXELS_PER_TIME
 }
 
-fn told(history: &[Operation], places: &[usize], between: &str) -> String {
+fn told(history: &[LaneOperation], places: &[usize], between: &str) -> String {
     Vec::from_iter(places.iter().map(|place| history[*place].told())).join(between)
 }
 
-pub fn over_time(history: &[Operation], marks: Marks<'_>) -> Picture {
-    let mut picture = Picture::new(match marks {
+pub fn over_time(history: &[LaneOperation], marks: Marks<'_>) -> Illustration {
+    let mut picture = Illustration::new(match marks {
         Marks::Nothing => {
             let each = history
                 .iter()
@@ -84,7 +84,7 @@ pub fn over_time(history: &[Operation], marks: Marks<'_>) -> Picture {
     });
     let people = history.iter().map(|it| it.person + 1).max().unwrap_or(1);
     let y_of = |person: usize| (2 * person as i32 + 1) * AXIS_Y / (2 * people as i32) + 4;
-    let middle = |it: &Operation| ((x_of(it.begins) + x_of(it.ends)) / 2, y_of(it.person));
+    let middle = |it: &LaneOperation| ((x_of(it.begins) + x_of(it.ends)) / 2, y_of(it.person));
     let grid = (0..=END)
         .step_by(2)
         .map(|time| format!("M{} 6V{AXIS_Y}", x_of(time)));
@@ -93,7 +93,7 @@ pub fn over_time(history: &[Operation], marks: Marks<'_>) -> Picture {
     });
     picture.arrow((x_of(0), AXIS_Y), (x_of(END), AXIS_Y), "wire", Line::Solid);
     picture.text((x_of(END) - 20, AXIS_Y + 13), 13, "ink-2", "time");
-    let numbered: Vec<Point> = match marks {
+    let numbered: Vec<Centre> = match marks {
         Marks::Nothing | Marks::Witness(_) => Vec::new(),
         Marks::Order(order) => order.iter().map(|place| middle(&history[*place])).collect(),
         Marks::Moments(order) => {
@@ -135,7 +135,7 @@ pub fn over_time(history: &[Operation], marks: Marks<'_>) -> Picture {
 }
 
 /// Where each operation of an order takes effect, in pixels: halfway between as early and as late as it can.
-fn moments(history: &[Operation], order: &[usize]) -> Vec<i32> {
+fn moments(history: &[LaneOperation], order: &[usize]) -> Vec<i32> {
     let mut last = 0;
     let mut moments = Vec::from_iter(order.iter().map(|place| {
         last = x_of(history[*place].begins).max(last) + 2;
@@ -150,7 +150,7 @@ fn moments(history: &[Operation], order: &[usize]) -> Vec<i32> {
 }
 
 /// For each of some people, the order in which they see things.
-pub fn views(history: &[Operation], views: &[(usize, Vec<usize>)]) -> Picture {
+pub fn views(history: &[LaneOperation], views: &[(usize, Vec<usize>)]) -> Illustration {
     const IN_A_ROW: i32 = 3;
     let each = views.iter().map(|(person, order)| {
         format!(
@@ -159,7 +159,7 @@ pub fn views(history: &[Operation], views: &[(usize, Vec<usize>)]) -> Picture {
             told(history, order, ", then ")
         )
     });
-    let mut picture = Picture::new(Vec::from_iter(each).join(" "));
+    let mut picture = Illustration::new(Vec::from_iter(each).join(" "));
     let pitch = HEIGHT / views.len() as i32;
     for (number, (person, order)) in (0..).zip(views) {
         let top = number * pitch + (pitch - 90) / 2;

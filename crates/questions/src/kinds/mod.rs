@@ -21,10 +21,14 @@ pub struct Facts(Setting);
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(untagged)]
 enum Setting {
-    Read(read::Store),
-    Consistency { operations: Vec<lanes::Operation> },
+    Read(read::StoreSetup),
+    Consistency {
+        operations: Vec<lanes::LaneOperation>,
+    },
     Quorum(quorum::Needs),
-    Promise { steps: Vec<promise::Step> },
+    Promise {
+        steps: Vec<promise::StoryStep>,
+    },
 }
 
 /// The names of these copies.

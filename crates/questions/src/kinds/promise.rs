@@ -6,8 +6,8 @@ use serde::Serialize;
 
 use super::{CHOICES, COPIES, Facts, KEYS, PEOPLE, Setting, run_head};
 use crate::dice::Dice;
-use crate::drawing::{HEIGHT, HUES, INITIAL, Line, Picture, Pill};
-use crate::{Choice, Evidence, Kind, Proof, Question};
+use crate::drawing::{HEIGHT, HUES, INITIAL, Illustration, Line, Pill};
+use crate::{AnswerChoice, Evidence, Question, QuestionKind, Witness};
 
 const COPY_COUNT: usize = 3;
 
@@ -54,7 +54,7 @@ const GUARANTEES: [Guarantee; CHOICES] = [
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub struct Step {
+pub struct StoryStep {
     action: Action,
     /// For an arrival: who has made the write.
     person: usize,
@@ -100,19 +100,22 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
     let broken = &GUARANTEES[key];
     let (why, marked) = (broken.why(&steps, failure), picture(&steps, Some(failure)));
     let run = run(&steps, broken, failure, &why);
-    let choices = GUARANTEES.iter().enumerate().map(|(choice, it)| Choice {
-        words: it.title.to_owned(),
-        evidence: Evidence {
-            words: match choice == key {
-                true => why.clone(),
-                false => format!("{} But {why}", it.kept),
+    let choices = GUARANTEES
+        .iter()
+        .enumerate()
+        .map(|(choice, it)| AnswerChoice {
+            words: it.title.to_owned(),
+            evidence: Evidence {
+                words: match choice == key {
+                    true => why.clone(),
+                    false => format!("{} But {why}", it.kept),
+                },
+                picture: marked.clone(),
+                proof: Some(Witness::Run(run.clone())),
             },
-            picture: marked.clone(),
-            proof: Some(Proof::Run(run.clone())),
-        },
-    });
+        });
     Question {
-        kind: Kind::Promise,
+        kind: QuestionKind::Promise,
         seed,
         ask: "Which promise broke in this run?",
         given: "Time runs down, and all keys start at 0. A stripe shows that a copy has a write."
@@ -124,14 +127,14 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
     }
 }
 
-fn draw(dice: &mut Dice, writes: usize, arrivals: usize) -> Option<Vec<Step>> {
+fn draw(dice: &mut Dice, writes: usize, arrivals: usize) -> Option<Vec<StoryStep>> {
     let rest = [
         vec![Action::Write; writes - 1],
         vec![Action::Read; 3],
         vec![Action::Arrival; arrivals],
     ]
     .concat();
-    let mut steps: Vec<Step> = Vec::new();
+    let mut steps: Vec<StoryStep> = Vec::new();
     for action in [vec![Action::Write], dice.some_of(&rest, rest.len())].concat() {
         let made = Vec::from_iter(
             steps
@@ -142,7 +145,7 @@ fn draw(dice: &mut Dice, writes: usize, arrivals: usize) -> Option<Vec<Step>> {
         let (person, copy) = (dice.below(2), dice.below(COPY_COUNT));
         steps.push(if action == Action::Write {
             let (key, value) = (KEYS[made.len()], made.len() + 1);
-            Step {
+            StoryStep {
                 action,
                 person,
                 copy,
@@ -153,18 +156,18 @@ fn draw(dice: &mut Dice, writes: usize, arrivals: usize) -> Option<Vec<Step>> {
             let write = dice.one_of(&made);
             match (action, has(&steps, copy, write.key)) {
                 (Action::Arrival, true) => return None,
-                (Action::Arrival, false) => Step {
+                (Action::Arrival, false) => StoryStep {
                     action,
                     copy,
                     ..write
                 },
-                (_, true) => Step {
+                (_, true) => StoryStep {
                     action,
                     person,
                     copy,
                     ..write
                 },
-                (_, false) => Step {
+                (_, false) => StoryStep {
                     action,
                     person,
                     copy,
@@ -178,13 +181,13 @@ fn draw(dice: &mut Dice, writes: usize, arrivals: usize) -> Option<Vec<Step>> {
 }
 
 /// Whether a copy has the write of a key after these steps.
-fn has(steps: &[Step], copy: usize, key: char) -> bool {
+fn has(steps: &[StoryStep], copy: usize, key: char) -> bool {
     let mut steps = steps.iter();
     steps.any(|it| it.action != Action::Read && (it.copy, it.key) == (copy, key))
 }
 
 impl Guarantee {
-    fn tests(&self, steps: &[Step]) -> Vec<Test> {
+    fn tests(&self, steps: &[StoryStep]) -> Vec<Test> {
         let action = |writes| if writes { Action::Write } else { Action::Read };
         let mut tests = Vec::new();
         for (later, second) in steps.iter().enumerate() {
@@ -215,7 +218,7 @@ impl Guarantee {
         tests
     }
 
-    fn why(&self, steps: &[Step], failure: Test) -> String {
+    fn why(&self, steps: &[StoryStep], failure: Test) -> String {
         let (first, second) = (steps[failure.earlier], steps[failure.later]);
         let verb = if self.follows_writes {
             "writes"
@@ -238,7 +241,7 @@ impl Guarantee {
     }
 }
 
-impl Step {
+impl StoryStep {
     fn pair(self) -> String {
         format!("{} = {}", self.key, self.value)
     }
@@ -253,7 +256,7 @@ impl Step {
     }
 }
 
-fn run(steps: &[Step], broken: &Guarantee, failure: Test, why: &str) -> String {
+fn run(steps: &[StoryStep], broken: &Guarantee, failure: Test, why: &str) -> String {
     let writes = steps.iter().filter(|it| it.action == Action::Write);
     let start = Vec::from_iter(writes.map(|it| format!("{} = 0", it.key))).join(", ");
     let mut run = run_head(broken.title, COPY_COUNT, 1, 1, &start);
@@ -275,18 +278,18 @@ fn run(steps: &[Step], broken: &Guarantee, failure: Test, why: &str) -> String {
 }
 
 /// A column for each copy, and a row for each step.
-fn picture(steps: &[Step], failure: Option<Test>) -> Picture {
+fn picture(steps: &[StoryStep], failure: Option<Test>) -> Illustration {
     const TOP: i32 = 26;
-    let mut picture = Picture::new(Vec::from_iter(steps.iter().map(|it| it.told())).join(" "));
+    let mut picture = Illustration::new(Vec::from_iter(steps.iter().map(|it| it.told())).join(" "));
     let x_of = |copy: usize| 106 + 100 * copy as i32;
     let y_of =
         |place: usize| TOP + (2 * place as i32 + 1) * (HEIGHT - TOP) / (2 * steps.len() as i32);
-    let hue = |step: &Step| {
+    let hue = |step: &StoryStep| {
         step.value
             .checked_sub(1)
             .map_or(INITIAL, |write| HUES[write])
     };
-    let stripe_x = |step: &Step| x_of(step.copy) + 8 * (step.value as i32 - 2);
+    let stripe_x = |step: &StoryStep| x_of(step.copy) + 8 * (step.value as i32 - 2);
     for place in failure
         .iter()
         .flat_map(|it| [it.earlier, it.later, it.effect])

@@ -4,9 +4,9 @@ use serde::Serialize;
 
 use super::{CHOICES, COPIES, Facts, Setting, copies, names, run_head};
 use crate::dice::Dice;
-use crate::drawing::copies::{REACH, Row, person};
-use crate::drawing::{HEIGHT, HUES, INITIAL, Line, Picture, Pill, WIDTH};
-use crate::{Choice, Evidence, Kind, Proof, Question};
+use crate::drawing::copies::{CopyRow, REACH, person};
+use crate::drawing::{HEIGHT, HUES, INITIAL, Illustration, Line, Pill, WIDTH};
+use crate::{AnswerChoice, Evidence, Question, QuestionKind, Witness};
 
 const NEW: &str = HUES[0];
 const WRITER_Y: i32 = 36;
@@ -61,7 +61,7 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
     let key = dice.below(CHOICES);
     let needs = dice.one_of(&fitting[key]).clone();
     let needs = Needs { n, needs };
-    let choices = offered.iter().map(|pair| Choice {
+    let choices = offered.iter().map(|pair| AnswerChoice {
         words: format!("W = {}, R = {}", pair.w, pair.r),
         evidence: match needs.needs.iter().find(|need| !pair.give(**need)) {
             Some(need) => pair.failure(*need),
@@ -69,7 +69,7 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
         },
     });
     Question {
-        kind: Kind::Quorum,
+        kind: QuestionKind::Quorum,
         seed,
         ask: "Which W and R suffice?",
         given: format!(
@@ -138,9 +138,9 @@ impl Needs {
         }
     }
 
-    fn picture(&self) -> Picture {
+    fn picture(&self) -> Illustration {
         let words = self.needs.iter().map(|need| need.words() + ".");
-        let mut picture = Picture::new(Vec::from_iter(words).join(" "));
+        let mut picture = Illustration::new(Vec::from_iter(words).join(" "));
         let pitch = HEIGHT / self.needs.len() as i32;
         for (place, need) in (0..).zip(&self.needs) {
             let (count, y) = (self.n, place * pitch + pitch / 2 + 13);
@@ -163,7 +163,7 @@ impl Needs {
                 | Need::ReadsWithout(down)
                 | Need::SurvivesLossOf(down) => {
                     for copy in 0..count {
-                        Row { count, y }.copy(
+                        CopyRow { count, y }.copy(
                             &mut picture,
                             copy,
                             "follower",
@@ -216,7 +216,7 @@ impl Quorums {
         };
         Evidence {
             picture: self.picture(need, words.clone()),
-            proof: Some(Proof::Run(self.run(need, &words))),
+            proof: Some(Witness::Run(self.run(need, &words))),
             words: format!("One need is “{}”. {words}", need.words()),
         }
     }
@@ -266,7 +266,7 @@ impl Quorums {
         format!("{head}{events}say {says}\n{end}")
     }
 
-    fn picture(self, need: Need, words: String) -> Picture {
+    fn picture(self, need: Need, words: String) -> Illustration {
         let Quorums { n, w, r } = self;
         let (written, down, asked) = match need {
             Need::FreshReads => (0..w, 0..0, n - r..n),
@@ -274,8 +274,8 @@ impl Quorums {
             Need::ReadsWithout(down) => (0..0, n - down..n, 0..n - down),
             Need::SurvivesLossOf(_) => (0..w, 0..w, 0..0),
         };
-        let mut picture = Picture::new(words);
-        let row = Row {
+        let mut picture = Illustration::new(words);
+        let row = CopyRow {
             count: n,
             y: HEIGHT / 2,
         };

@@ -5,9 +5,9 @@ use text::phrase::listed;
 
 use super::{CHOICES, COPIES, Facts, Setting, copies, names, run_head};
 use crate::dice::Dice;
-use crate::drawing::copies::{REACH, Row, person};
-use crate::drawing::{HUES, Line, Picture, Pill, WIDTH};
-use crate::{Choice, Evidence, Kind, Proof, Question};
+use crate::drawing::copies::{CopyRow, REACH, person};
+use crate::drawing::{HUES, Illustration, Line, Pill, WIDTH};
+use crate::{AnswerChoice, Evidence, Question, QuestionKind, Witness};
 
 /// The sets of versions that can be a choice. The oldest one alone would need no thought.
 const SETS: [&[usize]; 6] = [&[1], &[2], &[0, 1], &[0, 2], &[1, 2], &[0, 1, 2]];
@@ -15,7 +15,7 @@ const VERSIONS: usize = 3;
 const READER_Y: i32 = 254;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Store {
+pub struct StoreSetup {
     /// The value of each version, from the oldest.
     values: Vec<u8>,
     copies: Vec<Replica>,
@@ -44,14 +44,14 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
     let values = dice.some_of(&[1, 2, 3, 4, 5, 6, 7, 8, 9], VERSIONS);
     let (count, r) = dice.one_of(&[(4, 2), (5, 2), (5, 3)]);
     let store = dice.until(|dice| {
-        Store::draw(dice, &values, count, r).filter(|store| store.possible() == sets[key])
+        StoreSetup::draw(dice, &values, count, r).filter(|store| store.possible() == sets[key])
     });
-    let choices = sets.iter().map(|set| Choice {
+    let choices = sets.iter().map(|set| AnswerChoice {
         words: store.either(set),
         evidence: store.evidence(set),
     });
     Question {
-        kind: Kind::Read,
+        kind: QuestionKind::Read,
         seed,
         ask: "What can Noah’s read return?",
         given: format!(
@@ -69,8 +69,8 @@ fn one_of(all: &[impl AsRef<str>]) -> String {
     listed(all).replace(" and ", " or ")
 }
 
-impl Store {
-    fn draw(dice: &mut Dice, values: &[u8], count: usize, r: usize) -> Option<Store> {
+impl StoreSetup {
+    fn draw(dice: &mut Dice, values: &[u8], count: usize, r: usize) -> Option<StoreSetup> {
         let mut copies = Vec::from_iter((0..count).map(|_| Replica {
             version: dice.below(VERSIONS),
             is_down: false,
@@ -90,7 +90,7 @@ impl Store {
             .iter()
             .any(|copy| copy.version == 1 || copy.coming == Some(1));
         let values = values.to_vec();
-        (has_newest && has_oldest && shows_middle).then_some(Store { values, copies, r })
+        (has_newest && has_oldest && shows_middle).then_some(StoreSetup { values, copies, r })
     }
 
     /// The places of the copies that are up, and of which this is true.
@@ -153,7 +153,7 @@ impl Store {
         let words = format!("Noah gets {value} if {first}he asks {asked}.");
         Evidence {
             picture: self.picture(Some((&reading, version)), &[]),
-            proof: Some(Proof::Run(self.run(&reading, value, &words))),
+            proof: Some(Witness::Run(self.run(&reading, value, &words))),
             words,
         }
     }
@@ -180,7 +180,7 @@ impl Store {
         Evidence {
             words: format!("Noah can’t get {value}. {why}"),
             picture: self.picture(None, &witness),
-            proof: Some(Proof::Witness(witness)),
+            proof: Some(Witness::Witness(witness)),
         }
     }
 
@@ -225,8 +225,8 @@ impl Store {
     }
 
     /// The copies, perhaps with a read and the version that it returns, or with those that prevent a result.
-    fn picture(&self, read: Option<(&Reading, usize)>, blamed: &[usize]) -> Picture {
-        let mut picture = Picture::new(self.words());
+    fn picture(&self, read: Option<(&Reading, usize)>, blamed: &[usize]) -> Illustration {
+        let mut picture = Illustration::new(self.words());
         let value = |version: usize| self.values[version].to_string();
         picture.text((56, 24), 13, "ink-2", "oldest");
         picture.text((WIDTH - 56, 24), 13, "ink-2", "newest");
@@ -244,7 +244,7 @@ impl Store {
         }
         picture.line((8, 50), (WIDTH - 8, 50), "rule", Line::Thin);
         let count = self.copies.len();
-        let row = Row { count, y: 150 };
+        let row = CopyRow { count, y: 150 };
         for (place, copy) in self.copies.iter().enumerate() {
             let (x, y) = row.at(place);
             if blamed.contains(&place) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use questions::{Kind, Proof, Question};
+use questions::{Question, QuestionKind, Witness};
 use serde::Deserialize;
 use serde_json::Value as Json;
 
@@ -57,7 +57,7 @@ fn results(store: &Json) -> BTreeSet<usize> {
 
 #[test]
 fn the_key_of_a_read_is_all_that_any_quorum_returns() {
-    for (question, store) in all(Kind::Read) {
+    for (question, store) in all(QuestionKind::Read) {
         let results = results(store);
         assert_key(question, |words| {
             BTreeSet::from_iter(numbers(words)) == results
@@ -65,7 +65,7 @@ fn the_key_of_a_read_is_all_that_any_quorum_returns() {
         // The evidence is about a value on which the choice errs.
         for (place, choice) in question.choices.iter().enumerate() {
             let value = numbers(&choice.evidence.words)[0];
-            let has_run = matches!(choice.evidence.proof, Some(Proof::Run(_)));
+            let has_run = matches!(choice.evidence.proof, Some(Witness::Run(_)));
             assert_eq!(has_run, results.contains(&value));
             assert_eq!(
                 numbers(&choice.words).contains(&value) == has_run,
@@ -77,7 +77,7 @@ fn the_key_of_a_read_is_all_that_any_quorum_returns() {
 
 #[test]
 fn the_key_of_quorums_alone_holds_for_all_sets_of_copies() {
-    for (question, facts) in all(Kind::Quorum) {
+    for (question, facts) in all(QuestionKind::Quorum) {
         let n = number(&facts["n"]);
         assert_key(question, |words| {
             let [writes, reads] = [0, 1].map(|place| subsets(n, numbers(words)[place]));
@@ -179,7 +179,7 @@ fn models(all: &[Operation]) -> [bool; 3] {
 
 #[test]
 fn the_key_of_a_history_follows_from_all_orders_and_each_proof_holds() {
-    for (question, facts) in all(Kind::Consistency) {
+    for (question, facts) in all(QuestionKind::Consistency) {
         let all = Vec::<Operation>::deserialize(&facts["operations"]).unwrap();
         let [linearizable, sequential, causal] = models(&all);
         assert_key(question, |words| match words {
@@ -196,7 +196,7 @@ fn the_key_of_a_history_follows_from_all_orders_and_each_proof_holds() {
         };
         for (place, choice) in question.choices.iter().enumerate() {
             let holds = match choice.evidence.proof.as_ref().unwrap() {
-                Proof::Witness(places) => {
+                Witness::Witness(places) => {
                     // It fails by itself, and not because a value lacks its write.
                     let part = at(places);
                     let is_written = |read: &Operation| {
@@ -205,7 +205,7 @@ fn the_key_of_a_history_follows_from_all_orders_and_each_proof_holds() {
                     let is_whole = part.iter().all(|it| it.value == 0 || is_written(it));
                     is_whole && !models(&part)[place.min(2)]
                 }
-                Proof::Orders(orders) if question.key == 2 => {
+                Witness::Orders(orders) if question.key == 2 => {
                     all.iter().filter(|it| !it.writes).all(|read| {
                         let mut orders = orders.iter().map(at);
                         orders.any(|order| {
@@ -213,7 +213,7 @@ fn the_key_of_a_history_follows_from_all_orders_and_each_proof_holds() {
                         })
                     })
                 }
-                Proof::Orders(orders) => {
+                Witness::Orders(orders) => {
                     let precedes = [in_time, in_session][question.key];
                     is_all_of(&at(&orders[0]), &all) && is_legal(&at(&orders[0]), &precedes)
                 }
@@ -259,7 +259,7 @@ fn broken_guarantees(steps: &[Json]) -> BTreeSet<&'static str> {
 
 #[test]
 fn the_key_of_a_run_is_the_only_guarantee_that_breaks() {
-    for (question, facts) in all(Kind::Promise) {
+    for (question, facts) in all(QuestionKind::Promise) {
         let broken = broken_guarantees(list(&facts["steps"]));
         assert_key(question, |words| broken.contains(words));
     }

@@ -3,16 +3,16 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use questions::files::{Key, json, moodle, sheet};
-use questions::{Kind, Plan, Variant};
+use questions::{ClassPlan, QuestionKind, Variant};
 use roxmltree::{Document, Node};
 use serde_json::Value as Json;
 
 const AWKWARD: &str = "<script>\"O'Neil\" & ]]> Zoë\u{1b}";
 
-fn class() -> (Plan, Vec<Variant>) {
-    let plan = Plan {
+fn class() -> (ClassPlan, Vec<Variant>) {
+    let plan = ClassPlan {
         title: "Week 3 <a/b> &/".to_owned(),
-        kinds: Kind::ALL.to_vec(),
+        kinds: QuestionKind::ALL.to_vec(),
         each: 2,
         seed: 7,
     };
@@ -67,7 +67,7 @@ fn moodle_gets_a_category_for_each_kind_with_pictures_fractions_and_feedback() {
     assert!(document.root_element().has_tag_name("quiz"));
     let entries = all(document.root(), "question");
     assert_eq!(entries.len(), 4 * 7);
-    for (entries, kind) in entries.chunks(7).zip(Kind::ALL) {
+    for (entries, kind) in entries.chunks(7).zip(QuestionKind::ALL) {
         assert_eq!(entries[0].attribute("type"), Some("category"));
         assert_eq!(
             words(entries[0]),
@@ -173,7 +173,7 @@ fn a_variant_depends_on_the_name_and_not_on_the_others() {
         variants[0]
     );
     assert_ne!(
-        Plan { seed: 8, ..plan }.variants(&["Ann".to_owned()])[0],
+        ClassPlan { seed: 8, ..plan }.variants(&["Ann".to_owned()])[0],
         variants[0]
     );
 }

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use expect_test::expect_file;
-use questions::{Address, Kind, Plan, Question, SEED_MAX};
+use questions::{ClassPlan, Question, QuestionAddress, QuestionKind, SEED_MAX};
 use serde_json::Value as Json;
 
 use crate::{all, with_facts};
@@ -21,7 +21,7 @@ fn line((question, facts): &(Question, Json)) -> String {
 #[test]
 fn a_seed_of_version_1_gives_the_same_question_for_ever() {
     let mut golden = String::new();
-    for kind in Kind::ALL {
+    for kind in QuestionKind::ALL {
         golden.extend([0, 1, 2, 3, SEED_MAX].map(|seed| line(&with_facts(kind, seed))));
         let bytes = all(kind).iter().flat_map(|it| line(it).into_bytes());
         let fnv = bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
@@ -29,9 +29,9 @@ fn a_seed_of_version_1_gives_the_same_question_for_ever() {
         });
         writeln!(golden, "{} 0..1000: {fnv:016x}", kind.name()).unwrap();
     }
-    let plan = Plan {
+    let plan = ClassPlan {
         title: String::new(),
-        kinds: Kind::ALL.to_vec(),
+        kinds: QuestionKind::ALL.to_vec(),
         each: 2,
         seed: 7,
     };
@@ -44,7 +44,7 @@ fn a_seed_of_version_1_gives_the_same_question_for_ever() {
 
 #[test]
 fn an_address_names_a_kind_and_a_seed() {
-    let read = |fragment| Address::read(fragment, 5).map(|it| it.to_string());
+    let read = |fragment| QuestionAddress::read(fragment, 5).map(|it| it.to_string());
     assert_eq!(read("practice").unwrap(), "practice?kind=all&seed=5");
     assert_eq!(
         read("practice?seed=7&version=1&kind=read").unwrap(),
@@ -57,16 +57,19 @@ fn an_address_names_a_kind_and_a_seed() {
         "version=2",
         "sead=1",
     ] {
-        let error = Address::read(&format!("practice?{bad}"), 5).unwrap_err();
+        let error = QuestionAddress::read(&format!("practice?{bad}"), 5).unwrap_err();
         assert!(
             error.starts_with(&format!("\"{bad}\" is not allowed: ")),
             "{error}"
         );
     }
-    let last = Address {
+    let last = QuestionAddress {
         kind: None,
         seed: SEED_MAX,
     };
-    assert_eq!(last.question(), Question::new(Kind::Promise, SEED_MAX));
-    assert_eq!(last.next().question(), Question::new(Kind::Read, 0));
+    assert_eq!(
+        last.question(),
+        Question::new(QuestionKind::Promise, SEED_MAX)
+    );
+    assert_eq!(last.next().question(), Question::new(QuestionKind::Read, 0));
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use expect_test::expect_file;
-use questions::{Kind, Question};
+use questions::{Question, QuestionKind};
 use serde_json::Value as Json;
 
 use crate::{all, list, number, numbers};
@@ -60,7 +60,7 @@ const HABITS: [(&str, Habit); 10] = [
 ];
 
 /// How often a student is right who has learnt the most common answer for each look of a question.
-fn by_rote(kind: Kind, look: impl Fn(&Question, &Json) -> String) -> usize {
+fn by_rote(kind: QuestionKind, look: impl Fn(&Question, &Json) -> String) -> usize {
     let mut counts: BTreeMap<String, [usize; 4]> = BTreeMap::new();
     for (question, facts) in all(kind) {
         counts.entry(look(question, facts)).or_default()[question.key] += 1;
@@ -80,10 +80,12 @@ fn no_position_answer_or_habit_is_right_much_more_often_than_chance() {
     let mut table = format!(
         "{:40}{}\n",
         "right of 1,000",
-        Kind::ALL.map(|it| format!("{:>12}", it.name())).concat()
+        QuestionKind::ALL
+            .map(|it| format!("{:>12}", it.name()))
+            .concat()
     );
-    let mut row = |name: &str, right: &dyn Fn(Kind) -> usize| {
-        let all = Kind::ALL.map(right);
+    let mut row = |name: &str, right: &dyn Fn(QuestionKind) -> usize| {
+        let all = QuestionKind::ALL.map(right);
         assert!(all.iter().all(|it| *it <= RIGHT_MAX), "{name}: {all:?}");
         writeln!(
             table,
@@ -122,7 +124,7 @@ fn no_position_answer_or_habit_is_right_much_more_often_than_chance() {
 
 #[test]
 fn few_questions_come_twice() {
-    for kind in Kind::ALL {
+    for kind in QuestionKind::ALL {
         let whole = |(question, facts): &(Question, Json)| {
             let choices = BTreeSet::from_iter(question.choices.iter().map(|it| &it.words));
             format!("{facts}{choices:?}")

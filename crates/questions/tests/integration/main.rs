@@ -9,20 +9,20 @@ mod runs;
 
 use std::sync::LazyLock;
 
-use questions::{Kind, Question};
+use questions::{Question, QuestionKind};
 use serde_json::Value as Json;
 
 const SEEDS: u64 = 1_000;
 
 /// The questions of a kind for the first [`SEEDS`] seeds, each with its facts as JSON has them.
-fn all(kind: Kind) -> &'static [(Question, Json)] {
+fn all(kind: QuestionKind) -> &'static [(Question, Json)] {
     static ALL: LazyLock<[Vec<(Question, Json)>; 4]> = LazyLock::new(|| {
-        Kind::ALL.map(|kind| Vec::from_iter((0..SEEDS).map(|seed| with_facts(kind, seed))))
+        QuestionKind::ALL.map(|kind| Vec::from_iter((0..SEEDS).map(|seed| with_facts(kind, seed))))
     });
     &ALL[kind as usize]
 }
 
-fn with_facts(kind: Kind, seed: u64) -> (Question, Json) {
+fn with_facts(kind: QuestionKind, seed: u64) -> (Question, Json) {
     let question = Question::new(kind, seed);
     let facts = serde_json::to_value(&question.facts).expect("plain data");
     (question, facts)

@@ -1,10 +1,10 @@
 //! Lists of students, as people save them.
 
-use questions::{NAMES_BYTES_MAX, Names};
+use questions::{NAMES_BYTES_MAX, Roster};
 
 fn students(file: impl AsRef<[u8]>) -> Vec<String> {
-    let names = Names::read(file.as_ref()).expect("a list");
-    let again = Names::read(names.text().as_bytes()).expect("its own text");
+    let names = Roster::read(file.as_ref()).expect("a list");
+    let again = Roster::read(names.text().as_bytes()).expect("its own text");
     assert_eq!(again.students, names.students);
     names.students
 }
@@ -57,7 +57,7 @@ fn so_can_other_delimiters_and_quotation_marks() {
 
 #[test]
 fn what_is_left_out_or_comes_twice_is_said() {
-    let names = Names::read(b"Autumn\nName,ID\nAnn,1\n\n,2\nAnn,3\n").unwrap();
+    let names = Roster::read(b"Autumn\nName,ID\nAnn,1\n\n,2\nAnn,3\n").unwrap();
     assert_eq!(names.students, ["Ann", "Ann"]);
     assert_eq!(
         names.doubts,
@@ -91,7 +91,7 @@ fn what_is_no_list_is_refused_with_its_cause() {
         (&large, "at most 1 MiB"),
     ];
     for (file, cause) in refused {
-        let error = Names::read(file).unwrap_err();
+        let error = Roster::read(file).unwrap_err();
         assert!(error.contains(cause), "{error}");
     }
 }

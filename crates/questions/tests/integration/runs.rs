@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
-use questions::{Kind, Proof, Question};
+use questions::{Question, QuestionKind, Witness};
 use replication::primitives::time::SimTime;
 use replication::{run, warning};
 
@@ -19,9 +19,9 @@ const GUARANTEES: [&str; 4] = [
 
 fn play(seeds: Range<u64>) {
     let mut played = BTreeSet::new();
-    for question in seeds.flat_map(|seed| Kind::ALL.map(|kind| Question::new(kind, seed))) {
+    for question in seeds.flat_map(|seed| QuestionKind::ALL.map(|kind| Question::new(kind, seed))) {
         for choice in question.choices {
-            let Some(Proof::Run(text)) = choice.evidence.proof else {
+            let Some(Witness::Run(text)) = choice.evidence.proof else {
                 continue;
             };
             if !played.insert(text.clone()) {
@@ -30,7 +30,7 @@ fn play(seeds: Range<u64>) {
             let figure = text_form::read(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
             let warnings = warning::of_scenario(&figure.scenario, 1..2, u32::MAX);
             assert!(warnings.is_empty(), "{}\n{text}", warnings[0]);
-            if question.kind == Kind::Promise {
+            if question.kind == QuestionKind::Promise {
                 let mut run = run::open(Arc::new(figure.scenario), 1);
                 run.seek(SimTime(u64::MAX));
                 let broken = run.all_violations().iter().map(|it| it.promise.name());

@@ -4,7 +4,7 @@ use super::interner::Rows;
 use super::replay::{EventPath, Found, replay};
 use super::symmetry::DistinctPlaces;
 use super::system::{Event, System};
-use super::{Bounds, Limit, Progress, Target};
+use super::{Bounds, Limit, Progress, SearchTarget};
 use crate::protocol::Replica;
 use crate::scenario::Scenario;
 
@@ -18,7 +18,7 @@ pub struct Breadth<R: Replica> {
     /// By row: the previous row. The start refers to itself.
     before: Vec<u32>,
     /// By row: how many states it stands for.
-    twins: Vec<u8>,
+    orbit_sizes: Vec<u8>,
     /// How many states the rows stand for, and how many of them it has explored.
     states: u32,
     visited: u32,
@@ -49,13 +49,13 @@ pub enum SearchEnd {
 
 impl<R: Replica> Breadth<R> {
     /// A search that has only seen the start.
-    pub fn new(scenario: &Scenario, sought: impl Into<Target>, bounds: Bounds) -> Self {
+    pub fn new(scenario: &Scenario, sought: impl Into<SearchTarget>, bounds: Bounds) -> Self {
         Self::with(scenario, sought.into(), bounds, Vec::new())
     }
 
     fn with(
         scenario: &Scenario,
-        sought: Target,
+        sought: SearchTarget,
         bounds: Bounds,
         mut apart: Vec<DistinctPlaces>,
     ) -> Self {
@@ -74,7 +74,7 @@ impl<R: Replica> Breadth<R> {
             bounds,
             rows,
             before: vec![0],
-            twins: vec![1],
+            orbit_sizes: vec![1],
             states: 1,
             visited: 0,
             apart,
@@ -94,12 +94,12 @@ impl<R: Replica> Breadth<R> {
                 return;
             }
             self.end = self.go_on();
-            self.check_twins();
+            self.check_symmetry();
         }
     }
 
     /// Begins again if two places are not interchangeable after all. Returns whether it did.
-    fn check_twins(&mut self) -> bool {
+    fn check_symmetry(&mut self) -> bool {
         let Some(pair) = self.system.apart() else {
             return false;
         };
@@ -117,7 +117,7 @@ impl<R: Replica> Breadth<R> {
         let mut events = std::mem::take(&mut self.events);
         events.clear();
         self.system.events(self.rows.get(self.next), &mut events);
-        self.tried += events.len() as u64 * u64::from(self.twins[self.next as usize]);
+        self.tried += events.len() as u64 * u64::from(self.orbit_sizes[self.next as usize]);
         let end = events.iter().find_map(|event| self.try_event(*event));
         self.events = events;
         end.or_else(|| self.finish())
@@ -138,14 +138,14 @@ impl<R: Replica> Breadth<R> {
     /// Tries one event in the next row.
     fn try_event(&mut self, event: u32) -> Option<SearchEnd> {
         self.state.copy_from_slice(self.rows.get(self.next));
-        let twins = self.system.lead_on(&mut self.state, Event::of(event));
+        let orbit_size = self.system.lead_on(&mut self.state, Event::of(event));
         let (number, is_new) = self.rows.of(&self.state);
         if !is_new {
             return None;
         }
         self.before.push(self.next);
-        self.twins.push(twins);
-        self.states = self.states.saturating_add(twins.into());
+        self.orbit_sizes.push(orbit_size);
+        self.states = self.states.saturating_add(orbit_size.into());
         let is_broken = self.system.is_broken(&self.state);
         is_broken.then_some(SearchEnd::Broken(number))
     }
@@ -154,7 +154,7 @@ impl<R: Replica> Breadth<R> {
     fn finish(&mut self) -> Option<SearchEnd> {
         self.visited = self
             .visited
-            .saturating_add(self.twins[self.next as usize].into());
+            .saturating_add(self.orbit_sizes[self.next as usize].into());
         self.next += 1;
         if self.states >= self.bounds.states {
             return Some(SearchEnd::Stopped(Limit::States));
@@ -184,7 +184,7 @@ impl<R: Replica> Breadth<R> {
         let start = self.rows.get(0).to_vec();
         self.rows = Rows::new(start.len());
         self.rows.of(&start);
-        (self.before, self.twins) = (Vec::new(), Vec::new());
+        (self.before, self.orbit_sizes) = (Vec::new(), Vec::new());
     }
 
     /// How far it has got.
@@ -202,7 +202,7 @@ impl<R: Replica> Breadth<R> {
     /// Its memory use in bytes, as an estimate.
     pub fn bytes(&self) -> usize {
         let before = self.before.capacity() * size_of::<u32>();
-        self.rows.bytes() + before + self.twins.capacity() + self.system.bytes()
+        self.rows.bytes() + before + self.orbit_sizes.capacity() + self.system.bytes()
     }
 
     /// The run that leads to a row. `None` if the search had to begin again.
@@ -210,7 +210,7 @@ impl<R: Replica> Breadth<R> {
         &mut self,
         row: u32,
         scenario: &Scenario,
-        sought: impl Into<Target>,
+        sought: impl Into<SearchTarget>,
     ) -> Option<Found> {
         let path = self.path_to(row)?;
         Some(replay(scenario, &self.system, &path, sought, &self.bounds))
@@ -220,7 +220,7 @@ impl<R: Replica> Breadth<R> {
     pub fn path_to(&mut self, row: u32) -> Option<EventPath> {
         let way = self.way_to(row);
         // On the way it may have tried an event for the first time.
-        (!self.check_twins()).then(|| self.path_of(&way))
+        (!self.check_symmetry()).then(|| self.path_of(&way))
     }
 
     /// All that happens with these events, from the start.

@@ -5,7 +5,7 @@ use std::fmt::{self, Display};
 
 use super::draws;
 use super::ledger::{self, LedgerChecker};
-use super::target::{Aim, Target};
+use super::target::{Aim, SearchTarget};
 use crate::primitives::ids::{Change, OpId};
 use crate::promise::{Promise, PromiseId};
 use crate::scenario::{ClientOperation, Does, Promotion, ProtocolKind, ReadPolicy, Scenario};
@@ -16,7 +16,7 @@ const ROUTES_MAX: u64 = 100_000;
 /// The same for a game, which needs such a seed after each move.
 const GAME_ROUTES_MAX: u64 = 5_000;
 
-/// What a search looks for. A [`Target`] can also be any other promise.
+/// What a search looks for. A [`SearchTarget`] can also be any other promise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sought {
     /// A run that breaks a promise.
@@ -108,10 +108,10 @@ impl Error for Refused {}
 /// Refuses questions that the search can't answer.
 pub(super) fn check(
     scenario: &Scenario,
-    sought: impl Into<Target>,
+    sought: impl Into<SearchTarget>,
     bounds: &Bounds,
 ) -> Result<(), Refused> {
-    let Target(aim) = sought.into();
+    let SearchTarget(aim) = sought.into();
     let refuse = |why: String| Err(Refused(why));
     let options = scenario.first_options();
     let variants = [

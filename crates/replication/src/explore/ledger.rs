@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 
 use super::draws;
 use super::results::{Got, ReadResult, sorted};
-use super::target::{Aim, Target};
+use super::target::{Aim, SearchTarget};
 use crate::primitives::ids::{
     ClientId, Held, KeyId, NodeId, OpId, PartitionId, Position, Version, WriteId,
 };
@@ -66,7 +66,7 @@ struct Done {
 /// Keeps and judges the ledgers for one question.
 #[derive(Clone, Debug)]
 pub struct LedgerChecker {
-    pub target: Target,
+    pub target: SearchTarget,
     keeps: Keeps,
     pub scenario: Scenario,
     /// By client: how many operations the clients before it have.
@@ -114,7 +114,7 @@ impl LedgerChecker {
     }
 
     /// A checker for one question.
-    pub fn new(target: Target, scenario: &Scenario) -> Self {
+    pub fn new(target: SearchTarget, scenario: &Scenario) -> Self {
         let mut count = 0;
         let before = scenario.clients.iter().map(|client| {
             let before = count;
@@ -269,15 +269,15 @@ impl LedgerChecker {
                     if self.keeps == Keeps::Leases
                         && (epoch == 1 || self.scenario.settings.fencing.is_none()) =>
                 {
-                    ledger.serve |= 1 << node.0;
+                    ledger.serve |= node.bit();
                 }
                 Kind::Promoted { .. } if self.keeps == Keeps::Leases => {}
                 Kind::Serving { node, .. } | Kind::LeaseRegained { node, .. } => {
-                    ledger.serve |= 1 << node.0;
+                    ledger.serve |= node.bit();
                 }
                 Kind::LeaseLost { node, .. }
                 | Kind::SteppedDown { node, .. }
-                | Kind::Crashed { node, .. } => ledger.serve &= !(1 << node.0),
+                | Kind::Crashed { node, .. } => ledger.serve &= !node.bit(),
                 Kind::Promoted {
                     partition, epoch, ..
                 } => {

@@ -4,7 +4,7 @@
 //! order in which messages arrive, clients begin their steps, and the allowed faults happen. It visits each
 //! state once, breadth first, so the first run that breaks the promise is a shortest one. Of states that differ
 //! only by the names of interchangeable replicas or clients, it visits one and counts all. The search writes the
-//! run that it found as a scenario. [`Outcomes`] visits all states, and lists the results that are possible.
+//! run that it found as a scenario. [`OutcomeSearch`] visits all states, and lists the results that are possible.
 //!
 //! ```
 //! use replication::explore::{Answer, Bounds, Search};
@@ -57,9 +57,9 @@ mod words;
 
 pub use crate::compat::explore::*;
 pub use bounds::{Bounds, FaultBounds, Limit, Refused, Sought};
-pub use outcomes::{Outcomes, Possible};
+pub use outcomes::{OutcomeSearch, Possible};
 pub use replay::Found;
 pub use results::{FinalValue, Got, ReadResult};
 pub use search::{Answer, Progress, Search};
 pub use space::Space;
-pub use target::Target;
+pub use target::SearchTarget;

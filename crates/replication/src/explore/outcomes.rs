@@ -9,7 +9,7 @@ use super::interner::hash_of;
 use super::replay::{EventPath, replay_until};
 use super::results::{FinalValue, Got, ReadResult};
 use super::system::Event;
-use super::target::{Aim, Target};
+use super::target::{Aim, SearchTarget};
 use super::{Bounds, Found, Limit, Progress, Refused, words};
 use crate::primitives::ids::{KeyId, Value};
 use crate::protocol::Replica;
@@ -19,7 +19,7 @@ use crate::protocol::single_leader::SingleLeader;
 use crate::run::Run;
 use crate::scenario::{ProtocolKind, Scenario, Visible};
 
-const RESULTS: Target = Target(Aim::Results);
+const RESULTS: SearchTarget = SearchTarget(Aim::Results);
 
 /// How many single runs are followed to their end when a search meets a limit.
 const WALKS: u32 = 200;
@@ -27,7 +27,7 @@ const WALKS: u32 = 200;
 /// A search for all results of a scenario.
 ///
 /// ```
-/// use replication::explore::{Bounds, Outcomes};
+/// use replication::explore::{Bounds, OutcomeSearch};
 /// use replication::scenario::Scenario;
 ///
 /// let scenario = Scenario::from_bytes(br#"{
@@ -37,7 +37,7 @@ const WALKS: u32 = 200;
 ///         { "name": "Bob", "does": [{ "read": ["x"] }, { "write": { "x": { "saw": "x", "times": 2 } } }] }
 ///     ]
 /// }"#)?;
-/// let mut outcomes = Outcomes::new(&scenario, Bounds::default())?;
+/// let mut outcomes = OutcomeSearch::new(&scenario, Bounds::default())?;
 /// while !outcomes.advance(1_000).is_over {}
 /// let finals = outcomes.finals().iter().map(|it| it.result[0].text(&scenario.names));
 /// assert_eq!(finals.collect::<Vec<_>>(), ["11", "20", "21", "22"]);
@@ -45,7 +45,7 @@ const WALKS: u32 = 200;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 #[derive(Debug)]
-pub struct Outcomes {
+pub struct OutcomeSearch {
     lists: Lists,
     /// `None` once the search is over. That frees its memory.
     lister: Option<Box<dyn Lister>>,
@@ -75,7 +75,7 @@ struct Lists {
     is_full: bool,
 }
 
-impl Outcomes {
+impl OutcomeSearch {
     /// The most results in each of the two lists.
     pub const MOST: usize = 1_000;
 
@@ -92,7 +92,7 @@ impl Outcomes {
             ProtocolKind::Leaderless => lister::<Leaderless>,
         };
         let lister = lister(&scenario, bounds);
-        Ok(Outcomes {
+        Ok(OutcomeSearch {
             progress: lister.progress(),
             lister: Some(lister),
             limit: None,
@@ -160,7 +160,7 @@ impl Outcomes {
         &self.lists.finals
     }
 
-    /// The limit that has stopped it. More than [`Outcomes::MOST`] results count as [`Limit::Memory`].
+    /// The limit that has stopped it. More than [`OutcomeSearch::MOST`] results count as [`Limit::Memory`].
     pub fn limit(&self) -> Option<Limit> {
         self.limit
     }
@@ -235,7 +235,7 @@ impl Lists {
         }) else {
             return;
         };
-        if list.len() == Outcomes::MOST {
+        if list.len() == OutcomeSearch::MOST {
             self.is_full = true;
         } else if let Some(run) = run(&result, self) {
             T::list(self).0.insert(place, Possible { result, run });

@@ -12,7 +12,7 @@ use super::draws::{self, ForcedDraw};
 use super::parts::{Letter, Packet};
 use super::system::{Event, PastEvent, System};
 use super::target::Aim;
-use super::{Bounds, Target};
+use super::{Bounds, SearchTarget};
 use crate::primitives::ids::{ClientId, OpId, Place};
 use crate::primitives::names::MessageKind;
 use crate::primitives::ordered::Ordered;
@@ -53,7 +53,7 @@ pub fn replay<R: Replica>(
     original: &Scenario,
     system: &System<R>,
     way: &EventPath,
-    sought: impl Into<Target>,
+    sought: impl Into<SearchTarget>,
     bounds: &Bounds,
 ) -> Found {
     replay_until(original, system, way, sought.into(), bounds, &|_| true)
@@ -64,7 +64,7 @@ pub fn replay_until<R: Replica>(
     original: &Scenario,
     system: &System<R>,
     way: &EventPath,
-    sought: Target,
+    sought: SearchTarget,
     bounds: &Bounds,
     agrees: &dyn Fn(&dyn Run) -> bool,
 ) -> Found {
@@ -94,7 +94,7 @@ pub fn unfinished<R: Replica>(
     original: &Scenario,
     system: &System<R>,
     way: &EventPath,
-    sought: Target,
+    sought: SearchTarget,
     bounds: &Bounds,
 ) -> Unfinished {
     let mut plan = Plan::new(100, false, original);
@@ -110,7 +110,7 @@ fn run_it(
     scenario: Arc<Scenario>,
     at: SimTime,
     steps: u32,
-    sought: Target,
+    sought: SearchTarget,
     agrees: &dyn Fn(&dyn Run) -> bool,
 ) -> Found {
     let mut run = run::open(Arc::clone(&scenario), scenario.seed);
@@ -307,18 +307,11 @@ impl<'a> Plan<'a> {
 
     /// How `deliveries` names a message.
     fn entry(&self, it: &Delivery) -> Json {
-        let (from, to) = (self.name(it.from), self.name(it.to));
+        let (from, to) = (self.names.place(it.from), self.names.place(it.to));
         json!({ "message": it.message.name(), "from": from, "to": to, "number": it.number })
     }
 
-    fn name(&self, place: Place) -> &str {
-        match place {
-            Place::Node(node) => self.names.node(node),
-            Place::Client(client) => self.names.client(client),
-        }
-    }
-
-    fn scenario(&self, sought: Target, seed: u64) -> Scenario {
+    fn scenario(&self, sought: SearchTarget, seed: u64) -> Scenario {
         let original = self.original;
         let seed = match self.wishes[..] {
             [] => seed,

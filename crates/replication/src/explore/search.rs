@@ -7,7 +7,7 @@ use super::bfs::{Breadth, SearchEnd};
 use super::bounds::check;
 use super::ledger::{LedgerChecker, OF_ONE_KEY};
 use super::words;
-use super::{Bounds, Found, Limit, Refused, Target};
+use super::{Bounds, Found, Limit, Refused, SearchTarget};
 use crate::promise::{Promise, PromiseId};
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
@@ -20,7 +20,7 @@ use crate::scenario::{ProtocolKind, Scenario};
 #[derive(Debug)]
 pub struct Search {
     scenario: Scenario,
-    sought: Target,
+    sought: SearchTarget,
     bounds: Bounds,
     seeker: Box<dyn Seeker>,
     found: Option<Found>,
@@ -77,7 +77,7 @@ impl Search {
     /// If the search can't answer this: see [`Refused`].
     pub fn new(
         scenario: &Scenario,
-        sought: impl Into<Target>,
+        sought: impl Into<SearchTarget>,
         bounds: Bounds,
     ) -> Result<Self, Refused> {
         let sought = sought.into();
@@ -158,12 +158,12 @@ trait Seeker: Debug {
     fn end(&self) -> Option<SearchEnd>;
     /// Whether some run tests the promise.
     fn is_tested(&self) -> bool;
-    fn found(&mut self, scenario: &Scenario, sought: Target) -> Option<Found>;
+    fn found(&mut self, scenario: &Scenario, sought: SearchTarget) -> Option<Found>;
 }
 
 fn seeker<R: Replica + 'static>(
     scenario: &Scenario,
-    sought: Target,
+    sought: SearchTarget,
     bounds: Bounds,
 ) -> Box<dyn Seeker> {
     Box::new(Breadth::<R>::new(scenario, sought, bounds))
@@ -190,7 +190,7 @@ impl<R: Replica> Seeker for Breadth<R> {
         self.system.is_tested()
     }
 
-    fn found(&mut self, scenario: &Scenario, sought: Target) -> Option<Found> {
+    fn found(&mut self, scenario: &Scenario, sought: SearchTarget) -> Option<Found> {
         match Breadth::end(self) {
             Some(SearchEnd::Broken(row)) => Breadth::found(self, row, scenario, sought),
             _ => None,

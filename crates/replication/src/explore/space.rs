@@ -4,7 +4,7 @@ use std::fmt::Debug;
 
 use super::bounds::check;
 use super::system::{Event, System};
-use super::{Bounds, Refused, Target};
+use super::{Bounds, Refused, SearchTarget};
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
@@ -49,7 +49,7 @@ impl Space {
     /// As [`Search::new`](super::Search::new).
     pub fn new(
         scenario: &Scenario,
-        sought: impl Into<Target>,
+        sought: impl Into<SearchTarget>,
         bounds: Bounds,
     ) -> Result<Self, Refused> {
         let sought = sought.into();
@@ -61,7 +61,11 @@ impl Space {
         })
     }
 
-    fn of<R: Replica + Send + 'static>(scenario: &Scenario, sought: Target, bounds: Bounds) -> Self
+    fn of<R: Replica + Send + 'static>(
+        scenario: &Scenario,
+        sought: SearchTarget,
+        bounds: Bounds,
+    ) -> Self
     where
         System<R>: Send,
     {

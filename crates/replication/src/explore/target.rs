@@ -6,17 +6,17 @@ use crate::promise::PromiseId;
 /// What a search looks for: a run that breaks a promise, or two leaders. Make one from a [`PromiseId`], a
 /// [`Promise`](crate::promise::Promise) or a [`Sought`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Target(pub(super) Aim);
+pub struct SearchTarget(pub(super) Aim);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Aim {
     Broken(PromiseId),
     TwoLeaders,
-    /// No state ends such a search: see [`Outcomes`](super::Outcomes).
+    /// No state ends such a search: see [`OutcomeSearch`](super::OutcomeSearch).
     Results,
 }
 
-impl Target {
+impl SearchTarget {
     /// The promise that a run has to break, if it is about one.
     pub fn promise(self) -> Option<PromiseId> {
         match self.0 {
@@ -26,15 +26,15 @@ impl Target {
     }
 }
 
-impl From<PromiseId> for Target {
+impl From<PromiseId> for SearchTarget {
     fn from(promise: PromiseId) -> Self {
-        Target(Aim::Broken(promise))
+        SearchTarget(Aim::Broken(promise))
     }
 }
 
-impl<T: Into<Sought>> From<T> for Target {
+impl<T: Into<Sought>> From<T> for SearchTarget {
     fn from(sought: T) -> Self {
-        Target(match sought.into() {
+        SearchTarget(match sought.into() {
             Sought::Broken(promise) => Aim::Broken(promise.into()),
             Sought::TwoLeaders => Aim::TwoLeaders,
         })

@@ -4,8 +4,8 @@ use text::number::grouped;
 use text::phrase::listed;
 
 use super::draws::has_one_seed;
-use super::game::{Outlook, Shown};
-use super::{Answer, Bounds, FaultBounds, Found, Got, Limit, Outcomes, Progress, ReadResult};
+use super::game::{Outlook, ValueFormat};
+use super::{Answer, Bounds, FaultBounds, Found, Got, Limit, OutcomeSearch, Progress, ReadResult};
 use crate::scenario::{ClientOperation, Does, Scenario};
 
 /// The answer in one or two sentences. `harm` is what a monitor says about the run that was found.
@@ -60,7 +60,11 @@ pub fn of_outlook(outlook: Outlook, is_tested: bool) -> String {
 }
 
 /// That reads can return nothing else, as a further sentence. Empty if there are no results.
-pub fn of_only_results(results: &[Vec<ReadResult>], level: &Scenario, shown: Shown<'_>) -> String {
+pub fn of_only_results(
+    results: &[Vec<ReadResult>],
+    level: &Scenario,
+    shown: ValueFormat<'_>,
+) -> String {
     let Some(first) = results.first() else {
         return String::new();
     };
@@ -84,7 +88,7 @@ pub fn of_only_results(results: &[Vec<ReadResult>], level: &Scenario, shown: Sho
 
 /// Whether a list of results is complete. If it `is_full`, a result was left out.
 pub fn of_outcomes(
-    outcomes: &Outcomes,
+    outcomes: &OutcomeSearch,
     scenario: &Scenario,
     bounds: &Bounds,
     is_full: bool,
@@ -96,7 +100,7 @@ pub fn of_outcomes(
     let said = match outcomes.limit() {
         _ if !progress.is_over => format!("More results may follow with {with}: {states} so far."),
         Some(_) if is_full => {
-            let most = counted(Outcomes::MOST as u64, "result");
+            let most = counted(OutcomeSearch::MOST as u64, "result");
             format!("More results are possible with {with}: a list has at most {most}.")
         }
         Some(limit) => {

@@ -11,17 +11,17 @@ use crate::trace::{Kind, Record, Seq};
 
 /// The logs of all replicas.
 #[derive(Debug)]
-pub struct Logs {
+pub struct ReplicaLogs {
     nodes: usize,
     /// By partition and node.
-    logs: Vec<Log>,
+    logs: Vec<ReplicaLog>,
 }
 
-clone_in_place!(Logs: nodes, logs);
+clone_in_place!(ReplicaLogs: nodes, logs);
 
 /// One replica's log of one partition.
 #[derive(Debug, Default)]
-pub struct Log {
+pub struct ReplicaLog {
     /// By index, from 1. The last one is never `None`.
     entries: Vec<Option<Entry>>,
     /// Writes that were on the disk and were discarded. They may still be there: a disk works in order, so only its next
@@ -29,7 +29,7 @@ pub struct Log {
     discarded: Vec<(Position, WriteId)>,
 }
 
-clone_in_place!(Log: entries, discarded);
+clone_in_place!(ReplicaLog: entries, discarded);
 
 #[derive(Clone, Copy, Debug)]
 struct Entry {
@@ -40,12 +40,12 @@ struct Entry {
     persisted: Option<Seq>,
 }
 
-impl Logs {
+impl ReplicaLogs {
     /// Empty logs.
     pub fn new(structure: &Structure) -> Self {
         let nodes = usize::from(structure.nodes);
-        let logs = vec![Log::default(); nodes * usize::from(structure.partitions)];
-        Logs { nodes, logs }
+        let logs = vec![ReplicaLog::default(); nodes * usize::from(structure.partitions)];
+        ReplicaLogs { nodes, logs }
     }
 
     /// Takes the next record.
@@ -84,7 +84,7 @@ impl Logs {
                 let of_each = self.logs.chunks_mut(self.nodes);
                 for log in of_each.filter_map(|logs| logs.get_mut(usize::from(node.0))) {
                     match wiped(&record.kind) {
-                        Some(_) => *log = Log::default(),
+                        Some(_) => *log = ReplicaLog::default(),
                         None => log.lose_memory(),
                     }
                 }
@@ -94,12 +94,12 @@ impl Logs {
     }
 
     /// The logs of a partition, by replica.
-    pub fn of(&self, partition: PartitionId) -> &[Log] {
+    pub fn of(&self, partition: PartitionId) -> &[ReplicaLog] {
         &self.logs[usize::from(partition.0) * self.nodes..][..self.nodes]
     }
 
     /// The logs of each partition, by replica.
-    pub(crate) fn partitions(&self) -> impl Iterator<Item = &[Log]> {
+    pub(crate) fn partitions(&self) -> impl Iterator<Item = &[ReplicaLog]> {
         self.logs.chunks(self.nodes)
     }
 
@@ -111,12 +111,12 @@ impl Logs {
             .count()
     }
 
-    fn log_mut(&mut self, node: NodeId, partition: PartitionId) -> &mut Log {
+    fn log_mut(&mut self, node: NodeId, partition: PartitionId) -> &mut ReplicaLog {
         &mut self.logs[usize::from(partition.0) * self.nodes + usize::from(node.0)]
     }
 }
 
-impl Log {
+impl ReplicaLog {
     /// The index of its last entry, in memory or on disk; 0 if it has none.
     pub fn last_index(&self) -> u32 {
         self.entries.len() as u32

@@ -11,7 +11,7 @@ mod registers;
 pub mod stranded;
 
 pub use frontier::{Frontier, Versioned};
-pub use logs::{Log, Logs};
+pub use logs::{ReplicaLog, ReplicaLogs};
 pub use lost::{Loss, LostWrite};
 pub use registers::{Registers, Stored};
 

@@ -62,7 +62,7 @@ impl Registers {
         let key = |key| Key {
             copies: structure
                 .copies_of(KeyId(key))
-                .fold(0, |bits, node| bits | 1 << node.0),
+                .fold(0, |bits, node| bits | node.bit()),
             forgotten: Vec::new(),
         };
         Registers {
@@ -112,10 +112,10 @@ impl Registers {
             }
             Kind::HintKept {
                 node, home, write, ..
-            } => *self.homes(node, write) |= 1 << home.0,
+            } => *self.homes(node, write) |= home.bit(),
             Kind::HintGone {
                 node, home, write, ..
-            } => *self.homes(node, write) &= !(1 << home.0),
+            } => *self.homes(node, write) &= !home.bit(),
             _ => wiped(&record.kind)
                 .into_iter()
                 .for_each(|node| self.wipe(node)),

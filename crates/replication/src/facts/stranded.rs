@@ -89,14 +89,14 @@ impl Stranded {
                 let leader = self.leaders[usize::from(node.0)];
                 let write = self.write(write);
                 write.origin.get_or_insert((leader, key));
-                write.holders |= bit(node);
+                write.holders |= node.bit();
             }
             Kind::Crashed { node, disk_lost } => {
-                self.down |= bit(node);
+                self.down |= node.bit();
                 self.fail(node, record.seq, disk_lost);
             }
             Kind::Restored { node, .. } => self.fail(node, record.seq, true),
-            Kind::Restarted { node } => self.down &= !bit(node),
+            Kind::Restarted { node } => self.down &= !node.bit(),
             _ => {}
         }
     }
@@ -104,7 +104,7 @@ impl Stranded {
     /// The writes that no working region has, each with whether it comes back with its region's leader.
     pub fn writes(&self) -> Vec<(LostWrite, bool)> {
         let nodes = self.leaders.iter().zip(0..);
-        let working = nodes.filter(|(leader, node)| self.down & (bit(**leader) | 1 << node) == 0);
+        let working = nodes.filter(|(leader, node)| self.down & (leader.bit() | 1 << node) == 0);
         let working = working.fold(0, |all: u16, (_, node)| all | 1 << node);
         // A region may get only the last of several writes to a key, which stands for the earlier ones.
         let mut arrived = Vec::new();
@@ -141,7 +141,7 @@ impl Stranded {
         let is_own = |write: &&mut Write| write.origin.is_some_and(|(of, _)| of == leader);
         if loses_disk {
             for write in self.writes.iter_mut().filter(is_own) {
-                write.holders &= !bit(node);
+                write.holders &= !node.bit();
             }
         }
     }
@@ -149,10 +149,6 @@ impl Stranded {
     fn write(&mut self, write: WriteId) -> &mut Write {
         grown(&mut self.writes, write.0 as usize)
     }
-}
-
-fn bit(node: NodeId) -> u16 {
-    1 << node.0
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ use super::trial::{Load, Price};
 
 /// The costs of any number of runs of one scenario.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Bill {
+pub(super) struct CostMeter {
     /// How writes and reads ended.
     ended: [Operations; 2],
     /// How long acknowledged writes and answered reads took.
@@ -55,7 +55,7 @@ impl Times {
     }
 }
 
-impl Bill {
+impl CostMeter {
     /// Adds a run from all its records.
     pub fn add(&mut self, records: &[Record], scenario: &Scenario) {
         let leaderless = scenario.structure.kind == ProtocolKind::Leaderless;
@@ -109,7 +109,7 @@ impl Bill {
     }
 
     /// Adds the costs of other runs of the same scenario.
-    pub fn append(&mut self, other: Bill) {
+    pub fn append(&mut self, other: CostMeter) {
         for (counts, other) in self.ended.iter_mut().zip(other.ended) {
             counts.ok += other.ok;
             counts.refused += other.refused;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::cost::Bill;
+use super::cost::CostMeter;
 use super::trial::Price;
 use crate::measure::{Meter, Metered};
 use crate::primitives::time::SimTime;
@@ -27,7 +27,7 @@ pub struct Sample {
     stale: Vec<(u32, u32)>,
     /// The number of records.
     events: u64,
-    bill: Bill,
+    cost: CostMeter,
 }
 
 /// Runs a scenario to its end under each of the seeds.
@@ -64,7 +64,7 @@ impl Sample {
         }
         self.seeds.push((tested, broken));
         self.events += run.records().len() as u64;
-        self.bill.add(run.records(), run.scenario());
+        self.cost.add(run.records(), run.scenario());
     }
 
     /// Adds the results of the seeds that follow.
@@ -75,7 +75,7 @@ impl Sample {
             .extend(stale.map(|(seed, reads)| (before + seed, reads)));
         self.seeds.extend(following.seeds);
         self.events += following.events;
-        self.bill.append(following.bill);
+        self.cost.append(following.cost);
     }
 
     /// How many seeds there were.
@@ -138,6 +138,6 @@ impl Sample {
 
     /// What all runs cost together.
     pub(super) fn price(&self, scenario: &Scenario) -> Price {
-        self.bill.price(scenario)
+        self.cost.price(scenario)
     }
 }

@@ -12,7 +12,7 @@ use crate::run::{self, Run};
 use crate::scenario::Scenario;
 use crate::view::{NodeView, Role};
 
-use super::cost::Bill;
+use super::cost::CostMeter;
 
 /// The results of one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -161,12 +161,12 @@ fn standing(run: &dyn Run, promise: PromiseId) -> Standing {
 fn price(run: &dyn Run) -> Price {
     let records = &run.records()[..run.happened()];
     let metrics = measure(records, run.violations(), run.now());
-    let mut bill = Bill::default();
-    bill.add(records, run.scenario());
+    let mut cost = CostMeter::default();
+    cost.add(records, run.scenario());
     Price {
         write_latency_us: metrics.write_latency_us,
         read_latency_us: metrics.read_latency_us,
-        ..bill.price(run.scenario())
+        ..cost.price(run.scenario())
     }
 }
 

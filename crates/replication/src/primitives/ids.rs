@@ -8,6 +8,13 @@ use serde::Serialize;
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub struct NodeId(pub u8);
 
+impl NodeId {
+    /// Its bit in a set of nodes, such as the members of an in-sync set.
+    pub fn bit(self) -> u16 {
+        1 << self.0
+    }
+}
+
 /// A client, which is also a session, numbered from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[cfg_attr(test, derive(serde::Deserialize))]
@@ -350,6 +357,11 @@ impl Version {
         matches!(self, Version::Stamp { counter, .. } if counter == Self::BY_ARRIVAL)
     }
 
+    /// Whether it was merged from several writes. Only then has a version seen its own dot.
+    pub(crate) fn is_merged(self) -> bool {
+        matches!(self, Version::Dotted { dot, seen } if seen.covers(dot))
+    }
+
     /// For a revision: how often the value was edited.
     pub fn edits(self) -> Option<u32> {
         let Version::Revision { count, .. } = self else {
@@ -422,6 +434,13 @@ pub struct Held {
     pub value: Value,
     /// The write that made it.
     pub write: Option<WriteId>,
+}
+
+impl Held {
+    /// Whether the value was merged from several writes.
+    pub(crate) fn is_merged(self) -> bool {
+        self.version.is_some_and(Version::is_merged)
+    }
 }
 
 /// A set of keys, as bits.

@@ -50,7 +50,7 @@ pub(crate) fn held_in(record: &Record) -> Option<Held> {
 /// a sibling.
 pub(crate) fn of_write(shown: Version, known: Option<Version>) -> Version {
     match shown {
-        Version::Dotted { dot, seen } if seen.covers(dot) => {
+        Version::Dotted { dot, .. } if shown.is_merged() => {
             let seen = Vector::default();
             known.unwrap_or(Version::Dotted { dot, seen })
         }

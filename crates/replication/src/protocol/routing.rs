@@ -87,7 +87,7 @@ pub(crate) fn target_under(
         ReadPolicy::LagBudget { .. } if one_leader => {
             let path = &settings.paths[usize::from(act.path)];
             let within = |node: NodeId| {
-                let bit = 1 << node.0;
+                let bit = node.bit();
                 let reported = knows.lags[usize::from(node.0)];
                 (knows.silent | knows.evicted) & bit == 0
                     && path.max_us != Some(0)
@@ -125,7 +125,7 @@ pub fn regional_leader(
     };
     let regions = (0..structure.regions).map(|i| RegionId((first.0 + i) % structure.regions));
     let mut leaders = regions.map(|region| structure.leader_of(region));
-    let answering = leaders.find(|leader| silent & (1 << leader.0) == 0);
+    let answering = leaders.find(|leader| silent & leader.bit() == 0);
     answering.unwrap_or(structure.leader_of(first))
 }
 
@@ -139,8 +139,8 @@ pub fn avoided(silent: u16, structure: &Structure) -> u16 {
     let follows = structure
         .replicas()
         .filter(|node| silent & (1 << leader(*node).0) != 0);
-    let avoided = follows.fold(silent, |bits, node| bits | 1 << node.0);
-    let answers = |bits: u16| structure.replicas().any(|node| bits & (1 << node.0) == 0);
+    let avoided = follows.fold(silent, |bits, node| bits | node.bit());
+    let answers = |bits: u16| structure.replicas().any(|node| bits & node.bit() == 0);
     // Old data is better than no answer.
     if answers(avoided) { avoided } else { silent }
 }
@@ -179,7 +179,7 @@ fn distance(
 ) -> (bool, u64) {
     let there = structure.region_of(Place::Node(node));
     let distance_us = settings.network.distance_us(own, there, structure.regions);
-    (silent & (1 << node.0) != 0, distance_us)
+    (silent & node.bit() != 0, distance_us)
 }
 
 /// No leader: the nodes that may coordinate a request from the region `own`, if those in `silent` don't answer.
@@ -205,7 +205,7 @@ pub fn coordinators(
 /// The first replica from `from` on, around the circle, that is not known to be silent; `from` itself if all are.
 pub fn next_answering(from: NodeId, silent: u16, structure: &Structure) -> NodeId {
     around(from, structure)
-        .find(|node| silent & (1 << node.0) == 0)
+        .find(|node| silent & node.bit() == 0)
         .unwrap_or(from)
 }
 

@@ -26,7 +26,7 @@ pub use crate::compat::scenario::*;
 pub use fields::Options;
 pub use read::lenient_json::text_of;
 pub use read::network::PEER_MS;
-pub use read::pins::{Cue, StepLine};
+pub use read::pins::{StepLine, StepTrigger};
 pub use read::puzzle::Puzzle;
 pub use read::reader::ScenarioError;
 pub use read::shown_as::ShownAs;

@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::{Warning, WarningKind};
-use crate::primitives::ids::{NodeId, Place};
+use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
 use crate::run;
 use crate::scenario::{Delivery, Intervention, Promotion, Scenario, Scripted};
@@ -207,10 +207,7 @@ fn undelivered(scenario: &Scenario, records: &[Record]) -> Vec<Option<String>> {
             }
         }
     }
-    let name = |place| match place {
-        Place::Node(node) => scenario.names.node(node),
-        Place::Client(client) => scenario.names.client(client),
-    };
+    let name = |place| scenario.names.place(place);
     let all = deliveries.iter().zip(seen).map(|(one, (count, is_lost))| {
         let (from, to, message) = (name(one.from), name(one.to), one.message.name());
         let why = match count {

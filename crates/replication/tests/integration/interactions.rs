@@ -195,10 +195,7 @@ fn log(log: &LogView) -> String {
 /// The line for a record: when it happened, and what. `None` for routine messages.
 fn line(record: &Record, trace: &[Record], names: &Names) -> Option<String> {
     let node = |id: NodeId| names.node(id);
-    let place = |place: Place| match place {
-        Place::Node(id) => names.node(id).to_owned(),
-        Place::Client(id) => names.client(id).to_owned(),
-    };
+    let place = |place: Place| names.place(place).to_owned();
     let sent = |record: &Record| -> Option<String> {
         let Kind::Sent {
             from, to, message, ..
@@ -549,10 +546,7 @@ fn is_chatter(message: MessageKind) -> bool {
 }
 
 fn places(places: Places, names: &Names) -> String {
-    let name = |place| match place {
-        Place::Node(id) => names.node(id),
-        Place::Client(id) => names.client(id),
-    };
+    let name = |place| names.place(place);
     places.iter().map(name).collect::<Vec<_>>().join(", ")
 }
 

@@ -7,7 +7,7 @@ use replication::primitives::ids::{OpId, Place};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::{self, Run};
-use replication::scenario::{Cue, Delivery, Scenario};
+use replication::scenario::{Delivery, Scenario, StepTrigger};
 use replication::trace::{Kind, MessageKind, Outcome};
 use serde_json::{Value as Json, json};
 
@@ -250,8 +250,8 @@ fn lines_wait_for_their_step_or_their_time_and_the_run_lasts_until_then() {
     assert_eq!(
         lines,
         [
-            (Cue::Ended(write), "Two copies have it."),
-            (Cue::At(later), "Later.")
+            (StepTrigger::Ended(write), "Two copies have it."),
+            (StepTrigger::At(later), "Later.")
         ]
     );
     assert!(finished(&figure, 1).now() >= later);

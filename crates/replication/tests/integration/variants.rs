@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use replication::explore::{Bounds, Search};
 use replication::measure::outage::Outages;
-use replication::primitives::ids::Place;
 use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State};
 use replication::run::{self, Run};
@@ -41,10 +40,7 @@ fn shown(run: &dyn Run) -> Vec<String> {
 /// The messages of these kinds, as "sender>receiver".
 fn ways(run: &dyn Run, kinds: &[MessageKind]) -> Vec<String> {
     let names = &run.scenario().names;
-    let name = |place| match place {
-        Place::Node(node) => names.node(node),
-        Place::Client(client) => names.client(client),
-    };
+    let name = |place| names.place(place);
     let way = |kind| match kind {
         Kind::Sent {
             from, to, message, ..

@@ -4,7 +4,7 @@
 
 mod room;
 
-use replication::explore::game::{Game, Move, Position};
+use replication::explore::game::{Game, GamePosition, Move};
 use replication::primitives::ids::{ClientId, NodeId, Place};
 use replication::promise::PromiseId;
 use replication::scenario::{ClientOperation, Does, NodeList};
@@ -27,7 +27,7 @@ const PASSING_MAX: usize = 3;
 
 /// A position, drawn.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Board {
+pub struct PuzzleBoard {
     /// The stage.
     pub stage: Stage,
     /// The lines from people to the replicas that they can ask.
@@ -60,15 +60,15 @@ pub struct Piece {
 /// Draws a position. Pieces that were on the board `before` it stay where they are. `seen` is how many records had
 /// happened then.
 pub fn board(
-    position: &Position,
+    position: &GamePosition,
     promise: PromiseId,
     (width, height): (f64, f64),
-    before: Option<(&Board, usize)>,
-) -> Board {
+    before: Option<(&PuzzleBoard, usize)>,
+) -> PuzzleBoard {
     let run = position.run.as_ref();
     let mut index = SceneIndex::new();
     index.update(run);
-    if let Some((Board { stage, .. }, _)) = before {
+    if let Some((PuzzleBoard { stage, .. }, _)) = before {
         index.offer(&stage.layout, (stage.width, stage.height));
     }
     let broken = first_of(run, promise).filter(|_| position.is_won);
@@ -121,7 +121,7 @@ pub fn board(
                 ..chip(&flight, &stage, flight.curve.to)
             }
         });
-    Board {
+    PuzzleBoard {
         passing: passing.collect(),
         stage,
         guides,

@@ -3,7 +3,7 @@
 //! A replica is behind by the entries of the leader's log that it does not show yet. Its lag in time is the age of
 //! the oldest of them. The leader is the replica that was promoted last. Its log still counts after it is gone.
 
-use replication::facts::{Log, Logs};
+use replication::facts::{ReplicaLog, ReplicaLogs};
 use replication::primitives::ids::{NodeId, PartitionId, Position};
 use replication::primitives::ordered::Ordered;
 use replication::scenario::{Structure, Visible};
@@ -14,7 +14,7 @@ use super::lag::Behind;
 /// The lag of all replicas.
 #[derive(Clone, Debug)]
 pub(super) struct LogLag {
-    pub logs: Logs,
+    pub logs: ReplicaLogs,
     partitions: Vec<Partition>,
     /// Whether a replica that restarts waits for the commit index before it shows what is on its disk.
     waits: bool,
@@ -45,7 +45,7 @@ impl LogLag {
             ..Partition::default()
         };
         LogLag {
-            logs: Logs::new(structure),
+            logs: ReplicaLogs::new(structure),
             partitions: vec![partition; structure.partitions.into()],
             waits: visible == Visible::OnCommit,
         }
@@ -144,7 +144,7 @@ impl Partition {
         }
     }
 
-    fn behind(&mut self, node: usize, logs: &[Log]) -> Option<Behind> {
+    fn behind(&mut self, node: usize, logs: &[ReplicaLog]) -> Option<Behind> {
         let leader = &logs[self.leader.filter(|leader| *leader != node)?];
         let Progress { applied, common } = &mut self.progress[node];
         let is_same = |index| {

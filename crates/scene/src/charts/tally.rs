@@ -267,12 +267,12 @@ impl ChartData {
     fn note_faults(&mut self, record: &Record) {
         match record.kind {
             Kind::Crashed { node, .. } => {
-                self.down |= 1 << node.0;
+                self.down |= node.bit();
                 self.crashes.push(record.seq);
             }
-            Kind::Restarted { node } => self.down &= !(1 << node.0),
-            Kind::Paused { node } => self.paused |= 1 << node.0,
-            Kind::Resumed { node } => self.paused &= !(1 << node.0),
+            Kind::Restarted { node } => self.down &= !node.bit(),
+            Kind::Paused { node } => self.paused |= node.bit(),
+            Kind::Resumed { node } => self.paused &= !node.bit(),
             Kind::Cut { .. } | Kind::Healed { .. } => self.faults.follow_cuts(&record.kind),
             Kind::Slowed { from, to, by_us } => {
                 self.faults.slow(from, to, by_us);

@@ -18,7 +18,7 @@ const LABEL_SIZE: f64 = 11.0;
 
 /// All periods with a problem, as far as is known.
 pub(super) fn bands(now: &Moment<'_>, plan: &Plan<'_>) -> Vec<Band> {
-    let mut faults = Plights {
+    let mut faults = FaultIntervals {
         plan,
         open: Vec::new(),
         links: Vec::new(),
@@ -45,7 +45,7 @@ fn known_us(now: &Moment<'_>) -> u64 {
 }
 
 /// The problems of places, as the records report them.
-struct Plights<'a> {
+struct FaultIntervals<'a> {
     plan: &'a Plan<'a>,
     open: Vec<Since>,
     /// Links that are cut or slow, from the smaller side to the other.
@@ -62,7 +62,7 @@ struct Since {
     label: String,
 }
 
-impl Plights<'_> {
+impl FaultIntervals<'_> {
     fn take(&mut self, seq: Seq, at_us: u64, kind: Kind) {
         let mut begin = |fault, node, label: &str| {
             let place = Place::Node(node);

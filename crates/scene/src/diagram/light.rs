@@ -7,7 +7,7 @@ use replication::trace::{Kind, Record, Seq};
 
 use super::axis::Axis;
 use super::parts::Diagram;
-use super::things::What;
+use super::things::DiagramItem;
 use crate::picture::geometry::Point;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
@@ -39,15 +39,15 @@ pub fn light(
     index: &SceneIndex,
     diagram: &Diagram,
     axis: &Axis,
-    about: What,
+    about: DiagramItem,
 ) -> Light {
     let now = Moment::of(run, index);
     match about {
-        What::Message(seq) | What::Event(seq) => Light {
+        DiagramItem::Message(seq) | DiagramItem::Event(seq) => Light {
             seqs: chain(&now, seq, axis.window().to_us),
             evidence: Vec::new(),
         },
-        What::Violation(number) => proof(&now, diagram, axis, number),
+        DiagramItem::Violation(number) => proof(&now, diagram, axis, number),
     }
 }
 

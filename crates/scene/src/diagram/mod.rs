@@ -29,7 +29,7 @@ pub use light::{Light, light};
 pub use lines::{LINES_MAX, NUMBER_SIZE};
 pub use parts::{Band, Bracket, Break, Diagram, EventDot, FaultInterval, Lane, Reign, Slant};
 pub use plan::NAME_SIZE;
-pub use things::{PointerTarget, THINGS_MAX, What, all_told, told};
+pub use things::{DiagramItem, PointerTarget, THINGS_MAX, all_told, told};
 
 type Labels = fn(&Moment<'_>, &plan::Plan<'_>, &Diagram) -> Vec<(Point, String)>;
 

@@ -18,7 +18,7 @@ pub const THINGS_MAX: usize = 200;
 
 /// What can be pointed at in a diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum What {
+pub enum DiagramItem {
     /// A message, by the record of its sending.
     Message(Seq),
     /// An event at a place, or the beginning of a period there.
@@ -31,7 +31,7 @@ pub enum What {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct PointerTarget {
     /// What it is.
-    pub what: What,
+    pub what: DiagramItem,
     /// When it happened, in microseconds.
     pub at_us: u64,
     /// The point that words about it refer to.
@@ -42,7 +42,7 @@ impl Diagram {
     /// Everything that can be pointed at, in order of time; at most [`THINGS_MAX`].
     pub fn things(&self) -> Vec<PointerTarget> {
         let lines = self.lines.iter().map(|line| PointerTarget {
-            what: What::Message(line.seq),
+            what: DiagramItem::Message(line.seq),
             at_us: line.during.from_us,
             at: Point::new(
                 (line.from.x + line.to.x) / 2.0,
@@ -50,19 +50,19 @@ impl Diagram {
             ),
         });
         let dots = self.dots.iter().map(|dot| PointerTarget {
-            what: What::Event(dot.seq),
+            what: DiagramItem::Event(dot.seq),
             at_us: dot.at_us,
             at: dot.at,
         });
         let bands = self.bands.iter().filter_map(|band| {
             Some(PointerTarget {
-                what: What::Event(band.seq?),
+                what: DiagramItem::Event(band.seq?),
                 at_us: band.at_us,
                 at: Point::new(band.rect.x, band.rect.centre().y),
             })
         });
         let brackets = self.brackets.iter().map(|bracket| PointerTarget {
-            what: What::Violation(bracket.number),
+            what: DiagramItem::Violation(bracket.number),
             at_us: bracket.at_us,
             at: bracket.chip.centre(),
         });
@@ -80,20 +80,20 @@ impl Diagram {
     }
 
     /// The thing at a point, or the nearest one within `reach` pixels.
-    pub fn nearest(&self, at: Point, reach: f64) -> Option<What> {
+    pub fn nearest(&self, at: Point, reach: f64) -> Option<DiagramItem> {
         let bracket = |bracket: &&Bracket| bracket.chip.grown(reach.min(4.0)).contains(at);
         if let Some(bracket) = self.brackets.iter().find(bracket) {
-            return Some(What::Violation(bracket.number));
+            return Some(DiagramItem::Violation(bracket.number));
         }
         let plot = self.plot.grown(reach);
         let dots = self.dots.iter().map(|dot| {
             let away = (dot.at.distance(at) - dot.radius).max(0.0);
             // A dot is preferred to a line, because it is smaller.
-            (0.5 * away, away, What::Event(dot.seq))
+            (0.5 * away, away, DiagramItem::Event(dot.seq))
         });
         let lines = self.lines.iter().map(|line| {
             let away = distance(at, line.from, line.to);
-            (away, away, What::Message(line.seq))
+            (away, away, DiagramItem::Message(line.seq))
         });
         let nearest = dots
             .chain(lines)
@@ -102,24 +102,24 @@ impl Diagram {
         nearest.map(|(_, _, what)| what).or_else(|| {
             let mut bands = self.bands.iter().rev();
             let band = bands.find(|band| band.rect.contains(at))?;
-            Some(What::Event(band.seq?))
+            Some(DiagramItem::Event(band.seq?))
         })
     }
 }
 
-impl What {
+impl DiagramItem {
     /// The order of things at the same moment: events, then messages, then violations.
     fn order(self) -> (u8, usize) {
         match self {
-            What::Event(seq) => (0, seq.index()),
-            What::Message(seq) => (1, seq.index()),
-            What::Violation(number) => (2, number),
+            DiagramItem::Event(seq) => (0, seq.index()),
+            DiagramItem::Message(seq) => (1, seq.index()),
+            DiagramItem::Violation(number) => (2, number),
         }
     }
 }
 
 /// The description of a thing: "412 ms: L sends F2 the message with #3; it arrives 319 ms later, at 731 ms."
-pub fn told(run: &dyn Run, index: &SceneIndex, about: What) -> String {
+pub fn told(run: &dyn Run, index: &SceneIndex, about: DiagramItem) -> String {
     tell(&Moment::of(run, index), about)
 }
 
@@ -129,16 +129,18 @@ pub fn all_told(run: &dyn Run, index: &SceneIndex, things: &[PointerTarget]) -> 
     things.iter().map(|thing| tell(&now, thing.what)).collect()
 }
 
-fn tell(now: &Moment<'_>, about: What) -> String {
+fn tell(now: &Moment<'_>, about: DiagramItem) -> String {
     let at = |seq: Seq| {
         now.record(seq)
             .map_or(String::new(), |record| moment(record.at.0))
     };
     match about {
-        What::Message(seq) if let Some(said) = handing_over(now, seq) => said,
-        What::Message(seq) => format!("{}: {}", at(seq), sending(now, seq).unwrap_or_default()),
-        What::Event(seq) => format!("{}: {}", at(seq), words(now, seq).unwrap_or_default()),
-        What::Violation(number) => match now.run.all_violations().get(number) {
+        DiagramItem::Message(seq) if let Some(said) = handing_over(now, seq) => said,
+        DiagramItem::Message(seq) => {
+            format!("{}: {}", at(seq), sending(now, seq).unwrap_or_default())
+        }
+        DiagramItem::Event(seq) => format!("{}: {}", at(seq), words(now, seq).unwrap_or_default()),
+        DiagramItem::Violation(number) => match now.run.all_violations().get(number) {
             Some(violation) => format!(
                 "{}: {}. Broken: {}.",
                 at(violation.at),

@@ -62,7 +62,7 @@ pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTim
     moments.insert(0, start);
     moments.dedup();
     moments.push(end);
-    let mut reel = Reel::default();
+    let mut keyframes = Keyframes::default();
     let mut chips: Vec<Flight> = Vec::new();
     let mut chip_radius = 0.0;
     for (place, at) in moments.iter().enumerate() {
@@ -80,10 +80,10 @@ pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTim
         let next = moments.get(place + 1);
         let stays_s = next.map_or(f64::INFINITY, |next| seconds(next.0) - seconds(at.0));
         if place == 0 || stays_s >= SEEN_S {
-            reel.take(seconds(at.0), groups(&stage));
+            keyframes.take(seconds(at.0), groups(&stage));
         }
     }
-    let mut picture = reel.written();
+    let mut picture = keyframes.written();
     picture.push_str("<g class=\"chip\">\n");
     for chip in &chips {
         picture += &moving(chip, chip_radius, (start.0, end.0), &pacing, &seconds);
@@ -102,15 +102,15 @@ fn moment_of(run: &dyn Run, violation: &AnyViolation) -> SimTime {
 
 /// Everything that does not move, frame by frame.
 #[derive(Default)]
-struct Reel {
+struct Keyframes {
     /// When each frame begins, in seconds.
     frames: Vec<f64>,
     /// The groups, from the bottom up.
-    groups: Vec<Thing<Vec<Thing<()>>>>,
+    groups: Vec<Element<Vec<Element<()>>>>,
 }
 
 /// An element, and whether it is visible in each frame.
-struct Thing<Inner> {
+struct Element<Inner> {
     /// Its name and its attributes.
     head: String,
     /// Its text.
@@ -123,7 +123,7 @@ struct Thing<Inner> {
 /// A group in one frame: its head, and its elements with their texts.
 type Group = (String, Vec<(String, String)>);
 
-impl Reel {
+impl Keyframes {
     fn take(&mut self, at_s: f64, groups: Vec<Group>) {
         let frame = self.frames.len();
         self.frames.push(at_s);
@@ -194,18 +194,18 @@ impl Reel {
 
 /// Notes that an element is visible in a frame, and returns the place after it. A new element is inserted at `place`.
 fn put<Inner: Default>(
-    things: &mut Vec<Thing<Inner>>,
+    things: &mut Vec<Element<Inner>>,
     place: usize,
     frame: usize,
     head: String,
     text: String,
 ) -> usize {
-    let same = |thing: &Thing<Inner>| thing.head == head && thing.text == text;
+    let same = |thing: &Element<Inner>| thing.head == head && thing.text == text;
     let found = things[place..].iter().position(same);
     let place = match found {
         Some(further) => place + further,
         None => {
-            let thing = Thing {
+            let thing = Element {
                 head,
                 text,
                 inner: Inner::default(),

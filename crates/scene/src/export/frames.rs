@@ -6,17 +6,18 @@
 use std::fmt::Write;
 
 use replication::primitives::time::SimTime;
+use text::escape;
 
 use super::shots::Shot;
 use super::still::Still;
 use super::svg::Drawing;
 use super::wrap::wrap;
-use crate::diagram::{Axis, What, Window, around_cursor, busy, light, space_time};
+use crate::diagram::{Axis, DiagramItem, Window, around_cursor, busy, light, space_time};
 use crate::messages::{flights, marks};
 use crate::narration::captions::caption;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::{Face, Label};
-use crate::picture::shape::{Form, Shape, escaped};
+use crate::picture::shape::{Form, Shape};
 use crate::picture::tone::Tone;
 use crate::stage::for_exam;
 
@@ -49,7 +50,7 @@ pub enum Subject {
 
 /// How pictures look.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Look {
+pub struct PictureStyle {
     /// What they show.
     pub subject: Subject,
     /// Their width and height in pixels. Without it, they are as high as their words need.
@@ -63,7 +64,7 @@ pub struct Look {
 /// Draws the pictures of one run.
 pub struct Frames {
     still: Still,
-    look: Look,
+    look: PictureStyle,
     width: u32,
     /// The heights of the title, of the stage or the diagram, and of the longest caption.
     rows: [u32; 3],
@@ -71,7 +72,7 @@ pub struct Frames {
 
 impl Frames {
     /// Finds the size that all these shots fit into.
-    pub fn new(still: Still, shots: &[Shot], mut look: Look) -> Frames {
+    pub fn new(still: Still, shots: &[Shot], mut look: PictureStyle) -> Frames {
         look.has_words &= !look.is_exam;
         let mut frames = Frames {
             still,
@@ -141,7 +142,7 @@ impl Frames {
         out.text += "</g>\n";
         if !self.look.is_exam {
             let title = text::escape::line(&self.still.run().scenario().title);
-            let _ = writeln!(out.text, "<title>{}</title>", escaped(&title));
+            let _ = writeln!(out.text, "<title>{}</title>", escape::markup(&title));
         }
         out.finish()
     }
@@ -175,7 +176,8 @@ impl Frames {
         let axis = Axis::folded(window, &busy(run, index, window));
         let focus = self.still.focus.filter(|_| !self.look.is_exam);
         let diagram = space_time(run, index, size, &axis, focus.and(self.still.violation()));
-        let lit = focus.map(|number| light(run, index, &diagram, &axis, What::Violation(number)));
+        let lit =
+            focus.map(|number| light(run, index, &diagram, &axis, DiagramItem::Violation(number)));
         out.diagram(&diagram, lit.as_ref());
         self.next_layer(out);
         out.over_diagram(&diagram, lit.as_ref());

@@ -3,12 +3,13 @@
 use std::fmt::Write;
 
 use replication::trace::Seq;
+use text::escape;
 
 use crate::diagram::{Diagram, Light, Slant, evidence, joined};
 use crate::messages::{Flight, LossMark, position};
 use crate::picture::geometry::tenths;
 use crate::picture::glyphs;
-use crate::picture::shape::{Shape, escaped};
+use crate::picture::shape::Shape;
 use crate::stage::Stage;
 
 /// The stage, the messages on the wire and the lost ones, at a moment in microseconds.
@@ -66,7 +67,7 @@ impl Drawing {
         }
         let _ = writeln!(self.text, "<g class=\"{class}\">");
         if !title.is_empty() {
-            let _ = writeln!(self.text, "<title>{}</title>", escaped(title));
+            let _ = writeln!(self.text, "<title>{}</title>", escape::markup(title));
         }
         self.shapes(shapes);
         self.text += "</g>\n";
@@ -158,13 +159,13 @@ mod tests {
         let mut drawing = Drawing::of(1.0, 1.0);
         drawing.group(
             "node",
-            "<\u{1b}\u{ffff}",
+            "<\u{1b}\u{ffff}]]>",
             &[Shape::path("lost", "M0 0".to_owned())],
         );
         assert!(
             drawing
                 .finish()
-                .contains(r"<title>&lt;\u{1b}\u{ffff}</title>")
+                .contains(r"<title>&lt;\u{1b}\u{ffff}]]&gt;</title>")
         );
         assert_eq!(well_formed("<text>a\0</text>"), r"<text>a\u{0}</text>");
     }

@@ -17,7 +17,7 @@ impl Term {
 
 /// A piece of a text: a word for a term, or the text between such words.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Piece<'a> {
+pub struct TextPiece<'a> {
     /// The text as it is written.
     pub text: &'a str,
     /// The term that it is a word for, if any.
@@ -26,13 +26,13 @@ pub struct Piece<'a> {
 
 /// Splits a text into pieces. It marks only the first use of each term, and no term that the text `before` has
 /// already used. If several words begin at one place, the longest counts.
-pub fn marked_after<'a>(before: &str, text: &'a str) -> Vec<Piece<'a>> {
+pub fn marked_after<'a>(before: &str, text: &'a str) -> Vec<TextPiece<'a>> {
     let mut met = Vec::new();
     mark(before, &mut met);
     mark(text, &mut met)
 }
 
-fn mark<'a>(text: &'a str, met: &mut Vec<&'static Term>) -> Vec<Piece<'a>> {
+fn mark<'a>(text: &'a str, met: &mut Vec<&'static Term>) -> Vec<TextPiece<'a>> {
     let mut pieces = Vec::new();
     let (mut plain, mut at) = (0, 0);
     while at < text.len() {
@@ -45,11 +45,11 @@ fn mark<'a>(text: &'a str, met: &mut Vec<&'static Term>) -> Vec<Piece<'a>> {
             Some((length, term)) => {
                 if !met.contains(&term) {
                     met.push(term);
-                    pieces.push(Piece {
+                    pieces.push(TextPiece {
                         text: &text[plain..at],
                         term: None,
                     });
-                    pieces.push(Piece {
+                    pieces.push(TextPiece {
                         text: &text[at..at + length],
                         term: Some(term),
                     });
@@ -60,7 +60,7 @@ fn mark<'a>(text: &'a str, met: &mut Vec<&'static Term>) -> Vec<Piece<'a>> {
             None => at += text[at..].chars().next().map_or(1, char::len_utf8),
         }
     }
-    pieces.push(Piece {
+    pieces.push(TextPiece {
         text: &text[plain..],
         term: None,
     });

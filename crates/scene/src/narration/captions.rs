@@ -11,7 +11,7 @@ use crate::narration::state::state_words;
 use crate::phrases::promises::tally;
 use crate::picture::tone::Tone;
 use crate::quantity::listed;
-use crate::query::beats::{Told, has_own_lines, is_about, lines, told_breaks};
+use crate::query::beats::{NarrationLine, has_own_lines, is_about, lines, told_breaks};
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::query::trace_index::Acked;
@@ -93,7 +93,7 @@ pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolat
     let is_edge =
         |after: usize| after == 0 && now.now_us == 0 || after == usize::MAX && is_over(&now);
     let edge = lines(&now, index).find(|line| line.at.0 == 0 && is_edge(line.after));
-    if let (None, Some(Told { say, .. })) = (focus, edge) {
+    if let (None, Some(NarrationLine { say, .. })) = (focus, edge) {
         return Caption {
             headline: stopped(first_sentence(say).0),
             text: state_words(&now),
@@ -189,8 +189,8 @@ fn narration<'a>(
     focus: Option<&'a AnyViolation>,
 ) -> Option<&'a str> {
     let moment_of = |violation: &AnyViolation| violation.at.index() + 1;
-    let broken =
-        last_broken(now).map(|violation| Told::after(now, moment_of(violation), &violation.title));
+    let broken = last_broken(now)
+        .map(|violation| NarrationLine::after(now, moment_of(violation), &violation.title));
     let is_over = is_over(now);
     let said = lines(now, index);
     let line = said.filter(|line| {
@@ -203,7 +203,7 @@ fn narration<'a>(
     {
         return Some(&violation.title);
     }
-    let Told { after, say, .. } = broken
+    let NarrationLine { after, say, .. } = broken
         .into_iter()
         .chain(line)
         .max_by_key(|line| line.after)?;

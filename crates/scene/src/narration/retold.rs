@@ -11,7 +11,7 @@ use replication::trace::{Action, Kind, Outcome};
 use crate::narration::branches::change_words;
 use crate::quantity::{duration, listed};
 use crate::query::beats::{
-    Told, first_breaks, is_about, numbered, set_off, step_lines, told_breaks,
+    NarrationLine, first_breaks, is_about, numbered, set_off, step_lines, told_breaks,
 };
 use crate::query::index::{Line, SceneIndex};
 use crate::query::moment::Moment;
@@ -41,7 +41,8 @@ pub fn retell(
     let (now, before) = (Moment::of(run, index), Moment::of(before, its));
     let mut lines = retold(&now, &before, same, by, others);
     // A step keeps its line as long as nothing differs.
-    let is_with_a_record = |line: &Told<'_>| line.at == Told::after(&before, line.after, "").at;
+    let is_with_a_record =
+        |line: &NarrationLine<'_>| line.at == NarrationLine::after(&before, line.after, "").at;
     let kept = step_lines(&before, its).filter(|line| line.after <= same && is_with_a_record(line));
     lines.extend(kept.map(|line| (line.after, line.say.to_owned())));
     index.tell(lines, same);

@@ -258,7 +258,7 @@ fn trouble_words(now: &Moment<'_>) -> Option<String> {
     if let Some(client) = now.clients().iter().find(|client| client.evicted != 0) {
         let nodes = now
             .replicas()
-            .filter(|node| client.evicted & (1 << node.id.0) != 0);
+            .filter(|node| client.evicted & node.id.bit() != 0);
         let nodes: Vec<&str> = nodes.map(name).collect();
         return Some(format!(
             "{} no longer reads from {}, which lags too much.",

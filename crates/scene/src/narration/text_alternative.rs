@@ -14,7 +14,7 @@ use crate::stage::notes::health;
 use crate::stage::people;
 
 /// The stage in plain lines, for screen readers and terminals.
-pub fn text_twin(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
+pub fn text_alternative(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
     let now = Moment::of(run, index);
     let mut lines = vec![format!("At {}.", moment(now.now_us))];
     lines.extend(now.clients().iter().map(|client| {

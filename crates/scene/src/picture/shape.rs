@@ -6,6 +6,8 @@
 use std::borrow::Cow;
 use std::fmt::Write;
 
+use text::escape;
+
 use crate::language::translated;
 use crate::picture::geometry::{Point, Rect, tenths};
 use crate::picture::label::{Face, Label, TextAnchor};
@@ -125,7 +127,10 @@ impl Shape {
             // Writing to a string can't fail.
             let _ = write!(head, " {name}=\"{value}\"");
         }
-        (head, escaped(translated(words).as_deref().unwrap_or(words)))
+        (
+            head,
+            escape::markup(translated(words).as_deref().unwrap_or(words)),
+        )
     }
 }
 
@@ -142,9 +147,4 @@ impl Label {
 pub fn upright(middle: Point, size: f64) -> String {
     let [x, y, down] = [middle.x, middle.y, 0.35 * size].map(tenths);
     format!("translate({x} {y})rotate(-90)translate(0 {down})")
-}
-
-/// Text as it is written between tags.
-pub(crate) fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;")
 }

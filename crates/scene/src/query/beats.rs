@@ -4,7 +4,7 @@ use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, Promise, PromiseId};
 use replication::run::Run;
-use replication::scenario::{Cue, Narration, NarrationEvent, Scenario};
+use replication::scenario::{Narration, NarrationEvent, Scenario, StepTrigger};
 use replication::trace::{Kind, Seq};
 
 use crate::query::index::SceneIndex;
@@ -75,7 +75,7 @@ pub fn all_lines<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Vec<&'a str> {
 
 /// A line of the narration, and its place in a run.
 #[derive(Clone, Copy)]
-pub(crate) struct Told<'a> {
+pub(crate) struct NarrationLine<'a> {
     /// The number of records after which it is said. `usize::MAX` is the end.
     pub after: usize,
     /// The time from which it is said, once these records have happened.
@@ -83,14 +83,14 @@ pub(crate) struct Told<'a> {
     pub say: &'a str,
 }
 
-impl<'a> Told<'a> {
+impl<'a> NarrationLine<'a> {
     /// A line that is said with the last of so many records.
     pub fn after(now: &Moment<'_>, after: usize, say: &'a str) -> Self {
         let last = after
             .checked_sub(1)
             .and_then(|last| now.run.records().get(last));
         let at = last.map_or(SimTime::ZERO, |record| record.at);
-        Told { after, at, say }
+        NarrationLine { after, at, say }
     }
 }
 
@@ -98,37 +98,40 @@ impl<'a> Told<'a> {
 pub(crate) fn step_lines<'a>(
     now: &Moment<'a>,
     index: &'a SceneIndex,
-) -> impl Iterator<Item = Told<'a>> {
+) -> impl Iterator<Item = NarrationLine<'a>> {
     let (run, records) = (now.run, now.run.records());
     index.step_lines().iter().filter_map(move |(cue, say)| match *cue {
-        Cue::Ended(op) => {
+        StepTrigger::Ended(op) => {
             let (ended, _) = now.index.op(op)?.ended?;
             // If the step sees something wrong, its line is the one about that.
             let is_its = |seq: &Seq| matches!(records[seq.index()].kind, Kind::Saw { op: of, .. } if of == op);
             let wrong = told_breaks(run).map(|violation| violation.at).filter(is_its);
-            Some(Told::after(now, wrong.last().unwrap_or(ended).index() + 1, say))
+            Some(NarrationLine::after(now, wrong.last().unwrap_or(ended).index() + 1, say))
         }
-        Cue::At(at) => {
+        StepTrigger::At(at) => {
             let after = records.partition_point(|record| record.at <= at);
             let is_reached = after < records.len() || run.ended().map_or(run.now(), |(_, end)| end) >= at;
-            is_reached.then_some(Told { after, at, say })
+            is_reached.then_some(NarrationLine { after, at, say })
         }
         _ => None,
     })
 }
 
 /// Each line of the narration, as far as the run is known.
-pub(crate) fn lines<'a>(now: &Moment<'a>, index: &'a SceneIndex) -> impl Iterator<Item = Told<'a>> {
+pub(crate) fn lines<'a>(
+    now: &Moment<'a>,
+    index: &'a SceneIndex,
+) -> impl Iterator<Item = NarrationLine<'a>> {
     let narration = &now.run.scenario().narration;
     let own = numbered(narration).filter_map(|(line, number)| {
         let after = match line.on {
             NarrationEvent::End => now.run.ended().map(|_| usize::MAX),
             event => set_off(now, event, number),
         };
-        Some(Told::after(now, after?, &line.say))
+        Some(NarrationLine::after(now, after?, &line.say))
     });
     let retold = index.retold().iter();
-    let retold = retold.map(|(after, say)| Told::after(now, *after, say));
+    let retold = retold.map(|(after, say)| NarrationLine::after(now, *after, say));
     own.chain(step_lines(now, index)).chain(retold)
 }
 

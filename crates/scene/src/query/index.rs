@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use replication::run::Run;
-use replication::scenario::{Cue, Scenario};
+use replication::scenario::{Scenario, StepTrigger};
 
 use crate::layout::{Cast, Layout};
 use crate::query::trace_index::TraceIndex;
@@ -25,7 +25,7 @@ pub struct SceneIndex {
     /// The narration of a changed story, and how many records it has in common with the one before the change.
     retold: (Vec<Line>, usize),
     /// The lines of the steps and of the script, and the scenario that they were read from.
-    step_lines: (Vec<(Cue, String)>, Option<Arc<Scenario>>),
+    step_lines: (Vec<(StepTrigger, String)>, Option<Arc<Scenario>>),
 }
 
 /// A layout, and the size of its stage.
@@ -55,7 +55,7 @@ impl SceneIndex {
     }
 
     /// The lines of the steps and of the script.
-    pub(crate) fn step_lines(&self) -> &[(Cue, String)] {
+    pub(crate) fn step_lines(&self) -> &[(StepTrigger, String)] {
         &self.step_lines.0
     }
 

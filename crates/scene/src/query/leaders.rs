@@ -29,6 +29,15 @@ impl Moment<'_> {
         self.log_of(leader, partition).map(|log| (leader.id, log))
     }
 
+    /// The members of the in-sync set as bits, as its leader knows them. At first, all replicas are members.
+    pub fn in_sync_members(&self) -> u16 {
+        let set = self.last_turn(|kind| matches!(kind, Kind::InSync { .. }));
+        match set.map(|record| record.kind) {
+            Some(Kind::InSync { members, .. }) => members,
+            _ => (1 << self.structure.nodes) - 1,
+        }
+    }
+
     /// The members of a chain from its head to its tail, after so many records. `None` if there is no chain.
     pub fn chain(&self, happened: usize) -> Option<Vec<NodeId>> {
         if !self.run.scenario().is_chain() {
@@ -38,7 +47,7 @@ impl Moment<'_> {
         let turns = self.index.turns().iter();
         for seq in turns.take_while(|seq| seq.index() < happened) {
             if let Kind::InSync { members, .. } = self.record(*seq)?.kind {
-                let is_member = |node: &NodeId| members & 1 << node.0 != 0;
+                let is_member = |node: &NodeId| members & node.bit() != 0;
                 chain.retain(is_member);
                 let all = self.structure.replicas().filter(is_member);
                 let joined: Vec<NodeId> = all.filter(|node| !chain.contains(node)).collect();

@@ -5,7 +5,7 @@
 use std::cell::OnceCell;
 
 use replication::primitives::ids::{
-    ClientId, Held, ItemId, KeyId, NodeId, OpId, PartitionId, Place, Value, WriteId,
+    ClientId, Held, ItemId, KeyId, KeySet, NodeId, OpId, PartitionId, Place, Value, WriteId,
 };
 use replication::run::{ClientView, NodeView, Run};
 use replication::scenario::{Names, Options, ProtocolKind, ReadPolicy, Structure};
@@ -101,10 +101,13 @@ impl<'a> Moment<'a> {
     }
 
     pub fn place(&self, place: Place) -> &'a str {
-        match place {
-            Place::Node(node) => self.names.node(node),
-            Place::Client(client) => self.names.client(client),
-        }
+        self.names.place(place)
+    }
+
+    /// "photo and balance".
+    pub fn key_names(&self, keys: KeySet) -> String {
+        let names: Vec<&str> = keys.iter().map(|key| self.names.key(key)).collect();
+        text::phrase::listed(&names)
     }
 
     /// "#7".

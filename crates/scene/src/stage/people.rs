@@ -1,6 +1,6 @@
 //! A client: a circle with a name, its screen, and what it is doing in words.
 
-use replication::primitives::ids::{KeySet, Place};
+use replication::primitives::ids::Place;
 use replication::run::ClientView;
 use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Outcome};
@@ -64,7 +64,7 @@ pub(crate) fn aside(moment: &Moment<'_>, client: &ClientView) -> Option<(Vec<Str
     if client.evicted != 0 {
         let nodes = moment
             .replicas()
-            .filter(|node| client.evicted & (1 << node.id.0) != 0);
+            .filter(|node| client.evicted & node.id.bit() != 0);
         let names: Vec<&str> = nodes.map(|node| moment.names.node(node.id)).collect();
         let names = listed(&names);
         return Some((
@@ -102,7 +102,7 @@ pub(crate) fn doing(moment: &Moment<'_>, client: &ClientView) -> String {
         (Action::Write { write, .. }, Some(_)) => {
             format!("has written {}", moment.number_sent(write))
         }
-        (Action::Read { keys }, None) => format!("reads {}", key_names(moment, keys)),
+        (Action::Read { keys }, None) => format!("reads {}", moment.key_names(keys)),
         (Action::Read { .. }, Some(Outcome::PositionLost)) => "was told: position lost".to_owned(),
         (Action::Read { .. }, Some(Outcome::Refused)) => "was refused".to_owned(),
         (Action::Read { .. }, Some(Outcome::Unknown)) => "got no answer".to_owned(),
@@ -112,9 +112,4 @@ pub(crate) fn doing(moment: &Moment<'_>, client: &ClientView) -> String {
             format!("saw {}", listed(&seen))
         }
     }
-}
-
-fn key_names(moment: &Moment<'_>, keys: KeySet) -> String {
-    let names: Vec<&str> = keys.iter().map(|key| moment.names.key(key)).collect();
-    listed(&names)
 }

@@ -42,13 +42,13 @@ pub struct ScreenRow {
     /// What the client last read, with all siblings; `None` if it has not read the key yet.
     pub sees: Option<String>,
     /// The same as things of the story, with siblings side by side. Empty if it has not read the key yet.
-    pub things: Vec<Thing>,
+    pub things: Vec<ScreenValue>,
     /// The write that made this value, as "#5"; empty if there is none.
     pub sees_write: String,
     /// The newest acknowledged value.
     pub truth: String,
     /// The same as things of the story.
-    pub truth_things: Vec<Thing>,
+    pub truth_things: Vec<ScreenValue>,
     /// What is known about it: "#7, acked, on 2 of 4 copies".
     pub truth_note: String,
     /// Whether the screen shows something older than the truth.
@@ -80,7 +80,7 @@ pub struct Ask {
 
 /// A value as a thing of the story.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Thing {
+pub enum ScreenValue {
     /// There is nothing.
     Nothing,
     /// A text, as it is.
@@ -219,7 +219,7 @@ fn screen_row(now: &Moment<'_>, client: &ClientView, key: KeyId) -> ScreenRow {
 }
 
 /// The true value of a key, as things of the story.
-fn truth_things(now: &Moment<'_>, key: KeyId, truth: Option<&Truth>) -> Vec<Thing> {
+fn truth_things(now: &Moment<'_>, key: KeyId, truth: Option<&Truth>) -> Vec<ScreenValue> {
     let Some(truth) = truth else {
         return vec![thing(now, key, now.options().first_value(key), None)];
     };
@@ -228,15 +228,15 @@ fn truth_things(now: &Moment<'_>, key: KeyId, truth: Option<&Truth>) -> Vec<Thin
     }
     let known = |write: &WriteId| match now.plain_value_of(*write) {
         Some(value) => thing(now, key, value, Some(*write)),
-        None => Thing::Text("?".to_owned()),
+        None => ScreenValue::Text("?".to_owned()),
     };
     truth.writes.iter().map(known).collect()
 }
 
 /// A value of a key, drawn as the story wants it.
-fn thing(now: &Moment<'_>, key: KeyId, value: Value, write: Option<WriteId>) -> Thing {
+fn thing(now: &Moment<'_>, key: KeyId, value: Value, write: Option<WriteId>) -> ScreenValue {
     if value == Value::Absent {
-        return Thing::Nothing;
+        return ScreenValue::Nothing;
     }
     let text = now.value(value);
     let items = || {
@@ -245,18 +245,18 @@ fn thing(now: &Moment<'_>, key: KeyId, value: Value, write: Option<WriteId>) -> 
     };
     let is_set = matches!(value, Value::Set(_));
     match shown_as(now, key) {
-        ShownAs::Cart if is_set => Thing::Cart(items()),
-        ShownAs::Cart => Thing::Cart(vec![text]),
-        ShownAs::Document if is_set => Thing::Document(lines(items())),
-        _ if is_set => Thing::List(items()),
-        ShownAs::Text => Thing::Text(text),
-        ShownAs::Money => Thing::Money(money(value).unwrap_or(text)),
-        ShownAs::Photo => Thing::Photo {
+        ShownAs::Cart if is_set => ScreenValue::Cart(items()),
+        ShownAs::Cart => ScreenValue::Cart(vec![text]),
+        ShownAs::Document if is_set => ScreenValue::Document(lines(items())),
+        _ if is_set => ScreenValue::List(items()),
+        ShownAs::Text => ScreenValue::Text(text),
+        ShownAs::Money => ScreenValue::Money(money(value).unwrap_or(text)),
+        ShownAs::Photo => ScreenValue::Photo {
             picture: Landscape::of(&text),
             hue: write.map_or(Hue::default(), Hue::of),
             caption: text,
         },
-        ShownAs::Thread => Thing::Message {
+        ShownAs::Thread => ScreenValue::Message {
             from: write
                 .and_then(|write| now.index.write(write))
                 .map_or(String::new(), |facts| {
@@ -264,9 +264,9 @@ fn thing(now: &Moment<'_>, key: KeyId, value: Value, write: Option<WriteId>) -> 
                 }),
             text,
         },
-        ShownAs::Title => Thing::Title(text),
-        ShownAs::Counter => Thing::Counter(text),
-        ShownAs::Document => Thing::Document(text),
+        ShownAs::Title => ScreenValue::Title(text),
+        ShownAs::Counter => ScreenValue::Counter(text),
+        ShownAs::Document => ScreenValue::Document(text),
     }
 }
 

@@ -3,7 +3,6 @@
 use replication::primitives::ids::{ClientId, PartitionId};
 use replication::run::NodeView;
 use replication::scenario::Ack;
-use replication::trace::Kind;
 
 use super::Context;
 use super::pen::{Pen, Style};
@@ -43,11 +42,7 @@ impl Wait {
             Ack::Standbys { count, .. } => (count, ""),
             Ack::InSync { .. } if now.options().ack_leader_alone => (0, ""),
             Ack::InSync { min, .. } => {
-                let set = now.last_turn(|kind| matches!(kind, Kind::InSync { .. }));
-                let members = match set.map(|record| record.kind) {
-                    Some(Kind::InSync { members, .. }) => members.count_ones() as u8,
-                    _ => now.structure.nodes,
-                };
+                let members = now.in_sync_members().count_ones() as u8;
                 (members.max(min).saturating_sub(1), "")
             }
         };

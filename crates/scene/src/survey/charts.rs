@@ -18,7 +18,7 @@ const INTERVAL_MAX: f64 = 0.2;
 
 /// One question about all designs. Less is always better.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Chart {
+pub struct DesignChart {
     /// "Stale reads".
     pub title: &'static str,
     /// What exactly it shows, in a few words.
@@ -35,7 +35,7 @@ pub struct Plot {
     /// Its numbers.
     pub readings: Vec<Reading>,
     /// Its stale reads by the time since the write.
-    pub curve: Option<Curve>,
+    pub curve: Option<CurvePaths>,
 }
 
 /// A number, in words and as a bar.
@@ -48,14 +48,14 @@ pub struct Reading {
     /// Its confidence interval if it is a share, and its 99th percentile if it is a median.
     pub note: String,
     /// The value on the chart's scale.
-    pub bar: Option<Bar>,
+    pub bar: Option<IntervalBar>,
     /// The 99th percentile on that scale.
-    pub tail: Option<Bar>,
+    pub tail: Option<IntervalBar>,
 }
 
 /// A value with its 95 % confidence interval, in percent of the scale.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Bar {
+pub struct IntervalBar {
     /// The value.
     pub end: f64,
     /// The lower end of the interval.
@@ -66,7 +66,7 @@ pub struct Bar {
 
 /// Paths in a square of 100 by 100.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Curve {
+pub struct CurvePaths {
     /// The share of reads that miss the write.
     pub line: String,
     /// Its 95 % confidence interval.
@@ -78,7 +78,7 @@ pub struct Curve {
 }
 
 /// The charts for these surveys. If nothing fails, "0 %" would look like a promise, so the last two may be left out.
-pub fn charts(surveys: &[&Survey]) -> Vec<Chart> {
+pub fn charts(surveys: &[&Survey]) -> Vec<DesignChart> {
     let any = |holds: fn(&Survey) -> bool| surveys.iter().any(|survey| holds(survey));
     let fails = any(Survey::has_faults);
     let until = if fails { ", until something fails" } else { "" };
@@ -96,7 +96,7 @@ pub fn charts(surveys: &[&Survey]) -> Vec<Chart> {
 }
 
 /// `None` if the reads come at too few different times for a curve.
-fn stale_by_time(surveys: &[&Survey], until: &str) -> Option<Chart> {
+fn stale_by_time(surveys: &[&Survey], until: &str) -> Option<DesignChart> {
     let points = |survey: &&Survey| {
         let mut points = survey.seen(Period::Usual).any_reads.curve();
         points.retain(|point| middle_us(point) >= FROM_US);
@@ -121,7 +121,7 @@ fn stale_by_time(surveys: &[&Survey], until: &str) -> Option<Chart> {
         readings: vec![share("all reads", survey.seen(Period::Usual).stale).reading],
         curve: Some(curve(line, &x, &y)),
     });
-    Some(Chart {
+    Some(DesignChart {
         title: "Stale reads",
         subtitle: format!("by the time since the write{until}"),
         plots: plots.collect(),
@@ -129,7 +129,7 @@ fn stale_by_time(surveys: &[&Survey], until: &str) -> Option<Chart> {
     })
 }
 
-fn curve(line: &[StalenessPoint], x: &Logarithmic, y: &Linear) -> Curve {
+fn curve(line: &[StalenessPoint], x: &Logarithmic, y: &Linear) -> CurvePaths {
     let places = |of: fn(Estimate) -> f64| {
         let place = |point: &StalenessPoint| {
             path(
@@ -150,7 +150,7 @@ fn curve(line: &[StalenessPoint], x: &Logarithmic, y: &Linear) -> Curve {
         let after = super::after(point);
         format!("After {after}, {missed} of reads miss the write ({interval}).")
     });
-    Curve {
+    CurvePaths {
         line: through(&places(|share| share.value)),
         band: through(&band),
         top: y.label(100.0),
@@ -167,7 +167,7 @@ fn middle_us(point: &StalenessPoint) -> u64 {
     (from * to).sqrt().max(1.0) as u64
 }
 
-fn stale(surveys: &[&Survey]) -> Chart {
+fn stale(surveys: &[&Survey]) -> DesignChart {
     let subtitle = "reads that miss a write after “done”".to_owned();
     bars("Stale reads", subtitle, Unit::Share, surveys, &|survey| {
         vec![
@@ -177,7 +177,7 @@ fn stale(surveys: &[&Survey]) -> Chart {
     })
 }
 
-fn latency(surveys: &[&Survey], until: &str) -> Chart {
+fn latency(surveys: &[&Survey], until: &str) -> DesignChart {
     // The median of all regions together can be a time that no client sees.
     let place = match surveys.iter().any(|survey| !survey.regions.is_empty()) {
         true => " in the slowest region",
@@ -203,7 +203,7 @@ fn latency(surveys: &[&Survey], until: &str) -> Chart {
     )
 }
 
-fn lost(surveys: &[&Survey]) -> Chart {
+fn lost(surveys: &[&Survey]) -> DesignChart {
     let subtitle = "after the client heard “done”".to_owned();
     bars("Writes lost", subtitle, Unit::Share, surveys, &|survey| {
         let mut all = vec![share(
@@ -217,7 +217,7 @@ fn lost(surveys: &[&Survey]) -> Chart {
     })
 }
 
-fn outage(surveys: &[&Survey]) -> Chart {
+fn outage(surveys: &[&Survey]) -> DesignChart {
     let subtitle = "longest in a run: median and p99".to_owned();
     let title = "Time without service";
     bars(title, subtitle, Unit::Microseconds, surveys, &|survey| {
@@ -299,7 +299,7 @@ fn bars(
     unit: Unit,
     surveys: &[&Survey],
     measure: &dyn Fn(&Survey) -> Vec<Measured>,
-) -> Chart {
+) -> DesignChart {
     let all: Vec<_> = surveys.iter().map(|survey| measure(survey)).collect();
     // The interval of a 99th percentile can be so wide that it would leave no room for the bars. So it may run off the scale.
     let ends = all.iter().flatten().flat_map(|it| {
@@ -307,7 +307,7 @@ fn bars(
         [high, it.tail.or(it.value).map(|it| it.value)]
     });
     let scale = Linear::around(unit, ends.flatten());
-    let bar = |estimate: Estimate| Bar {
+    let bar = |estimate: Estimate| IntervalBar {
         end: scale.at(estimate.value),
         low: scale.at(estimate.low),
         high: scale.at(estimate.high),
@@ -321,7 +321,7 @@ fn bars(
         readings: measured.into_iter().map(reading).collect(),
         curve: None,
     });
-    Chart {
+    DesignChart {
         title,
         subtitle,
         plots: plots.collect(),

@@ -20,7 +20,7 @@ pub use against::against;
 pub use caveats::{assumptions, warnings};
 pub use cells::{Cell, share};
 use cells::{after, lasted, percent};
-pub use charts::{Bar, Chart, Curve, Plot, Reading, charts};
+pub use charts::{CurvePaths, DesignChart, IntervalBar, Plot, Reading, charts};
 pub use designs::{DESIGNS, designs};
 pub use scale::Tick;
 pub use table::{RowGroup, SurveyRow, shows_failures, table};

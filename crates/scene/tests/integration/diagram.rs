@@ -3,8 +3,8 @@
 use crate::common::{FAILOVER, MANAGED, STALE_READ, Watched, busy, shipped};
 use replication::trace::{Kind, MessageKind, Record};
 use scene::diagram::{
-    Axis, FaultInterval, LINES_MAX, THINGS_MAX, What, Window, around_cursor, busy as busy_moments,
-    light, run_us, told,
+    Axis, DiagramItem, FaultInterval, LINES_MAX, THINGS_MAX, Window, around_cursor,
+    busy as busy_moments, light, run_us, told,
 };
 use scene::picture::geometry::Point;
 use scene::{Diagram, space_time};
@@ -109,7 +109,7 @@ fn a_line_is_found_under_the_pointer_and_nothing_is_found_away_from_all() {
     for thing in diagram.things() {
         let found = diagram.nearest(thing.at, 6.0);
         assert!(found.is_some(), "{thing:?}");
-        if matches!(thing.what, What::Violation(_)) {
+        if matches!(thing.what, DiagramItem::Violation(_)) {
             assert_eq!(found, Some(thing.what));
         }
     }
@@ -135,7 +135,7 @@ fn a_message_is_told_with_who_what_and_when() {
     let Kind::Sent { flight_us, .. } = record.kind else {
         unreachable!("it is a sending")
     };
-    let said = told(run, &watched.index, What::Message(record.seq));
+    let said = told(run, &watched.index, DiagramItem::Message(record.seq));
     assert!(
         said.starts_with(&scene::quantity::moment(record.at.0)),
         "{said}"
@@ -155,7 +155,7 @@ fn what_was_lost_is_told_as_lost() {
     let diagram = diagram(&watched, &Axis::even(Window::new(0, 3_000_000)));
     let lost = diagram.lines.iter().filter(|line| line.lost);
     let said: Vec<String> = lost
-        .map(|line| told(run, &watched.index, What::Message(line.seq)))
+        .map(|line| told(run, &watched.index, DiagramItem::Message(line.seq)))
         .collect();
     assert!(!said.is_empty());
     for said in said {
@@ -179,7 +179,13 @@ fn what_led_to_a_message_and_what_came_of_it_is_lit() {
         .iter()
         .find(|line| kind(line) == MessageKind::Append && line.write.is_some())
         .expect("the leader sends its log");
-    let lit = light(run, index, &diagram, &axis, What::Message(append.seq));
+    let lit = light(
+        run,
+        index,
+        &diagram,
+        &axis,
+        DiagramItem::Message(append.seq),
+    );
     let lit_kinds: Vec<MessageKind> = diagram
         .lines
         .iter()
@@ -207,7 +213,13 @@ fn a_violation_lights_its_evidence_and_joins_it() {
         };
         let axis = folded(&watched, Window::new(0, run_us(run)));
         let diagram = diagram(&watched, &axis);
-        let lit = light(run, &watched.index, &diagram, &axis, What::Violation(0));
+        let lit = light(
+            run,
+            &watched.index,
+            &diagram,
+            &axis,
+            DiagramItem::Violation(0),
+        );
         for seq in &violation.evidence {
             assert!(lit.is_on(*seq), "{name}: {seq:?}");
             // This includes the request to write, which shows the number of the write.
@@ -316,8 +328,12 @@ fn a_hand_over_is_a_line_between_two_clients_and_says_so() {
     let line = lines.find(|line| (line.from.y, line.to.y) == lanes);
     let line = line.expect("a line from Web to Worker");
     assert_eq!(line.during.to_us - line.during.from_us, 300_000);
-    let said = told(watched.run(), &watched.index, What::Message(line.seq));
+    let said = told(
+        watched.run(),
+        &watched.index,
+        DiagramItem::Message(line.seq),
+    );
     assert!(said.contains("Web hands over; Worker takes over"), "{said}");
-    let said = told(watched.run(), &watched.index, What::Event(line.seq));
+    let said = told(watched.run(), &watched.index, DiagramItem::Event(line.seq));
     assert!(said.ends_with("Web has handed over to Worker."), "{said}");
 }

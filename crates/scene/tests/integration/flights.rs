@@ -8,7 +8,7 @@ use crate::common::{QUORUM, STALE_READ, Watched, busy, shipped};
 use replication::primitives::ids::Place;
 use replication::trace::{Kind, Seq};
 use scene::diagram;
-use scene::diagram::What;
+use scene::diagram::DiagramItem;
 use scene::messages::{FLIGHTS_MAX, MARK_US};
 use scene::picture::geometry::{Point, Rect};
 use scene::{
@@ -256,7 +256,11 @@ fn what_is_dropped_leaves_a_cross_where_it_was() {
     assert_eq!(places(&watched), ["k-replicate at 5 %", "k-done at 20 %"]);
     let (_, flights) = look(&watched);
     let done = flights.last().expect("the “done”").clone();
-    let told = diagram::told(watched.run(), &watched.index, What::Message(done.seq));
+    let told = diagram::told(
+        watched.run(),
+        &watched.index,
+        DiagramItem::Message(done.seq),
+    );
     assert!(
         told.ends_with("; it arrives 5 ms later, at 11 ms."),
         "{told}"
@@ -268,7 +272,11 @@ fn what_is_dropped_leaves_a_cross_where_it_was() {
     let crosses = marks(watched.run(), &watched.index, &stage);
     assert_eq!(crosses.len(), 1);
     assert!(close(crosses[0].at, done.curve.at(0.4)));
-    let told = diagram::told(watched.run(), &watched.index, What::Message(done.seq));
+    let told = diagram::told(
+        watched.run(),
+        &watched.index,
+        DiagramItem::Message(done.seq),
+    );
     assert_eq!(
         told,
         "6 ms: L sends Ann the “done” for #1; it is dropped at 8 ms."
@@ -293,7 +301,7 @@ fn what_is_held_up_stands_still_with_what_follows_it_in_its_stream() {
     let said = "The message with #1 from L to F1 is due in 40 ms.";
     assert_eq!(underway[0].says, said);
     let (first, second) = (underway[0].seq, underway[1].seq);
-    let told = |seq| diagram::told(watched.run(), &watched.index, What::Message(seq));
+    let told = |seq| diagram::told(watched.run(), &watched.index, DiagramItem::Message(seq));
     let said =
         "5 ms: L sends F1 the message with #1; it is held up, and arrives 240 ms later, at 245 ms.";
     assert_eq!(told(first), said);

@@ -3,7 +3,7 @@
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use scene::SceneIndex;
-use scene::export::frames::{Frames, Look};
+use scene::export::frames::{Frames, PictureStyle};
 use scene::export::shots::{longest_span, motion, steps};
 use scene::export::still::Still;
 use serde_json::json;
@@ -25,9 +25,9 @@ fn a_moving_picture_rests_at_each_step_and_keeps_its_size() {
     assert!(shots.is_sorted_by_key(|shot| shot.at));
     let rests = shots.iter().filter(|shot| shot.ms >= 1_000);
     assert!(rests.map(|shot| shot.at).eq(steps(&story, span)));
-    let look = Look {
+    let look = PictureStyle {
         has_words: true,
-        ..Look::default()
+        ..PictureStyle::default()
     };
     let mut frames = Frames::new(still, &shots, look);
     let size = format!("width=\"800\" height=\"{}\">", frames.size().1);

@@ -1,7 +1,7 @@
 //! A pinned figure: its names, first values and lines, and no proxy where clients coordinate.
 
 use replication::scenario::Scenario;
-use scene::{beats, caption, log_words, stage, text_twin, told_lines};
+use scene::{beats, caption, log_words, stage, text_alternative, told_lines};
 use serde_json::json;
 
 use crate::common::Watched;
@@ -47,7 +47,7 @@ fn each_line_is_said_at_its_moment_and_time_waits_there() {
 #[test]
 fn a_screen_reader_hears_the_first_values() {
     let watched = Watched::of(figure()).at_ms(0);
-    let lines = text_twin(watched.run(), &watched.index);
+    let lines = text_alternative(watched.run(), &watched.index);
     assert!(lines.contains(&"Pune shows x 0.".to_owned()), "{lines:?}");
 }
 
@@ -57,7 +57,7 @@ fn nothing_shows_a_proxy_and_a_cut_hits_one_wire() {
     for ms in [0, 38, 100, 505, 1_100] {
         watched.seek_ms(ms);
         let (run, index) = (watched.run(), &watched.index);
-        let mut words = text_twin(run, index);
+        let mut words = text_alternative(run, index);
         words.extend(
             run.records()
                 .iter()

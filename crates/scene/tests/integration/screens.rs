@@ -2,7 +2,7 @@
 
 use crate::common::{Watched, shipped};
 use expect_test::expect;
-use scene::stage::screens::Thing;
+use scene::stage::screens::ScreenValue;
 use scene::what_they_see;
 
 #[test]
@@ -57,13 +57,13 @@ fn screens_are_things_of_their_stories() {
     "#]].assert_eq(&said);
 }
 
-fn thing(thing: &Thing) -> String {
+fn thing(thing: &ScreenValue) -> String {
     match thing {
-        Thing::Nothing => "nothing".to_owned(),
-        Thing::Text(text) | Thing::Money(text) => text.clone(),
-        Thing::Document(text) => text.replace('\n', " / "),
-        Thing::Message { from, text } => format!("{from}: {text}"),
-        Thing::Cart(items) => format!("cart of {}", items.join(", ")),
+        ScreenValue::Nothing => "nothing".to_owned(),
+        ScreenValue::Text(text) | ScreenValue::Money(text) => text.clone(),
+        ScreenValue::Document(text) => text.replace('\n', " / "),
+        ScreenValue::Message { from, text } => format!("{from}: {text}"),
+        ScreenValue::Cart(items) => format!("cart of {}", items.join(", ")),
         _ => panic!("not in these stories"),
     }
 }

@@ -13,8 +13,8 @@ use replication::trace::{Detail, DetailKind};
 use scene::timeline::MarkerKind;
 use scene::{
     ack_words, caption, discarded_writes, event_words, foremost_event, is_quiet, log_words,
-    next_event, previous_event, promise_rows, quorum_words, reads_words, state_caption, text_twin,
-    verdict_words, what_they_see,
+    next_event, previous_event, promise_rows, quorum_words, reads_words, state_caption,
+    text_alternative, verdict_words, what_they_see,
 };
 
 fn check(actual: impl AsRef<str>, expect: Expect) {
@@ -106,7 +106,7 @@ fn one_order_of_many_leaders_is_told_step_by_step() {
     let words = records.filter_map(|record| log_words(run, &watched.index, record.seq));
     let mut lines: Vec<String> = words.collect();
     lines.push(String::new());
-    lines.extend(text_twin(run, &watched.index));
+    lines.extend(text_alternative(run, &watched.index));
     check(
         lines.join("\n"),
         expect![[r#"
@@ -567,7 +567,7 @@ fn the_stage_in_plain_lines() {
         (QUORUM, 1260),
     ] {
         let watched = Watched::new(json).at_ms(ms);
-        lines.extend(text_twin(watched.run(), &watched.index));
+        lines.extend(text_alternative(watched.run(), &watched.index));
         lines.push(String::new());
     }
     check(
@@ -771,7 +771,7 @@ fn every_interaction_has_a_caption_all_the_way() {
             let all = format!("{} {}", caption.headline, caption.text);
             assert!(caption.headline.ends_with('.'), "{name} at {ms} ms: {all}");
             assert!(!all.trim_end().contains("  "), "{name} at {ms} ms: {all}");
-            for line in text_twin(watched.run(), &watched.index) {
+            for line in text_alternative(watched.run(), &watched.index) {
                 assert!(
                     line.ends_with('.') && !line.contains("  "),
                     "{name}: {line}"
@@ -825,7 +825,7 @@ fn the_stage_of_other_systems_in_plain_lines() {
         (MANAGED, 2900),
     ] {
         let watched = Watched::new(json).at_ms(ms);
-        lines.extend(text_twin(watched.run(), &watched.index));
+        lines.extend(text_alternative(watched.run(), &watched.index));
         lines.push(String::new());
     }
     check(

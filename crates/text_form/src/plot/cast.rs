@@ -6,7 +6,7 @@ use text::suggestion::nearest;
 
 use super::Copies;
 use crate::error::{TextError, quoted};
-use crate::syntax::{At, Word, Words};
+use crate::syntax::{Spanned, Word, Words};
 
 #[derive(Default)]
 pub(crate) struct Cast {
@@ -65,13 +65,13 @@ impl Cast {
 
     pub(super) fn copies(&self, words: &Words) -> Result<Copies, TextError> {
         let one = |word: &Word| {
-            Ok(At {
+            Ok(Spanned {
                 it: self.copy(word)?,
                 span: word.span,
             })
         };
         let it = words.it.iter().map(one).collect::<Result<_, _>>()?;
-        Ok(At {
+        Ok(Spanned {
             it,
             span: words.span,
         })

@@ -6,7 +6,9 @@ use serde_json::{Value as Json, json};
 
 use super::{Copies, Event, FAR_MS, Message, Operation, Plot};
 use crate::error::{Span, TextError};
-use crate::syntax::{self, At, Deed, Fate, Fault, Reply, Statement, System, Word, Words};
+use crate::syntax::{
+    self, ClientAction, Fate, Fault, Reply, Spanned, Statement, System, Word, Words,
+};
 
 /// How far a wrong clock is off: longer than a figure takes, unless it waits.
 const SKEW_MS: i64 = 10_000;
@@ -15,7 +17,7 @@ const SKEW_MS: i64 = 10_000;
 const WAIT_S_MAX: u64 = 60;
 
 impl Plot {
-    pub(super) fn take(&mut self, statement: &At<Statement>) -> Result<(), TextError> {
+    pub(super) fn take(&mut self, statement: &Spanned<Statement>) -> Result<(), TextError> {
         let span = statement.span;
         let it = match &statement.it {
             Statement::Version(_) | Statement::System(..) | Statement::Settings(_) => return Ok(()),
@@ -40,7 +42,7 @@ impl Plot {
             Statement::Node(node, fault) => self.fault(node, *fault, span)?,
             Statement::Cut(one, other) => self.link("cut", Some(one), other.as_ref(), span)?,
             Statement::Heal(one, other) => self.link("heal", one.as_ref(), other.as_ref(), span)?,
-            Statement::Wait(Some(At { it, span })) if *it > WAIT_S_MAX => {
+            Statement::Wait(Some(Spanned { it, span })) if *it > WAIT_S_MAX => {
                 return Err(span.error(format!(
                     "{it} seconds are not allowed: at most {WAIT_S_MAX}"
                 )));
@@ -79,7 +81,7 @@ impl Plot {
                     to,
                     number: number.unwrap_or(1),
                 };
-                let is_same = |it: &&At<Event>| matches!(&it.it, Event::Message { which: other, .. } if *other == which);
+                let is_same = |it: &&Spanned<Event>| matches!(&it.it, Event::Message { which: other, .. } if *other == which);
                 if let Some(earlier) = self.events.iter().find(is_same) {
                     let line = earlier.span.line;
                     return Err(span.error(format!(
@@ -93,11 +95,11 @@ impl Plot {
                 }
             }
         };
-        self.events.push(At { it, span });
+        self.events.push(Spanned { it, span });
         Ok(())
     }
 
-    fn start(&mut self, key: &Word, value: &At<Json>) -> Result<(), TextError> {
+    fn start(&mut self, key: &Word, value: &Spanned<Json>) -> Result<(), TextError> {
         let name = self.cast.key(key)?;
         let pointer = format!("/start/{}", name.replace('~', "~0").replace('/', "~1"));
         self.document["start"][name] = value.it.clone();
@@ -108,10 +110,10 @@ impl Plot {
     fn expect(
         &mut self,
         broken: bool,
-        promises: &[At<PromiseId>],
+        promises: &[Spanned<PromiseId>],
         span: Span,
     ) -> Result<(), TextError> {
-        for At { it, span } in promises {
+        for Spanned { it, span } in promises {
             self.push(
                 if broken {
                     "/expect/broken"
@@ -125,7 +127,7 @@ impl Plot {
                 self.push("/watch", it.name().into(), *span)?;
             }
         }
-        self.expected.push(At {
+        self.expected.push(Spanned {
             it: (broken, promises.to_vec()),
             span,
         });
@@ -183,7 +185,7 @@ impl Plot {
         let client = self.cast.client(&said.client)?;
         let mut step = json!({ "wait_ms": FAR_MS });
         let (keys, change) = match &said.deed {
-            Deed::Change(field, key, value) => {
+            ClientAction::Change(field, key, value) => {
                 let mut stored = value.clone();
                 if let Some(source) = value["saw"].as_str() {
                     let it = source.to_owned();
@@ -193,7 +195,7 @@ impl Plot {
                 step[field] = json!({ &key: stored });
                 (vec![key], Some((*field, value.clone())))
             }
-            Deed::Read(keys) => {
+            ClientAction::Read(keys) => {
                 let keys = self.keys_to_read(keys, span)?;
                 step["read"] = keys.clone().into();
                 (keys, None)
@@ -272,7 +274,7 @@ impl Plot {
         keys.ok_or_else(|| span.error("no line above names a key. Add one, as in “for x”"))
     }
 
-    fn gets(&mut self, client: &Word, reply: &At<Reply>) -> Result<(), TextError> {
+    fn gets(&mut self, client: &Word, reply: &Spanned<Reply>) -> Result<(), TextError> {
         let id = self.cast.client(client)?;
         let last = self
             .events

@@ -11,7 +11,7 @@ use replication::scenario::{Scenario, ScenarioError, pointer};
 use serde_json::{Value as Json, json};
 
 use crate::error::{Span, TextError};
-use crate::syntax::{self, At, Fate, Reply, Statement, System};
+use crate::syntax::{self, Fate, Reply, Spanned, Statement, System};
 use crate::{BYTES_MAX, EVENTS_MAX, VERSION};
 pub(crate) use cast::Cast;
 
@@ -21,9 +21,9 @@ pub(crate) const FAR_MS: u64 = 3_000_000;
 pub(crate) struct Plot {
     pub system: System,
     pub cast: Cast,
-    pub events: Vec<At<Event>>,
+    pub events: Vec<Spanned<Event>>,
     /// For each line of `expect`: whether its promises are broken, and those.
-    pub expected: Vec<At<(bool, Vec<At<PromiseId>>)>>,
+    pub expected: Vec<Spanned<(bool, Vec<Spanned<PromiseId>>)>>,
     /// Every step waits for [`FAR_MS`], and every entry of the script stands there.
     pub document: Json,
     /// Which words each part of the document comes from, by JSON pointer.
@@ -48,13 +48,13 @@ pub(crate) enum Event {
     Has {
         copy: NodeId,
         key: String,
-        values: At<Vec<Json>>,
+        values: Spanned<Vec<Json>>,
     },
     /// So many ms, or until nothing changes any more.
     Wait(Option<u64>),
 }
 
-pub(crate) type Copies = At<Vec<At<NodeId>>>;
+pub(crate) type Copies = Spanned<Vec<Spanned<NodeId>>>;
 
 pub(crate) struct Operation {
     pub op: OpId,
@@ -64,7 +64,7 @@ pub(crate) struct Operation {
     pub reaching: Option<Copies>,
     /// The client that hands over to it.
     pub giver: Option<ClientId>,
-    pub gets: Option<At<Reply>>,
+    pub gets: Option<Spanned<Reply>>,
 }
 
 /// A message, as `deliveries` names it.
@@ -109,8 +109,8 @@ pub(crate) fn of(text: &str) -> Result<Plot, TextError> {
 /// Comes first, since a later version may have lines that this one can't read.
 fn check_version(text: &str) -> Result<(), TextError> {
     for line in syntax::lines(text) {
-        if let Ok(Some(At {
-            it: Statement::Version(At { it, span }),
+        if let Ok(Some(Spanned {
+            it: Statement::Version(Spanned { it, span }),
             ..
         })) = syntax::parse(line).statement
             && it != VERSION

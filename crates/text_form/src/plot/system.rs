@@ -5,14 +5,14 @@ use serde_json::{Value as Json, json};
 
 use super::{Cast, Event, Plot, cast};
 use crate::error::{Span, TextError, quoted};
-use crate::syntax::{At, Deed, Fault, Setting, Statement, System, Word, Words};
+use crate::syntax::{ClientAction, Fault, Setting, Spanned, Statement, System, Word, Words};
 
 /// How long each message takes, in ms.
 const HOP_MS: u64 = 20;
 const MANAGER: &str = "manager";
 
 /// A plot with its replicas, clients and keys, and no event yet.
-pub(super) fn plot(statements: &[At<Statement>]) -> Result<Plot, TextError> {
+pub(super) fn plot(statements: &[Spanned<Statement>]) -> Result<Plot, TextError> {
     let mut systems = statements
         .iter()
         .filter_map(|statement| match &statement.it {
@@ -39,8 +39,8 @@ pub(super) fn plot(statements: &[At<Statement>]) -> Result<Plot, TextError> {
         if let Statement::Operation(operation) = &statement.it {
             cast.add_client(&operation.client)?;
             match &operation.deed {
-                Deed::Change(_, key, _) => cast.add_key(key)?,
-                Deed::Read(keys) => keys.iter().try_for_each(|key| cast.add_key(key))?,
+                ClientAction::Change(_, key, _) => cast.add_key(key)?,
+                ClientAction::Read(keys) => keys.iter().try_for_each(|key| cast.add_key(key))?,
             }
         }
     }
@@ -55,7 +55,7 @@ pub(super) fn plot(statements: &[At<Statement>]) -> Result<Plot, TextError> {
             .span
             .error(format!("“leaders” takes 2 to {most} names, not {count}")));
     }
-    let fails_over = |it: &At<Statement>| {
+    let fails_over = |it: &Spanned<Statement>| {
         matches!(
             it.it,
             Statement::Wait(_) | Statement::Node(_, Fault::TakeOver)
@@ -166,20 +166,20 @@ fn document(system: System, cast: &Cast, has_manager: bool) -> Json {
     document
 }
 
-fn settings(statements: &[At<Statement>]) -> impl Iterator<Item = &At<Setting>> {
+fn settings(statements: &[Spanned<Statement>]) -> impl Iterator<Item = &Spanned<Setting>> {
     statements.iter().flat_map(|statement| match &statement.it {
         Statement::System(_, _, settings) | Statement::Settings(settings) => &settings[..],
         _ => &[],
     })
 }
 
-fn has_word(statements: &[At<Statement>], word: &str) -> bool {
+fn has_word(statements: &[Spanned<Statement>], word: &str) -> bool {
     settings(statements)
         .any(|it| matches!(it.it, Setting::Switch(switch) if switch.word[0] == word))
 }
 
 /// Adds the settings. They come last, so that `set` can change all that the other lines have made.
-pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<(), TextError> {
+pub(super) fn finish(plot: &mut Plot, statements: &[Spanned<Statement>]) -> Result<(), TextError> {
     let reads = statements
         .iter()
         .filter_map(|statement| match &statement.it {
@@ -187,7 +187,7 @@ pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<()
             _ => None,
         });
     let fewest = reads.min_by_key(|from| from.it.len());
-    let is_free_read = |it: &At<Statement>| matches!(&it.it, Statement::Operation(it) if matches!(it.deed, Deed::Read(_)) && it.from.is_none());
+    let is_free_read = |it: &Spanned<Statement>| matches!(&it.it, Statement::Operation(it) if matches!(it.deed, ClientAction::Read(_)) && it.from.is_none());
     if plot.system == System::OneLeader && fewest.is_some() && !statements.iter().any(is_free_read)
     {
         // That is what these reads do, so reading from the leader is a fix that can be tried.
@@ -195,8 +195,7 @@ pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<()
         plot.document["knobs"] = json!(["/reads/policy"]);
     }
     if plot.system == System::Leaderless {
-        let is_routed =
-            |it: &At<Statement>| matches!(&it.it, Statement::Operation(it) if it.via.is_some());
+        let is_routed = |it: &Spanned<Statement>| matches!(&it.it, Statement::Operation(it) if it.via.is_some());
         // A version vector counts the writes that each replica has coordinated.
         if statements.iter().any(is_routed) || has_word(statements, "version vectors") {
             plot.document["protocol"]["coordinator"] = "node".into();
@@ -210,7 +209,7 @@ pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<()
             plot.put("/protocol/r", from.it.len().into(), from.span)?;
         }
     }
-    for At { it, span } in settings(statements) {
+    for Spanned { it, span } in settings(statements) {
         let (pointer, value) = field(plot, it, *span)?;
         plot.put(pointer, value, *span)?;
     }
@@ -222,7 +221,7 @@ pub(super) fn finish(plot: &mut Plot, statements: &[At<Statement>]) -> Result<()
             "R is {r}, so a read asks at least {r} copies. Name more, or lower r"
         )));
     }
-    let has_place = |event: &At<Event>| match &event.it {
+    let has_place = |event: &Spanned<Event>| match &event.it {
         Event::Operation(it) => plot
             .document
             .pointer(&format!(

@@ -12,7 +12,7 @@ use serde_json::Value as Json;
 use super::{Sending, Staged, Story};
 use crate::error::{Span, TextError};
 use crate::plot::{Event, Message, Operation, Plot};
-use crate::syntax::{At, Fate, Reply, spelled_key, spelled_value, spelled_values, words};
+use crate::syntax::{Fate, Reply, Spanned, spelled_key, spelled_value, spelled_values, words};
 
 struct Judge<'a> {
     plot: &'a Plot,
@@ -36,7 +36,7 @@ pub(crate) fn check(plot: &Plot, staged: &Staged) -> Checked {
 
 impl Judge<'_> {
     fn event(&self, event: usize) -> Checked {
-        let At { it, span } = &self.plot.events[event];
+        let Spanned { it, span } = &self.plot.events[event];
         match it {
             Event::Operation(operation) => {
                 let mut reaching = operation.reaching.iter().flat_map(|list| &list.it);
@@ -67,7 +67,7 @@ impl Judge<'_> {
         }
     }
 
-    fn arrival(&self, write: usize, copy: &At<NodeId>, fate: Fate, event: usize) -> Checked {
+    fn arrival(&self, write: usize, copy: &Spanned<NodeId>, fate: Fate, event: usize) -> Checked {
         let (name, what) = (self.plot.cast.name(copy.it), self.write_in_words(write));
         let (begins, over) = (self.staged.begins[event], self.staged.over[event]);
         let first = self.story.bringing(write, copy.it).next();
@@ -170,7 +170,7 @@ impl Judge<'_> {
         }
     }
 
-    fn reply(&self, event: usize, operation: &Operation, said: &At<Reply>) -> Checked {
+    fn reply(&self, event: usize, operation: &Operation, said: &Spanned<Reply>) -> Checked {
         let client = &self.plot.cast.clients[usize::from(operation.op.client.0)];
         if let (Reply::Values(values), count @ 2..) = (&said.it, operation.keys.len())
             && values.len() != count
@@ -339,7 +339,7 @@ impl Judge<'_> {
         }
     }
 
-    fn holding(&self, event: usize, copy: NodeId, key: &str, said: &At<Vec<Json>>) -> Checked {
+    fn holding(&self, event: usize, copy: NodeId, key: &str, said: &Spanned<Vec<Json>>) -> Checked {
         let (scenario, at) = (self.staged.run.scenario(), self.staged.over[event]);
         let mut run = run::open(Arc::clone(scenario), scenario.seed);
         run.seek(at);
@@ -430,9 +430,9 @@ impl Judge<'_> {
         }
     }
 
-    fn promises(&self, line: &At<(bool, Vec<At<PromiseId>>)>) -> Checked {
+    fn promises(&self, line: &Spanned<(bool, Vec<Spanned<PromiseId>>)>) -> Checked {
         let (broken, promises) = &line.it;
-        let is_broken = |promise: &At<PromiseId>| {
+        let is_broken = |promise: &Spanned<PromiseId>| {
             let verdict = self.staged.run.verdict_of(promise.it);
             (verdict.state == State::Broken || verdict.checked > 0)
                 .then_some(verdict.state == State::Broken)

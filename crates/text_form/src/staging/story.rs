@@ -36,10 +36,7 @@ impl Sending {
 impl<'a> Story<'a> {
     pub fn of(plot: &Plot, run: &'a dyn Run) -> Self {
         let (records, names) = (run.records(), &run.scenario().names);
-        let name = |place| match place {
-            Place::Node(node) => names.node(node).to_owned(),
-            Place::Client(client) => names.client(client).to_owned(),
-        };
+        let name = |place| names.place(place).to_owned();
         let mut story = Story {
             records,
             sendings: Vec::new(),

@@ -17,7 +17,8 @@ use super::input::{
 use super::lexer::{self, Kind, Line, Token};
 use super::words::*;
 use super::{
-    At, Deed, Fate, Fault, Operation, Parsed, Reply, Setting, Statement, System, Word, Words,
+    ClientAction, Fate, Fault, Operation, Parsed, Reply, Setting, Spanned, Statement, System, Word,
+    Words,
 };
 use crate::error::{Span, TextError};
 
@@ -48,7 +49,7 @@ pub(super) fn line(line: Line<'_>) -> Parsed {
         let span = tokens[0].span.to(text.span);
         return Parsed {
             prose: Some(text.span),
-            statement: statement(text).map(|it| Some(At { it, span })),
+            statement: statement(text).map(|it| Some(Spanned { it, span })),
             keywords: vec![tokens[0].span],
             comment: None,
             next: Vec::new(),
@@ -103,14 +104,14 @@ fn rest_of(line: Line<'_>, keyword: Span) -> Word {
         end: start + rest.len(),
         ..line.span
     };
-    At {
+    Spanned {
         it: lexer::unquoted(rest).to_owned(),
         span,
     }
 }
 
 /// `/protocol/fencing = true`. A value that is no JSON is a text.
-fn field(At { it: text, span }: Word) -> Result<Statement, TextError> {
+fn field(Spanned { it: text, span }: Word) -> Result<Statement, TextError> {
     let parts = text
         .split_once('=')
         .filter(|(pointer, _)| pointer.starts_with('/'));
@@ -125,7 +126,7 @@ fn field(At { it: text, span }: Word) -> Result<Statement, TextError> {
         .replace(['“', '”'], "\"");
     let value = serde_json::from_str(&value).unwrap_or(Json::String(value));
     let it = Setting::Field(pointer.trim().to_owned(), value);
-    Ok(Statement::Settings(vec![At { it, span }]))
+    Ok(Statement::Settings(vec![Spanned { it, span }]))
 }
 
 fn statement(input: &mut Input<'_>) -> Found<Statement> {
@@ -191,8 +192,8 @@ fn system(input: &mut Input<'_>) -> Found<Statement> {
 /// The names of replicas, or their number.
 fn declared(input: &mut Input<'_>) -> Found<Vec<Word>> {
     let counted = terminated(at(number), opt(keyword(&["copies", "replicas", "nodes"])));
-    let counted = counted.map(|At { it, span }| {
-        vec![At {
+    let counted = counted.map(|Spanned { it, span }| {
+        vec![Spanned {
             it: it.to_string(),
             span,
         }]
@@ -310,9 +311,9 @@ fn operation(input: &mut Input<'_>) -> Found<Statement> {
         keyword(ASKS),
         (names, opt(preceded(keyword(&["for"]), keys))),
     );
-    let asks = asks.map(|(from, keys)| (Deed::Read(keys.unwrap_or_default()), Some(from)));
+    let asks = asks.map(|(from, keys)| (ClientAction::Read(keys.unwrap_or_default()), Some(from)));
     let (deed, from) = alt((deed.map(|deed| (deed, None)), asks)).parse_next(input)?;
-    let is_read = matches!(deed, Deed::Read(_));
+    let is_read = matches!(deed, ClientAction::Read(_));
     let mut it = Operation {
         client,
         deed,
@@ -352,7 +353,7 @@ fn clause<'a, T>(
     place.is_some()
 }
 
-fn deed(input: &mut Input<'_>) -> Found<Deed> {
+fn deed(input: &mut Input<'_>) -> Found<ClientAction> {
     let to = || keyword(&["to", "into"]);
     let assignment = alt((
         separated_pair(key, mark('='), written),
@@ -361,16 +362,17 @@ fn deed(input: &mut Input<'_>) -> Found<Deed> {
     let adds = separated_pair(value, to(), key);
     let removes = separated_pair(value, keyword(&["from"]), key);
     alt((
-        preceded(keyword(WRITES), assignment).map(|(key, value)| Deed::Change("write", key, value)),
-        preceded(keyword(READS), keys).map(Deed::Read),
+        preceded(keyword(WRITES), assignment)
+            .map(|(key, value)| ClientAction::Change("write", key, value)),
+        preceded(keyword(READS), keys).map(ClientAction::Read),
         preceded(keyword(ADDS), adds).map(|(value, key)| {
-            Deed::Change(if value.is_number() { "add" } else { "insert" }, key, value)
+            ClientAction::Change(if value.is_number() { "add" } else { "insert" }, key, value)
         }),
         preceded(keyword(REMOVES), removes).map(|(value, key)| match value.as_i64() {
-            Some(number) => Deed::Change("add", key, number.saturating_neg().into()),
-            None => Deed::Change("remove", key, value),
+            Some(number) => ClientAction::Change("add", key, number.saturating_neg().into()),
+            None => ClientAction::Change("remove", key, value),
         }),
-        preceded(keyword(DELETES), key).map(|key| Deed::Change("write", key, Json::Null)),
+        preceded(keyword(DELETES), key).map(|key| ClientAction::Change("write", key, Json::Null)),
     ))
     .parse_next(input)
 }
@@ -558,7 +560,7 @@ fn name_until(input: &mut Input<'_>, ends: fn(&[Token<'_>]) -> bool) -> Found<Wo
     }
     input.input = &tokens[length..];
     let words: Vec<&str> = tokens[..length].iter().map(|token| token.text).collect();
-    Ok(At {
+    Ok(Spanned {
         it: words.join(" "),
         span: tokens[0].span.to(tokens[length - 1].span),
     })
@@ -595,7 +597,7 @@ fn keys(input: &mut Input<'_>) -> Found<Vec<Word>> {
 fn key(input: &mut Input<'_>) -> Found<Word> {
     token(input, Expected::Key, |token| {
         let (it, span) = (token.text.to_owned(), token.span);
-        matches!(token.kind, Kind::Word | Kind::Quoted).then_some(At { it, span })
+        matches!(token.kind, Kind::Word | Kind::Quoted).then_some(Spanned { it, span })
     })
 }
 

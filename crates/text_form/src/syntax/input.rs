@@ -6,7 +6,7 @@ use text::suggestion::nearest;
 use winnow::error::EmptyError;
 use winnow::{Parser, Stateful};
 
-use super::At;
+use super::Spanned;
 use super::lexer::{Kind, Token};
 use super::words::{self, Keyword};
 use crate::error::{Span, TextError, quoted};
@@ -132,14 +132,14 @@ pub(super) fn length_of(tokens: &[Token<'_>], spellings: &[&str]) -> Option<usiz
 /// What a parser finds, with its place. The parser takes at least one token.
 pub(super) fn at<'a, T>(
     mut parser: impl Parser<Input<'a>, T, EmptyError>,
-) -> impl Parser<Input<'a>, At<T>, EmptyError> {
+) -> impl Parser<Input<'a>, Spanned<T>, EmptyError> {
     move |input: &mut Input<'a>| {
         let before = input.input;
         let it = parser.parse_next(input)?;
         let taken = &before[..before.len() - input.len()];
         let (first, last) = taken.first().zip(taken.last()).ok_or(EmptyError)?;
         let span = first.span.to(last.span);
-        Ok(At { it, span })
+        Ok(Spanned { it, span })
     }
 }
 

@@ -16,40 +16,40 @@ use words::Switch;
 
 /// Something that the text says, and where.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct At<T> {
+pub(crate) struct Spanned<T> {
     pub it: T,
     pub span: Span,
 }
 
-pub(crate) type Word = At<String>;
-pub(crate) type Words = At<Vec<Word>>;
+pub(crate) type Word = Spanned<String>;
+pub(crate) type Words = Spanned<Vec<Word>>;
 
 #[derive(Clone, Debug)]
 pub(crate) enum Statement {
-    Version(At<u64>),
+    Version(Spanned<u64>),
     Title(Word),
     Story(Word),
-    System(System, Words, Vec<At<Setting>>),
-    Settings(Vec<At<Setting>>),
-    Start(Vec<(Word, At<Json>)>),
+    System(System, Words, Vec<Spanned<Setting>>),
+    Settings(Vec<Spanned<Setting>>),
+    Start(Vec<(Word, Spanned<Json>)>),
     Expect {
         broken: bool,
-        promises: Vec<At<PromiseId>>,
+        promises: Vec<Spanned<PromiseId>>,
     },
     Say(Word),
     Operation(Box<Operation>),
     /// What a client gets for its last operation.
-    Gets(Word, At<Reply>),
+    Gets(Word, Spanned<Reply>),
     Node(Word, Fault),
     Has {
         copy: Word,
         key: Word,
-        values: At<Vec<Json>>,
+        values: Spanned<Vec<Json>>,
     },
     Cut(Words, Option<Words>),
     Heal(Option<Words>, Option<Words>),
     /// So many seconds, or until nothing changes any more.
-    Wait(Option<At<u64>>),
+    Wait(Option<Spanned<u64>>),
     /// The last write, or the last one with this key, or also with this value.
     Write {
         key: Option<Word>,
@@ -85,18 +85,18 @@ pub(crate) enum Setting {
 #[derive(Clone, Debug)]
 pub(crate) struct Operation {
     pub client: Word,
-    pub deed: Deed,
+    pub deed: ClientAction,
     pub via: Option<Word>,
     pub from: Option<Words>,
     pub reaching: Option<Words>,
     pub id: Option<Word>,
     /// The client whose last operation hands over to this one.
     pub after: Option<Word>,
-    pub gets: Option<At<Reply>>,
+    pub gets: Option<Spanned<Reply>>,
 }
 
 #[derive(Clone, Debug)]
-pub(crate) enum Deed {
+pub(crate) enum ClientAction {
     /// The step's field in the scenario, the key and the value. A formula is an object, as in the scenario.
     Change(&'static str, Word, Json),
     /// Without keys, it reads those of the last operation.
@@ -138,7 +138,7 @@ pub(crate) enum Fate {
 /// One line, read as far as possible.
 pub(crate) struct Parsed {
     /// `None` for a line without words.
-    pub statement: Result<Option<At<Statement>>, TextError>,
+    pub statement: Result<Option<Spanned<Statement>>, TextError>,
     pub keywords: Vec<Span>,
     pub prose: Option<Span>,
     pub comment: Option<Span>,
@@ -151,7 +151,7 @@ pub(crate) fn parse(line: Line<'_>) -> Parsed {
 }
 
 /// All statements, or the first error.
-pub(crate) fn statements(text: &str) -> Result<Vec<At<Statement>>, TextError> {
+pub(crate) fn statements(text: &str) -> Result<Vec<Spanned<Statement>>, TextError> {
     let all = lines(text).map(|line| parse(line).statement);
     all.filter_map(Result::transpose).collect()
 }

@@ -1,9 +1,9 @@
 //! The frame around the text of a page: its head, the link back and, in a chapter, the link to the next one.
 
-use super::page::Page;
+use super::page::ManualPage;
 
 /// The place of a page among the others.
-pub enum Place {
+pub enum Navigation {
     /// A page for looking something up.
     Reference,
     /// The gallery of stories.
@@ -30,8 +30,8 @@ pub struct Sheets<'a> {
 }
 
 /// The whole page.
-pub fn around(page: &Page, sheets: &Sheets, place: &Place) -> String {
-    let Page { title, body, .. } = page;
+pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation) -> String {
+    let ManualPage { title, body, .. } = page;
     let Sheets { tokens, stage } = sheets;
     let with_cards = |script: &str| {
         format!(
@@ -44,17 +44,17 @@ pub fn around(page: &Page, sheets: &Sheets, place: &Place) -> String {
     let [mut in_gallery, mut in_path, mut class] = [""; 3];
     let [mut before, mut after] = [String::new(), String::new()];
     let own = match place {
-        Place::Reference => FIGURES.to_owned(),
-        Place::Gallery => {
+        Navigation::Reference => FIGURES.to_owned(),
+        Navigation::Gallery => {
             (in_gallery, class) = (CURRENT, " class=\"gallery\"");
             after += "<noscript><p>The stories need JavaScript. Allow it for this page, and reload.</p></noscript>\n";
             with_cards("stories.js")
         }
-        Place::Path => {
+        Navigation::Path => {
             (in_path, class) = (CURRENT, " class=\"gallery lessons\"");
             with_cards("lessons.js") + "<script src=\"learn.js\" defer></script>\n"
         }
-        Place::Chapter { number, of, next } => {
+        Navigation::Chapter { number, of, next } => {
             before = format!("<p class=\"where\">Chapter {number} of {of}</p>\n");
             after = way_on(next.as_ref());
             format!("{FIGURES}{LEARN}")

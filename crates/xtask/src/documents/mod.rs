@@ -14,8 +14,8 @@ mod frame;
 mod lesson;
 mod page;
 
-use frame::{Place, Sheets};
-use page::Page;
+use frame::{Navigation, Sheets};
+use page::ManualPage;
 
 /// Files of `web/` that only these pages need.
 const OWN: [&str; 4] = ["docs.css", "docs.js", "learn.css", "learn.js"];
@@ -56,8 +56,8 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
         tokens: sheet("tokens-")?,
         stage: sheet("stage-")?,
     };
-    let gallery = Page::read(GALLERY, GALLERY_TEXT)?;
-    let text = frame::around(&gallery, &sheets, &Place::Gallery);
+    let gallery = ManualPage::read(GALLERY, GALLERY_TEXT)?;
+    let text = frame::around(&gallery, &sheets, &Navigation::Gallery);
     fs::write(dist.join(GALLERY), text).map_err(|error| format!("{GALLERY}: {error}"))?;
     let pages = read(project.root())?;
     for (name, page) in &pages {
@@ -94,7 +94,7 @@ fn name_in_site(path: &str) -> Option<String> {
 }
 
 /// Reads the pages, by their names in the site, and checks the links between them.
-fn read(root: &Path) -> Result<BTreeMap<String, Page>, String> {
+fn read(root: &Path) -> Result<BTreeMap<String, ManualPage>, String> {
     let mut texts = Vec::new();
     for (folder, _) in FOLDERS {
         let files =
@@ -110,7 +110,7 @@ fn read(root: &Path) -> Result<BTreeMap<String, Page>, String> {
         };
         let text = fs::read_to_string(root.join(&path));
         let text = text.map_err(|error| format!("{path}: {error}"))?;
-        let page = Page::read(&path, &text).map_err(|why| format!("{path}: {why}"))?;
+        let page = ManualPage::read(&path, &text).map_err(|why| format!("{path}: {why}"))?;
         if let Some(missing) = page
             .stories
             .iter()
@@ -136,16 +136,16 @@ fn read(root: &Path) -> Result<BTreeMap<String, Page>, String> {
 }
 
 /// The place of a page among the others. The chapters are in the order of their list.
-fn place_of(name: &str, pages: &BTreeMap<String, Page>) -> Place {
+fn place_of(name: &str, pages: &BTreeMap<String, ManualPage>) -> Navigation {
     let chapters = chapters(pages);
     if name == "learn.html" {
-        return Place::Path;
+        return Navigation::Path;
     }
     let Some(at) = chapters.iter().position(|chapter| chapter == name) else {
-        return Place::Reference;
+        return Navigation::Reference;
     };
     let next = chapters.get(at + 1);
-    Place::Chapter {
+    Navigation::Chapter {
         number: at + 1,
         of: chapters.len(),
         next: next.map(|next| (next.clone(), pages[next].title.clone())),
@@ -153,7 +153,7 @@ fn place_of(name: &str, pages: &BTreeMap<String, Page>) -> Place {
 }
 
 /// The names of the chapters, in their order.
-fn chapters(pages: &BTreeMap<String, Page>) -> Vec<String> {
+fn chapters(pages: &BTreeMap<String, ManualPage>) -> Vec<String> {
     let links = pages.get("learn.html").map(|page| page.links.as_slice());
     let files = links.unwrap_or_default().iter().map(|(file, _)| file);
     let chapters = files.filter(|file| file.starts_with("learn-"));

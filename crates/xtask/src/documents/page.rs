@@ -14,7 +14,7 @@ use super::{GALLERY, lesson, name_in_site};
 const SITE: &str = "https://example.org/replicascope/";
 
 /// A text of `docs/` as a page.
-pub struct Page {
+pub struct ManualPage {
     /// The folder of the text in the repository, with a slash at its end.
     folder: String,
     /// Its first heading.
@@ -31,7 +31,7 @@ pub struct Page {
     pub stories: BTreeSet<String>,
 }
 
-impl Page {
+impl ManualPage {
     /// Reads a text. `path` says where it is in the repository.
     ///
     /// # Errors
@@ -235,8 +235,9 @@ mod tests {
 
     #[test]
     fn a_link_that_the_site_can_not_follow_is_refused() {
-        assert!(Page::read(PLACE, "[core](../ARCHITECTURE.md)").is_err());
-        let page = Page::read(PLACE, "[a](scenarios.md#reads) [b](#here) [c](pages.yml)").unwrap();
+        assert!(ManualPage::read(PLACE, "[core](../ARCHITECTURE.md)").is_err());
+        let page =
+            ManualPage::read(PLACE, "[a](scenarios.md#reads) [b](#here) [c](pages.yml)").unwrap();
         assert!(page.body.contains("href=\"scenarios.html#reads\""));
         assert!(page.body.contains("href=\"#here\""));
         assert_eq!(page.files, BTreeSet::from(["pages.yml".to_owned()]));
@@ -244,7 +245,7 @@ mod tests {
 
     #[test]
     fn a_heading_is_found_by_the_name_that_github_gives_it() {
-        let page = Page::read(
+        let page = ManualPage::read(
             PLACE,
             "# `clients[n].does`\n\n## The right height\n\n## The right height",
         )
@@ -264,7 +265,7 @@ mod tests {
         let code = format!("<iframe src=\"{SITE}#a\" style=\"border: 0\"></iframe>");
         let frame = "<div class=\"live\"><iframe src=\"./#a\"></iframe></div>\n";
         assert_eq!(alive(&code).unwrap(), frame);
-        let page = Page::read(PLACE, &format!("```html\n{code}\n```\n\nAnd so on.")).unwrap();
+        let page = ManualPage::read(PLACE, &format!("```html\n{code}\n```\n\nAnd so on.")).unwrap();
         assert!(page.body.contains(&format!("</code></pre>\n{frame}<p>And")));
         assert_eq!(alive("<p>No figure</p>"), None);
     }

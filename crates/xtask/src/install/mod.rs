@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use crate::project::Project;
 use crate::shell::{self, line, said};
-use crate::tools::{self, Kind, Presence, Tool};
+use crate::tools::{self, Presence, Tool, ToolSource};
 
 mod sudo;
 
@@ -37,7 +37,7 @@ pub fn ensure(project: &Project, tools: &[&Tool]) -> Vec<Missing> {
         .collect();
     // There is one question for all packages.
     let packages = absent.iter().flat_map(|(tool, _)| match tool.kind {
-        Kind::Package { packages, .. } => packages,
+        ToolSource::Package { packages, .. } => packages,
         _ => &[],
     });
     let packages: Vec<&str> = packages.copied().collect();
@@ -63,15 +63,15 @@ pub fn ensure(project: &Project, tools: &[&Tool]) -> Vec<Missing> {
     }
 
     // rustup and apt-get can do only one thing at a time. The others keep all cores busy.
-    let (alone, together): (Vec<_>, Vec<_>) = jobs
-        .into_iter()
-        .partition(|(tool, _)| matches!(tool.kind, Kind::Target | Kind::Component { .. }));
+    let (alone, together): (Vec<_>, Vec<_>) = jobs.into_iter().partition(|(tool, _)| {
+        matches!(tool.kind, ToolSource::Target | ToolSource::Component { .. })
+    });
     for (tool, command) in alone {
         missing.extend(install(project, tool, command));
     }
     let (packages, others): (Vec<_>, Vec<_>) = together
         .into_iter()
-        .partition(|(tool, _)| matches!(tool.kind, Kind::Package { .. }));
+        .partition(|(tool, _)| matches!(tool.kind, ToolSource::Package { .. }));
     let queues = others.into_iter().map(|job| vec![job]).chain([packages]);
     let more = Mutex::new(Vec::new());
     thread::scope(|scope| {
@@ -113,13 +113,13 @@ fn plan(
     root: impl FnOnce() -> Root,
 ) -> Result<Command, String> {
     match &tool.kind {
-        Kind::Given { remedy, .. } => Err(match presence {
+        ToolSource::Given { remedy, .. } => Err(match presence {
             Presence::Other(found) => format!("version {found} is too old; {remedy}"),
             _ => (*remedy).to_owned(),
         }),
-        Kind::Component { .. } => rustup(project, &["component", "add", tool.name]),
-        Kind::Target => rustup(project, &["target", "add", tool.name]),
-        Kind::Crate {
+        ToolSource::Component { .. } => rustup(project, &["component", "add", tool.name]),
+        ToolSource::Target => rustup(project, &["target", "add", tool.name]),
+        ToolSource::Crate {
             version, arguments, ..
         } => {
             let mut command = project.command("cargo");
@@ -137,14 +137,14 @@ fn plan(
             }
             Ok(command)
         }
-        Kind::Npm => {
+        ToolSource::Npm => {
             let mut command = project.command("npm");
             command.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]);
             command.arg("--loglevel=error");
             command.current_dir(project.npm());
             Ok(command)
         }
-        Kind::Pip => {
+        ToolSource::Pip => {
             let mut command = project.command(tools::PYTHON.name);
             command.args([
                 "-m",
@@ -158,7 +158,7 @@ fn plan(
             command.arg("--target").arg(project.python_packages());
             Ok(command)
         }
-        Kind::Package {
+        ToolSource::Package {
             packages, remedy, ..
         } => match project.find_program(&["apt-get"]) {
             Some(_) => debian(project, packages, root()),
@@ -202,7 +202,7 @@ fn debian(project: &Project, packages: &[&str], root: Root) -> Result<Command, S
 /// Downloads a crate's program ready-made, if micromamba or cargo-binstall is installed and finds one. Returns whether
 /// the program is there now.
 fn take_ready_made(project: &Project, tool: &Tool) -> bool {
-    let Kind::Crate { version, conda, .. } = &tool.kind else {
+    let ToolSource::Crate { version, conda, .. } = &tool.kind else {
         return false;
     };
     let from_conda = || {

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 /// How many tests passed, failed and were skipped.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Counts {
+pub struct TestCounts {
     /// How many passed.
     pub passed: u64,
     /// How many failed.
@@ -16,7 +16,7 @@ pub struct Counts {
     pub skipped: u64,
 }
 
-impl Counts {
+impl TestCounts {
     /// One thing that passed or failed.
     pub fn one(ok: bool) -> Self {
         Self {
@@ -36,7 +36,7 @@ impl Counts {
     }
 }
 
-impl Add for Counts {
+impl Add for TestCounts {
     type Output = Self;
 
     fn add(self, other: Self) -> Self {
@@ -48,18 +48,18 @@ impl Add for Counts {
     }
 }
 
-impl Sum for Counts {
+impl Sum for TestCounts {
     fn sum<I: Iterator<Item = Self>>(counts: I) -> Self {
         counts.fold(Self::default(), Add::add)
     }
 }
 
 /// Reads what `cargo test` prints at the end of each binary: `test result: ok. 3 passed; 0 failed; ...`.
-pub fn of_cargo_test(output: &str) -> Counts {
+pub fn of_cargo_test(output: &str) -> TestCounts {
     output
         .lines()
         .filter_map(|line| line.trim().strip_prefix("test result: "))
-        .map(|result| Counts {
+        .map(|result| TestCounts {
             passed: number_before(result, " passed"),
             failed: number_before(result, " failed"),
             skipped: number_before(result, " ignored"),
@@ -72,14 +72,14 @@ pub fn of_cargo_test(output: &str) -> Counts {
 ///
 /// # Errors
 /// If this is not such a report.
-pub fn of_playwright(report: &str) -> Result<(Counts, Vec<String>), String> {
+pub fn of_playwright(report: &str) -> Result<(TestCounts, Vec<String>), String> {
     let report: Value = serde_json::from_str(report).map_err(|error| error.to_string())?;
     let stat = |name: &str| {
         report["stats"][name]
             .as_u64()
             .ok_or(format!("the report has no stats.{name}"))
     };
-    let counts = Counts {
+    let counts = TestCounts {
         passed: stat("expected")?,
         failed: stat("unexpected")? + stat("flaky")?,
         skipped: stat("skipped")?,
@@ -106,7 +106,7 @@ fn flaky(suite: &Value, found: &mut Vec<String>) {
 }
 
 /// Reads what `node --test --test-reporter=tap` prints at its end, with one number on each line: `# pass 3`.
-pub fn of_node_test(output: &str) -> Counts {
+pub fn of_node_test(output: &str) -> TestCounts {
     let number = |name: &str| {
         output
             .lines()
@@ -119,7 +119,7 @@ pub fn of_node_test(output: &str) -> Counts {
             })
             .sum::<u64>()
     };
-    Counts {
+    TestCounts {
         passed: number("pass "),
         failed: number("fail ") + number("cancelled "),
         skipped: number("skipped "),
@@ -145,7 +145,7 @@ running 3 tests
 test result: ok. 3 passed; 0 failed; 0 ignored; 0 measured; 12 filtered out; finished in 0.00s
 test result: FAILED. 10 passed; 2 failed; 1 ignored; 0 measured; 0 filtered out; finished in 0.10s
 ";
-        let expected = Counts {
+        let expected = TestCounts {
             passed: 13,
             failed: 2,
             skipped: 1,
@@ -158,13 +158,13 @@ test result: FAILED. 10 passed; 2 failed; 1 ignored; 0 measured; 0 filtered out;
         let none = of_cargo_test("error: could not compile `replication`");
         assert_eq!(
             none.of_runner(false),
-            Counts {
+            TestCounts {
                 passed: 0,
                 failed: 1,
                 skipped: 0
             }
         );
-        assert_eq!(none.of_runner(true), Counts::default());
+        assert_eq!(none.of_runner(true), TestCounts::default());
     }
 
     #[test]
@@ -177,13 +177,13 @@ ok 1 - the story
 # cancelled 1
 # skipped 1
 ";
-        let expected = Counts {
+        let expected = TestCounts {
             passed: 3,
             failed: 3,
             skipped: 1,
         };
         assert_eq!(of_node_test(output), expected);
-        assert_eq!(of_node_test("no such file"), Counts::default());
+        assert_eq!(of_node_test("no such file"), TestCounts::default());
     }
 
     #[test]
@@ -195,7 +195,7 @@ ok 1 - the story
             ] }] }],
             "stats": { "expected": 7, "skipped": 1, "unexpected": 1, "flaky": 1 }
         }"#;
-        let counts = Counts {
+        let counts = TestCounts {
             passed: 7,
             failed: 2,
             skipped: 1,

@@ -37,7 +37,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "text_form",
         ],
     ),
-    ("picture", &["animation"]),
+    ("picture", &["text", "animation"]),
     ("animation", &[]),
     (
         "web",
@@ -50,7 +50,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "questions",
         ],
     ),
-    ("xtask", &["replication"]),
+    ("xtask", &["text", "replication"]),
     ("swarm", &["replication", "history"]),
     ("gallery", &["replication", "scene"]),
     ("conformance", &["replication"]),

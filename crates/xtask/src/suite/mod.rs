@@ -10,8 +10,8 @@ use std::fs;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-use self::counts::Counts;
-use self::steps::{Outcome, STEPS, Step, Tier};
+use self::counts::TestCounts;
+use self::steps::{CheckResult, STEPS, TestStep, Tier};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
@@ -53,12 +53,12 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
         .map_err(|error| format!("{}: {error}", project.logs().display()))?;
     let missing = install::ensure(project, &tools_of(&steps));
     let started = Instant::now();
-    let mut counts = Counts::default();
-    let work = |step: &Step, failed: &[&str]| {
+    let mut counts = TestCounts::default();
+    let work = |step: &TestStep, failed: &[&str]| {
         let started = Instant::now();
         let outcome = match obstacle(step, failed, &missing) {
-            Some(why) => Outcome {
-                counts: Counts::one(false),
+            Some(why) => CheckResult {
+                counts: TestCounts::one(false),
                 note: "not run".to_owned(),
                 output: why,
             },
@@ -94,7 +94,7 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
 }
 
 // The named steps and those that they need, in the list's order.
-fn selected(only: &[String], quick: bool) -> Result<Vec<&'static Step>, String> {
+fn selected(only: &[String], quick: bool) -> Result<Vec<&'static TestStep>, String> {
     if let Some(unknown) = only
         .iter()
         .find(|name| STEPS.iter().all(|step| step.name != *name))
@@ -111,14 +111,14 @@ fn selected(only: &[String], quick: bool) -> Result<Vec<&'static Step>, String> 
         }
     }
     let left_out = if quick { Tier::Full } else { Tier::Quick };
-    let is_selected = |step: &&Step| match only {
+    let is_selected = |step: &&TestStep| match only {
         [] => step.tier != left_out,
         _ => wanted.contains(step.name),
     };
     Ok(STEPS.iter().filter(is_selected).collect())
 }
 
-fn tools_of(steps: &[&'static Step]) -> Vec<&'static Tool> {
+fn tools_of(steps: &[&'static TestStep]) -> Vec<&'static Tool> {
     let mut tools: Vec<&'static Tool> = Vec::new();
     for tool in steps.iter().flat_map(|step| step.tools) {
         if tools.iter().all(|known| known.name != tool.name) {
@@ -129,7 +129,7 @@ fn tools_of(steps: &[&'static Step]) -> Vec<&'static Tool> {
 }
 
 // Prints a step's result and how long it took, and its output if it has failed.
-fn report(step: &Step, outcome: &Outcome, took: Duration) {
+fn report(step: &TestStep, outcome: &CheckResult, took: Duration) {
     let ok = outcome.counts.failed == 0;
     let verdict = if ok { "ok" } else { "FAILED" };
     let note = match outcome.note.as_str() {
@@ -145,7 +145,7 @@ fn report(step: &Step, outcome: &Outcome, took: Duration) {
 }
 
 // `90 of 92, 2 skipped`; empty if the step is a single check.
-fn in_words(counts: Counts) -> String {
+fn in_words(counts: TestCounts) -> String {
     let cases = counts.passed + counts.failed;
     let mut words = String::new();
     if cases > 1 {
@@ -178,7 +178,7 @@ fn tells(line: &str) -> bool {
 }
 
 // Why a step can't run; `None` if it can.
-fn obstacle(step: &Step, failed: &[&str], missing: &[Missing]) -> Option<String> {
+fn obstacle(step: &TestStep, failed: &[&str], missing: &[Missing]) -> Option<String> {
     if let Some(need) = step.needs.iter().find(|need| failed.contains(need)) {
         return Some(format!("it needs the step '{need}', which failed"));
     }

@@ -4,7 +4,7 @@ use std::panic::{self, AssertUnwindSafe};
 use std::sync::mpsc;
 use std::thread;
 
-use super::steps::Step;
+use super::steps::TestStep;
 
 /// More would only slow down the site's build, which is the longest step and can't use a second core.
 const STEPS_AT_ONCE: usize = 2;
@@ -25,12 +25,12 @@ pub enum Holds {
 ///
 /// Of the steps that can start, the first in the list does.
 pub fn run<'a, T: Send>(
-    steps: &[&'a Step],
-    work: impl Fn(&Step, &[&str]) -> T + Sync,
-    mut finish: impl FnMut(&Step, T) -> bool,
+    steps: &[&'a TestStep],
+    work: impl Fn(&TestStep, &[&str]) -> T + Sync,
+    mut finish: impl FnMut(&TestStep, T) -> bool,
 ) -> Vec<&'a str> {
     let mut waiting = steps.to_vec();
-    let mut running: Vec<&Step> = Vec::new();
+    let mut running: Vec<&TestStep> = Vec::new();
     let mut failed = Vec::new();
     let (sender, results) = mpsc::channel();
     thread::scope(|scope| {
@@ -56,9 +56,9 @@ pub fn run<'a, T: Send>(
 }
 
 /// The place in `waiting` of the first step that can start now.
-fn next(waiting: &[&Step], running: &[&Step]) -> Option<usize> {
+fn next(waiting: &[&TestStep], running: &[&TestStep]) -> Option<usize> {
     let is_over = |name: &&str| waiting.iter().chain(running).all(|step| step.name != *name);
-    let fits = |step: &Step, other: &Step| match (step.holds, other.holds) {
+    let fits = |step: &TestStep, other: &TestStep| match (step.holds, other.holds) {
         (Holds::Machine, _) | (_, Holds::Machine) | (Holds::DevBuild, Holds::DevBuild) => false,
         _ => running.len() < STEPS_AT_ONCE,
     };
@@ -74,7 +74,7 @@ mod tests {
     use super::super::steps::STEPS;
     use super::*;
 
-    fn steps(names: &[&str]) -> Vec<&'static Step> {
+    fn steps(names: &[&str]) -> Vec<&'static TestStep> {
         let step = |name: &&str| STEPS.iter().find(|step| step.name == *name).unwrap();
         names.iter().map(step).collect()
     }
@@ -113,7 +113,7 @@ mod tests {
     #[test]
     fn every_step_runs_once_and_knows_whether_those_it_needs_have_failed() {
         let mut finished = Vec::new();
-        let passes = |step: &Step, failed: &[&str]| {
+        let passes = |step: &TestStep, failed: &[&str]| {
             step.name != "site" && step.needs.iter().all(|need| !failed.contains(need))
         };
         let mut failed = run(&Vec::from_iter(STEPS), passes, |step, passed| {

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-use super::counts::{self, Counts};
+use super::counts::{self, TestCounts};
 use super::dependencies;
 use super::schedule::Holds;
 use crate::project::Project;
@@ -16,7 +16,7 @@ use crate::tools::{
 use crate::{conformance, english, order, shell, site, swarm};
 
 /// One check.
-pub struct Step {
+pub struct TestStep {
     /// Its name for `--only`.
     pub name: &'static str,
     /// What it checks.
@@ -30,7 +30,7 @@ pub struct Step {
     /// Which runs it belongs to.
     pub tier: Tier,
     /// Runs the check, and passes on each line of output as soon as it comes.
-    pub check: fn(&Project, Hear) -> Outcome,
+    pub check: fn(&Project, Hear) -> CheckResult,
 }
 
 /// Which runs of the command a step belongs to.
@@ -48,19 +48,19 @@ pub enum Tier {
 pub type Hear<'a> = &'a mut dyn FnMut(&str);
 
 /// The result of a check.
-pub struct Outcome {
+pub struct CheckResult {
     /// The counts of its test cases. If it has none, the check itself counts as one.
-    pub counts: Counts,
+    pub counts: TestCounts,
     /// A short note that is always shown.
     pub note: String,
     /// The whole output, which is shown if the check fails.
     pub output: String,
 }
 
-impl From<Finished> for Outcome {
+impl From<Finished> for CheckResult {
     fn from(finished: Finished) -> Self {
-        Outcome {
-            counts: Counts::one(finished.ok),
+        CheckResult {
+            counts: TestCounts::one(finished.ok),
             note: String::new(),
             output: finished.output,
         }
@@ -68,8 +68,8 @@ impl From<Finished> for Outcome {
 }
 
 /// All checks, in the order in which they start: those that take seconds, then the two long builds, then the rest.
-pub const STEPS: &[Step] = &[
-    Step {
+pub const STEPS: &[TestStep] = &[
+    TestStep {
         name: "format",
         what: "the code is formatted",
         needs: &[],
@@ -78,7 +78,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Both,
         check: format,
     },
-    Step {
+    TestStep {
         name: "dependencies",
         what: "the crates depend on each other in the allowed directions only",
         needs: &[],
@@ -87,16 +87,16 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Both,
         check: |project, _| verdict(dependencies::check(project)),
     },
-    Step {
+    TestStep {
         name: "order",
-        what: "the modules of a crate use only those before them in its reading order",
+        what: "modules use only those before them in the reading order, and types have names of their own",
         needs: &[],
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Both,
         check: |project, _| verdict(order::check(project)),
     },
-    Step {
+    TestStep {
         name: "english",
         what: "people read plain English, as far as a program can tell",
         needs: &[],
@@ -105,7 +105,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Both,
         check: |project, _| verdict(english::check(project)),
     },
-    Step {
+    TestStep {
         name: "lint-scripts",
         what: "the page's JavaScript has no lints, and uses values as their types allow",
         needs: &[],
@@ -114,7 +114,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Both,
         check: lint_scripts,
     },
-    Step {
+    TestStep {
         name: "lint-python",
         what: "the Python that meets real servers is formatted, has no lints, and uses values as their types allow",
         needs: &[],
@@ -123,7 +123,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: |project, hear| all(conformance::checks(project), hear),
     },
-    Step {
+    TestStep {
         name: "site",
         what: "the site builds",
         needs: &[],
@@ -132,7 +132,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: |project, hear| site::build(project, hear).into(),
     },
-    Step {
+    TestStep {
         name: "build",
         what: "the crates build with their tests, for speed and with checked arithmetic",
         needs: &[],
@@ -141,7 +141,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: |project, hear| cargo(project, "build --profile checked --bins --tests", hear),
     },
-    Step {
+    TestStep {
         name: "crates",
         what: "the crates' own tests pass",
         needs: &["build"],
@@ -150,7 +150,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: |project, hear| cargo_test(project, "--profile checked --tests", &[], hear),
     },
-    Step {
+    TestStep {
         name: "unit",
         what: "the crates' tests pass, without the long ones",
         needs: &[],
@@ -159,7 +159,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Quick,
         check: |project, hear| cargo_test(project, "--tests", LONG_TESTS, hear),
     },
-    Step {
+    TestStep {
         name: "scenarios",
         what: "every scenario gives the verdict that it states",
         needs: &["build"],
@@ -168,7 +168,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: scenarios,
     },
-    Step {
+    TestStep {
         name: "examples",
         what: "the examples in the documentation of the crates run",
         needs: &["build"],
@@ -177,7 +177,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: |project, hear| cargo_test(project, "--profile checked --doc", &[], hear),
     },
-    Step {
+    TestStep {
         name: "lint",
         what: "the workspace has no lints",
         needs: &[],
@@ -192,7 +192,7 @@ pub const STEPS: &[Step] = &[
             )
         },
     },
-    Step {
+    TestStep {
         name: "lint-page",
         what: "the page has no lints as it is shipped: for the browser, and in parts",
         needs: &[],
@@ -201,7 +201,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: lint_page,
     },
-    Step {
+    TestStep {
         name: "docs",
         what: "the documentation builds, and its links lead somewhere",
         needs: &[],
@@ -210,7 +210,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: docs,
     },
-    Step {
+    TestStep {
         name: "fuzz",
         what: "the targets of the fuzzer compile",
         needs: &[],
@@ -219,7 +219,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: fuzz,
     },
-    Step {
+    TestStep {
         name: "xtask",
         what: "the tests of the project's own commands pass",
         needs: &[],
@@ -228,7 +228,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: |project, hear| cargo_test(project, "--package xtask --package parts", &[], hear),
     },
-    Step {
+    TestStep {
         name: "swarm",
         what: "random scenarios keep what theory guarantees, and break what it does not",
         needs: &["build"],
@@ -237,7 +237,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: swarm,
     },
-    Step {
+    TestStep {
         name: "size",
         what: "what the first page loads keeps to its budget",
         needs: &["site"],
@@ -246,7 +246,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: size,
     },
-    Step {
+    TestStep {
         name: "page",
         what: "the page does in a browser what it should, as the native core does",
         needs: &["build", "site"],
@@ -255,7 +255,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: |project, hear| playwright(project, "page", &["desk-*", "phone"], hear),
     },
-    Step {
+    TestStep {
         name: "firefox",
         what: "the page tells its story in Firefox, too",
         needs: &["site"],
@@ -264,7 +264,7 @@ pub const STEPS: &[Step] = &[
         tier: Tier::Full,
         check: |project, hear| playwright(project, "firefox", &["firefox"], hear),
     },
-    Step {
+    TestStep {
         name: "webkit",
         what: "the page tells its story in WebKit, too, which is Safari's engine",
         needs: &["site"],
@@ -288,13 +288,13 @@ const LONG_TESTS: &[&str] = &[
     "a_link_opens", "each_lamp", "every_scenario", "everything_written", "geometry::", "no_chip_leaves",
 ];
 
-fn cargo(project: &Project, arguments: &str, hear: Hear) -> Outcome {
+fn cargo(project: &Project, arguments: &str, hear: Hear) -> CheckResult {
     let mut command = project.command("cargo");
     command.args(words(arguments));
     shell::run(command, hear).into()
 }
 
-fn cargo_test(project: &Project, arguments: &str, skipped: &[&str], hear: Hear) -> Outcome {
+fn cargo_test(project: &Project, arguments: &str, skipped: &[&str], hear: Hear) -> CheckResult {
     let mut command = project.command("cargo");
     command
         .args(["test", "--no-fail-fast"])
@@ -302,7 +302,7 @@ fn cargo_test(project: &Project, arguments: &str, skipped: &[&str], hear: Hear) 
         .args(["--", "--quiet"])
         .args(skipped.iter().flat_map(|name| ["--skip", name]));
     let finished = shell::run(command, hear);
-    Outcome {
+    CheckResult {
         counts: counts::of_cargo_test(&finished.output).of_runner(finished.ok),
         ..finished.into()
     }
@@ -317,20 +317,20 @@ fn built(project: &Project, program: &str) -> Command {
 }
 
 // This only names the files, because `cargo xtask fix` can correct them.
-fn format(project: &Project, hear: Hear) -> Outcome {
+fn format(project: &Project, hear: Hear) -> CheckResult {
     let mut outcome = cargo(project, "fmt --all -- --check -l", hear);
     outcome.output.push_str("put right by: cargo xtask fix\n");
     outcome
 }
 
-fn lint_page(project: &Project, hear: Hear) -> Outcome {
+fn lint_page(project: &Project, hear: Hear) -> CheckResult {
     let arguments =
         "clippy --package web --features parts --target wasm32-unknown-unknown -- -D warnings";
     cargo(project, arguments, hear)
 }
 
 // `fuzz/` is a workspace of its own. In the project's folder for builds, it finds most of its dependencies done.
-fn fuzz(project: &Project, hear: Hear) -> Outcome {
+fn fuzz(project: &Project, hear: Hear) -> CheckResult {
     let mut command = project.command("cargo");
     command
         .args(words("check --manifest-path fuzz/Cargo.toml --target-dir"))
@@ -338,7 +338,7 @@ fn fuzz(project: &Project, hear: Hear) -> Outcome {
     shell::run(command, hear).into()
 }
 
-fn swarm(project: &Project, hear: Hear) -> Outcome {
+fn swarm(project: &Project, hear: Hear) -> CheckResult {
     let fresh = match swarm::fresh(project.root()) {
         Ok(seeds) => seeds,
         Err(why) => return verdict(Err(why)),
@@ -348,19 +348,19 @@ fn swarm(project: &Project, hear: Hear) -> Outcome {
         command.arg(seeds);
         command
     });
-    Outcome {
+    CheckResult {
         note: format!("seeds {}, and {fresh}", swarm::TESTED),
         ..all(commands, hear)
     }
 }
 
-fn verdict(result: Result<String, String>) -> Outcome {
-    let counts = Counts::one(result.is_ok());
+fn verdict(result: Result<String, String>) -> CheckResult {
+    let counts = TestCounts::one(result.is_ok());
     let (note, output) = match result {
         Ok(note) => (note, String::new()),
         Err(why) => (String::new(), why),
     };
-    Outcome {
+    CheckResult {
         counts,
         note,
         output,
@@ -371,7 +371,7 @@ fn words(text: &str) -> Vec<&str> {
     text.split(' ').collect()
 }
 
-fn scenarios(project: &Project, hear: Hear) -> Outcome {
+fn scenarios(project: &Project, hear: Hear) -> CheckResult {
     let files = match scenario_files(project) {
         Ok(files) => files,
         Err(why) => return verdict(Err(why)),
@@ -379,7 +379,7 @@ fn scenarios(project: &Project, hear: Hear) -> Outcome {
     let note = format!("{} files", files.len());
     let mut command = built(project, "replicascope");
     command.arg("check").args(files);
-    Outcome {
+    CheckResult {
         note,
         ..shell::run(command, hear).into()
     }
@@ -404,7 +404,7 @@ fn scenario_files(project: &Project) -> Result<Vec<PathBuf>, String> {
     Ok(files)
 }
 
-fn docs(project: &Project, hear: Hear) -> Outcome {
+fn docs(project: &Project, hear: Hear) -> CheckResult {
     let mut command = project.command("cargo");
     command
         .args(words("doc --no-deps --workspace"))
@@ -413,7 +413,7 @@ fn docs(project: &Project, hear: Hear) -> Outcome {
 }
 
 // `web/biome.json` and `web/tsconfig.json` say which files are checked, and how strictly.
-fn lint_scripts(project: &Project, hear: Hear) -> Outcome {
+fn lint_scripts(project: &Project, hear: Hear) -> CheckResult {
     let commands = ["biome lint --error-on-warnings", "tsc"].map(|line| {
         let mut command = project.command("npm");
         command
@@ -426,7 +426,7 @@ fn lint_scripts(project: &Project, hear: Hear) -> Outcome {
 }
 
 // One check that needs several commands. It runs each, even if another one fails.
-fn all(commands: impl IntoIterator<Item = Command>, hear: Hear) -> Outcome {
+fn all(commands: impl IntoIterator<Item = Command>, hear: Hear) -> CheckResult {
     let mut output = String::new();
     let mut ok = true;
     for command in commands {
@@ -437,7 +437,7 @@ fn all(commands: impl IntoIterator<Item = Command>, hear: Hear) -> Outcome {
     Finished { ok, output }.into()
 }
 
-fn size(project: &Project, hear: Hear) -> Outcome {
+fn size(project: &Project, hear: Hear) -> CheckResult {
     let loaded = match site::loaded(&project.dist()) {
         Ok(loaded) => loaded,
         Err(why) => return verdict(Err(why)),
@@ -445,15 +445,15 @@ fn size(project: &Project, hear: Hear) -> Outcome {
     let table = site::table(&loaded);
     table.lines().for_each(hear);
     let sums = site::BUDGET.map(|(until, ..)| site::kb(site::total(&loaded, until).1));
-    Outcome {
-        counts: Counts::one(site::keeps_to_budget(&loaded)),
+    CheckResult {
+        counts: TestCounts::one(site::keeps_to_budget(&loaded)),
         note: format!("{} kB", sums.join(", ")),
         output: table,
     }
 }
 
 // Runs some of the projects of `web/e2e/playwright.config.mjs`, for the step with this name.
-fn playwright(project: &Project, step: &str, projects: &[&str], hear: Hear) -> Outcome {
+fn playwright(project: &Project, step: &str, projects: &[&str], hear: Hear) -> CheckResult {
     let report = project.logs().join(format!("{step}.json"));
     // The report of an earlier run must not count for this one.
     let _ = fs::remove_file(&report);
@@ -472,7 +472,7 @@ fn playwright(project: &Project, step: &str, projects: &[&str], hear: Hear) -> O
         .map_err(|error| error.to_string())
         .and_then(|report| counts::of_playwright(&report));
     match counted {
-        Ok((counts, again)) => Outcome {
+        Ok((counts, again)) => CheckResult {
             counts: counts.of_runner(finished.ok),
             note: match again.is_empty() {
                 true => String::new(),
@@ -484,7 +484,7 @@ fn playwright(project: &Project, step: &str, projects: &[&str], hear: Hear) -> O
     }
 }
 
-fn webkit(project: &Project, hear: Hear) -> Outcome {
+fn webkit(project: &Project, hear: Hear) -> CheckResult {
     let mut command = project.command("xvfb-run");
     command
         .args(words(
@@ -492,7 +492,7 @@ fn webkit(project: &Project, hear: Hear) -> Outcome {
         ))
         .current_dir(project.npm());
     let finished = shell::run(command, hear);
-    Outcome {
+    CheckResult {
         counts: counts::of_node_test(&finished.output).of_runner(finished.ok),
         ..finished.into()
     }

@@ -173,7 +173,7 @@ test('two runs, and the diagram below a run, are pictures too', { tag: '@desk' }
 });
 
 test('a picture is well-formed, whatever characters the names have', { tag: '@once' }, async ({ page }) => {
-  const name = 'A\u001b\uffff<&';
+  const name = 'A\u001b\uffff<&]]>';
   const story = { version: 1, title: name, protocol: { kind: 'single_leader' }, clients: [{ name, does: [{ write: { [name]: 1 } }] }] };
   await page.goto('./#double-transfer');
   await load(page, story);

@@ -29,7 +29,7 @@ use crate::app::player::{Player, PlayerEvents};
 use crate::app::recording;
 use crate::app::store::{Intent, Open, PageState, SharedState, Stopped};
 use crate::platform;
-use crate::workers::fixes::Runner;
+use crate::workers::fixes::FixWorker;
 pub use playground::ToolbarRequest;
 
 const CHOOSE_FIRST: &str = "Choose first what to compare with: the lecture view then shows both.";
@@ -65,7 +65,7 @@ pub struct AppContext {
     player: Player,
     version: u32,
     settled: u32,
-    search: Runner,
+    search: FixWorker,
     found: u32,
     only_watched: bool,
     /// Whether a change of a setting starts a new run.
@@ -103,7 +103,7 @@ pub fn use_app(open: impl FnOnce() -> PageState) -> AppContext {
         });
         use_state(move || Player::open(store.scenario.clone(), store.seed, heard))
     };
-    let search = use_state(|| Runner::new(Callback::from(move |()| redraw.force_update())));
+    let search = use_state(|| FixWorker::new(Callback::from(move |()| redraw.force_update())));
     {
         let (player, search) = ((*player).clone(), (*search).clone());
         use_effect_with((), move |()| {
@@ -333,9 +333,10 @@ impl AppContext {
     }
 
     /// Shows the results of many runs, or the single run again.
-    pub fn toggle_often(&self) {
+    pub fn toggle_survey(&self) {
         self.pause();
-        self.store.dispatch(Intent::Survey(!self.store.often));
+        self.store
+            .dispatch(Intent::Survey(!self.store.shows_survey));
     }
 
     /// Notes what else a link compares.

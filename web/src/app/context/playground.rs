@@ -63,7 +63,7 @@ impl AppContext {
     /// Whether the picture can follow a slider while it moves.
     pub fn is_live(&self) -> bool {
         let is_short = self.with(|run, _| run.records().len() <= LIVE_RECORDS_MAX);
-        self.changes_whole_run() && is_short && self.player.is_known() && !self.store.often
+        self.changes_whole_run() && is_short && self.player.is_known() && !self.store.shows_survey
     }
 
     /// Opens another run, or says why that is not possible. If it begins anew, the picture shows the same event as now.

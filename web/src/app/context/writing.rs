@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use controls::playback::watched::Watched;
-use controls::writing::Moment;
+use controls::writing::NamedMoment;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use yew::Callback;
@@ -14,7 +14,7 @@ use crate::app::store::Intent;
 
 impl AppContext {
     /// Shows the run of a text at a moment. There is no way back to the last run.
-    pub fn show_written(&self, scenario: Arc<Scenario>, text: Rc<str>, moment: Moment) {
+    pub fn show_written(&self, scenario: Arc<Scenario>, text: Rc<str>, moment: NamedMoment) {
         let is_same = scenario.document == self.store.scenario.document;
         self.store.dispatch(Intent::Load(scenario.clone(), text));
         if is_same {
@@ -25,7 +25,7 @@ impl AppContext {
     }
 
     /// Goes to a moment that a text names, and pauses there.
-    pub fn go_to_written(&self, moment: Moment) {
+    pub fn go_to_written(&self, moment: NamedMoment) {
         self.pause();
         let app = self.clone();
         let found = Callback::from(move |at: Option<SimTime>| app.seek(at.unwrap_or_default()));

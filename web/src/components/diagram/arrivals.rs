@@ -3,11 +3,11 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::writing::arrivals::Move;
+use controls::writing::arrivals::ArrivalMove;
 use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::trace::{Kind, Seq};
-use scene::diagram::{Axis, What};
+use scene::diagram::{Axis, DiagramItem};
 use scene::picture::geometry::Point;
 use web_sys::Element;
 use yew::prelude::*;
@@ -41,18 +41,18 @@ pub struct Moved {
     /// The record of the message's sending.
     pub sent: Seq,
     /// Where the arrival goes.
-    pub to: Move,
+    pub to: ArrivalMove,
     /// Whether it replaces the last move, as part of the same drag.
     pub continues: bool,
 }
 
 /// An arrival that a pointer holds.
-pub struct Held {
+pub struct DraggedArrival {
     sent: Seq,
     /// Where the pointer was pressed.
     from: Point,
     /// The last move, once the pointer has gone too far for a click.
-    last: Option<Move>,
+    last: Option<ArrivalMove>,
     /// The run changes under the pointer, but each moment must stay in its place.
     pub axis: Axis,
 }
@@ -64,8 +64,8 @@ pub struct Arrivals {
     pub sight: Sight,
     pub area: NodeRef,
     /// The thing that the keys and the buttons are about.
-    pub active: UseStateHandle<Option<What>>,
-    pub held: Rc<RefCell<Option<Held>>>,
+    pub active: UseStateHandle<Option<DiagramItem>>,
+    pub held: Rc<RefCell<Option<DraggedArrival>>>,
     pub redraw: UseForceUpdateHandle,
 }
 
@@ -107,9 +107,9 @@ impl Arrivals {
         };
         html! {
             <div class="diagram-tools moves" role="group" aria-label="Arrival of the chosen message">
-                { button("Earlier", "Left arrow", Move::Earlier) }
-                { button("Later", "Right arrow", Move::Later) }
-                { button("Drop it", "Delete", Move::Drop) }
+                { button("Earlier", "Left arrow", ArrivalMove::Earlier) }
+                { button("Later", "Right arrow", ArrivalMove::Later) }
+                { button("Drop it", "Delete", ArrivalMove::Drop) }
             </div>
         }
     }
@@ -119,9 +119,9 @@ impl Arrivals {
         self.hears(move |this, event: &KeyboardEvent| {
             let to = match event.key().as_str() {
                 _ if event.shift_key() || event.alt_key() || event.meta_key() => None,
-                "ArrowLeft" => Some(Move::Earlier),
-                "ArrowRight" => Some(Move::Later),
-                "Delete" | "Backspace" => Some(Move::Drop),
+                "ArrowLeft" => Some(ArrivalMove::Earlier),
+                "ArrowRight" => Some(ArrivalMove::Later),
+                "Delete" | "Backspace" => Some(ArrivalMove::Drop),
                 _ => None,
             };
             let Some((sent, to)) = this.chosen().zip(to) else {
@@ -155,12 +155,12 @@ impl Arrivals {
 
     fn chosen(&self) -> Option<Seq> {
         match *self.active {
-            Some(What::Message(seq)) if self.is_sent(seq) => Some(seq),
+            Some(DiagramItem::Message(seq)) if self.is_sent(seq) => Some(seq),
             _ => None,
         }
     }
 
-    fn step(&self, sent: Seq, to: Move) {
+    fn step(&self, sent: Seq, to: ArrivalMove) {
         let continues = false;
         self.on_move.0.emit(Moved {
             sent,
@@ -187,7 +187,7 @@ impl Arrivals {
             let _ = layer.set_pointer_capture(event.pointer_id());
         }
         let (last, axis) = (None, self.sight.seen.axis.clone());
-        self.held.replace(Some(Held {
+        self.held.replace(Some(DraggedArrival {
             sent,
             from,
             last,
@@ -207,9 +207,9 @@ impl Arrivals {
         }
         let us = held.axis.us(self.sight.seen.share(at.x).clamp(0.0, 1.0));
         let to = match down.abs() > DROPPED {
-            true => Move::Drop,
+            true => ArrivalMove::Drop,
             // People write whole milliseconds. At the right edge, it arrives after everything else.
-            false => Move::To(SimTime((us / 1000 + 1) * 1000)),
+            false => ArrivalMove::To(SimTime((us / 1000 + 1) * 1000)),
         };
         let (sent, last) = (held.sent, held.last.replace(to));
         drop(holding);
@@ -225,7 +225,7 @@ impl Arrivals {
 
     fn let_go(&self, _: &PointerEvent) {
         if let Some(held) = self.held.take() {
-            self.active.set(Some(What::Message(held.sent)));
+            self.active.set(Some(DiagramItem::Message(held.sent)));
             self.redraw.force_update();
         }
     }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use scene::diagram::{Bracket, Light, What, evidence, joined};
+use scene::diagram::{Bracket, DiagramItem, Light, evidence, joined};
 use scene::{Diagram as Picture, Shape};
 use yew::prelude::*;
 
@@ -10,7 +10,7 @@ use super::Seen;
 use crate::paint::shapes;
 
 /// The whole drawing. `lit` is what the visitor points at, and everything that is highlighted with it.
-pub fn drawing(all: &Rc<Seen>, lit: Option<&(What, Light)>) -> Html {
+pub fn drawing(all: &Rc<Seen>, lit: Option<&(DiagramItem, Light)>) -> Html {
     let picture = &all.picture;
     let chosen = |what| lit.is_some_and(|(chosen, _)| *chosen == what);
     html! {
@@ -22,7 +22,7 @@ pub fn drawing(all: &Rc<Seen>, lit: Option<&(What, Light)>) -> Html {
                 { things(picture, lit, true) }
                 <g class="evidence">{ shapes(&evidence(&light.evidence)) }</g>
             }
-            for each in picture.brackets.iter() { { bracket(each, chosen(What::Violation(each.number))) } }
+            for each in picture.brackets.iter() { { bracket(each, chosen(DiagramItem::Violation(each.number))) } }
             { shapes(&picture.cursor()) }
         </>
     }
@@ -32,7 +32,7 @@ pub fn drawing(all: &Rc<Seen>, lit: Option<&(What, Light)>) -> Html {
 #[derive(Properties)]
 struct GroundProps {
     seen: Rc<Seen>,
-    lit: Option<(What, Light)>,
+    lit: Option<(DiagramItem, Light)>,
 }
 
 impl PartialEq for GroundProps {
@@ -56,7 +56,7 @@ fn Ground(props: &GroundProps) -> Html {
 }
 
 /// Messages and events: either the highlighted ones, or all others.
-fn things(picture: &Picture, lit: Option<&(What, Light)>, are_lit: bool) -> Html {
+fn things(picture: &Picture, lit: Option<&(DiagramItem, Light)>, are_lit: bool) -> Html {
     let is_meant = |seq| lit.is_some_and(|(_, light)| light.is_on(seq)) == are_lit;
     let chosen = |what| lit.is_some_and(|(chosen, _)| *chosen == what);
     let class = match (are_lit, lit.is_some()) {
@@ -67,13 +67,13 @@ fn things(picture: &Picture, lit: Option<&(What, Light)>, are_lit: bool) -> Html
     let lines = || picture.lines.iter().filter(|line| is_meant(line.seq));
     let mut all: Vec<Shape> = match are_lit {
         true => lines()
-            .map(|line| line.line(chosen(What::Message(line.seq))))
+            .map(|line| line.line(chosen(DiagramItem::Message(line.seq))))
             .collect(),
         false => joined(lines()),
     };
     all.extend(lines().flat_map(|line| line.ends()));
     let dots = picture.dots.iter().filter(|dot| is_meant(dot.seq));
-    all.extend(dots.map(|dot| dot.shape(chosen(What::Event(dot.seq)))));
+    all.extend(dots.map(|dot| dot.shape(chosen(DiagramItem::Event(dot.seq)))));
     html! { <g {class}>{ shapes(&all) }</g> }
 }
 

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use controls::playback::diagram_range::RangeChange;
-use scene::diagram::What;
+use scene::diagram::DiagramItem;
 use scene::picture::geometry::Point;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -166,10 +166,10 @@ fn wheeled(event: &WheelEvent, share: f64, sight: &Sight) -> Option<RangeChange>
 /// the visible stretch; without it, they keep their meaning for the page.
 pub fn keys(
     sight: &Sight,
-    active: &UseStateHandle<Option<What>>,
+    active: &UseStateHandle<Option<DiagramItem>>,
     lines: &Lines,
     pressed_at: &Rc<RefCell<Option<usize>>>,
-    go: &Callback<(What, Option<u64>)>,
+    go: &Callback<(DiagramItem, Option<u64>)>,
 ) -> Callback<KeyboardEvent> {
     let (sight, active, lines, go) = (sight.clone(), active.clone(), lines.clone(), go.clone());
     let pressed_at = pressed_at.clone();

@@ -13,9 +13,9 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::playback::diagram_range::{RangeChange, Shown, Stretch};
+use controls::playback::diagram_range::{RangeChange, ShownRun, Stretch};
 use replication::primitives::time::SimTime;
-use scene::diagram::{Axis, PointerTarget, What, Window, all_told, light, told};
+use scene::diagram::{Axis, DiagramItem, PointerTarget, Window, all_told, light, told};
 use scene::picture::geometry::Point;
 use scene::{Diagram as Picture, space_time};
 use web_sys::Element;
@@ -25,7 +25,7 @@ use crate::app::context::{AppContext, Turning, use_turns};
 use crate::paint::number;
 use crate::platform;
 use crate::platform::observers::use_size;
-use arrivals::{Arrivals, Held, OnMove};
+use arrivals::{Arrivals, DraggedArrival, OnMove};
 use hands::{Drag, point_of};
 use tip::Tip;
 use tools::tools;
@@ -70,10 +70,10 @@ impl Sight {
     }
 }
 
-fn with_shown<T>(app: &AppContext, look: impl FnOnce(&Shown<'_>) -> T) -> T {
+fn with_shown<T>(app: &AppContext, look: impl FnOnce(&ShownRun<'_>) -> T) -> T {
     let playing = app.store().playing;
     app.with(|run, index| {
-        look(&Shown {
+        look(&ShownRun {
             run,
             index,
             playing,
@@ -82,7 +82,7 @@ fn with_shown<T>(app: &AppContext, look: impl FnOnce(&Shown<'_>) -> T) -> T {
 }
 
 /// The thing that the visitor points at, and where the tip about it appears.
-type Pointed = Option<(What, Point)>;
+type Pointed = Option<(DiagramItem, Point)>;
 
 #[component]
 fn Opened(props: &Turning) -> Html {
@@ -93,7 +93,7 @@ fn Opened(props: &Turning) -> Html {
     let as_text = use_state_eq(|| false);
     // The thing under the pointer, and the thing that the keys have reached. The pointer has priority.
     let pointed = use_state_eq(|| Pointed::None);
-    let active = use_state_eq(|| None::<What>);
+    let active = use_state_eq(|| None::<DiagramItem>);
     let dragged = use_mut_ref(|| None::<Drag>);
     let before = use_mut_ref(|| None::<Window>);
     let number_of = use_memo((), |()| next_number());
@@ -106,7 +106,7 @@ fn Opened(props: &Turning) -> Html {
     }
     let focus = app.focus();
     let on_move = use_context::<OnMove>();
-    let held = use_mut_ref(|| None::<Held>);
+    let held = use_mut_ref(|| None::<DraggedArrival>);
     let redraw = use_force_update();
     let key = (app.clone(), *stretch, size, focus, held.borrow().is_some());
     let seen = use_memo(key, |(app, stretch, size, focus, _)| {
@@ -152,7 +152,9 @@ fn Opened(props: &Turning) -> Html {
         .position(|(thing, _)| Some(thing.what) == *active);
     let by_key = active_at.map(|place| (lines[place].0.what, lines[place].0.at));
     let about = pointed.or(by_key);
-    let lit_what = about.map(|(what, _)| what).or(focus.map(What::Violation));
+    let lit_what = about
+        .map(|(what, _)| what)
+        .or(focus.map(DiagramItem::Violation));
     let lit = lit_what.map(|what| {
         let light = app.with(|run, index| light(run, index, picture, axis, what));
         (what, light)
@@ -165,15 +167,18 @@ fn Opened(props: &Turning) -> Html {
     let go = {
         let app = app.clone();
         // A click on a message goes to the moment at which the message is at the pointer.
-        Callback::from(move |(what, pointed_us): (What, Option<u64>)| match what {
-            What::Violation(number) => app.show_violation(number),
-            What::Event(seq) | What::Message(seq) => {
-                let at = app.with(|run, _| run.records().get(seq.index()).map(|record| record.at));
-                let at = at.unwrap_or_default();
-                let along = pointed_us.map(SimTime).filter(|along| *along > at);
-                app.seek(along.unwrap_or(at));
-            }
-        })
+        Callback::from(
+            move |(what, pointed_us): (DiagramItem, Option<u64>)| match what {
+                DiagramItem::Violation(number) => app.show_violation(number),
+                DiagramItem::Event(seq) | DiagramItem::Message(seq) => {
+                    let at =
+                        app.with(|run, _| run.records().get(seq.index()).map(|record| record.at));
+                    let at = at.unwrap_or_default();
+                    let along = pointed_us.map(SimTime).filter(|along| *along > at);
+                    app.seek(along.unwrap_or(at));
+                }
+            },
+        )
     };
     let onclick = {
         let (app, area, seen) = (app.clone(), area.clone(), seen.clone());
@@ -191,10 +196,10 @@ fn Opened(props: &Turning) -> Html {
             let what = seen.picture.nearest(at, seen.reach(&event));
             pointed.set(what.map(|what| (what, at)));
             match what {
-                Some(What::Message(seq)) => {
+                Some(DiagramItem::Message(seq)) => {
                     let along = seen.picture.lines.iter().find(|line| line.seq == seq);
                     let along = along.map(|line| moment_us.min(line.during.to_us));
-                    go.emit((What::Message(seq), along));
+                    go.emit((DiagramItem::Message(seq), along));
                 }
                 Some(what) => go.emit((what, None)),
                 None => app.seek(SimTime(moment_us)),
@@ -301,11 +306,11 @@ fn option(
     words: &AttrValue,
     active: bool,
     later: bool,
-    go: Option<Callback<(What, Option<u64>)>>,
+    go: Option<Callback<(DiagramItem, Option<u64>)>>,
 ) -> Html {
     let what = thing.what;
     let onclick = go.map(|go| Callback::from(move |_: MouseEvent| go.emit((what, None))));
-    let broken = matches!(what, What::Violation(_)).then_some("broken");
+    let broken = matches!(what, DiagramItem::Violation(_)).then_some("broken");
     let class = classes!(broken, later.then_some("later"));
     html! {
         <li {id} role="option" {class} aria-selected={if active { "true" } else { "false" }} {onclick}>{ words.clone() }</li>

@@ -12,7 +12,7 @@ use crate::app::context::AppContext;
 use crate::components::dialogs::actions::button;
 use crate::components::dialogs::requests::Wishes;
 use crate::platform;
-use controls::editing::commands::{self, CommandGroup, name_of};
+use controls::editing::commands::{self, CommandGroup};
 
 /// How far the menu stays from the edges of the stage, in pixels.
 const MARGIN: f64 = 8.0;
@@ -140,10 +140,10 @@ pub fn Menu(props: &Props) -> Html {
                     <Links app={app.clone()} {place}/>
                 </>
             };
-            (name_of(names, place).to_owned(), body)
+            (names.place(place).to_owned(), body)
         }
         Whose::Link(one, other) => {
-            let name = format!("{} ↔ {}", name_of(names, one), name_of(names, other));
+            let name = format!("{} ↔ {}", names.place(one), names.place(other));
             (name, link(app, (one, other)))
         }
         Whose::Message(seq) => {
@@ -229,7 +229,7 @@ fn Links(props: &LinksProps) -> Html {
                 <select {onchange}>
                     <option key="choose" value="" selected={chosen.is_none()}>{ "choose…" }</option>
                     for (number, other) in others.iter().enumerate() {
-                        <option key={number} value={number.to_string()} selected={*chosen == Some(number)}>{ format!("to {}", name_of(names, *other)) }</option>
+                        <option key={number} value={number.to_string()} selected={*chosen == Some(number)}>{ format!("to {}", names.place(*other)) }</option>
                     }
                 </select>
             </label>

@@ -1,7 +1,7 @@
 //! The lag of a real cluster, from pasted rows of `pg_stat_replication`.
 
 use controls::knobs::KnobChange;
-use replication::scenario::pg_stat_replication::{self, EMPTY, Lag, QUERY, Standby};
+use replication::scenario::pg_stat_replication::{self, EMPTY, QUERY, Standby, StandbyLag};
 use scene::quantity::duration;
 use yew::prelude::*;
 
@@ -63,7 +63,7 @@ fn answer(app: &AppContext, rows: &str, round_trip: &str) -> Result<Html, String
 }
 
 /// A bar for each place of the lag, and a button that gives it to the scenario.
-fn places(app: &AppContext, name: &str, lag: Lag) -> Html {
+fn places(app: &AppContext, name: &str, lag: StandbyLag) -> Html {
     let take = match lag.changes() {
         Ok(changes) => {
             let change = KnobChange::Set(changes);

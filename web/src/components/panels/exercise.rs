@@ -16,7 +16,7 @@ use crate::app::context::{AppContext, Turning, use_turns};
 use crate::app::store::Intent;
 use crate::components::host::say;
 use crate::platform;
-use crate::workers::fixes::{Runner, use_runner};
+use crate::workers::fixes::{FixWorker, use_runner};
 
 /// The exercise, if the scenario is one.
 #[component]
@@ -101,7 +101,7 @@ fn show(app: &AppContext, seed: u64) {
 
 /// Makes runs under many seeds. At the end, the page around a figure gets the result.
 #[hook]
-pub fn use_attempt() -> Runner<Attempt> {
+pub fn use_attempt() -> FixWorker<Attempt> {
     let attempt = use_runner::<Attempt>();
     let is_done = attempt.look(|job| job.progress() == WorkProgress::Done);
     let (is_done, told) = (is_done == Some(true), attempt.clone());

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::searches::explore::{Question, SearchReport, Searches};
+use controls::searches::explore::{Exploration, SearchReport, Searches};
 use replication::promise::PromiseId;
 use replication::scenario::Scenario;
 use yew::prelude::*;
@@ -91,7 +91,7 @@ pub fn Ever(props: &AppProps) -> Html {
     let work = work.borrow();
     let cases = work.searches.cases();
     // Some runs above may have broken a promise that the search can't break with few requests.
-    let has_happened = |case: &Question| {
+    let has_happened = |case: &Exploration| {
         with_lab(|lab| {
             Some(
                 lab.lines()
@@ -101,7 +101,7 @@ pub fn Ever(props: &AppProps) -> Html {
             )
         })
     };
-    let is_found = |case: &&Question| case.run.is_some() || has_happened(case) == Some(true);
+    let is_found = |case: &&Exploration| case.run.is_some() || has_happened(case) == Some(true);
     let found = cases.iter().filter(is_found).count();
     let found = format!(
         "A promise can be broken in {found} of {} cases.",
@@ -124,7 +124,7 @@ pub fn Ever(props: &AppProps) -> Html {
     }
 }
 
-fn of_settings(cases: &[Question], app: &AppContext) -> Html {
+fn of_settings(cases: &[Exploration], app: &AppContext) -> Html {
     html! {
         <>
             <h4>{ &cases[0].settings }</h4>
@@ -134,7 +134,7 @@ fn of_settings(cases: &[Question], app: &AppContext) -> Html {
 }
 
 /// What is known about a promise. The runs above may have broken it, even if the search finds nothing.
-fn of_promise(case: &Question, app: &AppContext) -> Html {
+fn of_promise(case: &Exploration, app: &AppContext) -> Html {
     let title = case.promise.title();
     let (run, promise) = (&case.run, case.promise.standard());
     let seen = with_lab(|lab| {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use controls::searches::results::{Chip, Listed, Row, Table};
+use controls::searches::results::{Chip, Listed, ResultRow, ResultTable};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
@@ -103,11 +103,11 @@ pub fn Possible(props: &AppProps) -> Html {
 fn table(
     title: &'static str,
     listed: &Rc<Listed>,
-    of: fn(&Listed) -> &Table,
+    of: fn(&Listed) -> &ResultTable,
     app: &AppContext,
 ) -> Html {
-    let Table { columns, rows } = of(listed);
-    let row = |(place, row): (usize, &Row)| {
+    let ResultTable { columns, rows } = of(listed);
+    let row = |(place, row): (usize, &ResultRow)| {
         let (listed, app) = (Rc::clone(listed), app.clone());
         // A click on the button reaches its row too.
         let onclick = Callback::from(move |event| {

@@ -87,7 +87,7 @@ pub fn SurveyPanel(props: &AppProps) -> Html {
                     <h2>{ "How often does it happen?" }</h2>
                     <span class="row">
                         <button type="button" onclick={|_| platform::print()}>{ "Print" }</button>
-                        <button type="button" onclick={app.does(AppContext::toggle_often)}>{ "Back to the run" }</button>
+                        <button type="button" onclick={app.does(AppContext::toggle_survey)}>{ "Back to the run" }</button>
                     </span>
                 </div>
                 <a class="address" href={address}>{ format!("Open this comparison at {} (in a PDF, click here)", platform::site()) }</a>
@@ -144,7 +144,7 @@ fn use_address(app: &AppContext, scenario: &Arc<Scenario>, is_going: bool) -> St
         files::set_surveyed(lab.crashed());
         lab.to_link(is_going)
     });
-    links::set_often(&link);
+    links::set_survey_link(&link);
     // In a PDF, a link to the very page that was printed would lead nowhere. So this one differs in its query.
     let site = platform::site();
     let query = if site.contains('?') { '&' } else { '?' };
@@ -344,7 +344,7 @@ fn in_words(
 /// Starts with the settings from the page's address, if a link led here. If that opens other settings than the story's,
 /// it returns them: the store has them only from the next drawing on.
 fn open_link(app: &AppContext) -> Option<Arc<Scenario>> {
-    let link = links::take_often()?;
+    let link = links::take_survey_link()?;
     let opened = with_lab(|lab| {
         let current = match link.as_str() {
             REAL_SYSTEMS => Some(lab.open_real_systems(&app.store().scenario)?),

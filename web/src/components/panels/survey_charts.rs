@@ -2,7 +2,7 @@
 
 use controls::survey::Line;
 use replication::survey::Survey;
-use scene::survey::{Bar, Chart, Curve, Reading, Tick, charts};
+use scene::survey::{CurvePaths, DesignChart, IntervalBar, Reading, Tick, charts};
 use yew::prelude::*;
 
 use crate::paint::number;
@@ -17,7 +17,7 @@ pub fn all(lines: &[Line], surveys: &[&Survey]) -> Html {
     }
 }
 
-fn chart(chart: &Chart, lines: &[Line]) -> Html {
+fn chart(chart: &DesignChart, lines: &[Line]) -> Html {
     html! {
         <figure key={chart.title} class="cost-chart" aria-label={chart.title}>
             <figcaption><b>{ chart.title }</b>{ " " }<span>{ &chart.subtitle }</span></figcaption>
@@ -55,7 +55,7 @@ fn reading(reading: &Reading, line: &Line) -> Html {
 }
 
 /// The interval is below its bar, where it can be seen on any colour.
-fn bar(class: &'static str, Bar { end, low, high }: Bar) -> Html {
+fn bar(class: &'static str, IntervalBar { end, low, high }: IntervalBar) -> Html {
     html! {
         <g {class}>
             <rect width={percent(end)} height="12"/>
@@ -64,7 +64,7 @@ fn bar(class: &'static str, Bar { end, low, high }: Bar) -> Html {
     }
 }
 
-fn curve(curve: &Curve, ticks: &[Tick]) -> Html {
+fn curve(curve: &CurvePaths, ticks: &[Tick]) -> Html {
     html! {
         <div class="by-time" role="img" aria-label={curve.words.clone()}>
             <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">

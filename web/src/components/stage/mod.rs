@@ -196,7 +196,7 @@ pub fn Stage(props: &Turning) -> Html {
             if let Some((whose, at)) = open {
                 <Asked key={key_of(whose)} app={app.clone()} view={LateView::Menu(whose, at, size)}/>
             }
-            <Late app={props.app.clone()} view={LateView::Twin}/>
+            <Late app={props.app.clone()} view={LateView::TextAlternative}/>
         </div>
     }
 }
@@ -222,8 +222,8 @@ impl PartialEq for Below {
 }
 
 /// The stage in words.
-pub fn twin(app: &AppContext) -> Html {
-    let lines = app.with(scene::text_twin);
+pub fn text_alternative(app: &AppContext) -> Html {
+    let lines = app.with(scene::text_alternative);
     html! {
         <div class="unseen" data-at-us={app.player().now().0.to_string()}>
             <p>{ "On the stage now:" }</p>

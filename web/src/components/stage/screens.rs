@@ -1,7 +1,7 @@
 //! What each person sees, next to the truth.
 
 use scene::Screen;
-use scene::stage::screens::{Ask, Landscape, ScreenRow, Thing};
+use scene::stage::screens::{Ask, Landscape, ScreenRow, ScreenValue};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -68,7 +68,7 @@ fn ask(ask: &Ask) -> Html {
     }
 }
 
-fn entry(row: &ScreenRow, things: &[Thing], note: &str, stale: bool) -> Html {
+fn entry(row: &ScreenRow, things: &[ScreenValue], note: &str, stale: bool) -> Html {
     html! {
         <>
             <dt>{ &row.key }</dt>
@@ -84,28 +84,30 @@ fn entry(row: &ScreenRow, things: &[Thing], note: &str, stale: bool) -> Html {
     }
 }
 
-fn thing(thing: &Thing) -> Html {
+fn thing(thing: &ScreenValue) -> Html {
     match thing {
-        Thing::Nothing => html! { <span class="thing nothing">{ "nothing" }</span> },
-        Thing::Text(text) => html! { <span class={sized("text", text)}>{ text }</span> },
-        Thing::Money(amount) => html! { <span class="thing money">{ amount }</span> },
-        Thing::Title(text) => html! { <span class="thing page"><b>{ text }</b><i/><i/></span> },
-        Thing::Document(text) => html! { <span class="thing sheet">{ text }<i/><i/></span> },
-        Thing::Counter(digits) => html! {
+        ScreenValue::Nothing => html! { <span class="thing nothing">{ "nothing" }</span> },
+        ScreenValue::Text(text) => html! { <span class={sized("text", text)}>{ text }</span> },
+        ScreenValue::Money(amount) => html! { <span class="thing money">{ amount }</span> },
+        ScreenValue::Title(text) => {
+            html! { <span class="thing page"><b>{ text }</b><i/><i/></span> }
+        }
+        ScreenValue::Document(text) => html! { <span class="thing sheet">{ text }<i/><i/></span> },
+        ScreenValue::Counter(digits) => html! {
             <span class="thing counter">
                 <span class="unseen">{ digits }</span>
                 { for digits.chars().map(|digit| html! { <span aria-hidden="true">{ digit }</span> }) }
             </span>
         },
-        Thing::Message { from, text } => html! {
+        ScreenValue::Message { from, text } => html! {
             <span class="thing message">
                 if !from.is_empty() { <small>{ from }</small> }
                 { text }
             </span>
         },
-        Thing::Cart(items) => list(items, "cart", "an empty cart"),
-        Thing::List(items) => list(items, "list", "an empty list"),
-        Thing::Photo {
+        ScreenValue::Cart(items) => list(items, "cart", "an empty cart"),
+        ScreenValue::List(items) => list(items, "list", "an empty list"),
+        ScreenValue::Photo {
             caption,
             hue,
             picture,

@@ -1,11 +1,9 @@
 //! A choice between a few options: radio buttons that look like one segmented control.
 
+use controls::knobs::ChoiceOptions;
 use yew::prelude::*;
 
 use crate::components::dialogs::terms::Prose;
-
-/// The options: the value, its text, and what it means in a sentence.
-pub type ChoiceOptions = &'static [(&'static str, &'static str, &'static str)];
 
 /// The choice.
 #[derive(PartialEq, Properties)]

@@ -16,7 +16,7 @@ use crate::components::widgets::text_file::FileError;
 use crate::pages::EXAMPLE_ADDRESS;
 use crate::platform;
 use crate::platform::listeners::use_listener;
-use crate::workers::requests::{ExportedRun, JudgeHistory, Request};
+use crate::workers::requests::{ExportedRun, JudgeHistory, WorkerRequest};
 use crate::workers::worker::{self, Worker};
 
 const FAILED: &str =

@@ -6,7 +6,8 @@ use controls::storage::files::file_name;
 use js_sys::{Math, Uint8Array};
 use questions::files::{Key, moodle, sheet};
 use questions::{
-    EACH_MAX, Kind, NAMES_BYTES_MAX, Names, Plan, SEED_MAX, STUDENTS_MAX, Variant, numbered,
+    ClassPlan, EACH_MAX, NAMES_BYTES_MAX, QuestionKind, Roster, SEED_MAX, STUDENTS_MAX, Variant,
+    numbered,
 };
 use web_sys::HtmlInputElement;
 use yew::platform::spawn_local;
@@ -22,7 +23,7 @@ const BUSY_MS: f64 = 40.0;
 const SEEDS: f64 = 1e12;
 
 /// What makes the text of a file.
-type Writer = fn(&Plan, &[Variant]) -> String;
+type Writer = fn(&ClassPlan, &[Variant]) -> String;
 
 /// Each file's button, the end of its name, and its writer.
 const FILES: [(&str, &str, Writer); 3] = [
@@ -39,7 +40,7 @@ const FILES: [(&str, &str, Writer); 3] = [
 struct Fields {
     names: NodeRef,
     count: NodeRef,
-    kinds: [NodeRef; Kind::ALL.len()],
+    kinds: [NodeRef; QuestionKind::ALL.len()],
     each: NodeRef,
     title: NodeRef,
     seed: NodeRef,
@@ -47,7 +48,7 @@ struct Fields {
 
 impl Fields {
     /// The plan, the students, and doubts about their list.
-    fn read(&self) -> Result<(Plan, Vec<String>, Vec<String>), String> {
+    fn read(&self) -> Result<(ClassPlan, Vec<String>, Vec<String>), String> {
         let names = platform::value_of(&self.names);
         let (students, doubts) = if names.trim().is_empty() {
             (
@@ -55,7 +56,7 @@ impl Fields {
                 Vec::new(),
             )
         } else {
-            let names = Names::read(names.as_bytes())?;
+            let names = Roster::read(names.as_bytes())?;
             (names.students, names.doubts)
         };
         let is_on = |field: &NodeRef| {
@@ -63,8 +64,8 @@ impl Fields {
                 .cast()
                 .is_some_and(|it: HtmlInputElement| it.checked())
         };
-        let kinds = Kind::ALL.into_iter().zip(&self.kinds);
-        let plan = Plan {
+        let kinds = QuestionKind::ALL.into_iter().zip(&self.kinds);
+        let plan = ClassPlan {
             title: platform::value_of(&self.title),
             kinds: kinds
                 .filter_map(|(kind, field)| is_on(field).then_some(kind))
@@ -84,10 +85,15 @@ fn number(field: &NodeRef, label: &str, least: u64, most: u64) -> Result<u64, St
 }
 
 /// What happened last, or why it was refused.
-type Told = UseStateSetter<Result<String, String>>;
+type StatusSetter = UseStateSetter<Result<String, String>>;
 
 /// Saves a file, and returns what to say about it.
-async fn save(fields: &Fields, ending: &str, write: Writer, told: &Told) -> Result<String, String> {
+async fn save(
+    fields: &Fields,
+    ending: &str,
+    write: Writer,
+    told: &StatusSetter,
+) -> Result<String, String> {
     let (plan, students, doubts) = fields.read()?;
     let (mut variants, mut since_ms) = (Vec::new(), platform::now_ms());
     for place in 0..students.len() {
@@ -119,7 +125,7 @@ fn open(
     field: &NodeRef,
     (name, bytes): (String, Result<Uint8Array, String>),
 ) -> Result<String, String> {
-    let names = bytes.and_then(|bytes| Names::read(&bytes.to_vec()));
+    let names = bytes.and_then(|bytes| Roster::read(&bytes.to_vec()));
     let names =
         names.map_err(|why| format!("“{name}” was not opened: {}.", why.trim_end_matches('.')))?;
     platform::set_value(field, &names.text());
@@ -144,7 +150,7 @@ pub fn ForClass() -> Html {
             for (field, value) in [
                 (&fields.count, "30"),
                 (&fields.each, "1"),
-                (&fields.title, Plan::TITLE),
+                (&fields.title, ClassPlan::TITLE),
                 (&fields.seed, seed.as_str()),
             ] {
                 platform::set_value(field, value);
@@ -192,7 +198,7 @@ pub fn ForClass() -> Html {
                 { numeric("Variants, if there are no names", &fields.count) }
             </div>
             <div role="group" aria-label="Kinds of questions">
-                for (kind, field) in Kind::ALL.iter().zip(&fields.kinds) {
+                for (kind, field) in QuestionKind::ALL.iter().zip(&fields.kinds) {
                     <label class="flip"><input type="checkbox" ref={field}/><span>{ kind.title() }</span></label>
                 }
             </div>

@@ -5,7 +5,7 @@ mod class;
 use std::cell::Cell;
 
 use controls::links::address::{self as links, Play, StorySource};
-use questions::{Address, Kind, Proof, Question};
+use questions::{Question, QuestionAddress, QuestionKind, Witness};
 use yew::prelude::*;
 
 use crate::pages::{Back, Page};
@@ -19,7 +19,7 @@ const FIRST_SEEDS: u64 = 100_000;
 /// What the student has done.
 #[derive(Clone, Copy, PartialEq)]
 struct Progress {
-    address: Address,
+    address: QuestionAddress,
     /// The first choice, which counts, and the choice whose evidence is shown.
     chosen: Option<(usize, usize)>,
     right: u32,
@@ -36,9 +36,9 @@ impl Progress {
     fn at_address() -> (Progress, Option<String>) {
         let (kept, fragment) = (KEPT.get(), platform::fragment());
         let seed = platform::since_1970_ms(platform::now_ms()) as u64 % FIRST_SEEDS;
-        let usual = kept.map_or(Address { kind: None, seed }, |kept| kept.address);
+        let usual = kept.map_or(QuestionAddress { kind: None, seed }, |kept| kept.address);
         let asked = match fragment.contains('?') {
-            true => Address::read(&fragment, seed),
+            true => QuestionAddress::read(&fragment, seed),
             false => Ok(usual),
         };
         let address = *asked.as_ref().unwrap_or(&usual);
@@ -51,7 +51,7 @@ impl Progress {
         (kept.unwrap_or(new).at(address), asked.err())
     }
 
-    fn at(self, address: Address) -> Progress {
+    fn at(self, address: QuestionAddress) -> Progress {
         let chosen = self.chosen.filter(|_| address == self.address);
         Progress {
             address,
@@ -100,21 +100,24 @@ pub fn Practice(props: &Back) -> Html {
         platform::focus_on(".practice h3");
         progress.at(address.next())
     });
-    let kinds = [None].into_iter().chain(Kind::ALL.map(Some)).map(|kind| {
-        // With the same seed, a question could come again whose answer was just shown.
-        let onchange = go.reform(move |_: Event| {
-            progress.at(Address {
-                kind,
-                ..address.next()
-            })
+    let kinds = [None]
+        .into_iter()
+        .chain(QuestionKind::ALL.map(Some))
+        .map(|kind| {
+            // With the same seed, a question could come again whose answer was just shown.
+            let onchange = go.reform(move |_: Event| {
+                progress.at(QuestionAddress {
+                    kind,
+                    ..address.next()
+                })
+            });
+            html! {
+                <label>
+                    <input type="radio" name="kind" checked={kind == address.kind} {onchange}/>
+                    <span>{ kind.map_or("All", QuestionKind::title) }</span>
+                </label>
+            }
         });
-        html! {
-            <label>
-                <input type="radio" name="kind" checked={kind == address.kind} {onchange}/>
-                <span>{ kind.map_or("All", Kind::title) }</span>
-            </label>
-        }
-    });
     let evidence = progress
         .chosen
         .map(|(_, shown)| (shown == question.key, &question.choices[shown].evidence));
@@ -148,7 +151,7 @@ pub fn Practice(props: &Back) -> Html {
                     if let Some((_, evidence)) = evidence {
                         <div class="what-next">
                             <button type="button" class="primary" onclick={onnext}>{ "Next" }</button>
-                            if let Some(Proof::Run(run)) = &evidence.proof { <a class="quiet" href={link_to(run)}>{ "Watch this run" }</a> }
+                            if let Some(Witness::Run(run)) = &evidence.proof { <a class="quiet" href={link_to(run)}>{ "Watch this run" }</a> }
                         </div>
                     }
                 </div>

@@ -2,7 +2,7 @@
 
 use controls::puzzles::Pointed;
 use replication::explore::game::Move;
-use scene::board::{Board, Piece};
+use scene::board::{Piece, PuzzleBoard};
 use scene::picture::geometry::length;
 use yew::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::paint::{number, shapes};
 
 /// The board after `played` moves. Without `on_move`, it is only a picture.
 pub fn view(
-    board: &Board,
+    board: &PuzzleBoard,
     played: usize,
     pointed: Option<Pointed>,
     on_move: Option<&Callback<Move>>,

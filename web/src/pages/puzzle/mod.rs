@@ -6,8 +6,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use controls::links::host::HostEvent;
-use controls::puzzles::levels::{self, LEVELS, Mark};
-use controls::puzzles::{Pointed, Session};
+use controls::puzzles::levels::{self, Grade, LEVELS};
+use controls::puzzles::{Pointed, PuzzleSession};
 use gloo_timers::callback::Interval;
 use yew::prelude::*;
 
@@ -30,7 +30,7 @@ const NEXT_TO_PRESS: &str = ".puzzle .hit, .puzzle .actions > *";
 pub fn Puzzle(props: &AppProps) -> Html {
     let level = props.app.store().scenario.clone();
     let session = use_memo(level, |level| {
-        Session::new(level).map(|session| Rc::new(RefCell::new(session)))
+        PuzzleSession::new(level).map(|session| Rc::new(RefCell::new(session)))
     });
     match &*session {
         Ok(session) => {
@@ -44,7 +44,7 @@ pub fn Puzzle(props: &AppProps) -> Html {
 
 #[derive(Properties)]
 struct Props {
-    session: Rc<RefCell<Session>>,
+    session: Rc<RefCell<PuzzleSession>>,
 }
 
 impl PartialEq for Props {
@@ -62,7 +62,7 @@ fn Playing(props: &Props) -> Html {
     let change = {
         let (session, redraw) = (props.session.clone(), redraw.clone());
         let was_pressed = was_pressed.clone();
-        Callback::from(move |change: Rc<dyn Fn(&mut Session)>| {
+        Callback::from(move |change: Rc<dyn Fn(&mut PuzzleSession)>| {
             change(&mut session.borrow_mut());
             was_pressed.replace(true);
             redraw.force_update();
@@ -88,12 +88,13 @@ fn Playing(props: &Props) -> Html {
         }
     });
 
-    let on_move = change.reform(|chosen| Rc::new(move |it: &mut Session| it.play(chosen)) as _);
+    let on_move =
+        change.reform(|chosen| Rc::new(move |it: &mut PuzzleSession| it.play(chosen)) as _);
     let drawn = (size.0 > 0.0).then(|| {
         let on_move = mark.is_none().then_some(&on_move);
         board::view(session.board(size), played, pointed, on_move)
     });
-    let button = |words: &'static str, class: Option<&'static str>, act: fn(&mut Session)| {
+    let button = |words: &'static str, class: Option<&'static str>, act: fn(&mut PuzzleSession)| {
         let onclick = change.reform(move |_: MouseEvent| Rc::new(act) as _);
         html! { <button key={words} type="button" {class} {onclick}>{ words }</button> }
     };
@@ -108,16 +109,20 @@ fn Playing(props: &Props) -> Html {
             let target = stories::is_small().then_some("_blank");
             html! { <a key="run" href={format!("#{run}")} {target}>{ "Watch this run" }</a> }
         }));
-        actions.push(button("Play again", None, Session::restart));
+        actions.push(button("Play again", None, PuzzleSession::restart));
     } else {
         if played > 0 {
-            actions.push(button("Undo", points_at(Pointed::Undo), Session::undo));
-            actions.push(button("Start again", None, Session::restart));
+            actions.push(button(
+                "Undo",
+                points_at(Pointed::Undo),
+                PuzzleSession::undo,
+            ));
+            actions.push(button("Start again", None, PuzzleSession::restart));
         }
-        actions.push(button("Hint", None, Session::hint));
+        actions.push(button("Hint", None, PuzzleSession::hint));
         if session.can_claim() {
             let class = points_at(Pointed::Claim);
-            actions.push(button("It can’t be done", class, Session::claim));
+            actions.push(button("It can’t be done", class, PuzzleSession::claim));
         }
     }
     let (headline, line) = session.caption();
@@ -132,7 +137,7 @@ fn Playing(props: &Props) -> Html {
             if !stories::is_small() { { strip(level, &kept) } }
             <div class="task">
                 <div class="caption" role="status">
-                    <h2>{ headline }if mark == Some(Mark::Star) { <span class="star" role="img" aria-label="A star">{ " ★" }</span> }</h2>
+                    <h2>{ headline }if mark == Some(Grade::Star) { <span class="star" role="img" aria-label="A star">{ " ★" }</span> }</h2>
                     <p>{ line }</p>
                     <p class="unseen">{ session.news().join(" ") }</p>
                 </div>
@@ -150,7 +155,7 @@ fn is_plain(address: &str, level: &str) -> bool {
 }
 
 /// Keeps the mark of a level. Returns all that is kept.
-fn keep(level: Option<usize>, mark: Option<Mark>) -> String {
+fn keep(level: Option<usize>, mark: Option<Grade>) -> String {
     let kept = platform::kept(SOLVED).unwrap_or_default();
     let Some((level, mark)) = level.zip(mark) else {
         return kept;
@@ -162,7 +167,7 @@ fn keep(level: Option<usize>, mark: Option<Mark>) -> String {
 
 /// Lets the search work between the frames, so that a hint is usually known before anybody asks.
 #[hook]
-fn use_search(session: &Rc<RefCell<Session>>, redraw: UseForceUpdateHandle) {
+fn use_search(session: &Rc<RefCell<PuzzleSession>>, redraw: UseForceUpdateHandle) {
     let session = session.clone();
     use_effect(move || {
         let is_thinking = session.borrow().is_thinking();
@@ -187,8 +192,8 @@ fn strip(here: Option<usize>, kept: &str) -> Html {
     let link = |(place, level): (usize, &&str)| {
         let (class, sign, said) = match levels::mark_of(kept, level) {
             None => (None, "", ""),
-            Some(Mark::Solved) => (Some("done"), "✓", ", solved"),
-            Some(Mark::Star) => (Some("done"), "★", ", solved with a star"),
+            Some(Grade::Solved) => (Some("done"), "✓", ", solved"),
+            Some(Grade::Star) => (Some("done"), "★", ", solved with a star"),
         };
         let current = (here == Some(place)).then_some("page");
         html! {

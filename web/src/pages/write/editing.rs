@@ -4,11 +4,11 @@ use std::cell::{Ref, RefCell};
 use std::rc::{Rc, Weak};
 
 use controls::storage::drafts;
-use controls::writing::{Moment, Problem, Written, arrivals};
+use controls::writing::{NamedMoment, Problem, Written, arrivals};
 use gloo_timers::callback::Timeout;
 use yew::Callback;
 
-use super::field::Field;
+use super::field::EditorField;
 use crate::app::context::AppContext;
 use crate::components::diagram::arrivals::Moved;
 
@@ -18,10 +18,10 @@ const REST_MS: u32 = 400;
 /// A text in its field, and the context that shows its run.
 pub struct Editing {
     /// The field.
-    pub field: Field,
+    pub field: EditorField,
     /// The context of the picture. It has the last text without an error.
     pub picture: AppContext,
-    state: RefCell<State>,
+    state: RefCell<EditorState>,
     redraw: Callback<()>,
     /// What happens next, if the keys rest. If it is dropped, it never fires.
     waiting: RefCell<Option<Timeout>>,
@@ -30,7 +30,7 @@ pub struct Editing {
 
 /// What is known about the text.
 #[derive(Default)]
-pub struct State {
+pub struct EditorState {
     /// The text.
     pub text: Rc<str>,
     /// The problems that are shown.
@@ -49,7 +49,7 @@ impl Editing {
     /// Without a text. `redraw` is called when the state has changed.
     pub fn new(picture: AppContext, redraw: Callback<()>) -> Rc<Self> {
         Rc::new_cyclic(|this| Editing {
-            field: Field::default(),
+            field: EditorField::default(),
             picture,
             state: RefCell::default(),
             redraw,
@@ -59,7 +59,7 @@ impl Editing {
     }
 
     /// What is known about the text.
-    pub fn state(&self) -> Ref<'_, State> {
+    pub fn state(&self) -> Ref<'_, EditorState> {
         self.state.borrow()
     }
 
@@ -179,7 +179,7 @@ impl Editing {
     }
 
     /// The moment of the cursor, if the text has no error.
-    fn moment(&self) -> Option<Moment> {
+    fn moment(&self) -> Option<NamedMoment> {
         let state = self.state();
         let written = state.read.as_ref()?.as_ref().ok()?;
         Some(written.moment(&state.text, state.cursor))

@@ -63,9 +63,9 @@ fn works() -> bool {
 
 /// The field, once it is on the page.
 #[derive(Clone, Default)]
-pub struct Field(NodeRef);
+pub struct EditorField(NodeRef);
 
-impl Field {
+impl EditorField {
     /// Its element.
     pub fn view(&self, kind: FieldKind, has_error: bool) -> Html {
         let invalid = has_error.then_some("true");

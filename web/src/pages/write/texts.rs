@@ -2,11 +2,11 @@
 
 use controls::edits::Edit;
 use controls::judged::text_in;
-use controls::links::address::{Address, Position, StorySource, Theme};
+use controls::links::address::{Address, LinkedMoment, StorySource, Theme};
 use controls::playground::{is_round, start_of};
 use controls::storage::drafts::{self, Own};
 use controls::storage::files::file_name;
-use controls::writing::{self, EXAMPLE, Moment};
+use controls::writing::{self, EXAMPLE, NamedMoment};
 use js_sys::Uint8Array;
 
 use super::editing::Editing;
@@ -54,8 +54,8 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
     if let Some(theme) = address.theme {
         platform::show_dark(theme == Theme::Dark);
     }
-    if let Some(Position::Time(at)) = address.at {
-        editing.picture.go_to_written(Moment::At(at));
+    if let Some(LinkedMoment::Time(at)) = address.at {
+        editing.picture.go_to_written(NamedMoment::At(at));
     }
     true
 }
@@ -152,7 +152,7 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         return platform::set_fragment(&stories::shown());
     }
     // Another story has an address and runs of its own. It is not read again, because that takes a while for a long text.
-    let was_surveyed = app.store().often;
+    let was_surveyed = app.store().shows_survey;
     platform::set_fragment(&packed);
     app.enter(Edit {
         at: start_of(&scenario),
@@ -160,6 +160,6 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
     });
     stories::arrive(app);
     if was_surveyed {
-        app.toggle_often();
+        app.toggle_survey();
     }
 }

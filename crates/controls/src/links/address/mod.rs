@@ -37,7 +37,7 @@ pub struct Address {
     /// What is changed in the run beside this one, if two are compared.
     pub beside: Option<Vec<Patch>>,
     /// Where the run stands at first; at its start if nothing is said.
-    pub at: Option<Position>,
+    pub at: Option<LinkedMoment>,
     /// How much of the page there is.
     pub view: ViewMode,
     /// The knobs of a figure, as JSON pointers, if they are not the story's own.
@@ -50,7 +50,7 @@ pub struct Address {
     pub language: Option<String>,
     /// What made the link.
     pub made: Option<Made>,
-    /// What many runs are compared with, if the link leads to those: see [`often`](crate::survey).
+    /// What many runs are compared with, if the link leads to those: see [`survey`](crate::survey).
     pub often: Option<String>,
 }
 
@@ -67,7 +67,7 @@ pub enum StorySource {
 
 /// Where a run stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Position {
+pub enum LinkedMoment {
     /// At this time.
     Time(SimTime),
     /// Where the first promise is broken, or at the start if none is.
@@ -219,9 +219,9 @@ fn add(changes: &mut Vec<Patch>, value: &str) -> Result<(), String> {
 }
 
 /// A time in milliseconds, or the first broken promise.
-fn moment(value: &str) -> Result<Position, String> {
+fn moment(value: &str) -> Result<LinkedMoment, String> {
     if value == "broken" {
-        return Ok(Position::Broken);
+        return Ok(LinkedMoment::Broken);
     }
     let (whole, part) = value.split_once('.').unwrap_or((value, ""));
     let is_short = whole.len() <= 10 && part.len() <= 3;
@@ -229,7 +229,7 @@ fn moment(value: &str) -> Result<Position, String> {
     let is_number = !whole.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
     let us = digits.parse().ok().filter(|_| is_short && is_number);
     let us = us.ok_or("a time in milliseconds is allowed, or the word broken")?;
-    Ok(Position::Time(SimTime(us)))
+    Ok(LinkedMoment::Time(SimTime(us)))
 }
 
 /// A file that the page may open: one beside it, and nothing of another host.
@@ -275,8 +275,8 @@ impl fmt::Display for Address {
             }
         }
         match self.at {
-            Some(Position::Time(at)) => parts.push(("at", in_ms(at))),
-            Some(Position::Broken) => parts.push(("at", "broken".to_owned())),
+            Some(LinkedMoment::Time(at)) => parts.push(("at", in_ms(at))),
+            Some(LinkedMoment::Broken) => parts.push(("at", "broken".to_owned())),
             None => {}
         }
         if self.view != ViewMode::default() {

@@ -11,7 +11,7 @@ use scene::Branches;
 use serde_json::{Value as Json, json};
 
 use super::changes::between;
-use super::{Address, CHANGES_MAX, Made, Patch, Position, StorySource};
+use super::{Address, CHANGES_MAX, LinkedMoment, Made, Patch, StorySource};
 use crate::edits::untold;
 use crate::store::{Beside, PageState, Rival};
 use crate::writing;
@@ -153,7 +153,7 @@ pub fn of_run(
     let is_at_start = now == SimTime::ZERO;
     Address {
         beside,
-        at: (!is_at_start).then_some(Position::Time(now)),
+        at: (!is_at_start).then_some(LinkedMoment::Time(now)),
         made: (!is_at_start).then(|| Made::of(records)),
         ..based.unwrap_or_else(story)
     }

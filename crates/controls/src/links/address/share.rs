@@ -1,5 +1,7 @@
 //! What somebody copies to have a run elsewhere.
 
+use text::escape;
+
 use super::{Address, Patch, StorySource, ViewMode, encoded, notation, packed};
 use crate::knobs::IN_A_FIGURE;
 
@@ -64,7 +66,7 @@ pub fn shared(address: &Address, site: &str, title: &str, below: Below) -> Share
     let folder = &site[..site.rfind('/').map_or(0, |slash| slash + 1)];
     let mut attributes = String::new();
     let mut add = |name: &str, value: &str| {
-        attributes += &format!(" {name}=\"{}\"", escaped(value));
+        attributes += &format!(" {name}=\"{}\"", escape::markup(value));
     };
     match &address.story {
         StorySource::Named(name) => add("story", name),
@@ -93,15 +95,15 @@ pub fn shared(address: &Address, site: &str, title: &str, below: Below) -> Share
         }
     }
     let link = format!("{site}#{whole}");
-    let title = escaped(title);
+    let title = escape::markup(title);
     // Browsers don't show this. It is what remains on a platform that removes frames and scripts, as Moodle does.
     let picture = poster(address, site, folder).map_or_else(String::new, |picture| {
         format!(
             "<img src=\"{}\" alt=\"\" {EXTERNAL}><br>",
-            escaped(&picture)
+            escape::markup(&picture)
         )
     });
-    let fallback = format!("<a href=\"{}\">{picture}{title}</a>", escaped(&link));
+    let fallback = format!("<a href=\"{}\">{picture}{title}</a>", escape::markup(&link));
     // Canvas removes `container-type`, which the formula needs, and `block-size` too. Then the height for a phone remains.
     let (least, formula, most) = below.heights(!beside.is_empty());
     let style = format!(
@@ -111,11 +113,11 @@ pub fn shared(address: &Address, site: &str, title: &str, below: Below) -> Share
         link,
         frame: format!(
             "<div style=\"{AROUND}\"><iframe src=\"{}\" title=\"{title}\" loading=\"lazy\" height=\"{least}\" style=\"{style}\" {EXTERNAL}>{fallback}</iframe></div>",
-            escaped(&format!("{site}#{figure}")),
+            escape::markup(&format!("{site}#{figure}")),
         ),
         element: format!(
             "<script src=\"{}replica-scope.js\" {EXTERNAL}></script>\n<replica-scope{attributes} title=\"{title}\">{fallback}</replica-scope>",
-            escaped(folder),
+            escape::markup(folder),
         ),
     }
 }
@@ -142,12 +144,6 @@ fn listed(changes: &[Patch]) -> String {
         format!("{}:{value}", encoded(pointer).replace(':', "%3A"))
     });
     changes.collect::<Vec<_>>().join(" ")
-}
-
-/// A text as the value of an attribute.
-fn escaped(text: &str) -> String {
-    let text = text.replace('&', "&amp;").replace('"', "&quot;");
-    text.replace('<', "&lt;").replace('>', "&gt;")
 }
 
 #[cfg(test)]

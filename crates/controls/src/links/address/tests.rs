@@ -22,7 +22,7 @@ fn every_part_is_read_and_written() {
         address.changes[1],
         ("/shown_as/a:b".to_owned(), json!("money"))
     );
-    assert_eq!(address.at, Some(Position::Time(SimTime(1_252_500))));
+    assert_eq!(address.at, Some(LinkedMoment::Time(SimTime(1_252_500))));
     assert_eq!((address.view, address.play), (ViewMode::Figure, Play::Seen));
     assert_eq!(address.to_string(), written);
 }
@@ -161,7 +161,8 @@ fn a_link_opens_the_same_run_at_the_same_moment() {
         // By its document the page finds the run among those that it keeps.
         let document = seeded(&store.scenario, store.seed);
         assert!(opened.scenario.document == document, "{link}");
-        let Some(Position::Time(moment)) = read.at.or(Some(Position::Time(SimTime::ZERO))) else {
+        let Some(LinkedMoment::Time(moment)) = read.at.or(Some(LinkedMoment::Time(SimTime::ZERO)))
+        else {
             panic!("{link}");
         };
         let again = run_to(&opened.scenario, opened.scenario.seed, moment);

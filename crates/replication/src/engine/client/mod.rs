@@ -300,7 +300,7 @@ impl Client {
         returned: &[Held],
         ctx: &mut ClientCtx<'_>,
     ) {
-        self.silent &= !bit(from);
+        self.silent &= !from.bit();
         match reply {
             Reply::Done { op, version } => {
                 let Some(busy) = self.busy.as_ref().filter(|busy| busy.op == op) else {
@@ -387,14 +387,14 @@ impl Client {
         let silent = busy
             .parts
             .iter()
-            .fold(0, |bits, (_, node, _)| bits | bit(*node));
+            .fold(0, |bits, (_, node, _)| bits | node.bit());
         self.silent |= silent;
         for (partition, node, _) in busy.parts.clone() {
             self.lose_leader(partition, node);
         }
         let structure = &ctx.scenario.structure;
         if let Some(sticky) = self.sticky
-            && routing::avoided(silent, structure) & bit(sticky) != 0
+            && routing::avoided(silent, structure) & sticky.bit() != 0
         {
             let avoided = routing::avoided(self.silent, structure);
             self.sticky = Some(routing::next_answering(sticky, avoided, structure));
@@ -521,16 +521,16 @@ impl Client {
         };
         let (client, node) = (self.id, from);
         let lag_us = lags.iter().map(|lag| lag.us).max().unwrap_or(0);
-        let is_out = self.reported.evicted & bit(from) != 0;
+        let is_out = self.reported.evicted & from.bit() != 0;
         if !is_out && lag_us > evict_us {
-            self.reported.evicted |= bit(from);
+            self.reported.evicted |= from.bit();
             ctx.effects.push(ClientEffect::Note(Kind::Evicted {
                 client,
                 node,
                 lag_us,
             }));
         } else if is_out && lag_us <= return_us {
-            self.reported.evicted &= !bit(from);
+            self.reported.evicted &= !from.bit();
             ctx.effects
                 .push(ClientEffect::Note(Kind::LetBack { client, node }));
         }
@@ -930,7 +930,7 @@ impl Client {
         };
         self.asked += 1;
         self.asked_at = ctx.now;
-        for node in structure.replicas().filter(|node| whom & bit(*node) != 0) {
+        for node in structure.replicas().filter(|node| whom & node.bit() != 0) {
             ctx.effects.push(ClientEffect::Send(node, request.clone()));
         }
     }
@@ -1010,10 +1010,6 @@ impl Client {
             ctx.effects.push(ClientEffect::WakeAt(soon));
         }
     }
-}
-
-fn bit(node: NodeId) -> u16 {
-    1 << node.0
 }
 
 fn partition_bit(partition: PartitionId) -> u16 {

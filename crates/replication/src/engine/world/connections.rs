@@ -1,6 +1,6 @@
 //! Connections between nodes. If a process crashes, its machine closes them, and the others notice that at once.
 
-use super::{Event, Step, What, index};
+use super::{Event, EventKind, Step, index};
 use crate::primitives::ids::{NodeId, Place};
 use crate::primitives::rng::Draw;
 use crate::protocol::Replica;
@@ -18,7 +18,11 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         for to in (0..self.world.nodes.len() as u8).map(NodeId) {
             if to != from && !self.world.faults.is_cut(Place::Node(from), Place::Node(to)) {
                 let way_us = self.between_us(from, to);
-                self.later(way_us, What::Connection { from, to, is_open }, Some(cause));
+                self.later(
+                    way_us,
+                    EventKind::Connection { from, to, is_open },
+                    Some(cause),
+                );
             }
         }
     }
@@ -31,11 +35,15 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
         let is_on_it = |event: &Event<R>| {
             let ends = (Place::Node(from), Place::Node(to));
-            matches!(event.what, What::Deliver { way, .. } if (way.from, way.to) == ends)
+            matches!(event.what, EventKind::Deliver { way, .. } if (way.from, way.to) == ends)
         };
         if !is_open && self.world.queue.events().any(is_on_it) {
             let way_us = self.between_us(from, to).max(DRAIN_US);
-            return self.later(way_us, What::Connection { from, to, is_open }, self.cause);
+            return self.later(
+                way_us,
+                EventKind::Connection { from, to, is_open },
+                self.cause,
+            );
         }
         self.replica(to, |replica, ctx| replica.on_connection(from, is_open, ctx));
     }

@@ -6,7 +6,7 @@
 use std::mem::{forget, take};
 
 use super::messages::{describe_reply, describe_request};
-use super::{Packet, Step, What, index};
+use super::{EventKind, Packet, Step, index};
 use crate::engine::client::{Client, ClientCtx, ClientEffect};
 use crate::primitives::ids::{ClientId, NodeId, Place};
 use crate::primitives::in_place;
@@ -139,7 +139,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let woken = hooks.map(|hooks| (hooks.settle)(&mut world.clients, acting, &mut ctx));
         self.perform_all_for(client);
         for &(client, after_us) in woken.as_deref().unwrap_or_default() {
-            self.later(after_us, What::ClientWake { client }, self.cause);
+            self.later(after_us, EventKind::ClientWake { client }, self.cause);
         }
     }
 
@@ -158,7 +158,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 ClientEffect::WakeAt(at) => {
                     self.later(
                         at.since_us(self.world.now),
-                        What::ClientWake { client },
+                        EventKind::ClientWake { client },
                         self.cause,
                     );
                 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Event, Node, Step, What, World, index};
+use super::{Event, EventKind, Node, Step, World, index};
 use crate::engine::client::Client;
 use crate::faults;
 use crate::primitives::ids::{ClientId, NodeId, Place, Places};
@@ -30,7 +30,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 let after_us = (u128::from(draw.size) * u128::from(*within_us)) >> 64;
                 let at = self.world.now.after_us(after_us as u64);
                 let (node, lose_disk) = (*node, *lose_disk);
-                let what = What::Crash { node, lose_disk };
+                let what = EventKind::Crash { node, lose_disk };
                 self.world.queue.push(at, Event { cause: None, what });
             }
             Intervention::Restart(target) => {
@@ -199,12 +199,12 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
         for event in waiting {
             match event.what {
-                What::Deliver { .. } => {
+                EventKind::Deliver { .. } => {
                     self.world.in_flight -= 1;
                     self.cause = event.cause;
                     self.record(Kind::Undelivered);
                 }
-                What::Leave { .. } => self.world.in_flight -= 1,
+                EventKind::Leave { .. } => self.world.in_flight -= 1,
                 _ => {}
             }
         }
@@ -216,7 +216,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     fn record_persisted_meanwhile(&mut self, node: NodeId, waiting: &[Event<R>]) {
         let told = self.cause;
         for event in waiting {
-            let What::PersistedMeanwhile { change, .. } = &event.what else {
+            let EventKind::PersistedMeanwhile { change, .. } = &event.what else {
                 continue;
             };
             let mut alone = R::Disk::empty(&self.world.scenario.structure);
@@ -262,7 +262,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         self.record(Kind::Resumed { node });
         for event in waiting {
             self.cause = event.cause;
-            if let What::Timer { timer, .. } = event.what {
+            if let EventKind::Timer { timer, .. } = event.what {
                 // The timer is late, so it goes off now.
                 let now = self.world.now;
                 if let Some(armed) = self.world.nodes[index(node)].timers.get_mut(timer) {

@@ -1,6 +1,6 @@
 //! The machines that replicas run on: their timers, their disks, and the events that wait during a pause.
 
-use super::{Armed, Event, Node, Step, Way, What, index};
+use super::{Armed, Event, EventKind, Node, Step, Way, index};
 use crate::primitives::ids::{NodeId, Place};
 use crate::primitives::jitter::DISK_CHANGES_US;
 use crate::primitives::rng::DrawAddress;
@@ -10,9 +10,9 @@ use crate::trace::{Kind, Seq, Sink};
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Whether the replica that would handle this event is paused.
-    pub(super) fn is_paused_for(&self, what: &What<R>) -> bool {
+    pub(super) fn is_paused_for(&self, what: &EventKind<R>) -> bool {
         match what {
-            What::Deliver {
+            EventKind::Deliver {
                 way:
                     Way {
                         to: Place::Node(node),
@@ -20,30 +20,30 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                     },
                 ..
             }
-            | What::Leave { from: node, .. }
-            | What::Timer { node, .. } => self.world.nodes[index(*node)].paused,
+            | EventKind::Leave { from: node, .. }
+            | EventKind::Timer { node, .. } => self.world.nodes[index(*node)].paused,
             _ => false,
         }
     }
 
     /// Keeps an event for a paused replica until it is resumed.
-    pub(super) fn hold_back(&mut self, what: What<R>) {
+    pub(super) fn hold_back(&mut self, what: EventKind<R>) {
         let (cause, now) = (self.cause, self.world.now);
-        let (What::Deliver {
+        let (EventKind::Deliver {
             way: Way {
                 to: Place::Node(node),
                 ..
             },
             ..
         }
-        | What::Leave { from: node, .. }
-        | What::Timer { node, .. }) = &what
+        | EventKind::Leave { from: node, .. }
+        | EventKind::Timer { node, .. }) = &what
         else {
             return;
         };
         let machine = &mut self.world.nodes[index(*node)];
         let still_counts = match &what {
-            What::Timer { life, timer, .. } => {
+            EventKind::Timer { life, timer, .. } => {
                 let armed = machine.timers.get(*timer);
                 machine.life == *life && armed.is_some_and(|armed| armed.queued == now)
             }
@@ -70,7 +70,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             at,
             Event {
                 cause: self.cause,
-                what: What::Persisted { node, life, change },
+                what: EventKind::Persisted { node, life, change },
             },
         );
     }
@@ -99,7 +99,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let cause = self.cause;
         let machine = &mut self.world.nodes[index(node)];
         if machine.paused {
-            let what = What::PersistedMeanwhile { node, change };
+            let what = EventKind::PersistedMeanwhile { node, change };
             machine.waiting.push(Event { cause, what });
         } else {
             self.replica(node, |replica, ctx| replica.on_persisted(change, ctx));
@@ -123,7 +123,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                     at,
                     Event {
                         cause: self.cause,
-                        what: What::Timer { node, life, timer },
+                        what: EventKind::Timer { node, life, timer },
                     },
                 );
             }
@@ -163,7 +163,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             at,
             Event {
                 cause: self.cause,
-                what: What::Timer { node, life, timer },
+                what: EventKind::Timer { node, life, timer },
             },
         );
     }

@@ -187,11 +187,11 @@ struct Armed {
 #[derive(Clone, Debug, PartialEq)]
 struct Event<R: Replica> {
     cause: Option<Seq>,
-    what: What<R>,
+    what: EventKind<R>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum What<R: Replica> {
+enum EventKind<R: Replica> {
     /// A message that has waited at its sender leaves, unless the sender has crashed since.
     Leave {
         from: NodeId,
@@ -580,13 +580,13 @@ struct Step<'a, R: Replica, S: Sink + ?Sized> {
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    fn happen(&mut self, what: What<R>) {
+    fn happen(&mut self, what: EventKind<R>) {
         // Only the script pauses a replica.
         if self.world.scripted > 0 && self.is_paused_for(&what) {
             return self.hold_back(what);
         }
         match what {
-            What::Leave {
+            EventKind::Leave {
                 from,
                 to,
                 life,
@@ -601,7 +601,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 }
             }
             // Its own arm saves two copies of the message.
-            What::Deliver {
+            EventKind::Deliver {
                 way,
                 packet: Packet::Peer { from, era, message },
             } => {
@@ -619,18 +619,18 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                     );
                 }
             }
-            What::Deliver { way, packet } => {
+            EventKind::Deliver { way, packet } => {
                 if self.arrives(way.to, self.world.era) {
                     self.hand_in(way.to, packet);
                 }
             }
-            What::Within { to, packet } => self.hand_in(to, packet),
-            What::Lose { cut, .. } => {
+            EventKind::Within { to, packet } => self.hand_in(to, packet),
+            EventKind::Lose { cut, .. } => {
                 self.world.in_flight -= 1;
                 self.record(Kind::Lost { cut });
             }
-            What::Timer { node, life, timer } => self.timer(node, life, timer),
-            What::Persisted { node, life, change } => {
+            EventKind::Timer { node, life, timer } => self.timer(node, life, timer),
+            EventKind::Persisted { node, life, change } => {
                 let machine = &mut self.world.nodes[index(node)];
                 if machine.life == life && machine.replica.is_some() {
                     machine.flush(node, self.world.now, self.world.settings.flush_us);
@@ -638,17 +638,17 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                     self.persisted(node, change);
                 }
             }
-            What::PersistedMeanwhile { node, change } => self.persisted(node, change),
-            What::Connection { from, to, is_open } => self.connection(from, to, is_open),
-            What::BackUp => self.back_up(),
-            What::Crash { node, lose_disk } => self.crash_target(node, lose_disk),
-            What::ClientWake { client } => self.client(client, Client::on_wake),
-            What::ClientTimeout { op } => self.time_out(op),
+            EventKind::PersistedMeanwhile { node, change } => self.persisted(node, change),
+            EventKind::Connection { from, to, is_open } => self.connection(from, to, is_open),
+            EventKind::BackUp => self.back_up(),
+            EventKind::Crash { node, lose_disk } => self.crash_target(node, lose_disk),
+            EventKind::ClientWake { client } => self.client(client, Client::on_wake),
+            EventKind::ClientTimeout { op } => self.time_out(op),
         }
     }
 
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    fn later(&mut self, after_us: u64, what: What<R>, cause: Option<Seq>) {
+    fn later(&mut self, after_us: u64, what: EventKind<R>, cause: Option<Seq>) {
         let at = self.world.now.after_us(after_us);
         self.world.queue.push(at, Event { cause, what });
     }

@@ -1,7 +1,7 @@
 //! The network: how long a message takes, whether it is lost, and how it is delivered.
 
 use super::messages::{delay, is_leg, is_ordered, is_sure};
-use super::{Event, Packet, Step, Way, What, World, index};
+use super::{Event, EventKind, Packet, Step, Way, World, index};
 use crate::primitives::ids::{NodeId, OpId, PartitionId, Place};
 use crate::primitives::in_place;
 use crate::primitives::jitter::LINK_CHANGES_US;
@@ -32,7 +32,7 @@ impl<R: Replica> Arrival<'_, R> {
     #[cfg_attr(not(feature = "parts"), inline(always))]
     pub(super) fn load(self, packet: Packet<R::Message>) {
         let Arrival { slot, sent, way } = self;
-        let (cause, what) = (Some(sent), What::Deliver { way, packet });
+        let (cause, what) = (Some(sent), EventKind::Deliver { way, packet });
         in_place::fill(slot, Some(Event { cause, what }));
     }
 }
@@ -49,7 +49,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     ) {
         let (cause, era) = (self.cause, self.world.era);
         let life = self.world.nodes[index(from)].life;
-        let what = What::Leave {
+        let what = EventKind::Leave {
             from,
             to,
             life,
@@ -129,7 +129,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         packet: Packet<R::Message>,
     ) {
         if self.world.proxy_of_clients().is_some() && carries.op.is_some() {
-            return self.later(0, What::Within { to, packet }, self.cause);
+            return self.later(0, EventKind::Within { to, packet }, self.cause);
         }
         if let Some(arrival) = self.put_on_the_wire((from, to), message, topic, carries) {
             arrival.load(packet);
@@ -185,7 +185,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let turn = queue.turn(ends);
         let slot = queue.slot_for(turn);
         if let Some(cut) = lost {
-            let what = What::Lose { way, cut };
+            let what = EventKind::Lose { way, cut };
             in_place::fill(slot, Some(Event { cause, what }));
             return None;
         }

@@ -1,6 +1,6 @@
 //! Backups: the job that makes them, and the restore from one.
 
-use super::{Event, Step, What, index};
+use super::{Event, EventKind, Step, index};
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
 use crate::protocol::{Disk, Replica};
@@ -19,7 +19,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 at,
                 Event {
                     cause: None,
-                    what: What::BackUp,
+                    what: EventKind::BackUp,
                 },
             );
         }

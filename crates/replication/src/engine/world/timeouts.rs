@@ -3,7 +3,7 @@
 //! Nearly every operation ends before its timeout, which then does nothing. So a client keeps only one in the queue. When
 //! that comes, the timeout of its latest operation takes the place that it would have had all along.
 
-use super::{Event, Step, What};
+use super::{Event, EventKind, Step};
 use crate::engine::queue::Turn;
 use crate::primitives::ids::OpId;
 use crate::primitives::time::SimTime;
@@ -50,7 +50,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     fn queue_timeout(&mut self, (turn, op, cause): (Turn, OpId, Option<Seq>)) {
-        let what = What::ClientTimeout { op };
+        let what = EventKind::ClientTimeout { op };
         self.world.queue.push_in(turn, Event { cause, what });
     }
 }

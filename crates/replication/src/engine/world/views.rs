@@ -1,6 +1,6 @@
 //! The state of a world as plain data, for display.
 
-use super::{Event, Node, What, World, index};
+use super::{Event, EventKind, Node, World, index};
 use crate::engine::client::Client;
 use crate::primitives::ids::NodeId;
 use crate::primitives::ordered::{Ordered, sort_by_key};
@@ -54,7 +54,7 @@ impl<R: Replica> World<R> {
     /// The sendings of all messages on the wire, oldest first.
     pub fn in_flight(&self) -> Vec<Seq> {
         let on_the_wire = |event: &Event<R>| match event.what {
-            What::Deliver { .. } | What::Lose { .. } => event.cause,
+            EventKind::Deliver { .. } | EventKind::Lose { .. } => event.cause,
             _ => None,
         };
         // A message that waits at a paused replica has not been received.
@@ -70,7 +70,7 @@ impl<R: Replica> World<R> {
         let mut by_link: Ordered<(NodeId, NodeId), u32> = Ordered::default();
         let waiting = self.nodes.iter().flat_map(|node| &node.waiting);
         for event in self.queue.events().chain(waiting) {
-            if let What::Leave {
+            if let EventKind::Leave {
                 from,
                 to,
                 life,

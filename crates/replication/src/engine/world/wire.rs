@@ -1,6 +1,6 @@
 //! Drops or delays one message on the wire, as a script or a person orders.
 
-use super::{Event, Step, Way, What};
+use super::{Event, EventKind, Step, Way};
 use crate::primitives::ids::Place;
 use crate::primitives::ordered::sort_by_key;
 use crate::primitives::time::SimTime;
@@ -23,14 +23,14 @@ impl<R: Replica> Event<R> {
     /// The sender, receiver and kind, if the event is a message on the wire.
     fn way(&self) -> Option<Way> {
         match self.what {
-            What::Deliver { way, .. } | What::Lose { way, .. } => Some(way),
+            EventKind::Deliver { way, .. } | EventKind::Lose { way, .. } => Some(way),
             _ => None,
         }
     }
 
     /// Whether it is a message on the wire that will arrive.
     fn arrives(&self) -> bool {
-        matches!(self.what, What::Deliver { .. })
+        matches!(self.what, EventKind::Deliver { .. })
     }
 }
 

@@ -41,11 +41,11 @@ pub enum Move {
 }
 
 /// How a value of a key is written.
-pub type Shown<'a> = &'a dyn Fn(KeyId, Value) -> String;
+pub type ValueFormat<'a> = &'a dyn Fn(KeyId, Value) -> String;
 
 /// Where a game stands.
 #[non_exhaustive]
-pub struct Position {
+pub struct GamePosition {
     /// A run in which the moves so far happen, with its cursor after the last one.
     pub run: Box<dyn Run>,
     /// The messages that wait on their wires, the oldest first. Those that can no longer make a difference are left out.
@@ -116,7 +116,7 @@ impl Game {
     }
 
     /// Where it stands.
-    pub fn position(&self) -> &Position {
+    pub fn position(&self) -> &GamePosition {
         &self.turn().position
     }
 
@@ -124,7 +124,7 @@ impl Game {
     ///
     /// # Panics
     /// If there were fewer.
-    pub fn position_after(&self, played: usize) -> &Position {
+    pub fn position_after(&self, played: usize) -> &GamePosition {
         &self.turn_after(played).position
     }
 
@@ -194,7 +194,7 @@ impl Game {
     }
 
     /// What the search knows of the start, in words.
-    pub fn sentence(&self, shown: Shown<'_>) -> String {
+    pub fn sentence(&self, shown: ValueFormat<'_>) -> String {
         self.rules.sentence(&self.first, shown)
     }
 

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::outlook::{Lookahead, Outlook};
-use super::{Move, Position, Shown};
+use super::{GamePosition, Move, ValueFormat};
 use crate::explore::bounds::{check, check_game};
 use crate::explore::replay::{EventPath, Unfinished, replay, unfinished};
 use crate::explore::system::{Event, System};
-use crate::explore::{Bounds, FaultBounds, ReadResult, Refused, Target, draws, words};
+use crate::explore::{Bounds, FaultBounds, ReadResult, Refused, SearchTarget, draws, words};
 use crate::primitives::time::SimTime;
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
@@ -23,7 +23,7 @@ const MOVES_MAX: u32 = 100;
 
 /// A position, and what is known of it.
 pub(super) struct Turn {
-    pub position: Position,
+    pub position: GamePosition,
     pub outlook: Outlook,
     pub hint: Option<Move>,
     /// If it is the start, and can't be won: what the reads can return.
@@ -51,12 +51,12 @@ pub(super) trait AnyRules {
     /// Continues it, and writes what it knows into that position.
     fn advance(&mut self, turn: &mut Turn, states: u32);
     fn solution(&mut self, way: &[Event]) -> Scenario;
-    fn sentence(&self, start: &Turn, shown: Shown<'_>) -> String;
+    fn sentence(&self, start: &Turn, shown: ValueFormat<'_>) -> String;
 }
 
 struct Rules<R: Replica> {
     level: Scenario,
-    sought: Target,
+    sought: SearchTarget,
     bounds: Bounds,
     system: System<R>,
     start: Vec<u32>,
@@ -76,7 +76,7 @@ pub(super) fn of(level: &Scenario, puzzle: &Puzzle) -> Result<Box<dyn AnyRules>,
         bytes: BYTES_MAX,
         steps: MOVES_MAX,
     };
-    let sought = Target::from(puzzle.promise);
+    let sought = SearchTarget::from(puzzle.promise);
     check(level, sought, &bounds)?;
     check_game(level, &bounds)?;
     let rules = match level.structure.kind {
@@ -88,7 +88,7 @@ pub(super) fn of(level: &Scenario, puzzle: &Puzzle) -> Result<Box<dyn AnyRules>,
 }
 
 impl<R: Replica + 'static> Rules<R> {
-    fn boxed(level: &Scenario, sought: Target, bounds: Bounds) -> Box<dyn AnyRules> {
+    fn boxed(level: &Scenario, sought: SearchTarget, bounds: Bounds) -> Box<dyn AnyRules> {
         let (mut system, start) = System::<R>::new(level, sought, bounds, None);
         system.elect_only_after_a_crash();
         Box::new(Rules {
@@ -177,7 +177,7 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
             }
         }
         Turn {
-            position: Position {
+            position: GamePosition {
                 run,
                 waiting: waiting.iter().map(|(_, seq)| *seq).collect(),
                 moves,
@@ -217,7 +217,7 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
         Arc::unwrap_or_clone(found.scenario)
     }
 
-    fn sentence(&self, start: &Turn, shown: Shown<'_>) -> String {
+    fn sentence(&self, start: &Turn, shown: ValueFormat<'_>) -> String {
         let found = words::of_outlook(start.outlook, self.system.is_tested());
         found + &words::of_only_results(&start.results, &self.level, shown)
     }

@@ -4,36 +4,36 @@ use std::iter::successors;
 
 use smallvec::SmallVec;
 
-use super::{At, DistinctPlaces, Event, NumberKind, Outcome, System, kind_of};
+use super::{DistinctPlaces, Event, NumberKind, Outcome, StateSlot, System, kind_of};
 use crate::primitives::ids::{ClientId, NodeId, Place};
 use crate::protocol::Replica;
 
 impl<R: Replica> System<R> {
     /// Two places that turned out not to be interchangeable. Then what was found since may be wrong.
     pub fn apart(&self) -> Option<DistinctPlaces> {
-        self.twins.apart()
+        self.symmetry.apart()
     }
 
     /// Before anything starts, a place has the state that its twin has under another name.
-    pub(super) fn begin_twins(&mut self, state: &[u32]) {
-        for swap in 0..self.twins.len() {
+    pub(super) fn begin_symmetry(&mut self, state: &[u32]) {
+        for swap in 0..self.symmetry.len() {
             for at in 0..self.nodes + self.clients {
-                let other = state[self.twins.to(swap, at)];
-                self.twins.learn(self.of(at), swap, state[at], other);
+                let other = state[self.symmetry.to(swap, at)];
+                self.symmetry.learn(self.of(at), swap, state[at], other);
             }
-            self.twins
+            self.symmetry
                 .learn(NumberKind::Session, swap, self.over, self.over);
-            self.twins.learn(NumberKind::News, swap, 0, 0);
-            self.twins.learn(NumberKind::Ledger, swap, 0, 0);
+            self.symmetry.learn(NumberKind::News, swap, 0, 0);
+            self.symmetry.learn(NumberKind::Ledger, swap, 0, 0);
         }
     }
 
     /// The start has no other names: each state is as far from it as its twins.
     pub(super) fn end_start(&mut self, state: &[u32]) {
-        for swap in 1..self.twins.len() {
+        for swap in 1..self.symmetry.len() {
             let is_same = |at| self.word(state, swap, at) == state[at];
             if !(0..state.len()).all(is_same) {
-                self.twins.differ(swap);
+                self.symmetry.differ(swap);
                 return;
             }
         }
@@ -41,13 +41,13 @@ impl<R: Replica> System<R> {
 
     /// Replaces a state by the first of its twins, and returns how many twins there are, itself included.
     pub(super) fn settle(&mut self, state: &mut [u32]) -> u8 {
-        let swaps = self.twins.len();
+        let swaps = self.symmetry.len();
         if swaps == 1 {
             return 1;
         }
         let before: SmallVec<[u32; 32]> = SmallVec::from_slice(state);
         let mut first: SmallVec<[(u32, u8); 24]> = (0..swaps as u8).map(|swap| (0, swap)).collect();
-        for (at, place) in state.iter_mut().enumerate().take(self.at(At::Time)) {
+        for (at, place) in state.iter_mut().enumerate().take(self.at(StateSlot::Time)) {
             for (word, swap) in &mut first {
                 *word = self.word(&before, (*swap).into(), at);
             }
@@ -60,16 +60,16 @@ impl<R: Replica> System<R> {
 
     /// A word of a state's twin.
     fn word(&mut self, state: &[u32], swap: usize, at: usize) -> u32 {
-        let twins = &self.twins;
-        let twin = |of, word| twins.get(of, swap, word);
+        let symmetry = &self.symmetry;
+        let permuted = |of, word| symmetry.get(of, swap, word);
         if at < self.nodes + self.clients {
-            return twin(self.of(at), state[twins.from(swap, at)]);
+            return permuted(self.of(at), state[symmetry.from(swap, at)]);
         }
-        if at == self.at(At::Ledger) {
-            return twin(NumberKind::Ledger, state[at]);
+        if at == self.at(StateSlot::Ledger) {
+            return permuted(NumberKind::Ledger, state[at]);
         }
-        if at == self.at(At::Wire) && swap > 0 {
-            let other = |message| twin(NumberKind::Letter, message);
+        if at == self.at(StateSlot::Wire) && swap > 0 {
+            let other = |message| permuted(NumberKind::Letter, message);
             return self.wires.instead(state[at], other);
         }
         state[at]
@@ -89,18 +89,18 @@ impl<R: Replica> System<R> {
             return [part, event, at_us, rest];
         }
         let at = (rest & 0xff) as usize;
-        let twin = |place| self.place(self.twins.to(swap, self.index(place)));
-        let node = |node| match twin(Place::Node(node)) {
+        let permuted = |place| self.place(self.symmetry.to(swap, self.index(place)));
+        let node = |node| match permuted(Place::Node(node)) {
             Place::Node(node) => node,
             Place::Client(_) => node,
         };
         let event = match Event::of(event) {
-            Event::Start(place) => Event::Start(twin(place)),
-            Event::Timer(place) => Event::Timer(twin(place)),
+            Event::Start(place) => Event::Start(permuted(place)),
+            Event::Timer(place) => Event::Timer(permuted(place)),
             Event::Arrives(letter) => {
-                Event::Arrives(self.twins.get(NumberKind::Letter, swap, letter))
+                Event::Arrives(self.symmetry.get(NumberKind::Letter, swap, letter))
             }
-            Event::Lost(letter) => Event::Lost(self.twins.get(NumberKind::Letter, swap, letter)),
+            Event::Lost(letter) => Event::Lost(self.symmetry.get(NumberKind::Letter, swap, letter)),
             Event::Crash(of) => Event::Crash(node(of)),
             Event::Restart(of) => Event::Restart(node(of)),
             Event::Stands(of) => Event::Stands(node(of)),
@@ -112,14 +112,14 @@ impl<R: Replica> System<R> {
                 let digit = |unit| node(NodeId((u32::from(pick) / unit % base) as u8)).0;
                 let units = units.take_while(|unit| *unit < choices);
                 let pick = units.map(|unit| digit(unit) * unit as u8).sum();
-                match twin(Place::Client(client)) {
+                match permuted(Place::Client(client)) {
                     Place::Client(client) => Event::Step(client, pick),
                     Place::Node(_) => Event::Step(client, pick),
                 }
             }
         };
-        let part = self.twins.get(self.of(at), swap, part);
-        let rest = rest & !0xff | self.twins.to(swap, at) as u32;
+        let part = self.symmetry.get(self.of(at), swap, part);
+        let rest = rest & !0xff | self.symmetry.to(swap, at) as u32;
         [part, event.code(), at_us, rest]
     }
 
@@ -143,21 +143,21 @@ impl<R: Replica> System<R> {
 
     /// Compares what the twins of a part do, by swap.
     pub(super) fn compare_outcomes(&mut self, at: usize, did: &[u32]) {
-        for swap in 1..self.twins.len() {
+        for swap in 1..self.symmetry.len() {
             for first in 0..did.len() {
                 let one = self.outcomes[did[first] as usize];
-                let other = self.outcomes[did[self.twins.both(first, swap)] as usize];
-                let at = self.twins.to(first, at);
-                let to = self.twins.to(swap, at);
-                self.twins.learn(self.of(at), swap, one.part, other.part);
-                self.twins
+                let other = self.outcomes[did[self.symmetry.both(first, swap)] as usize];
+                let at = self.symmetry.to(first, at);
+                let to = self.symmetry.to(swap, at);
+                self.symmetry.learn(self.of(at), swap, one.part, other.part);
+                self.symmetry
                     .learn(NumberKind::News, swap, one.news, other.news);
                 let is_same = one.ends == other.ends
                     && one.holds == other.holds
                     && self.seen(at, one.part) == self.seen(to, other.part)
                     && self.compare_sent(swap, one, other);
                 if !is_same {
-                    self.twins.differ(swap);
+                    self.symmetry.differ(swap);
                 }
                 if self.apart().is_some() {
                     return;
@@ -173,7 +173,7 @@ impl<R: Replica> System<R> {
         let mut left: SmallVec<[u32; 8]> = self.sent[sent(other)].into();
         for at in sent(one) {
             let letter = self.letters.get(self.sent[at]);
-            let to = self.place(self.twins.to(swap, self.index(letter.to)));
+            let to = self.place(self.symmetry.to(swap, self.index(letter.to)));
             let is_between = |from, to| matches!((from, to), (Place::Node(_), Place::Node(_)));
             let is_next = |message: &u32| {
                 let other = self.letters.get(*message);
@@ -185,27 +185,27 @@ impl<R: Replica> System<R> {
             let Some(next) = left.iter().position(is_next) else {
                 return false;
             };
-            let twin = left.remove(next);
-            let other = self.letters.get(twin);
+            let permuted = left.remove(next);
+            let other = self.letters.get(permuted);
             if other.to != to || kind_of(other) != kind_of(letter) {
                 return false;
             }
-            self.twins
-                .learn(NumberKind::Letter, swap, self.sent[at], twin);
+            self.symmetry
+                .learn(NumberKind::Letter, swap, self.sent[at], permuted);
         }
         left.is_empty()
     }
 
     /// Compares the ledgers of twins, by swap.
     pub(super) fn compare_ledgers(&mut self, did: &[u32]) {
-        for swap in 1..self.twins.len() {
+        for swap in 1..self.symmetry.len() {
             for first in 0..did.len() {
-                let (one, other) = (did[first], did[self.twins.both(first, swap)]);
-                self.twins.learn(NumberKind::Ledger, swap, one, other);
+                let (one, other) = (did[first], did[self.symmetry.both(first, swap)]);
+                self.symmetry.learn(NumberKind::Ledger, swap, one, other);
                 // A result names its clients and values, so only the same ledger has the same result.
                 let is_renamed = self.checker.lists_results() && one != other;
                 if is_renamed || self.broken[one as usize] != self.broken[other as usize] {
-                    self.twins.differ(swap);
+                    self.symmetry.differ(swap);
                 }
                 if self.apart().is_some() {
                     return;

@@ -13,7 +13,7 @@ use super::parts::{Around, ClientState, Cue, EventTime, Handled, Input, Letter, 
 use super::results::FinalValue;
 use super::symmetry::{DistinctPlaces, NumberKind, Symmetry};
 use super::wires::{Channel, Wires};
-use super::{Bounds, FaultBounds, Target};
+use super::{Bounds, FaultBounds, SearchTarget};
 use crate::engine::world::messages::{describe_reply, describe_request, is_ordered};
 use crate::primitives::ids::{ClientId, NodeId, PartitionId, Place};
 use crate::protocol::{Message, Replica, Request};
@@ -137,7 +137,7 @@ pub struct System<R: Replica> {
     log: Option<Vec<PastEvent>>,
     /// The messages that were sent at the start.
     started: Vec<PastEvent>,
-    twins: Symmetry,
+    symmetry: Symmetry,
 }
 
 /// An event that happened.
@@ -155,7 +155,7 @@ pub struct PastEvent {
 
 /// The indexes of the other parts of a state, which follow the replicas and the clients.
 #[derive(Clone, Copy)]
-enum At {
+enum StateSlot {
     Wire,
     Ledger,
     /// The time in microseconds.
@@ -164,7 +164,7 @@ enum At {
     Used,
 }
 
-/// The lowest bit of each counter in [`At::Used`].
+/// The lowest bit of each counter in [`StateSlot::Used`].
 const TICKS: u32 = 0;
 const CRASHES: u32 = 8;
 const LOSSES: u32 = 16;
@@ -178,7 +178,7 @@ impl<R: Replica> System<R> {
     /// A system, and its state at the start. For [twins](Symmetry), it needs the places that are apart.
     pub fn new(
         scenario: &Scenario,
-        target: impl Into<Target>,
+        target: impl Into<SearchTarget>,
         bounds: Bounds,
         apart: Option<&[DistinctPlaces]>,
     ) -> (Self, Vec<u32>) {
@@ -197,7 +197,7 @@ impl<R: Replica> System<R> {
             kinds = (0..kinds.len() as u8).collect();
         }
         let mut system = System {
-            twins: Symmetry::new(&kinds, apart.unwrap_or_default()),
+            symmetry: Symmetry::new(&kinds, apart.unwrap_or_default()),
             nodes: replicas + extras,
             mortal: scenario.real_nodes().count() as u8,
             clients: scenario.clients.len(),
@@ -231,7 +231,7 @@ impl<R: Replica> System<R> {
         };
         let ledger = system.ledger(Ledger::default());
         let mut state = vec![0; system.length()];
-        state[system.at(At::Ledger)] = ledger;
+        state[system.at(StateSlot::Ledger)] = ledger;
         for node in (0..system.nodes as u8).map(NodeId) {
             let machine = Machine::new(node, &system.around);
             state[usize::from(node.0)] = system.machines.of(machine);
@@ -240,7 +240,7 @@ impl<R: Replica> System<R> {
             let session = ClientState::new(client, &system.around);
             state[system.nodes + usize::from(client.0)] = system.sessions.of(session);
         }
-        system.begin_twins(&state);
+        system.begin_symmetry(&state);
         let places: Vec<Place> = system.places().collect();
         for place in places {
             system.happen(&mut state, Event::Start(place));
@@ -273,21 +273,21 @@ impl<R: Replica> System<R> {
 
     /// How many words a state has. Each state has as many.
     pub fn length(&self) -> usize {
-        self.at(At::Used) + 1
+        self.at(StateSlot::Used) + 1
     }
 
-    fn at(&self, what: At) -> usize {
+    fn at(&self, what: StateSlot) -> usize {
         self.nodes + self.clients + what as usize
     }
 
     /// What it was made for.
-    pub fn question(&self) -> (&Scenario, Target) {
+    pub fn question(&self) -> (&Scenario, SearchTarget) {
         (&self.checker.scenario, self.checker.target)
     }
 
     /// Whether a state breaks the promise.
     pub fn is_broken(&self, state: &[u32]) -> bool {
-        self.broken[state[self.at(At::Ledger)] as usize]
+        self.broken[state[self.at(StateSlot::Ledger)] as usize]
     }
 
     /// Whether some run has tested the promise.
@@ -297,7 +297,7 @@ impl<R: Replica> System<R> {
 
     /// The time of a state, in microseconds.
     pub fn time_us(&self, state: &[u32]) -> u32 {
-        state[self.at(At::Time)]
+        state[self.at(StateSlot::Time)]
     }
 
     /// How many replicas a client's step can choose between.
@@ -312,7 +312,7 @@ impl<R: Replica> System<R> {
 
     /// The messages on the wire in a state.
     pub fn on_wire(&self, state: &[u32]) -> &[u32] {
-        self.wires.get(state[self.at(At::Wire)])
+        self.wires.get(state[self.at(StateSlot::Wire)])
     }
 
     /// The message with this number.
@@ -335,7 +335,7 @@ impl<R: Replica> System<R> {
             + self.known_ledgers.bytes()
             + self.outcomes.capacity() * size_of::<Outcome>()
             + (self.sent.capacity() + self.timers.capacity()) * size_of::<u32>()
-            + self.twins.bytes()
+            + self.symmetry.bytes()
     }
 
     /// Everything that can happen next, as [codes](Event::code), each once.
@@ -348,7 +348,7 @@ impl<R: Replica> System<R> {
                 events.extend(picks.map(|pick| Event::Step(client, pick).code()));
             }
         }
-        let used_up = state[self.at(At::Used)];
+        let used_up = state[self.at(StateSlot::Used)];
         let FaultBounds {
             crashes,
             lost,
@@ -358,7 +358,7 @@ impl<R: Replica> System<R> {
             && used(used_up, CRASHES) >= self.crashes_before_election;
         let may_lose = used(used_up, LOSSES) < u32::from(lost);
         let may_crash = used(used_up, CRASHES) < u32::from(crashes);
-        for (message, is_ordered) in self.wires.next(state[self.at(At::Wire)]) {
+        for (message, is_ordered) in self.wires.next(state[self.at(StateSlot::Wire)]) {
             // A message to a replica that is down is lost. That makes no difference, unless other messages
             // wait behind it.
             let is_down = match self.letters.get(message).to {
@@ -414,7 +414,11 @@ impl<R: Replica> System<R> {
 
     /// Changes the state to the one after an event.
     pub fn happen(&mut self, state: &mut [u32], event: Event) {
-        let (wire, time, used_up) = (self.at(At::Wire), self.at(At::Time), self.at(At::Used));
+        let (wire, time, used_up) = (
+            self.at(StateSlot::Wire),
+            self.at(StateSlot::Time),
+            self.at(StateSlot::Used),
+        );
         match event {
             Event::Arrives(message) => {
                 state[wire] = self.wires.without(state[wire], message);
@@ -453,19 +457,19 @@ impl<R: Replica> System<R> {
             return self.write_down(state, event, None);
         }
         if self.has_stamps && is_write(self.letters.get(message)) {
-            state[self.at(At::Used)] += 1 << TICKS;
+            state[self.at(StateSlot::Used)] += 1 << TICKS;
         }
         self.handle(state, to, event);
     }
 
     /// A part handles an event.
     fn handle(&mut self, state: &mut [u32], place: Place, event: Event) {
-        let (wire, time) = (self.at(At::Wire), state[self.at(At::Time)]);
-        let ticks = used(state[self.at(At::Used)], TICKS);
+        let (wire, time) = (self.at(StateSlot::Wire), state[self.at(StateSlot::Time)]);
+        let ticks = used(state[self.at(StateSlot::Used)], TICKS);
         let at = self.index(place);
         let key = [state[at], event.code(), time, (ticks << 8) + at as u32];
         let known = self.known.find(&key);
-        let known = known.unwrap_or_else(|| self.outcome_with_twins(key));
+        let known = known.unwrap_or_else(|| self.outcome_with_symmetry(key));
         let outcome = self.outcomes[known as usize];
         self.write_down(state, event, Some(outcome));
         let was = std::mem::replace(&mut state[at], outcome.part);
@@ -513,7 +517,7 @@ impl<R: Replica> System<R> {
 
     /// Puts a message on the wire, unless it makes no difference.
     fn send(&mut self, state: &mut [u32], message: u32) {
-        let wire = self.at(At::Wire);
+        let wire = self.at(StateSlot::Wire);
         let letter = self.letters.get(message);
         if let Place::Client(ClientId(client)) = letter.to
             && state[self.nodes + usize::from(client)] == self.over
@@ -540,18 +544,18 @@ impl<R: Replica> System<R> {
         if news == 0 {
             return;
         }
-        let at = self.at(At::Ledger);
+        let at = self.at(StateSlot::Ledger);
         let key = [state[at], news];
         state[at] = match self.known_ledgers.find(&key) {
             Some(known) => self.next_ledgers[known as usize],
-            None => self.next_ledger_with_twins(key),
+            None => self.next_ledger_with_symmetry(key),
         };
     }
 
     /// Computes what a part and its twins do with an event, and compares them. Returns what the part does.
     #[cold]
-    fn outcome_with_twins(&mut self, key: [u32; 4]) -> u32 {
-        let keys = (0..self.twins.len()).map(|swap| self.renamed(key, swap));
+    fn outcome_with_symmetry(&mut self, key: [u32; 4]) -> u32 {
+        let keys = (0..self.symmetry.len()).map(|swap| self.renamed(key, swap));
         let keys: Vec<[u32; 4]> = keys.collect();
         let did: Vec<u32> = keys.into_iter().map(|key| self.outcome(key)).collect();
         self.compare_outcomes((key[3] & 0xff) as usize, &did);
@@ -560,10 +564,10 @@ impl<R: Replica> System<R> {
 
     /// The same for a ledger and some news.
     #[cold]
-    fn next_ledger_with_twins(&mut self, [ledger, news]: [u32; 2]) -> u32 {
-        let keys = (0..self.twins.len()).map(|swap| {
-            let ledger = self.twins.get(NumberKind::Ledger, swap, ledger);
-            [ledger, self.twins.get(NumberKind::News, swap, news)]
+    fn next_ledger_with_symmetry(&mut self, [ledger, news]: [u32; 2]) -> u32 {
+        let keys = (0..self.symmetry.len()).map(|swap| {
+            let ledger = self.symmetry.get(NumberKind::Ledger, swap, ledger);
+            [ledger, self.symmetry.get(NumberKind::News, swap, news)]
         });
         let keys: Vec<[u32; 2]> = keys.collect();
         let did: Vec<u32> = keys.into_iter().map(|key| self.next_ledger(key)).collect();

@@ -1,6 +1,6 @@
 //! The results that a state has.
 
-use super::{At, System};
+use super::{StateSlot, System};
 use crate::explore::ledger::LedgerChecker;
 use crate::explore::results::{FinalValue, ReadResult};
 use crate::primitives::ids::ClientId;
@@ -19,14 +19,14 @@ impl<R: Replica> System<R> {
             let session = self.sessions.get(state[self.nodes + client]);
             session.has_ended(self.around.steps_to_last_read(ClientId(client as u8)))
         };
-        let ledger = || self.ledgers.get(state[self.at(At::Ledger)]);
+        let ledger = || self.ledgers.get(state[self.at(StateSlot::Ledger)]);
         ((0..self.clients).all(has_read)).then(|| self.checker.reads(ledger()))
     }
 
     /// What the copies hold, if only a fault could change that.
     pub fn finals(&self, state: &[u32]) -> Option<Vec<FinalValue>> {
         let (machines, rest) = state.split_at(self.nodes);
-        let rests = state[self.at(At::Wire)] == 0
+        let rests = state[self.at(StateSlot::Wire)] == 0
             && rest[..self.clients].iter().all(|it| *it == self.over)
             && self.places().all(|place| self.due(state, place).is_none());
         if !rests {

@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::{Answer, Bounds, FaultBounds, Limit, Search, Sought, Target};
+use super::{Answer, Bounds, FaultBounds, Limit, Search, SearchTarget, Sought};
 use crate::promise::Promise;
 use crate::protocol::defect::Defect;
 use crate::scenario::Scenario;
@@ -55,7 +55,7 @@ fn elections(elections: u8) -> Bounds {
 }
 
 /// Searches to the end. If the search finds a run, the ordinary monitors must confirm it.
-fn search(scenario: &Scenario, sought: impl Into<Target>, bounds: Bounds) -> Search {
+fn search(scenario: &Scenario, sought: impl Into<SearchTarget>, bounds: Bounds) -> Search {
     let mut search = Search::new(scenario, sought, bounds).unwrap();
     while !search.advance(1_000).is_over {}
     println!("{} {:?}", search.sentence(), search.progress());

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
-use crate::explore::{Bounds, FaultBounds, Limit, Outcomes};
+use crate::explore::{Bounds, FaultBounds, Limit, OutcomeSearch};
 use crate::primitives::ids::KeyId;
 use crate::run;
 use crate::scenario::Scenario;
@@ -43,8 +43,8 @@ fn scenario(protocol: Json, policy: &str, programs: Programs) -> Scenario {
 }
 
 /// Searches to the end. The ordinary engine must confirm each run.
-fn listed(scenario: &Scenario, bounds: Bounds) -> (Outcomes, Lists) {
-    let mut outcomes = Outcomes::new(scenario, bounds).unwrap();
+fn listed(scenario: &Scenario, bounds: Bounds) -> (OutcomeSearch, Lists) {
+    let mut outcomes = OutcomeSearch::new(scenario, bounds).unwrap();
     while !outcomes.advance(1_000).is_over {}
     let (mut lists, names) = (Lists::default(), &scenario.names);
     for it in outcomes.reads() {
@@ -468,7 +468,7 @@ fn at_a_limit_it_says_what_it_knows() {
 #[test]
 fn a_search_that_is_stopped_at_once_is_not_complete() {
     let scenario = scenario(json!({ "kind": "single_leader" }), "any", &["1", "r"]);
-    let mut outcomes = Outcomes::new(&scenario, Bounds::default()).unwrap();
+    let mut outcomes = OutcomeSearch::new(&scenario, Bounds::default()).unwrap();
     outcomes.stop();
     assert!(outcomes.progress().is_over && !outcomes.is_complete());
     assert_eq!(outcomes.reads().len(), 2);
@@ -489,6 +489,6 @@ fn too_many_ways_to_choose_replicas_are_refused() {
         "any",
         &["rrrrrrrrrrr"],
     );
-    let refused = Outcomes::new(&scenario, Bounds::default()).unwrap_err();
+    let refused = OutcomeSearch::new(&scenario, Bounds::default()).unwrap_err();
     assert!(refused.to_string().contains("177147 ways"), "{refused}");
 }

@@ -170,7 +170,7 @@ impl Outages {
                         false => 0,
                     },
                 });
-                self.stopped &= !bit(node);
+                self.stopped &= !node.bit();
             }
             Kind::SteppedDown {
                 node, partition, ..
@@ -196,8 +196,8 @@ impl Outages {
                 of,
                 connected,
             } => self.update(node, partition, |lead| match connected {
-                true => lead.disconnected &= !bit(of),
-                false => lead.disconnected |= bit(of),
+                true => lead.disconnected &= !of.bit(),
+                false => lead.disconnected |= of.bit(),
             }),
             Kind::InSync { node, members, .. }
                 if scenario.is_some_and(|scenario| scenario.structure.is_manager(node)) =>
@@ -209,16 +209,16 @@ impl Outages {
                 partition,
                 members,
             } => self.update(node, partition, |lead| lead.disconnected = !members),
-            Kind::Stopped { node, .. } => self.stopped |= bit(node),
+            Kind::Stopped { node, .. } => self.stopped |= node.bit(),
             Kind::Crashed { node, .. } => {
-                self.down |= bit(node);
-                self.paused &= !bit(node);
-                self.stopped &= !bit(node);
+                self.down |= node.bit();
+                self.paused &= !node.bit();
+                self.stopped &= !node.bit();
                 self.resign(node, None);
             }
-            Kind::Restarted { node } => self.down &= !bit(node),
-            Kind::Paused { node } => self.paused |= bit(node),
-            Kind::Resumed { node } => self.paused &= !bit(node),
+            Kind::Restarted { node } => self.down &= !node.bit(),
+            Kind::Paused { node } => self.paused |= node.bit(),
+            Kind::Resumed { node } => self.paused &= !node.bit(),
             Kind::Cut { .. } | Kind::Healed { .. } => self.links.follow_cuts(&record.kind),
             Kind::Changed { script } => {
                 self.changed = Some(script);
@@ -274,19 +274,19 @@ impl Outages {
         match structure.kind {
             ProtocolKind::SingleLeader => self.leads_all(|lead| {
                 self.meets_its_rule(lead, structure, settings)
-                    && self.in_each_region(structure, |_, silent| silent & bit(lead.node) == 0)
+                    && self.in_each_region(structure, |_, silent| silent & lead.node.bit() == 0)
             }),
             ProtocolKind::MultiLeader => keys.all(|key| {
                 self.in_each_region(structure, |region, silent| {
                     let leader = routing::regional_leader(key, region, silent, structure, settings);
-                    silent & bit(leader) == 0
+                    silent & leader.bit() == 0
                         && (!structure.has_one_log() || self.has_order(leader, structure, settings))
                 })
             }),
             ProtocolKind::Leaderless => keys.all(|key| {
                 self.in_each_region(structure, |region, silent| {
                     let asked = routing::coordinators(region, silent, structure, settings);
-                    let mut asked = asked.into_iter().filter(|node| silent & bit(*node) == 0);
+                    let mut asked = asked.into_iter().filter(|node| silent & node.bit() == 0);
                     asked.any(|node| self.has_a_quorum(key, node, structure, settings))
                 })
             }),
@@ -302,7 +302,7 @@ impl Outages {
                 let is_linked = |client| self.are_linked(client, Place::Node(*node));
                 !self.runs(*node) || !client.is_none_or(is_linked)
             });
-            silent.fold(0, |all, node| all | bit(node))
+            silent.fold(0, |all, node| all | node.bit())
         };
         let regions = &structure.region_by_client;
         if regions.is_empty() {
@@ -341,7 +341,7 @@ impl Outages {
         let answers = |node: &NodeId| {
             self.runs(*node)
                 && self.are_linked(Place::Node(lead.node), Place::Node(*node))
-                && (settings.ack_when != AckWhen::Applied || self.stopped & bit(*node) == 0)
+                && (settings.ack_when != AckWhen::Applied || self.stopped & node.bit() == 0)
         };
         let others = || structure.replicas().filter(|node| *node != lead.node);
         let followers = others().filter(answers).count();
@@ -352,16 +352,16 @@ impl Outages {
                     || followers >= usize::from(k)
                     || timeout_us < settings.client_timeout_us
             }
-            Ack::Sync => others().all(|node| answers(&node) || self.unchained & bit(node) != 0),
+            Ack::Sync => others().all(|node| answers(&node) || self.unchained & node.bit() != 0),
             Ack::Quorum => followers + 1 >= structure.majority(),
             Ack::Standbys { count, first, list } => {
                 let standbys = list.iter().filter(|node| *node != lead.node);
-                let asked = standbys.filter(|node| !first || lead.disconnected & bit(*node) == 0);
+                let asked = standbys.filter(|node| !first || lead.disconnected & node.bit() == 0);
                 let most = if first { count.into() } else { usize::MAX };
                 asked.take(most).filter(answers).count() >= usize::from(count)
             }
             Ack::InSync { min, .. } => {
-                let members = || others().filter(|node| lead.disconnected & bit(*node) == 0);
+                let members = || others().filter(|node| lead.disconnected & node.bit() == 0);
                 members().count() + 1 >= min.into()
                     && (lead.is_alone || members().all(|node| answers(&node)))
             }
@@ -384,22 +384,18 @@ impl Outages {
             may_keep && self.runs(*node) && is_linked
         };
         let there = structure.replicas().filter(is_there);
-        let there = there.fold(0, |all, node| all | bit(node));
+        let there = there.fold(0, |all, node| all | node.bit());
         let (among, w) = (settings.write_quorum, settings.w);
         Quorum::new(among, w, key, coordinator, structure).is_met(there)
     }
 
     fn runs(&self, node: NodeId) -> bool {
-        (self.down | self.paused) & bit(node) == 0
+        (self.down | self.paused) & node.bit() == 0
     }
 
     fn are_linked(&self, one: Place, other: Place) -> bool {
         !self.links.is_cut(one, other) && !self.links.is_cut(other, one)
     }
-}
-
-fn bit(node: NodeId) -> u16 {
-    1 << node.0
 }
 
 #[cfg(test)]

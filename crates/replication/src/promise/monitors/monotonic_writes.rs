@@ -78,16 +78,16 @@ impl Declared for MonotonicWrites {
 /// The monitor.
 #[derive(Debug)]
 pub(crate) struct MonotonicWrites {
-    arrivals: WriteOrder,
+    write_order: WriteOrder,
 }
 
-clone_in_place!(MonotonicWrites: arrivals);
+clone_in_place!(MonotonicWrites: write_order);
 
 impl MonotonicWrites {
     /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         MonotonicWrites {
-            arrivals: WriteOrder::new(scenario),
+            write_order: WriteOrder::new(scenario),
         }
     }
 }
@@ -101,7 +101,7 @@ impl Monitor for MonotonicWrites {
             found.is_empty(),
             "what is found is found at the end of a moment"
         );
-        let ended = self.arrivals.observe(what);
+        let ended = self.write_order.observe(what);
         let record = &what[0];
         match record.kind {
             Kind::Ended {
@@ -119,14 +119,14 @@ impl Monitor for MonotonicWrites {
                         invoked: Some(open.invoked),
                         again: open.again,
                     };
-                    self.arrivals.learn(op.client, earlier);
+                    self.write_order.learn(op.client, earlier);
                 }
             }
             Kind::Saw { op, key, .. } => {
                 for saw in what {
                     if let Some(held) = read_value::held_in(saw)
                         && let (Some(write), Some(version)) = (held.write, held.version)
-                        && let Some(invoked) = self.arrivals.own_in_doubt(op.client, write)
+                        && let Some(invoked) = self.write_order.own_in_doubt(op.client, write)
                     {
                         let earlier = Earlier {
                             write,
@@ -136,7 +136,7 @@ impl Monitor for MonotonicWrites {
                             invoked: Some(invoked),
                             again: None,
                         };
-                        self.arrivals.learn(op.client, earlier);
+                        self.write_order.learn(op.client, earlier);
                     }
                 }
             }
@@ -145,19 +145,19 @@ impl Monitor for MonotonicWrites {
     }
 
     fn settle(&mut self, found: &mut Vec<Finding>) {
-        self.arrivals.settle(found);
+        self.write_order.settle(found);
     }
 
     fn checked(&self) -> u32 {
-        self.arrivals.checked
+        self.write_order.checked
     }
 
     fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
         let mut evidence = vec![finding.at];
         let mut title = String::new();
         let mut sentence = String::new();
-        if let Some((client, invoked)) = self.arrivals.later(finding)
-            && let Some(earlier) = self.arrivals.earlier(finding)
+        if let Some((client, invoked)) = self.write_order.later(finding)
+            && let Some(earlier) = self.write_order.earlier(finding)
             && let Some(begun) = earlier.invoked
         {
             let names = case.names();
@@ -187,7 +187,7 @@ impl Monitor for MonotonicWrites {
                 },
                 words::moment(case.at(invoked)),
                 case.write_in_words(finding.later, invoked),
-                self.arrivals.told(case, finding, earlier, &mut evidence),
+                self.write_order.told(case, finding, earlier, &mut evidence),
             );
         }
         Violation {

@@ -54,7 +54,7 @@ impl Declared for OneLeaderAtATime {
 #[derive(Clone, Debug)]
 pub(crate) struct OneLeaderAtATime {
     /// By partition: the last acknowledgement in the highest epoch so far.
-    highest: Vec<Option<Said>>,
+    highest: Vec<Option<Acknowledgement>>,
     checked: u32,
     /// Whether the system has one leader. If not, the promise stays unknown.
     one_leads: bool,
@@ -62,7 +62,7 @@ pub(crate) struct OneLeaderAtATime {
 
 /// An acknowledgement by a leader.
 #[derive(Clone, Copy, Debug)]
-struct Said {
+struct Acknowledgement {
     epoch: u32,
     acknowledged: Seq,
 }
@@ -70,8 +70,8 @@ struct Said {
 /// A leader acknowledged a write after a leader of a higher epoch had.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
-    higher: Said,
-    lower: Said,
+    higher: Acknowledgement,
+    lower: Acknowledgement,
     partition: PartitionId,
 }
 
@@ -102,7 +102,7 @@ impl Monitor for OneLeaderAtATime {
             return;
         }
         self.checked += 1;
-        let said = Said {
+        let said = Acknowledgement {
             epoch,
             acknowledged: record.seq,
         };

@@ -71,16 +71,16 @@ impl Declared for WritesFollowReads {
 /// The monitor.
 #[derive(Debug)]
 pub(crate) struct WritesFollowReads {
-    arrivals: WriteOrder,
+    write_order: WriteOrder,
 }
 
-clone_in_place!(WritesFollowReads: arrivals);
+clone_in_place!(WritesFollowReads: write_order);
 
 impl WritesFollowReads {
     /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         WritesFollowReads {
-            arrivals: WriteOrder::new(scenario),
+            write_order: WriteOrder::new(scenario),
         }
     }
 }
@@ -94,7 +94,7 @@ impl Monitor for WritesFollowReads {
             found.is_empty(),
             "what is found is found at the end of a moment"
         );
-        self.arrivals.observe(what);
+        self.write_order.observe(what);
         if let Kind::Saw { op, key, .. } = what[0].kind {
             for saw in what {
                 if let Some(held) = read_value::held_in(saw)
@@ -108,26 +108,26 @@ impl Monitor for WritesFollowReads {
                         invoked: None,
                         again: None,
                     };
-                    self.arrivals.learn(op.client, earlier);
+                    self.write_order.learn(op.client, earlier);
                 }
             }
         }
     }
 
     fn settle(&mut self, found: &mut Vec<Finding>) {
-        self.arrivals.settle(found);
+        self.write_order.settle(found);
     }
 
     fn checked(&self) -> u32 {
-        self.arrivals.checked
+        self.write_order.checked
     }
 
     fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
         let mut evidence = vec![finding.at];
         let mut title = String::new();
         let mut sentence = String::new();
-        if let Some((client, invoked)) = self.arrivals.later(finding)
-            && let Some(earlier) = self.arrivals.earlier(finding)
+        if let Some((client, invoked)) = self.write_order.later(finding)
+            && let Some(earlier) = self.write_order.earlier(finding)
             && let Some(saw) = case.record(earlier.by)
             && let Some(held) = read_value::held_in(saw)
         {
@@ -150,7 +150,7 @@ impl Monitor for WritesFollowReads {
                 words::moment(saw.at),
                 words::moment(case.at(invoked)),
                 case.write_in_words(finding.later, invoked),
-                self.arrivals.told(case, finding, earlier, &mut evidence),
+                self.write_order.told(case, finding, earlier, &mut evidence),
             );
         }
         Violation {

@@ -59,14 +59,14 @@ impl Manager {
             self.ready = 0;
             self.change(theirs.members.clone(), &theirs, ctx);
         }
-        let was_silent = self.silent & bit(from) != 0;
+        let was_silent = self.silent & from.bit() != 0;
         let member = self.config.place_of(from).map(|at| self.config.members[at]);
         match member {
             // This heartbeat was overtaken by one of a later life.
             Some(member) if life < member.life && !was_silent => return,
             Some(member) if life == member.life => {
                 if ready_since == Some(member.since) {
-                    self.ready |= bit(from);
+                    self.ready |= from.bit();
                 }
                 self.note_doubt(from, false, ctx);
             }
@@ -96,14 +96,14 @@ impl Manager {
         ctx.note(Kind::InSync {
             node: self.id,
             partition: PARTITION,
-            members: members.fold(0, |bits, member| bits | bit(member.node)),
+            members: members.fold(0, |bits, member| bits | member.node.bit()),
         });
         self.announced = config;
         if self.announced != self.config {
             return;
         }
         for node in ctx.structure.replicas() {
-            if self.silent & bit(node) == 0 {
+            if self.silent & node.bit() == 0 {
                 ctx.send(node, self.outbox.wrap(&self.config, Body::Appoint));
             }
         }
@@ -113,8 +113,8 @@ impl Manager {
     }
 
     fn note_doubt(&mut self, of: NodeId, gone: bool, ctx: ChainCtx<'_, '_>) {
-        if gone != (self.silent & bit(of) != 0) {
-            self.silent ^= bit(of);
+        if gone != (self.silent & of.bit() != 0) {
+            self.silent ^= of.bit();
             let node = self.id;
             ctx.note(Kind::Doubted { node, of, gone });
         }
@@ -123,8 +123,8 @@ impl Manager {
     fn remove_the_silent(&mut self, ctx: ChainCtx<'_, '_>) {
         loop {
             let mut members = self.config.members.clone();
-            let has_heir = (members.get(1)).is_some_and(|next| self.ready & bit(next.node) != 0);
-            let is_silent = |member: &Member| self.silent & bit(member.node) != 0;
+            let has_heir = (members.get(1)).is_some_and(|next| self.ready & next.node.bit() != 0);
+            let is_silent = |member: &Member| self.silent & member.node.bit() != 0;
             let last_silent = members.iter().rposition(is_silent);
             let Some(place) = last_silent.filter(|place| *place > 0 || has_heir) else {
                 return;
@@ -137,7 +137,7 @@ impl Manager {
     /// Adds a replica at the tail. A head that nobody could replace keeps its place.
     fn admit(&mut self, node: NodeId, life: i64, ctx: ChainCtx<'_, '_>) {
         self.note_doubt(node, false, ctx);
-        self.ready &= !bit(node);
+        self.ready &= !node.bit();
         let since = self.config.number + 1;
         let member = Member { node, life, since };
         let mut members = self.config.members.clone();
@@ -156,8 +156,4 @@ impl Manager {
         });
         ctx.persist(StoreChange::Config(Arc::clone(&self.config)));
     }
-}
-
-fn bit(node: NodeId) -> u16 {
-    1 << node.0
 }

@@ -10,7 +10,7 @@ use crate::protocol::defect::{self, Defect};
 use crate::protocol::leaderless::stamp::Stamps;
 use crate::protocol::leaderless::store::{MadeOne, Siblings, Waiter, copied, take_in};
 use crate::protocol::leaderless::wire::{About, Leg, Sent};
-use crate::protocol::leaderless::{Envelope, Leaderless, PARTITION, StoreChange, Timer, bit};
+use crate::protocol::leaderless::{Envelope, Leaderless, PARTITION, StoreChange, Timer};
 use crate::protocol::{Ctx, Reply, Terms};
 use crate::scenario::{Quorum, Settings, Structure, Versions};
 use crate::trace::{DetailKind, Kind};
@@ -69,7 +69,7 @@ impl WriteUnderWay {
 
     /// The copies that lack it as far as is known, and the nodes that were asked to store it.
     fn lacking(&self) -> SmallVec<[(NodeId, NodeId); 3]> {
-        let lacks = |(home, _): &(NodeId, NodeId)| self.acked & bit(*home) == 0;
+        let lacks = |(home, _): &(NodeId, NodeId)| self.acked & home.bit() == 0;
         self.places.iter().copied().filter(lacks).collect()
     }
 }
@@ -164,12 +164,12 @@ impl Leaderless {
         let mut places = SmallVec::<[(NodeId, NodeId); 3]>::new();
         let mut used = copies_of(key, ctx.structure);
         for home in ctx.structure.copies_of(key) {
-            let stand_in = match self.doubt.is_doubted(home) && ctx.settings.sloppy.is_some() {
+            let stand_in = match self.detector.is_doubted(home) && ctx.settings.sloppy.is_some() {
                 true => self.stand_in(key, used, ctx.structure),
                 false => None,
             };
             let at = stand_in.unwrap_or(home);
-            used |= bit(at);
+            used |= at.bit();
             places.push((home, at));
         }
         if let Some(under_way) = self.writes.get_mut(op) {
@@ -181,7 +181,7 @@ impl Leaderless {
         for &(home, at) in &places {
             if at != home {
                 self.ask_to_keep(sent.clone(), home, at, ctx);
-            } else if self.keeps_hints(ctx) && self.doubt.is_doubted(home) {
+            } else if self.keeps_hints(ctx) && self.detector.is_doubted(home) {
                 self.keep_hint(sent.clone(), home, None, ctx);
             } else if home == self.id {
                 let waiter = Waiter::Writer(home, op, sent.about.write.unwrap_or(WriteId(0)));
@@ -200,10 +200,10 @@ impl Leaderless {
         if under_way.places.iter().all(|(copy, _)| *copy != home) {
             return;
         }
-        under_way.acked |= bit(home);
+        under_way.acked |= home.bit();
         let (write, version) = (under_way.write, under_way.version);
         let mut places = under_way.places.iter();
-        let has_all = places.all(|(home, _)| under_way.acked & bit(*home) != 0);
+        let has_all = places.all(|(home, _)| under_way.acked & home.bit() != 0);
         if !under_way.is_done && under_way.need.is_met(under_way.acked) {
             under_way.is_done = true;
             let node = self.id;
@@ -257,7 +257,7 @@ impl Leaderless {
         let asked = under_way
             .places
             .iter()
-            .fold(0, |used, (_, at)| used | bit(*at));
+            .fold(0, |used, (_, at)| used | at.bit());
         let mut used = copies_of(key, ctx.structure) | asked;
         lacking.iter().for_each(|(_, at)| self.doubt(*at, ctx));
         let mut is_sent = false;
@@ -265,7 +265,7 @@ impl Leaderless {
             let Some(at) = self.stand_in(key, used, ctx.structure) else {
                 break;
             };
-            used |= bit(at);
+            used |= at.bit();
             is_sent = true;
             let places = self
                 .writes
@@ -312,7 +312,7 @@ impl Leaderless {
             None => copies_of(key, ctx.structure),
             Some(_) => (1 << ctx.structure.nodes) - 1,
         };
-        need.is_met(self.doubt.without_doubted(nodes))
+        need.is_met(self.detector.without_doubted(nodes))
     }
 
     /// The next node on the ring, from the key's first copy on, that is not used yet and not considered
@@ -320,7 +320,8 @@ impl Leaderless {
     pub(super) fn stand_in(&self, key: KeyId, used: u16, structure: &Structure) -> Option<NodeId> {
         let first = structure.copies_of(key).next()?.0;
         let ring = (0..structure.nodes).map(|i| NodeId((first + i) % structure.nodes));
-        let mut free = ring.filter(|node| used & bit(*node) == 0 && !self.doubt.is_doubted(*node));
+        let mut free =
+            ring.filter(|node| used & node.bit() == 0 && !self.detector.is_doubted(*node));
         free.next()
     }
 }

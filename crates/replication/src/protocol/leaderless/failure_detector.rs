@@ -10,13 +10,13 @@
 use crate::primitives::ids::NodeId;
 use crate::protocol::Ctx;
 use crate::protocol::leaderless::wire::Leg;
-use crate::protocol::leaderless::{Envelope, Leaderless, Timer, bit};
+use crate::protocol::leaderless::{Envelope, Leaderless, Timer};
 use crate::scenario::Settings;
 use crate::trace::Kind;
 
 /// What is known of the others, as bits.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) struct Doubt {
+pub(super) struct FailureDetector {
     /// Pinged, and not heard from since.
     suspected: u16,
     /// Considered down.
@@ -24,10 +24,10 @@ pub(super) struct Doubt {
     pings: u32,
 }
 
-impl Doubt {
+impl FailureDetector {
     /// Whether a replica is considered down.
     pub(super) fn is_doubted(&self, node: NodeId) -> bool {
-        self.doubted & bit(node) != 0
+        self.doubted & node.bit() != 0
     }
 
     /// Those of these replicas that are not considered down, as bits.
@@ -44,17 +44,19 @@ impl Leaderless {
 
     /// A replica has left an operation unanswered.
     pub(super) fn suspect(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
-        if self.watches(node, ctx) && (self.doubt.suspected | self.doubt.doubted) & bit(node) == 0 {
-            self.doubt.suspected |= bit(node);
+        if self.watches(node, ctx)
+            && (self.detector.suspected | self.detector.doubted) & node.bit() == 0
+        {
+            self.detector.suspected |= node.bit();
             self.ping(node, ctx);
         }
     }
 
     /// Considers a replica down.
     pub(super) fn doubt(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
-        if self.watches(node, ctx) && !self.doubt.is_doubted(node) {
-            self.doubt.suspected &= !bit(node);
-            self.doubt.doubted |= bit(node);
+        if self.watches(node, ctx) && !self.detector.is_doubted(node) {
+            self.detector.suspected &= !node.bit();
+            self.detector.doubted |= node.bit();
             self.note_doubt(node, true, ctx);
             self.ping(node, ctx);
         }
@@ -62,9 +64,9 @@ impl Leaderless {
 
     /// A replica says something.
     pub(super) fn hear_from(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
-        self.doubt.suspected &= !bit(node);
-        if self.doubt.is_doubted(node) {
-            self.doubt.doubted &= !bit(node);
+        self.detector.suspected &= !node.bit();
+        if self.detector.is_doubted(node) {
+            self.detector.doubted &= !node.bit();
             self.note_doubt(node, false, ctx);
         }
     }
@@ -72,19 +74,19 @@ impl Leaderless {
     /// The time for an answer to a ping is over. Sends the next ping, if there is still a reason for one.
     pub(super) fn ping_again(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
         self.expire_hints(node, ctx);
-        if self.doubt.suspected & bit(node) != 0 {
-            self.doubt.suspected &= !bit(node);
-            self.doubt.doubted |= bit(node);
+        if self.detector.suspected & node.bit() != 0 {
+            self.detector.suspected &= !node.bit();
+            self.detector.doubted |= node.bit();
             self.note_doubt(node, true, ctx);
         }
-        if self.doubt.is_doubted(node) || self.has_hints_for(node) {
+        if self.detector.is_doubted(node) || self.has_hints_for(node) {
             self.ping(node, ctx);
         }
     }
 
     pub(super) fn ping(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
-        ctx.send(node, Envelope(Leg::Ping(self.doubt.pings)));
-        self.doubt.pings += 1;
+        ctx.send(node, Envelope(Leg::Ping(self.detector.pings)));
+        self.detector.pings += 1;
         ctx.set_timer(Timer::Ping(node), ping_after_us(ctx.settings));
     }
 

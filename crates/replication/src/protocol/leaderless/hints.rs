@@ -62,7 +62,7 @@ impl Leaderless {
             });
         }
         self.disk.apply(&StoreChange::Keep(kept));
-        if is_first && !self.doubt.is_doubted(home) {
+        if is_first && !self.detector.is_doubted(home) {
             ctx.set_timer(
                 Timer::Ping(home),
                 failure_detector::ping_after_us(ctx.settings),

@@ -42,7 +42,7 @@ mod tombstones;
 mod wire;
 
 use coordinator::WriteUnderWay;
-use failure_detector::Doubt;
+use failure_detector::FailureDetector;
 use reads::ReadUnderWay;
 use stamp::Stamps;
 use store::{IncomingVersions, Made, Siblings, Waiter, copied, take_from, take_in};
@@ -64,7 +64,7 @@ pub struct Leaderless {
     writes: Ordered<OpId, WriteUnderWay>,
     reads: Ordered<OpId, ReadUnderWay>,
     stamps: Stamps,
-    doubt: Doubt,
+    detector: FailureDetector,
     /// Anti-entropy: how often it has asked another replica, and whether it is going to do so again.
     rounds: u32,
     compares: bool,
@@ -117,7 +117,7 @@ impl Replica for Leaderless {
             writes: Ordered::default(),
             reads: Ordered::default(),
             stamps: Stamps::default(),
-            doubt: Doubt::default(),
+            detector: FailureDetector::default(),
             rounds: 0,
             compares: false,
             details: Vec::new(),
@@ -134,7 +134,7 @@ impl Replica for Leaderless {
             writes,
             reads,
             stamps,
-            doubt,
+            detector,
             rounds,
             compares,
             details,
@@ -148,7 +148,7 @@ impl Replica for Leaderless {
         writes.clear();
         reads.clear();
         *stamps = Stamps::default();
-        *doubt = Doubt::default();
+        *detector = FailureDetector::default();
         (*rounds, *compares) = (0, false);
     }
 
@@ -526,7 +526,3 @@ impl Leaderless {
 
 /// The only partition.
 const PARTITION: PartitionId = PartitionId(0);
-
-fn bit(node: NodeId) -> u16 {
-    1 << node.0
-}

@@ -9,7 +9,7 @@ use crate::protocol::defect::{self, Defect};
 use crate::protocol::leaderless::coordinator::copies_of;
 use crate::protocol::leaderless::store::{Siblings, Waiter, has_all, rank, take_in};
 use crate::protocol::leaderless::wire::{About, Leg, Sent};
-use crate::protocol::leaderless::{Envelope, Leaderless, PARTITION, Timer, bit};
+use crate::protocol::leaderless::{Envelope, Leaderless, PARTITION, Timer};
 use crate::protocol::{Ctx, Items, Reply, Terms};
 use crate::scenario::{Quorum, ReadsSentTo, Repair, Settings};
 use crate::view::Waiting;
@@ -105,7 +105,7 @@ impl KeyUnderWay {
     /// The nodes that have answered, as bits.
     fn answered(&self) -> u16 {
         let responses = self.responses.iter();
-        responses.fold(0, |all, (from, _)| all | bit(*from))
+        responses.fold(0, |all, (from, _)| all | from.bit())
     }
 
     fn has_enough(&self) -> bool {
@@ -196,7 +196,7 @@ impl Leaderless {
                 _ => self.asked(op, key, ctx),
             };
             if let Some(of) = self.reads.get_mut(op).and_then(|read| read.of(key)) {
-                of.asked = asked.iter().fold(0, |bits, node| bits | bit(*node));
+                of.asked = asked.iter().fold(0, |bits, node| bits | node.bit());
             }
             for &node in &asked {
                 self.ask(node, op, key, ctx);
@@ -230,11 +230,11 @@ impl Leaderless {
         let mut more: SmallVec<[(NodeId, KeyId); 2]> = SmallVec::new();
         for of in read.keys.iter_mut().filter(|of| !of.has_enough()) {
             let (asked, need) = (of.asked, &of.need);
-            let may_help = |copy: &NodeId| asked & bit(*copy) == 0 && need.counts(bit(*copy), 0);
-            let is_gone = |copy: &NodeId| self.doubt.is_doubted(*copy);
+            let may_help = |copy: &NodeId| asked & copy.bit() == 0 && need.counts(copy.bit(), 0);
+            let is_gone = |copy: &NodeId| self.detector.is_doubted(*copy);
             let others = ctx.structure.copies_of(of.key).filter(may_help);
             if let Some(copy) = others.min_by_key(is_gone) {
-                of.asked |= bit(copy);
+                of.asked |= copy.bit();
                 more.push((copy, of.key));
             }
         }
@@ -252,8 +252,11 @@ impl Leaderless {
         ctx: &Ctx<'_, Self>,
     ) -> SmallVec<[NodeId; 12]> {
         let mut copies: Vec<NodeId> = ctx.structure.copies_of(key).collect();
-        sort_by_key(&mut copies, |copy| match named & bit(*copy) {
-            0 => (1 + u64::from(self.doubt.is_doubted(*copy)), copy.0.into()),
+        sort_by_key(&mut copies, |copy| match named & copy.bit() {
+            0 => (
+                1 + u64::from(self.detector.is_doubted(*copy)),
+                copy.0.into(),
+            ),
             _ => (0, copy.0.into()),
         });
         copies.truncate(named.count_ones().max(r.into()) as usize);
@@ -285,14 +288,14 @@ impl Leaderless {
                 deal /= rest;
             }
         }
-        let is_gone = |copy: &NodeId| self.doubt.is_doubted(*copy);
+        let is_gone = |copy: &NodeId| self.detector.is_doubted(*copy);
         if copies.iter().any(is_gone) && (some || ctx.settings.sloppy.is_some()) {
             let mut used = copies_of(key, ctx.structure);
             let mut gone: SmallVec<[NodeId; 12]> = copies.iter().copied().filter(is_gone).collect();
             if ctx.settings.sloppy.is_some() {
                 for copy in &mut gone {
                     *copy = self.stand_in(key, used, ctx.structure).unwrap_or(*copy);
-                    used |= bit(*copy);
+                    used |= copy.bit();
                 }
             }
             copies.retain(|copy| !is_gone(copy));
@@ -303,8 +306,8 @@ impl Leaderless {
             let mut chosen = 0;
             copies.retain(|copy| {
                 let others = if some { chosen } else { 0 };
-                let counts = need.counts(bit(*copy) & !others, others);
-                chosen |= if counts { bit(*copy) } else { 0 };
+                let counts = need.counts(copy.bit() & !others, others);
+                chosen |= if counts { copy.bit() } else { 0 };
                 counts
             });
         }
@@ -338,7 +341,7 @@ impl Leaderless {
                 of.forgotten = forgotten;
             }
         } else if phase == Phase::Repairs && has_all(&versions, &of.found()) {
-            of.have |= bit(from);
+            of.have |= from.bit();
         }
         of.responses.push((from, versions));
         match phase {
@@ -398,13 +401,13 @@ impl Leaderless {
                 .responses
                 .iter()
                 .filter(has)
-                .fold(0, |have, (from, _)| have | bit(*from));
+                .fold(0, |have, (from, _)| have | from.bit());
             let whom = if repair == Repair::Contacted {
                 of.must = copies & of.answered();
                 of.must
             } else {
                 // A sloppy quorum promises nothing, so it is not worth waiting for copies that are down.
-                let is_there = |copy: &NodeId| !self.doubt.is_doubted(*copy);
+                let is_there = |copy: &NodeId| !self.detector.is_doubted(*copy);
                 let there = ctx.structure.copies_of(of.key).filter(is_there).count() as u8;
                 let w = match defect::is(ctx.structure, Defect::WriteBackSkipped) {
                     true => 0,
@@ -420,7 +423,7 @@ impl Leaderless {
                 if of.is_repaired() { 0 } else { copies }
             };
             let nodes = (0..ctx.structure.nodes).map(NodeId);
-            for node in nodes.filter(|node| whom & !of.have & bit(*node) != 0) {
+            for node in nodes.filter(|node| whom & !of.have & node.bit() != 0) {
                 lacking.push((node, of.key, found.clone()));
             }
         }
@@ -443,7 +446,7 @@ impl Leaderless {
             .get_mut(op)
             .filter(|read| read.phase == Phase::Repairs);
         if let Some(of) = read.and_then(|read| read.of(key)) {
-            of.have |= bit(from);
+            of.have |= from.bit();
             self.answer_once_repaired(op, ctx);
         }
     }
@@ -476,7 +479,7 @@ impl Leaderless {
         let attempt = (of.responses.len() - need.min(of.responses.len())) as u32;
         let mut lacking: SmallVec<[NodeId; 3]> = SmallVec::new();
         for (from, versions) in &mut of.responses {
-            if copies & bit(*from) != 0 && !has_all(versions, &all) {
+            if copies & from.bit() != 0 && !has_all(versions, &all) {
                 lacking.push(*from);
                 *versions = all.clone();
             }
@@ -565,7 +568,7 @@ impl Leaderless {
             for node in ctx
                 .structure
                 .replicas()
-                .filter(|node| silent & bit(*node) != 0)
+                .filter(|node| silent & node.bit() != 0)
             {
                 self.suspect(node, ctx);
             }
@@ -589,7 +592,7 @@ impl Leaderless {
             for node in ctx
                 .structure
                 .replicas()
-                .filter(|node| silent & bit(*node) != 0)
+                .filter(|node| silent & node.bit() != 0)
             {
                 self.doubt(node, ctx);
             }
@@ -597,7 +600,7 @@ impl Leaderless {
                 let Some(node) = self.stand_in(key, asked, ctx.structure) else {
                     break;
                 };
-                asked |= bit(node);
+                asked |= node.bit();
                 is_asked = true;
                 if let Some(of) = self.reads.get_mut(op).and_then(|read| read.of(key)) {
                     of.asked = asked;

@@ -415,7 +415,7 @@ fn the_bits_of_copies_are_their_places_on_any_ring() {
     for ring in (1..=12).flat_map(|nodes| (1..=nodes).map(move |copies| (nodes, copies))) {
         (structure.nodes, structure.copies) = ring;
         for key in (0..32).map(KeyId) {
-            let bits: u16 = structure.copies_of(key).map(super::bit).sum();
+            let bits: u16 = structure.copies_of(key).map(|node| node.bit()).sum();
             assert_eq!(
                 super::coordinator::copies_of(key, &structure),
                 bits,

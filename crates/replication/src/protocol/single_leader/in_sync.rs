@@ -38,7 +38,7 @@ impl InSync {
     /// The set with which a system begins.
     pub(super) fn all(structure: &Structure) -> Self {
         InSync {
-            members: structure.replicas().fold(0, |all, node| all | bit(node)),
+            members: structure.replicas().fold(0, |all, node| all | node.bit()),
             ..InSync::default()
         }
     }
@@ -54,7 +54,7 @@ impl InSync {
             Ack::InSync { unclean, .. } => (self.members, unclean),
             _ => (u16::MAX, false),
         };
-        let is_member = |node| members & bit(node) != 0;
+        let is_member = |node: NodeId| members & node.bit() != 0;
         let candidates = logs.filter(|(node, _)| unclean || is_member(*node));
         let best = candidates
             .max_by_key(|(node, last)| (is_member(*node), *last, *node == first, Reverse(*node)));
@@ -76,14 +76,14 @@ impl Agreed {
     pub(super) fn alone(node: NodeId, last: InSync) -> Self {
         let asked = InSync {
             epoch: 0,
-            members: bit(node),
+            members: node.bit(),
             ..last
         };
         Agreed::of(asked, false)
     }
 
     pub(super) fn has(&self, node: NodeId) -> bool {
-        self.asked.members & bit(node) != 0
+        self.asked.members & node.bit() != 0
     }
 
     /// Whether enough keepers keep a set of this leader.
@@ -108,12 +108,12 @@ impl Group {
         let progress = self.leading.progress.iter().enumerate();
         let joining = progress.filter(|(_, progress)| progress.connected);
         let joining = joining.fold(0, |all, (node, _)| all | 1 << node);
-        asked.members | members | joining | bit(self.id)
+        asked.members | members | joining | self.id.bit()
     }
 
     /// How many entries all members have: Kafka's high watermark. 0 until the keepers have its set.
     pub(super) fn high_watermark(&self, settings: &Settings) -> u32 {
-        let members = self.in_sync_set() & !bit(self.id);
+        let members = self.in_sync_set() & !self.id.bit();
         let progress = self.leading.progress.iter().enumerate();
         let of_members = progress.filter(|(node, _)| members & 1 << node != 0);
         let counted = of_members.map(|(_, progress)| progress.counted(settings.ack_when));
@@ -175,7 +175,7 @@ impl Group {
             let has_all = progress.counted(ctx.settings.ack_when) >= acked;
             progress.connected && (has_all || asked.members & 1 << node != 0)
         });
-        let wanted = wanted.fold(bit(self.id), |all, (node, _)| all | 1 << node);
+        let wanted = wanted.fold(self.id.bit(), |all, (node, _)| all | 1 << node);
         if wanted != members {
             self.ask_to_keep(asked.number, wanted, ctx);
         }
@@ -218,10 +218,10 @@ impl Group {
         if kept != agreed.asked || agreed.members == kept.members {
             return;
         }
-        agreed.kept_by |= bit(by);
+        agreed.kept_by |= by.bit();
         // More than half of the managers are needed, or of the replicas if these elect leaders.
         let structure = ctx.structure;
-        let managers = structure.managers().fold(0, |all, node| all | bit(node));
+        let managers = structure.managers().fold(0, |all, node| all | node.bit());
         let (keepers, all) = match structure.managers {
             0 => (u16::MAX, structure.nodes),
             count => (managers, count),
@@ -236,10 +236,6 @@ impl Group {
             self.settle(ctx);
         }
     }
-}
-
-fn bit(node: NodeId) -> u16 {
-    1 << node.0
 }
 
 #[cfg(test)]

@@ -17,7 +17,7 @@
 
 use super::disk::DiskLog;
 use super::in_sync::InSync;
-use super::manager_quorum::Mandate;
+use super::manager_quorum::Ballot;
 use super::{Body, Envelope, GroupCtx, LogChange, Timer, WhatChanged};
 use crate::primitives::ids::{NodeId, PartitionId, Place, Position};
 use crate::primitives::ordered::Ordered;
@@ -44,7 +44,7 @@ pub(super) struct Watch {
     /// The latest in-sync set that it knows. One that a leader asked it to keep is on its disk.
     pub(super) in_sync: InSync,
     /// Several managers: what they have agreed on.
-    pub(super) mandate: Mandate,
+    pub(super) ballot: Ballot,
 }
 
 impl Watch {
@@ -59,7 +59,7 @@ impl Watch {
             answers: Ordered::default(),
             refusals: 0,
             in_sync,
-            mandate: Mandate::default(),
+            ballot: Ballot::default(),
         }
     }
 
@@ -73,7 +73,7 @@ impl Watch {
         let is_alone = structure.managers < 2;
         let epoch = if is_alone { disk.epoch } else { 1 };
         let mut watch = Watch::new(id, partition, epoch, disk.in_sync);
-        watch.mandate.promised = disk.epoch;
+        watch.ballot.promised = disk.epoch;
         watch
     }
 
@@ -184,7 +184,7 @@ impl Watch {
     fn ask(&mut self, ctx: GroupCtx<'_, '_>) {
         let (node, partition, epoch) = (self.id, self.partition, self.epoch + 1);
         self.round += 1;
-        self.mandate.begin();
+        self.ballot.begin();
         if self.asking_since.is_none() {
             self.asking_since = Some(self.round);
             self.answers.clear();
@@ -281,8 +281,8 @@ impl Watch {
 
     /// Appoints a leader, in an epoch higher than any that it or somebody else has heard of.
     fn appoint(&mut self, to: NodeId, heard: u32, ctx: GroupCtx<'_, '_>) {
-        let next = self.epoch.max(heard).max(self.mandate.promised) + 1;
-        self.epoch = self.mandate.take().unwrap_or(next);
+        let next = self.epoch.max(heard).max(self.ballot.promised) + 1;
+        self.epoch = self.ballot.take().unwrap_or(next);
         self.leader = None;
         self.asking_since = None;
         ctx.cancel_timer(Timer::Choose(self.partition));

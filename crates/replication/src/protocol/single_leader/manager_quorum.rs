@@ -17,7 +17,7 @@ use crate::scenario::Structure;
 
 /// What a manager has promised to others, and they to it.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Mandate {
+pub(super) struct Ballot {
     /// The highest epoch that it has promised, and to whom. The epoch is on its disk.
     pub(super) promised: u32,
     to: Option<NodeId>,
@@ -28,7 +28,7 @@ pub(super) struct Mandate {
     by: u16,
 }
 
-impl Mandate {
+impl Ballot {
     /// The epoch in which it may appoint a leader, once.
     pub(super) fn take(&mut self) -> Option<u32> {
         self.by = 0;
@@ -48,24 +48,24 @@ impl Watch {
             return true;
         }
         let wait_us = self.turn_us(ctx);
-        let since = *self.mandate.since.get_or_insert(ctx.now);
+        let since = *self.ballot.since.get_or_insert(ctx.now);
         let waited_us = ctx.now.0.saturating_sub(since.0).max(0) as u64;
         let timer = Timer::Choose(self.partition);
-        if self.mandate.asked.is_none() && waited_us < wait_us {
+        if self.ballot.asked.is_none() && waited_us < wait_us {
             ctx.set_timer(timer, wait_us - waited_us);
             return false;
         }
-        let epoch = match self.mandate.asked {
+        let epoch = match self.ballot.asked {
             Some(epoch) => epoch,
             None => {
-                let epoch = self.epoch.max(heard).max(self.mandate.promised) + 1;
-                self.mandate.asked = Some(epoch);
+                let epoch = self.epoch.max(heard).max(self.ballot.promised) + 1;
+                self.ballot.asked = Some(epoch);
                 self.promise(epoch, self.id, ctx);
                 epoch
             }
         };
         for other in ctx.structure.managers() {
-            if other != self.id && self.mandate.by & bit(other) == 0 {
+            if other != self.id && self.ballot.by & other.bit() == 0 {
                 self.send_in(epoch, other, Body::VoteRequest, ctx);
             }
         }
@@ -91,12 +91,12 @@ impl Watch {
 
     /// Another manager wants to appoint a leader.
     pub(super) fn consider(&mut self, manager: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
-        let Mandate { promised, to, .. } = self.mandate;
+        let Ballot { promised, to, .. } = self.ballot;
         let is_free = epoch > promised.max(self.epoch) && self.asking_since.is_some();
         if is_free {
             // It no longer asks for itself, until its own patience is over again.
             self.asking_since = None;
-            self.mandate.begin();
+            self.ballot.begin();
             self.wait(ctx);
         }
         if is_free || (promised, to) == (epoch, Some(manager)) {
@@ -105,7 +105,7 @@ impl Watch {
     }
 
     fn promise(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
-        (self.mandate.promised, self.mandate.to) = (epoch, Some(to));
+        (self.ballot.promised, self.ballot.to) = (epoch, Some(to));
         let (partition, what) = (self.partition, WhatChanged::Promise { epoch, to });
         ctx.persist(LogChange { partition, what });
     }
@@ -114,15 +114,15 @@ impl Watch {
     pub(super) fn on_promised(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
         if to == self.id {
             self.count_promise(to, epoch, ctx);
-        } else if epoch == self.mandate.promised {
+        } else if epoch == self.ballot.promised {
             let (last, in_sync) = (Position::default(), self.in_sync);
             self.send_in(epoch, to, Body::Vote { last, in_sync }, ctx);
         }
     }
 
     pub(super) fn count_promise(&mut self, by: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
-        if self.mandate.asked == Some(epoch) {
-            self.mandate.by |= bit(by);
+        if self.ballot.asked == Some(epoch) {
+            self.ballot.by |= by.bit();
             if self.has_majority(ctx.structure) {
                 self.choose(ctx);
             }
@@ -130,12 +130,8 @@ impl Watch {
     }
 
     fn has_majority(&self, structure: &Structure) -> bool {
-        self.mandate.by.count_ones() > u32::from(structure.managers / 2)
+        self.ballot.by.count_ones() > u32::from(structure.managers / 2)
     }
-}
-
-fn bit(node: NodeId) -> u16 {
-    1 << node.0
 }
 
 #[cfg(test)]

@@ -76,7 +76,7 @@ impl Group {
         for other in ctx.structure.replicas().filter(|other| *other != id) {
             self.send(other, Body::PreVoteRequest { round }, ctx);
         }
-        self.candidate.missing = 1 << id.0;
+        self.candidate.missing = id.bit();
         self.count_pre_vote(id, round, ctx);
     }
 
@@ -91,7 +91,7 @@ impl Group {
     pub(super) fn count_pre_vote(&mut self, voter: NodeId, round: u32, ctx: GroupCtx<'_, '_>) {
         let candidate = &mut self.candidate;
         if candidate.missing != 0 && candidate.round == round {
-            candidate.missing |= 1 << voter.0;
+            candidate.missing |= voter.bit();
             if candidate.missing.count_ones() as usize >= ctx.structure.majority() {
                 self.stand(ctx);
             }

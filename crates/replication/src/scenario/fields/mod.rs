@@ -37,7 +37,7 @@ macro_rules! settings {
         pub(super) const FIELDS: &[&Field] = &[$($name.field),*];
         pub(super) const KNOBS: &[(&Field, KnobSpec)] = &[$($(($name.field, $knob),)?)*];
         pub(super) const CHANGES: &[(&Field, &[&str])] = &[$($(($name.field, &$change),)?)*];
-        pub(super) const DRAWS: &[(&Field, Draw)] = &[$($(($name.field, $draw),)?)*];
+        pub(super) const DRAWS: &[(&Field, SwarmDraw)] = &[$($(($name.field, $draw),)?)*];
         pub(super) const REFERENCE: &[FieldDoc] = &[$(FieldDoc {
             field: $name.field,
             meaning: concat!($($meaning),+),
@@ -139,7 +139,7 @@ pub use options::*;
 pub use protocol::*;
 pub use requests::*;
 pub use single_leader::*;
-pub use uses::{Control, Draw, DrawnValues, FieldDoc, KnobSpec};
+pub use uses::{Control, DrawnValues, FieldDoc, KnobSpec, SwarmDraw};
 
 /// One table of all files. The order is that of the lists in errors and in the reference.
 macro_rules! table {
@@ -181,8 +181,8 @@ pub fn changes() -> impl Iterator<Item = &'static (&'static Field, &'static [&'s
 }
 
 /// How the swarm draws the settings that depend on no others.
-pub fn draws() -> impl Iterator<Item = &'static (&'static Field, Draw)> {
-    type Row = (&'static Field, Draw);
+pub fn draws() -> impl Iterator<Item = &'static (&'static Field, SwarmDraw)> {
+    type Row = (&'static Field, SwarmDraw);
     table!(DRAWS)
 }
 

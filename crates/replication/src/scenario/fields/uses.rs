@@ -102,7 +102,7 @@ impl KnobSpec {
 /// How the swarm draws a setting.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-pub struct Draw {
+pub struct SwarmDraw {
     /// In this percentage of scenarios. The others leave it out.
     pub percent: u8,
     /// The values, all equally likely.
@@ -121,25 +121,25 @@ pub enum DrawnValues {
     Between(u32, u32),
 }
 
-pub(super) const EACH: Draw = always(DrawnValues::Each);
+pub(super) const EACH: SwarmDraw = always(DrawnValues::Each);
 
-pub(super) const fn among(numbers: &'static [u32]) -> Draw {
+pub(super) const fn among(numbers: &'static [u32]) -> SwarmDraw {
     always(DrawnValues::Among(numbers))
 }
 
-pub(super) const fn between(first: u32, last: u32) -> Draw {
+pub(super) const fn between(first: u32, last: u32) -> SwarmDraw {
     always(DrawnValues::Between(first, last))
 }
 
-const fn always(values: DrawnValues) -> Draw {
-    Draw {
+const fn always(values: DrawnValues) -> SwarmDraw {
+    SwarmDraw {
         percent: 100,
         values,
     }
 }
 
-impl Draw {
+impl SwarmDraw {
     pub(super) const fn in_percent(self, percent: u8) -> Self {
-        Draw { percent, ..self }
+        SwarmDraw { percent, ..self }
     }
 }

@@ -60,7 +60,7 @@ pub struct Standby {
 /// The lag of one standby.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Lag {
+pub struct StandbyLag {
     /// How much later the standby shows a write.
     pub whole_us: u64,
     /// The part at the primary.
@@ -99,7 +99,7 @@ pub fn read(pasted: &str) -> Result<Vec<Standby>, String> {
 }
 
 impl Standby {
-    fn of(row: &rows::Row, number: usize) -> Result<Self, String> {
+    fn of(row: &rows::StandbyRow, number: usize) -> Result<Self, String> {
         let mut lags_us = Some([0; 3]);
         for (place, column) in COLUMNS.into_iter().enumerate() {
             let cell = row.cell(column);
@@ -134,11 +134,11 @@ impl Standby {
     }
 
     /// Its lag, unless the row has none. The view does not show the round trip time, but `ping` does.
-    pub fn lag(&self, given_round_trip_us: Option<u64>) -> Option<Lag> {
+    pub fn lag(&self, given_round_trip_us: Option<u64>) -> Option<StandbyLag> {
         let [write_us, flush_us, replay_us] = self.lags_us?;
         let round_trip_us = write_us.min(given_round_trip_us.unwrap_or(ASSUMED_ROUND_TRIP_US_MAX));
         // The three are sampled at different moments, so a later step can seem to be the quicker one.
-        Some(Lag {
+        Some(StandbyLag {
             whole_us: replay_us.max(write_us) - round_trip_us / 2,
             unsent_us: write_us - round_trip_us,
             on_wire_us: round_trip_us / 2,
@@ -149,7 +149,7 @@ impl Standby {
     }
 }
 
-impl Lag {
+impl StandbyLag {
     /// The three places in words, each with its part.
     pub fn places(&self) -> [(&'static str, u64); 3] {
         [

@@ -7,9 +7,9 @@ use crate::scenario::read::reader;
 
 /// The cells of a row, each with the name of its column.
 #[derive(Default)]
-pub struct Row(Vec<(String, String)>);
+pub struct StandbyRow(Vec<(String, String)>);
 
-impl Row {
+impl StandbyRow {
     pub fn cell(&self, column: &str) -> Option<&str> {
         let found = self
             .0
@@ -25,7 +25,7 @@ pub fn is_null(cell: &str) -> bool {
     matches!(bare, "" | "\\N" | "∅" | "¤" | "␀") || bare.eq_ignore_ascii_case("null")
 }
 
-pub fn of(pasted: &str) -> Result<Vec<Row>, String> {
+pub fn of(pasted: &str) -> Result<Vec<StandbyRow>, String> {
     if COLUMNS.iter().any(|column| {
         pasted.contains(&format!("\"{column}\":")) || pasted.contains(&format!("\"{column}\" :"))
     }) {
@@ -62,7 +62,7 @@ fn is_decoration(line: &str) -> bool {
 }
 
 /// Each innermost object is a row, whatever is around it.
-fn of_json(pasted: &str) -> Result<Vec<Row>, String> {
+fn of_json(pasted: &str) -> Result<Vec<StandbyRow>, String> {
     // psql ends a line with `+` if its cell goes on.
     let lines = pasted
         .lines()
@@ -79,25 +79,25 @@ fn of_json(pasted: &str) -> Result<Vec<Row>, String> {
             Json::String(text) => (name, text),
             other => (name, other.to_string()),
         };
-        Ok(Row(fields.into_iter().map(cell).collect()))
+        Ok(StandbyRow(fields.into_iter().map(cell).collect()))
     };
     objects.zip(1..).map(row).collect()
 }
 
 /// With `\x`, each line has a column and its cell. A column that comes again begins the next row.
-fn of_records(lines: &[Line]) -> Vec<Row> {
-    let mut rows: Vec<Row> = Vec::new();
+fn of_records(lines: &[Line]) -> Vec<StandbyRow> {
+    let mut rows: Vec<StandbyRow> = Vec::new();
     for (column, cell) in lines.iter().filter_map(Line::as_pair) {
         let pair = (column.to_owned(), cell.to_owned());
         match rows.last_mut() {
             Some(row) if row.cell(column).is_none() => row.0.push(pair),
-            _ => rows.push(Row(vec![pair])),
+            _ => rows.push(StandbyRow(vec![pair])),
         }
     }
     rows
 }
 
-fn of_table(lines: &[Line]) -> Result<Vec<Row>, String> {
+fn of_table(lines: &[Line]) -> Result<Vec<StandbyRow>, String> {
     let Some(first) = lines.iter().position(Line::is_header) else {
         return lines.iter().map(Line::without_header).collect();
     };
@@ -121,7 +121,9 @@ fn of_table(lines: &[Line]) -> Result<Vec<Row>, String> {
             .iter()
             .cloned()
             .chain(std::iter::repeat(String::new()));
-        rows.push(Row(header.cells.iter().cloned().zip(cells).collect()));
+        rows.push(StandbyRow(
+            header.cells.iter().cloned().zip(cells).collect(),
+        ));
     }
     Ok(rows)
 }
@@ -169,7 +171,7 @@ impl Line {
 
     /// In a whole row, the lags come before `sync_priority` and `sync_state`. Any other row must have three intervals,
     /// or end with three empty cells.
-    fn without_header(&self) -> Result<Row, String> {
+    fn without_header(&self) -> Result<StandbyRow, String> {
         let cells = &self.cells[..];
         let is_interval =
             |cell: &&String| cell.contains([':', ' ', 'T']) && interval::us(cell).is_some();
@@ -204,9 +206,11 @@ impl Line {
             .into_iter()
             .zip(lags)
             .chain(name.map(|name| ("application_name", name)));
-        Ok(Row(named
-            .map(|(column, cell)| (column.to_owned(), cell.clone()))
-            .collect()))
+        Ok(StandbyRow(
+            named
+                .map(|(column, cell)| (column.to_owned(), cell.clone()))
+                .collect(),
+        ))
     }
 }
 

@@ -6,7 +6,7 @@ fn lags_us(pasted: &str) -> Vec<Option<[u64; 3]>> {
     standbys.iter().map(|standby| standby.lags_us).collect()
 }
 
-fn lag(lags_us: [u64; 3], round_trip_us: Option<u64>) -> Lag {
+fn lag(lags_us: [u64; 3], round_trip_us: Option<u64>) -> StandbyLag {
     let (name, lags_us) = (String::new(), Some(lags_us));
     Standby { name, lags_us }.lag(round_trip_us).unwrap()
 }
@@ -113,7 +113,7 @@ fn no_beginning_or_end_of_a_paste_is_a_reason_to_panic() {
 
 #[test]
 fn the_way_back_is_no_part_of_the_lag() {
-    let parts = |lag: Lag| {
+    let parts = |lag: StandbyLag| {
         (
             lag.whole_us,
             lag.places().map(|(_, us)| us),

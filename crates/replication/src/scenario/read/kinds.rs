@@ -199,7 +199,7 @@ fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()
     settings.fencing = fencing(document, settings.heartbeat_us)?;
     if let Some(at) = fields::UPGRADED.place(document) {
         for node in replicas(document, &at, nodes, 0)? {
-            settings.upgraded |= 1 << node.0;
+            settings.upgraded |= node.bit();
         }
     }
     Ok(())

@@ -75,7 +75,7 @@ impl Quorum {
             let is_there =
                 |node: &NodeId| structure.region_of(Place::Node(*node)) == RegionId(region);
             let copies = structure.copies_of(key).filter(is_there);
-            let copies = copies.fold(0_u16, |all, node| all | 1 << node.0);
+            let copies = copies.fold(0_u16, |all, node| all | node.bit());
             (copies, copies.count_ones() as u8 / 2 + 1)
         };
         // A region without a copy has nobody to ask. If it is the only one, nothing is ever enough.

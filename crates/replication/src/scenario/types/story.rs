@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use crate::primitives::ids::{ClientId, KeyId, NodeId, TextId, Value};
+use crate::primitives::ids::{ClientId, KeyId, NodeId, Place, TextId, Value};
 use crate::primitives::names::Promise;
 
 /// What to say on a model event.
@@ -122,6 +122,14 @@ impl Names {
     /// A client's name.
     pub fn client(&self, client: ClientId) -> &str {
         &self.clients[usize::from(client.0)]
+    }
+
+    /// The name of a replica or a client.
+    pub fn place(&self, place: Place) -> &str {
+        match place {
+            Place::Node(node) => self.node(node),
+            Place::Client(client) => self.client(client),
+        }
     }
 
     /// A key's name.

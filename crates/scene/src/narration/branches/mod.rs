@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use replication::primitives::ids::Place;
 use replication::primitives::time::SimTime;
 use replication::scenario::{
     ClientOperation, Conflicts, Intervention, OnTheWire, Promotion, ProtocolKind, Scenario,
@@ -381,10 +380,7 @@ fn intervention_words(scenario: &Scenario, does: &Intervention) -> String {
         Target::Leader => "the leader",
     };
     let some = |targets: &Targets| {
-        let places = targets.places.iter().map(|place| match place {
-            Place::Node(node) => names.node(node),
-            Place::Client(client) => names.client(client),
-        });
+        let places = targets.places.iter().map(|place| names.place(place));
         let mut places: Vec<&str> = places.collect();
         if targets.leader {
             places.push("the leader");

@@ -1,10 +1,10 @@
 //! What clients do, see and are told.
 
-use replication::primitives::ids::{Change, KeySet, Value};
+use replication::primitives::ids::{Change, Value};
 use replication::promise::explain::words::call;
 use replication::trace::{Action, Kind, Outcome};
 
-use crate::quantity::{duration, listed};
+use crate::quantity::duration;
 use crate::query::moment::Moment;
 
 pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
@@ -17,7 +17,7 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
                     let does = change_words(moment, names.key(key), change);
                     format!("{name} {does} (#{}).", write.0)
                 }
-                Action::Read { keys } => format!("{name} reads {}.", key_names(moment, keys)),
+                Action::Read { keys } => format!("{name} reads {}.", moment.key_names(keys)),
             }
         }
         Kind::Saw {
@@ -83,9 +83,4 @@ fn change_words(moment: &Moment<'_>, key: &str, change: Change) -> String {
         Change::Remove(item) => format!("takes {} out of {key}", moment.item(item)),
         Change::Call(function) => format!("sets {key} to {}", call(function)),
     }
-}
-
-fn key_names(moment: &Moment<'_>, keys: KeySet) -> String {
-    let names: Vec<&str> = keys.iter().map(|key| moment.names.key(key)).collect();
-    listed(&names)
 }

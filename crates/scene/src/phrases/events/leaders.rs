@@ -192,7 +192,7 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
             let names: Vec<&str> = moment
                 .structure
                 .replicas()
-                .filter(|of| members & 1 << of.0 != 0)
+                .filter(|of| members & of.bit() != 0)
                 .map(name)
                 .collect();
             let then = match moment.run.settings().ack {

@@ -163,16 +163,10 @@ fn home(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     (!names.is_empty()).then(|| note.said(format!("it is the {long}")))
 }
 
-/// The members of the in-sync set as bits, as its leader knows them. `None` if there is no such set.
+/// The members of the in-sync set as bits. `None` if there is no such set.
 pub(super) fn in_sync_set(now: &Moment<'_>) -> Option<u16> {
-    if !matches!(now.run.settings().ack, Ack::InSync { .. }) || !now.has_logs() {
-        return None;
-    }
-    let set = now.last_turn(|kind| matches!(kind, Kind::InSync { .. }));
-    Some(match set.map(|record| record.kind) {
-        Some(Kind::InSync { members, .. }) => members,
-        _ => (1 << now.structure.nodes) - 1,
-    })
+    let has_set = matches!(now.run.settings().ack, Ack::InSync { .. }) && now.has_logs();
+    has_set.then(|| now.in_sync_members())
 }
 
 /// Draws an outline around each member of the in-sync set.

@@ -173,7 +173,7 @@ fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
 }
 
 fn evicted(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
-    let avoid = |client: &&replication::run::ClientView| client.evicted & (1 << node.0) != 0;
+    let avoid = |client: &&replication::run::ClientView| client.evicted & node.bit() != 0;
     let who: Vec<ClientId> = moment
         .clients()
         .iter()
@@ -261,7 +261,7 @@ fn standby(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
 /// Whether a replica is in the in-sync set, as its leader knows it.
 fn in_sync(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let members = in_sync_set(moment).filter(|_| node.role != Role::Manager)?;
-    let (tone, wordings, said) = match (members & 1 << node.id.0, members.count_ones()) {
+    let (tone, wordings, said) = match (members & node.id.bit(), members.count_ones()) {
         (0, _) => (
             Tone::Warn,
             ["out of the set", "out"],
@@ -283,5 +283,5 @@ fn in_sync(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
 
 fn is_upgraded(moment: &Moment<'_>, node: NodeId) -> bool {
     let settings = moment.run.settings();
-    settings.stream == Stream::WriteAheadLog && settings.upgraded & (1 << node.0) != 0
+    settings.stream == Stream::WriteAheadLog && settings.upgraded & node.bit() != 0
 }

@@ -10,7 +10,7 @@
 use pulldown_cmark::Event::{Code, End, InlineHtml, Start, Text};
 use pulldown_cmark::{Event, Tag, TagEnd};
 
-use super::figure::Figure;
+use super::figure::FigureLink;
 
 /// How many colours writes have: `scene::Hue::COUNT`.
 const HUES: usize = 8;
@@ -25,7 +25,7 @@ pub fn paint<'a>(events: &[Event<'a>]) -> Result<Vec<Event<'a>>, String> {
         let paragraphs =
             section.split(|event| matches!(event, Start(Tag::Paragraph) | End(TagEnd::Paragraph)));
         match paragraphs
-            .filter_map(Figure::of)
+            .filter_map(FigureLink::of)
             .collect::<Vec<_>>()
             .as_slice()
         {
@@ -85,7 +85,7 @@ fn of_word(word: &str) -> Option<&'static str> {
 
 #[cfg(test)]
 mod tests {
-    use crate::documents::page::Page;
+    use crate::documents::page::ManualPage;
 
     const PLACE: &str = "docs/learn/lag.md";
 
@@ -99,7 +99,7 @@ mod tests {
             "*Alice* *reads* `<b>` at the *leader*: ***too late***.\n\n{}",
             figure("a, <b>")
         );
-        let body = Page::read(PLACE, &text).unwrap().body;
+        let body = ManualPage::read(PLACE, &text).unwrap().body;
         assert_eq!(
             body.lines().next().unwrap(),
             "<p><b class=\"person\">Alice</b> <b class=\"read\">reads</b> <b class=\"value v2\">&lt;b&gt;</b> \
@@ -114,7 +114,7 @@ mod tests {
             figure("x"),
             figure("y, x")
         );
-        let body = Page::read(PLACE, &text).unwrap().body;
+        let body = ManualPage::read(PLACE, &text).unwrap().body;
         let paragraphs: Vec<_> = body
             .lines()
             .filter(|line| line.starts_with("<p>"))
@@ -127,6 +127,6 @@ mod tests {
                 "<p><code>x</code></p>"
             ]
         );
-        assert!(Page::read(PLACE, &format!("{0}\n\n{0}", figure("x"))).is_err());
+        assert!(ManualPage::read(PLACE, &format!("{0}\n\n{0}", figure("x"))).is_err());
     }
 }

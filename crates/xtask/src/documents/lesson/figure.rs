@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use pulldown_cmark::{Event, Tag, TagEnd};
+use text::escape;
 
 use super::{PUZZLE, is_challenge, story_in};
 
@@ -10,7 +11,7 @@ use super::{PUZZLE, is_challenge, story_in};
 const PLAYGROUND: &str = "../playground.md";
 
 /// What a link says: `[Late](../../scenarios/double-transfer.json#at=broken&knobs=/reads/policy "$100, $40")`.
-pub struct Figure<'a> {
+pub struct FigureLink<'a> {
     /// The name of its story, or `None` for the playground.
     pub story: Option<&'a str>,
     /// The values of its first writes, in their order. The link's title lists them.
@@ -21,7 +22,7 @@ pub struct Figure<'a> {
     title: String,
 }
 
-impl<'a> Figure<'a> {
+impl<'a> FigureLink<'a> {
     /// The figure, if a paragraph is only a link to a story or to the playground.
     pub fn of(paragraph: &'a [Event]) -> Option<Self> {
         let [
@@ -94,27 +95,21 @@ impl<'a> Figure<'a> {
         let link = attribute("href", address.trim_end_matches('?'));
         format!(
             "<div class=\"live\"{marks}><a{link}>{}</a><template><replica-scope{element}></replica-scope></template></div>\n{solved}",
-            escaped(&self.title)
+            escape::markup(&self.title)
         )
     }
 }
 
 fn attribute(name: &str, value: &str) -> String {
-    format!(" {name}=\"{}\"", escaped(value))
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('"', "&quot;")
-        .replace('<', "&lt;")
+    format!(" {name}=\"{}\"", escape::markup(value))
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::documents::page::Page;
+    use crate::documents::page::ManualPage;
 
     fn html(text: &str) -> String {
-        Page::read("docs/learn/lag.md", text).unwrap().body
+        ManualPage::read("docs/learn/lag.md", text).unwrap().body
     }
 
     #[test]

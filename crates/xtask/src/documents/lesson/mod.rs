@@ -8,7 +8,7 @@ use std::fmt::Write;
 
 use pulldown_cmark::{Event, Tag, TagEnd, html};
 
-use figure::Figure;
+use figure::FigureLink;
 
 /// The names of stories with a goal begin with this.
 const CHALLENGE: &str = "exercise-";
@@ -54,7 +54,7 @@ pub fn enliven<'a>(
         match event {
             Event::Start(Tag::Paragraph) => {
                 let inside = until(&mut rest, &TagEnd::Paragraph);
-                if let Some(figure) = Figure::of(&inside) {
+                if let Some(figure) = FigureLink::of(&inside) {
                     stories.extend(figure.story.map(str::to_owned));
                     written.push(Event::Html(figure.html().into()));
                     continue;
@@ -139,7 +139,7 @@ fn answers(items: Vec<Event>) -> Result<String, String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::page::Page;
+    use super::super::page::ManualPage;
     use crate::project::Project;
 
     const PLACE: &str = "docs/learn/lag.md";
@@ -148,7 +148,7 @@ mod tests {
     fn a_task_list_is_a_question() {
         let text =
             "What does she see?\n\n- [ ] $40\n- [x] $100\n\n> A copy was *late*.\n\nAnd so on.";
-        let page = Page::read(PLACE, text).unwrap();
+        let page = ManualPage::read(PLACE, text).unwrap();
         assert_eq!(
             page.body,
             "<div class=\"question\" role=\"group\" aria-labelledby=\"question-1\">\n\
@@ -167,7 +167,7 @@ mod tests {
             "Which?\n\n- [x] a\n- [x] b\n\n> So.",
             "Which?\n\n- [x] a\n- [ ] b\n\nSo.",
         ] {
-            assert!(Page::read(PLACE, text).is_err(), "{text}");
+            assert!(ManualPage::read(PLACE, text).is_err(), "{text}");
         }
     }
 

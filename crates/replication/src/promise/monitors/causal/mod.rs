@@ -23,7 +23,7 @@
 
 use std::fmt::{Display, from_fn};
 
-use crate::primitives::ids::{Held, KeyId, Version, covers};
+use crate::primitives::ids::{Held, KeyId, covers};
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{
     Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry, WRONG_ANSWER,
@@ -168,8 +168,7 @@ impl Causal {
     /// that value.
     fn look_merged(&mut self, client: usize, key: KeyId, saws: &[Record]) -> Option<Seq> {
         let seen = &mut self.merged[client * self.past.keys() + usize::from(key.0)];
-        let is_merged = |version: Option<Version>| matches!(version, Some(Version::Dotted { dot, seen }) if seen.covers(dot));
-        if seen.is_empty() && !read_value::held(saws).any(|held| is_merged(held.version)) {
+        if seen.is_empty() && !read_value::held(saws).any(|held| held.is_merged()) {
             return None;
         }
         look(seen, saws)

@@ -2,7 +2,7 @@
 
 use smallvec::SmallVec;
 
-use crate::facts::{Log, Logs, Registers, Stored};
+use crate::facts::{Registers, ReplicaLog, ReplicaLogs, Stored};
 use crate::primitives::ids::{KeyId, NodeId, Version, WriteId};
 use crate::primitives::in_place::clone_in_place;
 use crate::scenario::Structure;
@@ -11,7 +11,7 @@ use crate::trace::{Kind, Record, Seq};
 /// The disks of all replicas.
 #[derive(Debug)]
 pub(super) enum Disks {
-    Logs(Logs),
+    Logs(ReplicaLogs),
     Registers(Registers),
 }
 
@@ -33,7 +33,7 @@ pub(super) struct Apart {
 impl Disks {
     pub fn new(structure: &Structure) -> Self {
         match structure.has_one_log() {
-            true => Disks::Logs(Logs::new(structure)),
+            true => Disks::Logs(ReplicaLogs::new(structure)),
             false => Disks::Registers(Registers::new(structure)),
         }
     }
@@ -52,7 +52,7 @@ impl Disks {
 
     /// Whether no write is stored anywhere.
     pub fn are_empty(&self) -> bool {
-        let is_empty = |log: &Log| {
+        let is_empty = |log: &ReplicaLog| {
             log.discarded().is_empty()
                 && (1..=log.last_index()).all(|index| log.write_on_disk(index).is_none())
         };
@@ -92,7 +92,7 @@ impl Apart {
 
 /// The first write that is not in all of these logs. One that was discarded, and may still be on the disk, counts
 /// neither as there nor as certainly missing.
-fn first_apart(logs: &[Log]) -> Option<Apart> {
+fn first_apart(logs: &[ReplicaLog]) -> Option<Apart> {
     let at = |index| {
         logs.iter()
             .map(move |log| log.write_on_disk(index).map(|(entry, _)| entry))
@@ -103,7 +103,7 @@ fn first_apart(logs: &[Log]) -> Option<Apart> {
             .next()
             .is_some_and(|first| entries.any(|other| other != first))
     };
-    let index = (1..=logs.iter().map(Log::last_index).max()?).find(differ)?;
+    let index = (1..=logs.iter().map(ReplicaLog::last_index).max()?).find(differ)?;
     let first @ (position, write) = at(index).flatten().min_by_key(|(_, write)| *write)?;
     let mut apart = Apart::new(write, Version::Log(position));
     for (node, log) in logs.iter().enumerate() {
@@ -146,7 +146,7 @@ fn add_apart(registers: &Registers, key: KeyId, apart: &mut Vec<Apart>) {
             match disk.binary_search_by_key(&stored.write, |held| held.write) {
                 Ok(place) => one.held.push(disk[place].seq),
                 Err(_) if registers.is_deleted(node, key, &stored.version) => {}
-                Err(_) => one.lacking |= 1 << node.0,
+                Err(_) => one.lacking |= node.bit(),
             }
         }
         if one.lacking != 0 {

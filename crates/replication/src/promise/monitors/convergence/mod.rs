@@ -244,21 +244,21 @@ impl Monitor for Convergence {
                 node, partition, ..
             } => self.stopped_of(node)[usize::from(partition.0)] = None,
             Kind::Crashed { node, disk_lost } => {
-                self.away |= bit(node);
+                self.away |= node.bit();
                 // The records do not tell what the disk did while the replica was paused.
-                self.unsure |= self.paused & bit(node);
-                self.paused &= !bit(node);
+                self.unsure |= self.paused & node.bit();
+                self.paused &= !node.bit();
                 if disk_lost {
-                    self.unsure &= !bit(node);
+                    self.unsure &= !node.bit();
                 }
             }
-            Kind::Restored { node, .. } => self.unsure &= !bit(node),
+            Kind::Restored { node, .. } => self.unsure &= !node.bit(),
             Kind::Restarted { node } => {
-                self.away &= !bit(node);
+                self.away &= !node.bit();
                 self.stopped_of(node).fill(None);
             }
-            Kind::Paused { node } => self.paused |= bit(node),
-            Kind::Resumed { node } => self.paused &= !bit(node),
+            Kind::Paused { node } => self.paused |= node.bit(),
+            Kind::Resumed { node } => self.paused &= !node.bit(),
             Kind::Cut { .. } | Kind::Healed { .. } => self.faults.follow_cuts(&record.kind),
             Kind::Evaluated { .. } => self.has_evaluated |= self.has_functions,
             Kind::Changed { script } => {
@@ -293,7 +293,7 @@ impl Monitor for Convergence {
             evidence.push(invoked);
             what = case.write_in_words(apart.write, invoked).to_string();
         }
-        let cause = Told::of(case, finding);
+        let cause = MissingCause::of(case, finding);
         evidence.extend(&cause.evidence);
         let on_disk = |seq: &Seq| match case.record(*seq)?.kind {
             Kind::Persisted { node, .. } | Kind::Stored { node, .. } => Some(names.node(node)),
@@ -377,17 +377,17 @@ fn lacking_nodes(apart: &Apart) -> impl Iterator<Item = NodeId> {
     let lacking = apart.lacking;
     (0..16)
         .map(NodeId)
-        .filter(move |node| lacking & bit(*node) != 0)
+        .filter(move |node| lacking & node.bit() != 0)
 }
 
 /// Why a replica will never get a write: a clause that begins with a colon, or nothing.
 #[derive(Default)]
-struct Told {
+struct MissingCause {
     clause: String,
     evidence: Vec<Seq>,
 }
 
-impl Told {
+impl MissingCause {
     /// Explains this for the first replica that misses the write.
     fn of(case: &Case<'_>, finding: &Finding) -> Self {
         let Finding { apart, rested, .. } = finding;
@@ -396,7 +396,7 @@ impl Told {
             invoked.and_then(|invoked| case.write(invoked)),
             lacking_nodes(apart).next(),
         ) else {
-            return Told::default();
+            return MissingCause::default();
         };
         let missing = Missing {
             write: apart.write,
@@ -413,7 +413,7 @@ impl Told {
             | Cause::Persisting { .. }
             | Cause::NotShown { .. }
             | Cause::Stopped { .. }
-            | Cause::Waited { .. } => return Told::default(),
+            | Cause::Waited { .. } => return MissingCause::default(),
             _ => {}
         }
         let look = Look {
@@ -422,7 +422,7 @@ impl Told {
         };
         let lacking = Lacking::at(case, look, missing);
         let Some(clause) = lacking.told(case, missing, Since::JustTold) else {
-            return Told::default();
+            return MissingCause::default();
         };
         let clause = format!(": {clause}");
         let mut evidence: Vec<Seq> = lacking.evidence().collect();
@@ -430,7 +430,7 @@ impl Told {
         let restarts = evidence.iter().filter_map(|seq| case.started_again(*seq));
         let restarts: Vec<Seq> = restarts.collect();
         evidence.extend(restarts);
-        Told { clause, evidence }
+        MissingCause { clause, evidence }
     }
 }
 
@@ -478,7 +478,3 @@ impl Case<'_> {
 
 /// The largest number of records that one look back visits.
 const LOOK_BACK: usize = 4_000;
-
-fn bit(node: NodeId) -> u16 {
-    1 << node.0
-}

@@ -25,7 +25,7 @@
 
 pub(in crate::promise) use monitor::Linearizable;
 
-use crate::primitives::ids::{Held, KeyId, Version};
+use crate::primitives::ids::KeyId;
 use crate::promise::Violation;
 use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
@@ -147,9 +147,4 @@ pub fn linearizable(trace: &[Record], key: KeyId) -> Judgement {
         Some(proof) => Judgement::No(proof),
         None => Judgement::Yes,
     }
-}
-
-/// Whether the value was merged from several writes.
-fn is_merged(held: Held) -> bool {
-    matches!(held.version, Some(Version::Dotted { dot, seen }) if seen.covers(dot))
 }

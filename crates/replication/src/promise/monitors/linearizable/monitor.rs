@@ -9,7 +9,6 @@ use crate::promise::explain::answer::{Answer, Lacking};
 use crate::promise::explain::cause::{Missing, Since};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
-use crate::promise::monitors::linearizable::is_merged;
 use crate::promise::read_value::{self, Shown};
 use crate::promise::sessions::{Again, Sessions};
 use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
@@ -193,7 +192,7 @@ impl Linearizable {
                     )
                 };
                 register.is_given_up |=
-                    what.len() > 1 || is_merged(held) || !held.write.is_none_or(is_known);
+                    what.len() > 1 || held.is_merged() || !held.write.is_none_or(is_known);
                 if register.is_given_up {
                     return None;
                 }

@@ -3,7 +3,7 @@
 
 use crate::primitives::ids::{KeyId, OpId, WriteId};
 use crate::primitives::ordered::{Ordered, sort_by_key};
-use crate::promise::monitors::linearizable::{Judgement, is_merged};
+use crate::promise::monitors::linearizable::Judgement;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 /// Judges the operations on one key.
@@ -104,7 +104,7 @@ impl History {
                 Kind::Saw {
                     op, key: of, held, ..
                 } if of == key => {
-                    if last_saw == Some(op) || is_merged(held) {
+                    if last_saw == Some(op) || held.is_merged() {
                         return None;
                     }
                     last_saw = Some(op);

@@ -37,7 +37,7 @@ pub(super) fn violation(case: &Case<'_>, finding: &Finding) -> Violation {
             Again::told(acked.again),
             words::moment(case.at(acked.ended)),
         );
-        let said = Said::of(case, &acked);
+        let said = Acknowledgement::of(case, &acked);
         if let Some(said) = said {
             evidence.push(said.seq);
             sentence += &format!(" from {}", case.names().node(said.node));
@@ -81,17 +81,17 @@ pub(super) fn violation(case: &Case<'_>, finding: &Finding) -> Violation {
 
 /// The acknowledgement by a leader or coordinator.
 #[derive(Clone, Copy, Debug)]
-struct Said {
+struct Acknowledgement {
     node: NodeId,
     seq: Seq,
 }
 
-impl Said {
-    fn of(case: &Case<'_>, acked: &Acked) -> Option<Said> {
+impl Acknowledgement {
+    fn of(case: &Case<'_>, acked: &Acked) -> Option<Acknowledgement> {
         let said = case.index.acknowledged(acked.write);
         let said = case.record(said.filter(|said| *said < acked.ended)?)?;
         match said.kind {
-            Kind::Acknowledged { node, .. } => Some(Said {
+            Kind::Acknowledged { node, .. } => Some(Acknowledgement {
                 node,
                 seq: said.seq,
             }),
@@ -105,7 +105,7 @@ impl Said {
 struct Lost {
     acked: Acked,
     missing: Missing,
-    said: Option<Said>,
+    said: Option<Acknowledgement>,
     at: Seq,
     /// When the last disk lost it.
     upto: Seq,

@@ -1,6 +1,6 @@
 //! Acknowledged writes in a system with one log.
 
-use crate::facts::{Log, Logs, wiped};
+use crate::facts::{ReplicaLog, ReplicaLogs, wiped};
 use crate::primitives::ids::{NodeId, PartitionId, Position, Version};
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::monitors::no_acked_write_lost::{Acked, Finding};
@@ -15,7 +15,7 @@ pub(super) struct InLogs {
     majority: usize,
     /// The nodes that are down, as bits.
     down: u16,
-    logs: Logs,
+    logs: ReplicaLogs,
     partitions: Vec<Partition>,
     /// How many partitions are at risk.
     pub at_risk: usize,
@@ -28,7 +28,7 @@ clone_in_place!(InLogs: partition_by_key, majority, down, logs, partitions, at_r
 struct Partition {
     leader: Option<Leader>,
     /// What this leader had before its disk was lost or replaced.
-    leader_had: Log,
+    leader_had: ReplicaLog,
     /// The acknowledged entries that are not lost, in the order of the log.
     acked: Vec<Acked>,
     at_risk: bool,
@@ -48,7 +48,7 @@ impl InLogs {
             partition_by_key: structure.partition_by_key.clone(),
             majority: structure.majority(),
             down: 0,
-            logs: Logs::new(structure),
+            logs: ReplicaLogs::new(structure),
             partitions: vec![Partition::default(); structure.partitions.into()],
             at_risk: 0,
         }
@@ -92,8 +92,8 @@ impl InLogs {
             }
             Kind::Crashed { node, .. } | Kind::Restarted { node } | Kind::Restored { node, .. } => {
                 match kind {
-                    Kind::Crashed { .. } => self.down |= 1 << node.0,
-                    Kind::Restarted { .. } => self.down &= !(1 << node.0),
+                    Kind::Crashed { .. } => self.down |= node.bit(),
+                    Kind::Restarted { .. } => self.down &= !node.bit(),
                     _ => {}
                 }
                 for partition in (0..self.partitions.len() as u8).map(PartitionId) {
@@ -150,7 +150,7 @@ impl InLogs {
             return;
         }
         of.leader = Some(leader);
-        of.leader_had = Log::default();
+        of.leader_had = ReplicaLog::default();
         let log = &self.logs.of(partition)[usize::from(leader.node.0)];
         let is_kept = |position: Position| position.index <= last.index && log.has(position);
         let lost = of

@@ -61,7 +61,7 @@ impl InRegisters {
             } = record.kind
                 && version.wins_by_arrival()
             {
-                *grown(&mut self.reached, write.0 as usize) |= 1 << node.0;
+                *grown(&mut self.reached, write.0 as usize) |= node.bit();
             }
         }
         let seq = what[0].seq;
@@ -124,7 +124,7 @@ impl InRegisters {
         let reached = self.reached.get(acked.write.0 as usize);
         let mut copies = self.disks.copies(acked.key);
         !self.is_resting
-            && reached.is_some_and(|reached| copies.any(|node| reached & 1 << node.0 == 0))
+            && reached.is_some_and(|reached| copies.any(|node| reached & node.bit() == 0))
     }
 
     /// A version that some disk holds for a key, if any does.

@@ -26,7 +26,7 @@ clone_in_place!(Disks: keys, stores, content, kinds);
 #[derive(Debug)]
 enum Content {
     /// By node and key: the positions of its writes on the disk, in order. The question here is always the last write to
-    /// one key, for which [`Logs`](crate::facts::Logs) would have to be searched.
+    /// one key, for which [`ReplicaLogs`](crate::facts::ReplicaLogs) would have to be searched.
     Positions(Vec<Vec<Position>>),
     Registers(Registers),
 }

@@ -9,7 +9,7 @@ use crate::promise::explain::answer::Lacking;
 use crate::promise::explain::cause::{Missing, Since};
 use crate::promise::explain::evidence::Look;
 use crate::promise::explain::words;
-use crate::promise::monitors::write_order::{Earlier, Finding, WriteOrder, Wrong, bit, place};
+use crate::promise::monitors::write_order::{Earlier, Finding, WriteOrder, Wrong, place};
 use crate::trace::{Kind, Record, Seq};
 
 impl WriteOrder {
@@ -182,7 +182,7 @@ impl WriteOrder {
 
     fn holds(&self, node: NodeId, write: WriteId) -> bool {
         let write = self.writes.get(place(write));
-        write.is_some_and(|write| write.held_by & bit(node) != 0)
+        write.is_some_and(|write| write.held_by & node.bit() != 0)
     }
 }
 

@@ -263,7 +263,7 @@ impl WriteOrder {
         let of_key = &mut session.of_key[usize::from(key.0)];
         // If the session already knows a write that supersedes this one, that is enough. But of merged
         // writes, each one is needed.
-        let is_one_of_many = self.disks.merge() && !is_merged(&version);
+        let is_one_of_many = self.disks.merge() && !version.is_merged();
         if !is_one_of_many || !matches!(version, Version::Dotted { .. }) {
             let mut newest = of_key.newest.iter();
             if newest.any(|newest| read_value::includes(newest, &version)) {
@@ -358,7 +358,7 @@ impl WriteOrder {
                 ..
             } => {
                 if let Some(Begun { key, .. }) = self.begun(write) {
-                    self.writes[place(write)].held_by &= !bit(node);
+                    self.writes[place(write)].held_by &= !node.bit();
                     if self.disks.discard(node, key, position) {
                         let at = seq;
                         self.goes_back(Unsettled::Discarded { node, key, at });
@@ -485,7 +485,7 @@ impl WriteOrder {
                 let writes = &mut self.writes;
                 let mut gone = |write: WriteId| {
                     if let Some(write) = writes.get_mut(place(write)) {
-                        write.held_by &= !bit(node);
+                        write.held_by &= !node.bit();
                     }
                 };
                 if self.disks.store(record, &mut gone) {
@@ -497,7 +497,7 @@ impl WriteOrder {
             _ => return None,
         };
         self.begun(write)?;
-        self.writes[place(write)].held_by |= bit(node);
+        self.writes[place(write)].held_by |= node.bit();
         Some((write, node))
     }
 
@@ -507,8 +507,8 @@ impl WriteOrder {
         let needs = write
             .begun
             .map_or(KeySet::default(), |begun| begun.needs_keys);
-        let first = write.tested_at & bit(node) == 0 && self.disks.store_some(node, needs);
-        write.tested_at |= bit(node) * u16::from(first);
+        let first = write.tested_at & node.bit() == 0 && self.disks.store_some(node, needs);
+        write.tested_at |= node.bit() * u16::from(first);
         first
     }
 
@@ -525,7 +525,7 @@ impl WriteOrder {
     ) {
         let write = self.writes[place(later)];
         let Some(begun) = write.begun else { return };
-        if write.held_by & bit(node) == 0 || write.broken_at & bit(node) != 0 {
+        if write.held_by & node.bit() == 0 || write.broken_at & node.bit() != 0 {
             return;
         }
         let pair = self.pair(begun.client, node);
@@ -543,7 +543,7 @@ impl WriteOrder {
             wrong: Wrong::Without { node, lost: key },
         };
         if more < open.len() && (key.is_none() || self.earlier(&finding).is_some()) {
-            self.writes[place(later)].broken_at |= bit(node);
+            self.writes[place(later)].broken_at |= node.bit();
             found.push(finding);
         }
     }
@@ -617,7 +617,7 @@ impl WriteOrder {
         self.disks.wipe(node, record);
         self.writes
             .iter_mut()
-            .for_each(|write| write.held_by &= !bit(node));
+            .for_each(|write| write.held_by &= !node.bit());
         for client in 0..self.sessions.len() {
             self.there[client * self.nodes + usize::from(node.0)] = 0;
         }
@@ -654,15 +654,6 @@ impl WriteOrder {
     fn pair(&self, client: ClientId, node: NodeId) -> usize {
         usize::from(client.0) * self.nodes + usize::from(node.0)
     }
-}
-
-/// Whether the version was merged from several writes.
-fn is_merged(version: &Version) -> bool {
-    matches!(version, Version::Dotted { dot, seen } if seen.covers(*dot))
-}
-
-fn bit(node: NodeId) -> u16 {
-    1 << node.0
 }
 
 fn place(write: WriteId) -> usize {

@@ -13,7 +13,7 @@ pub(super) use first_values::mention;
 pub(super) use names::{rename, spell_out};
 pub(crate) use steps::Route;
 pub(super) use steps::yield_to_policy;
-pub use steps::{Cue, StepLine};
+pub use steps::{StepLine, StepTrigger};
 
 use super::reader::{At, Read};
 use crate::primitives::ids::{NodeId, OpId, Place, Value};

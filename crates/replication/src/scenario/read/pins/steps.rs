@@ -20,7 +20,7 @@ pub(crate) struct Route {
 #[non_exhaustive]
 pub struct StepLine<'a> {
     /// When it is said.
-    pub cue: Cue,
+    pub cue: StepTrigger,
     /// What is said.
     pub say: &'a str,
 }
@@ -28,7 +28,7 @@ pub struct StepLine<'a> {
 /// What a [`StepLine`] waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Cue {
+pub enum StepTrigger {
     /// An operation ends.
     Ended(OpId),
     /// It is this time.
@@ -39,7 +39,7 @@ pub(super) fn lines(scenario: &Scenario) -> Vec<StepLine<'_>> {
     let document = &scenario.document;
     let of_steps = scenario.step_ops().map(|op| {
         let steps = &document["clients"][usize::from(op.client.0)]["does"];
-        (Cue::Ended(op), &steps[op.number as usize])
+        (StepTrigger::Ended(op), &steps[op.number as usize])
     });
     let mut begun = vec![0; scenario.clients.len()];
     let of_script = scenario.script.iter().map(|entry| {
@@ -47,9 +47,9 @@ pub(super) fn lines(scenario: &Scenario) -> Vec<StepLine<'_>> {
             Intervention::Do { client, .. } => {
                 let begun = &mut begun[usize::from(client.0)];
                 let number = OpId::SCRIPTED + std::mem::replace(begun, *begun + 1);
-                Cue::Ended(OpId { client, number })
+                StepTrigger::Ended(OpId { client, number })
             }
-            _ => Cue::At(entry.at),
+            _ => StepTrigger::At(entry.at),
         };
         (cue, &document["script"][usize::from(entry.entry)])
     });
