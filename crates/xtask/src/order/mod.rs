@@ -4,6 +4,7 @@
 //! its order to [`ORDERS`].
 
 mod compat;
+mod names;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -76,10 +77,12 @@ const ORDERS: &[Order] = &[
 /// Reads the sources of the crates that have an order, and checks them.
 ///
 /// # Errors
-/// If a source can't be read, a module uses one that comes after it, or a path is an old one: each breach on a line.
+/// If a source can't be read, a module uses one that comes after it, a path is an old one, or two types share a name:
+/// each breach on a line.
 pub fn check(project: &Project) -> Result<String, String> {
     let mut modules = 0;
     let mut breaches = compat::breaches(project.root())?;
+    breaches.extend(names::breaches(project.root())?);
     for order in ORDERS {
         let folder = format!("crates/{}/src", order.name);
         let read = |file: &str| fs::read_to_string(project.root().join(&folder).join(file)).ok();
@@ -384,6 +387,7 @@ mod tests {
     const GOOD: &str = "\
 -- lib.rs
 mod compat;
+mod names;
 mod ground;
 mod stage;
 pub mod words;
