@@ -387,7 +387,6 @@ mod tests {
     const GOOD: &str = "\
 -- lib.rs
 mod compat;
-mod names;
 mod ground;
 mod stage;
 pub mod words;
