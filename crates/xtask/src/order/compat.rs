@@ -1,13 +1,10 @@
 //! Checks that our own code uses no path that only a `compat.rs` keeps for other programs.
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::path::Path;
 
 use proc_macro2::{TokenStream, TokenTree};
 
-use super::read_path;
-use crate::site;
+use super::{RustFiles, read_path};
 
 /// The libraries that have a `compat.rs`.
 const LIBRARIES: [&str; 2] = ["replication", "history"];
@@ -16,30 +13,22 @@ const LIBRARIES: [&str; 2] = ["replication", "history"];
 type OldName = (String, String);
 
 /// Each use of an old path, with its file and line.
-pub fn breaches(root: &Path) -> Result<Vec<String>, String> {
-    let tokens = |file: &str| {
-        let text = fs::read_to_string(root.join(file)).map_err(|why| format!("{file}: {why}"))?;
-        let tokens = text.parse::<TokenStream>();
-        tokens.map_err(|why| format!("{file}: {why}"))
-    };
+pub fn breaches(sources: &RustFiles) -> Result<Vec<String>, String> {
     let mut old = BTreeSet::new();
     for library in LIBRARIES {
-        let compat = tokens(&format!("crates/{library}/src/compat.rs"))?;
-        old_names(compat, library, library, &mut old);
+        let file = format!("crates/{library}/src/compat.rs");
+        let compat = sources.get(&file).ok_or(format!("{file} is missing"))?;
+        old_names(compat.clone(), library, library, &mut old);
     }
     let mut breaches = Vec::new();
-    for folder in ["crates", "web/src"] {
-        for name in site::files_of(&root.join(folder))? {
-            // The tests of releases are programs that were written against the old paths.
-            if !name.ends_with(".rs") || name.ends_with("compat.rs") || name.contains("/released/")
-            {
-                continue;
-            }
-            let file = format!("{folder}/{name}");
-            let library = name.split('/').next().unwrap_or_default();
-            for (line, path) in old_paths(tokens(&file)?, library, &old) {
-                breaches.push(format!("{file}:{line}: {path} is only for other programs"));
-            }
+    for (file, tokens) in sources {
+        // The tests of releases are programs that were written against the old paths.
+        if file.ends_with("compat.rs") || file.contains("/released/") {
+            continue;
+        }
+        let library = file.split('/').nth(1).unwrap_or_default();
+        for (line, path) in old_paths(tokens.clone(), library, &old) {
+            breaches.push(format!("{file}:{line}: {path} is only for other programs"));
         }
     }
     Ok(breaches)

@@ -6,12 +6,13 @@
 mod compat;
 mod names;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 use crate::project::Project;
+use crate::site;
 
 /// The order of one crate.
 struct Order {
@@ -81,8 +82,9 @@ const ORDERS: &[Order] = &[
 /// each breach on a line.
 pub fn check(project: &Project) -> Result<String, String> {
     let mut modules = 0;
-    let mut breaches = compat::breaches(project.root())?;
-    breaches.extend(names::breaches(project.root())?);
+    let files = rust_files(project)?;
+    let mut breaches = compat::breaches(&files)?;
+    breaches.extend(names::breaches(&files));
     for order in ORDERS {
         let folder = format!("crates/{}/src", order.name);
         let read = |file: &str| fs::read_to_string(project.root().join(&folder).join(file)).ok();
@@ -96,6 +98,24 @@ pub fn check(project: &Project) -> Result<String, String> {
     } else {
         Err(breaches.join("\n"))
     }
+}
+
+/// The tokens of each Rust file, by its path from the project's root.
+type RustFiles = BTreeMap<String, TokenStream>;
+
+fn rust_files(project: &Project) -> Result<RustFiles, String> {
+    let mut files = RustFiles::new();
+    for folder in ["crates", "web/src"] {
+        let names = site::files_of(&project.root().join(folder))?;
+        for name in names.iter().filter(|name| name.ends_with(".rs")) {
+            let file = format!("{folder}/{name}");
+            let text = fs::read_to_string(project.root().join(&file));
+            let text = text.map_err(|why| format!("{file}: {why}"))?;
+            let tokens = text.parse().map_err(|why| format!("{file}: {why}"))?;
+            files.insert(file, tokens);
+        }
+    }
+    Ok(files)
 }
 
 // Every breach, in a sentence. Most begin with file and line.

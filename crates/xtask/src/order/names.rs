@@ -1,13 +1,10 @@
 //! Checks that two public types share a name only if they are the same idea.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::path::Path;
 
-use proc_macro2::{TokenStream, TokenTree};
+use proc_macro2::TokenTree;
 
-use super::without_tests;
-use crate::site;
+use super::{RustFiles, without_tests};
 
 /// The names that several types may have.
 #[rustfmt::skip]
@@ -20,32 +17,15 @@ const SAME_IDEA: &[&str] = &[
     "ByPromise", "Theme",
 ];
 
-/// Each name that is shared without a reason, with its files.
-pub fn breaches(root: &Path) -> Result<Vec<String>, String> {
-    let mut sources = Vec::new();
-    for folder in ["crates", "web/src"] {
-        for name in site::files_of(&root.join(folder))? {
-            let file = format!("{folder}/{name}");
-            if is_product(&file) {
-                let text = fs::read_to_string(root.join(&file));
-                let text = text.map_err(|why| format!("{file}: {why}"))?;
-                let tokens = text.parse().map_err(|why| format!("{file}: {why}"))?;
-                sources.push((file, tokens));
-            }
-        }
-    }
-    Ok(shared(sources))
-}
-
 fn is_product(file: &str) -> bool {
-    let is_source = file.contains("/src/") && file.ends_with(".rs");
-    is_source && !file.contains("/tests") && !file.ends_with("/compat.rs")
+    file.contains("/src/") && !file.contains("/tests") && !file.ends_with("/compat.rs")
 }
 
-fn shared(sources: Vec<(String, TokenStream)>) -> Vec<String> {
+/// Each name that is shared without a reason, with its files.
+pub fn breaches(sources: &RustFiles) -> Vec<String> {
     let mut files: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for (file, tokens) in sources {
-        for three in without_tests(tokens).windows(3) {
+    for (file, tokens) in sources.iter().filter(|(file, _)| is_product(file)) {
+        for three in without_tests(tokens.clone()).windows(3) {
             if let [TokenTree::Ident(public), TokenTree::Ident(kind), name] = three
                 && public == "pub"
                 && ["struct", "enum", "trait", "type"]
@@ -76,7 +56,7 @@ mod tests {
 
     fn shared_by(one: &str, other: &str) -> Vec<String> {
         let source = |file: &str, code: &str| (file.to_owned(), code.parse().unwrap());
-        shared(vec![source("a.rs", one), source("b.rs", other)])
+        breaches(&[source("web/src/a.rs", one), source("web/src/b.rs", other)].into())
     }
 
     #[test]
