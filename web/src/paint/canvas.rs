@@ -153,7 +153,6 @@ impl Canvas {
 
     /// Draws the messages that were added since the last call, and no others. They move on from a moment, with a pace.
     pub fn draw(&mut self, now_us: u64, pace: Pace) {
-        self.clearing = None;
         let (news, moves) = self.plan.take(now_us, pace);
         if let Hand::Worker { worker, .. } = &self.hand {
             let _ = worker.post_message(&message(&news, &moves));
@@ -175,9 +174,15 @@ impl Canvas {
         matches!(&self.hand, Hand::Worker { drawn, .. } if drawn.get())
     }
 
-    /// Clears the canvas, after enough time for the SVG to appear.
+    /// Call this when the messages move again.
+    pub fn cancel_clearing(&mut self) {
+        self.clearing = None;
+    }
+
+    /// Clears the canvas, after enough time for the SVG to appear. The time counts from the first call, so that a moving
+    /// slider does not keep both in use.
     pub fn clear_soon(&mut self) {
-        if let Hand::Worker { worker, drawn, .. } = &self.hand {
+        if let (Hand::Worker { worker, drawn, .. }, None) = (&self.hand, &self.clearing) {
             let (worker, drawn, is_clear) = (worker.clone(), drawn.clone(), self.is_clear.clone());
             self.clearing = Some(Timeout::new(CLEAR_MS, move || {
                 let _ = worker.post_message(&message("", &[]));

@@ -25,7 +25,7 @@ use crate::app::player::{Again, Pace};
 use canvas::Canvas;
 pub use canvas::Surroundings;
 pub use controls::playback::paint_plan::number;
-pub use shape::{shape, shapes};
+pub use shape::shapes;
 use svg::{Drawn, Layer};
 
 /// Where chips are on their way if the visitor prefers reduced motion.
@@ -192,6 +192,7 @@ impl Painter {
         let moves = self.pace.filter(|_| !self.still && self.canvas.is_ready());
         match moves {
             Some(pace) => {
+                self.canvas.cancel_clearing();
                 self.put_on_canvas(run, index, pace);
                 let drawn = u32::from(self.canvas.is_drawn());
                 self.drawn = self.drawn.saturating_add(drawn);

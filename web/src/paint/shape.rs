@@ -3,43 +3,52 @@
 use scene::picture::geometry::{Rect, tenths};
 use scene::{Form, Shape};
 use yew::prelude::*;
+use yew::virtual_dom::{Key, VList};
 
 /// Shapes, from the lowest to the highest.
 ///
-/// Consecutive shapes of one kind have a list of their own. So if one is added, the shapes of other kinds keep their
-/// elements.
+/// The key of each is its role and its number among the shapes with that role. Without keys, Yew pairs two lists from
+/// their ends, so one more shape would rewrite all shapes before it.
 pub fn shapes(all: &[Shape]) -> Html {
-    let kind = |shape: &Shape| match shape.form {
-        Form::Rect(..) => 0,
-        Form::Circle(..) => 1,
-        Form::Path(..) | Form::Line(..) => 2,
-        Form::Text(..) | Form::Upright(..) => 3,
-    };
-    let lists = all.chunk_by(|one, next| kind(one) == kind(next));
-    lists
-        .map(|list| list.iter().map(shape).collect::<Html>())
-        .collect()
+    let mut counts: Vec<(&str, usize)> = Vec::new();
+    let mut elements = Vec::new();
+    for shape in all {
+        let role = role(shape);
+        let known = counts.iter().position(|(other, _)| *other == role);
+        let place = known.unwrap_or(counts.len());
+        if known.is_none() {
+            counts.push((role, 0));
+        }
+        counts[place].1 += 1;
+        elements.push(element(shape, format!("{role} {}", counts[place].1).into()));
+    }
+    VList::with_children(elements, None).into()
 }
 
-/// A shape.
-pub fn shape(shape: &Shape) -> Html {
+/// What a shape is, such as `disc` or `name`: its first class that is no font. Later classes change with its state.
+fn role(shape: &Shape) -> &str {
+    let mut classes = shape.class.split(' ');
+    classes.find(|class| !class.starts_with("f-")).unwrap_or("")
+}
+
+fn element(shape: &Shape, key: Key) -> Html {
     let class = shape.class.clone();
     match &shape.form {
         Form::Rect(Rect { x, y, w, h }, radius) => html! {
-            <rect {class} x={tenths(*x)} y={tenths(*y)} width={tenths(*w)} height={tenths(*h)} rx={tenths(*radius)}/>
+            <rect {key} {class} x={tenths(*x)} y={tenths(*y)} width={tenths(*w)} height={tenths(*h)} rx={tenths(*radius)}/>
         },
         Form::Circle(at, radius) => html! {
-            <circle {class} cx={tenths(at.x)} cy={tenths(at.y)} r={tenths(*radius)}/>
+            <circle {key} {class} cx={tenths(at.x)} cy={tenths(at.y)} r={tenths(*radius)}/>
         },
-        Form::Path(d) => html! { <path {class} d={d.clone()}/> },
+        Form::Path(d) => html! { <path {key} {class} d={d.clone()}/> },
         Form::Line(d, width) => {
-            html! { <path {class} d={d.clone()} stroke-width={tenths(*width)}/> }
+            html! { <path {key} {class} d={d.clone()} stroke-width={tenths(*width)}/> }
         }
         Form::Text(at, anchor, size, words) => html! {
-            <text {class} x={tenths(at.x)} y={tenths(at.y)} text-anchor={anchor.name()} font-size={tenths(*size)}>{ words.clone() }</text>
+            <text {key} {class} x={tenths(at.x)} y={tenths(at.y)} text-anchor={anchor.name()} font-size={tenths(*size)}>{ words.clone() }</text>
         },
         Form::Upright(at, size, words) => html! {
-            <text {class} transform={scene::upright(*at, *size)} text-anchor="middle" font-size={tenths(*size)}>{ words.clone() }</text>
+            <text {key} {class} transform={scene::upright(*at, *size)} text-anchor="middle" font-size={tenths(*size)}>{ words.clone() }</text>
         },
     }
 }

@@ -241,3 +241,39 @@ test.describe('where motion is reduced', () => {
     await expect(alice(page)).toContainText(/saw.*\$100/);
   });
 });
+
+test('when a slider adds shapes to a machine, its name is not drawn again', { tag: '@once' }, async ({ page }) => {
+  await pauseAtPayment(page);
+  const names = await page.locator('.stage .actor text.name').elementHandles();
+  const shown = () => Promise.all(names.map((name) => name.evaluate((it) => it.isConnected && it.textContent)));
+  const before = await shown();
+  expect(before).toContain('Alice');
+  for (const followers of [1, 2, 0]) {
+    await slider(page, 'Write W').fill(String(followers + 1));
+    await expect(page.locator('.stage .slot')).toHaveCount(followers);
+    expect(await shown()).toEqual(before);
+  }
+});
+
+test('in a pause, the canvas is cleared although a slider keeps moving', { tag: '@once' }, async ({ page }) => {
+  await arrive(page);
+  const isCleared = await slider(page, 'Lag').evaluate(async (/** @type {HTMLInputElement} */ lag) => {
+    const frame = () => new Promise((done) => requestAnimationFrame(done));
+    const post = Worker.prototype.postMessage;
+    /** The numbers of the worker's last plan. An empty one clears the canvas. The third is the speed. */
+    let plan = [];
+    Worker.prototype.postMessage = function (message, ...others) {
+      if (Array.isArray(message)) [, plan] = message;
+      post.call(this, message, ...others);
+    };
+    while (!plan[2]) await frame();
+    /** @type {HTMLElement} */ (document.querySelector('.play')).click();
+    for (let move = 0; move < 300 && plan.length > 0; move += 1) {
+      lag.stepUp(move % 2 ? 1 : -1);
+      lag.dispatchEvent(new Event('input', { bubbles: true }));
+      await frame();
+    }
+    return plan.length === 0;
+  });
+  expect(isCleared).toBe(true);
+});

@@ -24,7 +24,7 @@ use crate::app::late::{Asked, Late, LateView};
 use crate::app::player::Again;
 use crate::app::store::Open;
 use crate::components::dialogs::menu::Whose;
-use crate::paint::{Painter, Surroundings, number, shape, shapes};
+use crate::paint::{Painter, Surroundings, number, shapes};
 use crate::platform;
 use crate::platform::listeners::use_listener;
 use crate::platform::observers::use_size;
@@ -279,7 +279,7 @@ fn wire(wire: &Wire, app: &AppContext) -> Html {
     let onclick = Callback::from(move |_: MouseEvent| app.show(Open::Link(from, to)));
     html! {
         <g key={wire.key()} data-wire={wire.key()}>
-            { shape(&wire.line) }
+            { shapes(std::slice::from_ref(&wire.line)) }
             if acts { <path class="wire-hit" d={wire.curve.path()} {onclick}/> }
         </g>
     }
