@@ -35,6 +35,7 @@ addEventListener('message', ({ data }) => {
 function plan(news, [since_ms, from_us, us_per_ms, stop_us, ...numbers]) {
   if (news) learn(JSON.parse(news));
   clock = { since_ms, from_us, us_per_ms, stop_us };
+  if (since_ms === undefined) frames = 0;
   chips = [];
   for (let place = 0; place < numbers.length; place += 15) {
     const [look, ...way] = numbers.slice(place, place + 15);
@@ -57,8 +58,7 @@ function draw(frame_ms) {
     for (const paint of paints) paint();
   }
   const goes = chips.length > 0 && clock.us_per_ms > 0 && now_us < clock.stop_us;
-  if (clock.since_ms === undefined) frames = 0;
-  else if (frames < FRAMES_SEEN) {
+  if (clock.since_ms !== undefined && frames < FRAMES_SEEN) {
     frames = goes ? frames + 1 : FRAMES_SEEN;
     // The page waits for this, and then stops drawing the messages itself.
     if (frames === FRAMES_SEEN) postMessage('drawn');

@@ -259,6 +259,11 @@ test('a worker goes on as it was told, and no further', { tag: '@once' }, () => 
   tell(['', plan(1700, 1700)]);
   expect(at(910)).toEqual([[[70, 0], [84, 36], [50, 0]], false]);
   expect(said).toEqual(['ready', 'drawn']);
+  // After each clearing, the page waits for "drawn". Time may run again before the worker has had a frame.
+  tell(['', new Float64Array([])]);
+  tell(['', plan(1000, 1700)]);
+  for (const frame_ms of [500, 510, 520]) at(frame_ms);
+  expect(said).toEqual(['ready', 'drawn', 'drawn']);
   tell(['', new Float64Array([])]);
   expect(at(920)).toEqual([[], false]);
 });
