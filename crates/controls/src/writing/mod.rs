@@ -6,6 +6,7 @@ mod json;
 #[cfg(test)]
 mod tests;
 
+use std::cell::OnceCell;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -66,8 +67,8 @@ pub fn extension_of(text: &str) -> &'static str {
 pub struct Written {
     /// What it describes.
     pub scenario: Arc<Scenario>,
-    /// The parts of the text that happen at some moment, in bytes.
-    moments: Vec<(Range<usize>, NamedMoment)>,
+    /// The parts of the text that happen at some moment, in bytes. In JSON, they are looked for once there is a cursor.
+    moments: OnceCell<Vec<(Range<usize>, NamedMoment)>>,
     /// The moment for all other parts.
     otherwise: NamedMoment,
 }
@@ -82,7 +83,7 @@ impl Written {
             let scenario = Scenario::from_typed(text.as_bytes());
             let scenario = scenario.map_err(|error| json::error(text, &error))?;
             return Ok(Written {
-                moments: json::moments(text, &scenario),
+                moments: OnceCell::new(),
                 scenario: Arc::new(scenario),
                 otherwise: NamedMoment::Outcome,
             });
@@ -102,7 +103,7 @@ impl Written {
         }
         Ok(Written {
             scenario: Arc::new(figure.scenario),
-            moments,
+            moments: moments.into(),
             otherwise: NamedMoment::At(at),
         })
     }
@@ -110,7 +111,8 @@ impl Written {
     /// The moment of the line with the cursor. Without a cursor, it is the one that shows how the story ends.
     pub fn moment(&self, text: &str, cursor: Option<usize>) -> NamedMoment {
         let touching = |from: usize, to: usize| {
-            let mut all = self.moments.iter();
+            let in_json = || json::moments(text, &self.scenario);
+            let mut all = self.moments.get_or_init(in_json).iter();
             let found = all.find(|(span, _)| span.start <= to && from <= span.end);
             found.map(|(_, moment)| *moment)
         };

@@ -90,12 +90,7 @@ impl Scenario {
     /// # Errors
     /// As [`Scenario::from_bytes`]. If the text is no JSON, the error also says what to write.
     pub fn from_typed(bytes: &[u8]) -> Result<Self, ScenarioError> {
-        match text_of(bytes) {
-            Some(text) if bytes.len() <= limits::FILE_BYTES && !text.trim().is_empty() => {
-                Self::from_bytes(read::lenient_json::as_json(&text)?.as_bytes())
-            }
-            _ => Self::from_bytes(bytes),
-        }
+        read::from_typed(bytes)
     }
 
     /// Reads a scenario from a document.

@@ -87,12 +87,13 @@ fn never_happens(scenario: &Scenario) -> Option<Warning> {
     let script = scenario.script.iter();
     let script = script.map(|entry| (Origin::Script(entry.entry.into()), entry.at.0));
     let mut waited_us = 0;
-    let steps = steps(scenario).map(|(origin, step)| {
-        if matches!(origin, Origin::Step { step: 0, .. }) {
+    let steps = scenario.step_ops().zip(steps(scenario));
+    let steps = steps.map(|(op, (origin, step))| {
+        if op.number == 0 {
             waited_us = 0;
         }
         // A hand-over travels while its receiver does other things.
-        waited_us = match scenario.document.pointer(&format!("{origin}/after")) {
+        waited_us = match scenario.handover(op) {
             Some(_) => waited_us.max(step.wait_us),
             None => waited_us + step.wait_us,
         };

@@ -82,7 +82,7 @@ impl Scenario {
 
     /// If a step stores what its client saw, or computes its value from that: how.
     pub(crate) fn formula(&self, op: OpId) -> Option<Formula> {
-        let written = step_json(self, op)?.get("write")?.as_object()?;
+        let written = field(step_json(self, op)?, "write")?.as_object()?;
         let source = written.values().next()?.get("saw")?;
         Some(Formula {
             source: known_key(source.as_str(), key_names(self).as_ref()).ok()?,
@@ -146,23 +146,29 @@ pub(super) fn bare(name: &str) -> &str {
     inner.unwrap_or(name)
 }
 
+/// A field of a small object. Each step is asked for several, and comparing a few names is faster than hashing one.
+fn field<'a>(object: &'a Json, name: &str) -> Option<&'a Json> {
+    let mut fields = object.as_object()?.iter();
+    fields.find_map(|(its, value)| (its == name).then_some(value))
+}
+
 fn client_json(scenario: &Scenario, client: ClientId) -> Option<&Json> {
-    scenario.document.get("clients")?.get(usize::from(client.0))
+    field(&scenario.document, "clients")?.get(usize::from(client.0))
 }
 
 fn step_json(scenario: &Scenario, op: OpId) -> Option<&Json> {
-    let steps = client_json(scenario, op.client)?.get("does")?;
+    let steps = field(client_json(scenario, op.client)?, "does")?;
     steps.get(op.number as usize)
 }
 
 fn client_field<'a>(scenario: &'a Scenario, client: ClientId, name: &str) -> Option<At<'a>> {
-    let value = client_json(scenario, client)?.get(name)?;
+    let value = field(client_json(scenario, client)?, name)?;
     let pointer = format!("/clients/{}/{name}", client.0);
     Some(At::new(&pointer, Some(value)))
 }
 
 pub(super) fn step_field<'a>(scenario: &'a Scenario, op: OpId, name: &str) -> Option<At<'a>> {
-    let value = step_json(scenario, op)?.get(name)?;
+    let value = field(step_json(scenario, op)?, name)?;
     Some(At::new(&format!("{}/{name}", pointer_of(op)), Some(value)))
 }
 

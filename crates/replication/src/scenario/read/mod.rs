@@ -45,6 +45,19 @@ pub(super) fn from_bytes(bytes: &[u8]) -> Read<Scenario> {
     spell_out_and_read(reader::parse(bytes)?)
 }
 
+pub(super) fn from_typed(bytes: &[u8]) -> Read<Scenario> {
+    // Large files come from programs. They are plain JSON, and need not be rewritten first.
+    if let Ok(document @ Json::Object(_)) = reader::parse(bytes) {
+        return spell_out_and_read(document);
+    }
+    match lenient_json::text_of(bytes) {
+        Some(text) if bytes.len() <= limits::FILE_BYTES && !text.trim().is_empty() => {
+            from_bytes(lenient_json::as_json(&text)?.as_bytes())
+        }
+        _ => from_bytes(bytes),
+    }
+}
+
 pub(super) fn from_document(document: Json) -> Read<Scenario> {
     spell_out_and_read(reader::within_depth(document)?)
 }
