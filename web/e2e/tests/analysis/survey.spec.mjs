@@ -41,6 +41,48 @@ test('runs are made until there are enough, and can be stopped', { tag: '@firefo
   await axe();
 });
 
+test.describe('if results come faster than the page can draw them', { tag: '@once' }, () => {
+  test.use({ interrupted: true });
+
+  /** Waits until the browser's address is the one that the page would print. */
+  const addressFollows = (page) => expect.poll(() => page.locator('.often .address').evaluate((link) => link.hash === location.hash)).toBe(true);
+
+  test.beforeEach(async ({ page }) => {
+    await page.goto('./#everyone-reads-and-writes?set=/limits/time_ms:120000&often=');
+    await expect.poll(() => runs(page)).toBeGreaterThan(0);
+    await stop(page);
+    await addressFollows(page);
+    const made = await runs(page);
+    // Yew goes on with a timer. From here on, the next result comes before it.
+    await page.evaluate(() => {
+      const { setTimeout } = globalThis;
+      const late = (act, ms) => setTimeout(act, ms === 0 && globalThis.isBehind ? 600 : ms);
+      Object.assign(globalThis, { setTimeout: late, isBehind: true });
+    });
+    await page.getByRole('button', { name: 'Go on' }).click();
+    await expect.poll(() => runs(page)).toBeGreaterThan(made);
+  });
+
+  test('“Stop” stops the runs', async ({ page }) => {
+    await stop(page);
+    const made = await runs(page);
+    await addressFollows(page);
+    expect(await runs(page)).toBe(made);
+  });
+
+  test('“Back” from an example finds all runs that were made', async ({ page }) => {
+    const early = await runs(page);
+    // The address names a round number of runs, which is another one by then.
+    await expect.poll(() => runs(page)).toBeGreaterThan(2.5 * early);
+    const made = await runs(page);
+    await page.getByRole('button', { name: 'Show a run: Read your writes' }).click();
+    await page.evaluate(() => { globalThis.isBehind = false; });
+    await expect(page).not.toHaveURL(/often=/);
+    await page.goBack();
+    await expect.poll(() => runs(page)).toBeGreaterThanOrEqual(made);
+  });
+});
+
 test('settings that are kept stand beside the new ones', async ({ page }) => {
   await ask(page);
   const row = page.getByRole('row', { name: /^Read your writes/ });

@@ -150,22 +150,28 @@ fn use_address(app: &AppContext, scenario: &Arc<Scenario>, is_going: bool) -> St
     let query = if site.contains('?') { '&' } else { '?' };
     let address = format!("{site}{query}print#{}", links::address(app, true));
     let app = app.clone();
-    use_effect_with(link, move |_| {
-        late::with(Later::Pages, move |pages| (pages.follow)(&app));
-    });
+    use_effect_with(link, move |_| write_address(&app));
     address
+}
+
+fn write_address(app: &AppContext) {
+    let app = app.clone();
+    late::with(Later::Pages, move |pages| (pages.follow)(&app));
 }
 
 /// Has workers make the runs while the work goes on. It goes on again after each change of a setting.
 #[hook]
 fn use_runs(scenario: &Arc<Scenario>, work: &UseStateHandle<Work>, redraw: &UseForceUpdateHandle) {
     let pool = use_mut_ref(|| None::<Rc<WorkerPool>>);
+    let is_going = **work == Work::Going;
+    // This can't be left to the effect. Yew draws new results first, and on a slow machine there always are some.
+    if !is_going {
+        pool.take();
+    }
     {
         let (work, redraw) = (work.clone(), redraw.clone());
-        let (is_going, document) = (*work == Work::Going, scenario.document.clone());
-        use_effect_with((is_going, document), move |(is_going, _)| {
+        use_effect(move || {
             if !is_going {
-                pool.take();
                 return;
             }
             let (made, of) = with_lab(|lab| lab.progress());
@@ -374,14 +380,13 @@ pub fn show(
 ) -> Callback<MouseEvent> {
     let scenario = Arc::clone(scenario);
     app.does(move |app| {
+        // The address may not name the newest runs yet.
+        write_address(app);
         platform::push_place();
         with_lab(|lab| lab.before_example(&scenario));
         app.show_seed(&scenario, seed, promise);
         let shown = app.clone();
-        app.player().once_there(Callback::from(move |()| {
-            let shown = shown.clone();
-            late::with(Later::Pages, move |pages| (pages.follow)(&shown));
-        }));
+        (app.player()).once_there(Callback::from(move |()| write_address(&shown)));
     })
 }
 
