@@ -148,6 +148,9 @@ macro_rules! monitor_sets {
 
             fn observe(&mut self, what: &[Record], case: &Case<'_>, kept: &mut Kept<'_>) {
                 let heard = RecordFilter::of(&what[0].kind);
+                if heard == RecordFilter::NOTHING {
+                    return;
+                }
                 $(if monitors::$name::$Monitor::HEARS.meets(heard)
                     && let Some(watched) = &mut self.$name
                 {
@@ -344,19 +347,24 @@ impl<M: Declared> Watched<M> {
         if self.monitor.has_given_up() {
             self.history.given_up.get_or_insert(seq);
         }
-        self.keep_found(seq, case, kept);
+        if !self.found.is_empty() {
+            self.keep_found(seq, case, kept);
+        }
     }
 
     fn settle(&mut self, case: &Case<'_>, kept: &mut Kept<'_>) {
+        // Most monitors have nothing to settle. For them the length can't change, so this compiles to nothing.
+        let before = self.found.len();
         self.monitor.settle(&mut self.found);
-        if let Some(last) = case.trace.last()
-            && !self.found.is_empty()
+        if self.found.len() != before
+            && let Some(last) = case.trace.last()
         {
             self.keep_found(last.seq, case, kept);
         }
     }
 
     /// Records the new findings as violations at this record.
+    #[cold]
     fn keep_found(&mut self, seq: Seq, case: &Case<'_>, kept: &mut Kept<'_>) {
         for finding in self.found.drain(..) {
             let second = |seq: &Seq| case.trace[seq.index()].at.0 / 1_000_000;
