@@ -260,13 +260,13 @@ impl Past {
     /// Of what the session knew and this write, keeps the newest, and its siblings.
     fn raise(&mut self, client: usize, key: usize, write: WriteId, by: Seq) {
         let at = client * self.keys + key;
-        let heard = self.version(write);
         let (mut next, mut beside) = (self.known[at], None);
         while let Some(known) = next {
             // Most often the session already knows this write.
             if known.write == write {
                 return;
             }
+            let heard = self.version(write);
             if covers(self.version(known.write), heard) {
                 // Version vectors contain what came before what, and for a merged value they do not name
                 // every write.

@@ -127,11 +127,12 @@ impl InLogs {
             });
             return;
         }
+        // Clients hear "done" almost in the order of the log, so the place is near the end.
+        let is_before = |other: &Acked| other.position() <= Some(position);
+        let before = of.acked.iter().rposition(is_before);
         // A repeated request for the same write is there already. It can be lost only once.
-        if let Err(place) = of
-            .acked
-            .binary_search_by_key(&Some(position), Acked::position)
-        {
+        if before.is_none_or(|before| of.acked[before].position() != Some(position)) {
+            let place = before.map_or(0, |before| before + 1);
             of.acked.insert(place, acked);
             self.update_risk(partition);
         }
