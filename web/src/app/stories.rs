@@ -104,6 +104,12 @@ pub fn has_moved(app: &AppContext) -> bool {
     is_shown() && stands && (is_made || is_elsewhere || platform::fragment().contains('?'))
 }
 
+/// Makes the address say what is shown, once the code for links has loaded.
+pub fn write_address(app: &AppContext) {
+    let app = app.clone();
+    late::with(Later::Pages, move |pages| (pages.follow)(&app));
+}
+
 /// Leaves a story for the playground, at once. The browser's Back leads to the story again.
 pub fn turn_to_playground(app: &AppContext) {
     platform::set_fragment(catalogue::PLAYGROUND);

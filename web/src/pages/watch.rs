@@ -9,7 +9,7 @@ use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, use_app};
-use crate::app::late::{self, Asked, Late, LateView, Later, Missing};
+use crate::app::late::{self, Asked, Late, LateView, Missing};
 use crate::app::recording::use_recording;
 use crate::app::store::{Open, PageState};
 use crate::app::stories;
@@ -130,8 +130,7 @@ fn head(app: &AppContext) -> Html {
             let link = event
                 .target()
                 .map(|link| link.unchecked_into::<HtmlAnchorElement>());
-            let app = app.clone();
-            late::with(Later::Pages, move |pages| (pages.follow)(&app));
+            stories::write_address(&app);
             link.iter()
                 .for_each(|link| link.set_href(&stories::whole_page()));
         })
@@ -202,11 +201,8 @@ fn use_following(app: &AppContext) {
     let stands = (app.stands_at(), app.store().playing);
     let app = app.clone();
     use_effect_with(stands, move |_| {
-        let next = stories::has_moved(&app).then(|| {
-            Timeout::new(FOLLOW_MS, move || {
-                late::with(Later::Pages, move |pages| (pages.follow)(&app));
-            })
-        });
+        let next = stories::has_moved(&app)
+            .then(|| Timeout::new(FOLLOW_MS, move || stories::write_address(&app)));
         waits.replace(next);
     });
 }

@@ -12,8 +12,8 @@ use scene::survey::{DESIGNS, RowGroup, against, assumptions, designs, sentences,
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::late::{self, Later};
 use crate::app::links;
+use crate::app::stories::write_address;
 use crate::components::panels::explore::Ever;
 use crate::components::panels::possible::Possible;
 use crate::components::panels::survey_charts;
@@ -152,11 +152,6 @@ fn use_address(app: &AppContext, scenario: &Arc<Scenario>, is_going: bool) -> St
     let app = app.clone();
     use_effect_with(link, move |_| write_address(&app));
     address
-}
-
-fn write_address(app: &AppContext) {
-    let app = app.clone();
-    late::with(Later::Pages, move |pages| (pages.follow)(&app));
 }
 
 /// Has workers make the runs while the work goes on. It goes on again after each change of a setting.
