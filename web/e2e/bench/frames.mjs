@@ -19,7 +19,7 @@ const ROUNDS = 10;
 
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
-const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, baseURL: site.url });
+const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, baseURL: site.url, serviceWorkers: 'block' });
 await openAllPanels(context);
 const page = await context.newPage();
 await watchMemory(page);

@@ -12,7 +12,8 @@ import { serve } from '../server.mjs';
 export async function inPage(measure) {
   const site = await serve();
   const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
-  const page = await browser.newPage();
+  // The service worker would fetch the whole site in the middle of a measurement.
+  const page = await browser.newPage({ serviceWorkers: 'block' });
   await page.goto(site.url);
   await page.waitForSelector('[data-stage-ready]');
   const figures = await measure(page);
