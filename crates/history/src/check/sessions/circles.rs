@@ -33,6 +33,11 @@ impl Graph {
         }
     }
 
+    /// How many edges there are.
+    pub(super) fn edge_count(&self) -> usize {
+        self.edges.len()
+    }
+
     /// Takes all edges out.
     pub(super) fn take_edges(&mut self) -> Vec<(u32, Edge)> {
         std::mem::take(&mut self.edges)
@@ -66,7 +71,7 @@ impl Graph {
         steps: &mut Steps,
         shown: &dyn Fn(&Way) -> Vec<usize>,
     ) -> Option<Vec<usize>> {
-        let edges = self.by_node();
+        let edges = self.by_node(self.edges.len());
         let component = self.components(&edges);
         let versions = self.versions;
         let mut best: Option<Vec<usize>> = None;
@@ -97,12 +102,18 @@ impl Graph {
 
     /// Whether there is such a circle.
     pub(super) fn has_circle(&self) -> bool {
-        let component = self.components(&self.by_node());
+        self.has_circle_in_first(self.edges.len())
+    }
+
+    /// Whether the first `count` edges alone make one.
+    pub(super) fn has_circle_in_first(&self, count: usize) -> bool {
+        let component = self.components(&self.by_node(count));
         !self.in_circles(&component).is_empty()
     }
 
-    fn by_node(&self) -> Lists<Edge> {
-        let edges = self.edges.iter();
+    /// The first `count` edges, by the node from which they lead.
+    fn by_node(&self, count: usize) -> Lists<Edge> {
+        let edges = self.edges[..count].iter();
         Lists::of(
             self.nodes,
             edges.map(|(from, edge)| (*from as usize, *edge)),
@@ -175,11 +186,12 @@ impl Graph {
         let (mut number, mut low) = (vec![NONE; nodes], vec![0; nodes]);
         let (mut component, mut count) = (vec![NONE; nodes], 0);
         let (mut stack, mut next) = (Vec::new(), 0);
+        let mut path = Vec::new();
         for root in 0..nodes {
             if number[root] != NONE {
                 continue;
             }
-            let mut path = vec![(root, 0)];
+            path.push((root, 0));
             while let Some((node, edge)) = path.pop() {
                 if edge == 0 {
                     (number[node], low[node]) = (next, next);

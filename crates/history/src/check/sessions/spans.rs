@@ -82,16 +82,20 @@ impl<'a> Versions<'a> {
     fn find_sources(&mut self, initial: &[ValueId], choice: Choice) {
         let operations = self.operations;
         let written = operations.iter().enumerate();
-        let written = written.filter_map(|(place, one)| Some((one.key, one.wrote()?, place)));
-        let mut writers: Vec<(KeyId, ValueId, usize)> = written.collect();
+        let written = written
+            .filter_map(|(place, one)| Some((one.key, one.wrote()?, place as u32, one.begins)));
+        let mut writers: Vec<(KeyId, ValueId, u32, u32)> = written.collect();
         writers.sort_unstable();
         for (reader, one) in operations.iter().enumerate() {
             let Some(value) = one.saw() else { continue };
             let from = writers.partition_point(|of| (of.0, of.1) < (one.key, value));
-            let count = writers[from..].partition_point(|of| {
-                (of.0, of.1) == (one.key, value) && Some(operations[of.2].begins) <= one.ends
+            let count = writers[from..].partition_point(|&(key, wrote, _, begins)| {
+                (key, wrote) == (one.key, value) && Some(begins) <= one.ends
             });
-            let writes = writers[from..from + count].iter().rev().map(|of| of.2);
+            let writes = writers[from..from + count]
+                .iter()
+                .rev()
+                .map(|of| of.2 as usize);
             let first = (initial[one.key.0 as usize] == value).then(|| self.initial(one.key));
             let mut sources = writes.filter(|write| *write != reader).chain(first);
             let (likeliest, is_only) = (sources.next(), sources.next().is_none());

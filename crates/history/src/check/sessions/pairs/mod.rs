@@ -217,8 +217,8 @@ impl<'a> Judge<'a> {
         let operations = versions.operations;
         let reads = (0..operations.len()).filter(|place| operations[*place].saw().is_some());
         let mut reads: Vec<usize> = reads.collect();
-        reads.sort_by_key(|place| operations[*place].session);
         let session = |place: &usize| operations[*place].session;
+        reads.sort_by_cached_key(session);
         for reads in reads.chunk_by(|one, next| session(one) == session(next)) {
             let mut ended = reads.to_vec();
             ended.sort_by_key(|place| operations[*place].ends);
@@ -331,19 +331,24 @@ impl<'a> Judge<'a> {
         if self.reasons.is_empty() {
             return Ok(());
         }
+        // No more pairs are asked for, and the graph needs the memory.
+        (self.known, self.since) = Default::default();
         let asked = self.graph.take_edges();
         self.add_spans();
         self.add_causes();
-        // If no order is possible at all, that is not the fault of this guarantee.
-        let is_possible = !self.graph.has_circle();
+        let certain = self.graph.edge_count();
         self.graph.add_edges(asked);
-        if is_possible && !self.graph.has_circle() {
+        if !self.graph.has_circle() {
             return Ok(());
         }
         for pairs in [&mut self.unbroken.within, &mut self.unbroken.across] {
             if *pairs == Pairs::Kept {
                 *pairs = Pairs::Open;
             }
+        }
+        // If no order is possible at all, that is not the fault of this guarantee.
+        if self.graph.has_circle_in_first(certain) {
+            return Ok(());
         }
         let steps = &mut Steps::new(steps.left().max(evidence::STEPS));
         let circle = self.graph.circle(steps, &|way| {
@@ -355,7 +360,7 @@ impl<'a> Judge<'a> {
                 .chain(versions.flat_map(|it| self.shown(it)))
                 .collect()
         });
-        circle.filter(|_| is_possible).map_or(Ok(()), Err)
+        circle.map_or(Ok(()), Err)
     }
 
     /// Puts each version before those whose earliest place is after its latest one. A chain of extra nodes keeps the edges few.
@@ -365,7 +370,7 @@ impl<'a> Judge<'a> {
         } = self.versions;
         let writes = (0..operations.len()).filter(|place| operations[*place].wrote().is_some());
         let mut writes: Vec<usize> = writes.collect();
-        writes.sort_by_key(|write| (operations[*write].key, spans[*write].earliest));
+        writes.sort_by_cached_key(|write| (operations[*write].key, spans[*write].earliest));
         for writes in writes.chunk_by(|one, next| operations[*one].key == operations[*next].key) {
             let chain: Vec<usize> = writes.iter().map(|_| self.graph.node()).collect();
             let mut before = self.versions.initial(operations[writes[0]].key);
@@ -389,7 +394,7 @@ impl<'a> Judge<'a> {
         let operations = versions.operations;
         let mut places: Vec<usize> = (0..operations.len()).collect();
         let group = |place: &usize| (operations[*place].session, operations[*place].key);
-        places.sort_by_key(group);
+        places.sort_by_cached_key(group);
         for places in places.chunk_by(|one, next| group(one) == group(next)) {
             let mut known: Vec<(usize, usize)> = Vec::new();
             for &place in places {
