@@ -51,6 +51,8 @@ pub struct Judge<'a> {
     guarantees: [OnceLock<Option<Verdict>>; 4],
     causal_proof: OnceLock<Shortened>,
     convergent_proof: OnceLock<Shortened>,
+    /// The first operation that saw a value which nobody wrote.
+    pub(super) unwritten: OnceLock<Option<Operation>>,
     /// How many promises [`Judge::work_ahead`] has begun.
     begun: AtomicUsize,
 }
@@ -70,6 +72,7 @@ impl<'a> Judge<'a> {
             guarantees: Default::default(),
             causal_proof: OnceLock::new(),
             convergent_proof: OnceLock::new(),
+            unwritten: OnceLock::new(),
             begun: AtomicUsize::new(0),
         }
     }

@@ -69,7 +69,8 @@ impl Judge<'_> {
             let is_by_an_order = *verdict == Verdict::Yes && !promise.is_session_guarantee();
             return is_by_an_order.then(|| self.other_order()).flatten();
         };
-        let unwritten = unwritten(history).filter(|one| lines.contains(&one.line));
+        let unwritten = self.unwritten.get_or_init(|| unwritten(history).copied());
+        let unwritten = unwritten.as_ref().filter(|one| lines.contains(&one.line));
         let explanation = (unwritten.map(|one| said::unwritten(history, one)))
             .or(said.map(|said| said.sentences))
             .or_else(|| match promise {

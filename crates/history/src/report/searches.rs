@@ -2,6 +2,7 @@
 //!
 //! Whatever is linearizable is sequential, and whatever is sequential is causal in both senses. So cheap answers come first.
 
+use std::cell::LazyCell;
 use std::sync::OnceLock;
 
 use crate::check::causal::{self, Model};
@@ -76,22 +77,24 @@ impl<'a> Searches<'a> {
                 let no = is_long.then(|| causal::is_plainly_no(history, suspects));
                 no.flatten().map(Decided::from)
             };
-            let walked = || match sequential::guess_is_enough(operations, initial) {
-                true => None,
-                false => sequential::walked_order(history, steps / 2),
-            };
+            let walked = || yes(&|| sequential::walked_order(history, steps / 2));
+            let overwritten = || no(sequential::overwritten);
             // What is not causal has no order, and that often shows at once.
-            let may_have_one =
-                || !causal::is_no(operations, initial, &mut Steps::new(steps / 2_048));
+            let may_have_one = LazyCell::new(|| {
+                is_long || !causal::is_no(operations, initial, &mut Steps::new(steps / 2_048))
+            });
             yes(&|| sequential::guessed_order(operations, initial))
                 .or_else(|| no(sequential::never_written))
-                .or_else(|| yes(&walked))
-                .or_else(|| no(sequential::overwritten))
+                .or_else(
+                    || match sequential::has_unique_values(operations, initial) {
+                        true if initial.len() == 1 => overwritten(),
+                        // At most one of the two succeeds, so the likelier one comes first.
+                        true => overwritten().or_else(|| may_have_one.then(walked)?),
+                        false => walked().or_else(overwritten),
+                    },
+                )
                 .or_else(|| {
-                    yes(&|| {
-                        (is_long || may_have_one())
-                            .then(|| sequential::short_order(history, steps / 64))?
-                    })
+                    yes(&|| may_have_one.then(|| sequential::short_order(history, steps / 64))?)
                 })
         });
         easy.as_ref()

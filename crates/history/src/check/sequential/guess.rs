@@ -41,9 +41,9 @@ pub(crate) fn guessed_order(operations: &[Operation], initial: &[ValueId]) -> Op
     Some(order.iter().map(|place| operations[*place].line).collect())
 }
 
-/// Whether [`guessed_order`] finds an order if there is one.
-pub(crate) fn guess_is_enough(operations: &[Operation], initial: &[ValueId]) -> bool {
-    initial.len() == 1 && clusters(operations, initial).is_some()
+/// Whether each read can have seen only one write. With a single key, [`guessed_order`] then finds an order if there is one.
+pub(crate) fn has_unique_values(operations: &[Operation], initial: &[ValueId]) -> bool {
+    clusters(operations, initial).is_some()
 }
 
 /// By operation, the place of the write of its cluster. The initial values have the places after all operations. `None` if a
@@ -120,7 +120,9 @@ mod tests {
         let mut found = [0; 2];
         try_all(30_000, |case, random| {
             let history = random_history(random, Sort::of(case, (1, 7)));
-            if guess_is_enough(&history.operations, &history.initial) {
+            if history.initial.len() == 1
+                && has_unique_values(&history.operations, &history.initial)
+            {
                 let has_order = guessed_order(&history.operations, &history.initial).is_some();
                 assert_eq!(has_order, is_sequential(&history), "{history:?}");
                 found[usize::from(has_order)] += 1;

@@ -17,7 +17,7 @@ use crate::proof::evidence;
 use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict};
 
 pub(crate) use forced::without_causes;
-pub(crate) use guess::{guess_is_enough, guessed_order};
+pub(crate) use guess::{guessed_order, has_unique_values};
 pub(crate) use installed::went_back;
 pub(crate) use overwritten::{never_written, overwritten};
 
