@@ -62,6 +62,9 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decided {
 
 /// An order of the lines, if a short [`walk`] finds one.
 pub(crate) fn walked_order(history: &History, steps: u64) -> Option<Vec<u32>> {
+    if surplus(&history.operations, &history.initial).is_some() {
+        return None;
+    }
     of_all_parts(history, steps, &|operations, initial, steps| {
         walk::order(operations, initial, short(operations), steps)
     })
