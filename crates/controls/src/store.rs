@@ -30,6 +30,9 @@ pub struct PageState {
     pub playing: bool,
     /// The revision with which it began to.
     pub played: u32,
+    /// The revision with which the visitor last asked to see something on the stage, or 0: they played, went to a broken
+    /// promise or made another run. Only this may scroll the page.
+    pub asked_to_see: u32,
     /// Where time must stop, if anywhere. `None` once the visitor has stopped it.
     pub until: Option<SimTime>,
     /// Why time stopped, if it stopped by itself.
@@ -147,6 +150,8 @@ pub struct NewRun {
 pub enum Intent {
     /// Lets time run: up to a moment, or on and on.
     Play(Option<SimTime>),
+    /// The same, but the page does it by itself.
+    PlayOn(Option<SimTime>),
     /// Shows the run to a room, or no more.
     Lecture(bool),
     /// Shows what many runs gave, or the one run again.
@@ -240,6 +245,7 @@ impl PageState {
             explores: false,
             playing: false,
             played: 0,
+            asked_to_see: 0,
             until: None,
             stopped: None,
             focus: None,
@@ -306,8 +312,9 @@ impl PageState {
         store.revision = store.revision.wrapping_add(1);
         store.is_exam = false;
         store.held = None;
+        let asks_to_see = matches!(action, Intent::Play(_) | Intent::Focus(Some(_)));
         match action {
-            Intent::Play(until) => {
+            Intent::Play(until) | Intent::PlayOn(until) => {
                 store.playing = true;
                 store.resumes = store.is_playground();
                 store.played = store.revision;
@@ -445,6 +452,9 @@ impl PageState {
             Intent::Refuse(why) => store.refused = Some(why),
             Intent::Accept => store.refused = None,
         }
+        if asks_to_see || store.branches.count() > self.branches.count() {
+            store.asked_to_see = store.revision;
+        }
         store
     }
 
@@ -516,6 +526,17 @@ mod tests {
         assert_eq!(store.after(Intent::Accept).revision, store.revision + 1);
         let played = store.after(Intent::Play(None));
         assert_eq!(played.played, played.revision);
+    }
+
+    #[test]
+    fn only_the_visitor_asks_to_see_the_stage() {
+        let store = open();
+        for asked in [Intent::Play(None), Intent::Focus(Some(0))] {
+            assert_eq!(store.after(asked).asked_to_see, 1);
+        }
+        let store = store.after(Intent::PlayOn(None));
+        assert!(store.playing);
+        assert_eq!(store.after(Intent::Light(0)).asked_to_see, 0);
     }
 
     #[test]

@@ -36,7 +36,7 @@ fn wait(app: AppContext) -> Option<Interval> {
         (true, _) if app.player().over().is_some() => {
             app.next_round();
             if app.player().over().is_none() {
-                app.play();
+                app.play_on();
             }
             return None;
         }
@@ -51,7 +51,7 @@ fn wait(app: AppContext) -> Option<Interval> {
         let in_use = platform::document().and_then(|page| page.query_selector(IN_USE).ok()?);
         // If the player is not visible, nobody has looked.
         if app.player().is_seen() && in_use.is_none() && !app.player().is_sliding() {
-            app.play();
+            app.play_on();
         }
     }))
 }

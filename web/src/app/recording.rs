@@ -43,13 +43,13 @@ pub fn use_recording(app: &AppContext) {
     let app = app.clone();
     use_effect_with((), move |()| {
         if plays {
-            app.play();
+            app.play_on();
         }
         late::then(move || {
             // Whoever has moved the cursor past the recording meanwhile stays there.
             let is_held = |end| app.store().is_limited_by(end) && app.player().now() <= end;
             if END.take().is_some_and(is_held) {
-                app.play();
+                app.play_on();
             }
         });
     });

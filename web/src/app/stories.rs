@@ -168,7 +168,7 @@ fn open(app: &AppContext, text: &str, fragment: String) {
             (rest.load)(&app, &text);
             arrive(&app);
             if app.store().is_playground() && !platform::prefers_still() {
-                app.play();
+                app.play_on();
             }
         }
     });

@@ -277,6 +277,15 @@ impl AppContext {
     /// Starts time, from the beginning if the run has ended. The store only notes this; the effect in `use_app` starts
     /// the clock.
     pub fn play(&self) {
+        self.start_time(Intent::Play(recording::limit()));
+    }
+
+    /// The same if the visitor has not asked for it. They may be reading further down, so the page does not scroll.
+    pub fn play_on(&self) {
+        self.start_time(Intent::PlayOn(recording::limit()));
+    }
+
+    fn start_time(&self, intent: Intent) {
         // The playground has no end: `Flow` opens its next round.
         if self.player.over().is_some() && !self.store.is_playground() {
             self.player.seek(self.start());
@@ -284,7 +293,7 @@ impl AppContext {
         if self.is_searching() && !self.store.explores {
             self.search.forget();
         }
-        self.store.dispatch(Intent::Play(recording::limit()));
+        self.store.dispatch(intent);
     }
 
     /// Sets whether a story continues by itself or waits for its reader.

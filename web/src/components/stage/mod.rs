@@ -67,12 +67,8 @@ pub fn Stage(props: &Turning) -> Html {
         // On a phone, the visitor may play, try a change or go to a moment from further down the page. Then the stage
         // scrolls into view.
         let area = area.clone();
-        let store = app.store();
-        // A violation that lights up under a slider must not move the page under the finger.
-        let focus = store.focus.filter(|_| store.held.is_none());
-        let asked = (focus, store.played, store.branches.count());
-        use_effect_with(asked, move |asked| {
-            let Some(area) = area.cast::<Element>().filter(|_| *asked != (None, 0, 1)) else {
+        use_effect_with(app.store().asked_to_see, move |asked| {
+            let Some(area) = area.cast::<Element>().filter(|_| *asked > 0) else {
                 return;
             };
             platform::bring_into_sight(&area);
