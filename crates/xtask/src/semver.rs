@@ -9,7 +9,7 @@ use crate::project::Project;
 use crate::tools::{Tool, ToolSource};
 
 /// The last released commit.
-const RELEASE: &str = "8ed88b4";
+const RELEASE: &str = "bf5733b5";
 
 /// The crates that other programs may use.
 const CRATES: [&str; 2] = ["replication", "history"];

@@ -34,22 +34,16 @@ fn every_released_scenario_is_read_whole_and_runs_to_its_end() {
     }
 }
 
-/// The scenarios of the release, by name.
-fn scenarios() -> Vec<(String, Json)> {
-    let json = |line| serde_json::from_str::<Json>(line).expect("JSON");
-    let stories = include_str!("scenarios-of-8ed88b4.jsonl").lines().map(json);
-    let stories = stories.map(|story| {
+/// The scenarios in a file of stories, by name.
+fn stories(file: &str) -> impl Iterator<Item = (String, Json)> {
+    file.lines().map(|line| {
+        let story: Json = serde_json::from_str(line).expect("JSON");
         let name = story["name"].as_str().expect("a name");
         (name.to_owned(), story["scenario"].clone())
-    });
-    let fields = include_str!("scenarios-of-version-1.jsonl").lines();
-    let fields = (1..=43)
-        .zip(fields)
-        .map(|(number, line)| (format!("line-{number}"), json(line)));
-    stories.chain(fields).collect()
+    })
 }
 
-/// The released scenarios whose runs were wrong, with their fingerprints since the correction. The changelog names each
+/// The scenarios of 8ed88b4 whose runs were wrong, with their fingerprints since the correction. The changelog names each
 /// correction.
 const CORRECTED: (u32, &[&str]) = (
     3,
@@ -60,13 +54,31 @@ const CORRECTED: (u32, &[&str]) = (
     ],
 );
 
-/// Each line has a name, and the fingerprints under the scenario's own seed and under the seeds 101 and 102.
 #[test]
-fn released_scenarios_give_the_runs_that_they_gave() {
+fn scenarios_of_8ed88b4_give_the_runs_that_they_gave() {
     let (engine, corrected) = CORRECTED;
     assert_eq!(engine, ENGINE, "links must know that runs have changed");
+    let fields = (1..=43).zip(include_str!("scenarios-of-version-1.jsonl").lines());
+    let fields = fields.map(|(number, line)| {
+        let document = serde_json::from_str(line).expect("JSON");
+        (format!("line-{number}"), document)
+    });
+    let scenarios = stories(include_str!("scenarios-of-8ed88b4.jsonl")).chain(fields);
     let released = include_str!("fingerprints-of-8ed88b4.txt");
-    let scenarios = scenarios();
+    assert_runs(scenarios.collect(), released, 2, corrected);
+}
+
+/// These are the stories and puzzles that are not in 8ed88b4 in the same form.
+#[test]
+fn scenarios_of_bf5733b5_give_the_runs_that_they_gave() {
+    let scenarios = stories(include_str!("scenarios-of-bf5733b5.jsonl"));
+    let released = include_str!("fingerprints-of-bf5733b5.txt");
+    assert_runs(scenarios.collect(), released, 3, &[]);
+}
+
+/// Each line of `released` has a name, and the fingerprints under the scenario's own seed and under the seeds 101 and 102.
+/// `engine` is the release's version of the simulation.
+fn assert_runs(scenarios: Vec<(String, Json)>, released: &str, engine: u32, corrected: &[&str]) {
     assert_eq!(scenarios.len(), released.lines().count());
     let mut changed = Vec::new();
     for ((name, document), then) in scenarios.into_iter().zip(released.lines()) {
@@ -80,7 +92,7 @@ fn released_scenarios_give_the_runs_that_they_gave() {
         if now != then {
             let survey = Survey::new(&scenario, Asked::staleness());
             assert!(
-                !survey.scenario.ends_with("-2"),
+                !survey.scenario.ends_with(&format!("-{engine}")),
                 "{name}: old surveys would be merged with other runs"
             );
             changed.push(now);
