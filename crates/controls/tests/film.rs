@@ -2,7 +2,7 @@
 //! is in `index.html`, and this test compares it with the run.
 //!
 //! It is kept in that file, so that Trunk alone can build and serve the page. After an intended change, write it again with
-//! `UPDATE=1 cargo test -p controls --test film`.
+//! `cargo xtask fix`.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -21,7 +21,7 @@ const SIZES: [(&str, (f64, f64)); 2] = [("on-desk", (1440.0, 591.0)), ("on-phone
 const BEGIN: &str = "<!-- film: begin -->\n";
 const END: &str = "<!-- film: end -->";
 /// The command that writes the recording again.
-const COMMAND: &str = "UPDATE=1 cargo test -p controls --test film";
+const COMMAND: &str = "cargo xtask fix";
 
 #[test]
 fn the_page_begins_with_its_run() {

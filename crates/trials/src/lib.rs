@@ -1,8 +1,12 @@
-//! Many random cases for a test. They are the same every time. If some fail, a test reports the simplest one.
+//! Many cases for a test. A run tries all of them, or a sample: see [`sweep`]. Random cases are the same every time. If
+//! one fails, a test reports it as simple as it can be made.
 //!
 //! A test builds its case from the decisions of a [`Random`], which come from a list of numbers that proptest draws.
 //! If a case fails, proptest removes numbers or makes them smaller as long as the case still fails. So smaller
 //! numbers have to give a simpler case. If the list is empty, all numbers are 0, which has to give the simplest case.
+
+mod found;
+mod sweep;
 
 use std::cell::{Cell, RefCell};
 use std::iter;
@@ -12,6 +16,8 @@ use std::sync::Once;
 use proptest::prelude::any;
 use proptest::strategy::Strategy;
 use proptest::test_runner::{Config, RngAlgorithm, TestError, TestRng, TestRunner};
+
+pub use sweep::{exceeds, is_rare, sweep};
 
 /// The most numbers that are drawn for one case. If it needs more, it gets some that are always the same.
 const NUMBERS_MAX: usize = 1_000;
@@ -56,21 +62,27 @@ fn endless(seed: u64) -> impl Iterator<Item = u32> {
     })
 }
 
-/// Tries this many cases. The test gets the number of each case and its random decisions.
+/// A [`sweep`] of this many random cases. The test gets the number of each case and its random decisions.
 ///
 /// # Panics
 /// If a case fails, with the message of the simplest case that still fails.
+#[track_caller]
 pub fn try_all(cases: u64, test: impl FnMut(u64, &mut Random)) {
+    try_each(sweep(0..cases), test);
+}
+
+fn try_each(cases: impl Iterator<Item = u64>, test: impl FnMut(u64, &mut Random)) {
     let config = Config {
         max_shrink_iters: SIMPLER_MAX,
         failure_persistence: None,
         ..Config::default()
     };
-    let random = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
-    let mut runner = TestRunner::new_with_rng(config, random);
     let numbers = proptest::collection::vec(any::<u32>(), 0..=NUMBERS_MAX);
     let test = RefCell::new(test);
-    for case in 0..cases {
+    for case in cases {
+        // A case follows from its number alone, so it is the same in each sample.
+        let random = TestRng::from_seed(RngAlgorithm::ChaCha, &case.to_le_bytes().repeat(4));
+        let mut runner = TestRunner::new_with_rng(config.clone(), random);
         let drawn = numbers.new_tree(&mut runner);
         let drawn = drawn.unwrap_or_else(|why| panic!("nothing could be drawn: {why}"));
         let is_drawn = Cell::new(true);
@@ -117,7 +129,7 @@ mod tests {
     #[test]
     fn a_case_that_fails_is_made_as_simple_as_possible() {
         let tried = panic::catch_unwind(|| {
-            try_all(1_000, |_, random| {
+            try_each(0..1_000, |_, random| {
                 let drawn: Vec<u32> = (0..random.below(50)).map(|_| random.below(100)).collect();
                 let sum: u32 = drawn.iter().sum();
                 assert!(sum < 150, "the sum of {drawn:?} is too large");
@@ -130,16 +142,16 @@ mod tests {
     }
 
     #[test]
-    fn the_cases_are_the_same_every_time_and_all_of_them_are_tried() {
-        let tried = || {
+    fn a_case_is_the_same_whichever_others_are_tried() {
+        let tried = |cases: std::ops::Range<u64>| {
             let mut all = Vec::new();
-            try_all(100, |case, random| {
+            try_each(cases, |case, random| {
                 all.push((case, random.below(1_000), random.percent(30)));
             });
             all
         };
-        let all = tried();
-        assert_eq!(all, tried());
+        let all = tried(0..100);
+        assert_eq!(all[60..], tried(60..100));
         assert_eq!(all.len(), 100);
         let percent = all.iter().filter(|(_, _, is_one)| *is_one).count();
         assert!((15..45).contains(&percent), "{percent}");

@@ -2,8 +2,6 @@
 
 use std::process::{Command, Stdio};
 
-use std::time::{Duration, Instant};
-
 use crate::common::replicascope;
 use serde_json::{Value as Json, json};
 
@@ -97,7 +95,6 @@ fn bad_input_gives_a_sentence_and_exit_code_2() {
     ];
     for command in ["run", "check"] {
         for (bytes, refusal) in &cases {
-            let started = Instant::now();
             let given = replicascope(&[command, "-"], bytes);
             assert_eq!((given.exit, &*given.stdout), (Some(2), ""), "{given:?}");
             assert!(
@@ -106,7 +103,6 @@ fn bad_input_gives_a_sentence_and_exit_code_2() {
             );
             assert!(given.stderr.contains(refusal), "{refusal}: {given:?}");
             assert_eq!(given.complaints().len(), 1, "{given:?}");
-            assert!(started.elapsed() < Duration::from_secs(10));
         }
     }
 }

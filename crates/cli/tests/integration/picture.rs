@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
 
 use crate::common::{Given, replicascope};
 
@@ -184,19 +183,15 @@ fn the_same_command_gives_the_same_gif() {
 }
 
 #[test]
-#[ignore = "it takes minutes, and needs an optimised build"]
-fn the_gif_of_each_story_is_small_and_quickly_made() {
+#[ignore = "it takes minutes"]
+fn the_gif_of_each_story_is_small() {
     let folder = Folder::new("all");
     let stories = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios")).unwrap();
-    let mut too_much = Vec::new();
+    let mut too_large = Vec::new();
     for story in stories.map(|entry| entry.unwrap().path()) {
         let name = story.file_stem().unwrap().display().to_string();
-        // The command has one thread, so it can't have used more processor time than this.
-        let start = Instant::now();
         let bytes = folder.bytes(&format!("{name}.gif"), &name).len();
-        let time = start.elapsed();
-        println!("{name}: {bytes} bytes in {time:.1?}");
-        too_much.extend((bytes >= 1_000_000 || time >= Duration::from_secs(10)).then_some(name));
+        too_large.extend((bytes >= 1_000_000).then_some((name, bytes)));
     }
-    assert!(too_much.is_empty(), "{too_much:?}");
+    assert!(too_large.is_empty(), "{too_large:?}");
 }

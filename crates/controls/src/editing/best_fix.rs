@@ -104,7 +104,7 @@ mod tests {
             ("leader-crash-async", Promise::NoAckedWriteLost),
             ("quorum-no-overlap", Promise::ReadYourWrites),
         ];
-        for (story, promise) in stories {
+        for (story, promise) in trials::sweep(stories) {
             let fix = offered(story, promise).expect(story);
             let scenario = shipped::one(story);
             let mut search = FixSearch::new(&scenario, scenario.seed, promise);
@@ -120,7 +120,6 @@ mod tests {
         }
     }
 
-    /// `cargo test --profile native -p controls --lib best_fix -- --ignored`
     #[test]
     #[ignore = "it takes minutes"]
     fn no_story_offers_a_fix_that_the_whole_search_calls_luck() {

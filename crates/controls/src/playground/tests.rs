@@ -202,7 +202,7 @@ fn each_lamp_has_a_case_from_every_setup_and_a_fix_for_it() {
         ..usual()
     };
     let all = setups().flat_map(|setup| [setup, setup.turned(Parameter::Lag, 0)]);
-    for setup in all.chain([weakest]) {
+    for setup in trials::sweep(all).chain([usual(), weakest]) {
         for promise in ALWAYS {
             let case = case(&round(setup), promise).unwrap_or_else(|| panic!("{setup:?}"));
             let run = whole(&case.round);

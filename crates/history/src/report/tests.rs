@@ -1,4 +1,4 @@
-use trials::try_all;
+use trials::{exceeds, try_all};
 
 use super::*;
 use crate::tests::definitions::{Sort, by_coarse_clock, only, random_history};
@@ -30,7 +30,10 @@ fn whatever_is_linearizable_is_sequential_and_whatever_is_sequential_is_causal()
         }
         counts[kept.min(2)] += 1;
     });
-    assert!(counts.iter().all(|count| *count > 500), "{counts:?}");
+    assert!(
+        counts.iter().all(|count| exceeds(*count, 500)),
+        "{counts:?}"
+    );
 }
 
 #[test]
@@ -182,7 +185,7 @@ fn no_random_history_with_an_order_converges_if_a_session_went_back() {
             );
         }
     });
-    assert!(broken > 1_000, "{broken}");
+    assert!(exceeds(broken, 1_000), "{broken}");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Each order that proves a `yes` is replayed here, by the definitions alone.
 
-use trials::try_all;
+use trials::{exceeds, try_all};
 
 use super::definitions::{Sort, by_coarse_clock, by_pairs, random_history};
 use crate::{Action, Budget, Consistency, History, Judge, Operation, Verdict, judge, read};
@@ -67,7 +67,7 @@ fn each_order_explains_its_history() {
             _ => by_pairs(by_coarse_clock(history, 2)),
         });
     });
-    assert!(count > 4_000, "{count}");
+    assert!(exceeds(count, 4_000), "{count}");
 }
 
 #[test]

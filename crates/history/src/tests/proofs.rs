@@ -169,7 +169,7 @@ const SEEDS: u64 = 4;
 fn a_proof_of_any_fault_has_few_lines_and_they_prove_it_alone() {
     let mut counts = Counts::default();
     let sizes = [30, 100, 300];
-    for case in 0..SEEDS * 12 {
+    for case in trials::sweep(0..SEEDS * 12) {
         let seed = case / 12;
         let pick = |place: u64, of: u64| (case / place % of) as usize;
         let operations = sizes[pick(4, 3)];
@@ -194,7 +194,7 @@ fn a_proof_of_any_fault_has_few_lines_and_they_prove_it_alone() {
         }
     }
     assert!(
-        counts.all > 40 && counts.long * 50 <= counts.all,
+        trials::exceeds(counts.all, 40) && trials::is_rare(counts.long, counts.all, 50),
         "{counts:?}"
     );
 }

@@ -1,7 +1,6 @@
 //! The engine plays the runs that evidence names. Reading a text fails unless the real protocol gives what its lines say.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 use std::sync::Arc;
 
 use questions::{Question, QuestionKind, Witness};
@@ -17,9 +16,12 @@ const GUARANTEES: [&str; 4] = [
     "writes_follow_reads",
 ];
 
-fn play(seeds: Range<u64>) {
+#[test]
+fn the_engine_confirms_the_runs() {
     let mut played = BTreeSet::new();
-    for question in seeds.flat_map(|seed| QuestionKind::ALL.map(|kind| Question::new(kind, seed))) {
+    for question in trials::sweep(0..SEEDS)
+        .flat_map(|seed| QuestionKind::ALL.map(|kind| Question::new(kind, seed)))
+    {
         for choice in question.choices {
             let Some(Witness::Run(text)) = choice.evidence.proof else {
                 continue;
@@ -39,16 +41,5 @@ fn play(seeds: Range<u64>) {
             }
         }
     }
-    println!("{} different runs", played.len());
-}
-
-#[test]
-fn the_engine_confirms_the_runs_of_the_first_seeds() {
-    play(0..40);
-}
-
-#[test]
-#[ignore = "it takes long; run it after a change of the questions or of the leaderless protocol"]
-fn the_engine_confirms_the_runs_of_all_seeds() {
-    play(0..SEEDS);
+    assert!(!played.is_empty());
 }

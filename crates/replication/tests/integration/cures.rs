@@ -141,7 +141,6 @@ fn folder() -> PathBuf {
     concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios").into()
 }
 
-/// All stories take some minutes: `cargo test --profile checked --test integration cures -- --ignored`.
 #[test]
 #[ignore = "it takes minutes"]
 fn what_holds_in_a_shipped_story_holds_under_other_seeds_and_timings() {
@@ -173,14 +172,13 @@ fn what_holds_in_a_shipped_story_holds_under_other_seeds_and_timings() {
     assert!(held > 100, "{held}");
 }
 
-/// A few small stories are always tried.
 #[test]
 fn what_holds_in_a_small_story_holds_under_other_seeds_and_timings() {
-    for name in [
+    for name in trials::sweep([
         "contacted-repair-is-not-enough",
         "highest-version",
         "exercise-one-room",
-    ] {
+    ]) {
         let path = folder().join(name).with_extension("json");
         let (held, failures) = hold_to_it(name, &shipped(&path), 300);
         assert!(held > 0, "{name}");

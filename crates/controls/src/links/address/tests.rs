@@ -6,7 +6,7 @@ use replication::scenario::Scenario;
 use replication::trace::{Record, fingerprint};
 use scene::Branches;
 use serde_json::json;
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use super::*;
 use crate::edits::{self, Edit};
@@ -170,15 +170,13 @@ fn a_link_opens_the_same_run_at_the_same_moment() {
         assert_eq!(read.made.and_then(|made| made.differs(&again)), None);
     });
     assert!(longest < 2_000, "{longest}");
-    assert!(longest > 400, "no link had a whole scenario: {longest}");
+    let long = u64::from(longest > 400);
+    assert!(exceeds(long, 0), "no link had a whole scenario: {longest}");
 }
 
-/// Somebody's program, or a mailer, may change anything in a link. `LINKS=1000000` tries more of them.
+/// Somebody's program, or a mailer, may change anything in a link.
 #[test]
 fn no_change_of_a_link_makes_it_panic() {
-    let cases = std::env::var("LINKS")
-        .ok()
-        .and_then(|cases| cases.parse().ok());
     let links: Vec<String> = (0..50)
         .map(|seed| {
             let store = visited(&mut Random::of(seed));
@@ -188,7 +186,7 @@ fn no_change_of_a_link_makes_it_panic() {
         .collect();
     let text = shipped::one("double-transfer").to_text();
     let (mut opened, mut refused) = (0, 0);
-    try_all(cases.unwrap_or(20_000), |_, random| {
+    try_all(20_000, |_, random| {
         let mut link = links[random.below(links.len() as u32) as usize]
             .clone()
             .into_bytes();
@@ -220,7 +218,10 @@ fn no_change_of_a_link_makes_it_panic() {
             }
         }
     });
-    assert!(opened > 100 && refused > 100, "{opened}, {refused}");
+    assert!(
+        exceeds(opened, 100) && exceeds(refused, 100),
+        "{opened}, {refused}"
+    );
 }
 
 /// All addresses and elements in the manual, which teachers copy.

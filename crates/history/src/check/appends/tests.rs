@@ -1,4 +1,4 @@
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use crate::tests::orders::precedes;
 use crate::{Action, Budget, Consistency, History, Operation, Scalar, Verdict, judge, read};
@@ -111,7 +111,10 @@ fn it_agrees_with_all_orders_tried_out_on_real_texts() {
             counts[usize::from(is_kept)] += 1;
         }
     });
-    assert!(counts.iter().all(|count| *count > 200), "{counts:?}");
+    assert!(
+        counts.iter().all(|count| exceeds(*count, 200)),
+        "{counts:?}"
+    );
 }
 
 #[test]

@@ -1,4 +1,4 @@
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use crate::check::causal;
 use crate::check::causal::Model;
@@ -23,7 +23,7 @@ fn it_agrees_with_its_definition() {
         agreement.check(&history, &is_causal, &judged);
     });
     assert!(
-        agreement.yes > 20_000 && agreement.no > 20_000,
+        exceeds(agreement.yes, 20_000) && exceeds(agreement.no, 20_000),
         "{agreement:?}"
     );
     assert_eq!(agreement.unknown, 0);
@@ -37,7 +37,7 @@ fn causal_memory_agrees_with_its_definition() {
         agreement.check(&history, &is_causal_memory, &judged_as_memory);
     });
     assert!(
-        agreement.yes > 5_000 && agreement.no > 5_000,
+        exceeds(agreement.yes, 5_000) && exceeds(agreement.no, 5_000),
         "{agreement:?}"
     );
     assert_eq!(agreement.unknown, 0);
@@ -109,7 +109,7 @@ fn neither_model_implies_the_other() {
         }
     });
     assert!(
-        only_memory > 20 && only_convergent > 5,
+        exceeds(only_memory, 20) && exceeds(only_convergent, 5),
         "{only_memory} {only_convergent}"
     );
 }

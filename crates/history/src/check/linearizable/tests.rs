@@ -2,7 +2,7 @@ use stateright::semantics::{ConsistencyTester, LinearizabilityTester, Sequential
 use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action as Event, History as Events};
 use todc_utils::specifications::Specification;
-use trials::try_all;
+use trials::{exceeds, try_all};
 
 use crate::check::linearizable;
 use crate::check::linearizable::timeline::{Timeline, Turns};
@@ -31,7 +31,7 @@ fn it_agrees_with_all_orders_tried_out() {
         agreement.check(&history, &is_linearizable, &judged);
     });
     assert!(
-        agreement.yes > 20_000 && agreement.no > 20_000,
+        exceeds(agreement.yes, 20_000) && exceeds(agreement.no, 20_000),
         "{agreement:?}"
     );
     assert_eq!(agreement.unknown, 0);
@@ -52,7 +52,7 @@ fn with_coarse_clocks_it_agrees_with_all_orders_tried_out() {
             agreement.check(&history, &is_linearizable, &judged);
         });
         assert!(
-            agreement.yes > 10_000 && agreement.no > 10_000,
+            exceeds(agreement.yes, 10_000) && exceeds(agreement.no, 10_000),
             "{agreement:?}"
         );
         assert_eq!(agreement.unknown, 0);
@@ -132,7 +132,7 @@ fn what_too_few_configurations_decide_is_right() {
         assert_eq!(is_kept, is_linearizable(&history), "{operations:#?}");
     });
     assert!(
-        decided.iter().all(|decided| *decided > 5_000),
+        decided.iter().all(|decided| exceeds(*decided, 5_000)),
         "{decided:?}"
     );
 }
@@ -187,7 +187,7 @@ fn the_descent_finds_nearly_every_order_and_the_frontier_denies_none() {
         }
     });
     assert!(
-        found > 300 && denied > 300 && missed * 20 < found,
+        exceeds(found, 300) && exceeds(denied, 300) && trials::is_rare(missed, found - 1, 20),
         "{found} {missed} {denied}"
     );
 }
@@ -285,7 +285,10 @@ fn it_agrees_with_the_checker_of_wing_gong_and_lowe() {
         }
         counts[usize::from(theirs)] += 1;
     });
-    assert!(counts.iter().all(|count| *count > 4_000), "{counts:?}");
+    assert!(
+        counts.iter().all(|count| exceeds(*count, 4_000)),
+        "{counts:?}"
+    );
 }
 
 /// The same register, for a tester that asks what an operation would have returned.
@@ -335,7 +338,10 @@ fn it_agrees_with_the_tester_of_a_model_checker() {
         assert_ne!(ours, Verdict::Unknown);
         counts[usize::from(theirs)] += 1;
     });
-    assert!(counts.iter().all(|count| *count > 1_000), "{counts:?}");
+    assert!(
+        counts.iter().all(|count| exceeds(*count, 1_000)),
+        "{counts:?}"
+    );
 }
 
 #[test]

@@ -110,7 +110,7 @@ fn sorted(
 
 #[cfg(test)]
 mod tests {
-    use trials::try_all;
+    use trials::{exceeds, try_all};
 
     use super::*;
     use crate::tests::definitions::{Sort, is_sequential, random_history};
@@ -128,6 +128,6 @@ mod tests {
                 found[usize::from(has_order)] += 1;
             }
         });
-        assert!(found.iter().all(|found| *found > 100), "{found:?}");
+        assert!(found.iter().all(|found| exceeds(*found, 100)), "{found:?}");
     }
 }

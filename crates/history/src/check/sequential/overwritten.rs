@@ -97,7 +97,7 @@ fn way(graph: &Graph, seen: &[(usize, usize)], from: usize, to: usize) -> Vec<us
 
 #[cfg(test)]
 mod tests {
-    use trials::try_all;
+    use trials::{exceeds, try_all};
 
     use super::*;
     use crate::tests::definitions::{Sort, is_causal, random_history};
@@ -114,6 +114,6 @@ mod tests {
                 }
             }
         });
-        assert!(found.iter().all(|found| *found > 20), "{found:?}");
+        assert!(found.iter().all(|found| exceeds(*found, 20)), "{found:?}");
     }
 }

@@ -1,4 +1,4 @@
-use trials::try_all;
+use trials::{exceeds, try_all};
 
 use crate::check::sequential;
 use crate::tests::definitions::{Agreement, Sort, Store, is_sequential, random_history, stored};
@@ -17,7 +17,7 @@ fn it_agrees_with_all_orders_tried_out() {
         agreement.check(&history, &is_sequential, &judged);
     });
     assert!(
-        agreement.yes > 20_000 && agreement.no > 20_000,
+        exceeds(agreement.yes, 20_000) && exceeds(agreement.no, 20_000),
         "{agreement:?}"
     );
     assert_eq!(agreement.unknown, 0);
@@ -36,7 +36,10 @@ fn a_walk_finds_nearly_every_order_and_no_wrong_one() {
             None => missed += u32::from(is_sequential(&history)),
         }
     });
-    assert!(found > 2_000 && missed * 50 < found, "{found} {missed}");
+    assert!(
+        exceeds(found, 2_000) && trials::is_rare(missed, found - 1, 50),
+        "{found} {missed}"
+    );
 }
 
 #[test]

@@ -1,4 +1,4 @@
-use trials::try_all;
+use trials::{exceeds, try_all};
 
 use super::*;
 use crate::check::linearizable;
@@ -175,7 +175,10 @@ fn untested_is_what_no_session_did() {
             );
             counts[usize::from(is_tested)] += 1;
         });
-        assert!(counts.iter().all(|count| *count > 500), "{counts:?}");
+        assert!(
+            counts.iter().all(|count| exceeds(*count, 500)),
+            "{counts:?}"
+        );
     }
 }
 
@@ -349,8 +352,8 @@ fn verdicts_agree_with_the_definitions() {
                 &|history| judged(history, guarantee).unwrap_or(Verdict::Yes),
             );
         });
-        assert!(agreement.no > 5, "{guarantee:?} {agreement:?}");
-        assert!(agreement.yes > 5_000, "{guarantee:?} {agreement:?}");
+        assert!(exceeds(agreement.no, 5), "{guarantee:?} {agreement:?}");
+        assert!(exceeds(agreement.yes, 5_000), "{guarantee:?} {agreement:?}");
     }
 }
 
@@ -396,7 +399,10 @@ fn where_values_differ_nothing_that_can_be_told_is_left_open() {
                 }
             }
         });
-        assert!(told[0] > 1_000 && told[1] > 2, "{guarantee:?} {told:?}");
+        assert!(
+            exceeds(told[0], 1_000) && exceeds(told[1], 2),
+            "{guarantee:?} {told:?}"
+        );
     }
 }
 
@@ -484,7 +490,7 @@ fn by_a_given_order_verdicts_are_those_of_the_definitions() {
             told[place] += 1;
         });
         assert!(
-            told.iter().all(|count| *count > 300),
+            told.iter().all(|count| exceeds(*count, 300)),
             "{guarantee:?} {told:?}"
         );
     }

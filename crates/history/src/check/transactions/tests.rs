@@ -1,4 +1,4 @@
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use super::*;
 use crate::tests::definitions::{
@@ -69,7 +69,7 @@ fn the_verdicts_agree_with_their_definitions() {
             crate::check::linearizable::judge(&history, &mut Steps::new(1_000_000)).verdict;
         only_as_one_step += u32::from(singly == Verdict::Yes && report.linearizable != singly);
     });
-    assert!(only_as_one_step > 20, "{only_as_one_step}");
+    assert!(exceeds(only_as_one_step, 20), "{only_as_one_step}");
 }
 
 /// A long history of one copy of the data, in which each read also reads a second key at the same moment.

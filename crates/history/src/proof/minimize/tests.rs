@@ -1,4 +1,4 @@
-use trials::try_all;
+use trials::{exceeds, try_all};
 
 use crate::check::{causal, sequential};
 use crate::proof::minimize;
@@ -47,5 +47,8 @@ fn what_a_shorter_proof_says_is_true_of_the_whole_and_of_its_lines() {
         assert!(!is_kept(&alone), "{said:?} of {:#?}", history.operations);
         counts[usize::from(shorter.found.is_empty())] += 1;
     });
-    assert!(counts.iter().all(|count| *count > 200), "{counts:?}");
+    assert!(
+        counts.iter().all(|count| exceeds(*count, 200)),
+        "{counts:?}"
+    );
 }

@@ -45,7 +45,7 @@ fn each_format_is_counted_before_it_is_read() {
         ),
         (files(KEYS_MAX + 1, |place| (0, place)), "10,001 keys"),
     ] {
-        for file in files {
+        for file in trials::sweep(files) {
             let error = error_of(&file);
             assert!(error.contains(said), "{}: {error}", &file[..80]);
         }

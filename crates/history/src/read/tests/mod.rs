@@ -1,4 +1,4 @@
-use trials::try_all;
+use trials::{exceeds, try_all};
 
 use super::*;
 use crate::{Budget, Verdict, judge};
@@ -250,7 +250,10 @@ fn no_bytes_make_it_panic() {
             }
         }
     });
-    assert!(taken > 3_000 && refused > 20_000, "{taken} {refused}");
+    assert!(
+        exceeds(taken, 3_000) && exceeds(refused, 20_000),
+        "{taken} {refused}"
+    );
 }
 
 /// Whether a text is linearizable, and if not, the lines that prove it.

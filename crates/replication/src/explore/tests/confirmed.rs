@@ -105,7 +105,7 @@ fn question(number: u64) -> (Scenario, Sought, Bounds) {
 #[test]
 fn every_run_that_is_found_is_confirmed() {
     let (mut found, mut wrong) = (0, Vec::new());
-    for number in (0..300).chain(HURRIED) {
+    for number in trials::sweep(0..300).chain(HURRIED) {
         let (scenario, sought, bounds) = question(number);
         let mut search = Search::new(&scenario, sought, bounds).unwrap();
         while !search.advance(1_000).is_over {}
@@ -121,7 +121,7 @@ fn every_run_that_is_found_is_confirmed() {
         }
     }
     println!("{found} found");
-    assert!(found > 20, "{found}");
+    assert!(trials::exceeds(found, 20), "{found}");
     assert!(wrong.is_empty(), "{wrong:?}");
 }
 

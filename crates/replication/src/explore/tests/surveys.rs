@@ -14,13 +14,15 @@ use crate::survey::{Asked, Surveyor};
 /// How many runs test a promise, and how many break it. What can happen does so soon. What can't is looked for in many
 /// more runs.
 fn surveyed(scenario: &Scenario, promise: Promise, can_happen: bool) -> (u64, u64) {
-    let seeds = if can_happen { 1_000 } else { 100_000 };
     let asked = Asked {
         promises: vec![promise],
         ..Asked::staleness()
     };
     let mut surveyor = Surveyor::new(&Arc::new(scenario.clone()), asked);
-    surveyor.add(0..seeds);
+    let more = trials::sweep(1..100).filter(|_| !can_happen);
+    for thousand in std::iter::once(0).chain(more) {
+        surveyor.add(thousand * 1_000..(thousand + 1) * 1_000);
+    }
     let runs = &surveyor.survey().promises[0].runs;
     (runs.tests, runs.hits)
 }

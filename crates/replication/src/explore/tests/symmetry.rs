@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Value as Json, json};
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use super::{elections, leaderless, one_leader, write_and_two_reads};
 use crate::explore::bfs::Breadth;
@@ -147,7 +147,10 @@ fn one_of_several_twins_stands_for_all_of_them() {
             assert_eq!(found, plain(space), "{sought:?} {}", scenario.to_text());
         }
     });
-    assert!(compared > 50 && broken > 0, "{compared}, {broken}");
+    assert!(
+        exceeds(compared, 50) && exceeds(broken, 0),
+        "{compared}, {broken}"
+    );
 }
 
 /// How many states each visited one stands for, on average.

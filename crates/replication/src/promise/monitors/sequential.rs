@@ -446,7 +446,7 @@ mod tests {
 
     #[test]
     fn in_random_runs_it_agrees_with_the_judge_of_histories() {
-        let mut broken = 0;
+        let mut counts = [0; 2];
         trials::try_all(300, |seed, random| {
             let mut step = |number: u32| {
                 let (key, wait_ms) = (["x", "y"][random.below(2) as usize], random.below(300));
@@ -458,9 +458,12 @@ mod tests {
             let clients = (0..3).map(|client| json!({ "name": format!("C{client}"), "does": Vec::from_iter((0..4).map(|it| step(client * 4 + it))) }));
             let mut document = primary_backup("any", clients.collect());
             document["network"]["loss_percent"] = json!(seed % 2 * 15);
-            broken += u32::from(compared(ended(document, seed).as_ref()) == State::Broken);
+            counts[usize::from(compared(ended(document, seed).as_ref()) == State::Broken)] += 1;
         });
-        assert!((30..270).contains(&broken), "{broken}");
+        assert!(
+            counts.iter().all(|count| trials::exceeds(*count, 30)),
+            "{counts:?}"
+        );
     }
 
     #[test]

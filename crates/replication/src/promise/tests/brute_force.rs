@@ -3,7 +3,7 @@
 
 use std::cmp::Ordering;
 
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{
     Change, ClientId, Dot, Held, KeyId, KeySet, NodeId, OpId, Position, Value, Vector, Version,
@@ -87,9 +87,9 @@ fn assert_agreement(versions: VersionKind) {
     });
     // The histories must break and keep each promise often enough, or the test shows nothing.
     for number in 0..judged {
-        assert!(broken[number] > 1_000, "{versions:?} {broken:?}");
+        assert!(exceeds(broken[number], 1_000), "{versions:?} {broken:?}");
         assert!(
-            tested[number] as usize > broken[number] + 1_250,
+            exceeds(tested[number] as usize - broken[number], 1_250),
             "{versions:?} {tested:?} {broken:?}"
         );
     }

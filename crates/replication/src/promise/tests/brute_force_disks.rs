@@ -2,7 +2,7 @@
 //! Versions are stored, hints come and go, disks are lost and replaced. No replica would behave like these
 //! histories.
 
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{KeyId, NodeId, OpId, Version, WriteId};
 use crate::primitives::time::SimTime;
@@ -48,7 +48,10 @@ fn what_is_found_lost_agrees_with_the_definition() {
                 assert_sound(&violations, trace, scenario);
             }
         });
-        assert!(lost > 5_000 && kept > 5_000, "{versions:?} {lost} {kept}");
+        assert!(
+            exceeds(lost, 5_000) && exceeds(kept, 5_000),
+            "{versions:?} {lost} {kept}"
+        );
     }
 }
 

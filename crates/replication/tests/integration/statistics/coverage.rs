@@ -116,6 +116,7 @@ fn with_few_operations_in_each_run() {
 }
 
 #[test]
+#[ignore = "a figure from all of its runs: a sample would not do"]
 fn with_the_usual_number_of_seeds() {
     let bounded = check(double_transfer(), latencies(), 1000);
     assert!(bounded["latency Reads None 0.99"] > SURVEYS * 9 / 10);
@@ -127,6 +128,7 @@ fn busy(name: &str, region: &str) -> serde_json::Value {
 }
 
 #[test]
+#[ignore = "a figure from all of its runs: a sample would not do"]
 fn with_many_operations_that_share_slow_spells_and_a_failover() {
     let scenario = Scenario::from_document(json!({
         "version": 1, "title": "T", "regions": [{ "name": "East", "nodes": 2 }, { "name": "West" }],
@@ -139,6 +141,7 @@ fn with_many_operations_that_share_slow_spells_and_a_failover() {
 }
 
 #[test]
+#[ignore = "a figure from all of its runs: a sample would not do"]
 fn with_conflicts() {
     let scenario = Scenario::from_document(json!({
         "version": 1, "title": "T", "regions": [{ "name": "East" }, { "name": "West" }],

@@ -37,7 +37,7 @@ fn whatever_a_text_has_it_is_read_or_refused() {
         .flat_map(|line| line.split(' '))
         .chain(["\"", "«", "{", "\0", "é", "#", "0", "-1", ":"])
         .collect();
-    let mut figures = 0;
+    let mut counts = [0; 2];
     try_all(1_500, |_, random| {
         let mut text: Vec<Vec<&str>> = one(&known, random)
             .1
@@ -56,9 +56,12 @@ fn whatever_a_text_has_it_is_read_or_refused() {
             }
         }
         let text: Vec<String> = text.iter().map(|line| line.join(" ")).collect();
-        figures += u32::from(held::text_form(&text.join("\n")));
+        counts[usize::from(held::text_form(&text.join("\n")))] += 1;
     });
-    assert!((300..1_200).contains(&figures), "{figures}");
+    assert!(
+        counts.iter().all(|count| trials::exceeds(*count, 300)),
+        "{counts:?}"
+    );
 }
 
 /// Each copy keeps the newest write that has reached it, and a read gets the newest value among those that it asks.

@@ -1,4 +1,4 @@
-use trials::try_all;
+use trials::{exceeds, try_all};
 
 use crate::tests::definitions::{Sort, by_coarse_clock, only, random_history};
 use crate::{Budget, History, Operation, Report, ValueId, Verdict, judge, judge_one_primary};
@@ -126,7 +126,10 @@ fn compare(has_one_primary: bool) -> [[u32; 2]; 4] {
 fn the_guarantees_agree_with_their_definitions_across_keys() {
     let counts = compare(false);
     assert!(
-        counts.as_flattened().iter().all(|count| *count > 20),
+        counts
+            .as_flattened()
+            .iter()
+            .all(|count| exceeds(*count, 20)),
         "{counts:?}"
     );
 }
@@ -135,7 +138,10 @@ fn the_guarantees_agree_with_their_definitions_across_keys() {
 fn with_one_primary_each_guarantee_that_is_tested_is_settled() {
     let counts = compare(true);
     assert!(
-        counts.as_flattened().iter().all(|count| *count > 20),
+        counts
+            .as_flattened()
+            .iter()
+            .all(|count| exceeds(*count, 20)),
         "{counts:?}"
     );
 }

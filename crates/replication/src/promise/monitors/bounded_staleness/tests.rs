@@ -1,5 +1,5 @@
 use serde_json::json;
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Version, WriteId};
 use crate::primitives::time::SimTime;
@@ -289,9 +289,9 @@ fn what_is_found_agrees_with_the_definition() {
                 assert_sound(&own, trace, scenario);
             }
         });
-        assert!(broken > 1_000, "{versions:?}: {broken} of {tested}");
+        assert!(exceeds(broken, 1_000), "{versions:?}: {broken} of {tested}");
         assert!(
-            tested > broken + 1_600,
+            exceeds(tested - broken, 1_600),
             "{versions:?}: {broken} of {tested}"
         );
     }

@@ -1,5 +1,5 @@
 use serde_json::json;
-use trials::try_all;
+use trials::{exceeds, try_all};
 
 use crate::primitives::ids::{Change, Held, KeyId, OpId, Position, Version, WriteId};
 use crate::promise::monitors::causal::Causal;
@@ -269,15 +269,15 @@ fn it_agrees_with_its_definition() {
             assert_sound(&found, &trace, &scenario);
         });
         assert!(
-            broken > 10_000 && tested > broken + 20_000 && kept > 3_000,
+            exceeds(broken, 10_000) && exceeds(tested - broken, 20_000) && exceeds(kept, 3_000),
             "{versions:?} {tested} {broken} {kept}"
         );
         // Version vectors contain what happened before what.
-        assert_eq!(
-            led_back > 300,
-            versions == VersionKind::Ordered,
-            "{versions:?} {led_back}"
-        );
+        let is_right = match versions {
+            VersionKind::Ordered => exceeds(led_back, 300),
+            _ => led_back <= 300,
+        };
+        assert!(is_right, "{versions:?} {led_back}");
     }
 }
 
@@ -322,7 +322,7 @@ fn a_hand_over_counts_like_a_write_that_its_receiver_reads() {
             assert_sound(&found, &trace, &scenario);
         }
     });
-    assert!(by_hand_over > 20, "{by_hand_over}");
+    assert!(exceeds(by_hand_over, 20), "{by_hand_over}");
 }
 
 /// The trace with a write and a read of another key for each hand-over, and the record that each record was before.

@@ -1,4 +1,4 @@
-use trials::try_all;
+use trials::{exceeds, try_all};
 
 use super::*;
 use crate::scenario::Scenario;
@@ -179,7 +179,10 @@ fn a_mangled_scenario_is_read_as_before_or_refused() {
         }
         counts[usize::from(typed.is_ok())] += 1;
     });
-    assert!(counts.iter().all(|count| *count > 100), "{counts:?}");
+    assert!(
+        counts.iter().all(|count| exceeds(*count, 100)),
+        "{counts:?}"
+    );
 }
 
 #[test]

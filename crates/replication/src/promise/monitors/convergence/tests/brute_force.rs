@@ -2,7 +2,7 @@
 //! replicas would behave like these.
 
 use serde_json::json;
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{Dot, KeyId, NodeId, Place, Places, Vector, Version, WriteId};
 use crate::promise::monitors::convergence::tests::with_anti_entropy;
@@ -54,7 +54,7 @@ fn what_is_found_apart_agrees_with_the_definition() {
         assert_sound(&violations, trace, scenario);
     });
     assert!(
-        broken > 8_000 && kept > 8_000 && untested > 8_000,
+        exceeds(broken, 8_000) && exceeds(kept, 8_000) && exceeds(untested, 8_000),
         "{broken} {kept} {untested}"
     );
 }

@@ -2,7 +2,7 @@ pub(crate) mod other_checkers;
 
 use std::slice;
 
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{ClientId, Dot, Held, KeyId, OpId, Value, Vector, Version, WriteId};
 use crate::promise::monitors::linearizable::monitor::{Finding, Linearizable};
@@ -355,7 +355,7 @@ fn it_agrees_with_all_orders_tried_out() {
         }
     });
     assert!(
-        yes > 8_000 && no > 6_000 && no_again > 1_600,
+        exceeds(yes, 8_000) && exceeds(no, 6_000) && exceeds(no_again, 1_600),
         "{yes} {no} {no_again}"
     );
 }
@@ -395,7 +395,7 @@ fn it_agrees_with_all_zones_compared() {
         }
     });
     assert!(
-        yes > 8_000 && no > 8_000 && unknown > 500,
+        exceeds(yes, 8_000) && exceeds(no, 8_000) && exceeds(unknown, 500),
         "{yes} {no} {unknown}"
     );
 }

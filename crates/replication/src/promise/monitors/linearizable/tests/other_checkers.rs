@@ -39,7 +39,9 @@ fn assert_agreement(histories: u64, judge: Judge) {
         judged[usize::from(yes)] += 1;
     });
     assert!(
-        judged.iter().all(|count| *count > histories / 5),
+        judged
+            .iter()
+            .all(|count| trials::exceeds(*count, histories / 5)),
         "{judged:?}"
     );
 }

@@ -2,7 +2,7 @@
 //! two writes can meet anywhere. No replica would behave like these.
 
 use serde_json::json;
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{ClientId, Dot, Held, KeyId, NodeId, Value, Vector, Version, WriteId};
 use crate::promise::monitors::no_silent_overwrite::NoSilentOverwrite;
@@ -82,10 +82,13 @@ fn what_is_found_dropped_agrees_with_the_definition() {
                 assert_sound(&own, trace, &scenario);
             }
         });
-        assert!(dropped > 1_500, "{kinds:?}: {dropped} {kept} {calm}");
-        assert!(calm > 3_000, "{kinds:?}: {dropped} {kept} {calm}");
         assert!(
-            kept > 1_000 || kinds == Kinds::Stamps,
+            exceeds(dropped, 1_500),
+            "{kinds:?}: {dropped} {kept} {calm}"
+        );
+        assert!(exceeds(calm, 3_000), "{kinds:?}: {dropped} {kept} {calm}");
+        assert!(
+            exceeds(kept, 1_000) || kinds == Kinds::Stamps,
             "{kinds:?}: {dropped} {kept} {calm}"
         );
     }

@@ -3,7 +3,7 @@
 //! can, sometimes several things at one moment.
 
 use serde_json::json;
-use trials::{Random, try_all};
+use trials::{Random, exceeds, try_all};
 
 use crate::primitives::ids::{
     Change, ClientId, Dot, Held, KeyId, KeySet, NodeId, OpId, Value, Version, WriteId,
@@ -98,7 +98,7 @@ fn assert_agreement(versions: Versions) {
     // The histories must break and keep each promise often enough, or the test shows nothing.
     for number in 0..2 {
         assert!(
-            broken[number] > 2_000 && tested[number] > broken[number] + 4_000,
+            exceeds(broken[number], 2_000) && exceeds(tested[number] - broken[number], 4_000),
             "{versions:?} {tested:?} {broken:?}"
         );
     }
