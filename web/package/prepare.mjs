@@ -16,7 +16,7 @@ function fail(why) {
 
 // npm runs this twice for one installation.
 if (!existsSync(join(SITE, 'replicascope.html'))) {
-  console.error('replicascope: building the simulation with `cargo xtask dist`. That takes ten minutes or more.');
+  console.error('replicascope: building the simulation with `cargo xtask dist`. That takes five minutes or more.');
   // npm may print its own result as JSON, so the build writes to the other stream. And the build's tools belong into this folder.
   const env = { ...process.env, npm_config_global: 'false', npm_config_dry_run: 'false', npm_config_include: 'dev' };
   const { error, status } = spawnSync('cargo', ['xtask', 'dist'], { cwd: ROOT, env, stdio: ['ignore', 2, 2] });

@@ -1,35 +1,45 @@
-//! Makes a part smaller with `wasm-opt`. That takes minutes for all parts, so the last result of each is kept.
+//! Makes a part smaller with `wasm-opt`. The last result of each part is kept, so an unchanged one costs nothing.
 
-use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
 use std::process::Command;
+use std::{env, fs};
 
-use crate::{Result, option, variable};
+use crate::{Result, option};
 
 /// A part with fewer bytes than this is done before Node.js has compiled `wasm-opt` for speed, so it need not try.
 const SMALL_BYTES: usize = 200_000;
 
-/// Runs the script that the variable `WASM_OPT` names, unless its result is in the folder `WASM_OPT_RESULTS`.
+/// Runs the `wasm-opt` that the variable `WASM_OPT` names, unless its result is in the folder `WASM_OPT_RESULTS`.
+/// That is a program, or npm's script.
 pub fn run(arguments: &[String]) -> Result<()> {
-    let script = variable("WASM_OPT")?;
     let (options, files): (Vec<_>, Vec<_>) = arguments.iter().partition(|it| it.starts_with('-'));
-    let mut node = Command::new("node");
     let (Some(output), [input]) = (option(arguments, "--output="), &files[..]) else {
-        // Trunk only asks for the version.
-        return crate::run(node.arg(script).args(arguments));
+        return Err(format!("{arguments:?} needs one file, and --output=").into());
     };
-    let part = fs::read(input)?;
-    if part.len() < SMALL_BYTES {
-        node.arg("--liftoff-only");
+    let (tool, part) = (variable("WASM_OPT")?, fs::read(input)?);
+    let mut command = Command::new(&tool);
+    if tool.contains("node_modules") {
+        command = Command::new("node");
+        command.args((part.len() < SMALL_BYTES).then_some("--liftoff-only"));
+        command.arg(&tool);
     }
     let passes = options.iter().filter(|it| !it.starts_with("--output="));
-    let installed = fs::metadata(&script)?.modified()?;
-    let inputs = (part, Vec::from_iter(passes), installed);
+    let installed = fs::metadata(&tool)?.modified()?;
+    let inputs = (part, Vec::from_iter(passes), &tool, installed);
     let results = variable("WASM_OPT_RESULTS")?;
     make_once(results.as_ref(), inputs, output.as_ref(), || {
-        crate::run(node.arg(script).args(arguments))
+        // It prints its own errors.
+        match command.args(arguments).status()? {
+            status if status.success() => Ok(()),
+            status => Err(format!("{tool} ended with {status}").into()),
+        }
     })
+}
+
+/// The value of a variable that `cargo xtask` sets.
+fn variable(name: &str) -> Result<String> {
+    env::var(name).map_err(|_| format!("the variable {name} is not set").into())
 }
 
 /// Calls `make`, which writes `output`. If the last file of that name had the same inputs, it is copied instead.

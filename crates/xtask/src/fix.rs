@@ -18,7 +18,7 @@ const REPAIRS: &[(&str, &str)] = &[
     ),
     (
         "recorded outputs (read the difference before you keep it)",
-        "test --profile checked --tests --no-fail-fast -- --quiet",
+        "test --tests --no-fail-fast -- --quiet",
     ),
     ("formatting", "fmt --all"),
 ];

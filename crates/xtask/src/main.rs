@@ -23,14 +23,17 @@ use std::process::ExitCode;
 use arguments::Arguments;
 use project::Project;
 use site::{dist, pictures, platforms, serve};
+use suite::Tier;
 
 const USAGE: &str = "\
 cargo xtask COMMAND
 
   serve [--port N]    build the page and serve it at http://127.0.0.1:8080/
-  test                run every check
-                        --quick runs those for everyday work, without the site and the long tests
-                        --list names them, --only NAME runs one, --verbose shows all output
+                        --fast optimises it, for surveys and searches; each build then takes longer
+  test                run the checks that every change must pass
+                        --quick runs those for everyday work, without the site and the browsers
+                        --all adds every case of each sweep, and the rare platforms
+                        --list names the steps, --only NAME runs one, --verbose shows all output
   fix                 put right what a program can: formatting, lints, generated files
   dist                build the site into dist/, which is what a static host gets, and the downloads:
                       the npm package in dist-npm/, the site and the kit as zips in dist-zip/
@@ -69,13 +72,19 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
     match arguments.command().as_deref() {
         Some("serve") => {
             let port = arguments.number("--port")?.unwrap_or(serve::PORT);
+            let is_fast = arguments.flag("--fast");
             arguments.done()?;
-            serve::serve(&project, port)
+            serve::serve(&project, port, is_fast)
         }
         Some("test") => {
             let options = suite::Options {
                 only: arguments.values("--only")?,
-                quick: arguments.flag("--quick"),
+                tier: match (arguments.flag("--quick"), arguments.flag("--all")) {
+                    (true, true) => return Err("give --quick or --all, not both".to_owned()),
+                    (true, false) => Tier::Quick,
+                    (false, true) => Tier::All,
+                    (false, false) => Tier::Ordinary,
+                },
                 list: arguments.flag("--list"),
                 verbose: arguments.flag("--verbose"),
             };

@@ -6,16 +6,18 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Where the project's own tools are.
-const OWN_FOLDERS: [&str; 3] = [
+const OWN_FOLDERS: [&str; 4] = [
     "target/tools/bin",
-    "target/conda/bin",
+    "target/conda/trunk/bin",
+    "target/conda/binaryen/bin",
     "web/e2e/node_modules/.bin",
 ];
 
 /// Where they are on Windows, too. There, conda has another folder. And `.bin` has only `esbuild.cmd`, which [`Command`]
 /// does not find, and which could not take our long arguments. The program itself is in a package for each processor.
-const OWN_FOLDERS_ON_WINDOWS: [&str; 4] = [
-    "target/conda/Library/bin",
+const OWN_FOLDERS_ON_WINDOWS: [&str; 5] = [
+    "target/conda/trunk/Library/bin",
+    "target/conda/binaryen/Library/bin",
     "web/e2e/node_modules/@esbuild/win32-arm64",
     "web/e2e/node_modules/@esbuild/win32-ia32",
     "web/e2e/node_modules/@esbuild/win32-x64",
@@ -61,9 +63,9 @@ impl Project {
         self.root.join("target/tools")
     }
 
-    /// The folder for tools from conda-forge. Each installation empties it.
-    pub fn conda_tools(&self) -> PathBuf {
-        self.root.join("target/conda")
+    /// The folder for a package from conda-forge. Each has its own, because an installation empties its folder.
+    pub fn conda_tools(&self, package: &str) -> PathBuf {
+        self.root.join("target/conda").join(package)
     }
 
     /// Where pip installs Python's packages.
@@ -108,12 +110,19 @@ impl Project {
 
     /// The first of these programs that is found. A name needs no `.exe`.
     pub fn find_program(&self, names: &[&str]) -> Option<PathBuf> {
-        let folders: Vec<PathBuf> = env::split_paths(&self.path).collect();
+        self.find_programs(names).next()
+    }
+
+    /// Each of these programs in each folder that has it, in their order.
+    pub fn find_programs(&self, names: &[&str]) -> impl Iterator<Item = PathBuf> {
+        let in_folders = |name: &&str| {
+            let name = format!("{name}{}", env::consts::EXE_SUFFIX);
+            env::split_paths(&self.path).map(move |folder| folder.join(&name))
+        };
         names
             .iter()
-            .map(|name| format!("{name}{}", env::consts::EXE_SUFFIX))
-            .flat_map(|name| folders.iter().map(move |folder| folder.join(&name)))
-            .find(|path| path.is_file())
+            .flat_map(in_folders)
+            .filter(|path| path.is_file())
     }
 }
 
@@ -147,6 +156,6 @@ mod tests {
         let packages = lock["packages"].as_object().unwrap().keys();
         let for_windows = packages.filter(|name| name.contains("@esbuild/win32-"));
         let folders: Vec<String> = for_windows.map(|name| format!("web/e2e/{name}")).collect();
-        assert_eq!(folders, OWN_FOLDERS_ON_WINDOWS[1..]);
+        assert_eq!(folders, OWN_FOLDERS_ON_WINDOWS[2..]);
     }
 }

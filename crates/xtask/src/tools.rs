@@ -44,6 +44,14 @@ pub enum ToolSource {
         /// Whether conda-forge has it, too.
         conda: bool,
     },
+    /// A native program that only saves time, because npm has a slower one. If the machine has none that is new enough,
+    /// it is taken from conda-forge. If that fails too, it is not missed.
+    Faster {
+        /// The program in the package.
+        program: &'static str,
+        /// The version in conda-forge, and the lowest that is new enough.
+        version: u32,
+    },
     /// The packages of `web/e2e/package-lock.json`.
     Npm,
     /// The packages of `conformance/requirements.txt`.
@@ -98,17 +106,13 @@ pub const TRUNK: Tool = Tool {
     },
 };
 
-/// Writes the script between the page and its WebAssembly. Its version must be that of the crate in `web/Cargo.toml`.
-/// It is not installed with `--locked`, because its lock file names releases that may have been withdrawn. It has no
-/// TLS, which it would need only to fetch other programs.
-pub const WASM_BINDGEN: Tool = Tool {
-    name: "wasm-bindgen-cli",
-    takes: "1 to 3 minutes",
-    kind: ToolSource::Crate {
-        program: "wasm-bindgen",
-        version: "0.2.130",
-        arguments: &["--no-default-features"],
-        conda: false,
+/// Makes the page's WebAssembly smaller, in a third of the time that npm's script takes.
+pub const WASM_OPT: Tool = Tool {
+    name: "binaryen",
+    takes: "10 seconds",
+    kind: ToolSource::Faster {
+        program: "wasm-opt",
+        version: 121,
     },
 };
 
@@ -123,7 +127,7 @@ pub const NODE: Tool = Tool {
     },
 };
 
-/// `wasm-opt`, and what the browser tests need.
+/// The editor, the tools of the site's build, and what the browser tests need.
 pub const NPM: Tool = Tool {
     name: "npm packages",
     takes: "10 seconds",
@@ -233,8 +237,11 @@ pub const SANITIZE: Tool = Tool {
     },
 };
 
+/// The tools that are needed to serve the page.
+pub const FOR_THE_PAGE: &[&Tool] = &[&WASM, &TRUNK, &NODE, &NPM];
+
 /// The tools that are needed to build the site.
-pub const FOR_THE_SITE: &[&Tool] = &[&WASM, &TRUNK, &WASM_BINDGEN, &NODE, &NPM];
+pub const FOR_THE_SITE: &[&Tool] = &[&WASM, &TRUNK, &NODE, &NPM, &WASM_OPT];
 
 /// Whether a tool is installed.
 #[derive(Debug, PartialEq, Eq)]
@@ -248,6 +255,11 @@ pub enum Presence {
 }
 
 impl Tool {
+    /// Whether everything works without it, too.
+    pub fn is_optional(&self) -> bool {
+        matches!(self.kind, ToolSource::Faster { .. })
+    }
+
     /// Looks for the tool. If a version is required, another one does not count.
     pub fn presence(&self, project: &Project) -> Presence {
         match &self.kind {
@@ -274,7 +286,9 @@ impl Tool {
             ToolSource::Npm | ToolSource::Pip => {
                 present(self.lock(project).is_some_and(|lock| is_current(&lock)))
             }
-            ToolSource::Package { .. } => present(self.program(project).is_some()),
+            ToolSource::Package { .. } | ToolSource::Faster { .. } => {
+                present(self.program(project).is_some())
+            }
         }
     }
 
@@ -297,16 +311,25 @@ impl Tool {
     /// The path of a package's program: the one that its variable names or, without that, the first one that is
     /// found.
     pub fn program(&self, project: &Project) -> Option<PathBuf> {
-        let ToolSource::Package {
-            programs, variable, ..
-        } = self.kind
-        else {
-            return None;
-        };
-        variable
-            .and_then(std::env::var_os)
-            .map(PathBuf::from)
-            .or_else(|| project.find_program(programs))
+        match self.kind {
+            ToolSource::Package {
+                programs, variable, ..
+            } => variable
+                .and_then(std::env::var_os)
+                .map(PathBuf::from)
+                .or_else(|| project.find_program(programs)),
+            ToolSource::Faster {
+                program,
+                version: lowest,
+            } => project
+                .find_programs(&[program])
+                .filter(|path| !path.iter().any(|folder| folder == "node_modules"))
+                .find(|path| {
+                    let found = version(project, &path.to_string_lossy());
+                    found.and_then(|found| major(&found)) >= Some(lowest)
+                }),
+            _ => None,
+        }
     }
 }
 
@@ -372,6 +395,8 @@ mod tests {
             version_in("rustfmt 1.8.0-stable (59807616 2026-03-21)").as_deref(),
             Some("1.8.0-stable")
         );
+        let of_binaryen = version_in("wasm-opt version 121 (version_121)");
+        assert_eq!(of_binaryen.as_deref(), Some("121"));
         assert_eq!(version_in("no idea"), None);
         assert_eq!(major("20.20.2"), Some(20));
     }
@@ -380,17 +405,18 @@ mod tests {
     fn the_pins_here_are_those_of_the_other_files() {
         let root = Project::find().root().to_owned();
         let read = |path: &str| std::fs::read_to_string(root.join(path)).unwrap();
-        let ToolSource::Crate { version, .. } = WASM_BINDGEN.kind else {
-            panic!("wasm-bindgen comes from crates.io");
-        };
+        let settings = read("Trunk.toml");
+        let (_, version) = settings.split_once("wasm_bindgen = \"").unwrap();
+        let (version, _) = version.split_once('"').unwrap();
         assert!(read("web/Cargo.toml").contains(&format!("wasm-bindgen = \"={version}\"")));
-        assert!(read("Trunk.toml").contains(&format!("wasm_bindgen = \"{version}\"")));
+        let library = format!("wasm-bindgen-cli-support = \"={version}\"");
+        assert!(read("crates/parts/Cargo.toml").contains(&library));
 
         let package: serde_json::Value =
             serde_json::from_str(&read("web/e2e/package.json")).unwrap();
         let binaryen = package["devDependencies"]["binaryen"].as_str().unwrap();
         let major = major(binaryen).unwrap();
-        assert!(read("Trunk.toml").contains(&format!("wasm_opt = \"version_{major}\"")));
+        assert!(settings.contains(&format!("wasm_opt = \"version_{major}\"")));
     }
 
     #[test]

@@ -6,6 +6,7 @@ mod diagram;
 mod explains;
 mod flights;
 mod frames;
+mod gallery;
 mod geometry;
 mod key_moments;
 mod pictures;

@@ -6,7 +6,9 @@ mod command;
 mod core;
 mod explore;
 mod histories;
+mod large_files;
 mod page;
+mod pictures;
 mod playground;
 mod puzzles;
 mod size;
@@ -55,6 +57,7 @@ const NATIVE: &[(&str, Measure)] = &[
     ("fixes", survey::fixes),
     ("searches", explore::rows),
     ("histories", histories::rows),
+    ("pictures", pictures::rows),
 ];
 
 /// The groups that need the site and a browser.
@@ -66,6 +69,7 @@ const OF_THE_SITE: &[(&str, Measure)] = &[
     ("the playground: an hour", playground::hour),
     ("the editor: typing", typing::rows),
     ("puzzles", puzzles::rows),
+    ("the largest files", large_files::rows),
 ];
 
 /// Measures, and prints the table. With words in `only`, it measures the groups that have one in their name.

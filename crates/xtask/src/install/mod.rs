@@ -34,6 +34,7 @@ pub fn ensure(project: &Project, tools: &[&Tool]) -> Vec<Missing> {
         .iter()
         .map(|tool| (*tool, tool.presence(project)))
         .filter(|(_, presence)| *presence != Presence::Ready)
+        .filter(|(tool, _)| !tool.is_optional() || project.find_program(&["micromamba"]).is_some())
         .collect();
     // There is one question for all packages.
     let packages = absent.iter().flat_map(|(tool, _)| match tool.kind {
@@ -79,7 +80,12 @@ pub fn ensure(project: &Project, tools: &[&Tool]) -> Vec<Missing> {
             let more = &more;
             scope.spawn(move || {
                 for (tool, command) in queue {
-                    let failure = install(project, tool, command);
+                    let failure = install(project, tool, command).filter(|missing| {
+                        if tool.is_optional() {
+                            println!("going on without {}: {}", tool.name, missing.why);
+                        }
+                        !tool.is_optional()
+                    });
                     more.lock().expect("no installation panics").extend(failure);
                 }
             });
@@ -137,6 +143,7 @@ fn plan(
             }
             Ok(command)
         }
+        ToolSource::Faster { version, .. } => Ok(from_conda(project, tool, &version.to_string())),
         ToolSource::Npm => {
             let mut command = project.command("npm");
             command.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]);
@@ -179,6 +186,16 @@ fn rustup(project: &Project, arguments: &[&str]) -> Result<Command, String> {
     Ok(command)
 }
 
+fn from_conda(project: &Project, tool: &Tool, version: &str) -> Command {
+    let mut command = project.command("micromamba");
+    command
+        .args(["create", "--yes", "--prefix"])
+        .arg(project.conda_tools(tool.name))
+        .args(["--override-channels", "--channel", "conda-forge"])
+        .arg(format!("{}={version}", tool.name));
+    command
+}
+
 // The command that installs Debian's packages.
 fn debian(project: &Project, packages: &[&str], root: Root) -> Result<Command, String> {
     let packages = packages.join(" ");
@@ -205,15 +222,6 @@ fn take_ready_made(project: &Project, tool: &Tool) -> bool {
     let ToolSource::Crate { version, conda, .. } = &tool.kind else {
         return false;
     };
-    let from_conda = || {
-        let mut command = project.command("micromamba");
-        command
-            .args(["create", "--yes", "--prefix"])
-            .arg(project.conda_tools())
-            .args(["--override-channels", "--channel", "conda-forge"])
-            .arg(format!("{}={version}", tool.name));
-        command
-    };
     let from_its_makers = || {
         let mut command = project.command("cargo");
         command.args([
@@ -230,7 +238,7 @@ fn take_ready_made(project: &Project, tool: &Tool) -> bool {
     let is_ready = |command: Command| {
         shell::run(command, |_| {}).ok && tool.presence(project) == Presence::Ready
     };
-    *conda && has("micromamba") && is_ready(from_conda())
+    *conda && has("micromamba") && is_ready(from_conda(project, tool, version))
         || has("cargo-binstall") && is_ready(from_its_makers())
 }
 
@@ -301,14 +309,12 @@ mod tests {
     #[test]
     fn programs_from_crates_io_go_into_the_working_tree_and_need_no_root() {
         let project = Project::find();
-        for tool in [&tools::TRUNK, &tools::WASM_BINDGEN] {
-            for presence in [Presence::Missing, Presence::Other("0.1.0".to_owned())] {
-                let command =
-                    plan(&project, tool, &presence, || panic!("root is asked for")).unwrap();
-                let mut arguments = command.get_args().skip_while(|word| *word != "--root");
-                let folder = project.root().join("target/tools");
-                assert_eq!(arguments.nth(1), Some(folder.as_os_str()));
-            }
+        for presence in [Presence::Missing, Presence::Other("0.1.0".to_owned())] {
+            let no_root = || panic!("root is asked for");
+            let command = plan(&project, &tools::TRUNK, &presence, no_root).unwrap();
+            let mut arguments = command.get_args().skip_while(|word| *word != "--root");
+            let folder = project.root().join("target/tools");
+            assert_eq!(arguments.nth(1), Some(folder.as_os_str()));
         }
     }
 

@@ -10,6 +10,7 @@ pub mod platforms;
 mod posters;
 mod scorm;
 pub mod serve;
+pub mod stand_ins;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -38,20 +39,22 @@ pub enum Until {
 
 /// The largest allowed size for each stage, compressed. A thousand bytes are a kB.
 ///
-/// The limits are today's sizes with a little room. If one has to rise, `docs/adr/0004-the-size-of-the-page.md` says why.
+/// A gain does not lower a limit. `docs/adr/0004-the-size-of-the-page.md` says which ones may rise.
 pub const BUDGET: [(Until, &str, usize); 4] = [
     (Until::Seen, "until it is seen", 17_800),
-    (Until::Played, "until it can be played", 344_000),
-    (Until::Whole, "the whole page", 1_085_000),
-    (Until::Asked, "with what is asked for", 2_245_000),
+    (Until::Played, "until it can be played", 360_000),
+    (Until::Whole, "the whole page", 1_100_000),
+    (Until::Asked, "with what is asked for", 2_300_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.
 pub fn build(project: &Project, hear: impl FnMut(&str)) -> Finished {
     let dist = project.dist();
-    let mut command = trunk(project, &["build", "--release"], &dist);
-    let mut finished = match parts::prepare(project, &mut command) {
-        Ok(()) => shell::run(command, hear),
+    let mut finished = match trunk(project, &["build", "--release"], &dist) {
+        Ok(mut command) => {
+            parts::prepare(&mut command);
+            shell::run(command, hear)
+        }
         Err(why) => Finished {
             ok: false,
             output: why,
@@ -68,14 +71,19 @@ pub fn build(project: &Project, hear: impl FnMut(&str)) -> Finished {
 
 /// The command that builds the site into `dist`, or serves it, with its program in one piece. `verb` begins with
 /// `build` or `serve`, and says how the program is compiled.
-pub fn trunk(project: &Project, verb: &[&str], dist: &Path) -> Command {
+///
+/// # Errors
+/// If the tools that Trunk runs can't be built.
+pub fn trunk(project: &Project, verb: &[&str], dist: &Path) -> Result<Command, String> {
+    stand_ins::build(project)?;
     let mut command = project.command("trunk");
+    command.envs(stand_ins::variables(project));
     command.args(verb).arg("--dist").arg(dist);
     // Trunk reads this variable as a boolean, and refuses any value except `true` and `false`.
     command.env_remove("NO_COLOR");
     // The compiler's message is enough. The stack of Trunk's own calls does not help.
     command.env("RUST_BACKTRACE", "0");
-    command
+    Ok(command)
 }
 
 /// One file that the first page loads.

@@ -1,15 +1,15 @@
 //! The page's program in parts. The first part is enough for the opening story, and the others are loaded later.
 //!
-//! Trunk does not know about parts. So [`prepare`] puts `crates/parts` in the place of wasm-bindgen and wasm-opt. Then
+//! Trunk does not know about parts. So [`prepare`] tells the stand-in for wasm-bindgen to split the program. Then
 //! [`finish`] copies the parts into a folder of the site that is named after the build. Parts of two builds don't fit
 //! together, and a cache might mix them.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Mutex;
-use std::{env, fs, thread};
+use std::{fs, thread};
 
-use super::{offline, one_file, posters, scorm};
+use super::{offline, one_file, posters, scorm, stand_ins};
 use crate::project::{Project, cargo_home};
 use crate::shell;
 
@@ -19,27 +19,14 @@ const LOADER: &str = "__wasm_split.js";
 /// How that script starts a part. It works only if the server knows the type of `.wasm`, so `web/part.js` replaces it.
 const STREAMING: &str = "WebAssembly.instantiateStreaming(";
 
+/// What wasm-opt does to a part. The first kilobyte of memory is the far end of the stack, which is not used.
+/// `index.html` has the same options for the first part.
+const PASSES: &str =
+    "-Oz --low-memory-unused --reorder-functions-by-name --strip-producers --strip-target-features";
+
 /// Changes a command of Trunk so that it builds the page in parts.
-///
-/// # Errors
-/// If the program that splits the page can't be built.
-pub fn prepare(project: &Project, trunk: &mut Command) -> Result<(), String> {
-    let mut build = project.command("cargo");
-    build.args(["build", "--package", "parts"]);
-    run(build)?;
-    let real = project
-        .find_program(&["wasm-bindgen"])
-        .ok_or("there is no wasm-bindgen")?;
-    let folder = stand_ins(project);
-    for name in ["wasm-bindgen", "wasm-opt"] {
-        let stand_in = folder.join(format!("{name}{}", env::consts::EXE_SUFFIX));
-        let failed = |error| format!("{}: {error}", stand_in.display());
-        fs::create_dir_all(&folder).map_err(failed)?;
-        fs::copy(project.built("debug", "parts"), &stand_in).map_err(failed)?;
-    }
-    trunk.args(["--features", "parts"]);
-    trunk.env("WASM_BINDGEN", real);
-    use_stand_ins(project, trunk);
+pub fn prepare(trunk: &mut Command) {
+    trunk.args(["--features", "parts"]).env("IN_PARTS", "1");
     // The relocations show which part needs what.
     let relocations = "-Clink-arg=--emit-relocs";
     // If the program panics, it names its source files. This removes their folder on this machine.
@@ -48,19 +35,6 @@ pub fn prepare(project: &Project, trunk: &mut Command) -> Result<(), String> {
     let sources = if sources.contains(' ') { "" } else { &sources };
     let flags = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
     trunk.env(flags, format!("{relocations} {sources}"));
-    Ok(())
-}
-
-fn stand_ins(project: &Project) -> PathBuf {
-    project.root().join("target/parts")
-}
-
-fn use_stand_ins(project: &Project, command: &mut Command) {
-    let folder = stand_ins(project);
-    let script = project.npm().join("node_modules/binaryen/bin/wasm-opt");
-    command.env("PATH", project.path_after(&folder));
-    command.env("WASM_OPT", script);
-    command.env("WASM_OPT_RESULTS", folder.join("shrunk"));
 }
 
 /// Copies the later parts into a site that Trunk has just built.
@@ -103,7 +77,14 @@ fn shrink_all(project: &Project, mut parts: Vec<PathBuf>) -> Result<(), String> 
     parts.sort_by_cached_key(|part| fs::metadata(part).map_or(0, |file| file.len()));
     let parts = Mutex::new(parts);
     let next = || parts.lock().expect("no thread panics").pop();
-    let work = || std::iter::from_fn(next).try_for_each(|part| shrink(project, &part));
+    let variables = stand_ins::variables(project);
+    let shrink = |part: PathBuf| {
+        let mut small = project.command("wasm-opt");
+        small.envs(variables.clone()).args(PASSES.split(' '));
+        small.arg(format!("--output={}", part.display())).arg(part);
+        run(small)
+    };
+    let work = || std::iter::from_fn(next).try_for_each(shrink);
     let cores = thread::available_parallelism().map_or(1, usize::from);
     thread::scope(|scope| {
         let threads: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
@@ -111,18 +92,6 @@ fn shrink_all(project: &Project, mut parts: Vec<PathBuf>) -> Result<(), String> 
             .into_iter()
             .try_for_each(|thread| thread.join().expect("no thread panics"))
     })
-}
-
-fn shrink(project: &Project, part: &Path) -> Result<(), String> {
-    let mut small = project.command("wasm-opt");
-    use_stand_ins(project, &mut small);
-    // The first kilobyte of memory is the far end of the stack, which is not used. `index.html` has the same options for
-    // the first part.
-    small.args(["--low-memory-unused", "--flatten", "--rereloop"]);
-    small.args(["-Oz", "-Oz", "--reorder-functions-by-name"]);
-    small.args(["--strip-producers", "--strip-target-features"]);
-    small.arg(format!("--output={}", part.display())).arg(part);
-    run(small)
 }
 
 pub(super) fn run(command: Command) -> Result<(), String> {

@@ -1,6 +1,6 @@
 //! `cargo xtask platforms`: follows the recipes of `docs/reference/platforms.md` with the real programs.
 //!
-//! It is not among the ordinary tests, because these programs take minutes to install. `web/e2e/platforms/` does the work.
+//! Of the tests, only `--all` has it, because these programs take minutes to install. `web/e2e/platforms/` does the work.
 
 use std::process::ExitCode;
 
@@ -8,6 +8,9 @@ use super::dist;
 use crate::project::Project;
 use crate::tools::{CHROMIUM, HTML_PURIFIER, SANITIZE};
 use crate::{install, tools};
+
+/// What tells Playwright to run the recipes.
+pub const CONFIG: [&str; 2] = ["--config", "platforms"];
 
 /// Packs the downloads, and tries all recipes or those that have `name` in their title.
 ///
@@ -26,7 +29,8 @@ pub fn platforms(project: &Project, builds: bool, name: Option<&str>) -> Result<
     let mut command = project.command("node");
     command
         .arg("node_modules/@playwright/test/cli.js")
-        .args(["test", "--config", "platforms"])
+        .arg("test")
+        .args(CONFIG)
         .args(name.iter().flat_map(|name| ["--grep", name]))
         .current_dir(project.npm());
     if let Some(browser) = tools::browser(project) {

@@ -9,20 +9,25 @@ use crate::{install, site, tools};
 /// The port if no other one is given.
 pub const PORT: u16 = 8080;
 
-/// Installs what is missing, builds the page and serves it until it is stopped.
+/// Where Trunk puts the site, in Cargo's folder. Trunk empties it for each build, so no profile may have this name. It is
+/// not `dist/`, because a running server must not change a site that somebody is testing or publishing.
+const FOLDER: &str = "site";
+
+/// Installs what is missing, builds the page and serves it until it is stopped. With `is_fast`, the page is optimised:
+/// it runs faster, and takes longer to build.
 ///
 /// # Errors
 /// If something is missing and can't be installed, the port is taken, or the page can't be
 /// built.
-pub fn serve(project: &Project, port: u16) -> Result<ExitCode, String> {
+pub fn serve(project: &Project, port: u16, is_fast: bool) -> Result<ExitCode, String> {
     let port = free(port)?;
-    install::require(project, tools::FOR_THE_SITE)?;
+    install::require(project, tools::FOR_THE_PAGE)?;
 
     println!("building the page (some minutes the first time, less than one after a change)");
     println!("then it is at http://127.0.0.1:{port}/ and follows your changes; Ctrl-C stops it");
-    // This is not `dist/`, because a running server must not change a site that somebody is testing or publishing.
-    let verb = ["serve", "--cargo-profile", "serve"];
-    let mut trunk = site::trunk(project, &verb, &project.root().join("target/serve"));
+    let profile = if is_fast { "serve-fast" } else { "serve" };
+    let verb = ["serve", "--cargo-profile", profile];
+    let mut trunk = site::trunk(project, &verb, &project.target().join(FOLDER))?;
     trunk.args(["--address", "127.0.0.1", "--port", &port.to_string()]);
     become_server(trunk)
 }
@@ -53,5 +58,18 @@ fn become_server(mut trunk: Command) -> Result<ExitCode, String> {
         Ok(status) if status.success() => Ok(ExitCode::SUCCESS),
         Ok(_) => Err("the page could not be built or served".to_owned()),
         Err(error) => Err(format!("trunk could not be started: {error}")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn trunk_does_not_empty_the_folder_of_a_profile() {
+        let manifest = std::fs::read_to_string(Project::find().root().join("Cargo.toml")).unwrap();
+        let is_profile = |name: &str| manifest.contains(&format!("[profile.{name}]"));
+        assert!(is_profile("serve") && is_profile("serve-fast"));
+        assert!(!is_profile(FOLDER));
     }
 }

@@ -1,5 +1,6 @@
 //! How many tests passed and failed, according to the test runners.
 
+use std::fmt;
 use std::iter::Sum;
 use std::ops::Add;
 
@@ -33,6 +34,20 @@ impl TestCounts {
         } else {
             self + Self::one(false)
         }
+    }
+}
+
+/// `90 of 92, 2 skipped`, or nothing for a single check.
+impl fmt::Display for TestCounts {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        let cases = self.passed + self.failed;
+        if cases != 1 {
+            write!(out, "{} of {cases}", self.passed)?;
+        }
+        if self.skipped > 0 {
+            write!(out, ", {} skipped", self.skipped)?;
+        }
+        Ok(())
     }
 }
 

@@ -52,22 +52,16 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ),
     ("xtask", &["text", "replication"]),
     ("swarm", &["replication", "history"]),
-    ("gallery", &["replication", "scene"]),
     ("conformance", &["replication"]),
     ("parts", &[]),
     ("trials", &[]),
 ];
 
-/// What the tests of a crate may name besides. For example, the core is compared with the judge of histories.
+/// What the tests of a crate may name besides, apart from `trials`. For example, the core is compared with the judge of histories.
 const ALLOWED_IN_TESTS: &[(&str, &str)] = &[
     ("replication", "history"),
-    ("replication", "trials"),
-    ("history", "trials"),
-    ("controls", "trials"),
-    ("text_form", "trials"),
     ("questions", "replication"),
     ("questions", "text_form"),
-    ("replicascope", "trials"),
 ];
 
 /// The crates that may use any package from outside the workspace.
@@ -175,7 +169,8 @@ fn breaches(graph: &Graph) -> Vec<String> {
             .iter()
             .map(|used| (&graph[&used.id], used.only_in_tests))
         {
-            let is_of_tests = only_in_tests && ALLOWED_IN_TESTS.contains(&(name, &used.name));
+            let is_of_tests = only_in_tests
+                && (used.name == "trials" || ALLOWED_IN_TESTS.contains(&(name, &used.name)));
             if used.in_workspace && !allowed.contains(&used.name.as_str()) && !is_of_tests {
                 breaches.push(format!("{name} may not depend on {}", used.name));
             }

@@ -1,7 +1,10 @@
 //! `cargo xtask test`: runs the steps, and says at the end how many tests passed and failed.
 
+mod checks;
 mod counts;
 mod dependencies;
+mod native;
+mod sample;
 mod schedule;
 mod steps;
 
@@ -10,8 +13,10 @@ use std::fs;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
+use self::checks::CheckResult;
 use self::counts::TestCounts;
-use self::steps::{CheckResult, STEPS, TestStep, Tier};
+pub use self::steps::Tier;
+use self::steps::{ONLY_QUICK, RENAMED, STEPS, TestStep};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
@@ -19,10 +24,10 @@ use crate::tools::Tool;
 
 /// The options of the command.
 pub struct Options {
-    /// Run only these steps and those that they need. If it is empty, run all.
+    /// Run only these steps and those that they need. If it is empty, run those of the tier.
     pub only: Vec<String>,
-    /// Run the steps for everyday work instead of all.
-    pub quick: bool,
+    /// Which run this is.
+    pub tier: Tier,
     /// Only list the steps.
     pub list: bool,
     /// Show all output, not only that of a step that failed.
@@ -39,19 +44,22 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
     if options.list {
         for step in STEPS {
             let tier = match step.tier {
-                Tier::Full => "",
-                Tier::Both => " (also with --quick)",
-                Tier::Quick => " (only with --quick)",
+                Tier::Quick if step.name == ONLY_QUICK => " (only with --quick)",
+                Tier::Quick => " (also with --quick)",
+                Tier::Ordinary => "",
+                Tier::All => " (only with --all)",
             };
-            println!("{:<13} {}{tier}", step.name, step.what);
+            let usual = said(Duration::from_secs(step.usual_s));
+            println!("{:<14} {usual:>12}  {}{tier}", step.name, step.what);
         }
         return Ok(ExitCode::SUCCESS);
     }
 
-    let steps = selected(&options.only, options.quick)?;
+    let steps = selected(&options.only, options.tier)?;
     fs::create_dir_all(project.logs())
         .map_err(|error| format!("{}: {error}", project.logs().display()))?;
     let missing = install::ensure(project, &tools_of(&steps));
+    println!("{:<21} {:>12} {:>12}", "", "took", "usually");
     let started = Instant::now();
     let mut counts = TestCounts::default();
     let work = |step: &TestStep, failed: &[&str]| {
@@ -94,25 +102,26 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
 }
 
 // The named steps and those that they need, in the list's order.
-fn selected(only: &[String], quick: bool) -> Result<Vec<&'static TestStep>, String> {
-    if let Some(unknown) = only
-        .iter()
-        .find(|name| STEPS.iter().all(|step| step.name != *name))
-    {
-        return Err(format!(
-            "there is no step '{unknown}': see cargo xtask test --list"
-        ));
+fn selected(only: &[String], tier: Tier) -> Result<Vec<&'static TestStep>, String> {
+    let mut wanted = BTreeSet::new();
+    for name in only {
+        let name = if name == RENAMED.0 { RENAMED.1 } else { name };
+        if STEPS.iter().all(|step| step.name != name) {
+            return Err(format!(
+                "there is no step '{name}': see cargo xtask test --list"
+            ));
+        }
+        wanted.insert(name);
     }
-    let mut wanted: BTreeSet<&str> = only.iter().map(String::as_str).collect();
     // From the last to the first, because a step needs only earlier ones.
     for step in STEPS.iter().rev() {
         if wanted.contains(step.name) {
             wanted.extend(step.needs);
         }
     }
-    let left_out = if quick { Tier::Full } else { Tier::Quick };
     let is_selected = |step: &&TestStep| match only {
-        [] => step.tier != left_out,
+        [] if step.name == ONLY_QUICK => tier == Tier::Quick,
+        [] => step.tier <= tier,
         _ => wanted.contains(step.name),
     };
     Ok(STEPS.iter().filter(is_selected).collect())
@@ -128,33 +137,24 @@ fn tools_of(steps: &[&'static TestStep]) -> Vec<&'static Tool> {
     tools
 }
 
-// Prints a step's result and how long it took, and its output if it has failed.
+// Prints a step's result, how long it took and usually takes, and its output if it has failed.
 fn report(step: &TestStep, outcome: &CheckResult, took: Duration) {
     let ok = outcome.counts.failed == 0;
     let verdict = if ok { "ok" } else { "FAILED" };
     let note = match outcome.note.as_str() {
-        "" => in_words(outcome.counts),
+        "" => outcome.counts.to_string(),
         note => note.to_owned(),
     };
-    println!("{:<13} {verdict:<6} {:>12}  {note}", step.name, said(took));
+    let (took, usual) = (said(took), said(Duration::from_secs(step.usual_s)));
+    println!(
+        "{:<14} {verdict:<6} {took:>12} {usual:>12}  {note}",
+        step.name
+    );
     if !ok {
         for line in outcome.output.lines().filter(|line| tells(line)) {
             println!("  {line}");
         }
     }
-}
-
-// `90 of 92, 2 skipped`; empty if the step is a single check.
-fn in_words(counts: TestCounts) -> String {
-    let cases = counts.passed + counts.failed;
-    let mut words = String::new();
-    if cases > 1 {
-        words = format!("{} of {cases}", counts.passed);
-    }
-    if counts.skipped > 0 {
-        words.push_str(&format!(", {} skipped", counts.skipped));
-    }
-    words
 }
 
 // Whether a line says more than that Cargo is working, or that a browser has no desktop.
@@ -194,7 +194,7 @@ mod tests {
 
     fn names(only: &[&str]) -> Vec<&'static str> {
         let only: Vec<String> = only.iter().map(|name| (*name).to_owned()).collect();
-        selected(&only, false)
+        selected(&only, Tier::Ordinary)
             .unwrap()
             .iter()
             .map(|step| step.name)
@@ -205,13 +205,14 @@ mod tests {
     fn a_step_brings_along_those_it_needs() {
         assert_eq!(names(&["size"]), ["site", "size"]);
         assert_eq!(names(&["size", "format"]), ["format", "site", "size"]);
-        assert!(selected(&["nonsense".to_owned()], false).is_err());
+        assert_eq!(names(&["scenarios"]), ["build", "crates"]);
+        assert!(selected(&["nonsense".to_owned()], Tier::All).is_err());
     }
 
     #[test]
     fn each_tier_has_all_that_its_steps_need() {
-        for quick in [false, true] {
-            let steps = selected(&[], quick).unwrap();
+        for tier in [Tier::Quick, Tier::Ordinary, Tier::All] {
+            let steps = selected(&[], tier).unwrap();
             let has = |name: &str| steps.iter().any(|step| step.name == name);
             assert!(
                 steps
@@ -219,7 +220,8 @@ mod tests {
                     .flat_map(|step| step.needs)
                     .all(|need| has(need))
             );
-            assert_eq!((has("page"), has("unit")), (!quick, quick));
+            let expected = [tier == Tier::Quick, tier != Tier::Quick, tier == Tier::All];
+            assert_eq!(["unit", "crates", "sweeps-core"].map(has), expected);
         }
     }
 

@@ -121,7 +121,19 @@ mod tests {
             passed
         });
         failed.sort_unstable();
-        assert_eq!(failed, ["firefox", "page", "site", "size", "webkit"]);
+        assert_eq!(
+            failed,
+            [
+                "firefox",
+                "firefox-all",
+                "page",
+                "page-all",
+                "platforms",
+                "site",
+                "size",
+                "webkit"
+            ]
+        );
         assert_eq!(finished.len(), STEPS.len());
     }
 }

@@ -1,19 +1,15 @@
 //! The checks of `cargo xtask test`, as a list.
 
-use std::fs;
-use std::path::PathBuf;
-use std::process::Command;
-
-use super::counts::{self, TestCounts};
+use super::checks::{self, CheckResult, Hear, cargo, playwright, verdict};
 use super::dependencies;
+use super::native::{self, Selection};
 use super::schedule::Holds;
 use crate::project::Project;
-use crate::shell::Finished;
 use crate::tools::{
-    CHROMIUM, CLIPPY, FIREFOX, FOR_THE_SITE, NODE, NPM, PIP, PYTHON, RUSTFMT, Tool, WASM, WEBKIT,
-    XVFB,
+    CHROMIUM, CLIPPY, FIREFOX, FOR_THE_SITE, HTML_PURIFIER, NODE, NPM, PIP, PYTHON, RUSTFMT,
+    SANITIZE, Tool, WASM, WEBKIT, XVFB,
 };
-use crate::{conformance, english, order, shell, site, swarm};
+use crate::{conformance, english, order, site};
 
 /// One check.
 pub struct TestStep {
@@ -27,45 +23,30 @@ pub struct TestStep {
     pub tools: &'static [&'static Tool],
     /// What it can't share with another step.
     pub holds: Holds,
-    /// Which runs it belongs to.
+    /// The smallest run that has it.
     pub tier: Tier,
+    /// How long it takes in a fresh clone on two cores, beside the steps that run with it.
+    pub usual_s: u64,
     /// Runs the check, and passes on each line of output as soon as it comes.
     pub check: fn(&Project, Hear) -> CheckResult,
 }
 
-/// Which runs of the command a step belongs to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// A run of the command. Each has the steps of those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tier {
-    /// Only the run without `--quick`.
-    Full,
-    /// Only the run with `--quick`. Other steps of the full run check the same, and more.
+    /// `--quick`: for everyday work.
     Quick,
-    /// Both runs.
-    Both,
+    /// What every change must pass.
+    Ordinary,
+    /// `--all`: with the full sweeps and the rare platforms.
+    All,
 }
 
-/// A function that gets each line of output as soon as it comes.
-pub type Hear<'a> = &'a mut dyn FnMut(&str);
+/// The step that the larger runs leave out, because `crates` checks the same, and more.
+pub const ONLY_QUICK: &str = "unit";
 
-/// The result of a check.
-pub struct CheckResult {
-    /// The counts of its test cases. If it has none, the check itself counts as one.
-    pub counts: TestCounts,
-    /// A short note that is always shown.
-    pub note: String,
-    /// The whole output, which is shown if the check fails.
-    pub output: String,
-}
-
-impl From<Finished> for CheckResult {
-    fn from(finished: Finished) -> Self {
-        CheckResult {
-            counts: TestCounts::one(finished.ok),
-            note: String::new(),
-            output: finished.output,
-        }
-    }
-}
+/// The earlier name of a step, and the step that checks the same now.
+pub const RENAMED: (&str, &str) = ("scenarios", "crates");
 
 /// All checks, in the order in which they start: those that take seconds, then the two long builds, then the rest.
 pub const STEPS: &[TestStep] = &[
@@ -75,8 +56,9 @@ pub const STEPS: &[TestStep] = &[
         needs: &[],
         tools: &[&RUSTFMT],
         holds: Holds::Nothing,
-        tier: Tier::Both,
-        check: format,
+        tier: Tier::Quick,
+        usual_s: 3,
+        check: checks::format,
     },
     TestStep {
         name: "dependencies",
@@ -84,7 +66,8 @@ pub const STEPS: &[TestStep] = &[
         needs: &[],
         tools: &[],
         holds: Holds::Nothing,
-        tier: Tier::Both,
+        tier: Tier::Quick,
+        usual_s: 1,
         check: |project, _| verdict(dependencies::check(project)),
     },
     TestStep {
@@ -93,7 +76,8 @@ pub const STEPS: &[TestStep] = &[
         needs: &[],
         tools: &[],
         holds: Holds::Nothing,
-        tier: Tier::Both,
+        tier: Tier::Quick,
+        usual_s: 3,
         check: |project, _| verdict(order::check(project)),
     },
     TestStep {
@@ -102,7 +86,8 @@ pub const STEPS: &[TestStep] = &[
         needs: &[],
         tools: &[],
         holds: Holds::Nothing,
-        tier: Tier::Both,
+        tier: Tier::Quick,
+        usual_s: 2,
         check: |project, _| verdict(english::check(project)),
     },
     TestStep {
@@ -111,8 +96,9 @@ pub const STEPS: &[TestStep] = &[
         needs: &[],
         tools: &[&NODE, &NPM],
         holds: Holds::Nothing,
-        tier: Tier::Both,
-        check: lint_scripts,
+        tier: Tier::Quick,
+        usual_s: 3,
+        check: checks::lint_scripts,
     },
     TestStep {
         name: "lint-python",
@@ -120,8 +106,9 @@ pub const STEPS: &[TestStep] = &[
         needs: &[],
         tools: &[&PYTHON, &PIP],
         holds: Holds::Nothing,
-        tier: Tier::Full,
-        check: |project, hear| all(conformance::checks(project), hear),
+        tier: Tier::Ordinary,
+        usual_s: 1,
+        check: |project, hear| checks::all(conformance::checks(project), hear),
     },
     TestStep {
         name: "site",
@@ -129,53 +116,39 @@ pub const STEPS: &[TestStep] = &[
         needs: &[],
         tools: FOR_THE_SITE,
         holds: Holds::Nothing,
-        tier: Tier::Full,
+        tier: Tier::Ordinary,
+        usual_s: 500,
         check: |project, hear| site::build(project, hear).into(),
     },
     TestStep {
         name: "build",
-        what: "the crates build with their tests, for speed and with checked arithmetic",
-        needs: &[],
-        tools: &[],
-        holds: Holds::Nothing,
-        tier: Tier::Full,
-        check: |project, hear| cargo(project, "build --profile checked --bins --tests", hear),
-    },
-    TestStep {
-        name: "crates",
-        what: "the crates' own tests pass",
-        needs: &["build"],
-        tools: &[],
-        holds: Holds::Nothing,
-        tier: Tier::Full,
-        check: |project, hear| cargo_test(project, "--profile checked --tests", &[], hear),
-    },
-    TestStep {
-        name: "unit",
-        what: "the crates' tests pass, without the long ones",
+        what: "the crates build with their tests",
         needs: &[],
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::Quick,
-        check: |project, hear| cargo_test(project, "--tests", LONG_TESTS, hear),
+        usual_s: 500,
+        check: |project, hear| cargo(project, "build --bins --tests", hear),
     },
     TestStep {
-        name: "scenarios",
-        what: "every scenario gives the verdict that it states",
+        name: "unit",
+        what: "the tests pass that a change has touched, with a sample of each sweep",
         needs: &["build"],
         tools: &[],
         holds: Holds::Nothing,
-        tier: Tier::Full,
-        check: scenarios,
+        tier: Tier::Quick,
+        usual_s: 60,
+        check: |project, hear| native::check(project, Selection::Changed, hear),
     },
     TestStep {
-        name: "examples",
-        what: "the examples in the documentation of the crates run",
+        name: "crates",
+        what: "the crates' own tests pass, with a sample of each sweep",
         needs: &["build"],
         tools: &[],
         holds: Holds::Nothing,
-        tier: Tier::Full,
-        check: |project, hear| cargo_test(project, "--profile checked --doc", &[], hear),
+        tier: Tier::Ordinary,
+        usual_s: 200,
+        check: |project, hear| native::check(project, Selection::Sample, hear),
     },
     TestStep {
         name: "lint",
@@ -183,7 +156,8 @@ pub const STEPS: &[TestStep] = &[
         needs: &[],
         tools: &[&CLIPPY],
         holds: Holds::DevBuild,
-        tier: Tier::Both,
+        tier: Tier::Quick,
+        usual_s: 200,
         check: |project, hear| {
             cargo(
                 project,
@@ -193,31 +167,14 @@ pub const STEPS: &[TestStep] = &[
         },
     },
     TestStep {
-        name: "lint-page",
-        what: "the page has no lints as it is shipped: for the browser, and in parts",
-        needs: &[],
-        tools: &[&CLIPPY, &WASM],
-        holds: Holds::DevBuild,
-        tier: Tier::Full,
-        check: lint_page,
-    },
-    TestStep {
-        name: "docs",
-        what: "the documentation builds, and its links lead somewhere",
-        needs: &[],
+        name: "examples",
+        what: "the examples in the documentation of the crates run",
+        needs: &["build"],
         tools: &[],
         holds: Holds::DevBuild,
-        tier: Tier::Full,
-        check: docs,
-    },
-    TestStep {
-        name: "fuzz",
-        what: "the targets of the fuzzer compile",
-        needs: &[],
-        tools: &[],
-        holds: Holds::DevBuild,
-        tier: Tier::Full,
-        check: fuzz,
+        tier: Tier::Ordinary,
+        usual_s: 20,
+        check: checks::examples,
     },
     TestStep {
         name: "xtask",
@@ -225,8 +182,9 @@ pub const STEPS: &[TestStep] = &[
         needs: &[],
         tools: &[],
         holds: Holds::DevBuild,
-        tier: Tier::Full,
-        check: |project, hear| cargo_test(project, "--package xtask --package parts", &[], hear),
+        tier: Tier::Ordinary,
+        usual_s: 20,
+        check: checks::own_commands,
     },
     TestStep {
         name: "swarm",
@@ -234,8 +192,9 @@ pub const STEPS: &[TestStep] = &[
         needs: &["build"],
         tools: &[],
         holds: Holds::Nothing,
-        tier: Tier::Full,
-        check: swarm,
+        tier: Tier::Ordinary,
+        usual_s: 40,
+        check: checks::swarm,
     },
     TestStep {
         name: "size",
@@ -243,8 +202,9 @@ pub const STEPS: &[TestStep] = &[
         needs: &["site"],
         tools: &[],
         holds: Holds::Nothing,
-        tier: Tier::Full,
-        check: size,
+        tier: Tier::Ordinary,
+        usual_s: 1,
+        check: checks::size,
     },
     TestStep {
         name: "page",
@@ -252,8 +212,9 @@ pub const STEPS: &[TestStep] = &[
         needs: &["build", "site"],
         tools: &[&NODE, &NPM, &CHROMIUM],
         holds: Holds::Machine,
-        tier: Tier::Full,
-        check: |project, hear| playwright(project, "page", &["desk-*", "phone"], hear),
+        tier: Tier::Ordinary,
+        usual_s: 300,
+        check: |project, hear| playwright(project, "page", &["desk", "phone"], hear),
     },
     TestStep {
         name: "firefox",
@@ -261,7 +222,8 @@ pub const STEPS: &[TestStep] = &[
         needs: &["site"],
         tools: &[&NODE, &NPM, &CHROMIUM, &FIREFOX],
         holds: Holds::Machine,
-        tier: Tier::Full,
+        tier: Tier::Ordinary,
+        usual_s: 15,
         check: |project, hear| playwright(project, "firefox", &["firefox"], hear),
     },
     TestStep {
@@ -270,233 +232,125 @@ pub const STEPS: &[TestStep] = &[
         needs: &["site"],
         tools: &[&NODE, &WEBKIT, &XVFB],
         holds: Holds::Machine,
-        tier: Tier::Full,
-        check: webkit,
+        tier: Tier::Ordinary,
+        usual_s: 30,
+        check: checks::webkit,
+    },
+    TestStep {
+        name: "lint-page",
+        what: "the page has no lints as it is shipped: for the browser, and in parts",
+        needs: &[],
+        tools: &[&CLIPPY, &WASM],
+        holds: Holds::DevBuild,
+        tier: Tier::All,
+        usual_s: 60,
+        check: checks::lint_page,
+    },
+    TestStep {
+        name: "docs",
+        what: "the documentation builds, and its links lead somewhere",
+        needs: &[],
+        tools: &[],
+        holds: Holds::DevBuild,
+        tier: Tier::All,
+        usual_s: 60,
+        check: checks::docs,
+    },
+    TestStep {
+        name: "fuzz",
+        what: "the targets of the fuzzer compile",
+        needs: &[],
+        tools: &[],
+        holds: Holds::DevBuild,
+        tier: Tier::All,
+        usual_s: 30,
+        check: checks::fuzz,
+    },
+    TestStep {
+        name: "page-all",
+        what: "the page is right in rare situations, on a phone, in the dark theme and on a slow machine",
+        needs: &["build", "site"],
+        tools: &[&NODE, &NPM, &CHROMIUM],
+        holds: Holds::Machine,
+        tier: Tier::All,
+        usual_s: 600,
+        check: |project, hear| playwright(project, "page-all", &["rare-*"], hear),
+    },
+    TestStep {
+        name: "firefox-all",
+        what: "what may differ between browsers works in Firefox",
+        needs: &["build", "site"],
+        tools: &[&NODE, &NPM, &CHROMIUM, &FIREFOX],
+        holds: Holds::Machine,
+        tier: Tier::All,
+        usual_s: 120,
+        check: |project, hear| playwright(project, "firefox-all", &["firefox-all"], hear),
+    },
+    TestStep {
+        name: "platforms",
+        what: "the teachers' recipes work with MkDocs, Quarto, Vite and the others",
+        needs: &["site"],
+        tools: &[&NODE, &NPM, &PYTHON, &CHROMIUM, &HTML_PURIFIER, &SANITIZE],
+        holds: Holds::Machine,
+        tier: Tier::All,
+        usual_s: 300,
+        check: checks::platforms,
+    },
+    TestStep {
+        name: "sweeps-core",
+        what: "the core's tests pass with every case, the longest ones too",
+        needs: &["build"],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::All,
+        usual_s: 1500,
+        check: |project, hear| {
+            native::check(
+                project,
+                Selection::Whole(|name| name == "replication"),
+                hear,
+            )
+        },
+    },
+    TestStep {
+        name: "sweeps-history",
+        what: "so do those of the judge of histories",
+        needs: &["build"],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::All,
+        usual_s: 200,
+        check: |project, hear| {
+            native::check(project, Selection::Whole(|name| name == "history"), hear)
+        },
+    },
+    TestStep {
+        name: "sweeps-rest",
+        what: "so do those of the other crates",
+        needs: &["build"],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::All,
+        usual_s: 600,
+        check: |project, hear| {
+            native::check(
+                project,
+                Selection::Whole(|name| !["replication", "history"].contains(&name)),
+                hear,
+            )
+        },
+    },
+    TestStep {
+        name: "swarm-all",
+        what: "the swarm finds nothing wrong with 100,000 seeds",
+        needs: &["build"],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::All,
+        usual_s: 1000,
+        check: |project, hear| checks::swarm_of(project, &["0..100000"], hear),
     },
 ];
-
-/// `--quick` leaves out each test that has one of these in its path. Without optimisation, such tests take seconds each.
-#[rustfmt::skip]
-const LONG_TESTS: &[&str] = &[
-    // Many random cases, often compared with a slow and simple judge.
-    "agrees", "brute_force", "check::sessions::", "definition", "minimize::", "neither_model", "panic", "random",
-    "tests::large::", "tests::proofs::", "too_few_configurations", "whatever_",
-    // Many seeds, or every order of events.
-    "best_fix::", "claims::", "corners::", "coverage::", "cures::", "each_promise::", "exercise", "explore::", "fixes::",
-    "lag::", "no_luck", "quorum_staleness::", "real_runs::", "warm_up::",
-    // Every story, or every size.
-    "a_link_opens", "each_lamp", "every_scenario", "everything_written", "geometry::", "no_chip_leaves",
-];
-
-fn cargo(project: &Project, arguments: &str, hear: Hear) -> CheckResult {
-    let mut command = project.command("cargo");
-    command.args(words(arguments));
-    shell::run(command, hear).into()
-}
-
-fn cargo_test(project: &Project, arguments: &str, skipped: &[&str], hear: Hear) -> CheckResult {
-    let mut command = project.command("cargo");
-    command
-        .args(["test", "--no-fail-fast"])
-        .args(words(arguments))
-        .args(["--", "--quiet"])
-        .args(skipped.iter().flat_map(|name| ["--skip", name]));
-    let finished = shell::run(command, hear);
-    CheckResult {
-        counts: counts::of_cargo_test(&finished.output).of_runner(finished.ok),
-        ..finished.into()
-    }
-}
-
-// A program from the step `build`. `cargo run` leaves out the dependencies of tests. If these ask for other features of
-// a shared package, it would build the core again.
-fn built(project: &Project, program: &str) -> Command {
-    let mut command = Command::new(project.built("checked", program));
-    command.current_dir(project.root());
-    command
-}
-
-// This only names the files, because `cargo xtask fix` can correct them.
-fn format(project: &Project, hear: Hear) -> CheckResult {
-    let mut outcome = cargo(project, "fmt --all -- --check -l", hear);
-    outcome.output.push_str("put right by: cargo xtask fix\n");
-    outcome
-}
-
-fn lint_page(project: &Project, hear: Hear) -> CheckResult {
-    let arguments =
-        "clippy --package web --features parts --target wasm32-unknown-unknown -- -D warnings";
-    cargo(project, arguments, hear)
-}
-
-// `fuzz/` is a workspace of its own. In the project's folder for builds, it finds most of its dependencies done.
-fn fuzz(project: &Project, hear: Hear) -> CheckResult {
-    let mut command = project.command("cargo");
-    command
-        .args(words("check --manifest-path fuzz/Cargo.toml --target-dir"))
-        .arg(project.target());
-    shell::run(command, hear).into()
-}
-
-fn swarm(project: &Project, hear: Hear) -> CheckResult {
-    let fresh = match swarm::fresh(project.root()) {
-        Ok(seeds) => seeds,
-        Err(why) => return verdict(Err(why)),
-    };
-    let commands = [swarm::TESTED, &fresh].map(|seeds| {
-        let mut command = built(project, "swarm");
-        command.arg(seeds);
-        command
-    });
-    CheckResult {
-        note: format!("seeds {}, and {fresh}", swarm::TESTED),
-        ..all(commands, hear)
-    }
-}
-
-fn verdict(result: Result<String, String>) -> CheckResult {
-    let counts = TestCounts::one(result.is_ok());
-    let (note, output) = match result {
-        Ok(note) => (note, String::new()),
-        Err(why) => (String::new(), why),
-    };
-    CheckResult {
-        counts,
-        note,
-        output,
-    }
-}
-
-fn words(text: &str) -> Vec<&str> {
-    text.split(' ').collect()
-}
-
-fn scenarios(project: &Project, hear: Hear) -> CheckResult {
-    let files = match scenario_files(project) {
-        Ok(files) => files,
-        Err(why) => return verdict(Err(why)),
-    };
-    let note = format!("{} files", files.len());
-    let mut command = built(project, "replicascope");
-    command.arg("check").args(files);
-    CheckResult {
-        note,
-        ..shell::run(command, hear).into()
-    }
-}
-
-// If there are no files, that is an error, because the check would check nothing.
-fn scenario_files(project: &Project) -> Result<Vec<PathBuf>, String> {
-    let folder = project.root().join("scenarios");
-    let entries =
-        fs::read_dir(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
-    let mut files: Vec<PathBuf> = entries
-        .filter_map(|entry| Some(entry.ok()?.path()))
-        .filter(|path| {
-            path.extension()
-                .is_some_and(|extension| extension == "json")
-        })
-        .collect();
-    files.sort();
-    if files.is_empty() {
-        return Err("there is no scenario in scenarios/".to_owned());
-    }
-    Ok(files)
-}
-
-fn docs(project: &Project, hear: Hear) -> CheckResult {
-    let mut command = project.command("cargo");
-    command
-        .args(words("doc --no-deps --workspace"))
-        .env("RUSTDOCFLAGS", "-D warnings");
-    shell::run(command, hear).into()
-}
-
-// `web/biome.json` and `web/tsconfig.json` say which files are checked, and how strictly.
-fn lint_scripts(project: &Project, hear: Hear) -> CheckResult {
-    let commands = ["biome lint --error-on-warnings", "tsc"].map(|line| {
-        let mut command = project.command("npm");
-        command
-            .args(words("exec --offline --prefix e2e --"))
-            .args(words(line))
-            .current_dir(project.root().join("web"));
-        command
-    });
-    all(commands, hear)
-}
-
-// One check that needs several commands. It runs each, even if another one fails.
-fn all(commands: impl IntoIterator<Item = Command>, hear: Hear) -> CheckResult {
-    let mut output = String::new();
-    let mut ok = true;
-    for command in commands {
-        let finished = shell::run(command, &mut *hear);
-        ok &= finished.ok;
-        output.push_str(&finished.output);
-    }
-    Finished { ok, output }.into()
-}
-
-fn size(project: &Project, hear: Hear) -> CheckResult {
-    let loaded = match site::loaded(&project.dist()) {
-        Ok(loaded) => loaded,
-        Err(why) => return verdict(Err(why)),
-    };
-    let table = site::table(&loaded);
-    table.lines().for_each(hear);
-    let sums = site::BUDGET.map(|(until, ..)| site::kb(site::total(&loaded, until).1));
-    CheckResult {
-        counts: TestCounts::one(site::keeps_to_budget(&loaded)),
-        note: format!("{} kB", sums.join(", ")),
-        output: table,
-    }
-}
-
-// Runs some of the projects of `web/e2e/playwright.config.mjs`, for the step with this name.
-fn playwright(project: &Project, step: &str, projects: &[&str], hear: Hear) -> CheckResult {
-    let report = project.logs().join(format!("{step}.json"));
-    // The report of an earlier run must not count for this one.
-    let _ = fs::remove_file(&report);
-    let mut command = project.command("npm");
-    command
-        .args(words(
-            "exec --offline -- playwright test --reporter=list,json --project",
-        ))
-        .args(projects)
-        .current_dir(project.npm())
-        .env("PLAYWRIGHT_JSON_OUTPUT_FILE", &report)
-        // The tests compare this program with the page's own core.
-        .env("REPLICASCOPE", project.built("checked", "replicascope"));
-    let finished = shell::run(command, hear);
-    let counted = fs::read_to_string(&report)
-        .map_err(|error| error.to_string())
-        .and_then(|report| counts::of_playwright(&report));
-    match counted {
-        Ok((counts, again)) => CheckResult {
-            counts: counts.of_runner(finished.ok),
-            note: match again.is_empty() {
-                true => String::new(),
-                false => format!("passed only in the second run: {}", again.join("; ")),
-            },
-            ..finished.into()
-        },
-        Err(why) => verdict(Err(format!("{}\nno report: {why}", finished.output))),
-    }
-}
-
-fn webkit(project: &Project, hear: Hear) -> CheckResult {
-    let mut command = project.command("xvfb-run");
-    command
-        .args(words(
-            "--auto-servernum node --test --test-reporter=tap webkit/stories.test.mjs",
-        ))
-        .current_dir(project.npm());
-    let finished = shell::run(command, hear);
-    CheckResult {
-        counts: counts::of_node_test(&finished.output).of_runner(finished.ok),
-        ..finished.into()
-    }
-}
 
 #[cfg(test)]
 mod tests {

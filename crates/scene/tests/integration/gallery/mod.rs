@@ -1,4 +1,5 @@
-//! Writes the pictures and `facts.json` for `web/gallery`, so that the gallery needs no engine.
+//! The pictures and `facts.json` in `web/stories/cards` are those that the stories give. They are kept as files, so that
+//! neither the gallery nor the site's build needs an engine. `cargo xtask fix` writes them again.
 //!
 //! Beside `file` and `title`, a story's entry in `web/stories/index.json` may have:
 //!
@@ -7,13 +8,11 @@
 //! - `promise`: which of the promises that it expects is on its card.
 //! - `also_in`: another chapter whose filter shows it.
 //! - `twin_of`: a story that makes the same point. The gallery lists only that one.
-//!
-//! Trunk runs this for each site that it builds, and says in a variable where the site is.
 
 mod card;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::process::ExitCode;
 use std::{env, fs};
 
 use replication::scenario::Scenario;
@@ -22,23 +21,49 @@ use serde_json::{Map, Value as Json, json};
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
-fn main() -> ExitCode {
-    let site = env::var_os("TRUNK_STAGING_DIR");
-    let site = site.ok_or_else(|| "only Trunk calls this: see Trunk.toml".to_owned());
-    match site.and_then(|site| write(&Path::new(&site).join("gallery"))) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(why) => {
-            eprintln!("gallery: {why}");
-            ExitCode::FAILURE
+#[test]
+fn the_cards_show_what_the_stories_do() {
+    let folder = Path::new(ROOT).join("web/stories/cards");
+    let made = files().unwrap();
+    if env::var_os("UPDATE").is_some() {
+        fs::remove_dir_all(&folder).unwrap();
+        fs::create_dir(&folder).unwrap();
+        for (name, text) in &made {
+            fs::write(folder.join(name), text).unwrap();
+        }
+    }
+    let mut kept = BTreeMap::new();
+    for file in fs::read_dir(&folder).unwrap().map(Result::unwrap) {
+        let name = file.file_name().into_string().unwrap();
+        kept.insert(name, fs::read_to_string(file.path()).unwrap());
+    }
+    let mut names: BTreeSet<&String> = made.keys().chain(kept.keys()).collect();
+    names.retain(|name| made.get(*name) != kept.get(*name));
+    assert!(
+        names.is_empty(),
+        "{names:?} in web/stories/cards are out of date: run cargo xtask fix"
+    );
+}
+
+#[test]
+fn a_twin_and_a_second_chapter_name_something_that_the_gallery_lists() {
+    let entries = entries().unwrap();
+    let index: Json = serde_json::from_str(&read("web/stories/index.json").unwrap()).unwrap();
+    let chapters = index["chapters"].as_array().unwrap();
+    for entry in &entries {
+        if let Some(file) = entry.get("twin_of") {
+            let is_it = |other: &Json| other["file"] == *file && other["twin_of"].is_null();
+            assert!(entries.iter().any(is_it), "{entry}");
+        }
+        if let Some(name) = entry.get("also_in") {
+            assert!(chapters.iter().any(|it| it["chapter"] == *name), "{entry}");
         }
     }
 }
 
-fn write(folder: &Path) -> Result<(), String> {
-    let write = |name: &str, text: String| {
-        let written = fs::create_dir_all(folder).and_then(|()| fs::write(folder.join(name), text));
-        written.map_err(|error| format!("{name}: {error}"))
-    };
+/// Each file's name and text.
+fn files() -> Result<BTreeMap<String, String>, String> {
+    let mut files = BTreeMap::new();
     let mut stories = Map::new();
     for entry in entries()? {
         let file = entry["file"].as_str().ok_or("a story has no file")?;
@@ -47,14 +72,15 @@ fn write(folder: &Path) -> Result<(), String> {
         let facts = card::facts(&scenario, &entry).map_err(in_file)?;
         stories.insert(file.to_owned(), facts);
         let picture = card::picture(scenario, &entry).map_err(in_file)?;
-        write(&format!("{file}.svg"), picture)?;
+        files.insert(format!("{file}.svg"), picture);
     }
     let glossary = TERMS.iter();
     let glossary: Vec<Json> = glossary
         .map(|term| json!({ "name": term.name, "also": term.also, "means": term.means }))
         .collect();
     let facts = json!({ "stories": stories, "glossary": glossary });
-    write("facts.json", facts.to_string())
+    files.insert("facts.json".to_owned(), facts.to_string());
+    Ok(files)
 }
 
 /// The entries of all chapters in the list of stories.

@@ -5,6 +5,8 @@ use replication::scenario::{Ack, ProtocolKind, Scenario};
 use scene::export::still::Still;
 use serde_json::{Value as Json, json};
 
+use super::scenario;
+
 /// The size of the stage. It is narrow enough for the layout of phones, which has the largest shapes.
 /// `web/gallery/gallery.css` gives a picture the same shape.
 const STAGE: (f64, f64) = (440.0, 320.0);
@@ -62,53 +64,30 @@ pub fn picture(scenario: Scenario, entry: &Json) -> Result<String, String> {
     Ok(svg.lines().filter(is_shape).collect())
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::scenario;
+#[test]
+fn the_promise_and_the_mode_are_those_of_the_scenario() {
+    let story = scenario("quorum-overlap").unwrap();
+    let said = |entry: Json| {
+        let facts = facts(&story, &entry)?;
+        Ok::<_, String>(json!([facts["mode"], facts["promise"], facts["isBroken"]]))
+    };
+    assert_eq!(
+        said(json!({})),
+        Ok(json!(["Leaderless", "Monotonic reads", true]))
+    );
+    assert_eq!(
+        said(json!({ "promise": "read_your_writes" })),
+        Ok(json!(["Leaderless", "Read your writes", false]))
+    );
+    assert!(said(json!({ "promise": "one_leader_at_a_time" })).is_err());
+}
 
-    #[test]
-    fn the_promise_and_the_mode_are_those_of_the_scenario() {
-        let story = scenario("quorum-overlap").unwrap();
-        let said = |entry: Json| {
-            let facts = facts(&story, &entry)?;
-            Ok::<_, String>(json!([facts["mode"], facts["promise"], facts["isBroken"]]))
-        };
-        assert_eq!(
-            said(json!({})),
-            Ok(json!(["Leaderless", "Monotonic reads", true]))
-        );
-        assert_eq!(
-            said(json!({ "promise": "read_your_writes" })),
-            Ok(json!(["Leaderless", "Read your writes", false]))
-        );
-        assert!(said(json!({ "promise": "one_leader_at_a_time" })).is_err());
-    }
-
-    #[test]
-    fn the_entry_chooses_the_moment_of_the_picture() {
-        let at = |ms: Json| picture(scenario("double-transfer")?, &json!({ "at_ms": ms }));
-        let broken = at(Json::Null).unwrap();
-        assert!(broken.starts_with("<svg ") && broken.contains("$40"));
-        assert!(!at(json!(500.5)).unwrap().contains("$40"));
-        assert!(at(json!("500")).is_err());
-        assert!(at(json!(-1)).is_err());
-    }
-
-    #[test]
-    fn a_twin_and_a_second_chapter_name_something_that_the_gallery_lists() {
-        let entries = crate::entries().unwrap();
-        let index: Json =
-            serde_json::from_str(&crate::read("web/stories/index.json").unwrap()).unwrap();
-        let chapters = index["chapters"].as_array().unwrap();
-        for entry in &entries {
-            if let Some(file) = entry.get("twin_of") {
-                let is_it = |other: &Json| other["file"] == *file && other["twin_of"].is_null();
-                assert!(entries.iter().any(is_it), "{entry}");
-            }
-            if let Some(name) = entry.get("also_in") {
-                assert!(chapters.iter().any(|it| it["chapter"] == *name), "{entry}");
-            }
-        }
-    }
+#[test]
+fn the_entry_chooses_the_moment_of_the_picture() {
+    let at = |ms: Json| picture(scenario("double-transfer")?, &json!({ "at_ms": ms }));
+    let broken = at(Json::Null).unwrap();
+    assert!(broken.starts_with("<svg ") && broken.contains("$40"));
+    assert!(!at(json!(500.5)).unwrap().contains("$40"));
+    assert!(at(json!("500")).is_err());
+    assert!(at(json!(-1)).is_err());
 }

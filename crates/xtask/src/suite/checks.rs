@@ -1,0 +1,250 @@
+//! How the steps of `cargo xtask test` run their programs, and read the results.
+
+use std::fs;
+use std::process::Command;
+
+use super::counts::{self, TestCounts};
+use super::sample;
+use crate::project::Project;
+use crate::shell::{self, Finished};
+use crate::site::{self, platforms, stand_ins};
+use crate::swarm;
+
+/// A function that gets each line of output as soon as it comes.
+pub type Hear<'a> = &'a mut dyn FnMut(&str);
+
+/// The result of a check.
+pub struct CheckResult {
+    /// The counts of its test cases. If it has none, the check itself counts as one.
+    pub counts: TestCounts,
+    /// A short note that is always shown.
+    pub note: String,
+    /// The whole output, which is shown if the check fails.
+    pub output: String,
+}
+
+impl From<Finished> for CheckResult {
+    fn from(finished: Finished) -> Self {
+        CheckResult {
+            counts: TestCounts::one(finished.ok),
+            note: String::new(),
+            output: finished.output,
+        }
+    }
+}
+
+/// Runs Cargo with these arguments.
+pub fn cargo(project: &Project, arguments: &str, hear: Hear) -> CheckResult {
+    shell::run(cargo_command(project, arguments), hear).into()
+}
+
+fn cargo_command(project: &Project, arguments: &str) -> Command {
+    let mut command = project.command("cargo");
+    command.args(words(arguments));
+    command
+}
+
+/// Runs a command that prints what Rust's test programs do.
+pub fn tests(command: Command, hear: Hear) -> CheckResult {
+    let finished = shell::run(command, hear);
+    CheckResult {
+        counts: counts::of_cargo_test(&finished.output).of_runner(finished.ok),
+        ..finished.into()
+    }
+}
+
+/// Runs a command that begins with `cargo test`.
+fn cargo_test(mut command: Command, hear: Hear) -> CheckResult {
+    command.args(["--no-fail-fast", "--", "--quiet"]);
+    tests(command, hear)
+}
+
+pub fn examples(project: &Project, hear: Hear) -> CheckResult {
+    cargo_test(cargo_command(project, "test --doc"), hear)
+}
+
+/// Each of the two crates is tested alone. Together they would need other features, and another build of what they use.
+pub fn own_commands(project: &Project, hear: Hear) -> CheckResult {
+    let xtask = cargo_test(cargo_command(project, "test --package xtask"), hear);
+    let parts = cargo_test(stand_ins::cargo(project, "test"), hear);
+    CheckResult {
+        counts: xtask.counts + parts.counts,
+        note: String::new(),
+        output: xtask.output + &parts.output,
+    }
+}
+
+// A program from the step `build`. `cargo run` leaves out the dependencies of tests. If these ask for other features of
+// a shared package, it would build the core again.
+fn built(project: &Project, program: &str) -> Command {
+    let mut command = Command::new(project.built("debug", program));
+    command.current_dir(project.root());
+    command
+}
+
+/// This only names the files, because `cargo xtask fix` can correct them.
+pub fn format(project: &Project, hear: Hear) -> CheckResult {
+    let mut outcome = cargo(project, "fmt --all -- --check -l", hear);
+    outcome.output.push_str("put right by: cargo xtask fix\n");
+    outcome
+}
+
+pub fn lint_page(project: &Project, hear: Hear) -> CheckResult {
+    let arguments =
+        "clippy --package web --features parts --target wasm32-unknown-unknown -- -D warnings";
+    cargo(project, arguments, hear)
+}
+
+/// `fuzz/` is a workspace of its own. In the project's folder for builds, it finds most of its dependencies done.
+pub fn fuzz(project: &Project, hear: Hear) -> CheckResult {
+    let mut command = project.command("cargo");
+    command
+        .args(words("check --manifest-path fuzz/Cargo.toml --target-dir"))
+        .arg(project.target());
+    shell::run(command, hear).into()
+}
+
+/// The swarm's first seeds, and some that are new for each change of what they test.
+pub fn swarm(project: &Project, hear: Hear) -> CheckResult {
+    match sample::number(project.root(), &swarm::SOURCES) {
+        Ok(number) => swarm_of(project, &[swarm::TESTED, &swarm::fresh(number)], hear),
+        Err(why) => verdict(Err(why)),
+    }
+}
+
+/// The swarm with these ranges of seeds.
+pub fn swarm_of(project: &Project, ranges: &[&str], hear: Hear) -> CheckResult {
+    let commands = ranges.iter().map(|seeds| {
+        let mut command = built(project, "swarm");
+        command.arg(seeds);
+        command
+    });
+    CheckResult {
+        note: format!("seeds {}", ranges.join(", and ")),
+        ..all(commands, hear)
+    }
+}
+
+/// The result of a check that is a function of this program: its note, or why it has failed.
+pub fn verdict(result: Result<String, String>) -> CheckResult {
+    let counts = TestCounts::one(result.is_ok());
+    let (note, output) = match result {
+        Ok(note) => (note, String::new()),
+        Err(why) => (String::new(), why),
+    };
+    CheckResult {
+        counts,
+        note,
+        output,
+    }
+}
+
+fn words(text: &str) -> Vec<&str> {
+    text.split(' ').collect()
+}
+
+pub fn docs(project: &Project, hear: Hear) -> CheckResult {
+    let mut command = project.command("cargo");
+    command
+        .args(words("doc --no-deps --workspace"))
+        .env("RUSTDOCFLAGS", "-D warnings");
+    shell::run(command, hear).into()
+}
+
+/// `web/biome.json` and `web/tsconfig.json` say which files are checked, and how strictly.
+pub fn lint_scripts(project: &Project, hear: Hear) -> CheckResult {
+    let commands = ["biome lint --error-on-warnings", "tsc"].map(|line| {
+        let mut command = project.command("npm");
+        command
+            .args(words("exec --offline --prefix e2e --"))
+            .args(words(line))
+            .current_dir(project.root().join("web"));
+        command
+    });
+    all(commands, hear)
+}
+
+/// One check that needs several commands. It runs each, even if another one fails.
+pub fn all(commands: impl IntoIterator<Item = Command>, hear: Hear) -> CheckResult {
+    let mut output = String::new();
+    let mut ok = true;
+    for command in commands {
+        let finished = shell::run(command, &mut *hear);
+        ok &= finished.ok;
+        output.push_str(&finished.output);
+    }
+    Finished { ok, output }.into()
+}
+
+pub fn size(project: &Project, hear: Hear) -> CheckResult {
+    let loaded = match site::loaded(&project.dist()) {
+        Ok(loaded) => loaded,
+        Err(why) => return verdict(Err(why)),
+    };
+    let table = site::table(&loaded);
+    table.lines().for_each(hear);
+    let sums = site::BUDGET.map(|(until, ..)| site::kb(site::total(&loaded, until).1));
+    CheckResult {
+        counts: TestCounts::one(site::keeps_to_budget(&loaded)),
+        note: format!("{} kB", sums.join(", ")),
+        output: table,
+    }
+}
+
+/// Runs some of the projects of `web/e2e/playwright.config.mjs`, for the step with this name.
+pub fn playwright(project: &Project, step: &str, projects: &[&str], hear: Hear) -> CheckResult {
+    let arguments = [&["--project"], projects].concat();
+    playwright_with(project, step, &arguments, hear)
+}
+
+pub fn platforms(project: &Project, hear: Hear) -> CheckResult {
+    match site::dist::pack(project) {
+        Ok(()) => playwright_with(project, "platforms", &platforms::CONFIG, hear),
+        Err(why) => verdict(Err(why)),
+    }
+}
+
+fn playwright_with(project: &Project, step: &str, arguments: &[&str], hear: Hear) -> CheckResult {
+    let report = project.logs().join(format!("{step}.json"));
+    // The report of an earlier run must not count for this one.
+    let _ = fs::remove_file(&report);
+    let mut command = project.command("npm");
+    command
+        .args(words(
+            "exec --offline -- playwright test --reporter=list,json",
+        ))
+        .args(arguments)
+        .current_dir(project.npm())
+        .env("PLAYWRIGHT_JSON_OUTPUT_FILE", &report)
+        // The tests compare this program with the page's own core.
+        .env("REPLICASCOPE", project.built("debug", "replicascope"));
+    let finished = shell::run(command, hear);
+    let counted = fs::read_to_string(&report)
+        .map_err(|error| error.to_string())
+        .and_then(|report| counts::of_playwright(&report));
+    match counted {
+        Ok((counts, again)) => CheckResult {
+            counts: counts.of_runner(finished.ok),
+            note: match again.is_empty() {
+                true => String::new(),
+                false => format!("passed only in the second run: {}", again.join("; ")),
+            },
+            ..finished.into()
+        },
+        Err(why) => verdict(Err(format!("{}\nno report: {why}", finished.output))),
+    }
+}
+
+pub fn webkit(project: &Project, hear: Hear) -> CheckResult {
+    let mut command = project.command("xvfb-run");
+    command
+        .args(words(
+            "--auto-servernum node --test --test-reporter=tap webkit/stories.test.mjs",
+        ))
+        .current_dir(project.npm());
+    let finished = shell::run(command, hear);
+    CheckResult {
+        counts: counts::of_node_test(&finished.output).of_runner(finished.ok),
+        ..finished.into()
+    }
+}

@@ -1,0 +1,191 @@
+//! Runs the test programs of the crates.
+//!
+//! `cargo test --package` would give shared crates other features, and so build them again. That is why Cargo only builds
+//! all programs, and those that a step needs are started here.
+
+use std::fs;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::SystemTime;
+
+use serde_json::Value;
+
+use super::checks::{CheckResult, Hear, tests, verdict};
+use super::counts::TestCounts;
+use super::sample;
+use crate::project::Project;
+use crate::shell;
+
+/// Which tests a step runs. `crates/trials` says what a sweep is.
+#[derive(Clone, Copy)]
+pub enum Selection {
+    /// A sample of each sweep, without the programs that have passed and have not changed since.
+    Changed,
+    /// A sample of each sweep.
+    Sample,
+    /// Every case, and the tests that are too long for an ordinary run, in the crates whose folders this accepts.
+    Whole(fn(&str) -> bool),
+}
+
+/// One program with tests.
+struct TestProgram {
+    path: PathBuf,
+    /// The folder of its crate.
+    folder: PathBuf,
+}
+
+/// Runs each selected program, even if another one fails.
+pub fn check(project: &Project, selection: Selection, hear: Hear) -> CheckResult {
+    run(project, selection, hear).unwrap_or_else(|why| verdict(Err(why)))
+}
+
+fn run(project: &Project, selection: Selection, hear: Hear) -> Result<CheckResult, String> {
+    let sample = match selection {
+        Selection::Whole(_) => "all".to_owned(),
+        _ => sample::number(project.root(), &["crates"])?.to_string(),
+    };
+    let data = data_files(project);
+    let (mut counts, mut output, mut unchanged) = (TestCounts::default(), String::new(), 0);
+    for program in programs(project)? {
+        let passed = Passed::of(&project.logs(), &program.path, data.as_deref());
+        let mut command = Command::new(&program.path);
+        match selection {
+            Selection::Changed if passed.is_kept() => {
+                unchanged += 1;
+                continue;
+            }
+            Selection::Whole(has) if !has(&name_of(&program.folder)) => continue,
+            Selection::Whole(_) => drop(command.arg("--include-ignored")),
+            _ => {}
+        }
+        command.arg("--quiet").env("SAMPLE", &sample);
+        command.current_dir(&program.folder);
+        command.env("CARGO_MANIFEST_DIR", &program.folder);
+        let outcome = tests(command, &mut *hear);
+        counts = counts + outcome.counts;
+        passed.keep(outcome.counts.failed == 0);
+        if outcome.counts.failed > 0 {
+            output += &format!(
+                "in crates/{}:\n{}",
+                name_of(&program.folder),
+                outcome.output
+            );
+        }
+    }
+    output += &format!(
+        "to run one again: SAMPLE={sample} cargo test --tests -- --include-ignored NAME\n"
+    );
+    let note = match unchanged {
+        0 => String::new(),
+        _ => format!("{counts}; {unchanged} programs have not changed since they passed"),
+    };
+    Ok(CheckResult {
+        counts,
+        note,
+        output,
+    })
+}
+
+fn programs(project: &Project) -> Result<Vec<TestProgram>, String> {
+    let mut cargo = project.command("cargo");
+    cargo.args(["build", "--bins", "--tests", "--message-format=json"]);
+    let messages = shell::ask(&mut cargo).ok_or("the tests can't be built")?;
+    let mut programs = Vec::from_iter(messages.lines().filter_map(|line| {
+        let message: Value = serde_json::from_str(line).ok()?;
+        let path = message["executable"]
+            .as_str()
+            .filter(|_| message["profile"]["test"] == true)?;
+        let folder = Path::new(message["manifest_path"].as_str()?).parent()?;
+        Some(TestProgram {
+            path: path.into(),
+            folder: folder.into(),
+        })
+    }));
+    programs.sort_by(|one, other| one.folder.cmp(&other.folder));
+    match programs.is_empty() {
+        true => Err("Cargo names no program with tests".to_owned()),
+        false => Ok(programs),
+    }
+}
+
+fn name_of(path: &Path) -> String {
+    path.file_name().unwrap_or_default().display().to_string()
+}
+
+/// The files that a test may read while it runs: all but the Rust sources. `None` if git can't list them.
+fn data_files(project: &Project) -> Option<Vec<PathBuf>> {
+    let mut git = project.command("git");
+    git.args([
+        "ls-files",
+        "-z",
+        "--cached",
+        "--others",
+        "--exclude-standard",
+    ]);
+    let names = shell::ask(&mut git)?;
+    let data = names
+        .split_terminator('\0')
+        .filter(|name| !name.ends_with(".rs"));
+    Some(data.map(|name| project.root().join(name)).collect())
+}
+
+/// The record that a program has passed. It holds until the program or a data file changes.
+struct Passed {
+    file: PathBuf,
+    /// A hash of when each of them was last changed. `None` if the data files are not known.
+    inputs: Option<String>,
+}
+
+impl Passed {
+    fn of(logs: &Path, program: &Path, data: Option<&[PathBuf]>) -> Self {
+        let changed =
+            |path: &Path| -> Option<SystemTime> { fs::metadata(path).ok()?.modified().ok() };
+        let inputs = data.map(|data| {
+            let mut hasher = DefaultHasher::new();
+            for path in data.iter().map(PathBuf::as_path).chain([program]) {
+                (path, changed(path)).hash(&mut hasher);
+            }
+            hasher.finish().to_string()
+        });
+        let file = logs.join(format!("{}.passed", name_of(program)));
+        Passed { file, inputs }
+    }
+
+    fn is_kept(&self) -> bool {
+        self.inputs.is_some() && fs::read_to_string(&self.file).ok() == self.inputs
+    }
+
+    /// If the record can't be written, the program only runs again.
+    fn keep(&self, has_passed: bool) {
+        let _ = match self.inputs.as_ref().filter(|_| has_passed) {
+            Some(inputs) => fs::write(&self.file, inputs),
+            None => fs::remove_file(&self.file),
+        };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_program_runs_again_if_it_has_failed_or_if_it_or_its_data_has_changed() {
+        let folder =
+            std::env::temp_dir().join(format!("replicascope-passed-{}", std::process::id()));
+        fs::create_dir_all(&folder).unwrap();
+        let (program, data) = (folder.join("program"), [folder.join("story.json")]);
+        let passed = || Passed::of(&folder, &program, Some(&data));
+        for changed in [&program, &data[0]] {
+            assert!(!passed().is_kept());
+            passed().keep(true);
+            assert!(passed().is_kept());
+            fs::write(changed, "another text").unwrap();
+        }
+        passed().keep(true);
+        assert!(!Passed::of(&folder, &program, None).is_kept());
+        passed().keep(false);
+        assert!(!passed().is_kept());
+        fs::remove_dir_all(&folder).unwrap();
+    }
+}
