@@ -1,17 +1,25 @@
-// Every test runs on a desktop and on a phone, in the light theme. Tests with the tag `@desk` do not run on a phone:
-// they need a keyboard, or their subject looks the same there. Tests with `@once` run only on the desktop in the light
-// theme. Tests of whole pages, and tests that depend on time, also run on a desktop in the dark theme, which simulates
-// a slow machine. Tests with `@firefox` run in Firefox too.
+// A test runs once, on a desktop in the light theme. Its tags change that:
+//
+//   @rare     Only `cargo xtask test --all` runs it. It is about a rare situation, or another variant of what is tested.
+//   @phone    It runs on a phone instead, because that is its subject. With `@desk`, it runs on both.
+//   @smoke    It also runs in Firefox.
+//
+// With `--all`, a test runs once more for each of these:
+//
+//   @dark     In the dark theme.
+//   @slow     As on a slow machine: see `interrupted` in `fixtures.mjs`.
+//   @firefox  In Firefox.
 import { defineConfig } from '@playwright/test';
 import { ARGUMENTS, executablePath } from './chromium.mjs';
 import { FIREFOX } from './firefox.mjs';
 
-const DESK = { viewport: { width: 1440, height: 900 } };
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 };
+const DESK = /** @type {const} */ ({ viewport: { width: 1440, height: 900 }, colorScheme: 'light' });
+const PHONE = { ...DESK, viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 };
+// To take a screenshot in Firefox, Playwright writes a style into the page, which breaks the page's policy.
+const IN_FIREFOX = /** @type {const} */ ({ ...DESK, ...FIREFOX, screenshot: 'off' });
 
-// Tests with `@once` would have the same result on a phone and in the dark theme.
-const REPEATED = { grepInvert: /@once/ };
-const REPEATED_ON_A_PHONE = { grepInvert: /@once|@desk/ };
+const NOT_FOR_A_DESK = /^(?!.*@desk).*@phone/;
+const NOT_FOR_A_PHONE = /^(?!.*@phone)/;
 
 export default defineConfig({
   testDir: 'tests',
@@ -35,10 +43,13 @@ export default defineConfig({
     screenshot: 'only-on-failure',
   },
   projects: [
-    { name: 'desk-light', use: { ...DESK, colorScheme: 'light' } },
-    { ...REPEATED, name: 'desk-dark', testMatch: /(everyone|film|moving|watch)\.spec/, use: { ...DESK, colorScheme: 'dark', interrupted: true } },
-    { ...REPEATED_ON_A_PHONE, name: 'phone', testIgnore: /geometry\.spec/, use: { ...PHONE, colorScheme: 'light' } },
-    // To take a screenshot in Firefox, Playwright writes a style into the page, which breaks the page's policy.
-    { name: 'firefox', grep: /@firefox/, use: { ...DESK, ...FIREFOX, screenshot: 'off' } },
+    { name: 'desk', grepInvert: [NOT_FOR_A_DESK, /@rare/], use: DESK },
+    { name: 'phone', grepInvert: [NOT_FOR_A_PHONE, /@rare/], use: PHONE },
+    { name: 'firefox', grep: /@smoke/, use: IN_FIREFOX },
+    { name: 'rare-desk', grep: /@rare/, grepInvert: NOT_FOR_A_DESK, use: DESK },
+    { name: 'rare-phone', grep: /@rare/, grepInvert: NOT_FOR_A_PHONE, use: PHONE },
+    { name: 'rare-dark', grep: /@dark/, use: { ...DESK, colorScheme: 'dark' } },
+    { name: 'rare-slow', grep: /@slow/, use: { ...DESK, interrupted: true } },
+    { name: 'firefox-all', grep: /@firefox/, use: IN_FIREFOX },
   ],
 });

@@ -9,7 +9,7 @@ import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from '../chromium.mjs';
 import { load, open, openAllPanels } from '../helpers.mjs';
 import { serve } from '../server.mjs';
-import { trace } from '../tasks.mjs';
+import { trace } from './tasks.mjs';
 import { memoryOf, mib, rank, round, watchMemory } from './figures.mjs';
 
 const PLAYED_MS = 6000;

@@ -13,10 +13,10 @@ async function restyle(page, change) {
 
 const colour = (page, selector, property) => page.locator(selector).first().evaluate((element, property) => getComputedStyle(element)[property], property);
 
-test.describe('the top of the page names what runs', { tag: '@once' }, () => {
+test.describe('the top of the page names what runs', () => {
   const runs = (page, title) => expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', title);
 
-  test('the story, after each step back', async ({ page }) => {
+  test('the story, after each step back', { tag: '@rare' }, async ({ page }) => {
     await page.goto('./');
     await runs(page, 'Playground');
     await expect(storyTitle(page)).toHaveCount(0);
@@ -34,7 +34,7 @@ test.describe('the top of the page names what runs', { tag: '@once' }, () => {
   });
 });
 
-test('a browser without light-dark() has the plain colours of the light theme', { tag: '@desk' }, async ({ page, axe }) => {
+test('a browser without light-dark() has the plain colours of the light theme', { tag: '@rare' }, async ({ page, axe }) => {
   await restyle(page, (css) => css.replaceAll('light-dark(', 'not-known('));
   await open(page);
   expect(await colour(page, 'body', 'backgroundColor')).toBe('rgb(247, 245, 240)');
@@ -44,7 +44,7 @@ test('a browser without light-dark() has the plain colours of the light theme', 
   await axe();
 });
 
-test('those plain colours are the light ones of the two themes', { tag: '@once' }, async () => {
+test('those plain colours are the light ones of the two themes', async () => {
   const css = await readFile(new URL('../../../styles/tokens.css', import.meta.url), 'utf8');
   const [both, plain] = css.split('@supports not');
   const tokens = (text) => Object.fromEntries([...text.matchAll(/(--[\w-]+): ([^;]+);/g)].map(([, name, value]) => [name, value]));
@@ -55,7 +55,7 @@ test('those plain colours are the light ones of the two themes', { tag: '@once' 
   expect(tokens(plain)).toEqual(Object.fromEntries(light));
 });
 
-test('a browser without popovers shows no card that nobody asked for', { tag: '@once' }, async ({ page }) => {
+test('a browser without popovers shows no card that nobody asked for', { tag: '@rare' }, async ({ page }) => {
   // Such a browser would show the card like any other part of the page.
   await restyle(page, (css) => `@layer{[popover]{display:block}}${css.replaceAll(':popover-open', ':not-known')}`);
   await open(page);
@@ -64,7 +64,7 @@ test('a browser without popovers shows no card that nobody asked for', { tag: '@
   await expect(page.locator('.term-card')).toBeHidden();
 });
 
-test('a browser that is too old is told so', { tag: '@once' }, async ({ page, complaints, axe }) => {
+test('a browser that is too old is told so', async ({ page, complaints, axe }) => {
   complaints.expect(/WebAssembly is too old/);
   await page.addInitScript(() => { WebAssembly.validate = () => false; });
   await page.goto('./');
@@ -73,7 +73,7 @@ test('a browser that is too old is told so', { tag: '@once' }, async ({ page, co
   await axe();
 });
 
-test('the card of a word can be closed by a tap on its button', async ({ page }) => {
+test('the card of a word can be closed by a tap on its button', { tag: '@phone' }, async ({ page }) => {
   await open(page);
   await page.locator('.results .term:visible').first().click();
   const card = page.getByRole('dialog');
@@ -81,7 +81,7 @@ test('the card of a word can be closed by a tap on its button', async ({ page })
   await expect(card).toHaveCount(0);
 });
 
-test('high contrast shows what is chosen, and where a slider runs', { tag: '@desk' }, async ({ page }) => {
+test('high contrast shows what is chosen, and where a slider runs', { tag: '@rare' }, async ({ page }) => {
   await page.emulateMedia({ forcedColors: 'active' });
   await open(page);
   await unfoldKnobs(page);
@@ -103,10 +103,8 @@ test('high contrast shows what is chosen, and where a slider runs', { tag: '@des
 });
 
 test.describe('on a phone', () => {
-  test.skip(({ isMobile }) => !isMobile, 'about phones');
-
   for (const width of [360, 320]) {
-    test(`the player of two runs fits into ${width} pixels`, async ({ page }) => {
+    test(`the player of two runs fits into ${width} pixels`, { tag: width === 320 ? '@phone' : ['@rare', '@phone'] }, async ({ page }) => {
       await page.setViewportSize({ width, height: 640 });
       await page.goto('./#leader-crash-async');
       await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', /leader crashes/);
@@ -123,7 +121,7 @@ test.describe('on a phone', () => {
     });
   }
 
-  test('no field is so small that an iPhone zooms in on it', async ({ page }) => {
+  test('no field is so small that an iPhone zooms in on it', { tag: '@phone' }, async ({ page }) => {
     await open(page);
     await unfoldKnobs(page);
     const folded = page.locator('.knobs details:not([open]) > summary');
@@ -142,7 +140,7 @@ test.describe('on a phone', () => {
   });
 });
 
-test('a menu’s name and its button to close it are in sight at four times the size', { tag: '@once' }, async ({ page }) => {
+test('a menu’s name and its button to close it are in sight at four times the size', { tag: '@rare' }, async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 256 });
   await open(page);
   await page.locator('[data-place=c0] .hit').click();
@@ -158,7 +156,7 @@ test('a menu’s name and its button to close it are in sight at four times the 
   }
 });
 
-test('whoever listens hears the story, and then what happens in it', { tag: '@once' }, async ({ page }) => {
+test('whoever listens hears the story, and then what happens in it', { tag: '@rare' }, async ({ page }) => {
   await page.addInitScript(() => {
     globalThis.told = [];
     new MutationObserver(() => {
@@ -177,7 +175,7 @@ test('whoever listens hears the story, and then what happens in it', { tag: '@on
   expect(told.at(-1)).toMatch(/^Her payment is missing\..* Paused\. Alice’s own write was missing/);
 });
 
-test('on a slow machine the broken promises ahead are marked all the same', { tag: '@once' }, async ({ page }) => {
+test('on a slow machine the broken promises ahead are marked all the same', async ({ page }) => {
   // Each call of `performance.now` seems to take long.
   await page.addInitScript(() => {
     const now = performance.now.bind(performance);
@@ -191,16 +189,21 @@ test('on a slow machine the broken promises ahead are marked all the same', { ta
   await expect(page.locator('.marks .violation').first()).toBeAttached();
 });
 
-test.describe('on a first visit', { tag: '@once' }, () => {
-  test.use({ explores: false });
+test.describe('on a first visit', () => {
+  test.use({ cold: true, explores: false });
 
   test('on a low window the page does not scroll away from a reader', async ({ page }) => {
+    // The playground plays on by itself when its later parts come. Here, the reader has scrolled down by then.
+    let deliver;
+    const delivery = new Promise((resolve) => { deliver = resolve; });
+    await page.route('**/split_rest.wasm', (route) => delivery.then(() => route.continue()));
     await page.setViewportSize({ width: 640, height: 400 });
     await page.goto('./');
     await expect(page.locator('[data-stage-ready]')).toBeVisible();
     await page.getByRole('button', { name: 'More settings' }).scrollIntoViewIfNeeded();
     const before = await page.evaluate(() => scrollY);
     expect(before).toBeGreaterThan(250);
+    deliver();
     await expect(page.locator('.lamp.lit')).toBeAttached();
     await drawFrames(page);
     // What stands above may have grown.
@@ -208,20 +211,20 @@ test.describe('on a first visit', { tag: '@once' }, () => {
   });
 });
 
-test('the title of the page says which story or page is open', { tag: '@once' }, async ({ page }) => {
+test('the title of the page says which story or page is open', async ({ page }) => {
   await page.goto('./#split-brain');
   await expect(page).toHaveTitle(/^Split brain · Replicascope/);
   await page.goto('./#glossary');
   await expect(page).toHaveTitle(/^What the words mean · Replicascope/);
 });
 
-test('the fix that a broken promise offers leaves the focus on the player', { tag: '@once' }, async ({ page }) => {
+test('the fix that a broken promise offers leaves the focus on the player', async ({ page }) => {
   await page.goto('./');
   await page.getByRole('button', { name: /^Try: / }).press('Enter');
   await expect(page.locator('.transport .play')).toBeFocused();
 });
 
-test('at 400 % zoom, a menu does not hide the button that has the focus', { tag: '@once' }, async ({ page }) => {
+test('at 400 % zoom, a menu does not hide the button that has the focus', async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 180 });
   await page.goto('./#double-transfer?at=broken');
   await expect(page.locator('.violation-card')).toBeAttached();
@@ -233,7 +236,7 @@ test('at 400 % zoom, a menu does not hide the button that has the focus', { tag:
   expect(button.y).toBeGreaterThanOrEqual(head.y + head.height);
 });
 
-test('with the system’s own colours, pictures follow the system and not the chosen theme', { tag: '@once' }, async ({ page }) => {
+test('with the system’s own colours, pictures follow the system and not the chosen theme', { tag: '@rare' }, async ({ page }) => {
   await page.emulateMedia({ forcedColors: 'active', colorScheme: 'light' });
   await page.goto('./#double-transfer?at=broken&theme=dark');
   await expect(page.locator('.stage .node text', { hasText: /^F1$/ }).first()).toHaveCSS('fill', 'rgb(29, 36, 48)');

@@ -1,4 +1,4 @@
-// Accessibility: every page in every state, in the light and in the dark theme, on a desktop and on a phone.
+// Accessibility: every page in every state, in the light and in the dark theme.
 import { test, expect } from '../../fixtures.mjs';
 import { open, openEditor, playFast, unfoldKnobs } from '../../helpers.mjs';
 
@@ -8,14 +8,14 @@ for (const [address, heading] of [
   ['#glossary', /words mean/],
   ['#practice', /Practice/],
 ]) {
-  test(`nothing keeps people out of ${address}`, async ({ page, axe }) => {
+  test(`nothing keeps people out of ${address}`, { tag: '@dark' }, async ({ page, axe }) => {
     await page.goto(`./${address}`);
     await expect(page.getByRole('heading', { level: 2 }).filter({ hasText: heading })).toBeVisible();
     await axe();
   });
 }
 
-test('nothing keeps people out where a promise was broken, with everything unfolded', async ({ page, axe }) => {
+test('nothing keeps people out where a promise was broken, with everything unfolded', { tag: '@dark' }, async ({ page, axe }) => {
   await open(page);
   await unfoldKnobs(page);
   const diagram = page.getByRole('button', { name: 'Diagram', exact: true });
@@ -26,7 +26,7 @@ test('nothing keeps people out where a promise was broken, with everything unfol
   await axe();
 });
 
-test('nothing keeps people out of what can be opened', async ({ page, axe }) => {
+test('nothing keeps people out of what can be opened', { tag: ['@phone', '@dark'] }, async ({ page, axe }) => {
   await open(page);
   await page.locator('[data-place=n1] .hit').click();
   await expect(page.getByRole('dialog')).toBeVisible();
@@ -37,8 +37,7 @@ test('nothing keeps people out of what can be opened', async ({ page, axe }) => 
   await axe();
 });
 
-test('nothing keeps people out of the lecture view', async ({ page, axe, isMobile }) => {
-  test.skip(isMobile, 'nobody shows a phone to a room');
+test('nothing keeps people out of the lecture view', { tag: '@dark' }, async ({ page, axe }) => {
   await open(page);
   await page.keyboard.press('l');
   await expect(page.locator('.lecture-bar')).toBeVisible();

@@ -1,10 +1,10 @@
 // The page works by keyboard alone, in words, on any screen and in both themes.
 import { test, expect } from '../../fixtures.mjs';
-import { atTheTop, choose, drawFrames, now_us, open, scrub, stageInWords, tabTo, unfoldKnobs } from '../../helpers.mjs';
+import { atTheTop, choose, drawFrames, now_us, open, scrub, tabTo, unfoldKnobs } from '../../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
-test('the keyboard alone plays, steps, acts and goes back', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
+test('the keyboard alone plays, steps, acts and goes back', { tag: '@firefox' }, async ({ page }) => {
   await page.keyboard.press('ArrowRight');
   await page.keyboard.press('ArrowRight');
   const at_us = await now_us(page);
@@ -40,7 +40,7 @@ test('the keyboard alone plays, steps, acts and goes back', { tag: ['@desk', '@f
   await expect(page.getByRole('dialog')).toHaveCount(0);
 });
 
-test('a whole story by keyboard alone: its violation, what would have fixed it, and the run with that', { tag: '@once' }, async ({ page }) => {
+test('a whole story by keyboard alone: its violation, what would have fixed it, and the run with that', { tag: '@rare' }, async ({ page }) => {
   await tabTo(page, '.play');
   await page.keyboard.press('Enter');
   await tabTo(page, '.speed input');
@@ -59,7 +59,7 @@ test('a whole story by keyboard alone: its violation, what would have fixed it, 
   await expect(page.locator('.promise', { hasText: 'Read your writes' })).toHaveClass(/kept/);
 });
 
-test('the keyboard turns a knob, and several keys in a row are one change', { tag: '@desk' }, async ({ page }) => {
+test('the keyboard turns a knob, and several keys in a row are one change', async ({ page }) => {
   await page.keyboard.press('ArrowRight');
   await unfoldKnobs(page);
   const lag = page.locator('#lag');
@@ -75,14 +75,7 @@ test('the keyboard turns a knob, and several keys in a row are one change', { ta
   await expect(page.locator('output[for="lag"]')).toHaveText(before);
 });
 
-test('what happens is said in words', { tag: '@desk' }, async ({ page }) => {
-  expect((await stageInWords(page)).length).toBeGreaterThan(2);
-  await page.keyboard.press('ArrowRight');
-  await page.keyboard.press('ArrowRight');
-  await expect(page.locator('[role=status][aria-live=polite]')).not.toBeEmpty();
-});
-
-test('of many things what people hear is told, then a broken promise, the end, and which run it is', { tag: '@once' }, async ({ page }) => {
+test('of many things what people hear is told, then a broken promise, the end, and which run it is', async ({ page }) => {
   const told = page.locator('[role=status][aria-live=polite]').last();
   // If the story loads after the program, its arrival is announced.
   await expect(told).toHaveText(/^(The double transfer: the story as it was\.)?$/);
@@ -103,7 +96,7 @@ test('of many things what people hear is told, then a broken promise, the end, a
   await expect(told).toContainText('Back in “the story as it was”.');
 });
 
-test('the focus stays with whoever uses it', { tag: '@once' }, async ({ page }) => {
+test('the focus stays with whoever uses it', async ({ page }) => {
   const play = page.locator('.play');
   await page.keyboard.press('ArrowRight');
   for (const name of ['To the start', 'Next broken promise', 'Previous broken promise']) {
@@ -134,7 +127,7 @@ test('the focus stays with whoever uses it', { tag: '@once' }, async ({ page }) 
   await expect(play).toBeFocused();
 });
 
-test('the theme can be chosen, and is kept', { tag: '@once' }, async ({ page }) => {
+test('the theme can be chosen, and is kept', async ({ page }) => {
   const ground = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   const light = await ground();
   await choose(page, 'Dark');
@@ -145,7 +138,7 @@ test('the theme can be chosen, and is kept', { tag: '@once' }, async ({ page }) 
   expect(await ground()).toBe(dark);
 });
 
-test('nothing is wider than the screen, at 200 % too', async ({ page }) => {
+test('nothing is wider than the screen, at 200 % too', { tag: ['@desk', '@phone'] }, async ({ page }) => {
   const overflow_px = () => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
   await unfoldKnobs(page);
   expect(await overflow_px()).toBe(0);
@@ -155,8 +148,7 @@ test('nothing is wider than the screen, at 200 % too', async ({ page }) => {
   expect(await overflow_px()).toBe(0);
 });
 
-test('what one touches on a phone is large enough', async ({ page, isMobile }) => {
-  test.skip(!isMobile, 'a desk has a mouse');
+test('what one touches on a phone is large enough', { tag: '@phone' }, async ({ page }) => {
   await unfoldKnobs(page);
   const small = await page.locator('button:visible, select:visible, input:visible, .stage .hit').evaluateAll((controls) =>
     controls

@@ -6,7 +6,7 @@ import { open } from '../../helpers.mjs';
 test.use({ launchOptions: { executablePath: executablePath(), args: ARGUMENTS, ignoreDefaultArgs: ['--hide-scrollbars'] } });
 
 for (const [width, height] of [[1440, 640], [1366, 640], [1280, 720]]) {
-  test(`the speed stays in its line at ${width} pixels`, { tag: '@once' }, async ({ page }) => {
+  test(`the speed stays in its line at ${width} pixels`, { tag: '@rare' }, async ({ page }) => {
     await page.setViewportSize({ width, height });
     await open(page);
     const bar_px = await page.locator('.results').evaluate((/** @type {HTMLElement} */ element) => element.offsetWidth - element.clientWidth);

@@ -25,7 +25,7 @@ test('a wrong try shows a run that went wrong, a costly one says so, and the sol
   await expect(said).toContainText('Solved: it works in all 50 runs.');
 });
 
-test('a check right after an arrow key is about the new setting', { tag: '@once' }, async ({ page }) => {
+test('a check right after an arrow key is about the new setting', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#exercise-quorums?set=/protocol/w:2&view=figure');
   const exercise = page.getByRole('region', { name: 'Exercise' });
   const check = exercise.getByRole('button', { name: 'Check my settings' });
@@ -38,7 +38,7 @@ test('a check right after an arrow key is about the new setting', { tag: '@once'
   }
 });
 
-test('a locked setting can’t be turned, and neither an address nor a preset gets around it', { tag: '@once' }, async ({ page, axe }) => {
+test('a locked setting can’t be turned, and neither an address nor a preset gets around it', { tag: '@rare' }, async ({ page, axe }) => {
   const story = JSON.parse(await readFile(new URL('../../../../crates/replication/tests/exercises/lowest-r.json', import.meta.url), 'utf8'));
   story.goal = { stale_reads: 0, seeds: 5, least: ['/protocol/r'], locked: true };
   await page.route('**/locked.json', (route) => route.fulfill({ json: story }));

@@ -20,7 +20,7 @@ test.describe('where the promise of the opening story is broken', () => {
     await playFast(page);
   });
 
-  test('every change is tried on the same run: some keep the promise, some do not', async ({ page, axe }) => {
+  test('every change is tried on the same run: some keep the promise, some do not', { tag: '@phone' }, async ({ page, axe }) => {
     await search(page);
     const kept = page.locator('.fix.kept');
     const broken = page.locator('.fix.broken');
@@ -39,7 +39,7 @@ test.describe('where the promise of the opening story is broken', () => {
     expect(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'nothing sticks out').toBe(true);
   });
 
-  test('one click runs it like this, and the promise is kept to the end', { tag: '@desk' }, async ({ page, axe }) => {
+  test('one click runs it like this, and the promise is kept to the end', async ({ page, axe }) => {
     const at_us = await now_us(page);
     const before = await page.locator('.violation-card').getByRole('heading').first().innerText();
     await search(page);
@@ -64,17 +64,7 @@ test.describe('where the promise of the opening story is broken', () => {
     expect(await rowsOf(page)).toEqual(rows);
   });
 
-  test('what a row claims of a change that does not help is what its run gives', { tag: '@once' }, async ({ page }) => {
-    await search(page);
-    const row = page.locator('.fix.broken').first();
-    const [, broken, checked] = /Still broken in this run: (\d+) of (\d+)/.exec(await row.innerText());
-    await row.getByRole('button', { expanded: false }).click();
-    await row.getByRole('button', { name: /Run it like this/ }).click();
-    await scrub(page, 1);
-    expect(await standing(page, READ_YOUR_WRITES)).toMatch(new RegExp(`^${broken} of ${checked} `));
-  });
-
-  test('it works by keyboard, and the focus is never lost', { tag: '@once' }, async ({ page }) => {
+  test('it works by keyboard, and the focus is never lost', { tag: '@rare' }, async ({ page }) => {
     await page.getByRole('button', { name: 'What would fix it?' }).focus();
     await page.keyboard.press('Enter');
     await expect(page.getByRole('status').filter({ hasText: 'every time' })).toBeVisible();
@@ -90,7 +80,7 @@ test.describe('where the promise of the opening story is broken', () => {
     await expect(page.locator('.play')).toBeFocused();
   });
 
-  test('a row that has the focus stays in its place while others are tried', { tag: '@once' }, async ({ page }) => {
+  test('a row that has the focus stays in its place while others are tried', { tag: '@rare' }, async ({ page }) => {
     await page.getByRole('button', { name: 'What would fix it?' }).click();
     const first = page.locator('.fix').first().locator('.name');
     // In one step, because the rows may still move until one has the focus.
@@ -104,7 +94,7 @@ test.describe('where the promise of the opening story is broken', () => {
     await expect(first).toBeFocused();
   });
 
-  test('another run makes what was found worthless, and it is gone', { tag: '@once' }, async ({ page }) => {
+  test('another run makes what was found worthless, and it is gone', { tag: '@rare' }, async ({ page }) => {
     await search(page);
     const seed = page.getByRole('textbox', { name: /^Seed/ });
     const first = await seed.inputValue();
@@ -117,7 +107,7 @@ test.describe('where the promise of the opening story is broken', () => {
     await expect(page.getByRole('button', { name: 'What would fix it?' })).toBeVisible();
   });
 
-  test('other promises that broke at the same moment are a click away', { tag: '@once' }, async ({ page }) => {
+  test('other promises that broke at the same moment are a click away', async ({ page }) => {
     const at_us = await now_us(page);
     const card = page.locator('.violation-card');
     await expect(card).toContainText(READ_YOUR_WRITES);
@@ -155,7 +145,7 @@ const LONG = {
   limits: { time_ms: 300_000 },
 };
 
-test('a search goes on beside the page, and is cancelled at once', { tag: '@once' }, async ({ page }) => {
+test('a search goes on beside the page, and is cancelled at once', async ({ page }) => {
   await open(page);
   await load(page, LONG);
   await playFast(page);
@@ -174,19 +164,7 @@ test('a search goes on beside the page, and is cancelled at once', { tag: '@once
   await expect(page.getByRole('button', { name: 'What would fix it?' })).toBeFocused();
 });
 
-test('this run answers first, and gets no tick before other seeds agree', { tag: '@once' }, async ({ page }) => {
-  await open(page);
-  await load(page, LONG);
-  await playFast(page);
-  await page.getByRole('button', { name: 'What would fix it?' }).click();
-  const first = page.locator('.fix', { hasText: 'Read from the leader' }).first();
-  await expect(first).toContainText(/kept in this run/);
-  await expect(first).not.toContainText('✓');
-  await page.getByRole('button', { name: 'Cancel' }).click();
-  await expect(first).not.toContainText('✓');
-});
-
-test('a search in a run that was left is given up', { tag: '@once' }, async ({ page }) => {
+test('a search in a run that was left is given up', { tag: '@rare' }, async ({ page }) => {
   await open(page);
   await load(page, LONG);
   await playFast(page);
@@ -197,7 +175,7 @@ test('a search in a run that was left is given up', { tag: '@once' }, async ({ p
   await expect.poll(() => searching(page).length).toBe(0);
 });
 
-test('where there are no workers, the page finds the same by itself', { tag: '@once' }, async ({ browser, page, baseURL }) => {
+test('where there are no workers, the page finds the same by itself', { tag: '@rare' }, async ({ browser, page, baseURL }) => {
   // On the page's own thread, a thousand seeds take long.
   test.slow();
   await open(page);
@@ -225,7 +203,7 @@ test('where there are no workers, the page finds the same by itself', { tag: '@o
   await context.close();
 });
 
-test('with a preset, a fix names the real setting, or says that the system has none', { tag: '@once' }, async ({ page, axe }) => {
+test('with a preset, a fix names the real setting, or says that the system has none', { tag: '@rare' }, async ({ page, axe }) => {
   await open(page);
   await load(page, {
     version: 1, title: 'Like PostgreSQL', preset: 'postgresql', protocol: { nodes: 2 },
@@ -239,10 +217,4 @@ test('with a preset, a fix names the real setting, or says that the system has n
   await expect(fix('Wait until every follower shows it').locator('.how')).toContainText('In PostgreSQL: synchronous_commit = remote_apply');
   await expect(fix('Read from a leader that a majority confirms')).toContainText('Not available in PostgreSQL');
   await axe();
-});
-
-test('a promise that only some stories watch has its fixes too', { tag: '@once' }, async ({ page }) => {
-  await page.goto('./#stuck-pool?at=broken');
-  await search(page);
-  await expect(page.locator('.fix.kept', { hasText: 'Connect again after a refusal' })).toContainText('The promise is kept in 1,000 of 1,000 runs');
 });

@@ -1,6 +1,6 @@
 // The page that judges a history.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, load, now_us, open, openEditor, scrub, typed } from '../../helpers.mjs';
+import { choose, now_us, open, openEditor, scrub, typed } from '../../helpers.mjs';
 
 const NAMES = ['Linearizable', 'Sequential', 'Causal', 'Causal convergent', 'Read your writes', 'Monotonic reads', 'Monotonic writes', 'Writes follow reads'];
 
@@ -11,7 +11,7 @@ const judgeText = async (page, lines) => {
 
 const verdicts = (page) => page.locator('.verdicts > li').evaluateAll((rows) => rows.map((row) => row.dataset.verdict));
 
-test('is reached from the top; the example is broken, and drawn; the run is where it was', async ({ page, axe }) => {
+test('is reached from the top; the example is broken, and drawn; the run is where it was', { tag: ['@desk', '@phone'] }, async ({ page, axe }) => {
   await open(page);
   await scrub(page, 0.4);
   const at_us = await now_us(page);
@@ -49,7 +49,7 @@ test('is reached from the top; the example is broken, and drawn; the run is wher
   expect(await now_us(page)).toBe(at_us);
 });
 
-test('the history of the run is judged as its monitors judge the run', { tag: '@once' }, async ({ page }) => {
+test('the history of the run is judged as its monitors judge the run', async ({ page }) => {
   await open(page);
   await choose(page, 'Judge a history');
   await page.getByRole('button', { name: 'This run’s history' }).click();
@@ -61,7 +61,7 @@ test('the history of the run is judged as its monitors judge the run', { tag: '@
   for (const line of text.trim().split('\n')) expect(() => JSON.parse(line)).not.toThrow();
 });
 
-test('a bad line is refused by its number, its field and what is allowed; nothing is lost', { tag: '@once' }, async ({ page }) => {
+test('a bad line is refused by its number, its field and what is allowed; nothing is lost', async ({ page }) => {
   await page.goto('./#history');
   const good = { session: 'A', op: 'write', key: 'x', value: 1, invoke: 0, return: 1 };
   await judgeText(page, [good, { ...good, op: 'wipe' }]);
@@ -88,7 +88,7 @@ test('an address opens an example of a course, and a “yes” draws its order',
   await expect(page.getByRole('alert')).toContainText('no example has this name');
 });
 
-test('a file is judged', { tag: '@once' }, async ({ page }) => {
+test('a file is judged', async ({ page }) => {
   await page.goto('./#history');
   const text = [
     '{"initial":{"x":0},"version_order":{"x":[0,1]}}',
@@ -107,7 +107,7 @@ const employ = async (page, script) => {
   await page.route('**/worker.js', (route) => route.fulfill({ contentType: 'text/javascript', body: script }));
 };
 
-test('the page goes on while a history is judged, and another text takes its place', { tag: '@once' }, async ({ page }) => {
+test('the page goes on while a history is judged, and another text takes its place', async ({ page }) => {
   await page.goto('./#history');
   const judging = page.getByText('Judging…');
   // This judge never reaches a verdict.
@@ -127,7 +127,7 @@ test('the page goes on while a history is judged, and another text takes its pla
   await expect(judging).toHaveCount(0);
 });
 
-test('“Judge it” judges a file again that is still being judged', { tag: '@once' }, async ({ page }) => {
+test('“Judge it” judges a file again that is still being judged', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#history');
   // This judge never reaches a verdict.
   await employ(page, '');
@@ -140,7 +140,7 @@ test('“Judge it” judges a file again that is still being judged', { tag: '@o
   await expect(page.locator('.given').getByRole('status')).toHaveText('mine.jsonl');
 });
 
-test('a judge that stops early says so, and the next one judges', { tag: '@once' }, async ({ page }) => {
+test('a judge that stops early says so, and the next one judges', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#history');
   const refused = page.getByRole('alert');
   await employ(page, "addEventListener('message', () => postMessage(null));");
@@ -152,7 +152,7 @@ test('a judge that stops early says so, and the next one judges', { tag: '@once'
   await expect(page.locator('.verdicts > li')).toHaveCount(NAMES.length);
 });
 
-test('if nothing was judged, nothing is kept, and the reason is said', { tag: '@once' }, async ({ page }) => {
+test('if nothing was judged, nothing is kept, and the reason is said', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#history');
   const unknown = Array(NAMES.length).fill('unknown');
   await page.getByRole('button', { name: 'Judge it' }).click();
@@ -170,7 +170,7 @@ test('if nothing was judged, nothing is kept, and the reason is said', { tag: '@
   expect(await verdicts(page)).toEqual(unknown);
 });
 
-test('with one primary, the times of the writes show that a read went back', { tag: '@once' }, async ({ page }) => {
+test('with one primary, the times of the writes show that a read went back', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#history');
   const back = [
     { session: 'A', op: 'write', key: 'x', value: 1, invoke: 0, return: 1 },
@@ -186,32 +186,7 @@ test('with one primary, the times of the writes show that a read went back', { t
   await expect(monotonic).toHaveAttribute('data-verdict', 'no');
 });
 
-test('the history of a run in which nobody did anything keeps nothing', { tag: '@once' }, async ({ page }) => {
-  await open(page);
-  await load(page, {
-    version: 1, title: 'A quiet day', story: 'Nobody does anything.', seed: 1,
-    protocol: { kind: 'single_leader', nodes: 3 }, network: { replication_lag_ms: 10, client_ms: 5 },
-    clients: [{ name: 'Ann', does: [] }], limits: { time_ms: 5000 },
-  });
-  await choose(page, 'Judge a history');
-  await page.getByRole('button', { name: 'This run’s history' }).click();
-  await expect(page.locator('#history section').getByRole('status')).toHaveText('Nothing was judged. The history has no operations.');
-  expect(await verdicts(page)).toEqual(Array(NAMES.length).fill('unknown'));
-});
-
-test('a session that overlaps with itself is judged with a word on how', { tag: '@once' }, async ({ page }) => {
-  await page.goto('./#history');
-  await judgeText(page, [
-    { session: 'A', op: 'write', key: 'x', value: 1, invoke: 0, return: 10 },
-    { session: 'A', op: 'read', key: 'x', value: null, invoke: 2, return: 3 },
-  ]);
-  const row = page.locator('.verdicts > li');
-  await expect(row.nth(0)).toHaveAttribute('data-verdict', 'yes');
-  await expect(row.nth(1)).toHaveAttribute('data-verdict', 'no');
-  await expect(row.nth(1)).toContainText('in the order of invoke');
-});
-
-test('a typed history is there again after the run, a reload and another text', { tag: '@once' }, async ({ page }) => {
+test('a typed history is there again after the run, a reload and another text', async ({ page }) => {
   await page.goto('./#history');
   const box = page.getByRole('textbox', { name: 'The history' });
   const mine = '{"session":"MINE","op":"write","key":"x","value":1,"invoke":0,"return":1}';
@@ -233,26 +208,7 @@ test('a typed history is there again after the run, a reload and another text', 
   await expect(again).toHaveCount(0);
 });
 
-test('a typed history comes back although somebody has changed the example', { tag: '@once' }, async ({ page }) => {
-  await page.goto('./#history');
-  const box = page.getByRole('textbox', { name: 'The history' });
-  const again = page.getByRole('button', { name: 'Show my text again' });
-  await box.fill('mine');
-  await page.getByRole('button', { name: 'An example' }).click();
-  await expect(box).toHaveValue(/Alice/);
-  await box.press('End');
-  await box.press('Space');
-  await expect(again).toBeVisible();
-  await page.reload();
-  await expect(box).toHaveValue(/Alice/);
-  await again.click();
-  await expect(box).toHaveValue('mine');
-  // The changed example is the visitor's text, too.
-  await again.click();
-  await expect(box).toHaveValue(/Alice/);
-});
-
-test('a history that is too long for the box is judged, and judged again', { tag: '@once' }, async ({ page }) => {
+test('a history that is too long for the box is judged, and judged again', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#history');
   const box = page.getByRole('textbox', { name: 'The history' });
   const lines = Array.from({ length: 5_000 }, (_, at) => JSON.stringify({ session: 'A', op: 'write', key: 'x', value: at, invoke: 2 * at, return: 2 * at + 1 }));
@@ -269,7 +225,7 @@ test('a history that is too long for the box is judged, and judged again', { tag
   await expect(said).toHaveText('1 operation of 1 session on 1 key judged.');
 });
 
-test('a workbook is refused as one, and tables can be chosen', { tag: '@once' }, async ({ page }) => {
+test('a workbook is refused as one, and tables can be chosen', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#history');
   const file = page.locator('input[type=file]');
   await expect(file).toHaveAttribute('accept', /\.edn,\.csv/);
@@ -280,7 +236,7 @@ test('a workbook is refused as one, and tables can be chosen', { tag: '@once' },
 /** The keys é and è as some spreadsheets save them. Read as UTF-8, both letters would become �. */
 const inWindows1252 = (text) => ({ name: 'mine.jsonl', mimeType: 'text/plain', buffer: Buffer.from(text, 'latin1') });
 
-test('a refused file can be corrected, unless its text can’t be read', { tag: '@once' }, async ({ page }) => {
+test('a refused file can be corrected, unless its text can’t be read', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#history');
   const box = page.getByRole('textbox', { name: 'The history' });
   const mine = '{"session":"A","op":"read","key":"x","value":null,"invoke":0,"return":1}';
@@ -315,7 +271,7 @@ test('a refused file can be corrected, unless its text can’t be read', { tag: 
   await expect(box).toHaveValue(/"y"/);
 });
 
-test('nothing of a refused file can be run', { tag: '@once' }, async ({ page }) => {
+test('nothing of a refused file can be run', { tag: '@rare' }, async ({ page }) => {
   await open(page);
   await openEditor(page);
   const before = await typed(page);

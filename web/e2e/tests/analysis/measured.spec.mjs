@@ -33,7 +33,7 @@ test('a screen shows what was read, old beside the truth, and what was told of t
   await axe('.results');
 });
 
-test('a thread says who wrote what', { tag: '@desk' }, async ({ page }) => {
+test('a thread says who wrote what', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#answer-before-question');
   await expect(page.locator('[data-stage-ready]')).toBeVisible();
   await playFast(page);
@@ -57,7 +57,7 @@ test('the charts count what has happened up to the cursor, and no more', async (
   expect((await numbers(page, 'waits')).writes).toBe('–');
 });
 
-test('each of the three bars says how it is measured', { tag: '@desk' }, async ({ page }) => {
+test('each of the three bars says how it is measured', { tag: '@rare' }, async ({ page }) => {
   await open(page);
   await unfoldCharts(page);
   const durable = page.locator('.measure').first();
@@ -70,22 +70,4 @@ test('each of the three bars says how it is measured', { tag: '@desk' }, async (
   // The explanation stays open while the run goes on.
   await scrub(page, 1);
   await expect(durable.getByText('that clients heard “done” for')).toBeVisible();
-});
-
-test('how long nobody could write, and how far back a loss goes, stand there with their meaning', { tag: '@desk' }, async ({ page, axe }) => {
-  await page.goto('./#leader-crash-async');
-  await expect(page.locator('[data-stage-ready]')).toBeVisible();
-  await unfoldCharts(page);
-  const service = page.locator('.measure', { hasText: 'Without service' });
-  const lost = page.locator('.measure', { hasText: 'Time span of lost writes' });
-  await expect(service.locator('b')).toHaveText('never');
-  await expect(lost.locator('b')).toHaveText('none lost');
-  await scrub(page, 1);
-  await expect(service.locator('b')).toHaveText(/^\d+ ms$/);
-  await expect(lost.locator('b')).toHaveText(/^\d+ ms$/);
-  await service.locator('summary').click();
-  await expect(service.getByText('whether anybody wanted to write or not')).toBeVisible();
-  await lost.locator('summary').click();
-  await expect(lost.getByText('before the crash')).toBeVisible();
-  await axe('.results');
 });

@@ -97,14 +97,14 @@ async function compare(page, name, document, seeds) {
   }
 }
 
-test('wasm and native runs have the same fingerprints @once', async ({ page }) => {
+test('wasm and native runs have the same fingerprints', async ({ page }) => {
   await open(page);
   const all = documents();
   for (const [name, document] of all) await compare(page, name, document, SEEDS);
   expect(all.length * SEEDS.length).toBeGreaterThanOrEqual(200);
 });
 
-test('so they have under every option, and under faults @once', async ({ page }) => {
+test('so they have under every option, and under faults', async ({ page }) => {
   await open(page);
   for (const [name, document] of options()) await compare(page, name, document, SEEDS.slice(0, 4));
 });

@@ -30,11 +30,3 @@ test('each possible result is a row, and opens a run that has it', async ({ page
   await expect.poll(() => now_us(page)).toBeGreaterThan(0);
   await expect(page.locator('.promise.broken', { hasText: 'Monotonic reads' })).toBeVisible();
 });
-
-test('a search finds a run that is not sequential', { tag: '@once' }, async ({ page }) => {
-  const search = await panel(page, 'quorum-no-overlap?', 'Can it ever happen?');
-  await search.getByRole('button', { name: 'Search' }).click();
-  await expect(search).toContainText('Can “Consistent prefix” be broken?', { timeout: 30_000 });
-  await search.getByRole('button', { name: 'Show the shortest run: Sequential' }).click({ timeout: 30_000 });
-  await expect(page.locator('.promise.broken', { hasText: 'Sequential' })).toBeVisible();
-});

@@ -49,11 +49,11 @@ async function byKeyboard(target) {
   await target.page().keyboard.press('Enter');
 }
 
-/** @type {[string, string, (target: import('@playwright/test').Locator) => Promise<void>][]} */
-const WAYS = [['mouse', '@once', (target) => target.click()], ['keyboard', '@once', byKeyboard]];
+/** @type {[string, (target: import('@playwright/test').Locator) => Promise<void>][]} */
+const WAYS = [['mouse', (target) => target.click()], ['keyboard', byKeyboard]];
 
-for (const [way, tag, press] of WAYS) {
-  test(`each level is solved by its shortest solution, by ${way}`, { tag }, async ({ page }) => {
+for (const [way, press] of WAYS) {
+  test(`each level is solved by its shortest solution, by ${way}`, { tag: '@rare' }, async ({ page }) => {
     await page.goto('./#puzzle-own-write');
     const levels = page.getByRole('navigation', { name: 'Levels' });
     await expect(levels.getByRole('link')).toHaveCount(Object.keys(SOLUTIONS).length);
@@ -76,7 +76,7 @@ for (const [way, tag, press] of WAYS) {
   });
 }
 
-test('a level is played by touch or mouse, with a wrong turn, and its solution is an ordinary run', { tag: '@firefox' }, async ({ page, axe, hasTouch }) => {
+test('a level is played by touch or mouse, with a wrong turn, and its solution is an ordinary run', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, hasTouch }) => {
   const press = (name) => (hasTouch ? button(page, name).tap() : button(page, name).click());
   await page.goto('./#puzzle-one-waits');
   const line = page.locator('.puzzle .caption p').first();
@@ -101,7 +101,7 @@ test('a level is played by touch or mouse, with a wrong turn, and its solution i
   await expect(page.locator('.watch .stage .screen.harmed')).toBeVisible();
 });
 
-test('a link changes a level, and one that the search refuses says why', { tag: '@once' }, async ({ page }) => {
+test('a link changes a level, and one that the search refuses says why', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#puzzle-overlap?set=/protocol/r:1');
   await button(page, WRITE).click();
   await button(page, 'It can’t be done').click();
@@ -110,7 +110,7 @@ test('a link changes a level, and one that the search refuses says why', { tag: 
   await expect(page.getByRole('alert')).toContainText(/convergence .* allowed: read_your_writes/);
 });
 
-test('a puzzle in a lesson tells the page around it when it is solved', { tag: '@once' }, async ({ page }) => {
+test('a puzzle in a lesson tells the page around it when it is solved', async ({ page }) => {
   await page.goto('./learn-lag.html');
   const place = page.locator('.live[data-puzzle]');
   await place.scrollIntoViewIfNeeded();

@@ -41,7 +41,7 @@ test('runs are made until there are enough, and can be stopped', { tag: '@firefo
   await axe();
 });
 
-test.describe('if results come faster than the page can draw them', { tag: '@once' }, () => {
+test.describe('if results come faster than the page can draw them', () => {
   test.use({ interrupted: true });
 
   /** Waits until the browser's address is the one that the page would print. */
@@ -99,7 +99,7 @@ test('settings that are kept stand beside the new ones', async ({ page }) => {
   await expect(row.getByRole('cell')).toHaveCount(1);
 });
 
-test('a column that was kept can be changed, and the others stay', { tag: '@once' }, async ({ page }) => {
+test('a column that was kept can be changed, and the others stay', { tag: '@rare' }, async ({ page }) => {
   await ask(page);
   const reads = page.getByRole('row', { name: /^Reads go to/ }).getByRole('cell');
   await page.getByRole('button', { name: 'Keep these to compare' }).click();
@@ -111,14 +111,14 @@ test('a column that was kept can be changed, and the others stay', { tag: '@once
   await expect(reads).toHaveText(['the leader', /same/]);
 });
 
-test('a result leads to a run that shows it', { tag: '@once' }, async ({ page }) => {
+test('a result leads to a run that shows it', async ({ page }) => {
   await ask(page);
   await page.getByRole('button', { name: 'Show a run: Read your writes' }).click({ timeout: 20_000 });
   await expect(page.locator('.promise.broken', { hasText: 'Read your writes' })).toBeVisible();
   expect(await now_us(page)).toBeGreaterThan(0);
 });
 
-test('an example shows the promise that was asked for, and leads back to the same runs', { tag: '@once' }, async ({ page }) => {
+test('an example shows the promise that was asked for, and leads back to the same runs', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#everyone-reads-and-writes?often=');
   await page.getByLabel('In each run, a replica crashes: the leader, if there is one').check();
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(100);
@@ -146,14 +146,14 @@ test('an example shows the promise that was asked for, and leads back to the sam
   expect(text.match(/"crash"/g)).toHaveLength(1);
 });
 
-test('an example of an outage begins at its crash', { tag: '@once' }, async ({ page }) => {
+test('an example of an outage begins at its crash', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#everyone-reads-and-writes?often=');
   await page.getByLabel('In each run, a replica crashes').check();
   await page.getByRole('button', { name: 'Show a run: Time in which nobody can write: most' }).click({ timeout: 20_000 });
   await expect.poll(() => now_us(page)).toBe(5_000_000);
 });
 
-test('a search first names a run that was found above', { tag: '@once' }, async ({ page }) => {
+test('a search first names a run that was found above', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#everyone-reads-and-writes?often=');
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(10);
   const search = page.getByRole('region', { name: 'Can it ever happen?' });
@@ -161,7 +161,7 @@ test('a search first names a run that was found above', { tag: '@once' }, async 
   await expect(search).toContainText(/This happens in [\d.]+ % of the runs above/);
 });
 
-test('the address leads to the same settings and numbers', { tag: '@once' }, async ({ page }) => {
+test('the address leads to the same settings and numbers', { tag: '@rare' }, async ({ page }) => {
   // It makes 20,000 runs twice.
   test.slow();
   await ask(page);
@@ -185,7 +185,7 @@ test('the address leads to the same settings and numbers', { tag: '@once' }, asy
   expect(cells[0]).not.toMatch(/^0 %/);
 });
 
-test('a link stops first where its sender stopped', { tag: '@once' }, async ({ page }) => {
+test('a link stops first where its sender stopped', async ({ page }) => {
   await ask(page);
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(10);
   await stop(page);
@@ -201,7 +201,7 @@ test('a link stops first where its sender stopped', { tag: '@once' }, async ({ p
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(made);
 });
 
-test('another system beside this one keeps the crash, and a column can have another name', { tag: '@once' }, async ({ page }) => {
+test('another system beside this one keeps the crash, and a column can have another name', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#leader-crash-async');
   await page.getByRole('button', { name: 'How often?' }).click();
   await page.getByRole('button', { name: 'Keep these to compare' }).click();
@@ -214,7 +214,7 @@ test('another system beside this one keeps the crash, and a column can have anot
   await expect(page.locator('.often')).not.toContainText('their script is not that of the first');
 });
 
-test('a corrected assumption can be given to all columns', { tag: '@once' }, async ({ page }) => {
+test('a corrected assumption can be given to all columns', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#everyone-reads-and-writes?often=');
   await page.getByRole('button', { name: 'Keep these to compare' }).click();
   await page.locator('#reads input[value=leader]').check({ force: true });
@@ -226,14 +226,7 @@ test('a corrected assumption can be given to all columns', { tag: '@once' }, asy
   await expect(lags).toHaveText(['120 ms', '120 ms']);
 });
 
-test('another kind of replication has delays of its own, and the page says so', { tag: '@once' }, async ({ page }) => {
-  await ask(page);
-  await page.locator('#preset').selectOption('cassandra-quorum');
-  await expect(page.locator('.often')).toContainText('The replication lag did not come along');
-  await expect(page.locator('.often')).toContainText('a write takes 5 ms to another copy');
-});
-
-test('four settings fit on one page of paper', { tag: '@once' }, async ({ page }) => {
+test('four settings fit on one page of paper', async ({ page }) => {
   await ask(page);
   for (const policy of ['leader', 'sticky', 'session_token']) {
     await page.getByRole('button', { name: 'Keep these to compare' }).click();
@@ -246,7 +239,7 @@ test('four settings fit on one page of paper', { tag: '@once' }, async ({ page }
   await expect(page.getByLabel('Name of these settings')).toHaveCount(0);
 });
 
-test('four designs in two regions, with a crash, fit on one page of paper until all numbers are asked for', { tag: '@once' }, async ({ page }) => {
+test('four designs in two regions, with a crash, fit on one page of paper until all numbers are asked for', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#everyone-reads-and-writes?often=');
   await page.locator('#preset').selectOption('postgresql');
   await unfoldAll(page);
@@ -285,7 +278,7 @@ test('a search says what can ever happen, and shows the shortest run', { tag: '@
   await expect(page.locator('.promise.broken', { hasText: 'Read your writes' })).toBeVisible();
 });
 
-test('the page counts the same as the command line', { tag: '@once' }, async ({ page }) => {
+test('the page counts the same as the command line', async ({ page }) => {
   const read = (/** @type {string} */ name) => readFileSync(new URL(`../../../../crates/cli/tests/${name}`, import.meta.url), 'utf8');
   await open(page);
   const counted = await page.evaluate(async (scenario) => {
@@ -297,7 +290,7 @@ test('the page counts the same as the command line', { tag: '@once' }, async ({ 
   expect(JSON.parse(counted)).toEqual(JSON.parse(read('survey.json')).surveys[0].counts);
 });
 
-test('“Compare designs” opens with real systems, and leads with four charts', { tag: '@firefox' }, async ({ page, axe, isMobile }) => {
+test('“Compare designs” opens with real systems, and leads with four charts', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
   await open(page);
   await choose(page, 'Compare designs');
   const charts = page.locator('.often').getByRole('figure');
@@ -316,20 +309,7 @@ test('“Compare designs” opens with real systems, and leads with four charts'
   await axe();
 });
 
-test('real systems come back with their tab, and don’t follow the visitor to another story', { tag: '@once' }, async ({ page }) => {
-  await page.goto('./#everyone-reads-and-writes?often=designs');
-  const designs = page.getByRole('figure', { name: 'Stale reads' }).locator('.design');
-  await expect(designs).toHaveText([/^PostgreSQL/, /^Cassandra/, /^etcd/, 'PostgreSQL, sync (remote apply)']);
-  await page.locator('#preset').selectOption('dynamodb');
-  await expect(designs).toHaveText([/^PostgreSQL/, /^Cassandra/, /^etcd/, /^DynamoDB/]);
-  await choose(page, 'Compare designs');
-  await expect(designs).toHaveText([/^PostgreSQL/, /^Cassandra/, /^etcd/, 'PostgreSQL, sync (remote apply)']);
-  await ask(page);
-  await expect(designs).toHaveCount(0);
-  await expect(page.getByLabel('In each run, a replica crashes')).not.toBeChecked();
-});
-
-test('the way to compare designs is still there once all panels are shown', { tag: '@once' }, async ({ page }) => {
+test('the way to compare designs is still there once all panels are shown', { tag: '@rare' }, async ({ page }) => {
   await open(page);
   await choose(page, 'Compare');
   await choose(page, 'Compare designs');

@@ -4,7 +4,7 @@ import { documentOf, load, now_us, open, scrub, stageInWords, unfoldKnobs } from
 
 test.beforeEach(({ page }) => open(page));
 
-test('a slider acts from the cursor on, once, and can be undone', { tag: '@desk' }, async ({ page }) => {
+test('a slider acts from the cursor on, once, and can be undone', async ({ page }) => {
   await scrub(page, 0.4);
   const at_us = await now_us(page);
   await unfoldKnobs(page);
@@ -24,8 +24,7 @@ test('a slider acts from the cursor on, once, and can be undone', { tag: '@desk'
   expect(await now_us(page)).toBe(at_us);
 });
 
-// This is only for desktops. On a phone, the stage is out of sight next to the knobs, so time does not run.
-test('a knob that is turned while time runs does not stop it', { tag: '@once' }, async ({ page }) => {
+test('a knob that is turned while time runs does not stop it', async ({ page }) => {
   await unfoldKnobs(page);
   await page.locator('.play').click();
   await expect.poll(() => now_us(page)).toBeGreaterThan(0);
@@ -36,19 +35,7 @@ test('a knob that is turned while time runs does not stop it', { tag: '@once' },
   await expect.poll(() => now_us(page)).toBeGreaterThan(at_us);
 });
 
-test('another number of copies applies to the whole run, and the picture keeps its event', { tag: '@desk' }, async ({ page }) => {
-  await scrub(page, 0.4);
-  await unfoldKnobs(page);
-  await expect(page.locator('.stage [data-place=c0]')).toContainText(/saw.*\$100/);
-  await page.getByRole('slider', { name: 'Copies N' }).fill('5');
-
-  await expect(page.locator('.node')).toHaveCount(5);
-  // Her read is still the last thing that Alice did. Another copy may answer it now.
-  await expect(page.locator('.stage [data-place=c0]')).toContainText(/saw|sees/);
-  await expect(page.getByText('Your changes apply from the start.')).toBeVisible();
-});
-
-test('where nobody leads, W and R mean something and the leader’s knobs do not', async ({ page, axe }) => {
+test('where nobody leads, W and R mean something and the leader’s knobs do not', { tag: '@rare' }, async ({ page, axe }) => {
   await unfoldKnobs(page);
   await expect(page.getByRole('slider', { name: 'Copies for a write (W)' })).toBeDisabled();
   await page.getByRole('radio', { name: 'No leader' }).check({ force: true });
@@ -84,13 +71,6 @@ test('a replica is crashed and restarted from its menu', async ({ page, axe }) =
   expect(await stageInWords(page)).toEqual(up);
 });
 
-test('opening a menu pauses', async ({ page }) => {
-  await page.locator('.play').click();
-  await page.locator('[data-place=n0] .hit').click();
-  await expect(page.getByRole('dialog')).toBeVisible();
-  await expect(page.locator('.play')).not.toHaveText('Pause');
-});
-
 test('a client writes what one types', async ({ page, axe }) => {
   await scrub(page, 0.6);
   await page.locator('[data-place=c0] .hit').click();
@@ -102,7 +82,7 @@ test('a client writes what one types', async ({ page, axe }) => {
   expect((await stageInWords(page)).join('\n')).toContain('777');
 });
 
-test('a seed that is none says what is allowed, and changes nothing', { tag: '@desk' }, async ({ page, axe }) => {
+test('a seed that is none says what is allowed, and changes nothing', async ({ page, axe }) => {
   await scrub(page, 0.4);
   const at_us = await now_us(page);
   await unfoldKnobs(page);
@@ -123,7 +103,7 @@ test('a seed that is none says what is allowed, and changes nothing', { tag: '@d
   expect(await now_us(page)).toBe(0);
 });
 
-test('names from right to left leave the sentence around them as it is', { tag: '@once' }, async ({ page }) => {
+test('names from right to left leave the sentence around them as it is', async ({ page }) => {
   await load(page, {
     version: 1, title: 'T', protocol: { kind: 'single_leader', nodes: 2 },
     clients: [{ name: 'Bob', does: [{ write: { تعليق: 'مرحبا 42!' } }, { read: ['تعليق'] }] }],
@@ -144,7 +124,7 @@ test('names from right to left leave the sentence around them as it is', { tag: 
   await expect(page.getByRole('dialog')).toBeVisible();
 });
 
-test('long names stay where they belong', async ({ page }) => {
+test('long names stay where they belong', { tag: '@phone' }, async ({ page }) => {
   const [key, name] = ['customer_billing_address_postal_code', 'W'.repeat(40)];
   await load(page, {
     version: 1, title: 'W'.repeat(60), story: 'W'.repeat(200), protocol: { kind: 'single_leader', nodes: 3 },

@@ -22,7 +22,7 @@ async function shown(page) {
   return { left, right };
 }
 
-test('both branches are intact, and bit-equal to fresh runs of what they are', { tag: '@desk' }, async ({ page }) => {
+test('both branches are intact, and bit-equal to fresh runs of what they are', { tag: '@rare' }, async ({ page }) => {
   const story = await documentOf(page);
   await scrub(page, 0.2);
   const left_us = await now_us(page);
@@ -71,7 +71,7 @@ test('a branch is renamed and removed, and U goes to the one above', async ({ pa
   await expect(runs(page)).toHaveCount(0);
 });
 
-test('runs and their names come back after a reload, another story, and another page', { tag: '@once' }, async ({ page }) => {
+test('runs and their names come back after a reload, another story, and another page', async ({ page }) => {
   await scrub(page, 0.2);
   await crash(page, 'n2');
   await runs(page).getByRole('button', { name: /^Rename: crash F2/ }).click();
@@ -102,7 +102,7 @@ test('runs and their names come back after a reload, another story, and another 
   await expect(runs(page)).toHaveCount(0);
 });
 
-test('N goes from one broken promise to the next, and Shift+N back', { tag: '@desk' }, async ({ page }) => {
+test('N goes from one broken promise to the next, and Shift+N back', async ({ page }) => {
   await page.goto('./#leader-crash-async');
   await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', 'The leader crashes: async');
   const next = page.getByRole('button', { name: 'Next broken promise' });
@@ -120,7 +120,7 @@ test('N goes from one broken promise to the next, and Shift+N back', { tag: '@de
   expect(await now_us(page)).toBe(first_us);
 });
 
-test('a mark on the time line leads to its moment', { tag: '@once' }, async ({ page }) => {
+test('a mark on the time line leads to its moment', async ({ page }) => {
   // If there are several marks at one moment, the last is on top.
   await page.locator('.marks .violation').last().click();
   const at_us = await now_us(page);

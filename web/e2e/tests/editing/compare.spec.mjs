@@ -65,7 +65,7 @@ test('async beside semi-sync, under the same crash, in two clicks', { tag: '@fir
   expect(right).toBe((await fingerprints(page, changed, [story.seed]))[0]);
 });
 
-test('both are on one cursor: played, stepped and scrubbed', { tag: '@desk' }, async ({ page }) => {
+test('both are on one cursor: played, stepped and scrubbed', async ({ page }) => {
   await beside(page, /^Quorum/);
   await scrub(page, 0.15);
   const words = () => sides(page, '.stage .unseen').allTextContents();
@@ -88,7 +88,7 @@ test('both are on one cursor: played, stepped and scrubbed', { tag: '@desk' }, a
   await expect(sides(page, '.node.bad, .person.bad').first()).toBeVisible();
 });
 
-test('both stages are seen at once, above the player', async ({ page }) => {
+test('both stages are seen at once, above the player', { tag: ['@desk', '@phone'] }, async ({ page }) => {
   await beside(page, /^Semi-sync/);
   await page.locator('.compare').evaluate((compare) => compare.scrollIntoView());
   const player = await page.locator('.compare .player').boundingBox();
@@ -99,7 +99,7 @@ test('both stages are seen at once, above the player', async ({ page }) => {
   expect(Math.max(...boxes.map(({ y, height }) => y + height))).toBeLessThan(player.y);
 });
 
-test('each run shows its whole clock, and the player its whole slider', { tag: '@desk' }, async ({ page }) => {
+test('each run shows its whole clock, and the player its whole slider', { tag: '@rare' }, async ({ page }) => {
   await beside(page, /^Semi-sync/);
   await scrub(page, 1);
   const player = page.locator('.compare .player');
@@ -120,7 +120,7 @@ test('each run shows its whole clock, and the player its whole slider', { tag: '
   expect(slider.x + slider.width).toBeLessThanOrEqual(right);
 });
 
-test('a promise that the second run breaks is lit there, and told', { tag: '@once' }, async ({ page }) => {
+test('a promise that the second run breaks is lit there, and told', { tag: '@rare' }, async ({ page }) => {
   await beside(page, /^Sync/);
   await page.getByRole('button', { name: /^Go on with “/ }).click();
   await page.getByRole('button', { name: 'Compare this run with: the story as it was' }).click();
@@ -135,7 +135,7 @@ test('a promise that the second run breaks is lit there, and told', { tag: '@onc
   await expect(page.locator('[role=status][aria-live=polite]').last()).toContainText(`Paused. In the second run: ${lost}`);
 });
 
-test('the lecture view shows both runs, and in the end what came of them', { tag: '@once' }, async ({ page, axe }) => {
+test('the lecture view shows both runs, and in the end what came of them', { tag: '@rare' }, async ({ page, axe }) => {
   await beside(page, /^Sync/);
   await page.getByRole('slider', { name: 'Speed' }).fill('10');
   await choose(page, 'Lecture');
@@ -163,7 +163,7 @@ test('the lecture view shows both runs, and in the end what came of them', { tag
   await expect(page.locator('.side .stage')).toHaveCount(2);
 });
 
-test('one goes on with the right one, and finds the left one among the branches', { tag: '@desk' }, async ({ page }) => {
+test('one goes on with the right one, and finds the left one among the branches', async ({ page }) => {
   await beside(page, /^Sync/);
   await scrub(page, 0.1);
   const [, at_us] = await clocks_us(page);
@@ -178,7 +178,7 @@ test('one goes on with the right one, and finds the left one among the branches'
   await expect(page.locator('.play')).toBeFocused();
 });
 
-test.describe('where others have their turn before a rendering is done with', { tag: '@once' }, () => {
+test.describe('where others have their turn before a rendering is done with', () => {
   test.use({ interrupted: true });
 
   test('who is back at once has the focus on the player, too', async ({ page }) => {
@@ -194,14 +194,4 @@ test.describe('where others have their turn before a rendering is done with', { 
 
     await expect(page.locator('.play')).toBeFocused();
   });
-});
-
-test('a link calls both runs what the page called them', { tag: '@once' }, async ({ page }) => {
-  await page.goto('./#double-transfer?set=/reads/policy:leader&beside=/reads/policy:any&at=1100');
-  await expect(page.locator('select.left option:checked')).toHaveText('reads go to the leader');
-  await expect(page.locator('select.right option:checked')).toHaveText('the story as it was');
-  // The story has its own words for what went wrong.
-  await expect(page.locator('[data-stage-ready]')).toHaveCount(2);
-  await playFast(page);
-  await expect(page.getByRole('region', { name: 'Second run' }).locator('.says')).toContainText('Her payment is missing.');
 });

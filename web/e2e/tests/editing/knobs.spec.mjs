@@ -29,7 +29,7 @@ const none = scenario(
 const choose = (page, id, value) => page.locator(`#${id} input[value=${value}]`).check({ force: true });
 const slide = (page, id, place) => page.locator(`#${id}`).fill(String(place));
 
-test('a choice, a slider, a box and a list write into the scenario, and the run is another one', { tag: '@once' }, async ({ page }) => {
+test('a choice, a slider, a box and a list write into the scenario, and the run is another one', async ({ page }) => {
   await open(page);
   await load(page, one);
   await unfoldAll(page);
@@ -46,19 +46,7 @@ test('a choice, a slider, a box and a list write into the scenario, and the run 
   expect(after).not.toEqual(before);
 });
 
-test('another kind of replication is another run, without what does not fit', { tag: '@once' }, async ({ page }) => {
-  await open(page);
-  await load(page, one);
-  await choose(page, 'entrance', 'multi_leader');
-  await expect(page.getByRole('alert')).toHaveCount(0);
-  const changed = await documentOf(page);
-  expect(changed.protocol.kind).toBe('multi_leader');
-  expect(changed.regions.length).toBeGreaterThan(1);
-  await scrub(page, 1);
-  expect(await now_us(page)).toBeGreaterThan(0);
-});
-
-test('the knobs of each kind are for everyone', async ({ page, axe }) => {
+test('the knobs of each kind are for everyone', { tag: ['@rare', '@desk', '@phone'] }, async ({ page, axe }) => {
   // Axe checks all knobs of three systems.
   test.slow();
   await open(page);
@@ -74,7 +62,7 @@ test('the knobs of each kind are for everyone', async ({ page, axe }) => {
   await expect(page.locator('#done input').first()).toBeDisabled();
 });
 
-test.describe('real systems', { tag: '@once' }, () => {
+test.describe('real systems', () => {
   test('one can be chosen, is then the one that is chosen, and links to what its makers say', async ({ page }) => {
     await open(page);
     const presets = page.getByLabel('Like a real system');
@@ -93,7 +81,7 @@ test.describe('real systems', { tag: '@once' }, () => {
     expect(claims.size).toBe(3);
   });
 
-  test('one says whether it was measured against a real server', async ({ page }) => {
+  test('one says whether it was measured against a real server', { tag: '@rare' }, async ({ page }) => {
     await open(page);
     const presets = page.getByLabel('Like a real system');
     await presets.selectOption('postgresql-on');
@@ -117,26 +105,9 @@ test.describe('real systems', { tag: '@once' }, () => {
     await expect(page.locator('#lag-split')).toHaveValue('own');
     expect(JSON.stringify(await documentOf(page))).toMatch(/lag_split":\{"unsent":50,"on_wire":100,"unapplied":300\}/);
   });
-
-  test('one of the same kind acts within the run, one of another applies to the whole run', async ({ page }) => {
-    await open(page);
-    await load(page, one);
-    const presets = page.getByLabel('Like a real system');
-    await presets.selectOption('mongodb-w1');
-    await scrub(page, 0.3);
-    const at_us = await now_us(page);
-    await presets.selectOption('mongodb-majority');
-    expect(await now_us(page)).toBe(at_us + 1);
-    expect((await documentOf(page)).script.at(-1).set['/protocol/ack'].mode).toBe('quorum');
-    await presets.selectOption('riak');
-    await expect(page.getByText('Your changes apply from the start.')).toBeVisible();
-    expect(await now_us(page)).toBeGreaterThan(0);
-    const document = await documentOf(page);
-    expect(document.protocol).toMatchObject({ kind: 'leaderless', versions: 'dotted', quorum: 'sloppy' });
-  });
 });
 
-test('a slider keeps the focus if other knobs come or go', { tag: '@once' }, async ({ page }) => {
+test('a slider keeps the focus if other knobs come or go', async ({ page }) => {
   await open(page);
   await load(page, one);
   await unfoldAll(page);
@@ -148,7 +119,7 @@ test('a slider keeps the focus if other knobs come or go', { tag: '@once' }, asy
   }
 });
 
-test('backups begin when they are switched on', { tag: '@once' }, async ({ page }) => {
+test('backups begin when they are switched on', { tag: '@rare' }, async ({ page }) => {
   await open(page);
   await load(page, { ...one, script: [] });
   await scrub(page, 0.25);

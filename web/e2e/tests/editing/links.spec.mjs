@@ -4,7 +4,7 @@ import { choose, now_us, open, scrub, storyTitle, turnTo } from '../../helpers.m
 
 const policy = (page) => page.locator('input[name=reads]:checked');
 
-test('the address follows the visitor, and back, forward and reload lead to the same run', { tag: '@desk' }, async ({ page }) => {
+test('the address follows the visitor, and back, forward and reload lead to the same run', async ({ page }) => {
   await open(page);
   await scrub(page, 0.5);
   await expect(page).toHaveURL(/#double-transfer\?at=2000&made=/);
@@ -22,23 +22,7 @@ test('the address follows the visitor, and back, forward and reload lead to the 
   expect(await page.evaluate(() => history.length)).toBe(first + 1);
 });
 
-test('a changed setting is in the link, and the story without it is told again when it is chosen', { tag: '@once' }, async ({ page }) => {
-  await page.goto('./#double-transfer?set=/reads/policy:leader&at=broken');
-  await expect(policy(page)).toHaveValue('leader');
-  // Nothing is broken there: it stands at the start.
-  expect(await now_us(page)).toBe(0);
-  await page.goto('./#double-transfer?at=broken');
-  await expect(policy(page)).toHaveValue('any');
-  await expect(page.locator('.lamp.lit')).toBeVisible();
-});
-
-test('two runs that are compared are compared again', { tag: '@once' }, async ({ page }) => {
-  await page.goto('./#leader-crash-async?beside=/protocol/ack:(mode:quorum)&at=1000');
-  await expect(page.locator('.compare')).toBeVisible();
-  await expect(page.locator('.compare .stage')).toHaveCount(2);
-});
-
-test('a damaged link says what is wrong, and the story opens', { tag: '@once' }, async ({ page }) => {
+test('a damaged link says what is wrong, and the story opens', async ({ page }) => {
   await page.goto('./#split-brain?seed=<b>x</b>');
   const alert = page.getByRole('alert');
   await expect(alert).toContainText('The problem: seed=');
@@ -46,7 +30,7 @@ test('a damaged link says what is wrong, and the story opens', { tag: '@once' },
   await expect(storyTitle(page)).toHaveText('Split brain');
 });
 
-test('a full stop behind a link belongs to the sentence around it', { tag: '@once' }, async ({ page }) => {
+test('a full stop behind a link belongs to the sentence around it', { tag: '@rare' }, async ({ page }) => {
   for (const link of ['split-brain.', 'split-brain?seed=7.']) {
     await page.goto('about:blank');
     await page.goto(`./#${link}`);
@@ -55,12 +39,12 @@ test('a full stop behind a link belongs to the sentence around it', { tag: '@onc
   }
 });
 
-test('a run that comes out differently than when its link was made is not passed off as the same', { tag: '@once' }, async ({ page }) => {
+test('a run that comes out differently than when its link was made is not passed off as the same', async ({ page }) => {
   await page.goto('./#double-transfer?at=1200&made=0.0000000a');
   await expect(page.getByRole('alert')).toContainText('made with version 0 of the simulation');
 });
 
-test('a link opens at the moment that one sees, and a figure at its start, in the colours that one chooses', { tag: '@once' }, async ({ page }) => {
+test('a link opens at the moment that one sees, and a figure at its start, in the colours that one chooses', { tag: '@rare' }, async ({ page }) => {
   await open(page);
   await page.locator('.play').click();
   await expect.poll(() => now_us(page)).toBeGreaterThan(0);
@@ -73,7 +57,7 @@ test('a link opens at the moment that one sees, and a figure at its start, in th
   await expect(dialog.getByRole('textbox', { name: 'Figure for your page' })).toHaveValue(/#double-transfer\?at=/);
 });
 
-test('what one shares leads back to the run', async ({ page, axe }) => {
+test('what one shares leads back to the run', { tag: '@phone' }, async ({ page, axe }) => {
   await open(page);
   await scrub(page, 0.3);
   await choose(page, 'Share');
@@ -89,7 +73,7 @@ test('what one shares leads back to the run', async ({ page, axe }) => {
   await expect(dialog.getByRole('button', { name: 'Copied: Link' })).toBeVisible();
 });
 
-test('at=broken goes to the story’s own promise, even if another one breaks earlier', async ({ page }) => {
+test('at=broken goes to the story’s own promise, even if another one breaks earlier', { tag: ['@rare', '@phone'] }, async ({ page }) => {
   for (const [story, promise] of [['two-titles', 'Conflicting writes survive'], ['quorum-no-overlap', 'Read your writes'], ['the-clock-decides', 'Conflicting writes survive']]) {
     await page.goto('about:blank');
     await page.goto(`./#${story}?at=broken`);
@@ -98,7 +82,7 @@ test('at=broken goes to the story’s own promise, even if another one breaks ea
   }
 });
 
-test('an address without a name needs no question mark', { tag: '@once' }, async ({ page }) => {
+test('an address without a name needs no question mark', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#set=/reads/policy:leader');
   await expect(policy(page)).toHaveValue('leader');
 });

@@ -108,7 +108,7 @@ test('a saved picture looks like the stage, as SVG and as PNG', async ({ page, c
   expect(await difference(viewer, [ofSvg, ofPng])).toBeLessThan(0.01);
 });
 
-test('a PNG from the command looks like the stage of the page', { tag: '@once' }, async ({ page, context }) => {
+test('a PNG from the command looks like the stage of the page', { tag: '@rare' }, async ({ page, context }) => {
   const viewer = await context.newPage();
   for (const [story, at, theme] of [['double-transfer', 'broken', 'light'], ['quorum-no-overlap', 'broken', 'dark'], ['split-brain', '2500', 'light']]) {
     await page.goto(`./#${story}?at=${at}&theme=${theme}`);
@@ -131,7 +131,7 @@ test('a PNG from the command looks like the stage of the page', { tag: '@once' }
   }
 });
 
-test('the moving picture is that of the command, and its code loads only when it is asked for', { tag: '@once' }, async ({ page, context }) => {
+test('the moving picture is that of the command, and its code loads only when it is asked for', async ({ page, context }) => {
   await open(page);
   const loaded = () => page.evaluate(() => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/picture.js')));
   await choose(page, 'Share');
@@ -159,7 +159,7 @@ test('the moving picture is that of the command, and its code loads only when it
   expect(await difference(viewer, [ours, its].map(({ last }) => Buffer.from(last)))).toBeLessThan(0.01);
 });
 
-test('two runs, and the diagram below a run, are pictures too', { tag: '@desk' }, async ({ page }) => {
+test('two runs, and the diagram below a run, are pictures too', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#leader-crash-async?beside=/protocol/ack:(mode:quorum)&at=1000');
   await expect(page.locator('.compare [data-stage-ready]')).toHaveCount(2);
   const both = (await save(page, 'Picture of the stage (SVG)', true)).content.toString();
@@ -172,7 +172,7 @@ test('two runs, and the diagram below a run, are pictures too', { tag: '@desk' }
   expect([both, diagram].map((svg) => /<rect fill="([^"]+)"/.exec(svg)[1])).toEqual(['rgb(255, 255, 255)', 'rgb(22, 27, 34)']);
 });
 
-test('a picture is well-formed, whatever characters the names have', { tag: '@once' }, async ({ page }) => {
+test('a picture is well-formed, whatever characters the names have', { tag: '@rare' }, async ({ page }) => {
   const name = 'A\u001b\uffff<&]]>';
   const story = { version: 1, title: name, protocol: { kind: 'single_leader' }, clients: [{ name, does: [{ write: { [name]: 1 } }] }] };
   await page.goto('./#double-transfer');
@@ -189,7 +189,7 @@ test('a picture is well-formed, whatever characters the names have', { tag: '@on
   }
 });
 
-test('a picture for an exam does not show what went wrong', { tag: '@once' }, async ({ page }) => {
+test('a picture for an exam does not show what went wrong', async ({ page }) => {
   const red = /"rgb\(178, 53, 18\)"/;
   // A message to a dead replica ends in a red cross, which is a fact and stays. Only harm has a red ground.
   const harm = /"rgb\(253, 233, 226\)"/;
@@ -213,7 +213,7 @@ test('a picture for an exam does not show what went wrong', { tag: '@once' }, as
   await expect(page.locator('.stage .hatch').first()).toBeAttached();
 });
 
-test('a story is saved as a file that the page opens again', { tag: '@once' }, async ({ page }) => {
+test('a story is saved as a file that the page opens again', async ({ page }) => {
   await page.goto('./#double-transfer?set=/reads/policy:leader');
   await expect(page.locator('input[name=reads]:checked')).toHaveValue('leader');
   const { name, content } = await save(page, 'The story, to open again (JSON)');
@@ -221,7 +221,7 @@ test('a story is saved as a file that the page opens again', { tag: '@once' }, a
   expect(JSON.parse(content.toString())).toMatchObject({ title: 'The double transfer', reads: { policy: 'leader' } });
 });
 
-test('the whole run is saved in each format for other programs', { tag: '@once' }, async ({ page }) => {
+test('the whole run is saved in each format for other programs', async ({ page }) => {
   await open(page);
   const document = await documentOf(page);
   const [fingerprint] = await fingerprints(page, document, [document.seed]);
@@ -239,7 +239,7 @@ test('the whole run is saved in each format for other programs', { tag: '@once' 
 });
 
 for (const [what, view] of [['the page', 'page'], ['a figure', 'figure']]) {
-  test(`${what} is one page of paper, with nothing to press and in light colours`, { tag: '@once' }, async ({ page }) => {
+  test(`${what} is one page of paper, with nothing to press and in light colours`, { tag: view === 'page' ? [] : '@rare' }, async ({ page }) => {
     await page.goto(`./#double-transfer?at=broken&theme=dark&view=${view}`);
     await expect(page.locator('.promise.broken').first()).toBeAttached();
     for (const paper of [{ format: 'A4' }, { format: 'Letter', landscape: true }]) {
@@ -255,7 +255,7 @@ for (const [what, view] of [['the page', 'page'], ['a figure', 'figure']]) {
   });
 }
 
-test('beside the results of many runs, the saved story does what these runs did', { tag: '@once' }, async ({ page }) => {
+test('beside the results of many runs, the saved story does what these runs did', { tag: '@rare' }, async ({ page }) => {
   const story = 'The story, to open again (JSON)';
   const script = async () => JSON.parse((await save(page, story)).content.toString()).script ?? [];
   await page.goto('./#everyone-reads-and-writes?often=');

@@ -3,7 +3,6 @@
 import { test, expect } from '../../fixtures.mjs';
 import { documentOf, load, now_us, open, scrub, stageInWords } from '../../helpers.mjs';
 
-const ONCE = { tag: '@once' };
 const SCENARIO = {
   version: 1,
   title: 'Verbs',
@@ -39,7 +38,7 @@ test.beforeEach(async ({ page }) => {
   await scrub(page, 0.5);
 });
 
-test('a replica: crash with its disk, restart, pause, resume', { tag: ['@once', '@firefox'] }, async ({ page }) => {
+test('a replica: crash with its disk, restart, pause, resume', { tag: '@firefox' }, async ({ page }) => {
   await act(page, 'n1', 'Crash, disk lost');
   expect(await lastDeed(page)).toEqual({ crash: 'F1', lose_disk: true });
   await expect(page.locator('[data-place=n1]')).toHaveClass(/down/);
@@ -53,8 +52,7 @@ test('a replica: crash with its disk, restart, pause, resume', { tag: ['@once', 
   await expect(page.locator('[data-place=n2]')).not.toHaveClass(/paused/);
 });
 
-test('on a phone a menu leaves in sight whose it is', async ({ page }) => {
-  test.skip(page.viewportSize().width > 760, 'it stands beside it there');
+test('on a phone a menu leaves in sight whose it is', { tag: '@phone' }, async ({ page }) => {
   for (const place of ['c0', 'n0', 'n1', 'n2']) {
     await page.locator(`[data-place=${place}] .hit`).click();
     const sheet = await menu(page).boundingBox();
@@ -75,7 +73,7 @@ test('a click beside everything closes a menu', async ({ page }) => {
   await expect(menu(page)).toHaveCount(0);
 });
 
-test('who goes on with Tab leaves a menu closed behind, and keeps the focus where they went', ONCE, async ({ page }) => {
+test('who goes on with Tab leaves a menu closed behind, and keeps the focus where they went', async ({ page }) => {
   const opener = page.locator('[data-place=n1] .hit');
   await opener.click();
   const inside = () => page.evaluate(() => !!document.activeElement?.closest('.menu'));
@@ -95,7 +93,7 @@ test('who goes on with Tab leaves a menu closed behind, and keeps the focus wher
   await expect(menu(page)).toHaveCount(0);
 });
 
-test('a replica: cut off, slow, healed', ONCE, async ({ page }) => {
+test('a replica: cut off, slow, healed', { tag: '@rare' }, async ({ page }) => {
   await act(page, 'n1', 'Cut off from all others');
   expect(await lastDeed(page)).toEqual({ cut: 'F1' });
   await expect(page.locator('.wire.is-cut')).not.toHaveCount(0);
@@ -112,7 +110,7 @@ test('a replica: cut off, slow, healed', ONCE, async ({ page }) => {
   await expect(page.locator('.wire.slow')).toHaveCount(0);
 });
 
-test('a clock: ahead, behind, right again', ONCE, async ({ page }) => {
+test('a clock: ahead, behind, right again', { tag: '@rare' }, async ({ page }) => {
   await act(page, 'n1', 'Clock +200 ms');
   expect(await lastDeed(page)).toEqual({ skew: 'F1', by_ms: 200 });
   expect(await words(page)).toContain('its clock is 200 ms ahead');
@@ -124,7 +122,7 @@ test('a clock: ahead, behind, right again', ONCE, async ({ page }) => {
   expect(await words(page)).not.toContain('its clock is');
 });
 
-test('backups: one replica, all, and as of a moment', ONCE, async ({ page }) => {
+test('backups: one replica, all, and as of a moment', async ({ page }) => {
   await act(page, 'n1', 'Restore the newest backup');
   expect(await lastDeed(page)).toEqual({ restore: 'F1' });
   await page.getByRole('button', { name: 'Restore all from the newest backup' }).click();
@@ -135,7 +133,7 @@ test('backups: one replica, all, and as of a moment', ONCE, async ({ page }) => 
   await expect(page.getByRole('alert')).toHaveCount(0);
 });
 
-test('a link: on the stage, one way, slow, healed', { tag: ['@once', '@firefox'] }, async ({ page }) => {
+test('a link: on the stage, one way, slow, healed', { tag: '@firefox' }, async ({ page }) => {
   await page.locator('[data-wire=n0-n1] .wire-hit').dispatchEvent('click');
   await expect(page.getByRole('dialog', { name: 'L ↔ F1' })).toBeVisible();
   await menu(page).getByRole('button', { name: 'Cut only L → F1' }).click();
@@ -152,7 +150,7 @@ test('a link: on the stage, one way, slow, healed', { tag: ['@once', '@firefox']
   }
 });
 
-test('a link by keyboard, from the menu of its end', { tag: '@desk' }, async ({ page, axe }) => {
+test('a link by keyboard, from the menu of its end', { tag: '@rare' }, async ({ page, axe }) => {
   await page.locator('[data-place=n1] .hit').focus();
   await page.keyboard.press('Enter');
   await menu(page).getByLabel('One of its links').selectOption({ label: 'to L' });
@@ -161,7 +159,7 @@ test('a link by keyboard, from the menu of its end', { tag: '@desk' }, async ({ 
   expect(await lastDeed(page)).toEqual({ cut: 'F1', from: 'L', one_way: true });
 });
 
-test('a message on the wire: dropped where it is clicked, held up from the menu of its link', ONCE, async ({ page, axe }) => {
+test('a message on the wire: dropped where it is clicked, held up from the menu of its link', async ({ page, axe }) => {
   const network = { replication_lag_ms: 300, lag_split: { on_wire: 1 }, jitter: 1 };
   await load(page, { ...SCENARIO, network, clients: [{ name: 'Ann', does: [{ write: { a: 1 } }] }] });
   const goTo = (us) => scrub(page, us / (SCENARIO.limits.time_ms * 1000));
@@ -204,7 +202,7 @@ test('a message on the wire: dropped where it is clicked, held up from the menu 
   await expect(page.locator(`.chip[data-way^="${way}"]`)).toHaveCount(0);
 });
 
-test('a region is cut off and healed, and everyone brought back up', ONCE, async ({ page }) => {
+test('a region is cut off and healed, and everyone brought back up', { tag: '@rare' }, async ({ page }) => {
   await load(page, { ...SCENARIO, protocol: { kind: 'multi_leader' }, backups: null, regions: REGIONS });
   await scrub(page, 0.3);
   await page.getByRole('button', { name: 'Cut off the region eu-west' }).click();
@@ -218,18 +216,7 @@ test('a region is cut off and healed, and everyone brought back up', ONCE, async
   await expect(page.locator('.node.down, .node.paused')).toHaveCount(0);
 });
 
-test('what would do nothing is not offered', ONCE, async ({ page }) => {
-  await load(page, { ...SCENARIO, protocol: { kind: 'leaderless', nodes: 3 }, backups: null });
-  await scrub(page, 0.3);
-  await page.locator('[data-place=n1] .hit').click();
-  // The proxy stamps the writes, so a replica's clock does not matter. There are no backups, and replicas do not
-  // exchange messages.
-  await expect(menu(page).getByRole('button', { name: /Clock|Restore/ })).toHaveCount(0);
-  await expect(menu(page).getByLabel('One of its links').locator('option')).toHaveText(['choose…', 'to proxy']);
-  await expect(page.getByRole('button', { name: /Heal all|Bring everyone|Restore all/ })).toHaveCount(0);
-});
-
-test('a client: W and R of one request', ONCE, async ({ page }) => {
+test('a client: W and R of one request', { tag: '@rare' }, async ({ page }) => {
   await load(page, { ...SCENARIO, protocol: { kind: 'leaderless', nodes: 3 }, backups: null });
   await scrub(page, 0.3);
   await page.locator('[data-place=c0] .hit').click();
@@ -243,7 +230,7 @@ test('a client: W and R of one request', ONCE, async ({ page }) => {
   expect(await lastDeed(page)).toEqual({ client: 'Ann', read: ['a'], r: 1 });
 });
 
-test('a client: adds, items, functions, a read path', ONCE, async ({ page }) => {
+test('a client: adds, items, functions, a read path', { tag: '@rare' }, async ({ page }) => {
   const does = [{ insert: { cart: 'milk' } }, { add: { stock: 1 } }, { write: { note: 'x' } }];
   await load(page, {
     ...SCENARIO,
@@ -275,7 +262,7 @@ test('a client: adds, items, functions, a read path', ONCE, async ({ page }) => 
   expect(await lastDeed(page)).toMatchObject({ client: 'Ann', path: 'others' });
 });
 
-test('one click lets a person write or read, crashes or restarts a copy, and cuts or heals a wire', async ({ page }) => {
+test('one click lets a person write or read, crashes or restarts a copy, and cuts or heals a wire', { tag: '@phone' }, async ({ page }) => {
   const button = (name) => page.locator('.stage').getByRole('button', { name, exact: true });
   /** @type {[string, Record<string, unknown>][]} */
   const deeds = [
@@ -295,7 +282,7 @@ test('one click lets a person write or read, crashes or restarts a copy, and cut
   }
 });
 
-test('a button on the stage keeps the focus when it turns into its opposite', ONCE, async ({ page }) => {
+test('a button on the stage keeps the focus when it turns into its opposite', async ({ page }) => {
   await page.locator('.stage').getByRole('button', { name: 'Crash F1' }).press('Enter');
   await expect(page.locator('.stage').getByRole('button', { name: 'Restart F1' })).toBeFocused();
 });

@@ -3,8 +3,6 @@ import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
 import { choose, editor, leaveEditor, now_us, open, openEditor, openInPlayer, paste, scrub, storyTitle, turnTo, typed } from '../../helpers.mjs';
 
-const ONCE = { tag: '@once' };
-
 const JSON_TEXT = `{
   // Ann reads what she wrote.
   "version": 1, "title": "Mine",
@@ -29,7 +27,7 @@ async function write(page, text) {
   if (text) await paste(page, text);
 }
 
-test('the picture follows keys and the cursor, and stays while the text has an error', { tag: ['@once', '@firefox'] }, async ({ page, axe }) => {
+test('the picture follows keys and the cursor, and stays while the text has an error', { tag: '@firefox' }, async ({ page, axe }) => {
   await write(page);
   const line = (words) => editor(page).locator('.cm-line', { hasText: words });
   const shown_us = async () => Number(await stage(page).locator('[data-at-us]').getAttribute('data-at-us'));
@@ -54,7 +52,7 @@ test('the picture follows keys and the cursor, and stays while the text has an e
   await expect(button(page, 'Open in the player')).toBeFocused();
 });
 
-test('a finger or a mouse puts the cursor, and a key replaces several lines', async ({ page, isMobile }) => {
+test('a finger or a mouse puts the cursor, and a key replaces several lines', { tag: ['@desk', '@phone'] }, async ({ page, isMobile }) => {
   await write(page);
   const before = await typed(page);
   const line = editor(page).locator('.cm-line', { hasText: 'start x' });
@@ -64,7 +62,7 @@ test('a finger or a mouse puts the cursor, and a key replaces several lines', as
   await expect.poll(() => typed(page)).toMatch(/start x = 0#/);
 });
 
-test('JSON is completed from the schema, and its errors and warnings are marked', ONCE, async ({ page }) => {
+test('JSON is completed from the schema, and its errors and warnings are marked', async ({ page }) => {
   await write(page, JSON_TEXT.replace('"nodes": 2', '"nodes": -2'));
   await expect(editor(page).locator('.cm-lintRange-error')).toHaveText(['"nodes": -2']);
   const picture = page.locator('.stage .scene').first();
@@ -81,7 +79,7 @@ test('JSON is completed from the schema, and its errors and warnings are marked'
   await hasText(page, '{ "protocol": { "kind": "leaderless"');
 });
 
-test('an arrival is dragged, moved by keys and dropped, and the verdicts and the text follow', async ({ page, isMobile }) => {
+test('an arrival is dragged, moved by keys and dropped, and the verdicts and the text follow', { tag: ['@desk', '@phone'] }, async ({ page, isMobile }) => {
   await write(page, JSON_TEXT);
   const verdicts = page.locator('.broken-promises');
   await expect(stage(page)).toContainText('Ann');
@@ -119,7 +117,7 @@ test('an arrival is dragged, moved by keys and dropped, and the verdicts and the
   await expect.poll(() => typed(page)).toMatch(/"deliveries": \[\n.*"lost": true }\n {2}]/);
 });
 
-test('a text is saved, and its link opens the editor with it', ONCE, async ({ page }) => {
+test('a text is saved, and its link opens the editor with it', async ({ page }) => {
   await write(page);
   const example = await typed(page);
   // A message that is dropped changes the text form, too.
@@ -156,7 +154,7 @@ test.describe('from a story', () => {
     expect(shipped).toContain('The double transfer');
   });
 
-  test('a bad text is refused with its field, and the run stays as it was', { tag: '@desk' }, async ({ page, axe }) => {
+  test('a bad text is refused with its field, and the run stays as it was', async ({ page, axe }) => {
     await leaveEditor(page);
     const at_us = await now_us(page);
     expect(at_us).toBeGreaterThan(0);
@@ -185,7 +183,7 @@ test.describe('from a story', () => {
     await expect(storyTitle(page)).toHaveText('My own story');
   });
 
-  test('a typed scenario outlives a reload, and keeps its comments in the player', ONCE, async ({ page }) => {
+  test('a typed scenario outlives a reload, and keeps its comments in the player', async ({ page }) => {
     const mine = shipped.replace('{', '{ // my comment').replace('The double transfer', 'My own story');
     await paste(page, mine);
     await page.reload();
@@ -200,7 +198,7 @@ test.describe('from a story', () => {
     }
   });
 
-  test('a half-written scenario comes back after the text of a run, and after a file', ONCE, async ({ page }) => {
+  test('a half-written scenario comes back after the text of a run, and after a file', { tag: '@rare' }, async ({ page }) => {
     const again = button(page, 'Show my text again');
     await paste(page, '{ half');
     await turnTo(page, 'split-brain');
@@ -225,7 +223,7 @@ test.describe('from a story', () => {
     await hasText(page, '{ half');
   });
 
-  test('a file with a mistake can be corrected, and one that is no text is refused', ONCE, async ({ page }) => {
+  test('a file with a mistake can be corrected, and one that is no text is refused', { tag: '@rare' }, async ({ page }) => {
     await openFile(page, 'not.json', [0xff, 0xfe, 0x00]);
     await expect(error(page)).toContainText('“not.json” was not opened');
     const wrong = shipped.replace('"title"', '"titel"');
@@ -236,7 +234,7 @@ test.describe('from a story', () => {
     await openInPlayer(page);
   });
 
-  test('what is typed is still there on the next visit', ONCE, async ({ page, context }) => {
+  test('what is typed is still there on the next visit', { tag: '@rare' }, async ({ page, context }) => {
     await paste(page, '{ half');
     await page.goto('./#history');
     await page.getByRole('textbox', { name: 'The history' }).fill('half a line');
@@ -249,7 +247,7 @@ test.describe('from a story', () => {
     await hasText(next, '{ half');
   });
 
-  test('own stories stay in the gallery', ONCE, async ({ page }) => {
+  test('own stories stay in the gallery', async ({ page }) => {
     const mine = shipped.replace('{', '{ // my comment').replace('The double transfer', 'My own story');
     // The second one has the title of a story of the site.
     for (const [own, title] of [[mine, 'My own story'], [shipped.replace('{', '{ // the same title'), 'The double transfer']]) {
@@ -268,7 +266,7 @@ test.describe('from a story', () => {
     await hasText(page, mine);
   });
 
-  test('Back leads from an own story to its text, and then to the story before', ONCE, async ({ page }) => {
+  test('Back leads from an own story to its text, and then to the story before', { tag: '@rare' }, async ({ page }) => {
     const mine = shipped.replace('The double transfer', 'My own story');
     await paste(page, mine);
     await openInPlayer(page);

@@ -42,7 +42,7 @@ async function heightAtRest(/** @type {Element} */ element) {
 
 test.use({ cold: true, viewport: { width: 700, height: 900 } });
 
-test('a figure fits its page, plays there, and says what happens', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('a figure fits its page, plays there, and says what happens', async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const host = await course(baseURL, '<replica-scope story="double-transfer" title="Stale reads"></replica-scope>');
   await page.goto(host.url);
@@ -77,7 +77,7 @@ test('a figure fits its page, plays there, and says what happens', { tag: '@once
   await host.close();
 });
 
-test('a figure takes neither the focus nor the scroll position, whatever it shows', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('a figure takes neither the focus nor the scroll position, whatever it shows', async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const shown = ['double-transfer?beside=/reads/policy:leader&view=figure', 'double-transfer?at=broken&view=figure', 'glossary'];
   const frames = shown.map((address) => `<iframe src="${baseURL}#${address}" width="700" height="480"></iframe>`);
@@ -94,7 +94,7 @@ test('a figure takes neither the focus nor the scroll position, whatever it show
 
 for (const story of ['double-transfer', 'lag-budget', 'exercise-quorums', 'double-transfer?set=/reads/policy:leader&beside=/reads/policy:any']) {
   const isPair = story.includes('beside');
-  test(`what is shared fits what the figure shows, in a column and on a phone: ${story}`, { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+  test(`what is shared fits what the figure shows, in a column and on a phone: ${story}`, { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
     complaints.expect(/another host/);
     await page.setViewportSize({ width: 1200, height: 900 });
     await page.goto(`./#${story}`);
@@ -132,7 +132,7 @@ for (const story of ['double-transfer', 'lag-budget', 'exercise-quorums', 'doubl
 }
 
 for (const { view, width } of [{ view: 'figure', width: 300 }, { view: 'figure', width: 700 }, { view: 'page', width: 390 }]) {
-  test(`the stage makes room for more words while its canvas is resized: ${view}, ${width} wide`, { tag: '@once' }, async ({ page }) => {
+  test(`the stage makes room for more words while its canvas is resized: ${view}, ${width} wide`, { tag: '@rare' }, async ({ page }) => {
     await page.setViewportSize({ width, height: 900 });
     await page.goto(`./#double-transfer?at=broken&view=${view}`);
     await expect(page.locator('.offer .best')).toBeVisible();
@@ -149,7 +149,7 @@ for (const { view, width } of [{ view: 'figure', width: 300 }, { view: 'figure',
   });
 }
 
-test('an element shows two runs, as wide as its page, even if that limits its frames', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('an element shows two runs, as wide as its page, even if that limits its frames', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   // reveal.js has this rule for its slides.
   const host = await course(baseURL, '<style>iframe { max-width: 95%; max-height: 95% }</style><replica-scope story="double-transfer" beside="/reads/policy:leader /seed:7"></replica-scope>');
@@ -162,7 +162,7 @@ test('an element shows two runs, as wide as its page, even if that limits its fr
   await host.close();
 });
 
-test('a slide hears that an element has grown, so that it can centre it again', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('a slide hears that an element has grown, so that it can centre it again', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const host = await course(baseURL, '<script>onresize = () => { document.title = document.querySelector("iframe").style.height }</script><replica-scope story="exercise-quorums"></replica-scope>');
   await page.goto(host.url);
@@ -170,7 +170,7 @@ test('a slide hears that an element has grown, so that it can centre it again', 
   await host.close();
 });
 
-test('a file is found beside the page of the figure, and else in the folder of the site', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('a file is found beside the page of the figure, and else in the folder of the site', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   complaints.expect(/404/);
   const files = ['mine.json', 'scenarios/split-brain.json', 'nowhere.json'];
@@ -186,7 +186,7 @@ test('a file is found beside the page of the figure, and else in the folder of t
   await host.close();
 });
 
-test('an element has the colours of the page around it', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('an element has the colours of the page around it', async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const figures = ['', ' theme="light"'].map((theme) => `<replica-scope story="double-transfer"${theme}></replica-scope>`);
   const host = await course(baseURL, `<div style="background: #111; color: #eee">${figures.join('')}</div>`);
@@ -197,7 +197,7 @@ test('an element has the colours of the page around it', { tag: '@once' }, async
   await host.close();
 });
 
-test('words in an element are for pages without the script, and a scenario is shown however it begins', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('words in an element are for pages without the script, and a scenario is shown however it begins', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const words = [
     'This figure needs JavaScript.\nPlease turn it on.',
@@ -225,7 +225,7 @@ test('words in an element are for pages without the script, and a scenario is sh
   await host.close();
 });
 
-test('an element shows the text form that is written in it, or in its file', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('an element shows the text form that is written in it, or in its file', async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const text = (title) => `title ${title}\nleaderless Oslo, Lima, Pune  w 2  r 1\n\nAlice writes x = 1\n`;
   const indented = `\n${text('Inside').replace(/^/gm, '      ')}`;
@@ -246,7 +246,7 @@ test('an element shows the text form that is written in it, or in its file', { t
   await host.close();
 });
 
-test('an element follows the theme of its page, and keeps what the reader has done', { tag: ['@once', '@firefox'] }, async ({ page, baseURL, complaints }) => {
+test('an element follows the theme of its page, and keeps what the reader has done', { tag: ['@rare', '@firefox'] }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const styles = '<style>* { transition: none !important } .night { color: oklch(0.9 0.02 250) }</style>';
   const host = await course(baseURL, `${styles}<main class="night"><replica-scope story="double-transfer"><a href="#">For pages without scripts</a></replica-scope></main>`);
@@ -270,7 +270,7 @@ test('an element follows the theme of its page, and keeps what the reader has do
   await host.close();
 });
 
-test('without its frame or its script, what is shared is a picture with a link', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('without its frame or its script, what is shared is a picture with a link', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   await page.goto('./#split-brain');
   await expect(page.locator('[data-run-title="Split brain"]')).toBeVisible();
@@ -285,7 +285,7 @@ test('without its frame or its script, what is shared is a picture with a link',
   await host.close();
 });
 
-test('a figure is run many times, and an exercise says when it is solved', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('a figure is run many times, and an exercise says when it is solved', async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const host = await course(baseURL, '<replica-scope story="exercise-balance"></replica-scope>');
   await page.goto(host.url);
@@ -299,7 +299,7 @@ test('a figure is run many times, and an exercise says when it is solved', { tag
   await host.close();
 });
 
-test('figures are no higher than a course page expects, however many settings their story has', { tag: '@once' }, async ({ page }) => {
+test('figures are no higher than a course page expects, however many settings their story has', { tag: '@rare' }, async ({ page }) => {
   for (const story of ['double-transfer', 'lag-budget', 'duplicates-and-reordering', 'persisted-is-not-visible']) {
     await page.goto('about:blank');
     await page.goto(`./#${story}?view=figure`);
@@ -310,7 +310,7 @@ test('figures are no higher than a course page expects, however many settings th
   }
 });
 
-test('a figure gives its picture, also while it plays', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('a figure gives its picture, also while it plays', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const host = await course(baseURL, '<replica-scope story="double-transfer"></replica-scope>');
   await page.goto(host.url);
@@ -327,7 +327,7 @@ test('a figure gives its picture, also while it plays', { tag: '@once' }, async 
   await host.close();
 });
 
-test('a figure that nobody sees stands still, and one that plays when it is seen begins then', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('a figure that nobody sees stands still, and one that plays when it is seen begins then', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const host = await course(baseURL, '<replica-scope story="double-transfer" play="seen" style="display: block; margin-top: 1200px"></replica-scope>');
   await page.goto(host.url);
@@ -341,7 +341,7 @@ test('a figure that nobody sees stands still, and one that plays when it is seen
   await host.close();
 });
 
-test('what the page around a figure asks for too early is done later', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('what the page around a figure asks for too early is done later', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   // As reveal.js does when one comes to a slide.
   const host = await course(baseURL, `<iframe src="${baseURL}#double-transfer?view=figure" onload="contentWindow.postMessage('slide:start', '*')"></iframe>`);
@@ -350,7 +350,7 @@ test('what the page around a figure asks for too early is done later', { tag: '@
   await host.close();
 });
 
-test('calls before the figure is ready wait for it, in their order', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('calls before the figure is ready wait for it, in their order', async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const calls = `const figure = document.createElement('replica-scope');
     figure.setAttribute('story', 'double-transfer');
@@ -366,7 +366,7 @@ test('calls before the figure is ready wait for it, in their order', { tag: '@on
   await host.close();
 });
 
-test('a figure ignores messages that are no JSON, and its own are plain data', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('a figure ignores messages that are no JSON, and its own are plain data', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const host = await course(baseURL, '<replica-scope story="double-transfer" seed="9007199254740991"></replica-scope>');
   await page.goto(host.url);
@@ -382,7 +382,7 @@ test('a figure ignores messages that are no JSON, and its own are plain data', {
   await host.close();
 });
 
-test('a changed attribute adds no step to the Back button', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('a changed attribute adds no step to the Back button', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const host = await course(baseURL, '<replica-scope story="double-transfer"></replica-scope>');
   await page.goto(host.url);
@@ -399,7 +399,7 @@ test('a changed attribute adds no step to the Back button', { tag: '@once' }, as
   await host.close();
 });
 
-test('an element says when no figure answers, and its page does not show itself without end', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('an element says when no figure answers, and its page does not show itself without end', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   // Development servers answer with the page itself if there is no such file.
   const host = await course(baseURL, '<replica-scope site="nowhere/" story="double-transfer"></replica-scope>', {}, { fallback: 'index.html' });
@@ -413,7 +413,7 @@ test('an element says when no figure answers, and its page does not show itself 
   await host.close();
 });
 
-test('an element shows a corrected file, even if browsers may keep the old one', { tag: '@once' }, async ({ page, baseURL, complaints }) => {
+test('an element shows a corrected file, even if browsers may keep the old one', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const host = await course(baseURL, '<replica-scope src="mine.json"></replica-scope>', {}, { maxAge: 3600 });
   for (const title of ['Wrong', 'Right']) {
@@ -425,7 +425,7 @@ test('an element shows a corrected file, even if browsers may keep the old one',
   await host.close();
 });
 
-test('only the page around a figure is listened to', { tag: '@once' }, async ({ page }) => {
+test('only the page around a figure is listened to', async ({ page }) => {
   await page.goto('./#double-transfer?view=figure&at=500');
   const time = page.locator('[data-now-us]');
   await expect(time).toHaveAttribute('data-now-us', '500000');

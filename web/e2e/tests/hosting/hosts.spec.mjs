@@ -146,10 +146,10 @@ async function judge(page) {
 }
 
 for (const hasWorker of [true, false]) {
-  test.describe(hasWorker ? 'with a service worker' : 'without a service worker', { tag: '@once' }, () => {
+  test.describe(hasWorker ? 'with a service worker' : 'without a service worker', () => {
     test.use({ serviceWorkers: hasWorker ? 'allow' : 'block' });
 
-    test('a returning visitor gets edited stories and lessons, and then a new version', async ({ page, hostWith }) => {
+    test('a returning visitor gets edited stories and lessons, and then a new version', { tag: hasWorker ? [] : '@rare' }, async ({ page, hostWith }) => {
       const host = await hostWith(AWKWARD);
       const [story, lesson] = [`${host.url}a/#double-transfer`, `${host.url}a/learn-lag.html`];
       await visit(page, lesson);
@@ -182,7 +182,7 @@ for (const hasWorker of [true, false]) {
       await shows(page, 'Split brain', SECOND);
     });
 
-    test('a tab that is open during an update can still load a part', async ({ page, context, hostWith }) => {
+    test('a tab that is open during an update can still load a part', { tag: '@rare' }, async ({ page, context, hostWith }) => {
       const host = await hostWith({ maxAge: 3600 });
       await visit(page, `${host.url}a/#split-brain`);
       await shows(page, 'Split brain');
@@ -208,7 +208,7 @@ for (const hasWorker of [true, false]) {
   });
 }
 
-test('a visitor with the service worker of version 1 gets the new site, and their open tab goes on', { tag: '@once' }, async ({ page, hostWith }) => {
+test('a visitor with the service worker of version 1 gets the new site, and their open tab goes on', { tag: '@rare' }, async ({ page, hostWith }) => {
   const host = await hostWith(AWKWARD);
   const story = `${host.url}a/#split-brain`;
   await useOldWorker(host, 'a');
@@ -230,7 +230,7 @@ test('a visitor with the service worker of version 1 gets the new site, and thei
   await shows(page, 'Split brain', SECOND);
 });
 
-test('if an update is not complete, the version before it still opens offline', { tag: '@once' }, async ({ page, hostWith }) => {
+test('if an update is not complete, the version before it still opens offline', { tag: '@rare' }, async ({ page, hostWith }) => {
   const host = await hostWith({ fallback: 'a/index.html' });
   const story = `${host.url}a/#split-brain`;
   await visit(page, story);
@@ -246,7 +246,7 @@ test('if an update is not complete, the version before it still opens offline', 
   await judge(page);
 });
 
-test('if the server does not answer, the kept site opens', { tag: '@once' }, async ({ page, hostWith }) => {
+test('if the server does not answer, the kept site opens', { tag: '@rare' }, async ({ page, hostWith }) => {
   const host = await hostWith({});
   await visit(page, `${host.url}a/#split-brain`);
   await shows(page, 'Split brain');
@@ -256,7 +256,7 @@ test('if the server does not answer, the kept site opens', { tag: '@once' }, asy
   await shows(page, 'The double transfer');
 });
 
-test('stories that a teacher has added open offline, even if they were never opened', { tag: '@once' }, async ({ page, hostWith }) => {
+test('stories that a teacher has added open offline, even if they were never opened', { tag: '@rare' }, async ({ page, hostWith }) => {
   const host = await hostWith({ maxAge: 3600 });
   await addStory(host, 'week-1', 'Week 1');
   await visit(page, `${host.url}a/#split-brain`);
@@ -273,7 +273,7 @@ test('stories that a teacher has added open offline, even if they were never ope
   }
 });
 
-test('two sites on one origin both open offline, even beside a site of version 1', { tag: '@once' }, async ({ page, hostWith }) => {
+test('two sites on one origin both open offline, even beside a site of version 1', { tag: '@rare' }, async ({ page, hostWith }) => {
   const host = await hostWith({ maxAge: 3600 });
   const sites = [['a', FIRST], ['old', FIRST], ['a/b', SECOND]];
   for (const [site, program] of sites.slice(1)) await publish(host, site, program);
@@ -291,7 +291,7 @@ test('two sites on one origin both open offline, even beside a site of version 1
   }
 });
 
-test('two sites on one origin share no progress and no drafts, and both have those of version 1', { tag: '@once' }, async ({ page, hostWith }) => {
+test('two sites on one origin share no progress and no drafts, and both have those of version 1', { tag: '@rare' }, async ({ page, hostWith }) => {
   const host = await hostWith({ dropsHtml: true });
   await publish(host, 'b', SECOND);
   await page.goto(`${host.url}a/search.html`);
@@ -329,7 +329,7 @@ test('two sites on one origin share no progress and no drafts, and both have tho
   await expect(page.getByText('You have done 1 of 8 chapters.')).toBeVisible();
 });
 
-test('on a host without pages for folders, lessons have their figures, and the site opens offline', { tag: '@once' }, async ({ page, hostWith }) => {
+test('on a host without pages for folders, lessons have their figures, and the site opens offline', { tag: '@rare' }, async ({ page, hostWith }) => {
   const host = await hostWith({ hasNoIndex: true, knowsNoWasm: true });
   await page.goto(`${host.url}a/learn-lag.html`);
   await page.locator('.live').first().scrollIntoViewIfNeeded();
@@ -346,7 +346,7 @@ test('on a host without pages for folders, lessons have their figures, and the s
 });
 
 for (const saveData of [false, true]) {
-  test(`the site is ${saveData ? 'not kept for a visitor who wants to save data' : 'kept from the playground and from a lesson'}`, { tag: '@once' }, async ({ page }) => {
+  test(`the site is ${saveData ? 'not kept for a visitor who wants to save data' : 'kept from the playground and from a lesson'}`, { tag: '@rare' }, async ({ page }) => {
     await page.clock.install();
     await page.addInitScript((saveData) => {
       Object.defineProperty(navigator, 'connection', { value: { saveData } });

@@ -4,7 +4,7 @@ import { open, storyTitle } from '../../helpers.mjs';
 
 test.use({ cold: true, serviceWorkers: 'allow' });
 
-test('after a moment, the site and its stories open without a network', { tag: '@once' }, async ({ page, context }) => {
+test('after a moment, the site and its stories open without a network', async ({ page, context }) => {
   await open(page);
   await page.waitForFunction(() => navigator.serviceWorker.controller);
   await context.setOffline(true);

@@ -10,7 +10,7 @@ const FILE = join(SITE, 'replicascope.html');
 
 test.use({ cold: true });
 
-test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ page }) => {
+test('it opens from a disk, with all its stories', async ({ page }) => {
   // Alone in a folder, as somebody saved it.
   const folder = await scratchFolder();
   const saved = join(folder, 'lesson.html');
@@ -41,7 +41,7 @@ test('it opens from a disk, with all its stories', { tag: '@once' }, async ({ pa
   await expect(page.locator('.write .stage')).toContainText('Zoe');
 });
 
-test('it plays in a frame that may only run scripts', { tag: '@once' }, async ({ page, complaints }) => {
+test('it plays in a frame that may only run scripts', { tag: '@rare' }, async ({ page, complaints }) => {
   complaints.expect(/another host/);
   const site = await serve({ folder: SITE, headers: {} });
   const folder = await scratchFolder();
@@ -55,7 +55,7 @@ test('it plays in a frame that may only run scripts', { tag: '@once' }, async ({
   await Promise.all([site, course].map((host) => host.close()));
 });
 
-test('under the site’s own policy it says what to do, and under the other one it starts', { tag: '@once' }, async ({ page, complaints }) => {
+test('under the site’s own policy it says what to do, and under the other one it starts', { tag: '@rare' }, async ({ page, complaints }) => {
   complaints.expect(/another host/);
   complaints.expect(/^policy: .* blocked inline/);
   complaints.expect(/violates the following Content Security Policy/);
@@ -76,7 +76,7 @@ test('under the site’s own policy it says what to do, and under the other one 
   await Promise.all([strict, other].map((host) => host.close()));
 });
 
-test('where the site itself can’t start, it names the cause', { tag: '@once' }, async ({ page, complaints }) => {
+test('where the site itself can’t start, it names the cause', { tag: '@rare' }, async ({ page, complaints }) => {
   complaints.expect(/another host/);
   complaints.expect(/Failed to load resource/);
   complaints.expect(/CORS/);

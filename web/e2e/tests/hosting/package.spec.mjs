@@ -58,7 +58,7 @@ async function bundled(project, tags) {
   return folder;
 }
 
-test('one import and one tag are enough, without a site', { tag: ['@once', '@firefox'] }, async ({ page, project, complaints }) => {
+test('one import and one tag are enough, without a site', { tag: '@firefox' }, async ({ page, project, complaints }) => {
   // The look for a folder finds none. That must not be an error in the console.
   complaints.expect(/another host|^failed: .*\/replicascope\/ 404$/);
   const folder = await bundled(project, TAG);
@@ -71,7 +71,7 @@ test('one import and one tag are enough, without a site', { tag: ['@once', '@fir
   await host.close();
 });
 
-test('a server that answers with its own page for any address has no site', { tag: '@once' }, async ({ page, project, complaints }) => {
+test('a server that answers with its own page for any address has no site', { tag: '@rare' }, async ({ page, project, complaints }) => {
   complaints.expect(/another host/);
   const host = await serve({ folder: await bundled(project, TAG), headers: {}, fallback: 'index.html' });
   await page.goto(host.url);
@@ -80,7 +80,7 @@ test('a server that answers with its own page for any address has no site', { ta
 });
 
 for (const [kind, headers] of Object.entries({ 'any page': {}, 'a page with a strict policy': { 'content-security-policy': `${POLICY}; img-src 'self' data:` } })) {
-  test(`after an import, ${kind} shows the stories of its folder replicascope/`, { tag: '@once' }, async ({ page, project, complaints }) => {
+  test(`after an import, ${kind} shows the stories of its folder replicascope/`, { tag: '@rare' }, async ({ page, project, complaints }) => {
     complaints.expect(/another host/);
     // It forbids the worker that looks for the folder.
     if ('content-security-policy' in headers) complaints.expect(/worker/);
@@ -98,7 +98,7 @@ for (const [kind, headers] of Object.entries({ 'any page': {}, 'a page with a st
   });
 }
 
-test('a script tag is enough too, and the package has its own README', { tag: '@once' }, async ({ page, project, complaints }) => {
+test('a script tag is enough too, and the package has its own README', { tag: '@rare' }, async ({ page, project, complaints }) => {
   complaints.expect(/another host/);
   const [script] = /<script .*<\/script>/.exec(await readFile(join(project, 'node_modules/replicascope/README.md'), 'utf8'));
   await writeFile(join(project, 'index.html'), HEAD + script + TAG);
@@ -108,7 +108,7 @@ test('a script tag is enough too, and the package has its own README', { tag: '@
   await host.close();
 });
 
-test('the kit runs from a disk, and the zip of the site has all of it', { tag: '@once' }, async ({ page, project }) => {
+test('the kit runs from a disk, and the zip of the site has all of it', { tag: '@rare' }, async ({ page, project }) => {
   await packZips(project);
   const site = unzipSync(await readFile(join(project, 'replicascope-site.zip')));
   for (const name of ['index.html', 'scenarios/split-brain.json']) expect(await readFile(join(SITE, name))).toEqual(Buffer.from(site[`replicascope/${name}`]));
@@ -120,7 +120,7 @@ test('the kit runs from a disk, and the zip of the site has all of it', { tag: '
   await plays(page);
 });
 
-test('a clone says that it needs Rust, and takes a site that is built', { tag: '@once' }, async ({ project }) => {
+test('a clone says that it needs Rust, and takes a site that is built', { tag: '@rare' }, async ({ project }) => {
   for (const name of ['web/package', 'web/replica-scope.js']) await cp(join(ROOT, name), join(project, name), { recursive: true });
   const prepare = () => spawnSync(process.execPath, ['web/package/prepare.mjs'], { cwd: project, env: { PATH: project }, encoding: 'utf8' });
   expect(prepare()).toMatchObject({ status: 1, stderr: expect.stringContaining('there is no cargo on the path') });
@@ -140,7 +140,7 @@ const FRAMEWORKS = {
 };
 
 for (const [name, source] of Object.entries(FRAMEWORKS)) {
-  test(`in ${name}, set and play are attributes and methods`, { tag: '@once' }, async ({ page, baseURL, project, complaints }) => {
+  test(`in ${name}, set and play are attributes and methods`, { tag: '@rare' }, async ({ page, baseURL, project, complaints }) => {
     complaints.expect(/another host/);
     const stdin = { contents: `import 'replicascope'; ${source}`, resolveDir: project };
     await build({ stdin, bundle: true, minify: true, nodePaths: [MODULES], outfile: join(project, 'app.js') });
@@ -167,14 +167,14 @@ for (const [name, source] of Object.entries(FRAMEWORKS)) {
   });
 }
 
-test('the files of the package can be imported by their paths', { tag: '@once' }, async ({ project }) => {
+test('the files of the package can be imported by their paths', { tag: '@rare' }, async ({ project }) => {
   const paths = ['web/replica-scope.js', 'web/replica-scope', 'package.json'];
   const stdin = { contents: paths.map((path) => `import 'replicascope/${path}';`).join(''), resolveDir: project };
   const { outputFiles } = await build({ stdin, bundle: true, write: false, logLevel: 'error' });
   expect(outputFiles[0].text).toContain('customElements.define');
 });
 
-test('TypeScript knows the element without React, and its tag in JSX', { tag: '@once' }, async ({ project }) => {
+test('TypeScript knows the element without React, and its tag in JSX', { tag: '@rare' }, async ({ project }) => {
   const complaintsAbout = async (file, source) => {
     await writeFile(join(project, file), `import 'replicascope';\n${source}`);
     const compilerOptions = { strict: true, noEmit: true, jsx: 'react-jsx', module: 'preserve', lib: ['es2023', 'dom'], types: [] };

@@ -107,7 +107,7 @@ async function check(files, { schemas, imports }) {
 test.use({ cold: true });
 
 for (const [name, { failed, passed }] of Object.entries(VERSIONS)) {
-  test(`in SCORM ${name}, an exercise is failed, then passed, and stays passed`, { tag: '@once' }, async ({ page, upload }) => {
+  test(`in SCORM ${name}, an exercise is failed, then passed, and stays passed`, { tag: name === '1.2' ? [] : '@rare' }, async ({ page, upload }) => {
     await page.goto('./#exercise-balance');
     await expect(page.getByRole('region', { name: 'Exercise' })).toBeVisible();
     const { result, inner } = await upload(`This exercise (SCORM ${name})`);
@@ -131,7 +131,7 @@ for (const [name, { failed, passed }] of Object.entries(VERSIONS)) {
   });
 }
 
-test('the one file saves a changed figure, which is complete at its end', { tag: '@once' }, async ({ page, upload }) => {
+test('the one file saves a changed figure, which is complete at its end', { tag: '@rare' }, async ({ page, upload }) => {
   const title = `<b> & "ü" ${'long '.repeat(12)}`.trim();
   await page.goto(`${pathToFileURL(join(SITE, 'replicascope.html'))}#double-transfer?set=/reads/policy:leader&set=/title:${encodeURIComponent(title)}`);
   await expect(page.locator('input[name=reads]:checked')).toHaveValue('leader');
@@ -147,7 +147,7 @@ test('the one file saves a changed figure, which is complete at its end', { tag:
   await expect(page.frameLocator('iframe').getByRole('combobox', { name: 'Reads go to' })).toHaveValue('leader');
 });
 
-test('the lessons report their score, and the platform keeps the progress', { tag: '@once' }, async ({ page, upload, complaints }) => {
+test('the lessons report their score, and the platform keeps the progress', { tag: '@rare' }, async ({ page, upload, complaints }) => {
   // The lessons ask whether the host has a page for their folder.
   complaints.expect(/content\/ 404|status of 404/);
   await page.goto('./#double-transfer');
@@ -175,7 +175,7 @@ test('the lessons report their score, and the platform keeps the progress', { ta
   expect(await result()).toBe('completed unknown 100 1');
 });
 
-test('if a file is missing, Share names it and saves nothing', { tag: '@once' }, async ({ page, complaints }) => {
+test('if a file is missing, Share names it and saves nothing', { tag: '@rare' }, async ({ page, complaints }) => {
   complaints.expect(/404/);
   await page.route('**/replicascope.html', (route) => route.fulfill({ status: 404 }));
   await page.goto('./#double-transfer');

@@ -15,7 +15,7 @@ test('mounts under the policy, from a folder', { tag: '@firefox' }, async ({ pag
   await axe();
 });
 
-test('is no wider than the screen', async ({ page }) => {
+test('is no wider than the screen', { tag: '@phone' }, async ({ page }) => {
   await page.goto('./');
   await expect(page.locator('#app .still')).toHaveCount(0);
 
@@ -23,7 +23,7 @@ test('is no wider than the screen', async ({ page }) => {
   expect(overflow_px).toBe(0);
 });
 
-test('hears a key as soon as the stage is there', { tag: '@once' }, async ({ page }) => {
+test('hears a key as soon as the stage is there', async ({ page }) => {
   await page.addInitScript(() => {
     const observer = new MutationObserver(() => {
       if (!document.querySelector('[data-stage-ready]')) return;
@@ -37,7 +37,7 @@ test('hears a key as soon as the stage is there', { tag: '@once' }, async ({ pag
   await expect(page.getByRole('dialog', { name: 'Help' })).toBeVisible();
 });
 
-test('shows the still while the code is on its way', { tag: '@firefox' }, async ({ page, axe }) => {
+test('shows the still while the code is on its way', { tag: ['@rare', '@firefox'] }, async ({ page, axe }) => {
   let deliver;
   const delivery = new Promise((resolve) => { deliver = resolve; });
   await page.route('**/*.wasm', async (route) => {
@@ -54,7 +54,7 @@ test('shows the still while the code is on its way', { tag: '@firefox' }, async 
   await expect(page.locator('#app .still')).toHaveCount(0);
 });
 
-test('the style sheets of later views come after the stage, and before those views', { tag: ['@once', '@firefox'] }, async ({ page }) => {
+test('the style sheets of later views come after the stage, and before those views', { tag: '@firefox' }, async ({ page }) => {
   const sheets = () => page.locator('link[rel=stylesheet]').evaluateAll((links) => links.map((link) => link.getAttribute('href')));
   let deliver;
   const delivery = new Promise((resolve) => { deliver = resolve; });
@@ -75,7 +75,7 @@ test('the style sheets of later views come after the stage, and before those vie
   expect(await sheets(), 'the order of the cascade').toEqual(written.match(/\.\/[\w-]+\.css/g));
 });
 
-test('a style sheet that did not load can be tried again', { tag: '@once' }, async ({ page, complaints }) => {
+test('a style sheet that did not load can be tried again', { tag: '@rare' }, async ({ page, complaints }) => {
   complaints.expect(/^failed: .*ERR_FAILED/);
   complaints.expect(/^console: /);
   let isCut = true;
@@ -89,10 +89,10 @@ test('a style sheet that did not load can be tried again', { tag: '@once' }, asy
   await expect(page.locator('link[disabled]')).toHaveCount(0);
 });
 
-test.describe('without JavaScript', { tag: '@once' }, () => {
+test.describe('without JavaScript', () => {
   test.use({ javaScriptEnabled: false });
 
-  test('says that it needs it, beside the still', async ({ page, complaints }) => {
+  test('says that it needs it, beside the still', { tag: '@rare' }, async ({ page, complaints }) => {
     // The browser reports that it was not allowed to run the script.
     complaints.expect(/^failed: .*\.js csp$/);
     await page.goto('./');
@@ -104,7 +104,7 @@ test.describe('without JavaScript', { tag: '@once' }, () => {
   });
 });
 
-test('without WebAssembly says that it needs it', async ({ page, complaints, axe }) => {
+test('without WebAssembly says that it needs it', { tag: '@rare' }, async ({ page, complaints, axe }) => {
   complaints.expect(/WebAssembly is not available/);
   await page.addInitScript(() => { delete window.WebAssembly; });
   await page.goto('./');
@@ -115,7 +115,7 @@ test('without WebAssembly says that it needs it', async ({ page, complaints, axe
 });
 
 for (const [what, files] of [['script', '**/web-*.js'], ['WebAssembly', '**/*.wasm']]) {
-  test(`says so when its ${what} does not load`, { tag: '@once' }, async ({ page, complaints }) => {
+  test(`says so when its ${what} does not load`, async ({ page, complaints }) => {
     complaints.expect(/^failed: .*ERR_FAILED/);
     complaints.expect(/^console: /);
     await page.route(files, (route) => route.abort());
@@ -126,7 +126,7 @@ for (const [what, files] of [['script', '**/web-*.js'], ['WebAssembly', '**/*.wa
   });
 }
 
-test('opened from a file says that it needs a server', { tag: '@once' }, async ({ page, complaints, site }) => {
+test('opened from a file says that it needs a server', { tag: '@rare' }, async ({ page, complaints, site }) => {
   complaints.expect(/^console: /);
   complaints.expect(/^failed: file:/);
   await page.goto(`file://${site.folder}/index.html`);

@@ -56,7 +56,7 @@ const TERMS = [
   ['write skew', null, 'serializability'],
 ];
 
-test('the terms of a textbook find their story, their entry in the glossary, or both', { tag: ['@once', '@firefox'] }, async ({ page }) => {
+test('the terms of a textbook find their story, their entry in the glossary, or both', { tag: '@firefox' }, async ({ page }) => {
   await page.goto('./stories.html');
   const found = [];
   for (const [query] of TERMS) {
@@ -69,7 +69,7 @@ test('the terms of a textbook find their story, their entry in the glossary, or 
   expect(found).toEqual(TERMS);
 });
 
-test('the search says why it has found a story, and when it has only come close', { tag: '@once' }, async ({ page }) => {
+test('the search says why it has found a story, and when it has only come close', async ({ page }) => {
   await page.goto('./stories.html?q=kafka');
   await expect(cardOf(page, 'leader-crash-async')).toContainText('Like Kafka with acks=1');
   const status = page.locator('main').getByRole('status');
@@ -123,7 +123,7 @@ test.describe('on a first visit', () => {
 });
 
 // A test in `crates/controls` opens every story, and compares the list with the scenarios.
-test('each story but the twins is listed with its picture, and a story of each chapter opens', { tag: '@once' }, async ({ page }) => {
+test('each story but the twins is listed with its picture, and a story of each chapter opens', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./stories.html');
   await expect(page.getByRole('heading', { level: 2 })).toHaveText(INDEX.chapters.map(({ chapter }) => chapter));
   const listed = ENTRIES.filter((entry) => !entry.twin_of);
@@ -142,7 +142,7 @@ test('each story but the twins is listed with its picture, and a story of each c
   }
 });
 
-test('a twin is found by its own words, keeps its address, and is not offered as the next story', { tag: '@once' }, async ({ page }) => {
+test('a twin is found by its own words, keeps its address, and is not offered as the next story', { tag: '@rare' }, async ({ page }) => {
   const at = ENTRIES.findIndex((entry) => entry.twin_of);
   const [before, twin, after] = ENTRIES.slice(at - 1, at + 2);
   await page.goto(`./stories.html?${new URLSearchParams({ q: twin.title })}`);
@@ -155,7 +155,7 @@ test('a twin is found by its own words, keeps its address, and is not offered as
   }
 });
 
-test('a story that the host has added is listed, found and opened', { tag: '@once' }, async ({ page }) => {
+test('a story that the host has added is listed, found and opened', async ({ page }) => {
   const title = '<i>Week</i> 3';
   const added = { chapter: 'Our course', stories: [{ file: 'week-3', title, terms: ['homework'] }, null, { title: 'No file' }] };
   await page.route('**/scenarios/index.json', (route) => route.fulfill({ json: { ...INDEX, chapters: [added, ...INDEX.chapters] } }));
@@ -170,7 +170,7 @@ test('a story that the host has added is listed, found and opened', { tag: '@onc
   await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', title);
 });
 
-test('the keyboard leaves out what was seen, and opens a story', { tag: '@desk' }, async ({ page }) => {
+test('the keyboard leaves out what was seen, and opens a story', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./stories.html');
   await page.evaluate(() => localStorage.setItem('replicascope.seen', 'double-transfer'));
   await page.reload();
@@ -183,7 +183,7 @@ test('the keyboard leaves out what was seen, and opens a story', { tag: '@desk' 
 });
 
 for (const theme of ['light', 'dark']) {
-  test(`in the ${theme} theme, pictures have the stage's colours, and nothing keeps people out`, async ({ page, axe }) => {
+  test(`in the ${theme} theme, pictures have the stage's colours, and nothing keeps people out`, { tag: '@phone' }, async ({ page, axe }) => {
     await page.goto('./learn.html');
     await page.evaluate((theme) => {
       localStorage.setItem('replicascope.theme', theme);

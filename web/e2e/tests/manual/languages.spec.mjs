@@ -30,13 +30,13 @@ const look = (page) =>
     return { texts, wide: [...scrolls, ...wide.map((each) => each.textContent)] };
   });
 
-test('no text of a catalogue is missing or unused', { tag: '@once' }, () => expect(problems()).toEqual([]));
+test('no text of a catalogue is missing or unused', () => expect(problems()).toEqual([]));
 
-test.describe('on a phone', { tag: '@once' }, () => {
+test.describe('on a phone', () => {
   test.use({ explores: false, viewport: { width: 390, height: 844 } });
 
   for (const [tag, english] of Object.entries(ENGLISH)) {
-    test(`the playground and “Start here” have no English in ${tag}, and nothing overflows`, async ({ page }) => {
+    test(`the playground and “Start here” have no English in ${tag}, and nothing overflows`, { tag: tag === 'es' ? [] : '@rare' }, async ({ page }) => {
       const [left, wide] = [new Set(), new Set()];
       const check = async () => {
         await now_us(page);
@@ -79,7 +79,7 @@ test.describe('on a phone', { tag: '@once' }, () => {
   }
 });
 
-test.describe('who chooses', { tag: '@once' }, () => {
+test.describe('who chooses', () => {
   test.use({ cold: true, explores: false });
 
   test('English loads no catalogue; the menu chooses, and the choice stays', async ({ page }) => {
@@ -99,7 +99,7 @@ test.describe('who chooses', { tag: '@once' }, () => {
     await expect(page.locator('html')).toHaveAttribute('lang', 'en');
   });
 
-  test('a story chooses, unless the address does; its own words keep their language', async ({ page }) => {
+  test('a story chooses, unless the address does; its own words keep their language', { tag: '@rare' }, async ({ page }) => {
     const story = { version: 1, language: 'zh', title: '余额', story: '她付了款。然后查看。', protocol: { kind: 'single_leader', nodes: 2 }, clients: [{ name: '小王', does: [{ write: { x: 1 } }] }] };
     await page.route('**/own.json', (route) => route.fulfill({ json: story }));
     await page.goto('./#?src=own.json');
@@ -121,7 +121,7 @@ test.describe('who chooses', { tag: '@once' }, () => {
     await expect(page.locator('.play')).toHaveText('Play');
   });
 
-  test('a language that the site does not have gets one error', async ({ page, complaints }) => {
+  test('a language that the site does not have gets one error', { tag: '@rare' }, async ({ page, complaints }) => {
     complaints.expect(/404/);
     await page.goto('./#double-transfer?lang=pt-BR');
     await expect(page.getByRole('alert')).toHaveText(/stays English, because languages\/pt\.json did not load/);

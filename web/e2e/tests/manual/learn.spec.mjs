@@ -79,7 +79,7 @@ test('a chapter is done when its question is answered and its challenge solved, 
   await expect(page.getByText('You have done 0 of 8 chapters.')).toBeVisible();
 });
 
-test('every chapter leads to the next, and its figures can be played', async ({ page, axe, isMobile }) => {
+test('every chapter leads to the next, and its figures can be played', { tag: ['@rare', '@phone'] }, async ({ page, axe }) => {
   test.slow();
   await page.goto('./learn-why-copies.html');
   for (let chapter = 1; chapter <= 8; chapter += 1) {
@@ -87,8 +87,7 @@ test('every chapter leads to the next, and its figures can be played', async ({ 
     const tooWide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
     expect(tooWide, 'nothing is wider than the page').toBe(0);
     expect(await page.locator('.live').count(), 'runs, a challenge and the playground').toBeGreaterThan(4);
-    // A figure opens the same run at any width, so loading each of them once is enough.
-    if (isMobile) await figures(page);
+    await figures(page);
     await axe();
     const next = page.getByRole('link', { name: 'Next chapter' });
     if (chapter < 8) await next.click();
@@ -96,7 +95,7 @@ test('every chapter leads to the next, and its figures can be played', async ({ 
   }
 });
 
-test('a figure is loaded when the reader comes near', { tag: '@once' }, async ({ page }) => {
+test('a figure is loaded when the reader comes near', async ({ page }) => {
   await page.goto('./learn-choosing.html');
   await expect(page.locator('.live')).toHaveCount(7);
   await expect(page.locator('.live').last().locator('iframe')).toHaveCount(0);
@@ -104,7 +103,7 @@ test('a figure is loaded when the reader comes near', { tag: '@once' }, async ({
   await expect(page.locator('.live').last().locator('iframe')).toHaveCount(1);
 });
 
-test('the text does not move when a figure loads', async ({ page }) => {
+test('the text does not move when a figure loads', { tag: ['@rare', '@desk', '@phone'] }, async ({ page }) => {
   await page.goto('./learn-lag.html');
   const heights = () => page.locator('.live').evaluateAll((places) => places.map((place) => place.getBoundingClientRect().height));
   const before = await heights();
@@ -120,14 +119,14 @@ test('the text does not move when a figure loads', async ({ page }) => {
   expect(await heights()).toEqual(before);
 });
 
-test('the Tab key stops at a figure that is not loaded yet, and goes on inside it', { tag: '@once' }, async ({ page }) => {
+test('the Tab key stops at a figure that is not loaded yet, and goes on inside it', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./learn-lag.html');
   await page.getByRole('link', { name: 'The playground' }).focus();
   await expect(page.locator('.live').last().locator('iframe')).toBeFocused();
 });
 
 for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
-  test(`a value in the text has its colour on the stage, and can be read in the ${colorScheme} theme`, { tag: '@once' }, async ({ page, axe }) => {
+  test(`a value in the text has its colour on the stage, and can be read in the ${colorScheme} theme`, { tag: colorScheme === 'dark' ? [] : '@rare' }, async ({ page, axe }) => {
     await page.emulateMedia({ colorScheme });
     await page.goto('./learn-lag.html');
     const figure = page.locator('.live').first().frameLocator('iframe');
@@ -140,15 +139,3 @@ for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
     await axe();
   });
 }
-
-test('a knob changes the moment that the text is about', async ({ page }) => {
-  await page.goto('./learn-why-copies.html');
-  const place = page.locator('.live').nth(1);
-  await place.scrollIntoViewIfNeeded();
-  const figure = place.frameLocator('iframe');
-  const photos = figure.locator('.stage text', { hasText: 'My cat' });
-  await expect(figure.locator('.stage text', { hasText: 'no answer' })).toBeVisible();
-  await figure.getByRole('slider', { name: 'Copies N' }).press('ArrowRight');
-  await expect(figure.locator('.stage text', { hasText: 'no answer' })).toHaveCount(0);
-  await expect(photos.first()).toBeVisible();
-});

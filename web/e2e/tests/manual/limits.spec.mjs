@@ -2,7 +2,7 @@
 import { test, expect } from '../../fixtures.mjs';
 import { choose, now_us, open, scrub } from '../../helpers.mjs';
 
-test('is reached from the top, and by its address; the run is where it was', async ({ page, axe }) => {
+test('is reached from the top, and by its address; the run is where it was', { tag: '@phone' }, async ({ page, axe }) => {
   await open(page);
   await scrub(page, 0.4);
   const at_us = await now_us(page);
@@ -19,7 +19,7 @@ test('is reached from the top, and by its address; the run is where it was', asy
   await expect(page.getByRole('heading', { name: 'What this does not model' })).toBeVisible();
 });
 
-test('says of each what is left out, why it may matter, and what there is instead', { tag: '@once' }, async ({ page }) => {
+test('says of each what is left out, why it may matter, and what there is instead', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#limits');
   const limits = page.locator('.limit');
   await expect(limits.first()).toBeVisible();
@@ -39,7 +39,7 @@ test('says of each what is left out, why it may matter, and what there is instea
   expect(await now_us(page)).toBe(5_000_000);
 });
 
-test('back from a page one is at the story that one left, with what was made of it', { tag: '@once' }, async ({ page }) => {
+test('back from a page one is at the story that one left, with what was made of it', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#split-brain');
   const stage = page.locator('[data-run-title="Split brain"]');
   await expect(stage).toBeVisible();

@@ -22,7 +22,7 @@ test('is reached from the menu, and its address names the kind and the seed', as
   await expect(page.getByRole('heading', { name: 'Which W and R suffice?' })).toBeVisible();
 });
 
-test('a seed gives the same question as in native code @once @firefox', async ({ page }) => {
+test('a seed gives the same question as in native code', { tag: '@firefox' }, async ({ page }) => {
   expect(KNOWN).toHaveLength(20);
   for (const { kind, seed, choices: words, key } of KNOWN) {
     await page.goto(`./#practice?kind=${kind}&seed=${seed}`);
@@ -32,7 +32,7 @@ test('a seed gives the same question as in native code @once @firefox', async ({
   }
 });
 
-test('a wrong answer shows the run that refutes it, and the tally waits while that plays', async ({ page, axe }) => {
+test('a wrong answer shows the run that refutes it, and the tally waits while that plays', { tag: '@phone' }, async ({ page, axe }) => {
   const { key } = known('quorum', '0');
   await page.goto('./#practice?kind=quorum&seed=0');
   const asked = await picture(page).getAttribute('aria-label');
@@ -56,7 +56,7 @@ test('a wrong answer shows the run that refutes it, and the tally waits while th
   await expect(page.locator('.score')).toHaveText('0 of 1 right');
 });
 
-test('all kinds in turn, by keyboard @desk', async ({ page }) => {
+test('all kinds in turn, by keyboard', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#practice?kind=all&seed=0');
   await expect(page.locator('main.practice')).toBeFocused();
   for (const [seed, kind] of ['read', 'consistency', 'quorum', 'promise'].entries()) {
@@ -73,7 +73,7 @@ test('all kinds in turn, by keyboard @desk', async ({ page }) => {
   }
 });
 
-test('a damaged link says what is wrong, and asks another question @once', async ({ page }) => {
+test('a damaged link says what is wrong, and asks another question', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#practice?kind=reed&seed=1');
   await expect(page.getByRole('alert')).toContainText('"kind=reed" is not allowed: the kinds are read,');
   await expect(choices(page)).toHaveCount(4);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { choose, open, tabTo } from '../../helpers.mjs';
 import { serve } from '../../server.mjs';
 
-test('an example shows its figure, and its code works in a page of another site', { tag: '@once' }, async ({ page, complaints, axe }) => {
+test('an example shows its figure, and its code works in a page of another site', async ({ page, complaints, axe }) => {
   complaints.expect(/another host/);
   await open(page);
   await choose(page, 'Share');

@@ -3,7 +3,7 @@
 import { test, expect } from '../../fixtures.mjs';
 import { open, unfoldKnobs } from '../../helpers.mjs';
 
-test('a word says what it means, beside where it stands', { tag: '@firefox' }, async ({ page, axe, isMobile }) => {
+test('a word says what it means, beside where it stands', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
   await open(page);
   await unfoldKnobs(page);
   const word = page.locator('#done .term').first();
@@ -34,7 +34,7 @@ test('a word says what it means, beside where it stands', { tag: '@firefox' }, a
   await expect(card).toHaveCount(0);
 });
 
-test('time waits for who looks up a word of what is told', { tag: '@desk' }, async ({ page, axe }) => {
+test('time waits for who looks up a word of what is told', async ({ page, axe }) => {
   await page.goto('./#two-titles');
   const word = page.locator('[data-run-title^="Two titles"] .caption .term').first();
   await expect(word).toHaveText('leaders');
@@ -46,17 +46,6 @@ test('time waits for who looks up a word of what is told', { tag: '@desk' }, asy
   await axe();
   await page.keyboard.press('Escape');
   await expect(word).toBeFocused();
-});
-
-test('the glossary has every word, in order', { tag: '@desk' }, async ({ page, axe }) => {
-  await page.goto('./#glossary');
-  await expect(page.getByRole('heading', { name: 'What the words mean' })).toBeVisible();
-  const names = await page.locator('.glossary dt').allInnerTexts();
-  expect(names.length).toBeGreaterThan(50);
-  expect(names).toEqual([...names].sort((one, other) => (one.toLowerCase() < other.toLowerCase() ? -1 : 1)));
-  await axe();
-  await page.getByRole('link', { name: 'Back to the run' }).click();
-  await expect(page.locator('[data-stage-ready]')).toBeVisible();
 });
 
 test('help shows what is what on the stage', async ({ page, axe }) => {

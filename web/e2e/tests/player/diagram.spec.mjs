@@ -18,7 +18,7 @@ const button = (page, name) => page.getByRole('group', { name: 'Diagram' }).getB
 const starts = (page) => page.locator('.slant-number').evaluateAll((numbers) =>
   numbers.map((number) => [number.textContent, Math.round(number.getBoundingClientRect().right)]));
 
-test('buttons, keys and the wheel zoom and move what is seen, and the cursor stays', async ({ page, isMobile, axe }) => {
+test('buttons, keys and the wheel zoom and move what is seen, and the cursor stays', async ({ page, axe }) => {
   const at_us = await now_us(page);
   const whole = await starts(page);
   expect(whole.length).toBeGreaterThan(1);
@@ -40,18 +40,16 @@ test('buttons, keys and the wheel zoom and move what is seen, and the cursor sta
   await button(page, 'Follow').click();
   await expect(button(page, 'Follow')).toHaveAttribute('aria-pressed', 'true');
 
-  if (!isMobile) {
-    await lanes.hover();
-    await page.keyboard.down('Control');
-    await page.mouse.wheel(0, -200);
-    await page.keyboard.up('Control');
-    await expect.poll(() => starts(page)).not.toEqual(whole);
-  }
+  await lanes.hover();
+  await page.keyboard.down('Control');
+  await page.mouse.wheel(0, -200);
+  await page.keyboard.up('Control');
+  await expect.poll(() => starts(page)).not.toEqual(whole);
   expect(await now_us(page)).toBe(at_us);
   await axe();
 });
 
-test('dragging moves what is seen, and is no click', { tag: '@once' }, async ({ page }) => {
+test('dragging moves what is seen, and is no click', async ({ page }) => {
   await button(page, 'Zoom in').click();
   await page.locator('.lanes').evaluate((lanes) => lanes.scrollIntoView({ block: 'end' }));
   const at_us = await now_us(page);
@@ -65,7 +63,7 @@ test('dragging moves what is seen, and is no click', { tag: '@once' }, async ({ 
   expect(await now_us(page)).toBe(at_us);
 });
 
-test('long quiet is folded, says how long it is, and unfolds', { tag: '@desk' }, async ({ page }) => {
+test('long quiet is folded, says how long it is, and unfolds', { tag: '@rare' }, async ({ page }) => {
   await expect(page.locator('.break').first()).toContainText(/\d m?s/);
   const apart = async () => (await starts(page)).map(([, x]) => x).reduce((one, other) => other - one);
   const folded = await apart();
@@ -74,7 +72,7 @@ test('long quiet is folded, says how long it is, and unfolds', { tag: '@desk' },
   await expect.poll(apart).not.toBe(folded);
 });
 
-test('by keyboard one goes from message to message, in words, and to its moment', { tag: '@desk' }, async ({ page, axe }) => {
+test('by keyboard one goes from message to message, in words, and to its moment', async ({ page, axe }) => {
   await scrub(page, 0);
   const lanes = page.locator('.lanes');
   await lanes.focus();

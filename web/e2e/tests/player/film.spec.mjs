@@ -61,7 +61,7 @@ function expectSame(found, expected, away) {
   }
 }
 
-test('moves while the code is on its way, and can be stopped', async ({ page, axe }) => {
+test('moves while the code is on its way, and can be stopped', { tag: '@dark' }, async ({ page, axe }) => {
   await openWithoutCode(page);
   const time = () => page.locator(FILM).evaluate((/** @type {SVGSVGElement} */ film) => film.getCurrentTime());
 
@@ -76,7 +76,7 @@ test('moves while the code is on its way, and can be stopped', async ({ page, ax
   await axe();
 });
 
-test('can be seen again when it is over', { tag: '@once' }, async ({ page }) => {
+test('can be seen again when it is over', { tag: '@rare' }, async ({ page }) => {
   await openWithoutCode(page);
   await holdAt(page, 6);
   await expect(page.getByRole('heading', { level: 2 }).first()).toContainText('Alice’s payment is missing');
@@ -84,7 +84,7 @@ test('can be seen again when it is over', { tag: '@once' }, async ({ page }) => 
   await expect(page.getByRole('button', { name: 'Pause' })).toBeVisible();
 });
 
-test('the page goes on in the same place, and stays stopped if it was', async ({ page }) => {
+test('the page goes on in the same place, and stays stopped if it was', { tag: ['@desk', '@phone', '@slow'] }, async ({ page }) => {
   const deliver = await openWithoutCode(page);
   await holdAt(page, 1.2);
   await page.getByRole('button', { name: 'Play' }).focus();
@@ -105,7 +105,7 @@ test('the page goes on in the same place, and stays stopped if it was', async ({
   }).toPass({ timeout: 30_000 });
 });
 
-test('the page plays on where nobody has stopped it, up to the broken promise', { tag: '@desk' }, async ({ page }) => {
+test('the page plays on where nobody has stopped it, up to the broken promise', { tag: '@slow' }, async ({ page }) => {
   const deliver = await openWithoutCode(page);
   await playFrom(page, 1);
 
@@ -128,7 +128,7 @@ async function deliverFirst(page, deliver, held = /\/(chunk|split)_\w+\.wasm$/) 
   return deliverRest;
 }
 
-test('whoever moves the time line before the later parts came stays there', { tag: '@once' }, async ({ page }) => {
+test('whoever moves the time line before the later parts came stays there', async ({ page }) => {
   const deliverRest = await deliverFirst(page, await openWithoutCode(page));
   const scrubber = page.getByRole('slider', { name: 'Moment of the run' });
   await expect(page.locator('.still')).toHaveCount(0);
@@ -140,7 +140,7 @@ test('whoever moves the time line before the later parts came stays there', { ta
   expect(await now_us(page)).toBe(18_000_000);
 });
 
-test('a mode that is chosen before the later parts came is not lost', { tag: '@once' }, async ({ page }) => {
+test('a mode that is chosen before the later parts came is not lost', async ({ page }) => {
   const deliverRest = await deliverFirst(page, await openWithoutCode(page));
   await expect(page.locator('.still')).toHaveCount(0);
   await page.getByRole('radio', { name: 'Leaderless' }).click();
@@ -148,7 +148,7 @@ test('a mode that is chosen before the later parts came is not lost', { tag: '@o
   await expect(page.getByRole('slider', { name: 'Read R' })).toHaveValue('2');
 });
 
-test('a menu that was opened before the later parts came stays open', { tag: '@once' }, async ({ page }) => {
+test('a menu that was opened before the later parts came stays open', { tag: '@rare' }, async ({ page }) => {
   const deliver = await openWithoutCode(page);
   const limit_us = Number(await page.locator(FILM).getAttribute('data-end-us')) - 1;
   const deliverRest = await deliverFirst(page, deliver);
@@ -166,7 +166,7 @@ test('a menu that was opened before the later parts came stays open', { tag: '@o
   expect(await now_us(page)).toBe(limit_us);
 });
 
-test('a menu waits for the code of failovers, even if its own part came first', { tag: '@once' }, async ({ page }) => {
+test('a menu waits for the code of failovers, even if its own part came first', { tag: '@rare' }, async ({ page }) => {
   const deliverRest = await deliverFirst(page, await openWithoutCode(page), /split_rest\.wasm/);
   await expect(page.locator('.still')).toHaveCount(0);
   await page.getByRole('button', { name: 'Pause' }).click();
@@ -215,7 +215,7 @@ test('an address with a story shows nothing of the playground', async ({ page, a
   await expect(page.locator('.play')).toHaveText('Play');
 });
 
-test('says how much of the code has come', { tag: '@once' }, async ({ page }) => {
+test('says how much of the code has come', { tag: '@rare' }, async ({ page }) => {
   await page.addInitScript(() => {
     globalThis.said = [];
     new MutationObserver(() => {
@@ -231,7 +231,7 @@ test('says how much of the code has come', { tag: '@once' }, async ({ page }) =>
   expect(said.at(-1)).toMatch(/^The simulation is still loading: (100 %|\d+\.\d MB so far)\.$/);
 });
 
-test('little has to load before it moves', { tag: '@once' }, async ({ site }) => {
+test('little has to load before it moves', async ({ site }) => {
   const files = (await readdir(site.folder)).filter((file) => file === 'index.html' || file.endsWith('.css'));
   const sizes = await Promise.all(files.map(async (file) => ({ file, size: gzipSync(await readFile(join(site.folder, file))).length })));
   const page = sizes.find(({ file }) => file === 'index.html').size;

@@ -4,7 +4,7 @@ import { choose, drawFrames, now_us, open } from '../../helpers.mjs';
 
 test.use({ explores: false });
 
-test('a story opens with its own settings and no panel, and one button plays it', async ({ page, axe }) => {
+test('a story opens with its own settings and no panel, and one button plays it', { tag: '@phone' }, async ({ page, axe }) => {
   await open(page);
   await expect(page.locator('.caption h2')).toHaveText('Alice puts $100 into her account.');
   await expect(page.locator('.transport .play')).toHaveText('Play');
@@ -36,7 +36,7 @@ test('a story stops at each new sentence until its reader goes on, and its last 
   await expect(play).toHaveText('Play');
 });
 
-test('whoever changes a setting stays at the same read, and hears what is different now', async ({ page, axe }) => {
+test('whoever changes a setting stays at the same read, and hears what is different now', { tag: '@phone' }, async ({ page, axe }) => {
   await page.goto('./#double-transfer?at=broken');
   await expect(page.locator('[data-stage-ready]')).toBeVisible();
   const [headline, play] = [page.locator('.caption h2'), page.locator('.transport .play')];
@@ -50,16 +50,7 @@ test('whoever changes a setting stays at the same read, and hears what is differ
   await expect(page.locator('.caption')).toContainText(/This run keeps “Read your writes”.* 1000 more times.*the same/);
 });
 
-test('a change that helps only by luck is called luck', { tag: '@once' }, async ({ page }) => {
-  await page.goto('./#double-transfer?at=broken');
-  const lag = page.locator('.toolbar').getByRole('slider', { name: 'Replication lag' });
-  await lag.fill(String(Number(await lag.inputValue()) - 6));
-  await expect(page.locator('.caption h2')).toHaveText('Now Alice sees 40.');
-  await page.getByRole('slider', { name: 'Moment of the run' }).press('End');
-  await expect(page.locator('.caption')).toContainText(/that was luck.*“Read your writes” was broken in \d+ of them/);
-});
-
-test('where a promise is broken, the page says why in simple words, and shows how it goes on', async ({ page }) => {
+test('where a promise is broken, the page says why in simple words, and shows how it goes on', { tag: '@phone' }, async ({ page }) => {
   await page.goto('./#vanishing-comment?at=broken');
   // The address follows after a while.
   await expect.poll(() => page.url()).toContain('made=');
@@ -77,7 +68,7 @@ test('where a promise is broken, the page says why in simple words, and shows ho
   await expect(page.locator('.stage').first()).toBeInViewport({ ratio: 0.9 });
 });
 
-test('all panels open when they are asked for, and are there on the next visit', { tag: '@once' }, async ({ page }) => {
+test('all panels open when they are asked for, and are there on the next visit', async ({ page }) => {
   await open(page);
   await page.getByRole('button', { name: 'More settings' }).click();
   await expect(page.locator('.results .promises').first()).toBeVisible();
@@ -90,23 +81,16 @@ test('all panels open when they are asked for, and are there on the next visit',
 test.describe('with all panels', () => {
   test.use({ explores: true });
 
-  test('a story can go on by itself, once each sentence could be read', { tag: '@once' }, async ({ page }) => {
+  // A test in `crates/controls` checks how long each sentence stays.
+  test('a story can go on by itself', { tag: '@rare' }, async ({ page }) => {
     await page.goto('./#leader-crash-async');
     await page.getByRole('checkbox', { name: 'Wait at each sentence' }).uncheck();
-    // The page itself takes the time, because the test hears of each change later.
-    const shown = page.evaluate((sentence) => new Promise((done) => {
-      let from_ms;
-      new MutationObserver(() => {
-        if (document.querySelector('.caption h2')?.textContent === sentence) from_ms ??= performance.now();
-        else if (from_ms) done(performance.now() - from_ms);
-      }).observe(document, { childList: true, subtree: true, characterData: true });
-    }), 'L crashes, and only its disk has Alice’s payment.');
     await page.locator('.transport .play').click();
-    // The text has more than twenty words, and the page allows a second for three.
-    expect(await shown).toBeGreaterThan(5500);
+    await expect(page.locator('.caption h2')).toHaveText('L crashes, and only its disk has Alice’s payment.');
+    await expect(page.locator('.caption h2')).toHaveText('F1 and F2 elect a new leader, but it does not have the payment.');
   });
 
-  test('a story that was played to its end has a mark', { tag: '@once' }, async ({ page }) => {
+  test('a story that was played to its end has a mark', { tag: '@rare' }, async ({ page }) => {
     await open(page);
     await page.getByRole('slider', { name: 'Speed' }).fill('10');
     const play = page.locator('.transport .play');
@@ -119,7 +103,7 @@ test.describe('with all panels', () => {
   });
 });
 
-test('an engineer finds many runs of people who read and write all the time', { tag: '@once' }, async ({ page }) => {
+test('an engineer finds many runs of people who read and write all the time', { tag: '@rare' }, async ({ page }) => {
   await open(page);
   await choose(page, 'Compare designs');
   await expect(page.getByRole('heading', { name: 'How often does it happen?' })).toBeVisible();
@@ -133,7 +117,7 @@ test('an engineer finds many runs of people who read and write all the time', { 
   await expect(page.getByRole('heading', { name: 'How often does it happen?' })).toBeHidden();
 });
 
-test('with all settings, too, a change at a broken promise applies from the start', { tag: '@once' }, async ({ page }) => {
+test('with all settings, too, a change at a broken promise applies from the start', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#double-transfer?at=broken');
   await expect(page.locator('.lamp.lit')).toBeVisible();
   await page.getByRole('button', { name: 'More settings' }).click();

@@ -27,9 +27,7 @@ const SYSTEMS = {
 };
 
 for (const [kind, documents] of Object.entries(SYSTEMS)) {
-  // In the dark theme everything is at the same place.
-  test(`${kind}: nothing lies on anything else`, async ({ page }, { project }) => {
-    test.skip(project.name.endsWith('dark'), 'the same places as by day');
+  test(`${kind}: nothing lies on anything else`, { tag: kind === 'one leader' ? [] : '@rare' }, async ({ page }) => {
     await open(page);
     let flights = 0;
     for (const [i, document] of documents.entries()) {

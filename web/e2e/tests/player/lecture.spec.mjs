@@ -2,7 +2,7 @@
 import { test, expect } from '../../fixtures.mjs';
 import { choose, load, now_us, open, untilItStops } from '../../helpers.mjs';
 
-test('what is worth saying next may be further away than the page has looked', { tag: '@once' }, async ({ page }) => {
+test('what is worth saying next may be further away than the page has looked', { tag: '@rare' }, async ({ page }) => {
   const at_ms = 500_000;
   await open(page);
   await load(page, {
@@ -25,7 +25,7 @@ test('what is worth saying next may be further away than the page has looked', {
   await expect(page.locator('.caption')).toContainText('Now F1 is gone.');
 });
 
-test('a presenter’s keys go from one thing worth saying to the next, and back', { tag: ['@once', '@firefox'] }, async ({ page }) => {
+test('a presenter’s keys go from one thing worth saying to the next, and back', { tag: '@firefox' }, async ({ page }) => {
   await open(page);
   await page.getByRole('slider', { name: 'Speed' }).fill('10');
   await choose(page, 'Lecture');
@@ -52,7 +52,7 @@ test('a presenter’s keys go from one thing worth saying to the next, and back'
 });
 
 for (const [width, height, least_px] of [[1024, 768, 16], [1440, 900, 24], [1920, 1080, 30]]) {
-  test(`at ${width} by ${height}, the stage fills the window, and no type is under ${least_px} px`, { tag: '@once' }, async ({ page }) => {
+  test(`at ${width} by ${height}, the stage fills the window, and no type is under ${least_px} px`, { tag: width === 1440 ? [] : '@rare' }, async ({ page }) => {
     await page.setViewportSize({ width, height });
     await page.goto('./#double-transfer?at=broken');
     await expect(page.locator('.lamp.lit')).toBeVisible();

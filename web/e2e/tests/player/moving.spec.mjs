@@ -94,7 +94,7 @@ async function looksAlike(page) {
   return boxes.length;
 }
 
-test('what moves looks as it does at rest', async ({ page, isMobile }) => {
+test('what moves looks as it does at rest', { tag: ['@desk', '@phone', '@dark'] }, async ({ page, isMobile }) => {
   // A phone is here for its small pixels. On its own narrow stage, too few of these messages lie alone.
   if (isMobile) await page.setViewportSize({ width: 1000, height: 1000 });
   await keepCanvas(page);
@@ -103,7 +103,7 @@ test('what moves looks as it does at rest', async ({ page, isMobile }) => {
   expect(await looksAlike(page)).toBeGreaterThan(8);
 });
 
-test('no picture lacks what moves, when time begins to run or stops', { tag: '@once' }, async ({ page, context }) => {
+test('no picture lacks what moves, when time begins to run or stops', { tag: '@rare' }, async ({ page, context }) => {
   test.slow();
   await busy(page);
   const boxes = [];
@@ -152,7 +152,7 @@ test('no picture lacks what moves, when time begins to run or stops', { tag: '@o
   expect(counts.filter((count) => count < most / 2)).toEqual([]);
 });
 
-test('after hundreds of messages, too', { tag: '@once' }, async ({ page }) => {
+test('after hundreds of messages, too', { tag: '@rare' }, async ({ page }) => {
   test.slow();
   const network = { replication_lag_ms: 6000, lag_split: { on_wire: 1 }, jitter: 2, client_ms: 6000 };
   const many = { ...structuredClone(SLOW), network };
@@ -173,7 +173,7 @@ test('after hundreds of messages, too', { tag: '@once' }, async ({ page }) => {
   expect(await looksAlike(page)).toBeGreaterThan(20);
 });
 
-test('what a worker moves asks the page for no frame of its own', { tag: '@once' }, async ({ page }) => {
+test('what a worker moves asks the page for no frame of its own', { tag: '@rare' }, async ({ page }) => {
   await page.addInitScript(() => {
     const ask = globalThis.requestAnimationFrame;
     globalThis.asked = 0;
@@ -198,7 +198,7 @@ test('what a worker moves asks the page for no frame of its own', { tag: '@once'
   expect((after - before) / ((until_ms - from_ms) / 1000)).toBeLessThanOrEqual(8);
 });
 
-test('a worker goes on as it was told, and no further', { tag: '@once' }, () => {
+test('a worker goes on as it was told, and no further', () => {
   const drawn = [];
   let turn;
   let heard;
@@ -268,7 +268,7 @@ test('a worker goes on as it was told, and no further', { tag: '@once' }, () => 
   expect(at(920)).toEqual([[], false]);
 });
 
-test('where there can be no worker, the elements move', { tag: '@once' }, async ({ page }) => {
+test('where there can be no worker, the elements move', async ({ page }) => {
   await page.addInitScript(() => delete globalThis.Worker);
   await busy(page);
   const chip = page.locator('.chip').first();

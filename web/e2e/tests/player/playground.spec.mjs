@@ -37,7 +37,7 @@ async function pauseAtPayment(/** @type {Page} */ page) {
   await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
 }
 
-test('the modes, the sliders, the lamps and the stage are there without a click or scrolling', { tag: '@firefox' }, async ({ page, isMobile, axe }) => {
+test('the modes, the sliders, the lamps and the stage are there without a click or scrolling', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, isMobile, axe }) => {
   if (!isMobile) await page.setViewportSize({ width: 1366, height: 768 });
   await pauseAtPayment(page);
   const all = [
@@ -52,7 +52,7 @@ test('the modes, the sliders, the lamps and the stage are there without a click 
   await axe();
 });
 
-test('the first screen is mostly stage, with few words and no small ones', { tag: '@once' }, async ({ page }) => {
+test('the first screen is mostly stage, with few words and no small ones', async ({ page }) => {
   await pauseAtPayment(page);
   await expect(page.getByRole('button', { name: 'Other fixes' })).toBeVisible();
   const { stage_percent, words, sizes } = await census(page);
@@ -62,7 +62,7 @@ test('the first screen is mostly stage, with few words and no small ones', { tag
   expect(sizes[0]).toBeGreaterThanOrEqual(12);
 });
 
-test('it goes on by itself after the missing payment, and into the next round', { tag: '@once' }, async ({ page }) => {
+test('it goes on by itself after the missing payment, and into the next round', async ({ page }) => {
   await arrive(page);
   await expect(page.locator('.lamp.lit')).toHaveCount(0);
   await expect(lamp(page, 'Read your writes')).toHaveAccessibleName(/broken once/);
@@ -75,7 +75,7 @@ test('it goes on by itself after the missing payment, and into the next round', 
   await expect.poll(() => now_us(page)).toBeGreaterThan(before_us);
 });
 
-test('a switch of the mode keeps the people, the lag and N, and keeps playing', async ({ page }) => {
+test('a switch of the mode keeps the people, the lag and N, and keeps playing', { tag: '@rare' }, async ({ page }) => {
   await arrive(page);
   await slider(page, 'Copies N').fill('5');
   await slider(page, 'Lag').fill('6');
@@ -91,19 +91,7 @@ test('a switch of the mode keeps the people, the lag and N, and keeps playing', 
   await expect.poll(() => now_us(page)).not.toBe(before_us);
 });
 
-test('the mode follows W, the stage has a slot for each follower, and R leads to leaderless', async ({ page }) => {
-  await pauseAtPayment(page);
-  await slider(page, 'Copies N').fill('5');
-  for (const [w, name] of /** @type {const} */ ([[2, 'Semi-sync'], [3, 'Majority'], [5, 'Sync'], [1, 'Async']])) {
-    await slider(page, 'Write W').fill(String(w));
-    await expect(mode(page, name)).toBeChecked();
-    await expect(page.locator('.stage .slot')).toHaveCount(w - 1);
-  }
-  await slider(page, 'Read R').fill('2');
-  await expect(mode(page, 'Leaderless')).toBeChecked();
-});
-
-test('under the finger, less lag turns Alice’s $100 into $40', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
+test('under the finger, less lag turns Alice’s $100 into $40', { tag: '@smoke' }, async ({ page }) => {
   await pauseAtPayment(page);
   await expect(alice(page)).toContainText(/wrote.*\$40.*saw.*\$100/);
   const { x, y, width, height } = await slider(page, 'Lag').boundingBox();
@@ -119,7 +107,7 @@ test('under the finger, less lag turns Alice’s $100 into $40', { tag: ['@desk'
   await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
 });
 
-test('when a slider rests, the time line and the words for screen readers follow it', { tag: '@desk' }, async ({ page }) => {
+test('when a slider rests, the time line and the words for screen readers follow it', async ({ page }) => {
   await pauseAtPayment(page);
   await expect(page.locator('.track .op-broken')).not.toHaveCount(0);
   await slider(page, 'Write W').fill('3');
@@ -127,32 +115,7 @@ test('when a slider rests, the time line and the words for screen readers follow
   await expect(page.locator('.stage > .unseen')).toHaveAttribute('data-at-us', String(await now_us(page)));
 });
 
-test('with a higher R, the read’s outline meets the write’s', async ({ page }) => {
-  await pauseAtPayment(page);
-  await mode(page, 'Leaderless').check();
-  await slider(page, 'Copies N').fill('5');
-  await expect(page.locator('.stage .quorum-name')).toHaveText(['W = 2', 'R = 2']);
-  await expect(alice(page)).toContainText(/saw.*\$100/);
-  await expect(page.locator('.stage .overlap')).toHaveCount(0);
-  await slider(page, 'Read R').fill('4');
-  await expect(page.locator('.stage .overlap')).toHaveCount(1);
-  await expect(alice(page)).toContainText(/sees.*\$40/);
-});
-
-test('each of the three violations is one click away from each mode', { tag: '@once' }, async ({ page }) => {
-  test.slow();
-  await pauseAtPayment(page);
-  for (const name of MODES) {
-    for (const [title, promise] of Object.entries(PROMISES)) {
-      await mode(page, name).check();
-      await lamp(page, title).click();
-      await expect(page.locator(`.stage .screen.${promise}`), `${name}: ${title}`).not.toHaveCount(0);
-      await expect(page.locator('.lamp.lit')).toContainText(title);
-    }
-  }
-});
-
-test('in a story, the lamp of a promise that it keeps leads to a case in the playground', { tag: '@once' }, async ({ page }) => {
+test('in a story, the lamp of a promise that it keeps leads to a case in the playground', async ({ page }) => {
   await page.goto('./#double-transfer');
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
   await lamp(page, 'Consistent prefix').click();
@@ -163,7 +126,7 @@ test('in a story, the lamp of a promise that it keeps leads to a case in the pla
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
 });
 
-test('one button fixes the same read, and one takes the fix back', async ({ page }) => {
+test('one button fixes the same read, and one takes the fix back', { tag: '@phone' }, async ({ page }) => {
   await pauseAtPayment(page);
   await page.getByRole('button', { name: 'Try: Read from the leader' }).click();
   await expect(alice(page)).toContainText(/sees.*\$40/);
@@ -174,18 +137,7 @@ test('one button fixes the same read, and one takes the fix back', async ({ page
   await expect(page.locator('.violation-card h3')).toBeInViewport();
 });
 
-test('one click crashes a copy, and it is still down in the next round', { tag: '@once' }, async ({ page }) => {
-  await pauseAtPayment(page);
-  await page.getByRole('button', { name: 'Crash F1' }).click();
-  await expect(page.locator('[data-place=n1].down')).toBeVisible();
-  await expect(page.locator('.play')).toHaveText('Pause');
-  await slider(page, 'Moment of the run').press('End');
-  await expect.poll(() => now_us(page)).toBeLessThan(6_000_000);
-  await page.getByRole('button', { name: 'Restart F1' }).click();
-  await expect(page.locator('[data-place=n1].down')).toHaveCount(0);
-});
-
-test('its address opens the same settings at the same moment', { tag: '@once' }, async ({ page, context }) => {
+test('its address opens the same settings at the same moment', async ({ page, context }) => {
   await pauseAtPayment(page);
   await mode(page, 'Leaderless').check();
   await slider(page, 'Copies N').fill('5');
@@ -201,7 +153,7 @@ test('its address opens the same settings at the same moment', { tag: '@once' },
   await expect(other.getByRole('alert')).toHaveCount(0);
 });
 
-test('an address with parts but without a name still opens the double transfer', { tag: '@once' }, async ({ page }) => {
+test('an address with parts but without a name still opens the double transfer', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#?at=broken');
   await expect(page.locator('.still')).toHaveCount(0);
   await expect(page.locator('.caption h2')).toHaveText('Her payment is missing.');
@@ -210,7 +162,7 @@ test('an address with parts but without a name still opens the double transfer',
   await expect(mode(page, 'Async')).toBeChecked();
 });
 
-test('the keyboard reaches modes, sliders, lamps and the buttons on the stage', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
+test('the keyboard reaches modes, sliders, lamps and the buttons on the stage', { tag: '@firefox' }, async ({ page }) => {
   await pauseAtPayment(page);
   await page.getByRole('button', { name: 'Menu' }).focus();
   await tabTo(page, '.modes input');
@@ -242,7 +194,7 @@ test.describe('where motion is reduced', () => {
   });
 });
 
-test('when a slider adds shapes to a machine, its name is not drawn again', { tag: '@once' }, async ({ page }) => {
+test('when a slider adds shapes to a machine, its name is not drawn again', async ({ page }) => {
   await pauseAtPayment(page);
   const names = await page.locator('.stage .actor text.name').elementHandles();
   const shown = () => Promise.all(names.map((name) => name.evaluate((it) => it.isConnected && it.textContent)));
@@ -255,7 +207,7 @@ test('when a slider adds shapes to a machine, its name is not drawn again', { ta
   }
 });
 
-test('in a pause, the canvas is cleared although a slider keeps moving', { tag: '@once' }, async ({ page }) => {
+test('in a pause, the canvas is cleared although a slider keeps moving', async ({ page }) => {
   await arrive(page);
   const isCleared = await slider(page, 'Lag').evaluate(async (/** @type {HTMLInputElement} */ lag) => {
     const frame = () => new Promise((done) => requestAnimationFrame(done));

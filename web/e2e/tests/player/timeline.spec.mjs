@@ -9,7 +9,7 @@ test.beforeEach(async ({ page }) => {
   await expect(page.locator('.op-broken')).toHaveCount(1);
 });
 
-test('the player is one low strip, with nothing greyed out', async ({ page, isMobile, axe }) => {
+test('the player is one low strip, with nothing greyed out', { tag: ['@desk', '@phone'] }, async ({ page, isMobile, axe }) => {
   const player = page.getByRole('group', { name: 'Player' });
   // On a desk, a story also has a row of 20 pixels for its notices.
   expect((await player.boundingBox()).height).toBeLessThanOrEqual(isMobile ? 56 : 136);
@@ -45,7 +45,7 @@ test('the speed button opens the tools, and Escape closes them', async ({ page, 
   await expect(opener).toBeFocused();
 });
 
-test('the time line opens into the diagram', async ({ page, isMobile }) => {
+test('the time line opens into the diagram', { tag: ['@desk', '@phone'] }, async ({ page, isMobile }) => {
   await expect(page.locator('.lanes')).toHaveCount(0);
   if (isMobile) await page.getByRole('button', { name: /speed and steps/ }).click();
   await page.getByRole('button', { name: 'Diagram', exact: true }).click();

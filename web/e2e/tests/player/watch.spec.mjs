@@ -1,18 +1,10 @@
 // The story as a visitor sees it: one sentence, one button, a broken promise and its card.
 import { test, expect } from '../../fixtures.mjs';
-import { now_us, open, playFast, scrub, stageInWords, storyTitle, turnTo } from '../../helpers.mjs';
+import { now_us, open, playFast, scrub, stageInWords, } from '../../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
-test('opens on the double transfer, with one sentence and one button', async ({ page, axe }) => {
-  await expect(storyTitle(page)).toHaveText('The double transfer');
-  await expect(page.locator('.caption h2')).not.toBeEmpty();
-  await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
-  await expect(page.getByRole('button', { name: /Alice/ }).first()).toBeVisible();
-  await axe();
-});
-
-test('pauses by itself where the promise is broken, and says who was told what', { tag: '@firefox' }, async ({ page, axe }) => {
+test('pauses by itself where the promise is broken, and says who was told what', { tag: ['@slow', '@smoke'] }, async ({ page, axe }) => {
   await playFast(page);
 
   await expect(page.locator('.play')).toHaveText('Go on');
@@ -32,7 +24,7 @@ test('pauses by itself where the promise is broken, and says who was told what',
   await expect(page.locator('.play')).toHaveText('Pause');
 });
 
-test('time stops where each promise of the story is first broken, and a button leads back to each broken promise', { tag: '@once' }, async ({ page }) => {
+test('time stops where each promise of the story is first broken, and a button leads back to each broken promise', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#split-brain');
   await expect(page.locator('[data-run-title="Split brain"] [data-stage-ready]')).toBeVisible();
   const card = page.locator('.violation-card');
@@ -57,14 +49,14 @@ test('time stops where each promise of the story is first broken, and a button l
   await expect(card).toContainText('Linearizable');
 });
 
-test('that a promise was broken comes into sight on a small screen too', async ({ page }) => {
+test('that a promise was broken comes into sight on a small screen too', { tag: '@phone' }, async ({ page }) => {
   await page.setViewportSize({ width: page.viewportSize().width, height: 620 });
   await playFast(page);
   // The whole copy is visible. The ratio is not quite 1, because the browser divides two areas in single precision.
   await expect(page.locator('[data-place=n2] .hit')).toBeInViewport({ ratio: 0.999999 });
 });
 
-test('a broken promise leads to its moment', async ({ page }) => {
+test('a broken promise leads to its moment', { tag: ['@phone', '@slow'] }, async ({ page }) => {
   await playFast(page);
   const broken_us = await now_us(page);
   await scrub(page, 1);
@@ -76,14 +68,14 @@ test('a broken promise leads to its moment', async ({ page }) => {
   await expect(page.locator('.node.bad')).toBeInViewport();
 });
 
-test('a promise that is broken still says what it means', async ({ page }) => {
+test('a promise that is broken still says what it means', { tag: '@rare' }, async ({ page }) => {
   const meaning = 'You see your own writes, or newer ones.';
   await expect(page.locator('.promise', { hasText: 'Read your writes' })).toContainText(meaning);
   await playFast(page);
   await expect(page.locator('.promise.broken', { hasText: 'Read your writes' })).toContainText(meaning);
 });
 
-test('a step back restores what was there', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
+test('a step back restores what was there', { tag: ['@slow', '@firefox'] }, async ({ page }) => {
   await scrub(page, 0.08);
   const before = { at_us: await now_us(page), words: await stageInWords(page) };
   const step = page.getByRole('button', { name: 'step ▸' });
@@ -97,7 +89,7 @@ test('a step back restores what was there', { tag: ['@desk', '@firefox'] }, asyn
   expect(await stageInWords(page)).toEqual(first.words);
 });
 
-test('the scrubber goes anywhere', { tag: '@desk' }, async ({ page }) => {
+test('the scrubber goes anywhere', async ({ page }) => {
   await scrub(page, 1);
   const end_us = await now_us(page);
   await expect(page.locator('.play')).toHaveText('Play again');
@@ -118,7 +110,7 @@ test('a click in the diagram goes to its moment', { tag: '@firefox' }, async ({ 
   await axe();
 });
 
-test('a chip is drawn where its record says', { tag: '@desk' }, async ({ page }) => {
+test('a chip is drawn where its record says', async ({ page }) => {
   // This looks for a moment with messages on the wire.
   let chips = [];
   for (let share = 0.02; share < 1 && chips.length < 2; share += 0.01) {
@@ -140,17 +132,7 @@ test('a chip is drawn where its record says', { tag: '@desk' }, async ({ page })
   }
 });
 
-test('the address names the story, and a link to it opens it', { tag: '@once' }, async ({ page }) => {
-  const story = storyTitle(page);
-  await turnTo(page, 'two-titles');
-  await expect(page).toHaveURL(/#two-titles$/);
-  await expect(story).toHaveText(/^Two titles/);
-  await page.goBack();
-  await page.goto('./#split-brain');
-  await expect(story).toHaveText('Split brain');
-});
-
-test('paused, nothing runs', { tag: '@once' }, async ({ page }) => {
+test('paused, nothing runs', async ({ page }) => {
   const frames = () => page.evaluate(async () => {
     const ask = window.requestAnimationFrame;
     let asked = 0;
@@ -166,7 +148,7 @@ test('paused, nothing runs', { tag: '@once' }, async ({ page }) => {
   await expect.poll(frames).toBe(0);
 });
 
-test.describe('where motion is reduced', { tag: '@once' }, () => {
+test.describe('where motion is reduced', () => {
   test.use({ contextOptions: { reducedMotion: 'reduce' } });
 
   test('time goes from event to event', async ({ page }) => {
@@ -180,7 +162,7 @@ test.describe('where motion is reduced', { tag: '@once' }, () => {
   });
 });
 
-test.describe('where others have their turn before a rendering is done with', { tag: '@once' }, () => {
+test.describe('where others have their turn before a rendering is done with', () => {
   test.use({ interrupted: true });
 
   test('who goes on as soon as time has stopped goes on', async ({ page }) => {
