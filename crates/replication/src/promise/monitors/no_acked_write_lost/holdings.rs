@@ -130,11 +130,17 @@ fn cover_since(
     first: Option<Holding>,
     last: Option<NodeId>,
 ) -> Option<SmallVec<[Holding; 2]>> {
-    let of_node = |node| of_node(case, node, missing, (since, upto));
+    // If the chain shows that a disk was wiped, only the records from there on can show that it holds the write.
+    let of_node = |node, chain: &[Holding]| {
+        let mut own = chain.iter().rev().filter(|holding| holding.node == node);
+        let wipe = own.find_map(|holding| wipe_at_end(case, holding));
+        let from = wipe.map(|wipe| Seq(wipe.0 - 1)).or(since);
+        of_node(case, node, missing, (from, upto))
+    };
     let mut chain: SmallVec<[Holding; 2]> = first.into_iter().collect();
     let mut covered = first.map_or(from, |first| lasts(&first).max(from));
     // Most often, the last disk alone held the write all the time.
-    let mut others = last.map_or_else(SmallVec::new, of_node);
+    let mut others = last.map_or_else(SmallVec::new, |last| of_node(last, &chain));
     let mut are_all = false;
     while covered < upto {
         let mut longest = None;
@@ -147,17 +153,28 @@ fn cover_since(
         match longest.filter(|longest| lasts(longest) >= enough) {
             Some(longest) => {
                 covered = lasts(longest);
+                let (node, is_wiped) = (longest.node, wipe_at_end(case, longest).is_some());
                 chain.push(*longest);
+                if is_wiped && covered < upto {
+                    others.retain(|holding| holding.node != node);
+                    others.extend(of_node(node, &chain));
+                }
             }
             None if are_all => return None,
             None => {
                 let nodes = case.scenario.structure.replicas();
-                others = nodes.flat_map(of_node).collect();
+                others = nodes.flat_map(|node| of_node(node, &chain)).collect();
                 are_all = true;
             }
         }
     }
     Some(chain)
+}
+
+/// The record that ends it, if the disk loses everything there.
+fn wipe_at_end(case: &Case<'_>, holding: &Holding) -> Option<Seq> {
+    let is_one = |until: &Seq| case.record(*until).is_some_and(is_wipe);
+    holding.until.filter(is_one)
 }
 
 /// When it ended, or the highest number if it has not.
@@ -171,10 +188,7 @@ fn without_detours(case: &Case<'_>, chain: &mut SmallVec<[Holding; 2]>) {
     let mut place = 0;
     while place < chain.len() {
         let node = chain[place].node;
-        let wiped = |other: &Holding| {
-            let until = other.until.and_then(|until| case.record(until));
-            other.node == node && until.is_some_and(is_wipe)
-        };
+        let wiped = |other: &Holding| other.node == node && wipe_at_end(case, other).is_some();
         if let Some(later) = chain.iter().rposition(wiped).filter(|later| *later > place) {
             chain[place].until = chain[later].until;
             chain.drain(place + 1..=later);

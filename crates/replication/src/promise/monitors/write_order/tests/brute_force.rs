@@ -19,7 +19,7 @@ use crate::promise::{Monitor, Promise, Watch};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
-const HISTORIES: u64 = 25_000;
+const HISTORIES: u64 = 27_000;
 const CLIENTS: u8 = 3;
 const KEYS: u8 = 3;
 
