@@ -7,7 +7,6 @@ use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::SystemTime;
 
 use serde_json::Value;
 
@@ -20,7 +19,8 @@ use crate::shell;
 /// Which tests a step runs. `crates/trials` says what a sweep is.
 #[derive(Clone, Copy)]
 pub enum Selection {
-    /// A sample of each sweep, without the programs that have passed and have not changed since.
+    /// A sample of each sweep, in the crates whose own sources have changed since their tests passed. If any file has
+    /// changed that is no Rust source, that is every crate.
     Changed,
     /// A sample of each sweep.
     Sample,
@@ -45,10 +45,10 @@ fn run(project: &Project, selection: Selection, hear: Hear) -> Result<CheckResul
         Selection::Whole(_) => "all".to_owned(),
         _ => sample::number(project.root(), &["crates"])?.to_string(),
     };
-    let data = data_files(project);
+    let files = files(project);
     let (mut counts, mut output, mut unchanged) = (TestCounts::default(), String::new(), 0);
     for program in programs(project)? {
-        let passed = Passed::of(&project.logs(), &program.path, data.as_deref());
+        let passed = Passed::of(&project.logs(), &program, files.as_deref());
         let mut command = Command::new(&program.path);
         match selection {
             Selection::Changed if passed.is_kept() => {
@@ -78,7 +78,7 @@ fn run(project: &Project, selection: Selection, hear: Hear) -> Result<CheckResul
     );
     let note = match unchanged {
         0 => String::new(),
-        _ => format!("{counts}; {unchanged} programs have not changed since they passed"),
+        _ => format!("{counts}; not run: {unchanged} programs of unchanged crates"),
     };
     Ok(CheckResult {
         counts,
@@ -113,8 +113,8 @@ fn name_of(path: &Path) -> String {
     path.file_name().unwrap_or_default().display().to_string()
 }
 
-/// The files that a test may read while it runs: all but the Rust sources. `None` if git can't list them.
-fn data_files(project: &Project) -> Option<Vec<PathBuf>> {
+/// The files of the repository, new ones too. `None` if git can't list them.
+fn files(project: &Project) -> Option<Vec<PathBuf>> {
     let mut git = project.command("git");
     git.args([
         "ls-files",
@@ -124,31 +124,31 @@ fn data_files(project: &Project) -> Option<Vec<PathBuf>> {
         "--exclude-standard",
     ]);
     let names = shell::ask(&mut git)?;
-    let data = names
-        .split_terminator('\0')
-        .filter(|name| !name.ends_with(".rs"));
-    Some(data.map(|name| project.root().join(name)).collect())
+    let names = names.split_terminator('\0');
+    Some(names.map(|name| project.root().join(name)).collect())
 }
 
-/// The record that a program has passed. It holds until the program or a data file changes.
+/// The record that a program has passed. It holds until a source of its crate changes, or a file that it may read.
 struct Passed {
     file: PathBuf,
-    /// A hash of when each of them was last changed. `None` if the data files are not known.
+    /// A hash of when each of them was last changed. `None` if the files are not known.
     inputs: Option<String>,
 }
 
 impl Passed {
-    fn of(logs: &Path, program: &Path, data: Option<&[PathBuf]>) -> Self {
-        let changed =
-            |path: &Path| -> Option<SystemTime> { fs::metadata(path).ok()?.modified().ok() };
-        let inputs = data.map(|data| {
+    fn of(logs: &Path, program: &TestProgram, files: Option<&[PathBuf]>) -> Self {
+        let counts = |path: &&PathBuf| {
+            path.starts_with(&program.folder) || path.extension().is_none_or(|it| it != "rs")
+        };
+        let inputs = files.map(|files| {
             let mut hasher = DefaultHasher::new();
-            for path in data.iter().map(PathBuf::as_path).chain([program]) {
-                (path, changed(path)).hash(&mut hasher);
+            for path in files.iter().filter(counts) {
+                let changed = fs::metadata(path).and_then(|file| file.modified());
+                (path, changed.ok()).hash(&mut hasher);
             }
             hasher.finish().to_string()
         });
-        let file = logs.join(format!("{}.passed", name_of(program)));
+        let file = logs.join(format!("{}.passed", name_of(&program.path)));
         Passed { file, inputs }
     }
 
@@ -170,22 +170,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_program_runs_again_if_it_has_failed_or_if_it_or_its_data_has_changed() {
-        let folder =
-            std::env::temp_dir().join(format!("replicascope-passed-{}", std::process::id()));
-        fs::create_dir_all(&folder).unwrap();
-        let (program, data) = (folder.join("program"), [folder.join("story.json")]);
-        let passed = || Passed::of(&folder, &program, Some(&data));
-        for changed in [&program, &data[0]] {
-            assert!(!passed().is_kept());
+    fn a_program_runs_again_if_it_has_failed_or_if_its_crate_or_any_data_has_changed() {
+        let root = std::env::temp_dir().join(format!("replicascope-passed-{}", std::process::id()));
+        let program = TestProgram {
+            path: root.join("program"),
+            folder: root.join("own"),
+        };
+        fs::create_dir_all(&program.folder).unwrap();
+        let files = ["other.rs", "own/lib.rs", "story.json"].map(|name| root.join(name));
+        let passed = || Passed::of(&root, &program, Some(&files));
+        assert!(!passed().is_kept());
+        let runs_again = files.each_ref().map(|file| {
             passed().keep(true);
-            assert!(passed().is_kept());
-            fs::write(changed, "another text").unwrap();
-        }
+            fs::write(file, "a change").unwrap();
+            !passed().is_kept()
+        });
+        assert_eq!(runs_again, [false, true, true]);
         passed().keep(true);
-        assert!(!Passed::of(&folder, &program, None).is_kept());
+        assert!(!Passed::of(&root, &program, None).is_kept());
         passed().keep(false);
         assert!(!passed().is_kept());
-        fs::remove_dir_all(&folder).unwrap();
+        fs::remove_dir_all(&root).unwrap();
     }
 }

@@ -57,7 +57,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&RUSTFMT],
         holds: Holds::Nothing,
         tier: Tier::Quick,
-        usual_s: 3,
+        usual_s: 4,
         check: checks::format,
     },
     TestStep {
@@ -77,7 +77,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Quick,
-        usual_s: 3,
+        usual_s: 5,
         check: |project, _| verdict(order::check(project)),
     },
     TestStep {
@@ -117,7 +117,7 @@ pub const STEPS: &[TestStep] = &[
         tools: FOR_THE_SITE,
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
-        usual_s: 500,
+        usual_s: 540,
         check: |project, hear| site::build(project, hear).into(),
     },
     TestStep {
@@ -127,17 +127,17 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::Quick,
-        usual_s: 500,
+        usual_s: 480,
         check: |project, hear| cargo(project, "build --bins --tests", hear),
     },
     TestStep {
         name: "unit",
-        what: "the tests pass that a change has touched, with a sample of each sweep",
+        what: "the tests of the changed crates pass, with a sample of each sweep",
         needs: &["build"],
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Quick,
-        usual_s: 60,
+        usual_s: 30,
         check: |project, hear| native::check(project, Selection::Changed, hear),
     },
     TestStep {
@@ -147,7 +147,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
-        usual_s: 200,
+        usual_s: 370,
         check: |project, hear| native::check(project, Selection::Sample, hear),
     },
     TestStep {
@@ -157,7 +157,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&CLIPPY],
         holds: Holds::DevBuild,
         tier: Tier::Quick,
-        usual_s: 200,
+        usual_s: 270,
         check: |project, hear| {
             cargo(
                 project,
@@ -173,7 +173,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::Ordinary,
-        usual_s: 20,
+        usual_s: 10,
         check: checks::examples,
     },
     TestStep {
@@ -183,7 +183,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::Ordinary,
-        usual_s: 20,
+        usual_s: 10,
         check: checks::own_commands,
     },
     TestStep {
@@ -193,7 +193,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
-        usual_s: 40,
+        usual_s: 35,
         check: checks::swarm,
     },
     TestStep {
@@ -203,7 +203,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
-        usual_s: 1,
+        usual_s: 2,
         check: checks::size,
     },
     TestStep {
@@ -213,7 +213,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &CHROMIUM],
         holds: Holds::Machine,
         tier: Tier::Ordinary,
-        usual_s: 300,
+        usual_s: 320,
         check: |project, hear| playwright(project, "page", &["desk", "phone"], hear),
     },
     TestStep {
@@ -233,7 +233,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &WEBKIT, &XVFB],
         holds: Holds::Machine,
         tier: Tier::Ordinary,
-        usual_s: 30,
+        usual_s: 20,
         check: checks::webkit,
     },
     TestStep {
