@@ -1,5 +1,5 @@
 // The stories of the gallery. `scenarios/index.json` says which there are, and a host may have changed it. `facts.json` has
-// what the build knows about its own stories: see `crates/gallery`.
+// what the build knows about its own stories: see `crates/scene/tests/integration/gallery`.
 import { ownStories } from './kept.js';
 
 /**

@@ -1,4 +1,4 @@
-//! `cargo xtask fix`: corrects what a program can correct. It changes files, and `test` only reads them.
+//! `cargo xtask fix`: corrects what a program can correct. `test` corrects nothing.
 
 use std::process::ExitCode;
 

@@ -16,6 +16,9 @@ use super::sample;
 use crate::project::Project;
 use crate::shell;
 
+/// Files and folders that often change beside a crate, and that no test of a crate reads.
+const NEVER_READ: [&str; 2] = ["CHANGELOG.md", "web/e2e/"];
+
 /// Which tests a step runs. `crates/trials` says what a sweep is.
 #[derive(Clone, Copy)]
 pub enum Selection {
@@ -113,7 +116,7 @@ fn name_of(path: &Path) -> String {
     path.file_name().unwrap_or_default().display().to_string()
 }
 
-/// The files of the repository, new ones too. `None` if git can't list them.
+/// The files of the repository that may matter to a test, new ones too. `None` if git can't list them.
 fn files(project: &Project) -> Option<Vec<PathBuf>> {
     let mut git = project.command("git");
     git.args([
@@ -123,8 +126,9 @@ fn files(project: &Project) -> Option<Vec<PathBuf>> {
         "--others",
         "--exclude-standard",
     ]);
-    let names = shell::ask(&mut git)?;
+    let names = shell::ask(&mut git).filter(|names| !names.is_empty())?;
     let names = names.split_terminator('\0');
+    let names = names.filter(|name| !NEVER_READ.iter().any(|start| name.starts_with(start)));
     Some(names.map(|name| project.root().join(name)).collect())
 }
 

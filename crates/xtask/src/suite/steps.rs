@@ -182,7 +182,7 @@ pub const STEPS: &[TestStep] = &[
         needs: &[],
         tools: &[],
         holds: Holds::DevBuild,
-        tier: Tier::Ordinary,
+        tier: Tier::Quick,
         usual_s: 10,
         check: checks::own_commands,
     },
