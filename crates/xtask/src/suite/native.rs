@@ -17,7 +17,7 @@ use crate::project::Project;
 use crate::shell;
 
 /// Files and folders that often change beside a crate, and that no test of a crate reads.
-const NEVER_READ: [&str; 2] = ["CHANGELOG.md", "web/e2e/"];
+const NEVER_READ: [&str; 2] = ["CHANGELOG.md", "web/e2e/tests/"];
 
 /// Which tests a step runs. `crates/trials` says what a sweep is.
 #[derive(Clone, Copy)]
