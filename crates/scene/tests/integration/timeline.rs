@@ -8,7 +8,7 @@ use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind};
 use scene::SceneIndex;
-use scene::timeline::{BARS_MAX, BarKind, Pacing, Scale, Strip, hop_us};
+use scene::timeline::{Alignment, BARS_MAX, BarKind, Pacing, Scale, Strip, hop_us};
 
 const CROWDED: &str = "web/e2e/bench/crowded.json";
 const SEMI_SYNC: &str = "\"semi_sync\"";
@@ -154,6 +154,18 @@ fn two_runs_share_a_pacing_in_which_the_hops_of_both_can_be_seen() {
     pacing.update(&[one.as_ref(), other.as_ref()]);
     for hop in [hops(one.as_ref()), hops(other.as_ref())].concat() {
         assert!(shown_ms(&pacing, hop) >= 400.0, "{hop:?}");
+    }
+}
+
+#[test]
+fn aligned_runs_begin_together_even_if_one_person_begins_later() {
+    let prompt = whole(OPENING, &[]);
+    let late = whole(OPENING, &[("/clients/0/does/0/wait_ms", "100")]);
+    let (prompt, late) = (prompt.as_ref(), late.as_ref());
+    for (first, second) in [(prompt, late), (late, prompt)] {
+        let alignment = Alignment::of(first, second, None);
+        assert_eq!(alignment.second(SimTime::ZERO), SimTime::ZERO);
+        assert_eq!(alignment.cursor(SimTime::ZERO), SimTime::ZERO);
     }
 }
 
