@@ -2,15 +2,12 @@
 //!
 //! Of the tests, only `--all` has it, because these programs take minutes to install. `web/e2e/platforms/` does the work.
 
-use std::process::ExitCode;
+use std::process::{Command, ExitCode};
 
 use super::dist;
 use crate::project::Project;
 use crate::tools::{CHROMIUM, HTML_PURIFIER, SANITIZE};
 use crate::{install, tools};
-
-/// What tells Playwright to run the recipes.
-pub const CONFIG: [&str; 2] = ["--config", "platforms"];
 
 /// Packs the downloads, and tries all recipes or those that have `name` in their title.
 ///
@@ -26,20 +23,26 @@ pub fn platforms(project: &Project, builds: bool, name: Option<&str>) -> Result<
         dist::build(project)?;
     }
     dist::pack(project)?;
-    let mut command = project.command("node");
-    command
-        .arg("node_modules/@playwright/test/cli.js")
-        .arg("test")
-        .args(CONFIG)
-        .args(name.iter().flat_map(|name| ["--grep", name]))
-        .current_dir(project.npm());
-    if let Some(browser) = tools::browser(project) {
-        command.env("CHROMIUM", browser);
-    }
+    let mut command = playwright(project);
+    command.args(name.iter().flat_map(|name| ["--grep", name]));
     let status = command.status().map_err(|error| error.to_string())?;
     if !status.success() {
         return Err("not all recipes work: see above".to_owned());
     }
     println!("see the pictures in target/platforms/pictures/");
     Ok(ExitCode::SUCCESS)
+}
+
+/// The command that follows the recipes. It does not go through `npm exec --offline`, because their `npm install` would
+/// then be offline too.
+pub fn playwright(project: &Project) -> Command {
+    let mut command = project.command("node");
+    command
+        .arg("node_modules/@playwright/test/cli.js")
+        .args(["test", "--config", "platforms"])
+        .current_dir(project.npm());
+    if let Some(browser) = tools::browser(project) {
+        command.env("CHROMIUM", browser);
+    }
+    command
 }

@@ -193,28 +193,28 @@ pub fn size(project: &Project, hear: Hear) -> CheckResult {
 
 /// Runs some of the projects of `web/e2e/playwright.config.mjs`, for the step with this name.
 pub fn playwright(project: &Project, step: &str, projects: &[&str], hear: Hear) -> CheckResult {
-    let arguments = [&["--project"], projects].concat();
-    playwright_with(project, step, &arguments, hear)
+    let mut command = project.command("npm");
+    command
+        .args(words("exec --offline -- playwright test --project"))
+        .args(projects)
+        .current_dir(project.npm());
+    with_report(project, step, command, hear)
 }
 
 pub fn platforms(project: &Project, hear: Hear) -> CheckResult {
     match site::dist::pack(project) {
-        Ok(()) => playwright_with(project, "platforms", &platforms::CONFIG, hear),
+        Ok(()) => with_report(project, "platforms", platforms::playwright(project), hear),
         Err(why) => verdict(Err(why)),
     }
 }
 
-fn playwright_with(project: &Project, step: &str, arguments: &[&str], hear: Hear) -> CheckResult {
+/// Runs a command of Playwright, and counts its tests.
+fn with_report(project: &Project, step: &str, mut command: Command, hear: Hear) -> CheckResult {
     let report = project.logs().join(format!("{step}.json"));
     // The report of an earlier run must not count for this one.
     let _ = fs::remove_file(&report);
-    let mut command = project.command("npm");
     command
-        .args(words(
-            "exec --offline -- playwright test --reporter=list,json",
-        ))
-        .args(arguments)
-        .current_dir(project.npm())
+        .arg("--reporter=list,json")
         .env("PLAYWRIGHT_JSON_OUTPUT_FILE", &report)
         // The tests compare this program with the page's own core.
         .env("REPLICASCOPE", project.built("debug", "replicascope"));

@@ -157,7 +157,7 @@ fn report(step: &TestStep, outcome: &CheckResult, took: Duration) {
     }
 }
 
-// Whether a line says more than that Cargo is working, or that a browser has no desktop.
+// Whether a line says more than that Cargo is working, that a test has passed, or that a browser has no desktop.
 fn tells(line: &str) -> bool {
     const AT_WORK: &[&str] = &[
         "Blocking",
@@ -174,7 +174,7 @@ fn tells(line: &str) -> bool {
     let first = line.split_whitespace().next();
     let is_browser = first.is_some_and(|first| first.starts_with("[pid="));
     let is_cargo = line.starts_with("  ") && first.is_some_and(|first| AT_WORK.contains(&first));
-    !is_browser && !is_cargo
+    !is_browser && !is_cargo && first != Some("✓")
 }
 
 // Why a step can't run; `None` if it can.
@@ -230,6 +230,7 @@ mod tests {
         assert!(!tells("   Compiling syn v3.0.9"));
         assert!(!tells("    Checking replication v0.1.0"));
         assert!(!tells("  [pid=24625][err] Failed to connect to the bus"));
+        assert!(!tells("  ✓   2 [desk] › start.spec.mjs:7:1 › mounts"));
         assert!(tells("error: could not compile `replication`"));
         assert!(tells("  --> crates/replication/src/lib.rs:1:1"));
         assert!(tells("     Running unittests src/lib.rs"));

@@ -243,7 +243,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&CLIPPY, &WASM],
         holds: Holds::DevBuild,
         tier: Tier::All,
-        usual_s: 60,
+        usual_s: 75,
         check: checks::lint_page,
     },
     TestStep {
@@ -263,7 +263,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::All,
-        usual_s: 30,
+        usual_s: 40,
         check: checks::fuzz,
     },
     TestStep {
@@ -273,7 +273,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &CHROMIUM],
         holds: Holds::Machine,
         tier: Tier::All,
-        usual_s: 600,
+        usual_s: 450,
         check: |project, hear| playwright(project, "page-all", &["rare-*"], hear),
     },
     TestStep {
@@ -283,7 +283,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &CHROMIUM, &FIREFOX],
         holds: Holds::Machine,
         tier: Tier::All,
-        usual_s: 120,
+        usual_s: 80,
         check: |project, hear| playwright(project, "firefox-all", &["firefox-all"], hear),
     },
     TestStep {
@@ -293,7 +293,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &PYTHON, &CHROMIUM, &HTML_PURIFIER, &SANITIZE],
         holds: Holds::Machine,
         tier: Tier::All,
-        usual_s: 300,
+        usual_s: 210,
         check: checks::platforms,
     },
     TestStep {
@@ -303,7 +303,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
-        usual_s: 1500,
+        usual_s: 1200,
         check: |project, hear| {
             native::check(
                 project,
@@ -319,7 +319,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
-        usual_s: 200,
+        usual_s: 160,
         check: |project, hear| {
             native::check(project, Selection::Whole(|name| name == "history"), hear)
         },
@@ -331,7 +331,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
-        usual_s: 600,
+        usual_s: 1000,
         check: |project, hear| {
             native::check(
                 project,
@@ -347,7 +347,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
-        usual_s: 1000,
+        usual_s: 720,
         check: |project, hear| checks::swarm_of(project, &["0..100000"], hear),
     },
 ];
