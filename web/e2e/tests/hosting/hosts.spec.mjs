@@ -160,24 +160,21 @@ for (const hasWorker of [true, false]) {
 
       await edit(host, 'a/scenarios/double-transfer.json', 'The double transfer', 'Corrected');
       await edit(host, 'a/learn-lag.html', 'A copy is late', 'Corrected');
-      const sees = {
-        lesson: async () => {
-          await visit(page, lesson);
-          await expect(page.getByRole('heading', { level: 1 })).toHaveText('Corrected');
-        },
-        story: async () => {
-          await visit(page, story);
-          await shows(page, 'Corrected');
-        },
+      const seesCorrections = async () => {
+        await visit(page, lesson);
+        await expect(page.getByRole('heading', { level: 1 })).toHaveText('Corrected');
+        // A figure asks the server for the story's page again. If the lesson is left just then, the browser may drop that
+        // page from its cache.
+        const frames = page.locator('.live iframe');
+        await expect(frames.first()).toBeAttached();
+        for (const frame of await frames.all()) await expect(frame.contentFrame().locator('.strip')).toBeAttached();
+        await visit(page, story);
+        await shows(page, 'Corrected');
       };
-      await sees.lesson();
-      await sees.story();
+      await seesCorrections();
       if (hasWorker) await goOffline(page, host);
       else host.line.is = 'cut';
-      // The story comes first. A lesson's figure asks the server for the story's page again, and if the lesson is left
-      // just then, the browser may drop that page from its cache.
-      await sees.story();
-      await sees.lesson();
+      await seesCorrections();
 
       host.line.is = 'up';
       await publish(host, 'a', SECOND);
