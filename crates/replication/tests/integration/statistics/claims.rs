@@ -124,7 +124,7 @@ fn overlapping_quorums_find_every_write_that_was_done_before() {
             .map(|seed| outcome(&scenario, seed, Promise::ReadYourWrites).1)
             .collect()
     };
-    for (w, r) in trials::sweep([(2, 2), (3, 1), (1, 3), (3, 3)]) {
+    for (w, r) in [(2, 2), (3, 1), (1, 3), (3, 3)] {
         for (seed, metrics) in run(w, r).iter().enumerate() {
             assert_eq!(metrics.stale_reads, 0, "W {w}, R {r}, seed {seed}");
             assert!(
