@@ -11,7 +11,7 @@ const SOURCES = {
   'crates/controls/src': 'editing/commands.rs editing/requests.rs edits.rs knobs playback/marks.rs playground searches/exercise.rs searches/offers.rs store.rs texts/announcements.rs texts/words.rs',
   'crates/replication/src': 'promise fixes/one_read.rs fixes/pairs.rs fixes/timing.rs fixes/verdict.rs',
   'crates/text/src': 'phrase.rs',
-  'web/src': 'app/flow.rs app/language.rs app/late.rs app/progress.rs app/stories.rs pages/mod.rs pages/watch.rs',
+  'web/src': 'app/drafts.rs app/flow.rs app/language.rs app/late.rs app/progress.rs app/stories.rs pages/mod.rs pages/watch.rs',
   'web/src/components':
     'diagram dialogs/actions.rs dialogs/menu.rs dialogs/requests.rs figure.rs knobs/draw.rs knobs/mod.rs panels/exercise.rs panels/lamps.rs panels/offer.rs panels/toolbar.rs panels/topbar.rs player results/promises.rs results/violation.rs stage',
 };

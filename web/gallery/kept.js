@@ -7,8 +7,9 @@ export function seenStories() {
 
 /** The stories that the visitor wrote, the newest first: see `crates/controls/src/storage/drafts.rs`. */
 export function ownStories() {
-  const all = kept('sessionStorage', 'replicascope.stories') ?? kept('localStorage', 'replicascope.stories') ?? '';
-  const stories = all.split('\0').map((story) => story.split('\n', 2));
+  // A tab has stories of its own if the browser has refused to keep them.
+  const all = [kept('sessionStorage', 'replicascope.stories'), kept('localStorage', 'replicascope.stories')].join('\0');
+  const stories = [...new Set(all.split('\0'))].map((story) => story.split('\n', 2));
   return stories.filter(([, address]) => address).map(([title, address]) => ({ title, address }));
 }
 

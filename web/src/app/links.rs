@@ -11,7 +11,7 @@ use yew::Callback;
 
 use crate::app::catalogue;
 use crate::app::context::AppContext;
-use crate::app::drafts::RUNS;
+use crate::app::drafts::{change_runs, tried_runs};
 use crate::app::language;
 use crate::app::late;
 use crate::app::store::Intent;
@@ -51,17 +51,23 @@ pub fn open(app: &AppContext) {
         Ok(address) => (address, None),
         Err(why) => (without_parts(&fragment), Some(why)),
     };
-    let opens = match fragment.starts_with('?') {
-        true => "and its own story can’t be read. You see the first story of this site instead",
-        false => "so only its story opens",
-    };
-    let damage = damage.map(|why| format!("This link is damaged, {opens}. The problem: {why}."));
     if let Some(theme) = HOST_THEME.get().or(address.theme) {
         platform::show_dark(theme == Theme::Dark);
     }
     if let Some(tag) = &address.language {
         language::follow(tag);
     }
+    if let Some(why) = &damage
+        && stories::is_small()
+        && fragment.starts_with('?')
+    {
+        return stories::fail(app, format!("This link is damaged. The problem: {why}."));
+    }
+    let opens = match fragment.starts_with('?') {
+        true => "and its own story can’t be read. You see the first story of this site instead",
+        false => "so only its story opens",
+    };
+    let damage = damage.map(|why| format!("This link is damaged, {opens}. The problem: {why}."));
     let path = match &address.story {
         StorySource::Text(text) => return enter(app, &address, text, damage),
         StorySource::Named(name) if name == catalogue::PLAYGROUND => {
@@ -78,15 +84,23 @@ pub fn open(app: &AppContext) {
         if platform::fragment() != fragment {
             return;
         }
-        match text {
-            Some(text) => enter(&app, &address, &text, damage.clone()),
-            None if platform::site().starts_with("file:") => app.complain(format!(
-                "A page from your disk can’t read {path}. Go to “Write your own”, and open the file there."
-            )),
-            None => app.complain(format!(
-                "The story {path} did not load, so you see another one. Check its name, its folder and your connection."
-            )),
+        if let Some(text) = text {
+            return enter(&app, &address, &text, damage.clone());
         }
+        let why = if platform::site().starts_with("file:") {
+            format!(
+                "A page from your disk can’t read {path}. Go to “Write your own”, and open the file there."
+            )
+        } else if stories::is_small() {
+            format!(
+                "The story {path} did not load. Check its name, its folder and your connection."
+            )
+        } else {
+            format!(
+                "The story {path} did not load, so you see another one. Check its name, its folder and your connection."
+            )
+        };
+        stories::fail(&app, why);
     });
     platform::read_file(&file, heard);
 }
@@ -102,7 +116,14 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
         // Reading the text form runs its protocol, which may be in the rest of the program.
         let opened = match address::open(&address, &text) {
             Ok(opened) => opened,
-            Err(why) => return app.complain(format!("This link can’t be opened. {why}")),
+            Err(why) => {
+                let what = if stories::is_small() {
+                    "figure"
+                } else {
+                    "link"
+                };
+                return stories::fail(&app, format!("This {what} can’t be opened. {why}"));
+            }
         };
         let at = match address.at {
             Some(LinkedMoment::Time(at)) => at,
@@ -151,13 +172,13 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
 
 /// Keeps the visitor's runs of this story.
 pub fn keep_runs(app: &AppContext) {
-    RUNS.change(|kept| runs::with_runs(kept, app.store()));
+    change_runs(|kept| runs::with_runs(kept, app.store()));
 }
 
 /// Brings back the runs that the visitor has tried in this story before.
 pub fn recall_runs(app: &AppContext) {
     let is_new = app.store().branches.count() == 1;
-    let recalled = || runs::recalled(&RUNS.all(), app.store());
+    let recalled = || runs::recalled(&tried_runs(), app.store());
     if let Some((branches, written)) = is_new.then(recalled).flatten() {
         app.recall(branches, written);
     }

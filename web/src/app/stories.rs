@@ -3,14 +3,14 @@
 //! Choosing a story only changes the address, and each change of the address opens what it names. So there is a single
 //! way to open a story, and a link to a story is the page's address with its name.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 
 use controls::playground;
 use yew::Callback;
 
 use crate::app::catalogue;
 use crate::app::context::AppContext;
-use crate::app::drafts::RUNS;
+use crate::app::drafts::tried_runs;
 use crate::app::late::{self, Later};
 use crate::app::store::Stopped;
 use crate::platform;
@@ -21,6 +21,8 @@ thread_local! {
     static SHOWN: RefCell<String> = const { RefCell::new(String::new()) };
     /// The address that was last opened. The current address follows what the visitor does since.
     static OPENED: RefCell<String> = const { RefCell::new(String::new()) };
+    /// Whether this is a figure whose story could not be opened.
+    static HAS_FAILED: Cell<bool> = const { Cell::new(false) };
 }
 
 /// The address of the run that is open.
@@ -36,16 +38,32 @@ pub fn note_address() {
 /// Call this when a story was opened. It brings back the runs that the visitor has tried in it before.
 pub fn arrive(app: &AppContext) {
     note_address();
-    if keeps_runs(app) && !RUNS.all().is_empty() {
+    HAS_FAILED.set(false);
+    if keeps_runs(app) && !tried_runs().is_empty() {
         let app = app.clone();
         late::with(Later::Pages, move |links| (links.recall_runs)(&app));
     }
 }
 
+/// Says why the story in the address can't be opened. A figure then shows no run: readers would take it for the one that the
+/// author means.
+pub fn fail(app: &AppContext, why: String) {
+    if is_small() {
+        HAS_FAILED.set(true);
+        SHOWN.take();
+    }
+    app.complain(why);
+}
+
+/// Why a figure shows no run, if it shows none.
+pub fn failure(app: &AppContext) -> Option<&String> {
+    app.store().refused.as_ref().filter(|_| HAS_FAILED.get())
+}
+
 /// Keeps the runs of this story, if there are several or were some before. While another story is loading, the open one
 /// may not have its runs yet.
 pub fn keep_runs(app: &AppContext) {
-    let is_worth_it = || app.store().branches.count() > 1 || !RUNS.all().is_empty();
+    let is_worth_it = || app.store().branches.count() > 1 || !tried_runs().is_empty();
     if is_shown() && keeps_runs(app) && is_worth_it() {
         let app = app.clone();
         late::with(Later::Pages, move |links| (links.keep_runs)(&app));

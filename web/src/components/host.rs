@@ -54,6 +54,12 @@ pub fn Host(props: &Turning) -> Html {
         start.to_string()
     });
     let told = use_mut_ref(HostState::default);
+    let failure = stories::failure(app).cloned();
+    use_effect_with(failure.clone(), |failure| {
+        if let Some(text) = failure.clone() {
+            say(&HostEvent::Error { text });
+        }
+    });
     // Else what the address names is on its way.
     let is_ready = app.store().revision > 0 || stories::is_opening();
     {
@@ -66,7 +72,7 @@ pub fn Host(props: &Turning) -> Html {
             }
         });
     }
-    if !is_ready {
+    if !is_ready || failure.is_some() {
         return Html::default();
     }
     let has_ended = app.player().over().is_some();
@@ -99,6 +105,9 @@ fn grant(
     attempt: &FixWorker<Attempt>,
     request: HostRequest,
 ) -> Result<(), String> {
+    if let Some(why) = stories::failure(app).filter(|_| !matches!(request, HostRequest::Theme(_))) {
+        return Err(why.clone());
+    }
     match request {
         HostRequest::Play => app.play(),
         HostRequest::Pause => app.pause(),

@@ -55,6 +55,7 @@ pub fn Watch() -> Html {
     // Somebody who sees a first story to its end is not back yet.
     let is_return = *use_state(stories::is_return);
     let store = app.store();
+    let has_failed = stories::failure(&app).is_some();
     html! {
         <div class={classes!("app", is_small.then_some("small"), (store.revision == 0 && store.refused.is_none() && stories::is_awaited()).then_some("awaits"))}>
             <div>
@@ -66,11 +67,13 @@ pub fn Watch() -> Html {
                 if let Some(why) = &store.refused {
                     <div class="error" role="alert">
                         <p>{ why }</p>
-                        <button type="button" onclick={app.does(AppContext::accept)}>{ "Close" }</button>
+                        if !has_failed { <button type="button" onclick={app.does(AppContext::accept)}>{ "Close" }</button> }
                     </div>
                 }
             </div>
-            if let Some(page) = beside {
+            if has_failed {
+                // The reason is all that there is to see.
+            } else if let Some(page) = beside {
                 <Asked key={page.name()} app={app.clone()} view={LateView::Page(page, back)}/>
             } else if store.scenario.is_puzzle() {
                 <Asked app={app.clone()} view={LateView::Puzzle}/>
@@ -137,8 +140,10 @@ fn head(app: &AppContext) -> Html {
     };
     html! {
         <header class="head-row">
-            <h1>{ &app.store().scenario.title }</h1>
-            <a class="quiet" href={stories::whole_page()} {onclick} target="_blank" rel="noopener">{ "Open in Replicascope" }</a>
+            if stories::failure(app).is_none() {
+                <h1>{ &app.store().scenario.title }</h1>
+                <a class="quiet" href={stories::whole_page()} {onclick} target="_blank" rel="noopener">{ "Open in Replicascope" }</a>
+            }
         </header>
     }
 }

@@ -130,9 +130,10 @@ fn preferred(key: &str) -> Option<String> {
     local_storage()?.get_item(key).ok().flatten()
 }
 
-/// Keeps a text for later visits to this site, where the browser lets it.
-pub fn keep(key: &str, value: &str) {
-    prefer(&key_of_site(key), value);
+/// Keeps a text for later visits to this site, in place of what any tab has kept before. Returns whether the browser
+/// took it.
+pub fn keep(key: &str, value: &str) -> bool {
+    local_storage().is_some_and(|storage| keep_in(&storage, key, value))
 }
 
 /// A text that an earlier visit to this site has kept.

@@ -57,6 +57,20 @@ pub fn turned(kept: &str) -> String {
     }
 }
 
+/// A tab's texts, followed by those that only other tabs have put among the `shared` ones. `before` is what the tab had before
+/// its last change: a tab takes away no other text than these.
+pub fn merged(own: &str, before: &str, shared: &str) -> String {
+    let is_in = |texts: &str, text: &str| texts.split(BETWEEN).any(|it| it == text);
+    let mut all = own.to_owned();
+    for text in shared.split(BETWEEN) {
+        if !text.is_empty() && !is_in(before, text) && !is_in(&all, text) {
+            all.push(BETWEEN);
+            all += text;
+        }
+    }
+    all
+}
+
 /// A story that the visitor wrote and ran.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Own<'a> {
@@ -140,6 +154,17 @@ mod tests {
         let back = turned(&typed);
         assert_eq!((current(&back), has_replaced(&back)), ("mine", true));
         assert_eq!(current(&turned(&back)), "example 2");
+    }
+
+    #[test]
+    fn a_tab_changes_its_own_text_and_leaves_those_of_other_tabs() {
+        let shared = merged("b", "", &merged("a", "", ""));
+        let shared = merged("a, longer", "a", &shared);
+        assert_eq!(shared, "a, longer\0b");
+        assert_eq!(merged("b", "b", &shared), "b\0a, longer");
+        // The other tab's text does not become the current one.
+        let emptied = merged("", "a, longer", &shared);
+        assert_eq!((current(&emptied), &*turned(&emptied)), ("", "b"));
     }
 
     #[test]

@@ -43,6 +43,8 @@ pub struct Judging {
     pub long: UseStateHandle<Option<JsValue>>,
     /// Whether another text has taken the place of one that the visitor has typed.
     pub is_replaced: UseStateHandle<bool>,
+    /// Whether the browser has refused to keep the text in the box.
+    pub is_unsaved: UseStateHandle<bool>,
     /// Whether there is a verdict that the page has not shown yet.
     is_new: Rc<RefCell<bool>>,
     /// If the worker is dropped, it stops.
@@ -62,6 +64,7 @@ pub fn use_judging(app: &AppContext) -> Judging {
         has_one_primary: use_state_eq(|| false),
         long: use_state_eq(|| None),
         is_replaced: use_state_eq(|| false),
+        is_unsaved: use_state_eq(|| false),
         is_new: use_mut_ref(|| false),
         worker: use_mut_ref(|| None),
         at_hand: use_mut_ref(|| None),
@@ -99,7 +102,7 @@ impl Judging {
     /// Shows the visitor's own text.
     fn show_own(&self) {
         platform::set_value(&self.area, &HISTORY.kept().unwrap_or_default());
-        self.is_replaced.set(HISTORY.has_replaced());
+        self.follow_draft();
     }
 
     /// Brings back the text that another one has replaced.
@@ -113,6 +116,12 @@ impl Judging {
     pub fn keep_typed(&self) {
         self.forget();
         HISTORY.keep(&platform::value_of(&self.area));
+        self.follow_draft();
+    }
+
+    fn follow_draft(&self) {
+        self.is_replaced.set(HISTORY.has_replaced());
+        self.is_unsaved.set(HISTORY.is_unsaved());
     }
 
     /// When the visitor changes the text, the verdict on the old text is no longer needed.
@@ -176,7 +185,7 @@ impl Judging {
             let long = given.filter(|_| shown.is_none());
             self.long.set(long.map(|(_, file)| file.clone().into()));
             HISTORY.set_aside();
-            self.is_replaced.set(HISTORY.has_replaced());
+            self.follow_draft();
         }
         self.is_new.replace(judged.is_ok());
         self.outcome.set(Some(match judged {

@@ -9,6 +9,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
+use crate::app::drafts::TEXT_NOT_SAVED;
 use crate::components::widgets::text_file::{FileError, read_chosen};
 use crate::pages::{EXAMPLE_ADDRESS, Page};
 use crate::paint::number;
@@ -93,6 +94,7 @@ pub fn HistoryPage(props: &Props) -> Html {
                     aria-invalid={refused.is_some_and(FileError::is_text).then_some("true")}
                     aria-describedby={refused.is_some().then_some("history-refused")}
                 />
+                if *judging.is_unsaved { <p class="refused" role="alert">{ TEXT_NOT_SAVED }</p> }
                 if let Some(why) = refused { <p class="refused" id="history-refused" role="alert">{ why.words() }</p> }
                 <div class="row">
                     <label class="flip">

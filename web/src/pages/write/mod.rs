@@ -16,7 +16,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, Part, use_app};
-use crate::app::drafts::SCENARIO;
+use crate::app::drafts::{SCENARIO, TEXT_NOT_SAVED};
 use crate::app::late::{Late, LateView};
 use crate::app::store::{Open, PageState};
 use crate::components::diagram::arrivals::OnMove;
@@ -104,6 +104,7 @@ pub fn Write(props: &AppProps) -> Html {
                     if let Some(kind) = kind { { editing.field.view(kind, has_error) } }
                 </div>
                 <div class="problems" role="status">
+                    if SCENARIO.is_unsaved() { <p class="doubted">{ TEXT_NOT_SAVED }</p> }
                     if let Some(why) = &state.refusal { <p class="refused">{ why }</p> }
                     for problem in state.problems.iter() {
                         <p class={if problem.is_error { "refused" } else { "doubted" }}>{ &problem.message }</p>

@@ -11,7 +11,9 @@ use js_sys::Uint8Array;
 
 use super::editing::Editing;
 use crate::app::context::AppContext;
-use crate::app::drafts::{SCENARIO, SCENARIO_BESIDE, STORIES};
+use crate::app::drafts::{
+    SCENARIO, STORY_NOT_SAVED, change_stories, keep_title_beside, own_stories, title_beside,
+};
 use crate::app::store::Intent;
 use crate::app::stories;
 use crate::components::widgets::text_file::FileError;
@@ -25,9 +27,7 @@ pub fn open_first(editing: &Editing, app: &AppContext) {
     }
     let scenario = &app.store().scenario;
     let is_story = !is_round(scenario);
-    let came_from_another = SCENARIO_BESIDE
-        .kept()
-        .is_some_and(|it| it != scenario.title);
+    let came_from_another = title_beside().is_some_and(|it| it != scenario.title);
     match SCENARIO.kept() {
         Some(draft) if !(is_story && came_from_another) => editing.show(&draft),
         _ if is_story => show_other(editing, &text_of_run(app)),
@@ -101,12 +101,12 @@ pub fn show_own(editing: &Editing, app: &AppContext) {
 /// Keeps the text as the visitor's draft.
 pub fn keep(editing: &Editing, app: &AppContext) {
     SCENARIO.keep(&editing.state().text);
-    SCENARIO_BESIDE.keep(&app.store().scenario.title);
+    keep_title_beside(&app.store().scenario.title);
 }
 
 /// The text of the run that the visitor came from.
 pub fn text_of_run(app: &AppContext) -> String {
-    drafts::text_of_run(&STORIES.all(), app.store())
+    drafts::text_of_run(&own_stories(), app.store())
 }
 
 /// Has the browser save the text as it is, even with a mistake.
@@ -144,22 +144,29 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         address: &packed,
         text: &text,
     };
-    STORIES.change(|kept| drafts::with_story(kept, own, &stories::shown()));
-    SCENARIO.keep("");
+    let is_saved = change_stories(|kept| drafts::with_story(kept, own, &stories::shown()));
+    // A story needs more room than its draft, so the browser may still have that.
+    if is_saved {
+        SCENARIO.keep("");
+    }
     if scenario.title == app.store().scenario.title && !writing::is_text_form(&text) {
         // It is one more run of the same story, so the visitor can compare the two.
         app.rewrite(Ok((*scenario).clone()));
-        return platform::set_fragment(&stories::shown());
+        platform::set_fragment(&stories::shown());
+    } else {
+        // Another story has an address and runs of its own. It is not read again, because that takes a while for a long text.
+        let was_surveyed = app.store().shows_survey;
+        platform::set_fragment(&packed);
+        app.enter(Edit {
+            at: start_of(&scenario),
+            action: Intent::Load(scenario, text),
+        });
+        stories::arrive(app);
+        if was_surveyed {
+            app.toggle_survey();
+        }
     }
-    // Another story has an address and runs of its own. It is not read again, because that takes a while for a long text.
-    let was_surveyed = app.store().shows_survey;
-    platform::set_fragment(&packed);
-    app.enter(Edit {
-        at: start_of(&scenario),
-        action: Intent::Load(scenario, text),
-    });
-    stories::arrive(app);
-    if was_surveyed {
-        app.toggle_survey();
+    if !is_saved {
+        app.complain(STORY_NOT_SAVED.to_owned());
     }
 }
