@@ -1,10 +1,11 @@
 /**
  * `<replica-scope story="double-transfer">`: a figure of Replicascope in any page.
- * In place of a name, the element can have a scenario as its text.
+ * In place of a name, the element can have a scenario as its text. It never changes its own content, which may belong to Vue or
+ * React: it only hides that, and adds the frame.
  *
- * It writes a frame that loads when it comes near the screen, gives it a title and the right height, and passes on what the
- * figure says as events: `replica-ready`, `replica-cursor`, `replica-broken`, `replica-changed`, `replica-ended`,
- * `replica-result`, `replica-error`. `play()`, `pause()`, `seek()`, `set()`, `reset()` and `run()` ask it for something.
+ * It gives the frame a title and the right height, and passes on what the figure says as events: `replica-ready`,
+ * `replica-cursor`, `replica-broken`, `replica-changed`, `replica-ended`, `replica-result`, `replica-error`.
+ * `play()`, `pause()`, `seek()`, `set()`, `reset()` and `run()` ask it for something.
  * `picture()` is answered by `replica-picture`. Calls before `replica-ready` wait for it.
  *
  * A classic script, because a page may load one from any other site, and a module only if that site allows it.
@@ -31,6 +32,11 @@
   /** The same, if there is another address to try. */
   const SHORT_PATIENCE_MS = 1000;
 
+  /** The slot of the frame, and of a notice. No other child of the element is shown. */
+  const SLOT = 'replicascope';
+
+  const JOINED = 'The story in this figure is all on one line, so it can’t be read. Vue and JSX join the lines of a template. Pass the story as a string, or name its file in “src”. In Vue, you can also put it into <pre>.';
+
   /** The folder of the site: that of this script, unless the element says another. A program that is bundled has none. */
   const { src } = /** @type {HTMLScriptElement} */ (document.currentScript) ?? {};
   const HOME = src && new URL('.', src).href;
@@ -46,6 +52,9 @@
 
   /** @type {Map<string, Promise<boolean>>} By the address of a folder: whether the site is there. */
   const FOUND = new Map();
+
+  /** @type {Promise<unknown>} When the next figure that is out of sight may load: after the page, and after those before it. */
+  let turn = new Promise((done) => (document.readyState === 'complete' ? done(undefined) : addEventListener('load', done)));
 
   const DEVICE_IS_DARK = matchMedia('(prefers-color-scheme: dark)');
   const themeOfDevice = () => (DEVICE_IS_DARK.matches ? 'dark' : 'light');
@@ -105,30 +114,52 @@
   }
 
   /** A line of the text form that says what there is. */
-  const SETUP = /^(title|story|start|set|leader(s|less)?|(one|single|many|multi)[ -]leaders?|primary|chain)\s/i;
+  const SETUP = /^(title|story|start|set|preset|version(?= \d)|leader(s|less)?|(one|single|many|multi)[ -]leaders?|primary|chain)\s/i;
 
   /** A line of the text form in which a client does something. */
   const OPERATION = /\s((writes?|sets|puts)\s([^=]+=|\S+\s+(in)?to\s)|(adds?|inserts|removes?|subtracts|asks)\s.+\s(to|into|from|for)\s|(reads?|deletes?)\s+\S+(,|\s+(from|asking|via|at|gets?|sees|returns|and|->|→)\s|\s*$))/i;
 
+  /** How JSON begins, perhaps with a comment. */
+  const JSON_START = /^(\s*\/\/.*\n)*\s*(\{|\/\*)/;
+
   /**
-   * Whether a text is meant as a scenario, and not as words for pages without this script. The text form has a line that says
-   * what there is and one with a client, and it begins with one of them or with its version.
+   * Whether a text is meant as a scenario, and not as words for pages without this script. In doubt it is one, because then a mistake
+   * gives an error and not another story.
    * @param {string} text
    */
   function isScenario(text) {
     const lines = text.split('\n').map((line) => line.trim()).filter((line) => !/^(#|\/\/|$)/.test(line));
-    if (/^(\{|\/\*|version \d+\s*(#|$))/i.test(lines[0] ?? '')) return true;
-    const kinds = [SETUP, OPERATION];
-    return lines.length > 1 && kinds.some((kind) => kind.test(lines[0])) && kinds.every((kind) => lines.some((line) => kind.test(line)));
+    // If its lines were joined, a scenario may be one long comment.
+    if (lines.length === 0) return text.trim() !== '';
+    if (JSON_START.test(text) || /^version \d+\s*(#|$)/i.test(lines[0]) || /\w ?= ?\S/.test(text)) return true;
+    const has = (/** @type {RegExp} */ kind) => lines.some((line) => kind.test(line));
+    if (!/[.!?…]$/.test(lines.at(-1))) return SETUP.test(lines[0]) || has(OPERATION);
+    // Sentences need both kinds of line, and must begin with one of them.
+    return has(SETUP) && has(OPERATION) && (SETUP.test(lines[0]) || OPERATION.test(lines[0]));
   }
 
   /**
-   * The scenario that is written in an element, without the indent of the HTML; nothing if the element has other content.
-   * @param {Element} element
+   * The text of a node with its line breaks, and without what the element has added.
+   * @param {Node} node
+   * @returns {string}
    */
-  function textInside(element) {
-    const text = element.querySelector('a, img') ? '' : element.textContent;
-    if (!isScenario(text)) return '';
+  function textOf(node) {
+    if (node instanceof Text) return node.data;
+    if (!(node instanceof Element) || node.slot === SLOT) return '';
+    const text = [...node.childNodes].map(textOf).join('');
+    return node.matches('br, p, div') ? `${text}\n` : text;
+  }
+
+  /**
+   * The scenario that is written in an element, without the indent of the HTML; undefined if the element has other content.
+   * @param {Element} element
+   * @param {boolean} hadOne If it had a scenario before, whatever it has now is one too.
+   */
+  function textInside(element, hadOne) {
+    // Around a block of code, Markdown tools put its language, a button or the numbers of its lines.
+    const block = element.querySelector('pre code') ?? element.querySelector('pre');
+    const text = textOf(block ?? element);
+    if (!block && !hadOne && (element.querySelector('a, img') || !isScenario(text))) return undefined;
     const lines = text.replace(/^\s*\n/, '').trimEnd().split('\n');
     const indent = lines.reduce((least, line) => (line.trim() ? Math.min(least, line.search(/\S/)) : least), Infinity);
     return lines.map((line) => line.slice(indent)).join('\n');
@@ -179,28 +210,45 @@
     /** Whether the folder has the site. It comes before the imported simulation, because it may have a teacher's own stories. */
     #hasSite = false;
 
-    /** The scenario that was written in the element, before the frame took its place: as it was, and packed. */
-    #inside = { text: '', packed: '' };
+    /** @type {{ text?: string, packed: string }} The scenario that is written in the element: as it is, and packed. */
+    #inside = { packed: '' };
+
+    /** How often a story was asked for. */
+    #openings = 0;
 
     /** @type {string | undefined} The theme that the figure was given. Without one, it follows the device. */
     #theme;
 
+    /** A framework may change the text, and remove the frame with it. */
+    #content = new MutationObserver(() => {
+      const isRemoved = this.#frame.parentNode !== this;
+      const hasChanged = this.#readInside();
+      if (isRemoved) this.#show();
+      if (isRemoved || hasChanged) this.#open();
+    });
+
     connectedCallback() {
       // Some servers answer with this very page if there is no site. It must not show itself without end.
       if (window !== window.parent && /^#[^?]*\?(.*&)?view=figure$/.test(location.hash)) return;
-      if (!this.#hasSource) {
-        // The parser may not have added the text yet.
-        if (document.readyState === 'loading') return document.addEventListener('DOMContentLoaded', this.#connectLate);
-        const text = textInside(this);
-        if (text) this.#inside = { text, packed: '' };
-      }
+      // The parser may not have added the text yet.
+      if (!this.#hasSource && document.readyState === 'loading') return document.addEventListener('DOMContentLoaded', this.#connectLate);
+      // The frame stays a child, so that the page's own styles and scripts find it.
+      if (!this.shadowRoot) this.attachShadow({ mode: 'open' }).append(Object.assign(document.createElement('slot'), { name: SLOT }));
+      this.#readInside();
       // An empty frame keeps the place while a file is loading.
-      if (this.getAttribute('src') || this.#inside.text || OWN.load) this.#show();
+      this.#show();
       this.#open();
+      this.#content.observe(this, { childList: true, characterData: true, subtree: true });
       addEventListener('message', this.#hear);
       DEVICE_IS_DARK.addEventListener('change', this.#followTheme);
-      // What stands in the tag is for pages without this script. The parser may not have added it yet.
-      if (document.readyState === 'loading') document.addEventListener('DOMContentLoaded', () => this.#keepOnlyFrame());
+    }
+
+    /** Reads the scenario in the element, unless an attribute names one. Returns whether it has changed. */
+    #readInside() {
+      const text = this.#hasSource ? undefined : textInside(this, this.#inside.text !== undefined);
+      if (text === this.#inside.text) return false;
+      this.#inside = { text, packed: '' };
+      return true;
     }
 
     #connectLate = () => this.connectedCallback();
@@ -214,7 +262,8 @@
       document.removeEventListener('DOMContentLoaded', this.#connectLate);
       removeEventListener('message', this.#hear);
       DEVICE_IS_DARK.removeEventListener('change', this.#followTheme);
-      this.replaceChildren();
+      this.#content.disconnect();
+      this.#frame?.remove();
       this.#frame = undefined;
       this.#state = 'silent';
     }
@@ -222,33 +271,45 @@
     /** @param {string} name */
     attributeChangedCallback(name) {
       if (name === 'src') this.#packed = '';
-      if (this.#frame) this.#open();
+      if (!this.#frame) return;
+      this.#readInside();
+      this.#open();
     }
 
     /** Shows the figure. A file is looked for from this page, as an image is; and if it is not there, in the folder of the site. */
     async #open() {
+      // Meanwhile, somebody may remove the element or ask for another story.
+      this.#openings += 1;
+      const opening = this.#openings;
+      const isOutdated = () => !this.#frame || opening !== this.#openings;
       const src = this.getAttribute('src');
       if (src && !this.#packed) {
         const packed = await pack(src).catch(() => '');
-        // Meanwhile, somebody may have removed the element or named another file.
-        if (!this.#frame || src !== this.getAttribute('src')) return;
+        if (isOutdated()) return;
         this.#packed = packed;
       }
       const inside = this.#inside;
+      // The page may still be loading the text.
+      if (inside.text === '') return this.#show();
+      // Names may have several words, so nobody can tell where its lines ended.
+      if (inside.text && !inside.text.includes('\n') && !JSON_START.test(inside.text)) {
+        this.#show();
+        return this.#complain(JOINED);
+      }
       if (inside.text && !inside.packed) {
         inside.packed = await packText(inside.text);
-        if (!this.#frame) return;
+        if (isOutdated()) return;
       }
       const isImported = OWN.load && !this.hasAttribute('site');
       if (isImported) {
         this.#hasSite = await hasSite(folder());
-        if (!this.#frame) return;
+        if (isOutdated()) return;
       }
       if (isImported && !this.#hasSite && !OWN.address) {
         // Every bundler can bring a module along, but not every one a page.
         const page = await OWN.load().catch(() => undefined);
         if (page) OWN.address ??= URL.createObjectURL(new Blob([page.default], { type: 'text/html' }));
-        if (!this.#frame) return;
+        if (isOutdated()) return;
         if (!page) return this.#complain('The simulation did not load. Check your connection, and reload the page.');
       }
       const [site, fragment] = this.address.split(/#(.*)/s);
@@ -256,7 +317,7 @@
       const others = this.hasAttribute('site') ? ['index.html'] : ['index.html', 'replicascope.html'];
       const pages = [site, ...(site.endsWith('/') ? others : []).map((name) => site + name)];
       // A new `src` for a frame would add a step to the browser's Back button. Neither of these does.
-      if (this.#state !== 'silent' && pages.includes(this.#page)) {
+      if (this.#state !== 'silent' && this.#frame.isConnected && pages.includes(this.#page)) {
         this.#frame.contentWindow.location.replace(`${this.#page}#${fragment}`);
       } else {
         this.#show(pages, fragment);
@@ -272,6 +333,7 @@
      */
     #show([page = '', ...others] = [], fragment = '') {
       const frame = document.createElement('iframe');
+      frame.slot = SLOT;
       frame.loading = 'lazy';
       frame.title = this.getAttribute('title') ?? 'Replicascope: a run of a replicated database';
       // Two runs are higher. Some pages, such as slides, centre the figure before it says how high it is, and limit their frames.
@@ -288,16 +350,33 @@
           else this.#complain(`No figure answers at ${this.address.split('#')[0]}. The attribute “site” must be the address of Replicascope’s folder, or of replicascope.html.`);
         };
         frame.addEventListener('load', () => setTimeout(giveUp, others.length > 0 ? SHORT_PATIENCE_MS : PATIENCE_MS), { once: true });
+        turn = turn.then(() => this.#loadUnseen(frame));
       }
       this.#frame = frame;
       this.#page = page;
       this.#state = 'silent';
       this.#theme = /[?&]theme=(\w+)/.exec(fragment)?.[1];
-      this.replaceChildren(frame);
+      this.#keepOnlyFrame();
+      this.append(frame);
     }
 
+    /**
+     * Loads a frame that the reader has not come near, because a browser does not wait for it when it prints. A hidden one is not printed.
+     * @param {HTMLIFrameElement} frame
+     */
+    async #loadUnseen(frame) {
+      const savesData = /** @type {any} */ (navigator).connection?.saveData;
+      if (savesData || this.#state === 'ready' || frame.getClientRects().length === 0) return;
+      frame.loading = 'eager';
+      await new Promise((done) => {
+        for (const type of ['ready', 'error']) this.addEventListener(`replica-${type}`, done, { once: true });
+        setTimeout(done, PATIENCE_MS);
+      });
+    }
+
+    /** Removes older frames and notices. */
     #keepOnlyFrame() {
-      while (this.#frame?.nextSibling) this.#frame.nextSibling.remove();
+      for (const child of [...this.children]) if (child.slot === SLOT && child !== this.#frame) child.remove();
     }
 
     /** Gives the figure the theme of the page. A new address would also undo what the reader has done. */
@@ -315,6 +394,7 @@
      */
     #complain(text) {
       const notice = document.createElement('p');
+      notice.slot = SLOT;
       notice.setAttribute('role', 'alert');
       notice.textContent = text;
       this.#frame.style.display = 'none';

@@ -63,12 +63,17 @@ fn watch(
     on_sight: impl Fn(bool) + 'static,
 ) -> Option<Watching> {
     let measured = area.clone();
-    let on_size = Closure::<dyn FnMut()>::new(move || {
+    let measure = move || {
         size.set((
             f64::from(measured.client_width()),
             f64::from(measured.client_height()),
         ));
-    });
+    };
+    // Browsers call no observer in a frame that is out of sight, but they print it.
+    if platform::is_framed() {
+        measure();
+    }
+    let on_size = Closure::<dyn FnMut()>::new(measure);
     let on_sight = Closure::<dyn FnMut(js_sys::Array)>::new(move |entries: js_sys::Array| {
         let last = entries.pop().dyn_into::<IntersectionObserverEntry>();
         on_sight(last.is_ok_and(|entry| entry.is_intersecting()));

@@ -182,7 +182,8 @@ test('a file is found beside the page of the figure, and else in the folder of t
   await expect(figure(0).locator('[data-run-title]')).toHaveAttribute('data-run-title', 'Mine, “ü”');
   await expect(figure(1).locator('[data-run-title]')).toHaveAttribute('data-run-title', 'Split brain');
   await page.locator('iframe').nth(2).scrollIntoViewIfNeeded();
-  await expect(figure(2).getByRole('alert')).toContainText('nowhere.json did not load, so you see another one');
+  await expect(figure(2).getByRole('alert')).toContainText('nowhere.json did not load. Check its name');
+  await expect(figure(2).locator('[data-run-title]')).toHaveCount(0);
   await host.close();
 });
 
@@ -213,6 +214,10 @@ test('words in an element are for pages without the script, and a scenario is sh
     'Alice writes x = 1\nleaders Oslo, Lima',
     'version 1\nan error that its author wants to see',
     '// Week 3\n{ "version": 1 }',
+    'leader Oslo followers Lima\nOslo crashes',
+    'leadr Oslo\nAlice wrtes x = 1\nsay Both lines have a mistake.',
+    'leaders Oslo, Lima<br>Alice reads x',
+    '<span>txt</span><pre><code>Anything in a block\nof code.</code></pre>',
   ];
   const host = await course(baseURL, '');
   await page.goto(host.url);
@@ -236,13 +241,49 @@ test('an element shows the text form that is written in it, or in its file', asy
   await expect(title).toHaveText('Inside');
   await element.evaluate((element) => element.setAttribute('src', 'week3.replicascope'));
   await expect(title).toHaveText('Beside');
-  // The frame has taken the place of the text, which still counts after a move.
+  // The text still counts after a move.
   await element.evaluate((element) => {
     element.remove();
     element.removeAttribute('src');
     document.body.append(element);
   });
   await expect(title).toHaveText('Inside');
+  await host.close();
+});
+
+test('an element whose story can’t be opened says why, and shows no other one', async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  complaints.expect(/404/);
+  const host = await course(baseURL, '<replica-scope>leader Oslo followers Lima\nAlice reads x from Rome</replica-scope>');
+  await page.goto(host.url);
+  const figure = page.frameLocator('iframe');
+  const fails = async (/** @type {string} */ why) => {
+    await expect(figure.getByRole('alert')).toContainText(why);
+    await expect(figure.locator('main, h1')).toHaveCount(0);
+    await expect.poll(async () => (await heard(page, 'error')).at(-1)?.text).toContain(why);
+  };
+  await fails('Rome');
+  await ask(page, 'setAttribute', 'text', 'damaged');
+  await fails('damaged');
+  expect(await heard(page, 'ready')).toEqual([]);
+  await ask(page, 'removeAttribute', 'text');
+  for (const story of ['split-brain', 'nowhere', 'split-brain']) {
+    await ask(page, 'setAttribute', 'story', story);
+    if (story === 'nowhere') await fails('nowhere.json did not load');
+    else await expect(figure.getByRole('heading', { name: 'Split brain' })).toBeVisible();
+  }
+  await host.close();
+});
+
+test('figures that the reader has not come near are drawn for printing, and stand still', async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const figures = ['double-transfer', 'split-brain'].map((story) => `<p style="height: 20000px"></p><replica-scope story="${story}" play="seen"></replica-scope>`);
+  const host = await course(baseURL, figures.join(''));
+  await page.goto(host.url);
+  await page.emulateMedia({ media: 'print' });
+  for (const place of [0, 1]) await expect(page.locator('iframe').nth(place).contentFrame().locator('.stage svg').first()).toContainText('Alice');
+  await drawFrames(page);
+  expect(new Set((await heard(page, 'cursor')).map(({ at_ms }) => at_ms))).toEqual(new Set([0]));
   await host.close();
 });
 
@@ -255,7 +296,7 @@ test('an element follows the theme of its page, and keeps what the reader has do
   const [dark, light] = ['rgb(232, 234, 238)', 'rgb(29, 36, 48)'];
   await ask(page, 'seek', 700);
   await expect(figure.locator('[data-now-us]')).toHaveAttribute('data-now-us', '700000');
-  await expect(page.locator('replica-scope > *')).toHaveCount(1);
+  await expect(page.locator('replica-scope > :visible')).toHaveCount(1);
   for (const [before, after] of [[dark, light], [light, dark], [dark, light]]) {
     await expect(figure.locator('body')).toHaveCSS('color', before);
     await page.locator('main').evaluate((main) => main.classList.toggle('night'));

@@ -167,6 +167,47 @@ for (const [name, source] of Object.entries(FRAMEWORKS)) {
   });
 }
 
+const STORY = 'title Mine\nleader Oslo followers Lima\nAlice writes x = 1';
+
+/** Each defines `show(text)`. It draws the text in an element, and then `STORY` as an author would type it into the template. */
+const WITH_TEXT = {
+  React: `import { createRoot } from 'react-dom/client';
+    const root = createRoot(document.querySelector('main'));
+    globalThis.show = (text) => root.render(<><replica-scope site={SITE}>{text}</replica-scope><replica-scope site={SITE}>${STORY}</replica-scope></>);`,
+  Vue: `import { createApp, ref } from 'vue/dist/vue.esm-bundler.js';
+    const text = ref('');
+    const template = \`<replica-scope :site="site">{{ text }}</replica-scope><replica-scope :site="site">${STORY}</replica-scope>
+      <replica-scope :site="site"><pre>${STORY.replace('Mine', 'In a block')}\n# {{ text.length }}</pre></replica-scope>\`;
+    const app = createApp({ template, setup: () => ({ text, site: SITE }), compilerOptions: { isCustomElement: (tag) => tag === 'replica-scope' } });
+    globalThis.show = (shown) => {
+      const isFirst = !text.value;
+      text.value = shown;
+      if (isFirst) app.mount('main');
+    };`,
+};
+
+for (const [name, source] of Object.entries(WITH_TEXT)) {
+  test(`in ${name}, the figure follows the text in the element, and joined lines are an error`, async ({ page, baseURL, project, complaints }) => {
+    complaints.expect(/another host/);
+    const stdin = { contents: `import 'replicascope'; ${source}`, resolveDir: project, loader: /** @type {const} */ ('jsx') };
+    const define = { SITE: JSON.stringify(baseURL) };
+    await build({ stdin, define, jsx: 'automatic', bundle: true, minify: true, nodePaths: [MODULES], outfile: join(project, 'app.js') });
+    await writeFile(join(project, 'index.html'), `${HEAD}<main></main><script src="app.js"></script>`);
+    const host = await serve({ folder: project, headers: {} });
+    await page.goto(host.url);
+    const [given, typed, block] = [0, 1, 2].map((place) => page.locator('replica-scope').nth(place));
+    for (const title of ['First', 'Second']) {
+      await page.evaluate((text) => globalThis.show(text), STORY.replace('Mine', title));
+      await expect(given.frameLocator('iframe').locator('h1')).toHaveText(title);
+      expect(await given.innerText(), 'the text itself is not shown').toBe('');
+    }
+    await expect(typed.getByRole('alert')).toContainText('all on one line');
+    await expect(typed.locator('iframe')).toBeHidden();
+    if (name === 'Vue') await expect(block.frameLocator('iframe').locator('h1')).toHaveText('In a block');
+    await host.close();
+  });
+}
+
 test('the files of the package can be imported by their paths', { tag: '@rare' }, async ({ project }) => {
   const paths = ['web/replica-scope.js', 'web/replica-scope', 'package.json'];
   const stdin = { contents: paths.map((path) => `import 'replicascope/${path}';`).join(''), resolveDir: project };
