@@ -23,26 +23,51 @@
    * @property {number} [points] One for each right answer, and one for each solved challenge.
    */
 
+  /** Whether this page is in a SCORM package: see `scorm/save.js`. */
+  const isGraded = 'graded' in document.body.dataset;
+
   /** @type {Pick<Storage, 'getItem' | 'setItem'> | undefined} The learning platform's storage: see `scorm/launch.js`. */
   const course = /** @type {any} */ (window.frameElement)?.progressStorage;
 
-  /** @type {Record<string, Progress>} */
-  let all = {};
-  try {
-    const own = (course ?? localStorage).getItem(KEY);
-    all = JSON.parse(own ?? localStorage.getItem(SHARED_KEY)) ?? {};
-    if (own === null) keep();
-  } catch {
-    // A frame may have no storage. Then progress lasts as long as the page.
+  const storage = () => (isGraded ? course : localStorage);
+
+  const NOT_SAVED = !isGraded ? 'Your progress is not saved, because the browser’s storage is full or blocked.'
+    : course ? 'Your course has not saved this. Check your connection, and try again.'
+    : 'Questions and challenges count only in your course. Open this lesson there.';
+
+  const SOLVED = 'You have solved this challenge.';
+
+  /**
+   * The progress by chapter, as it is now. Another tab may have changed it since this page was loaded.
+   * @returns {Record<string, Progress>}
+   */
+  function kept() {
+    try {
+      return JSON.parse(storage().getItem(KEY) ?? storage().getItem(SHARED_KEY)) ?? {};
+    } catch {
+      // A frame may have no storage.
+      return {};
+    }
   }
 
-  function keep() {
+  /**
+   * Returns whether the storage has taken it. No progress is kept too, so that the site does not go back to the shared one.
+   * @param {Record<string, Progress>} all
+   */
+  function keep(all) {
     try {
-      // No progress is kept too, so that the site does not go back to the shared one.
-      (course ?? localStorage).setItem(KEY, JSON.stringify(all));
+      storage().setItem(KEY, JSON.stringify(all));
+      return true;
     } catch {
-      // Without storage, nothing is kept.
+      return false;
     }
+  }
+
+  function notSaved() {
+    const notice = document.createElement('p');
+    notice.className = 'not-saved';
+    notice.textContent = NOT_SAVED;
+    return notice;
   }
 
   /**
@@ -56,6 +81,7 @@
   const here = chapterOf(location.href);
 
   for (const figure of document.querySelectorAll('.live')) whenNear(figure);
+  if (isGraded && !course) document.querySelector('main').prepend(notSaved());
   if (here) chapter(here);
   else list();
 
@@ -64,36 +90,51 @@
    * @param {string} name
    */
   function chapter(name) {
-    all[name] ??= { answers: {}, solved: [], done: false };
-    const progress = all[name];
-    const note = () => {
-      const isAnswered = [...questions].every((_, at) => at in progress.answers);
-      const isSolved = [...challenges].every(({ dataset }) => progress.solved.includes(dataset.challenge));
-      progress.done = isAnswered && isSolved;
-      const right = [...questions].filter((question, at) => question.querySelectorAll('button')[progress.answers[at]]?.hasAttribute('data-right'));
-      progress.points = right.length + progress.solved.length;
-      keep();
+    /** @type {Partial<Progress>} What the browser has refused. It lasts as long as the page. */
+    let unsaved = {};
+
+    /**
+     * Adds to the progress. The first answer to a question stays.
+     * @param {Partial<Progress>} news
+     */
+    const note = (news) => {
+      const all = kept();
+      const parts = [news, unsaved, all[name]];
+      const answers = Object.assign({}, ...parts.map((part) => part?.answers));
+      const solved = [...new Set(parts.flatMap((part) => part?.solved ?? []))];
+      const isAnswered = [...questions].every((_, at) => at in answers);
+      const isSolved = [...challenges].every(({ dataset }) => solved.includes(dataset.challenge));
+      const right = [...questions].filter((question, at) => question.querySelectorAll('button')[answers[at]]?.hasAttribute('data-right'));
+      all[name] = { answers, solved, done: isAnswered && isSolved, points: right.length + solved.length };
+      const isSaved = keep(all);
+      unsaved = isSaved || isGraded ? {} : all[name];
+      return { answers, isSaved };
     };
+
+    const before = kept()[name] ?? { answers: {}, solved: [] };
     for (const [at, question] of questions.entries()) {
-      const answers = question.querySelectorAll('button');
-      for (const [number, answer] of answers.entries()) {
-        answer.addEventListener('click', () => {
-          if (at in progress.answers) return;
-          progress.answers[at] = number;
-          note();
-          reply(question, number);
+      const buttons = question.querySelectorAll('button');
+      const said = question.querySelector('.reply');
+      for (const [number, button] of buttons.entries()) {
+        button.addEventListener('click', () => {
+          if (button.hasAttribute('aria-disabled')) return;
+          const { answers, isSaved } = note({ answers: { [at]: number } });
+          // Otherwise a student could read the right answer, reload, and give it.
+          if (isSaved || !isGraded) reply(question, answers[at]);
+          else said.replaceChildren();
+          if (!isSaved) said.append(notSaved());
         });
       }
-      if (progress.answers[at] in answers) reply(question, progress.answers[at]);
+      if (before.answers[at] in buttons) reply(question, before.answers[at]);
     }
     for (const challenge of challenges) {
       const story = challenge.dataset.challenge;
-      if (progress.solved.includes(story)) praise(challenge);
+      const said = challenge.nextElementSibling;
+      if (before.solved.includes(story)) said.textContent = SOLVED;
       challenge.addEventListener('replica-result', (event) => {
-        if (!(/** @type {CustomEvent} */ (event).detail.reached) || progress.solved.includes(story)) return;
-        progress.solved.push(story);
-        note();
-        praise(challenge);
+        if (!(/** @type {CustomEvent} */ (event).detail.reached)) return;
+        const { isSaved } = note({ solved: [story] });
+        said.textContent = isSaved ? SOLVED : `${SOLVED} ${NOT_SAVED}`;
       });
     }
   }
@@ -118,12 +159,7 @@
     question.querySelector('.reply').replaceChildren(verdict, why);
   }
 
-  /** @param {HTMLElement} challenge */
-  function praise(challenge) {
-    challenge.nextElementSibling.textContent = 'You have solved this challenge.';
-  }
-
-  /** The list of chapters. It shows which are done, and has a button to forget the progress. */
+  /** The list of chapters. It shows which are done. Without a grade, it has a button to forget the progress. */
   function list() {
     const links = [...document.querySelectorAll('main li a')].map((link) => /** @type {HTMLAnchorElement} */ (link));
     const chapters = links.filter((link) => chapterOf(link.href));
@@ -143,14 +179,14 @@
         return;
       }
       forget.textContent = ask;
-      all = {};
-      keep();
+      keep({});
       show();
     });
     forget.addEventListener('blur', () => {
       forget.textContent = ask;
     });
     const show = () => {
+      const all = kept();
       let done = 0;
       for (const link of chapters) {
         const { done: isDone, answers, solved } = all[chapterOf(link.href)] ?? { done: false, answers: {}, solved: [] };
@@ -168,7 +204,7 @@
     };
     show();
     document.querySelector('main ol').before(said, bar);
-    document.querySelector('main').append(forget);
+    if (!isGraded) document.querySelector('main').append(forget);
   }
 
   /**
@@ -179,6 +215,12 @@
   function whenNear(figure) {
     const template = figure.querySelector('template');
     if (!template) return;
+    // Until then, paper gets the story's poster. Browsers load it only to print it. Puzzles, changed stories and packages have none.
+    const element = template.content.firstElementChild;
+    if (!isGraded && !figure.hasAttribute('data-puzzle') && !element.matches('[set], [beside]')) {
+      const src = `pictures/posters/${element.getAttribute('story')}.svg`;
+      figure.prepend(Object.assign(document.createElement('img'), { loading: 'lazy', alt: '', src }));
+    }
     const load = () => {
       watch.disconnect();
       // Until now a link has stood in for the figure, so that the Tab key does not pass it by.

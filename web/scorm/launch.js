@@ -5,10 +5,14 @@ const { version, content } = document.body.dataset;
 const session = begin(version);
 const said = document.querySelector('[role=status]');
 if (!session) said.textContent = 'No learning platform answers, so your result is not saved. Open this from your course.';
+if (session?.isPreview) said.textContent = 'This is a preview, so your result may not be saved. For a grade, enter the activity.';
+const always = said.textContent;
 
-/** @type {(result: import('./session.js').Result, saved?: string) => void} */
+/** @type {(result: import('./session.js').Result, saved?: string) => boolean} Returns whether the platform has taken it. */
 function report(result, saved) {
-  if (session) said.textContent = session.report(result, saved) ? '' : 'Your course has not saved this result. Check your connection, and try again.';
+  const isTaken = session?.report(result, saved);
+  if (session) said.textContent = isTaken ? always : 'Your course has not saved this result. Check your connection, and try again.';
+  return isTaken;
 }
 
 if (content === 'exercise') {
@@ -29,14 +33,16 @@ if (content === 'figure') {
 if (content === 'lessons') {
   const frame = document.querySelector('iframe');
   // `web/learn.js` uses this instead of the browser's storage, which students may share.
-  const progressStorage = session && {
+  const progressStorage = {
     getItem: () => session.saved() || '{}',
     setItem(_key, text) {
       const chapters = Object.values(JSON.parse(text));
       const points = chapters.reduce((sum, chapter) => sum + (chapter.points ?? 0), 0);
       const isComplete = chapters.filter((chapter) => chapter.done).length === Number(frame.dataset.chapters);
-      report({ score: Math.round((100 * points) / Number(frame.dataset.points)), isComplete }, text);
+      const score = Math.round((100 * points) / Number(frame.dataset.points));
+      if (!report({ score, isComplete }, text)) throw new Error('the platform has not taken the progress');
     },
   };
-  Object.assign(frame, { progressStorage, src: frame.dataset.src });
+  if (session && !session.isPreview) Object.assign(frame, { progressStorage });
+  frame.src = frame.dataset.src;
 }

@@ -9,6 +9,18 @@ import { LAUNCH, launchPage, manifest } from './manifest.js';
  * @property {Record<string, Uint8Array>} files
  */
 
+/** What Moodle takes by default, in bytes. It is PHP's limit for an upload. */
+const UPLOAD_MAX = 2 << 20;
+
+/** The files that only the whole page needs, and no figure. With them, a package would be over that limit. */
+const NOT_FOR_FIGURES = /(^|\/)(split_(judge|surveys)\.wasm|editor\.js|offline\.js)$/;
+
+/** Hides the ways from a figure to the whole page. In another tab, a result would be lost. In this one, any exercise would count. */
+const NO_WAY_OUT = '.topbar,a[href^="#"][target]{display:none!important}';
+
+/** The hints of a puzzle lead to its solution, move by move. */
+const NO_HINTS = '.ask-for-hint{display:none!important}';
+
 const script = /** @type {HTMLScriptElement} */ (document.currentScript);
 
 save(script.dataset).catch((error) => `The package can’t be made: ${error.message}`).then((answer) => {
@@ -19,31 +31,41 @@ save(script.dataset).catch((error) => `The package can’t be made: ${error.mess
 /** @param {DOMStringMap} task */
 async function save(task) {
   const [content, version] = task.package.split(' ');
-  const { title, body, files } = await (content === 'lessons' ? lessons() : figure(task.element));
+  const { title, body, files } = await (content === 'lessons' ? lessons() : figure(task.element, content === 'exercise'));
   for (const name of ['scorm/launch.js', 'scorm/launch.css']) files[name] = strToU8(await read(name));
   files[LAUNCH] = strToU8(launchPage({ version, content, title, body }));
   const id = title.toLowerCase().match(/[a-z0-9]+/g)?.join('-').slice(0, 60) ?? content;
   const described = strToU8(manifest({ version, id, title, files: Object.keys(files) }));
-  const zip = /** @type {Uint8Array<ArrayBuffer>} */ (zipSync({ 'imsmanifest.xml': described, ...files }));
+  const zip = /** @type {Uint8Array<ArrayBuffer>} */ (zipSync({ 'imsmanifest.xml': described, ...files }, { level: 9 }));
   const link = document.createElement('a');
   link.href = URL.createObjectURL(new Blob([zip], { type: 'application/zip' }));
   link.download = `${id}-scorm-${version}.zip`;
   link.click();
   URL.revokeObjectURL(link.href);
-  return 'Saved. Upload the zip as it is.';
+  if (zip.length <= UPLOAD_MAX) return 'Saved. Upload the zip as it is.';
+  const megabytes = Math.ceil((10 * zip.length) / 2 ** 20) / 10;
+  return `Saved. The zip has ${megabytes} MB, and Moodle takes only 2 MB by default. If it refuses the zip, ask its administrator to raise the limit.`;
 }
 
 /**
  * One figure, with the page that is a single file.
  * @param {string} html The element, as Share writes it.
+ * @param {boolean} isExercise
  * @returns {Promise<Content>}
  */
-async function figure(html) {
+async function figure(html, isExercise) {
   const element = new DOMParser().parseFromString(html, 'text/html').querySelector('replica-scope');
   element.replaceChildren();
   element.setAttribute('site', 'replicascope.html');
-  const files = {};
-  for (const name of ['replicascope.html', 'replica-scope.js']) files[name] = strToU8(await read(name));
+  // Two runs side by side have no button that checks them.
+  if (isExercise) element.removeAttribute('beside');
+  // Of the other stories, only their list stays. Catalogues have names such as `es.json` or `pt-BR.json`.
+  const isSpare = (name) => NOT_FOR_FIGURES.test(name) || (/\.(json|svg)$/.test(name) && !/^(index|[a-z]{2}(-[A-Z]\w+)?)\.json$/.test(name));
+  const page = (await read('replicascope.html')).replace(/<script [^>]*data-file="([^"]+)">[^<]*<\/script>/g, (file, name) => (isSpare(name) ? '' : file));
+  const files = {
+    'replicascope.html': strToU8(`${page}<style>${NO_WAY_OUT}${isExercise ? NO_HINTS : ''}</style>`),
+    'replica-scope.js': strToU8(await read('replica-scope.js')),
+  };
   // The site may have added or corrected the story since that file was built.
   const story = element.getAttribute('story');
   const path = element.getAttribute('src') ?? (story && story !== 'playground' && `scenarios/${story}.json`);
@@ -56,23 +78,57 @@ async function figure(html) {
 }
 
 /**
- * The learning path, with the whole site that it links to.
+ * The learning path, with what its figures need.
  * @returns {Promise<Content>}
  */
 async function lessons() {
   /** @type {string[]} */
   const names = JSON.parse(await read('scorm/site-files.json'));
-  const files = Object.fromEntries(await Promise.all(names.map(async (name) => [name, await bytes(name)])));
-  const change = (name, old, text) => {
-    files[name] = strToU8(strFromU8(files[name]).replaceAll(old, text));
-  };
   const chapters = names.filter((name) => /^learn-.*\.html$/.test(name));
-  const points = chapters.flatMap((name) => strFromU8(files[name]).match(/class="question"|data-challenge=/g)).length;
-  // Platforms have no page for a folder.
-  for (const name of chapters) change(name, '<replica-scope ', '<replica-scope site="index.html" ');
-  change('learn.html', 'kept in this browser, and nowhere else', 'kept in your course');
+  const pages = await Promise.all(['learn.html', ...chapters].map(async (name) => [name, graded(strFromU8(await bytes(name)))]));
+  const text = pages.map(([, page]) => page).join('');
+  const isOfProgram = (name) => /^(web-|index\.html$|scenarios\/index\.json$)|^[^/]*\.(svg|webmanifest)$|\.(css|js)$/.test(name) && !NOT_FOR_FIGURES.test(name);
+  // A story and its picture are named without their folder and their ending.
+  const isNamed = (name) => {
+    const story = /^(scenarios|gallery)\/(.*)\.(json|svg)$/.exec(name);
+    const ways = !story ? [name] : story[1] === 'gallery' ? [`picture="${story[2]}"`] : [`story="${story[2]}"`, `#${story[2]}?`];
+    return ways.some((way) => text.includes(way));
+  };
+  const needed = names.filter((name) => isOfProgram(name) || (!name.endsWith('.html') && isNamed(name)));
+  const files = Object.fromEntries(await Promise.all(needed.map(async (name) => [name, await bytes(name)])));
+  for (const [name, page] of pages) files[name] = strToU8(page);
+  files['figure.css'] = strToU8(strFromU8(files['figure.css']) + NO_WAY_OUT);
+  const points = text.match(/class="question"|data-challenge=/g).length;
   const body = `<iframe title="The lessons" data-src="learn.html" data-chapters="${chapters.length}" data-points="${points}"></iframe>`;
   return { title: 'Learn replication', body, files };
+}
+
+/**
+ * A page of the lessons as a package has it. Its links lead only to other lessons, and to puzzles without points.
+ * @param {string} html
+ */
+function graded(html) {
+  const page = new DOMParser().parseFromString(html, 'text/html');
+  page.body.dataset.graded = '';
+  // Platforms have no page for a folder.
+  for (const { content } of page.querySelectorAll('template')) content.querySelector('replica-scope')?.setAttribute('site', 'index.html');
+  for (const link of page.querySelectorAll('a')) {
+    const address = link.getAttribute('href');
+    if (/^(learn[.-]|#|https?:)/.test(address)) continue;
+    if (link.closest('.live')) {
+      // It only keeps the place of a figure, also for the Tab key.
+      link.removeAttribute('href');
+      link.tabIndex = 0;
+    } else if (address.startsWith('./#puzzle-')) {
+      link.setAttribute('href', `index.html${address.slice(2)}?view=figure`);
+      link.target = '_blank';
+    } else if (link.closest('header')) {
+      link.remove();
+    } else {
+      link.replaceWith(...link.childNodes);
+    }
+  }
+  return `<!DOCTYPE html>${page.documentElement.outerHTML}`.replace('kept in this browser, and nowhere else', 'kept in your course');
 }
 
 /** @param {string} name */

@@ -24,6 +24,8 @@ const VERSIONS = {
     finish: 'Finish',
     core: 'cmi.core',
     status: 'cmi.core.lesson_status',
+    mode: 'cmi.core.lesson_mode',
+    student: 'cmi.core.student_id',
     response: 'student_response',
     wrong: 'wrong',
     /** @param {Result} result */
@@ -37,6 +39,8 @@ const VERSIONS = {
     finish: 'Terminate',
     core: 'cmi',
     status: 'cmi.completion_status',
+    mode: 'cmi.mode',
+    student: 'cmi.learner_id',
     response: 'learner_response',
     wrong: 'incorrect',
     /** @param {Result} result */
@@ -72,9 +76,16 @@ function findApi(name) {
  * @param {string} version
  */
 export function begin(version) {
-  const { api: name, prefix, finish, core, status, response, wrong, fields, time } = VERSIONS[version];
+  const { api: name, prefix, finish, core, status, mode, student, response, wrong, fields, time } = VERSIONS[version];
   const api = findApi(name);
-  const does = (verb, ...given) => String(api[prefix + verb](...given)) === 'true';
+  const does = (verb, ...given) => {
+    try {
+      return String(api[prefix + verb](...given)) === 'true';
+    } catch {
+      // Some platforms throw if there is no connection.
+      return false;
+    }
+  };
   if (!api || !does('Initialize', '')) return undefined;
   const get = (field) => String(api[`${prefix}GetValue`](field) ?? '');
   const keep = (/** @type {object} */ values) => {
@@ -82,8 +93,15 @@ export function begin(version) {
     return does('Commit', '') && !taken.includes(false);
   };
 
-  let wasComplete = ['completed', 'passed'].includes(get(status));
-  let best = Number(get(`${core}.score.raw`)) || 0;
+  /** What the student has reached, and what the platform has taken for the next visit. */
+  let known = { score: Number(get(`${core}.score.raw`)) || 0, isComplete: ['completed', 'passed'].includes(get(status)), saved: get('cmi.suspend_data') };
+  /** @param {{ score: number, isComplete: boolean, saved?: string }} news */
+  const knownWith = ({ score, isComplete, saved = known.saved }) => ({ score: Math.max(known.score, score), isComplete: known.isComplete || isComplete, saved });
+  // A platform gives each tab a copy of the student's data, and keeps what was sent last. So the tabs tell each other.
+  const tabs = new BroadcastChannel(`replicascope ${location.pathname} ${get(student)}`);
+  tabs.onmessage = ({ data }) => {
+    known = knownWith(data);
+  };
   // Without a status, a platform takes the visit itself for completion. Without `suspend`, it forgets the visit.
   const isNew = ['', 'not attempted', 'unknown'].includes(get(status));
   keep({ [`${core}.exit`]: 'suspend', ...(isNew ? { [status]: 'incomplete' } : {}) });
@@ -93,8 +111,11 @@ export function begin(version) {
   }, { once: true });
 
   return {
-    /** What an earlier visit has left. */
-    saved: () => get('cmi.suspend_data'),
+    /** Whether the student only looks at the activity. A platform need not keep anything of that. */
+    isPreview: get(mode) === 'browse',
+
+    /** What the platform has taken for the next visit. */
+    saved: () => known.saved,
 
     /**
      * Adds a try to the platform's list of interactions, which the next report commits. Not every platform has that list.
@@ -114,15 +135,20 @@ export function begin(version) {
      * @param {string} [saved] For the next visit.
      */
     report({ score, isComplete, hasPassed }, saved) {
-      best = Math.max(best, score);
-      wasComplete ||= isComplete;
-      return keep({
+      const next = knownWith({ score, isComplete, saved });
+      const isTaken = keep({
         [`${core}.score.min`]: 0,
         [`${core}.score.max`]: 100,
-        [`${core}.score.raw`]: best,
-        ...fields({ score: best, isComplete: wasComplete, hasPassed: hasPassed === undefined ? undefined : wasComplete }),
+        [`${core}.score.raw`]: next.score,
+        ...fields({ ...next, hasPassed: hasPassed === undefined ? undefined : next.isComplete }),
         ...(saved === undefined ? {} : { 'cmi.suspend_data': saved }),
       });
+      // A solved exercise is sent again with the next report. A refused answer is not, because the student may give another.
+      if (isTaken || saved === undefined) {
+        known = next;
+        tabs.postMessage(known);
+      }
+      return isTaken;
     },
   };
 }

@@ -1,4 +1,5 @@
 // SCORM packages: saved in Share, checked against the standard's schemas, and played in a platform that `scorm-again` stands for.
+import { randomBytes } from 'node:crypto';
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -83,7 +84,9 @@ async function save(page, name) {
   const saving = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Save the package' }).click();
   await expect(page.getByRole('dialog').getByRole('status')).toContainText('Saved.');
-  return unzipSync(await readFile(await (await saving).path()));
+  const zip = await readFile(await (await saving).path());
+  expect(zip.length, 'it fits Moodle’s default limit').toBeLessThanOrEqual(2 * 1024 * 1024);
+  return unzipSync(zip);
 }
 
 /**
@@ -114,6 +117,7 @@ for (const [name, { failed, passed }] of Object.entries(VERSIONS)) {
     const [check, said] = [inner.getByRole('button', { name: 'Check my settings' }), inner.getByRole('region', { name: 'Exercise' }).getByRole('status')];
     await check.click();
     await expect.poll(result).toBe(failed);
+    await expect(inner.getByRole('link'), 'no link leads to a page without the platform').toHaveCount(0);
     await inner.getByRole('combobox', { name: 'Reads go to' }).selectOption('leader');
     await check.click();
     await expect.poll(result).toBe(passed);
@@ -130,6 +134,66 @@ for (const [name, { failed, passed }] of Object.entries(VERSIONS)) {
     expect(await result()).toBe(passed);
   });
 }
+
+test('in the lessons, only the first answer counts, and it is judged only once the platform has it', async ({ page, context, upload, complaints }) => {
+  complaints.expect(/content\/ 404|status of 404/);
+  await page.goto('./#double-transfer');
+  const { result, inner, alone } = await upload('All lessons (SCORM 1.2)');
+  // Progress of a student as released packages have stored it.
+  const earlier = { 'why-copies': { answers: { 0: 1 }, solved: ['exercise-copies'], done: true, points: 2 } };
+  const cmi = JSON.stringify({ core: { lesson_status: 'incomplete', score: { raw: '11' } }, suspend_data: JSON.stringify(earlier) });
+  const other = await context.newPage();
+  for (const tab of [page, other]) {
+    await tab.goto(new URL('/blank', alone).href);
+    await tab.evaluate((cmi) => sessionStorage.setItem('cmi', cmi), cmi);
+    await tab.goto(new URL('../course.html', alone).href);
+    const lessons = tab.frameLocator('iframe').frameLocator('iframe');
+    await expect(lessons.getByText('You have done 1 of 8 chapters.')).toBeVisible();
+    await expect(lessons.getByRole('button', { name: 'Forget' })).toHaveCount(0);
+    await lessons.getByRole('link', { name: 'A copy is late' }).click();
+    await expect(lessons.locator('.live iframe').first()).toBeAttached();
+  }
+  const reply = inner.locator('.reply');
+  await page.evaluate(() => Object.assign(globalThis.API, { LMSCommit: () => 'false', works: globalThis.API.LMSCommit }));
+  await inner.locator('[data-right]').click();
+  await expect(reply).toHaveText(/^Your course has not saved this\./);
+  await page.evaluate(() => Object.assign(globalThis.API, { LMSCommit: globalThis.API.works }));
+  await inner.getByRole('button', { name: 'An error' }).click();
+  await expect(reply).toContainText('The right answer is');
+  expect(await result()).toBe('incomplete 11');
+
+  const second = other.frameLocator('iframe').frameLocator('iframe');
+  await second.locator('[data-right]').click();
+  await expect(second.locator('.reply')).toContainText('Not quite');
+  // As if the student had opened the link to the chapter in a new tab.
+  await other.goto(new URL('learn-lag.html', alone).href);
+  await other.locator('[data-right]').click();
+  await expect(other.locator('.reply')).toHaveText(/^Questions and challenges count only in your course\./);
+  await other.close();
+
+  await inner.locator('[data-challenge]').scrollIntoViewIfNeeded();
+  const challenge = inner.locator('[data-challenge]').frameLocator('iframe');
+  await challenge.getByRole('combobox', { name: 'Reads go to' }).selectOption('leader');
+  await challenge.getByRole('button', { name: 'Check my settings' }).click();
+  await expect.poll(result).toBe('incomplete 16');
+  await expect(challenge.getByRole('link')).toHaveCount(0);
+});
+
+test('a graded puzzle gives no hints', { tag: '@rare' }, async ({ page, upload }) => {
+  await page.goto('./#puzzle-own-write');
+  await expect(page.getByRole('button', { name: 'Hint' })).toBeVisible();
+  const { inner } = await upload('This exercise (SCORM 1.2)');
+  await expect(inner.locator('.puzzle [data-stage-ready]')).toBeVisible();
+  await expect(inner.getByRole('button', { name: 'Hint' })).toHaveCount(0);
+});
+
+test('if a package is too large for Moodle’s default limit, Share says so', { tag: '@rare' }, async ({ page }) => {
+  await page.route('**/scorm/launch.css', (route) => route.fulfill({ body: randomBytes(1 << 20).toString('base64') }));
+  await page.goto('./#double-transfer');
+  await choose(page, 'Share');
+  await page.getByRole('button', { name: 'Save the package' }).click();
+  await expect(page.getByRole('dialog').getByRole('status')).toContainText(/The zip has [23]\.?\d? MB, and Moodle takes only 2 MB/);
+});
 
 test('the one file saves a changed figure, which is complete at its end', { tag: '@rare' }, async ({ page, upload }) => {
   const title = `<b> & "ü" ${'long '.repeat(12)}`.trim();

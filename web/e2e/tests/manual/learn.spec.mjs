@@ -103,6 +103,15 @@ test('a figure is loaded when the reader comes near', async ({ page }) => {
   await expect(page.locator('.live').last().locator('iframe')).toHaveCount(1);
 });
 
+test('on paper, a figure that is not loaded is a picture', { tag: '@rare' }, async ({ page }) => {
+  await page.goto('./learn-lag.html');
+  const picture = page.locator('[data-challenge] img');
+  await expect(picture).toHaveJSProperty('naturalWidth', 0);
+  await page.pdf();
+  await expect(picture).toHaveJSProperty('naturalWidth', 440);
+  await expect(picture).toBeHidden();
+});
+
 test('the text does not move when a figure loads', { tag: ['@rare', '@desk', '@phone'] }, async ({ page }) => {
   await page.goto('./learn-lag.html');
   const heights = () => page.locator('.live').evaluateAll((places) => places.map((place) => place.getBoundingClientRect().height));

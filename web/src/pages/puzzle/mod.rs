@@ -119,7 +119,7 @@ fn Playing(props: &Props) -> Html {
             ));
             actions.push(button("Start again", None, PuzzleSession::restart));
         }
-        actions.push(button("Hint", None, PuzzleSession::hint));
+        actions.push(button("Hint", Some("ask-for-hint"), PuzzleSession::hint));
         if session.can_claim() {
             let class = points_at(Pointed::Claim);
             actions.push(button("It can’t be done", class, PuzzleSession::claim));

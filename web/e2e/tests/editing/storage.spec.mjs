@@ -1,0 +1,90 @@
+// What the browser keeps, if there are two tabs or no room.
+import { test, expect } from '../../fixtures.mjs';
+import { choose, editor, openInPlayer, paste, storyTitle } from '../../helpers.mjs';
+
+/** @typedef {import('@playwright/test').Page} Page */
+
+const story = (/** @type {string} */ title) => `title ${title}\nleader Oslo followers Lima\nAlice writes x = 1`;
+
+const ownStories = (/** @type {Page} */ page) => page.locator('h2:text("Your stories") + ul').getByRole('link');
+
+/**
+ * Goes to the editor, and waits for its first text.
+ * @param {Page} page
+ */
+async function toEditor(page) {
+  await page.goto('./#write');
+  await expect(editor(page)).not.toHaveJSProperty('value', '');
+}
+
+test('two tabs keep each other’s stories and drafts', async ({ page, context }) => {
+  const other = await context.newPage();
+  for (const [week, tab] of [page, other, page].entries()) {
+    await toEditor(tab);
+    await paste(tab, story(`Week ${week + 1}`));
+    await openInPlayer(tab);
+  }
+  await other.close();
+  await toEditor(page);
+  await paste(page, 'first draft');
+  // A new tab begins with that draft, and its visitor writes over it.
+  const third = await context.newPage();
+  await toEditor(third);
+  await expect(editor(third)).toHaveJSProperty('value', 'first draft');
+  await paste(third, 'second draft');
+  await expect.poll(() => third.evaluate(() => Object.values(localStorage).join())).toContain('first draft');
+  await page.reload();
+  await expect(editor(page)).toHaveJSProperty('value', 'first draft');
+  for (const tab of [page, third]) await tab.close();
+
+  const next = await context.newPage();
+  await toEditor(next);
+  await expect(editor(next)).toHaveJSProperty('value', 'second draft');
+  await next.getByRole('button', { name: 'Show my text again' }).click();
+  await expect(editor(next)).toHaveJSProperty('value', 'first draft');
+  await choose(next, 'Stories');
+  await expect(ownStories(next)).toHaveText(['Week 3', 'Week 2', 'Week 1']);
+});
+
+test('two tabs keep each other’s progress in the lessons', async ({ page, context }) => {
+  const other = await context.newPage();
+  await page.goto('./learn-lag.html');
+  await other.goto('./learn-done.html');
+  for (const tab of [page, other]) await tab.locator('[data-right]').first().click();
+  await page.goto('./learn.html');
+  await expect(page.getByText('Started')).toHaveCount(2);
+});
+
+test('if the storage is full, the page says what is not saved, and the tab still has it', async ({ page, axe }) => {
+  await toEditor(page);
+  await page.evaluate(() => {
+    for (let length = 1 << 23; length >= 1; length /= 2) {
+      try {
+        localStorage.setItem('filler', (localStorage.getItem('filler') ?? '') + 'x'.repeat(length));
+      } catch {
+        // Half as much may fit.
+      }
+    }
+  });
+  const notSaved = page.getByText(/is not saved, because the browser’s storage is full/);
+  await paste(page, story('Mine'));
+  await expect(notSaved).toBeVisible();
+  await axe();
+  await openInPlayer(page);
+  await expect(storyTitle(page)).toHaveText('Mine');
+  await expect(page.getByRole('alert')).toContainText('Your story is not saved');
+  await choose(page, 'Stories');
+  await expect(ownStories(page)).toHaveText(['Mine']);
+
+  await page.goto('./learn-lag.html');
+  await page.locator('[data-right]').click();
+  await expect(notSaved).toBeVisible();
+
+  await page.goto('./#history');
+  const history = page.getByRole('textbox', { name: 'The history' });
+  await history.fill('P1: W(x)1');
+  await expect(notSaved).toBeVisible();
+  await page.evaluate(() => localStorage.removeItem('filler'));
+  await history.fill('P1: W(x)2');
+  await expect(notSaved).toHaveCount(0);
+});
