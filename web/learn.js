@@ -81,7 +81,7 @@
   const here = chapterOf(location.href);
 
   for (const figure of document.querySelectorAll('.live')) whenNear(figure);
-  if (isGraded && !course) document.querySelector('main').prepend(notSaved());
+  if (here && isGraded && !course) document.querySelector('main').prepend(notSaved());
   if (here) chapter(here);
   else list();
 
