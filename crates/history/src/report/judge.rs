@@ -4,6 +4,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::fewer::fewer_lines;
+use super::notes::Unwritten;
 use super::said::{self, ProofText};
 use super::searches::{Results, Searches};
 use super::{Budget, Consistency, Entry, Report, Verdict};
@@ -51,8 +52,8 @@ pub struct Judge<'a> {
     guarantees: [OnceLock<Option<Verdict>>; 4],
     causal_proof: OnceLock<Shortened>,
     convergent_proof: OnceLock<Shortened>,
-    /// The first operation that saw a value which nobody wrote.
-    pub(super) unwritten: OnceLock<Option<Operation>>,
+    /// The operations that saw a value which nobody had written yet.
+    pub(super) unwritten: OnceLock<Vec<Unwritten>>,
     /// How many promises [`Judge::work_ahead`] has begun.
     begun: AtomicUsize,
 }

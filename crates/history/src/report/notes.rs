@@ -4,7 +4,7 @@ use super::said::{self, ProofText};
 use super::{Consistency, Judge, Verdict};
 use crate::check::linearizable::PROOF_MAX;
 use crate::check::touching::overlapping;
-use crate::{History, KeyId, Operation, ValueId};
+use crate::{History, Operation};
 
 /// The reason if the budget was too small.
 pub(super) const GIVEN_UP: &str =
@@ -69,20 +69,29 @@ impl Judge<'_> {
             let is_by_an_order = *verdict == Verdict::Yes && !promise.is_session_guarantee();
             return is_by_an_order.then(|| self.other_order()).flatten();
         };
-        let unwritten = self.unwritten.get_or_init(|| unwritten(history).copied());
-        let unwritten = unwritten.as_ref().filter(|one| lines.contains(&one.line));
-        let explanation = (unwritten.map(|one| said::unwritten(history, one)))
-            .or(said.map(|said| said.sentences))
-            .or_else(|| match promise {
-                Consistency::Linearizable => None,
-                _ if promise.is_session_guarantee() => self.own_orders(),
-                _ => overlap(history, lines),
-            });
+        let unwritten = self.unwritten.get_or_init(|| unwritten(history));
+        let is_in_proof = |one: &&Unwritten| lines.binary_search(&one.operation.line).is_ok();
+        let (too_early, never): (Vec<&Unwritten>, _) =
+            (unwritten.iter().filter(is_in_proof)).partition(|one| one.is_written_later);
+        let hint = too_early.first().filter(|_| never.is_empty());
+        let hint = hint.map(|one| said::written_later(&one.operation));
+        let explanation = (never
+            .first()
+            .map(|one| said::unwritten(history, &one.operation)))
+        .or(said.map(|said| said.sentences))
+        .or_else(|| match promise {
+            Consistency::Linearizable => None,
+            _ if promise.is_session_guarantee() => self.own_orders(),
+            _ => overlap(history, lines),
+        });
         let shown = &lines[lines.len().saturating_sub(PROOF_MAX)..];
         let is_in_time = promise == Consistency::Linearizable;
         let returned =
             (history.unused.has_answer_lines).then(|| said::returned(history, shown, is_in_time));
-        let all: Vec<String> = explanation.into_iter().chain(returned.flatten()).collect();
+        let all: Vec<String> = [explanation, hint, returned.flatten()]
+            .into_iter()
+            .flatten()
+            .collect();
         (!all.is_empty()).then(|| history.worded(&all.join(" ")))
     }
 
@@ -120,18 +129,38 @@ fn overlap(history: &History, lines: &[u32]) -> Option<String> {
     ))
 }
 
-/// The first operation that returned a value which nobody wrote and which is not the initial one.
-fn unwritten(history: &History) -> Option<&Operation> {
-    let initial = history.initial.iter().enumerate();
-    let initial = initial.map(|(key, value)| (KeyId(key as u32), *value));
-    let written = history.operations.iter();
-    let written = written.filter_map(|operation| Some((operation.key, operation.wrote()?)));
-    let mut known: Vec<(KeyId, ValueId)> = initial.chain(written).collect();
-    known.sort_unstable();
-    let unknown = history.operations.iter().filter(|operation| {
-        let seen = operation.saw().map(|value| (operation.key, value));
-        seen.is_some_and(|seen| known.binary_search(&seen).is_err())
-            && !history.unused.form.grows(operation.key)
-    });
-    unknown.min_by_key(|operation| operation.line)
+/// An operation that returned a value which is not the initial one, before any write of that value had begun. Another
+/// initial value may explain it.
+#[derive(Debug)]
+pub(super) struct Unwritten {
+    operation: Operation,
+    is_written_later: bool,
+}
+
+/// All of them, by their lines.
+fn unwritten(history: &History) -> Vec<Unwritten> {
+    // A swap that writes what it found brings no new value.
+    let is_new = |one: &&Operation| one.wrote().is_some() && one.wrote() != one.saw();
+    let mut writes: Vec<&Operation> = history.operations.iter().filter(is_new).collect();
+    writes.sort_unstable_by_key(|write| (write.key, write.wrote(), write.begins));
+    let unwritten = |operation: &Operation| {
+        let (key, seen, ends) = (operation.key, operation.saw()?, operation.ends?);
+        if history.initial[key.0 as usize] == seen || history.unused.form.grows(key) {
+            return None;
+        }
+        let first = writes.partition_point(|it| (it.key, it.wrote()) < (key, Some(seen)));
+        let count = writes[first..].partition_point(|it| (it.key, it.wrote()) == (key, Some(seen)));
+        let same = &writes[first..first + count];
+        // Without times, only the order within a session is known.
+        let is_elsewhere = |write: &&Operation| write.session != operation.session;
+        let has_begun = same.first().is_some_and(|write| write.begins <= ends)
+            || (!history.has_times() && same.iter().any(is_elsewhere));
+        (!has_begun).then_some(Unwritten {
+            operation: *operation,
+            is_written_later: !same.is_empty(),
+        })
+    };
+    let mut all: Vec<Unwritten> = history.operations.iter().filter_map(unwritten).collect();
+    all.sort_unstable_by_key(|one| one.operation.line);
+    all
 }

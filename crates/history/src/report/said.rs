@@ -72,10 +72,19 @@ pub(super) fn unwritten(history: &History, operation: &Operation) -> String {
             spelt(seen)
         ))
     });
-    alike.unwrap_or_else(|| format!(
-        "Nobody wrote the value that line {line} returned. If it was there from the start, add a write of it before the first operation."
-    ))
+    alike.unwrap_or_else(|| {
+        format!("Nobody wrote the value that line {line} returned. {FIRST_VALUE}")
+    })
 }
+
+/// For an operation that returned a value which was written only later.
+pub(super) fn written_later(operation: &Operation) -> String {
+    let line = operation.line;
+    format!("No write of the value that line {line} returned had begun by then. {FIRST_VALUE}")
+}
+
+const FIRST_VALUE: &str =
+    "If it was there from the start, add a write of it before the first operation.";
 
 /// For a proof that begins at a later moment: which operation fits nowhere, and what the earlier ones had left.
 fn before(history: &History, before: &Before) -> ProofText {

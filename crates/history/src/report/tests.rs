@@ -198,3 +198,26 @@ fn each_name_is_that_of_its_promise() {
     assert_eq!(Consistency::ALL.len(), PROMISES.len());
     assert_eq!(Consistency::named("linearisable"), None);
 }
+
+#[test]
+fn a_value_that_is_seen_before_any_write_of_it_may_be_the_first_one() {
+    let hint = |text: &str, promise| {
+        let report = report_on(text);
+        assert_eq!(report.on(promise).verdict().word(), "no", "{text}");
+        let note = report.on(promise).note().unwrap_or_default();
+        note.contains("If it was there from the start, add a write of it")
+    };
+    let write = "1\t:invoke\t:write\t0\n1\t:ok\t:write\t0\n";
+    for first in [":read\t0", ":cas\t[0 1]", ":cas\t[0 0]"] {
+        let text = format!("0\t:invoke\t{first}\n0\t:ok\t{first}\n{write}");
+        assert!(hint(&text, Consistency::Linearizable), "{text}");
+    }
+    assert!(hint("A: R(x)0 W(x)0", Consistency::Sequential));
+    let circle = "A: |-Rx0-| |-Wx1-|\nB:                   |-Rx1-| |-Wx0-|";
+    assert!(hint(circle, Consistency::Causal));
+    // These values had been written, so another first value is not the likely cause.
+    let stale = "A: |-Wx0-| |-Wx1-| |-Rx0-|";
+    assert!(!hint(stale, Consistency::Linearizable));
+    let untimed = "A: R(x)1 R(x)NIL\nB: W(y)1 W(y)2 W(x)1";
+    assert!(!hint(untimed, Consistency::Sequential));
+}
