@@ -138,6 +138,12 @@ impl<'a> Scanner<'a> {
                 Some(b':') if self.notation == Notation::Json => self.at += 1,
                 Some(b';') => self.skip_line(),
                 Some(b'#') if self.text[self.at..].starts_with("#_") => self.discard(marks)?,
+                Some(b'#' | b'/')
+                    if self.notation == Notation::Json
+                        && super::is_comment(&self.text[self.at..]) =>
+                {
+                    self.skip_line()
+                }
                 Some(0xc2..) => match self.blank() {
                     Some(length) => self.at += length,
                     None => return Ok(()),

@@ -5,9 +5,10 @@
 
 use text::confusables::is_blank;
 
+use super::workload::Function;
 use crate::json::{self, Json, Scalar, quoted};
 use crate::read::scan::{Notation, Scanner, newlines};
-use crate::read::{ParseError, csv, error_at, start};
+use crate::read::{ParseError, csv, error_at, is_comment, start};
 
 /// The ways in which an operation begins and ends.
 pub(super) const TYPES: [&str; 4] = ["invoke", "ok", "fail", "info"];
@@ -41,9 +42,8 @@ pub fn form(text: &str) -> Option<JepsenFormat> {
             JepsenFormat::Maps(Notation::Edn)
         });
     }
-    let opening = &head[..head.len() - first.len()];
-    if opening.contains('{') {
-        return json_form(&text[opening.rfind('{')?..]);
+    if let Some(object) = first_object(head) {
+        return json_form(object);
     }
     // A remark in a table or a comment may quote a log.
     let is_other =
@@ -57,21 +57,33 @@ pub fn form(text: &str) -> Option<JepsenFormat> {
     (!is_other && (is_log() || has_event())).then_some(JepsenFormat::Lines)
 }
 
+/// The text from its first brace on, if only comments and brackets stand before that.
+fn first_object(text: &str) -> Option<&str> {
+    let lines = text.split_inclusive('\n');
+    let above = lines.take_while(|line| line.trim().is_empty() || is_comment(line.trim_start()));
+    let text = &text[above.map(str::len).sum()..];
+    let rest = text.trim_start_matches(|next: char| is_blank(next) || "[({,".contains(next));
+    Some(&text[text[..text.len() - rest.len()].rfind('{')?..])
+}
+
 /// The form of a text that begins with a JSON object.
 fn json_form(text: &str) -> Option<JepsenFormat> {
-    let (mut has_type, mut has_process, mut has_time) = (false, false, false);
+    let (mut has_type, mut has_process, mut has_f, mut has_time) = (false, false, false, false);
     let (mut has_message, mut has_logger) = (false, false);
     let mut scanner = Scanner::new(start(text, PREAMBLE_MAX), Notation::Json);
     // What was found before an error is enough.
     let _ = scanner.fields(|name, value| match word(name) {
         "type" => has_type = TYPES.contains(&word(value)),
         "process" => has_process = true,
+        "f" => has_f = true,
         "message" => has_message = true,
         "logger_name" => has_logger = true,
         name => has_time |= csv::column(name) == Some("invoke"),
     });
+    // Two of the three are enough. Then the reader can say what is wrong with the third.
+    let signs = u8::from(has_type) + u8::from(has_process) + u8::from(has_f);
     match has_time {
-        false if has_type && has_process => Some(JepsenFormat::Maps(Notation::Json)),
+        false if signs >= 2 => Some(JepsenFormat::Maps(Notation::Json)),
         false if has_message && has_logger => Some(JepsenFormat::Messages),
         _ => None,
     }
@@ -175,8 +187,10 @@ fn logged(line: &str) -> Option<[&str; 4]> {
         let before = &bytes[..at];
         before.last().filter(|last| is_gap(last))?;
         let (kind, rest) = first_word(&line[at..]);
-        TYPES.contains(&&kind[1..]).then_some(())?;
         let (f, rest) = first_word(rest.trim_ascii_start());
+        // An operation with a wrong type is refused later. It must not pass as some other line of the log.
+        let is_operation = || bytes[at - 1] == b'\t' && Function::named(f).is_some();
+        (TYPES.contains(&&kind[1..]) || is_operation()).then_some(())?;
         let before = before.trim_ascii_end();
         let begin = before.iter().rposition(is_gap).map_or(0, |gap| gap + 1);
         let process = &line[begin..before.len()];

@@ -215,3 +215,30 @@ fn operations_that_the_analysis_repeats_in_a_log_do_not_count() {
         Verdict::No(vec![1])
     );
 }
+
+#[test]
+fn a_mistake_in_an_event_of_jepsen_is_named_by_its_own_field() {
+    let event = |kind: &str| format!(r#"{{"process":0,"type":"{kind}","f":"read","value":null}}"#);
+    let (invoke, ok, wrong) = (event("invoke"), event("ok"), event("begin"));
+    for (text, start) in [
+        (format!("{wrong}\n{ok}"), "line 1: type: "),
+        (format!("[\n{wrong},\n{ok}]"), "line 2: type: "),
+        (format!("{invoke}\n{wrong}"), "line 2: type: "),
+        (invoke.replace("type", "kind"), "line 1: type is missing"),
+        (
+            invoke.replace("process", "who"),
+            "line 1: process is missing",
+        ),
+        (
+            "0\t:invoke\t:read\tnil\n0\t:okay\t:read\t1\n".to_owned(),
+            "line 2: type: ",
+        ),
+    ] {
+        let error = read(text.as_bytes()).unwrap_err().to_string();
+        assert!(error.starts_with(start), "{text}: {error}");
+    }
+    for comment in ["// Monday", "# Monday"] {
+        let history = read(format!("{comment}\n{invoke}\n{ok}").as_bytes()).unwrap();
+        assert_eq!(history.operations[0].line, 2);
+    }
+}
