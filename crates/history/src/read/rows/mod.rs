@@ -5,9 +5,10 @@
 //! P2: R(x)NIL R(x)a
 //! ```
 //!
-//! Each operation may be a bar, as in `|--Wx1--|`. Then its columns are its times.
+//! Each operation may be a bar, as in `|--Wx1--|`. Then its columns on a screen are its times.
 //! A line has several operations, so they are numbered in the order of reading.
 
+use unicode_width::UnicodeWidthStr;
 use winnow::Parser;
 use winnow::combinator::{opt, peek};
 
@@ -141,7 +142,8 @@ pub(super) fn read(text: &str, file: &mut File) -> Result<(), ParseError> {
 /// Reads the initial values into the file, and returns the operations.
 fn parse<'a>(text: &'a str, file: &mut File) -> Result<Vec<Placed<'a>>, ParseError> {
     let mut all = Vec::new();
-    let mut tabs = Vec::new();
+    // Of each row with bars, what stands before its last edge.
+    let mut drawn = Vec::new();
     for (number, line) in filled(text) {
         limit(
             Some(number),
@@ -172,13 +174,17 @@ fn parse<'a>(text: &'a str, file: &mut File) -> Result<Vec<Placed<'a>>, ParseErr
                 OPERATIONS_MAX,
                 "operations",
             )?;
-            tabs.extend(
-                line.rfind('|')
-                    .map(|last| line[..last].matches('\t').count()),
-            );
+            drawn.extend(line.rfind('|').map(|last| &line[..last]));
         }
     }
-    if tabs.windows(2).any(|two| two[0] != two[1]) {
+    let differ_in =
+        |count: fn(&str) -> usize| drawn.windows(2).any(|two| count(two[0]) != count(two[1]));
+    if differ_in(|row| row.width().saturating_sub(row.chars().count())) {
+        file.doubts.push(
+            "Wide characters move some bars. Here each takes two columns, as in a terminal. If your editor shows it otherwise, use narrow ones.".to_owned()
+        );
+    }
+    if differ_in(|row| row.matches('\t').count()) {
         file.doubts.push(format!(
             "Tabs move some bars. Here a tab goes on to the next multiple of {TAB} columns. If your editor shows it otherwise, use spaces."
         ));
@@ -272,13 +278,13 @@ impl<'a> Row<'a> {
 
     /// The number of the next character, from 1.
     fn column(&mut self) -> usize {
-        for next in self.counted[..self.counted.len() - self.rest.len()].chars() {
-            self.characters += 1;
-            self.width += if next == '\t' {
-                TAB - self.width % TAB
-            } else {
-                1
-            };
+        let passed = &self.counted[..self.counted.len() - self.rest.len()];
+        self.characters += passed.chars().count();
+        for (place, piece) in passed.split('\t').enumerate() {
+            if place > 0 {
+                self.width += TAB - self.width % TAB;
+            }
+            self.width += piece.width();
         }
         self.counted = self.rest;
         self.characters + 1

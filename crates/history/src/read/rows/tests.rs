@@ -205,3 +205,18 @@ fn rows_get_the_verdicts_of_their_history_and_without_bars_no_times_are_invented
         }
     });
 }
+
+#[test]
+fn a_bar_is_where_a_terminal_shows_it() {
+    // Each name is eight columns wide. The read begins one column after the second write has ended, or where that ends.
+    for (name, doubts) in [("Benjamin", 0), ("欧阳小明", 1), ("김철수ab", 1)] {
+        for (gap, is_stale) in [(16, true), (15, false)] {
+            let text = format!("Ann:      |-Wx3-| |-Wx8-|\n{name}:{:gap$}|-Rx3-|", "");
+            let history = read(text.as_bytes()).unwrap();
+            let report = judge(&history, Budget::default());
+            let verdict = report.on(Consistency::Linearizable).verdict();
+            assert_eq!(verdict.word() == "no", is_stale, "{text}");
+            assert_eq!(history.doubts().len(), doubts, "{text}");
+        }
+    }
+}
