@@ -92,12 +92,13 @@
   /**
    * Reads a file as the server has it now or, without a network, as the browser has kept it.
    * @param {string} path
-   * @param {(text: string | undefined) => void} done
+   * @param {(content: string | ArrayBuffer | undefined) => void} done
+   * @param {'text' | 'arrayBuffer'} form
    */
-  function read(path, done) {
+  function read(path, done, form = 'text') {
     fetch(path, { cache: 'no-cache' })
       .catch(() => fetch(path, { cache: 'force-cache' }))
-      .then((answer) => answer.text().then((text) => (answer.ok ? text : undefined)))
+      .then((answer) => answer[form]().then((content) => (answer.ok ? content : undefined)))
       .then(done, () => done(undefined));
   }
 

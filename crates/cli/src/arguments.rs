@@ -11,9 +11,11 @@ mod values;
 
 use std::ffi::OsString;
 use std::ops::Range;
+use std::path::PathBuf;
 
+use clap::ValueHint::{DirPath, FilePath};
 use clap::builder::ArgPredicate;
-use clap::{Args, CommandFactory, FromArgMatches, Parser, ValueHint::FilePath};
+use clap::{Args, CommandFactory, FromArgMatches, Parser};
 use clap_complete::Shell;
 use exports::Format;
 use replication::explore::{Bounds, SearchTarget};
@@ -45,12 +47,16 @@ const SET: &str = "Change the scenario first, as in `/reads/policy=leader`. POIN
 
 /// Run a replication scenario and judge its promises
 ///
-/// A scenario is a JSON file. The stories of the page are built in: `replicascope stories` lists them, and
+/// A scenario is a file in JSON or in the text form. The stories of the page are built in: `replicascope stories` lists them, and
 /// `replicascope run double-transfer` runs one. If a file has the name of a story, the file is used.
 ///
 /// On a terminal, the output fits its width and has colours, and long jobs show their progress. Set `NO_COLOR=1` to turn
 /// the colours off. In a pipe or a file, lines are not wrapped and have no colours. Warnings and errors go to the
 /// standard error.
+///
+/// It reads files in UTF-8, UTF-16 or UTF-32, with any line ends, also inside a Markdown fence. It writes a file whole or
+/// not at all. A file that is replaced keeps its mode, and a read-only file is refused. Only a device, a pipe, or a file in
+/// a read-only folder is written in place.
 ///
 /// The exit code is 0 if all went well. It is 1 if an unchanged scenario does not give what its `expect` says, or if
 /// `--expect` fails. It is 2 for bad input, and 130 after Ctrl-C.
@@ -121,6 +127,18 @@ pub enum CliCommand {
     /// `replicascope questions --names class.csv --seed v2-73920184 -o quiz.html -o quiz.xml` writes sheets to print, and
     /// Moodle XML. They replace older files only when all of them are ready.
     Questions(questions::QuestionsArguments),
+    /// Add your stories to a site, and list them in its gallery
+    ///
+    /// `replicascope gallery dist stories/*` writes each story as JSON into `dist/scenarios`, and lists it in the chapter
+    /// "Our stories". A story has the name of its file, without the ending.
+    Gallery {
+        /// The folder of the site
+        #[arg(value_hint = DirPath)]
+        site: PathBuf,
+        /// Scenarios in JSON or the text form
+        #[arg(value_name = "FILE", required = true, value_hint = FilePath)]
+        files: Vec<OsString>,
+    },
     /// List the built-in stories, or print one as a start for your own scenario
     ///
     /// `replicascope stories double-transfer > mine.json` gives you a file to edit. If your changes give other verdicts,
@@ -348,7 +366,8 @@ pub struct FixesArguments {
 
 #[derive(Debug, PartialEq, Args)]
 pub struct HistoryArguments {
-    /// JSON Lines, rows such as `P1: W(x)a R(x)b`, a history or a log of Jepsen, CSV, or - for standard input
+    /// JSON Lines, rows such as `P1: W(x)a R(x)b`, a history or a log of Jepsen, CSV, or - for standard input. It may
+    /// be packed with gzip
     #[arg(value_hint = FilePath)]
     pub file: OsString,
     /// Say that one primary takes all writes, so that their times show their order

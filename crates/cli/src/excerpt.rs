@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use jsonc_parser::ast::Value;
 use jsonc_parser::common::Ranged;
-use replication::scenario::{ScenarioError, text_of};
+use replication::scenario::ScenarioError;
 use text_form::TextError;
 use textwrap::core::display_width;
 
@@ -15,30 +15,27 @@ use crate::output::{self, EXCERPT};
 const WIDTH_MAX: usize = 100;
 
 /// The error with its place in the file, if it has one.
-pub fn located(error: &ScenarioError, bytes: &[u8]) -> String {
-    let text = text_of(bytes).unwrap_or_default();
+pub fn located(error: &ScenarioError, text: &str) -> String {
     let said = error.to_string();
-    let (span, said) = match place_in(&said, &text) {
+    let (span, said) = match place_in(&said, text) {
         // The reader notices this only after the field's value, which may be lines later.
         Some((span, rest)) if rest.ends_with(" is there twice") => {
-            let repeated = parsed(&text).and_then(|root| repeated(&root));
+            let repeated = parsed(text).and_then(|root| repeated(&root));
             (repeated.or(Some(span)), rest)
         }
         Some((span, rest)) => (Some(span), rest),
         None if error.pointer.is_empty() => (None, &*said),
-        None => (field(&error.pointer, &text), &*said),
+        None => (field(&error.pointer, text), &*said),
     };
     match span {
-        Some(span) => with_excerpt(said, span, &text),
+        Some(span) => with_excerpt(said, span, text),
         None => said.to_owned(),
     }
 }
 
 /// The same for the text form.
 pub fn in_text_form(error: &TextError, text: &str) -> String {
-    // A carriage return alone also ends a line there.
-    let text = text.replace("\r\n", " \n").replace('\r', "\n");
-    with_excerpt(&error.message, error.span.clone(), &text)
+    with_excerpt(&error.message, error.span.clone(), text)
 }
 
 fn with_excerpt(said: &str, span: Range<usize>, text: &str) -> String {

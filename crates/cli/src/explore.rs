@@ -1,23 +1,20 @@
 //! `replicascope explore`: tries every order of events, within bounds, to find out whether a promise can be broken,
 //! or which results are possible.
 
-use std::ffi::OsStr;
-use std::path::Path;
+use std::hint;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
-use std::{fs, hint};
 
 use replication::explore::{Answer, Bounds, Found, LeftOut, Limit, Progress, Search, SearchTarget};
 use replication::promise::PromiseId;
 use replication::scenario::{ClientOperation, Does, Promotion, ProtocolKind, Scenario};
-use same_file::Handle;
 use serde::Serialize;
 use serde_json::Value as Json;
 
 use crate::arguments::{ExploreArguments, TWO_LEADERS};
 use crate::output::{self, Audience, BAD, GOOD, Text, UNSURE};
 use crate::survey::{progress::spinner, stop_with_ctrl_c};
-use crate::{INTERRUPTED, Outcome, UNMET, changed, json, load, no_effect, shown, warn_of};
+use crate::{INTERRUPTED, Outcome, UNMET, changed, files, json, load, no_effect, shown, warn_of};
 
 mod one_more;
 mod results;
@@ -189,9 +186,7 @@ fn save(found: &Found, arguments: &ExploreArguments, outcome: &mut Outcome) -> R
     let run = || found.scenario.to_text() + "\n";
     match &arguments.write {
         Some(path) if path == "-" => outcome.print = run().into(),
-        Some(path) => {
-            fs::write(path, run()).map_err(|error| format!("{}: {error}", shown(path)))?
-        }
+        Some(path) => files::write(&[(path.into(), run().into_bytes())])?,
         None => {}
     }
     Ok(())
@@ -203,25 +198,13 @@ fn check_target(arguments: &ExploreArguments) -> Result<(), String> {
         Some(target) if target == "-" && arguments.json => {
             "--json prints there too, and has the run as “scenario”; leave out one of the two"
         }
-        Some(target) if target != "-" && is_same_file(&arguments.file, target) => {
+        Some(target) if target != "-" && files::is_same_file(&arguments.file, target) => {
             "it is the file that is read; another file, or - for standard output"
         }
         _ => return Ok(()),
     };
     let target = arguments.write.as_deref().unwrap_or_default();
     Err(format!("--write: {target:?} is not allowed: {allowed}"))
-}
-
-/// Whether the input is this file, by whatever path or link.
-pub fn is_same_file(input: &OsStr, target: &OsStr) -> bool {
-    // Opening a pipe could wait for ever, and writing to one destroys nothing.
-    let open = |path| Path::new(path).is_file().then(|| Handle::from_path(path));
-    let input = if input == "-" {
-        Some(Handle::stdin())
-    } else {
-        open(input)
-    };
-    matches!((input, open(target)), (Some(Ok(input)), Some(Ok(target))) if input == target)
 }
 
 /// Whether the system would give this much more memory. If it refuses memory that the search needs, the command aborts.

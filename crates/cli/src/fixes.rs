@@ -7,7 +7,7 @@ use replication::fixes::{
     price_changes,
 };
 use replication::promise::{Promise, PromiseId, State};
-use replication::scenario::{Scenario, text_of};
+use replication::scenario::Scenario;
 use scene::{FixRow, fix_rows};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
@@ -153,11 +153,14 @@ fn watching(scenario: &Arc<Scenario>, asked: Option<PromiseId>) -> Arc<Scenario>
 }
 
 /// The system of the last preset that `--set` or the file names. Without one, the settings have to tell.
-pub fn real_system(scenario: &Scenario, file: &[u8], changes: &[(String, Json)]) -> RealSystem {
+pub fn real_system(scenario: &Scenario, text: &str, changes: &[(String, Json)]) -> RealSystem {
     let set = changes.iter().rfind(|(pointer, _)| pointer == "/preset");
     let set = set.and_then(|(_, name)| Some(name.as_str()?.to_owned()));
-    let in_text = || text_form::preset_of(&text_of(file)?);
-    match set.or_else(|| RealSystem::preset_in(file)).or_else(in_text) {
+    let in_text = || text_form::preset_of(text);
+    match set
+        .or_else(|| RealSystem::preset_in(text.as_bytes()))
+        .or_else(in_text)
+    {
         Some(preset) => RealSystem::named(scenario, &preset),
         None => RealSystem::of(scenario),
     }

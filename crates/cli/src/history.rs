@@ -1,8 +1,11 @@
 //! Judges a history from another system.
 
+use std::io::Read;
 use std::thread;
 
+use flate2::bufread::MultiGzDecoder;
 use history::{Assessment, Budget, Consistency, FILE_BYTES_MAX, History, Judge, Report, Verdict};
+use text::file_kind::GZIP;
 
 use crate::arguments::{ALL_PROMISES, HistoryArguments};
 use crate::output::{self, Audience, BAD, FAINT, GOOD, Text};
@@ -15,7 +18,8 @@ const ORDER_MAX: usize = 12;
 /// Reads and judges the history. Without `--expect`, the command succeeds whatever the verdicts are.
 pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
     let file = &arguments.file;
-    let bytes = bytes_of(file, FILE_BYTES_MAX)?;
+    let bytes = unpacked(bytes_of(file, FILE_BYTES_MAX)?)
+        .map_err(|why| format!("{}: {why}", shown(file)))?;
     let history =
         history::read_owned(bytes).map_err(|error| format!("{}: {error}", shown(file)))?;
     if arguments.one_primary && !history.has_times() {
@@ -65,6 +69,28 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
         exit,
         ..Outcome::fine(Text::from(print))
     })
+}
+
+/// What a gzip file holds. Any other file stays as it is, and so does one that is too large already.
+fn unpacked(file: Vec<u8>) -> Result<Vec<u8>, String> {
+    if !file.starts_with(GZIP) || file.len() > FILE_BYTES_MAX {
+        return Ok(file);
+    }
+    let mut bytes = Vec::new();
+    let mut content = MultiGzDecoder::new(&file[..]).take(FILE_BYTES_MAX as u64 + 1);
+    let read = content.read_to_end(&mut bytes);
+    read.map_err(|why| format!("the gzip file is damaged or cut off ({why})"))?;
+    if bytes.len() > FILE_BYTES_MAX {
+        let most = FILE_BYTES_MAX / 1_000_000;
+        return Err(format!(
+            "the gzip file holds more than {most} MB: at most {most} MB are allowed"
+        ));
+    }
+    // The header of an archive would pass as the beginning of a log, and the other files in it as more of the history.
+    match bytes.get(257..).is_some_and(|it| it.starts_with(b"ustar")) && bytes[..257].contains(&0) {
+        true => Err("the gzip file holds a tar archive. Unpack it first".to_owned()),
+        false => Ok(bytes),
+    }
 }
 
 /// The promises to judge.

@@ -2,6 +2,7 @@
 
 use replication::scenario::pg_stat_replication::{self, BYTES_MAX, EMPTY, Standby, StandbyLag};
 use serde_json::{Value as Json, json};
+use text::file::{self, Unreadable};
 use text::time::duration;
 
 use crate::arguments::LagArguments;
@@ -13,13 +14,15 @@ const VERSION: u32 = 1;
 
 pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
     let bytes = bytes_of(&arguments.file, BYTES_MAX)?;
-    let pasted = text::encoding::decode(&bytes);
-    let pasted = pasted.unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
-    let standbys = match bytes.len() > BYTES_MAX {
-        true => Err(format!("the file is too long: at most {BYTES_MAX} bytes")),
-        false => pg_stat_replication::read(&pasted),
-    };
-    let standbys = standbys.map_err(|why| format!("{}: {why}", shown(&arguments.file)))?;
+    let file = shown(&arguments.file);
+    let standbys = standbys_in(bytes).map_err(|why| format!("{file}: {why}"))?;
+    let is_garbled = |it: &&Standby| it.name().contains(char::REPLACEMENT_CHARACTER);
+    if let Some(standby) = standbys.iter().find(is_garbled) {
+        let name = standby.name();
+        output::complain(&format!(
+            "{file}: the name {name} is not in UTF-8, so letters are lost"
+        ));
+    }
     let lags = standbys.iter().map(|it| (it, it.lag(arguments.rtt)));
     if arguments.json {
         let standbys: Vec<Json> = lags.map(|(it, lag)| in_json(it, lag)).collect();
@@ -35,6 +38,16 @@ pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
         }
     }
     Ok(Outcome::fine(print))
+}
+
+fn standbys_in(bytes: Vec<u8>) -> Result<Vec<Standby>, String> {
+    if bytes.len() > BYTES_MAX {
+        return Err(format!("the file is too long: at most {BYTES_MAX} bytes"));
+    }
+    // psql writes its own remarks in the encoding of the terminal.
+    let printed = file::printed(bytes.into())
+        .map_err(|kind| Unreadable::Kind(kind).said("the rows are plain text or CSV"))?;
+    pg_stat_replication::read(&String::from_utf8_lossy(&printed))
 }
 
 fn describe(print: &mut Text, lag: StandbyLag) {

@@ -7,7 +7,9 @@
 mod arguments;
 mod excerpt;
 mod explore;
+mod files;
 mod fixes;
+mod gallery;
 mod goal;
 mod history;
 mod lag;
@@ -28,17 +30,18 @@ mod survey;
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, Read};
+use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
 use exports::Format;
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
+use replication::scenario::Scenario;
 use replication::scenario::limits::FILE_BYTES;
-use replication::scenario::{Scenario, text_of};
 use replication::warning;
 use serde_json::Value as Json;
-use text::file_kind::{NoText, no_text};
+use text::file::Unreadable;
 
 use crate::arguments::{CliCommand, FixesArguments, NoCommand, RunArguments, SeedChoice};
 use crate::fixes::Fixes;
@@ -118,6 +121,7 @@ fn carry_out(command: CliCommand, audience: Audience) -> Result<Outcome, Vec<Str
         CliCommand::Lag(arguments) => lag::lag(&arguments),
         CliCommand::Picture(arguments) => picture::picture(&arguments),
         CliCommand::Questions(arguments) => questions::questions(&arguments),
+        CliCommand::Gallery { site, files } => gallery::gallery(&site, &files),
         CliCommand::Stories { name: None } => Ok(Outcome::fine(stories::list())),
         CliCommand::Stories { name: Some(name) } => {
             stories::text(&name).map(|text| Outcome::fine(text.to_owned()))
@@ -205,14 +209,14 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
 
 /// Tries the known fixes for the promises that a run breaks. The command succeeds even if no fix helps.
 fn fix(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String> {
-    let (loaded, bytes) = load_with_bytes(&arguments.file)?;
+    let (loaded, text) = load_with_text(&arguments.file)?;
     let scenario = changed(&loaded, &arguments.changes)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
     warn(&shown(&arguments.file), &scenario, &SeedChoice::One(seed));
     let idle = no_effect::of_changes(&loaded, &arguments.changes, &[], &SeedChoice::One(seed));
     warn_of(&shown(&arguments.file), idle);
     let scenario = audience.scenario(scenario)?;
-    let system = fixes::real_system(&scenario, &bytes, &arguments.changes);
+    let system = fixes::real_system(&scenario, &text, &arguments.changes);
     let fixes = Fixes::of(&scenario, &system, seed, arguments.promise);
     Ok(Outcome::fine(if arguments.json {
         json(&fixes).into()
@@ -272,34 +276,47 @@ fn run_to_the_end(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {
 
 /// Reads a scenario from a file or a story, but no more bytes than a scenario may have.
 fn load(file: &OsStr) -> Result<Scenario, String> {
-    Ok(load_with_bytes(file)?.0)
+    Ok(load_with_text(file)?.0)
 }
 
-/// The same, with what the file holds.
-fn load_with_bytes(file: &OsStr) -> Result<(Scenario, Vec<u8>), String> {
+/// The same, with the text of the file.
+fn load_with_text(file: &OsStr) -> Result<(Scenario, String), String> {
     let bytes = match stories::instead_of(file) {
         Some(story) => story.into(),
         None => bytes_of(file, FILE_BYTES).map_err(|error| error + &stories::advice(file))?,
     };
-    if let Some(NoText { kind, is_packed }) = no_text(&bytes) {
-        let unpack = if is_packed { ". Unpack it first" } else { "" };
-        let file = shown(file);
-        return Err(format!(
-            "{file}: the file is {kind}: a scenario is a text in JSON{unpack}"
-        ));
+    let refused = |why: String| format!("{}: {why}", shown(file));
+    let text = match text::file::text(&bytes) {
+        // Such a file was not read to its end, so its last character may be cut.
+        Ok(_) | Err(Unreadable::Encoding { .. }) if bytes.len() > FILE_BYTES => Err(format!(
+            "the file is larger than {FILE_BYTES} bytes: a scenario has at most that many, and {} in the text form",
+            text_form::BYTES_MAX
+        )),
+        Ok(text) if text.trim().is_empty() => Err(
+            "the file is empty. For a scenario to begin with, run: replicascope stories".to_owned(),
+        ),
+        text => text.map_err(|why| why.said("a scenario is plain text")),
+    };
+    let text = text.map_err(refused)?;
+    if is_in_text_form(file, &text) {
+        let figure = text_form::read(&text);
+        let figure = figure.map_err(|error| refused(excerpt::in_text_form(&error, &text)))?;
+        return Ok((figure.scenario, text));
     }
-    if let Some(text) = text_of(&bytes).filter(|text| text_form::is_text_form(text)) {
-        let figure = text_form::read(&text).map_err(|error| {
-            format!("{}: {}", shown(file), excerpt::in_text_form(&error, &text))
-        })?;
-        return Ok((figure.scenario, bytes));
-    }
-    let scenario = Scenario::from_typed(&bytes)
-        .map_err(|error| format!("{}: {}", shown(file), excerpt::located(&error, &bytes)))?;
-    if let Some(doubt) = text_of(&bytes).and_then(|text| warning::of_text(&text)) {
+    let scenario = Scenario::from_typed(text.as_bytes())
+        .map_err(|error| refused(excerpt::located(&error, &text)))?;
+    if let Some(doubt) = warning::of_text(&text) {
         complain(&format!("{}: {doubt}", shown(file)));
     }
-    Ok((scenario, bytes))
+    Ok((scenario, text))
+}
+
+/// A text that begins with a mistake does not show its form. Then the ending of its file does.
+fn is_in_text_form(file: &OsStr, text: &str) -> bool {
+    let ending = Path::new(file).extension().unwrap_or_default();
+    let may_be_json = |line: &str| line.trim_start().starts_with('{') || line.contains("*/");
+    text_form::is_text_form(text)
+        || (ending.eq_ignore_ascii_case(text_form::EXTENSION) && !text.lines().any(may_be_json))
 }
 
 /// The scenario with the changes of `--set`.

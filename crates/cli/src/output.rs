@@ -100,7 +100,7 @@ impl Audience {
             CliCommand::Questions(questions) => questions.json,
             CliCommand::Stories { name } | CliCommand::Presets { name } => name.is_some(),
             CliCommand::Completions { .. } | CliCommand::Man | CliCommand::Translate { .. } => true,
-            CliCommand::Check { .. } | CliCommand::Picture(_) => false,
+            CliCommand::Check { .. } | CliCommand::Gallery { .. } | CliCommand::Picture(_) => false,
         };
         match is_data {
             true => Audience::Programs,

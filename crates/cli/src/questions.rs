@@ -8,14 +8,13 @@ use text::escape::quoted;
 use text::number::count;
 
 use crate::arguments::questions::{QuestionFormat, QuestionsArguments};
-use crate::picture::files;
-use crate::{Outcome, bytes_of, shown, warn_of};
+use crate::{Outcome, bytes_of, files, shown, warn_of};
 
 /// Writes the files, and prints whom they are for and their names.
 pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     let input = arguments.names.as_deref().unwrap_or_default();
     for (path, _) in &arguments.output {
-        files::check(path, input)?;
+        files::check_output(path, input)?;
     }
     let students = match &arguments.names {
         Some(file) => students_in(file)?,
@@ -40,7 +39,7 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
         };
         (path.clone(), text.into_bytes())
     });
-    files::write(&Vec::from_iter(made), input)?;
+    files::write(&Vec::from_iter(made))?;
     // The first and the last name show whether the list was read as it was meant.
     let mut outcome = Outcome::fine(format!(
         "{} of {}, from {} to {}\n",

@@ -1,7 +1,8 @@
 //! A list of students, as teachers have it: a name on each line, or a table from a spreadsheet or a course platform.
 
+use text::confusables::is_blank;
 use text::escape::quoted;
-use text::file_kind::no_text;
+use text::file::{self, Unreadable};
 use text::number::grouped;
 
 use crate::STUDENTS_MAX;
@@ -21,6 +22,10 @@ const GIVEN: &str =
     "firstname firstnames givenname givennames forename first vorname prénom prenom nombre";
 const FAMILY: &str =
     "lastname surname familyname last nachname familienname nom nomdefamille apellido apellidos";
+/// What a list may have in place of names.
+const OTHER: &str = "email emails emailaddress emailaddresses mail emailadresse correo correoelectrónico courriel 邮箱 \
+    username usernames user users userid login loginid netid benutzername usuario 用户名 \
+    id ids idnumber studentid studentids studentnumber studentno studentemail rollno rollnumber matrikelnummer matrícula 学号";
 /// Rows that spreadsheets and Canvas put among the students.
 const NO_STUDENTS: [&str; 4] = ["total", "sum", "average", "points possible"];
 
@@ -68,7 +73,7 @@ impl Roster {
                 let doubt = format!("line {line}: {name} comes again, and gets another variant");
                 names.doubts.push(doubt);
             }
-            if name.is_empty() || NO_STUDENTS.contains(&name.to_lowercase().as_str()) {
+            if is_drawn(&name) || NO_STUDENTS.contains(&name.to_lowercase().as_str()) {
                 let doubt = format!("line {line} names no student, so it is left out");
                 names.doubts.push(doubt);
             } else {
@@ -102,15 +107,18 @@ fn decoded(file: &[u8]) -> Result<String, String> {
         let most = NAMES_BYTES_MAX >> 20;
         return Err(format!("the list is too large: at most {most} MiB"));
     }
-    if let Some(other) = no_text(file) {
-        let kind = other.kind;
-        return Err(format!("the file is {kind}: save the list as CSV or text"));
-    }
-    let text = text::encoding::decode(file).filter(|text| !text.contains('\0'));
-    let text = text.ok_or("the list is not in UTF-8: save it as UTF-8, or as “CSV UTF-8”")?;
-    // Old programs end a file with Ctrl-Z.
-    let text = text.trim_end_matches('\u{1a}');
-    Ok(text.replace("\r\n", "\n").replace('\r', "\n"))
+    let text = file::text(file).and_then(|text| match text.split_once('\0') {
+        Some((before, _)) => Err(Unreadable::Encoding {
+            line: before.matches('\n').count() + 1,
+        }),
+        None => Ok(text),
+    });
+    text.map_err(|why| match why {
+        Unreadable::Encoding { line } => {
+            format!("line {line}: the list is not in UTF-8: save it as UTF-8, or as “CSV UTF-8”")
+        }
+        Unreadable::Kind(_) => why.said("save the list as CSV or text"),
+    })
 }
 
 /// The names, each with the number of its line.
@@ -136,10 +144,13 @@ fn listed(text: &str, doubts: &mut Vec<String>) -> Result<Vec<(usize, String)>, 
                 let (line, words) = (row.line, quoted(row.cells.join(" ").trim()));
                 format!("line {line}: {words} is above the header, so it is left out")
             }));
-            let has_others = rows[place].filled().count() > 1;
+            let has_others = rows[place].filled().count() > 1 && !columns.is_empty();
             (&rows[place + 1..], Some(columns).filter(|_| has_others))
         }
-        None => (&rows[..], None),
+        None => {
+            doubts.extend(unknown_header(rows));
+            (&rows[..], None)
+        }
     };
     let wide = Vec::from_iter(body.iter().filter(|row| row.filled().count() > 2));
     if columns.is_none() && wide.len() * 2 > body.len() {
@@ -165,12 +176,42 @@ impl Row {
         cells.filter(|cell| !cell.is_empty())
     }
 
+    /// The place of the first of these headings that it has.
+    fn column(&self, known: &str) -> Option<usize> {
+        let plain = |cell: &String| {
+            cell.to_lowercase()
+                .replace(|it: char| !it.is_alphanumeric(), "")
+        };
+        let headings = Vec::from_iter(self.cells.iter().map(plain));
+        let mut known = known.split_whitespace();
+        known.find_map(|word| headings.iter().position(|heading| heading == word))
+    }
+
     /// Whether it is a comment, the line under a header in Markdown, or Excel's hint at the delimiter.
     fn is_remark(&self) -> bool {
         let first = self.filled().next().unwrap_or_default();
         let is_comment = first.starts_with("# ") || first.starts_with("sep=");
-        is_comment || !self.cells.concat().chars().any(char::is_alphanumeric)
+        is_comment || is_drawn(&self.cells.concat())
     }
+}
+
+/// Whether a text is blank, or a line that is drawn with signs. One sign alone may stand for somebody.
+fn is_drawn(text: &str) -> bool {
+    let is_gap = |sign: char| is_blank(sign) || DELIMITERS.map(char::from).contains(&sign);
+    let signs = || text.chars().filter(|sign| !is_gap(*sign));
+    let is_stroke = |sign: char| "-=_:+*~`".contains(sign) || ('─'..='╿').contains(&sign);
+    signs().count() != 1 && signs().all(is_stroke)
+}
+
+/// A doubt if all rows but the first have an address or a number.
+fn unknown_header(rows: &[Row]) -> Option<String> {
+    let is_of_id = |sign: char| sign == '@' || sign.is_ascii_digit();
+    let has_id = |row: &Row| row.filled().any(|cell| cell.contains(is_of_id));
+    let (first, rest) = rows.split_first()?;
+    (rest.len() > 1 && !has_id(first) && rest.iter().all(has_id)).then(|| {
+        let (line, words) = (first.line, quoted(first.cells.join(" ").trim()));
+        format!("line {line}: {words} counts as a student. If it is a header, delete it")
+    })
 }
 
 fn rows(text: &str, delimiter: u8) -> Vec<Row> {
@@ -196,22 +237,19 @@ fn rows(text: &str, delimiter: u8) -> Vec<Row> {
 }
 
 /// The place of the header among the rows, and the columns that make a name. A title such as "Students" may stand above it.
+/// A header such as "Email" has no such columns.
 fn header(rows: &[Row]) -> Option<(usize, Vec<usize>)> {
-    let top = rows.iter().take(HEADER_ROWS).enumerate();
-    let headers = top.filter_map(|(place, row)| Some((place, name_columns(row)?)));
-    headers.min_by_key(|(place, _)| rows[*place].filled().count() == 1)
+    let top = || rows.iter().take(HEADER_ROWS).enumerate();
+    let headers = top().filter_map(|(place, row)| Some((place, name_columns(row)?)));
+    let best = headers.min_by_key(|(place, _)| rows[*place].filled().count() == 1);
+    best.or_else(|| {
+        let (place, _) = top().find(|(_, row)| row.column(OTHER).is_some())?;
+        Some((place, Vec::new()))
+    })
 }
 
 fn name_columns(row: &Row) -> Option<Vec<usize>> {
-    let plain = |cell: &String| {
-        cell.to_lowercase()
-            .replace(|it: char| !it.is_alphanumeric(), "")
-    };
-    let headings = Vec::from_iter(row.cells.iter().map(plain));
-    let column = |known: &str| {
-        let mut known = known.split_whitespace();
-        known.find_map(|word| headings.iter().position(|heading| heading == word))
-    };
+    let column = |known| row.column(known);
     // Beside a column of given names, "Name" means the family name.
     match (column(GIVEN), column(FAMILY), column("name")) {
         (Some(given), Some(family), _)

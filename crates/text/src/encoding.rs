@@ -1,24 +1,33 @@
 //! UTF-16 and UTF-32, in which some programs save their texts.
 
-/// The text of a file in UTF-8, UTF-16 or UTF-32, without a byte order mark. `None` if it is none of them.
-pub fn decode(bytes: &[u8]) -> Option<String> {
+/// The text of a file in UTF-8, UTF-16 or UTF-32, without a byte order mark. Readers use [`crate::file`] instead.
+///
+/// # Errors
+/// If it is none of them. The error has the text before the first wrong byte.
+pub fn decode(bytes: &[u8]) -> Result<String, String> {
     let Some(wide) = Wide::of(bytes) else {
-        let text = std::str::from_utf8(bytes).ok()?;
-        return Some(text.trim_start_matches('\u{feff}').to_owned());
+        return match std::str::from_utf8(bytes) {
+            Ok(text) => Ok(text.trim_start_matches('\u{feff}').to_owned()),
+            Err(error) => Err(String::from_utf8_lossy(&bytes[..error.valid_up_to()]).into_owned()),
+        };
     };
     let mut text = String::new();
-    let mut rest = bytes.get(wide.mark..)?;
+    let mut rest = &bytes[wide.mark..];
     while !rest.is_empty() {
-        let (number, length) = wide.code_point(rest)?;
-        text.push(char::from_u32(number)?);
-        rest = rest.get(length..)?;
+        let next = wide.code_point(rest);
+        let next = next.and_then(|(number, length)| Some((char::from_u32(number)?, length)));
+        let Some((character, length)) = next else {
+            return Err(text);
+        };
+        text.push(character);
+        rest = &rest[length..];
     }
-    Some(text)
+    Ok(text)
 }
 
 /// UTF-16 or UTF-32.
 #[derive(Clone, Copy, Debug)]
-pub struct Wide {
+pub(crate) struct Wide {
     /// The bytes of one code unit: 2 or 4.
     unit: usize,
     is_little: bool,
@@ -140,7 +149,7 @@ mod tests {
                 ];
                 for file in files {
                     assert_eq!(transcoded(&file), text.as_bytes());
-                    assert_eq!(decode(&file).as_ref(), Some(&text));
+                    assert_eq!(decode(&file).as_ref(), Ok(&text));
                 }
             }
         }
@@ -160,7 +169,7 @@ mod tests {
             b"a\0\0\0\0\0\x11\0",
             b"a\xff",
         ] {
-            assert_eq!(decode(file), None, "{file:?}");
+            assert_eq!(decode(file).ok(), None, "{file:?}");
         }
     }
 }

@@ -9,10 +9,13 @@ pub struct NoText {
     pub is_packed: bool,
 }
 
+/// The first bytes of a gzip file.
+pub const GZIP: &[u8] = b"\x1f\x8b";
+
 /// Such kinds, by their first bytes.
 const KINDS: [(&[u8], &str, bool); 16] = [
     (b"PK\x03\x04", "a ZIP file", true),
-    (b"\x1f\x8b", "a gzip file", true),
+    (GZIP, "a gzip file", true),
     (b"\x28\xb5\x2f\xfd", "a zstd file", true),
     (b"BZh", "a bzip2 file", true),
     (b"\xfd7zXZ", "an xz file", true),

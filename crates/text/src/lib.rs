@@ -8,6 +8,7 @@ pub mod bidi;
 pub mod confusables;
 pub mod encoding;
 pub mod escape;
+pub mod file;
 pub mod file_kind;
 pub mod number;
 pub mod phrase;

@@ -83,18 +83,18 @@ fn find(mut names: Vec<String>, heard: Callback<Result<Option<Catalogue>, String
     }
     let path = format!("languages/{}.json", names.remove(0));
     let file = path.clone();
-    let read = Callback::from(move |text: Option<String>| {
-        match text {
+    let read = Callback::from(move |bytes: Option<Vec<u8>>| {
+        match bytes {
         None if names.is_empty() => heard.emit(Err(format!(
             "The page stays English, because {path} did not load. Check that the site has this language, and your connection."
         ))),
         None => find(names.clone(), heard.clone()),
-        Some(text) => heard.emit(Catalogue::read(&text).map(Some).map_err(|why| {
+        Some(bytes) => heard.emit(Catalogue::read(&bytes).map(Some).map_err(|why| {
             format!("The page stays English, because {path} can’t be used: {why}.")
         })),
     }
     });
-    platform::read_file(&file, read);
+    platform::read_file_bytes(&file, read);
 }
 
 /// Shows the page in the language of this tag and catalogue, or in English.

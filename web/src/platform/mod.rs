@@ -32,6 +32,9 @@ extern "C" {
     #[wasm_bindgen(js_namespace = replicascopeSite, js_name = read)]
     fn read_from_site(path: &str, done: &JsValue);
 
+    #[wasm_bindgen(js_namespace = replicascopeSite, js_name = read)]
+    fn read_from_site_as(path: &str, done: &JsValue, form: &str);
+
     /// The name under which this site keeps something. Other sites on the same origin have other names for it.
     #[wasm_bindgen(js_namespace = replicascopeSite, js_name = key)]
     fn key_of_site(key: &str) -> String;
@@ -360,6 +363,14 @@ pub fn go_to(id: &str) {
 pub fn read_file(path: &str, done: Callback<Option<String>>) {
     let over = Closure::once_into_js(move |text: JsValue| done.emit(text.as_string()));
     read_from_site(path, &over);
+}
+
+/// The same as bytes, for a file that may be in any encoding.
+pub fn read_file_bytes(path: &str, done: Callback<Option<Vec<u8>>>) {
+    let over = Closure::once_into_js(move |buffer: JsValue| {
+        done.emit((!buffer.is_undefined()).then(|| Uint8Array::new(&buffer).to_vec()));
+    });
+    read_from_site_as(path, &over, "arrayBuffer");
 }
 
 /// Reads a file that the visitor chose; where that fails it is as if it were empty.

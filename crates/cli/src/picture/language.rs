@@ -21,7 +21,7 @@ pub fn choose(asked: Option<&Path>, story: &Scenario) -> Result<(), String> {
     let name = names.and_then(|names| names.last().copied());
     let shipped = SHIPPED.iter().find(|(each, _)| Some(*each) == name);
     let catalogue = match (shipped, asked) {
-        (Some((_, text)), _) => Catalogue::read(text)?,
+        (Some((_, text)), _) => Catalogue::read(text.as_bytes())?,
         (None, Some(path)) if name != Some(ENGLISH) => {
             read(path).map_err(|why| format!("--lang {}: {why}", shown(path.as_os_str())))?
         }
@@ -37,5 +37,5 @@ fn read(path: &Path) -> Result<Catalogue, String> {
     File::open(path)
         .and_then(|file| file.take(BYTES_MAX as u64 + 1).read_to_end(&mut bytes))
         .map_err(|why| format!("{why}. Allowed are en, es, zh, or the file of a catalogue"))?;
-    Catalogue::read(&String::from_utf8_lossy(&bytes))
+    Catalogue::read(&bytes)
 }

@@ -1,22 +1,21 @@
 //! `picture`: a run as SVG, PNG, PDF or GIF.
 
-pub mod files;
 mod language;
 mod moments;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use ::picture::{FrameTiming, Renderer};
 use replication::fixes::differs;
 use replication::scenario::Scenario;
 use scene::export::frames::{Frames, PictureStyle, Subject};
-use scene::export::shots::Shot;
+use scene::export::shots::{STEPS_MAX, Shot};
 use scene::export::still::Still;
 use serde_json::json;
 
 use crate::arguments::SeedChoice;
 use crate::arguments::picture::{PictureArguments, PictureFormat, Theme};
-use crate::{Outcome, changed, load, no_effect, shown, stories, warn, warn_of};
+use crate::{Outcome, changed, files, load, no_effect, shown, stories, warn, warn_of};
 use moments::Moments;
 
 /// How many pixels a PNG has at most, and each frame of a GIF.
@@ -27,7 +26,7 @@ const MISSING_MAX: usize = 8;
 
 /// Writes the pictures, and prints their names.
 pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
-    files::check(&arguments.output.path, &arguments.file)?;
+    files::check_output(&arguments.output.path, &arguments.file)?;
     let story = load(&arguments.file)?;
     let seed = arguments.seed.map(|seed| ("/seed".to_owned(), json!(seed)));
     let changes: Vec<_> = arguments.changes.iter().cloned().chain(seed).collect();
@@ -65,7 +64,10 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
     };
     let mut painter = Renderer::new(theme, arguments.scale());
     let painted = paint(&mut painter, &mut frames, &plan.shots, arguments)?;
-    files::write(&painted, &arguments.file)?;
+    for (path, _) in &painted {
+        files::check_output(path, &arguments.file)?;
+    }
+    files::write(&painted)?;
     let names = painted
         .iter()
         .map(|(path, _)| shown(path.as_os_str()) + "\n");
@@ -74,6 +76,7 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
             .complaint
             .into_iter()
             .chain(missing(&painter))
+            .chain(left_over(arguments, painted.len()))
             .collect(),
         ..Outcome::fine(names.collect::<String>())
     })
@@ -149,12 +152,36 @@ fn paint(
     };
     let each = shots.iter().zip(1..).map(|(shot, number)| {
         let path = match arguments.steps {
-            true => files::numbered(path, number),
+            true => numbered(path, number),
             false => path.clone(),
         };
         Ok((path, one(painter, &frames.svg(shot.at))?))
     });
     each.collect()
+}
+
+/// `a.png` as `a-01.png`.
+fn numbered(path: &Path, number: usize) -> PathBuf {
+    let mut name = path.file_stem().unwrap_or_default().to_owned();
+    name.push(format!("-{number:02}."));
+    name.push(path.extension().unwrap_or_default());
+    path.with_file_name(name)
+}
+
+/// A complaint if older files look like further steps. They are not deleted, because they may be the user's own.
+fn left_over(arguments: &PictureArguments, steps: usize) -> Option<String> {
+    if !arguments.steps || arguments.output.kind == PictureFormat::Gif {
+        return None;
+    }
+    let later = (steps + 1..=STEPS_MAX).map(|number| numbered(&arguments.output.path, number));
+    let later = later.filter(|path| path.exists());
+    let names = Vec::from_iter(later.map(|path| shown(path.as_os_str())));
+    (!names.is_empty()).then(|| {
+        format!(
+            "the last step is number {steps}, but older files have later numbers. If they are from another run, delete them: {}",
+            names.join(", ")
+        )
+    })
 }
 
 fn missing(painter: &Renderer) -> Option<String> {

@@ -5,9 +5,9 @@ use replication::survey::Survey;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
-use super::OfFile;
 use super::precision::Reached;
 use super::records::{FigureRecord, records};
+use super::{OfFile, lengths};
 
 /// The most bytes that `merge` reads of a file.
 pub const BYTES: usize = 64 << 20;
@@ -59,7 +59,10 @@ impl Document {
         if bytes.len() > BYTES {
             return Err(format!("too large: at most {BYTES} bytes are allowed"));
         }
-        let document: Document = serde_json::from_slice(bytes)
+        let text = text::file::text(bytes)
+            .map_err(|why| why.said("a part is what `survey --json` prints"))?;
+        lengths::check(text.as_bytes())?;
+        let document: Document = serde_json::from_str(&text)
             .map_err(|error| format!("not what `survey --json` prints ({error})"))?;
         if document.format != FORMAT {
             let format = document.format;

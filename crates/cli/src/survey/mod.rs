@@ -135,11 +135,7 @@ pub fn merge(arguments: &MergeArguments) -> Result<Outcome, String> {
 
 fn read(file: &OsString) -> Result<Document, String> {
     let bytes = bytes_of(file, document::BYTES)?;
-    let lengths = match bytes.len() <= document::BYTES {
-        true => lengths::check(&bytes),
-        false => Ok(()),
-    };
-    let document = lengths.and_then(|()| Document::from_bytes(&bytes));
+    let document = Document::from_bytes(&bytes);
     document.map_err(|error| format!("{}: {error}", shown(file)))
 }
 

@@ -84,11 +84,11 @@ fn bad_input_gives_a_sentence_and_exit_code_2() {
         (Vec::new(), "the file is empty"),
         (
             b"\x1f\x8b\x08\0".to_vec(),
-            "the file is a gzip file: a scenario is a text in JSON. Unpack it first",
+            "the file is a gzip file: a scenario is plain text. Unpack it first",
         ),
         (
             b"%PDF-1.7\n\xff".to_vec(),
-            "the file is a PDF: a scenario is a text in JSON",
+            "the file is a PDF: a scenario is plain text",
         ),
         (vec![0; 100], "line 1, column 1: not JSON"),
         (vec![b' '; 3 << 20], "the file is larger than 1048576 bytes"),

@@ -3,6 +3,7 @@
 mod command_line;
 mod common;
 mod explore;
+mod files;
 mod fixes;
 mod goal;
 mod history;

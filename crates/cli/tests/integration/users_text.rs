@@ -22,7 +22,7 @@ const NAMES: [(&str, &str); 5] = [
 ];
 
 /// The commands that print for people. `SCENARIO`, `SURVEY`, `HISTORY`, `STANDBYS` and `CLASS` stand for files.
-const FOR_PEOPLE: [&str; 14] = [
+const FOR_PEOPLE: [&str; 15] = [
     "run SCENARIO",
     "run SCENARIO --log",
     "run SCENARIO --seeds 0..3",
@@ -37,6 +37,7 @@ const FOR_PEOPLE: [&str; 14] = [
     "lag STANDBYS",
     "picture SCENARIO -o PICTURE.svg",
     "questions --names CLASS --kind read -o SHEET.html",
+    "gallery SITE SCENARIO",
 ];
 
 /// A client misses its own write. The name is in every place that takes one.
@@ -85,6 +86,9 @@ impl Files {
             "CLASS",
             format!("\"{}\"\n", name.replace('"', "\"\"").replace('\0', "")),
         );
+        let stories = format!("{}/scenarios", files.path("SITE"));
+        fs::create_dir_all(&stories).expect("a folder");
+        fs::write(stories + "/index.json", r#"{"chapters":[]}"#).expect("a file");
         let survey = files.run("survey SCENARIO --seeds 0..3 --json");
         write("SURVEY", survey.stdout);
         files
@@ -93,7 +97,7 @@ impl Files {
     fn path(&self, word: &str) -> String {
         match word {
             "SCENARIO" | "SURVEY" | "HISTORY" | "STANDBYS" | "MISSING" | "PICTURE.svg"
-            | "CLASS" | "SHEET.html" => {
+            | "CLASS" | "SHEET.html" | "SITE" => {
                 format!("{}.{word}", self.stem)
             }
             _ => word.to_owned(),

@@ -6,9 +6,8 @@ mod drawing;
 mod examples;
 
 use history::{Budget, Consistency, History, Report, Verdict};
-use replication::scenario::text_of;
 use serde::{Deserialize, Serialize};
-use text::file_kind::no_text;
+use text::file::{self, Unreadable};
 
 use drawing::drawing;
 pub use drawing::{Drawing, JudgedOperation, SessionLane};
@@ -114,13 +113,13 @@ pub const SAVE_AS_CSV: &str = "Save the table as CSV, then open that file";
 /// If the file is not in UTF-8, UTF-16 or UTF-32. With another encoding the text would be garbled, but might still look
 /// like something to judge or to run. The error says what to do.
 pub fn text_in(file: &[u8], wanted: &str) -> Result<String, String> {
-    match no_text(file) {
-        Some(it) if it.is_packed => Err(format!("it is {}. Unpack it first.", it.kind)),
-        Some(it) => Err(format!("it is {}. {wanted}.", it.kind)),
-        None => text_of(file).ok_or_else(|| {
-            "its text is not in UTF-8. Save it as UTF-8, then open it again.".to_owned()
-        }),
-    }
+    file::text(file).map_err(|why| match why {
+        Unreadable::Kind(it) if it.is_packed => format!("it is {}. Unpack it first.", it.kind),
+        Unreadable::Kind(it) => format!("it is {}. {wanted}.", it.kind),
+        Unreadable::Encoding { line } => {
+            format!("its text is not in UTF-8 (line {line}). Save it as UTF-8, then open it again.")
+        }
+    })
 }
 
 /// Judges the bytes of a file, as [`judge`] does with a text.
@@ -133,11 +132,9 @@ pub fn judge_file(file: &[u8], has_one_primary: bool) -> Result<Judged, String> 
         // A log of Jepsen may have other bytes in the parts that don't count.
         Err(why) => {
             let history = history::read(file).map_err(|_| why)?;
-            Ok(judged(
-                &history,
-                &String::from_utf8_lossy(file),
-                has_one_primary,
-            ))
+            let text = file::printed(file.into()).unwrap_or_default();
+            let text = String::from_utf8_lossy(&text);
+            Ok(judged(&history, &text, has_one_primary))
         }
     }
 }
@@ -474,6 +471,14 @@ mod tests {
         let proof = judged.rows[0].proof.as_ref().unwrap();
         assert_eq!(proof.lines, [(2, "0\t:invoke\t:read\tnil".to_owned())]);
         assert_eq!(judged.rows.len(), history::PROMISES.len());
+    }
+
+    #[test]
+    fn a_proof_quotes_its_operations_however_the_file_was_saved() {
+        let plain = judge_file(b"\nP1: W(x)a\nP2: R(x)a R(x)NIL\n", false).unwrap();
+        assert!(plain.rows.iter().any(|row| row.proof.is_some()));
+        let fenced = judge_file(b"```\rP1: W(x)a\rP2: R(x)a R(x)NIL\r```", false);
+        assert_eq!(fenced, Ok(plain));
     }
 
     #[test]

@@ -1,13 +1,6 @@
-//! From the bytes of a file to its text in UTF-8.
-
-use std::borrow::Cow;
-
-use text::encoding::Wide;
+//! Bytes that are not UTF-8.
 
 use super::{ParseError, error_at};
-
-/// The byte order mark of UTF-8.
-const MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// What stands for a byte that is not UTF-8.
 pub(super) const NO_TEXT: u8 = 0x7f;
@@ -30,37 +23,6 @@ fn wrong_byte(bytes: &[u8], at: usize, allowed: &str) -> ParseError {
     let start = String::from_utf8_lossy(&before[begin.map_or(0, |at| at + 1)..]);
     let value = format!("character {}", start.chars().count() + 1);
     error_at(line, "the line", value, allowed)
-}
-
-/// The same text in UTF-8, without a byte order mark and with line feeds between its lines. Some programs save texts
-/// as UTF-16 or UTF-32, and some end lines with only a carriage return.
-pub(super) fn decoded(bytes: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
-    let mut bytes = match (Wide::of(&bytes), bytes) {
-        (Some(wide), bytes) => Cow::Owned(wide.transcode(bytes.into_owned())),
-        (None, Cow::Borrowed(bytes)) => Cow::Borrowed(bytes.strip_prefix(MARK).unwrap_or(bytes)),
-        (None, Cow::Owned(mut bytes)) => {
-            bytes.drain(..MARK.len() * usize::from(bytes.starts_with(MARK)));
-            Cow::Owned(bytes)
-        }
-    };
-    if !bytes.contains(&b'\n') && bytes.contains(&b'\r') {
-        for byte in bytes.to_mut() {
-            *byte = if *byte == b'\r' { b'\n' } else { *byte };
-        }
-    }
-    bytes
-}
-
-/// Replaces the code fence that chats and Markdown put around a text with blank lines.
-pub(super) fn without_fence(mut bytes: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
-    let is_fence = |line: &[u8]| line.trim_ascii_start().starts_with(b"```");
-    if is_fence(&bytes) {
-        let lines = bytes.to_mut().split_mut(|byte| *byte == b'\n');
-        lines
-            .filter(|line| is_fence(line))
-            .for_each(|line| line.fill(b' '));
-    }
-    bytes
 }
 
 /// Replaces each byte that is not UTF-8 with [`NO_TEXT`]. A log has such bytes if a program that it quotes wrote them.

@@ -16,14 +16,14 @@ use std::borrow::Cow;
 use std::fmt::{self, Write as _};
 
 use text::confusables::is_blank;
-use text::file_kind::{NoText, no_text};
+use text::file_kind::NoText;
 use text::number::grouped;
 
 use crate::json::{self, Decimal, Fields, Json, Scalar, quoted};
 use crate::warnings::rounded;
 use crate::{Action, History, KeyId, Operation, SessionId, ValueId};
 
-use bytes::{decoded, mend, not_utf_8, two_encodings, without_fence};
+use bytes::{mend, not_utf_8, two_encodings};
 pub use unused::Unused;
 
 /// The largest size of a file, in bytes.
@@ -108,19 +108,18 @@ fn read_bytes(bytes: Cow<'_, [u8]>) -> Result<History, ParseError> {
             allowed: format!("at most {most}"),
         });
     }
-    if let Some(NoText { kind, is_packed }) = no_text(&bytes) {
+    let mut bytes = text::file::printed(bytes).map_err(|NoText { kind, is_packed }| {
         let allowed = match is_packed {
             true => "a text. Unpack it first",
             false => "a text. Open it in the program that made it, and save the operations as CSV",
         };
-        return Err(ParseError {
+        ParseError {
             line: None,
             field: "the file".to_owned(),
             value: kind.to_owned(),
             allowed: allowed.to_owned(),
-        });
-    }
-    let mut bytes = without_fence(decoded(bytes));
+        }
+    })?;
     read_text(&mut bytes).map_err(|error| match bytes.len() < SCENARIO_BYTES_MAX && is_scenario(&bytes) {
         true => ParseError {
             line: None,

@@ -16,6 +16,7 @@ fn all_these_lists_name_the_same_two_students() {
         plain,
         "\u{feff}Ann Lee\r\n\r\n  Zoë\u{a0} Roy \t\r\n\u{1a}",
         "Ann Lee\rZoë Roy",
+        "```csv\nAnn Lee\nZoë Roy\n```\n",
         "# Group B\nName\n\"Ann Lee\"\n\"Zoë Roy\"\n",
         "Ann Lee;;\n;;\nZoë Roy;;\n",
         "Ann\tLee\nZoë\tRoy\n",
@@ -78,7 +79,7 @@ fn what_is_no_list_is_refused_with_its_cause() {
     );
     let refused: [(&[u8], &str); 9] = [
         (b"Name\n\n", "the list has no names"),
-        (b"Zo\xeb\n", "the list is not in UTF-8"),
+        (b"Ann\nZo\xeb\n", "line 2: the list is not in UTF-8"),
         (
             b"PK\x03\x04[Content_Types]",
             "the file is an Excel workbook",
@@ -94,4 +95,26 @@ fn what_is_no_list_is_refused_with_its_cause() {
         let error = Roster::read(file).unwrap_err();
         assert!(error.contains(cause), "{error}");
     }
+}
+
+#[test]
+fn a_header_is_no_student_even_if_the_list_has_no_names() {
+    for header in ["Email", "E-mail address", "Username", "Student ID", "学号"] {
+        assert_eq!(students(format!("{header}\nann\nbo\n")), ["ann", "bo"]);
+    }
+    assert_eq!(students("ID,Alumna\n1,Ann\n2,Bo\n"), ["1, Ann", "2, Bo"]);
+    assert_eq!(students("Email,Name\na@b.c,Ann\n"), ["Ann"]);
+    let unknown = Roster::read(b"Sposti\na@b.c\nb@b.c\n").unwrap();
+    assert_eq!(
+        unknown.doubts,
+        ["line 1: \"Sposti\" counts as a student. If it is a header, delete it"]
+    );
+}
+
+#[test]
+fn a_name_needs_no_letters() {
+    assert_eq!(
+        students("Ann\n-----\n🙂\n???\n-\n"),
+        ["Ann", "🙂", "???", "-"]
+    );
 }

@@ -24,7 +24,7 @@ mod types;
 
 pub use crate::compat::scenario::*;
 pub use fields::Options;
-pub use read::lenient_json::text_of;
+pub use read::lenient_json::{as_json, text_of};
 pub use read::network::PEER_MS;
 pub use read::pins::{StepLine, StepTrigger};
 pub use read::puzzle::Puzzle;

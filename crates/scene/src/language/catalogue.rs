@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use replication::scenario::as_json;
 use serde_json::Value as Json;
 use text::phrase::cut;
 
@@ -28,16 +29,20 @@ pub struct Catalogue {
 }
 
 impl Catalogue {
-    /// Reads the text of a catalogue's file.
+    /// Reads a catalogue's file. Its JSON may have comments and the like, as that of a scenario.
     ///
     /// # Errors
     /// The error names the place, its value and what is allowed.
-    pub fn read(file: &str) -> Result<Self, String> {
+    pub fn read(file: &[u8]) -> Result<Self, String> {
         if file.len() > BYTES_MAX {
             return Err("it is too large, and at most 1 MiB is allowed".to_owned());
         }
-        let file: Json = serde_json::from_str(file.trim_start_matches('\u{feff}'))
-            .map_err(|why| format!("it is not JSON: {why}"))?;
+        let text = text::file::text(file).map_err(|why| why.said("a catalogue is JSON"))?;
+        // Plain JSON need not be rewritten first.
+        let file: Json = serde_json::from_str(&text).or_else(|_| {
+            let json = as_json(&text).map_err(|why| why.to_string())?;
+            serde_json::from_str(&json).map_err(|why| format!("it is not JSON: {why}"))
+        })?;
         if file["version"] != VERSION {
             let version = cut(&file["version"].to_string(), 40);
             return Err(format!(

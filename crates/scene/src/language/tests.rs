@@ -16,7 +16,12 @@ fn spanish() -> Catalogue {
         "Try: {1}": "Prueba: {1}",
         "{1} leads. {2} does not know it.": "{1} es líder. {2} no lo sabe.",
     });
-    Catalogue::read(&json!({ "version": 1, "texts": texts }).to_string()).unwrap()
+    Catalogue::read(
+        json!({ "version": 1, "texts": texts })
+            .to_string()
+            .as_bytes(),
+    )
+    .unwrap()
 }
 
 #[test]
@@ -69,12 +74,27 @@ fn the_names_of_a_story_stay_unless_the_catalogue_has_the_story() {
 }
 
 #[test]
+fn a_catalogue_may_be_typed_and_saved_as_a_scenario_may() {
+    let typed = "```json\r// German\r{\"version\": 1, \"texts\": {\"Back\": \"Zurück\",},}\r```";
+    let wide = Vec::from_iter(typed.encode_utf16().flat_map(u16::to_le_bytes));
+    for file in [typed.as_bytes(), &wide] {
+        let german = Catalogue::read(file).unwrap();
+        assert_eq!(german.translate("Back").unwrap(), "Zurück");
+    }
+    let windows_1252 = b"{\"version\": 1,\n\"texts\": {\"Back\": \"Zur\xfcck\"}}";
+    assert_eq!(
+        Catalogue::read(windows_1252).unwrap_err(),
+        "line 2: not UTF-8. Save the file as UTF-8"
+    );
+}
+
+#[test]
 fn a_bad_catalogue_gets_one_error() {
     let large = " ".repeat(BYTES_MAX + 1);
     for (file, error) in [
         (
             "{",
-            "it is not JSON: EOF while parsing an object at line 1 column 1",
+            "line 1, column 2: the file ends in the middle of the document. Allowed: the name of a field, or }",
         ),
         (&large, "it is too large, and at most 1 MiB is allowed"),
         (r#"{"version":2}"#, "“version” is 2, and only 1 is allowed"),
@@ -91,7 +111,7 @@ fn a_bad_catalogue_gets_one_error() {
             "the translation of “{a} of {b}” has the placeholder {c}, and only these are allowed: {a}, {b}",
         ),
     ] {
-        assert_eq!(Catalogue::read(file).unwrap_err(), error);
+        assert_eq!(Catalogue::read(file.as_bytes()).unwrap_err(), error);
     }
 }
 
@@ -108,7 +128,7 @@ fn a_label_is_measured_and_shortened_in_its_translation() {
 #[test]
 fn chinese_has_no_spaces_and_its_lines_begin_with_no_comma() {
     let file = json!({ "version": 1, "texts": { "One. Two.": "一。二。" } });
-    let chinese = Catalogue::read(&file.to_string()).unwrap();
+    let chinese = Catalogue::read(file.to_string().as_bytes()).unwrap();
     assert_eq!(chinese.translate("Two. One.").unwrap(), "二。一。");
     assert_eq!(
         lines("她看到，旧值", Face::Plain, 10.0, 30.0),

@@ -76,6 +76,7 @@ pub struct StandbyLag {
 }
 
 /// Reads what psql or another client shows: a table, expanded records, CSV, tabs or JSON, with or without a header.
+/// psql may speak any language. Each round of `\watch` gives its rows again.
 ///
 /// # Errors
 /// If the text is too long, is no such table, or has no row with all three lags. The sentence says what is needed.
@@ -83,7 +84,7 @@ pub fn read(pasted: &str) -> Result<Vec<Standby>, String> {
     if pasted.len() > BYTES_MAX {
         return Err(format!("the text is too long: at most {BYTES_MAX} bytes"));
     }
-    let rows = rows::of(pasted)?;
+    let rows = rows::of(&text::file::tidy(pasted))?;
     let standbys = rows
         .iter()
         .zip(1..)

@@ -31,34 +31,69 @@ pub fn of(pasted: &str) -> Result<Vec<StandbyRow>, String> {
     }) {
         return of_json(pasted);
     }
-    let lines = pasted.trim_start_matches('\u{feff}').lines().zip(1..);
-    let lines = lines.filter(|(line, _)| !is_decoration(line));
-    let lines: Vec<Line> = lines.map(|(line, number)| Line::of(line, number)).collect();
+    let (mut lines, mut gaps) = (Vec::new(), Vec::new());
+    for (text, number) in pasted.lines().zip(1..) {
+        let line = Line::of(text, number).split_at_gaps(text, &gaps);
+        if is_rule(text) {
+            gaps = gaps_in(text);
+        } else if !is_decoration(text) && !is_remark(text, &line) {
+            lines.push(line);
+        }
+    }
     match lines.iter().any(Line::is_expanded_lag) {
         true => Ok(of_records(&lines)),
         false => of_table(&lines),
     }
 }
 
-/// Whether a line is a rule, a prompt, the query, or a remark of psql.
+fn is_rule(line: &str) -> bool {
+    let is_drawn = |sign: char| "-+=|: ".contains(sign) || ('─'..='╿').contains(&sign);
+    line.trim().chars().all(is_drawn) && line.contains(['-', '─', '=', '═'])
+}
+
+/// With `border=0`, only the gaps in the rule show where the columns are. Each gap is the place of a character.
+fn gaps_in(rule: &str) -> Vec<usize> {
+    let is_borderless = !rule.starts_with(' ') && rule.chars().all(|it| "-─ ".contains(it));
+    let signs = rule.trim_end().chars().enumerate();
+    let gaps = signs.filter(|(_, sign)| is_borderless && *sign == ' ');
+    gaps.map(|(place, _)| place).collect()
+}
+
+/// Whether a line is blank, a prompt, the query, or the heading of a record.
 fn is_decoration(line: &str) -> bool {
     let line = line.trim();
-    let is_drawn = |sign: char| "-+=|: ".contains(sign) || ('─'..='╿').contains(&sign);
-    let is_rule = line.chars().all(is_drawn) && line.contains(['-', '─', '=', '═']);
     let first = line.split(' ').next().unwrap_or_default();
     let is_prompt = ["=#", "=>", "-#", "->", "=*#", "=*>"]
         .iter()
         .any(|end| first.ends_with(end));
     let is_query = first.eq_ignore_ascii_case("select") || line.contains("pg_stat_replication");
-    let is_count = line.ends_with(" row)") || line.ends_with(" rows)");
-    let is_remark = line.starts_with("Time: ") || line.starts_with("Expanded display");
-    line.is_empty()
-        || line.contains("[ RECORD ")
-        || is_rule
-        || is_prompt
-        || is_query
-        || is_count
-        || is_remark
+    // A spreadsheet saves an empty row as its separators.
+    let is_blank = line.chars().all(|sign| ",;".contains(sign));
+    let is_heading = line.contains("[ RECORD ") || line.starts_with("* Record ");
+    is_blank || is_heading || is_prompt || is_query || line.starts_with("^C")
+}
+
+/// Whether psql says something here. Each language has other words, so only the shape counts: `(2 rows)` and the title of
+/// `\watch` end with a number in brackets, `Time: 1.2 ms` has a label and a number, and the rest are sentences.
+fn is_remark(text: &str, line: &Line) -> bool {
+    let text = text.trim();
+    let is_lag = |word: &&str| word.contains([':', 'T']) && interval::us(word).is_some();
+    let filled = line.cells.iter().filter(|cell| !cell.is_empty()).count();
+    let has_cells = text.contains(['|', '│']) || (line.separator != ' ' && filled > 2);
+    let has_lags = text.split_whitespace().filter(is_lag).count() > 1;
+    if has_cells || has_lags || line.cells.iter().any(|cell| is_read_column(cell)) {
+        return false;
+    }
+    let is_digit = |sign: char| sign.is_ascii_digit();
+    let bracket = text.strip_suffix([')', '）']);
+    let bracket = bracket.and_then(|rest| rest.rsplit_once(['(', '（']));
+    let labelled = text.split_once([':', '：']);
+    bracket.is_some_and(|(_, inside)| inside.contains(is_digit))
+        || labelled.is_some_and(|(label, rest)| {
+            !label.contains(is_digit) && rest.trim_start().starts_with(is_digit)
+        })
+        || text.ends_with(['.', '。'])
+        || (text.contains(' ') && !text.contains(is_digit))
 }
 
 /// Each innermost object is a row, whatever is around it.
@@ -68,9 +103,6 @@ fn of_json(pasted: &str) -> Result<Vec<StandbyRow>, String> {
         .lines()
         .map(|line| line.trim_end().trim_end_matches('+'));
     let text: String = lines.collect();
-    let objects = text
-        .split_inclusive('}')
-        .filter_map(|part| Some(&part[part.rfind('{')?..]));
     let row = |(object, number): (&str, usize)| {
         let Ok(Json::Object(fields)) = reader::parse(object.as_bytes()) else {
             return Err(format!("row {number} is not a whole JSON object"));
@@ -81,7 +113,29 @@ fn of_json(pasted: &str) -> Result<Vec<StandbyRow>, String> {
         };
         Ok(StandbyRow(fields.into_iter().map(cell).collect()))
     };
-    objects.zip(1..).map(row).collect()
+    let objects = innermost_objects(&text);
+    objects.into_iter().zip(1..).map(row).collect()
+}
+
+/// The last one may lack its end. Braces in a string don't count.
+fn innermost_objects(text: &str) -> Vec<&str> {
+    let (mut objects, mut begin) = (Vec::new(), None);
+    let (mut depth, mut is_quoted, mut is_escaped) = (0_usize, false, false);
+    for (at, byte) in text.bytes().enumerate() {
+        match byte {
+            _ if is_escaped => is_escaped = false,
+            b'\\' => is_escaped = is_quoted,
+            b'"' if depth > 0 => is_quoted = !is_quoted,
+            b'{' if !is_quoted => (depth, begin) = (depth + 1, Some(at)),
+            b'}' if !is_quoted => {
+                depth = depth.saturating_sub(1);
+                objects.extend(begin.take().map(|begin| &text[begin..=at]));
+            }
+            _ => {}
+        }
+    }
+    objects.extend(begin.map(|begin| &text[begin..]));
+    objects
 }
 
 /// With `\x`, each line has a column and its cell. A column that comes again begins the next row.
@@ -143,11 +197,40 @@ impl Line {
         let cells =
             outside_quotes(line, separator).map(|cell| cell.trim().trim_matches(['"', '║']).trim());
         let cells = cells.filter(|cell| separator != ' ' || !cell.is_empty());
+        let mut cells: Vec<String> = cells.map(str::to_owned).collect();
+        // With `\x` and `border=0`, the cell is all that follows its column.
+        if let [column, rest @ ..] = &cells[..]
+            && separator == ' '
+            && is_read_column(column)
+            && !rest.iter().any(|cell| is_lag_column(cell))
+        {
+            cells = vec![column.clone(), rest.join(" ")];
+        }
         Self {
             number,
             separator,
-            cells: cells.map(str::to_owned).collect(),
+            cells,
         }
+    }
+
+    /// The same line with the cells between these gaps, if it is a row that has them all.
+    fn split_at_gaps(mut self, text: &str, gaps: &[usize]) -> Self {
+        let signs: Vec<char> = text.chars().collect();
+        let is_free = |gap: &usize| signs.get(*gap).is_none_or(|sign| *sign == ' ');
+        if !(1..COLUMNS_MAX).contains(&gaps.len()) || self.is_header() || !gaps.iter().all(is_free)
+        {
+            return self;
+        }
+        let mut begin = 0;
+        self.cells.clear();
+        for end in gaps.iter().copied().chain([signs.len()]) {
+            let end = end.min(signs.len());
+            let cell = String::from_iter(&signs[begin..end]);
+            self.cells.push(cell.trim().to_owned());
+            begin = end;
+        }
+        self.separator = '|';
+        self
     }
 
     fn is_header(&self) -> bool {
@@ -182,12 +265,17 @@ impl Line {
             .iter()
             .rposition(is_state)
             .filter(|state| *state >= STATE && self.separator != ' ');
+        let is_whole_view = cells.len() > STATE - 3 && cells.iter().any(is_state);
         let is_name = |cell: &&String| !is_null(cell) && interval::us(cell).is_none();
         let (name, lags) = match (whole, cells.last_chunk::<3>()) {
             (Some(state), _) => (
                 cells.get(state - STATE + NAME),
                 cells[state - 4..state - 1].iter().collect(),
             ),
+            // Between spaces, empty cells are lost. But a whole row has none before its name.
+            _ if intervals.len() == 3 && self.separator == ' ' && is_whole_view => {
+                (cells.get(NAME), intervals)
+            }
             _ if intervals.len() == 3 => (cells.iter().find(is_name), intervals),
             (_, Some(last))
                 if last.iter().any(|cell| is_null(cell))
@@ -214,6 +302,9 @@ impl Line {
     }
 }
 
+/// The most columns of a table without borders.
+const COLUMNS_MAX: usize = 64;
+
 /// The places of `application_name` and `sync_state` in the view, since PostgreSQL 10.
 const NAME: usize = 3;
 const STATE: usize = 18;
@@ -222,6 +313,10 @@ fn is_lag_column(cell: &str) -> bool {
     COLUMNS
         .iter()
         .any(|column| cell.eq_ignore_ascii_case(column))
+}
+
+fn is_read_column(cell: &str) -> bool {
+    is_lag_column(cell) || cell.eq_ignore_ascii_case("application_name")
 }
 
 fn outside_quotes(line: &str, separator: char) -> impl Iterator<Item = &str> {

@@ -26,11 +26,16 @@ fn each_format_of_psql_gives_the_same_standbys() {
     for format in formats {
         let (name, pasted) = format.split_once('\n').unwrap();
         assert_eq!(read(pasted).as_ref(), Ok(&expected), "{name}");
-        assert_eq!(
-            read(&pasted.replace('\n', "\r\n")).as_ref(),
-            Ok(&expected),
-            "{name}"
-        );
+        for saved in [
+            pasted.replace('\n', "\r\n"),
+            pasted.replace('\n', "\r"),
+            format!("```text\n{pasted}```\n"),
+        ] {
+            assert_eq!(read(&saved).as_ref(), Ok(&expected), "{name}");
+        }
+        // As `\watch` prints it.
+        let twice = read(&format!("{pasted}{pasted}^C\n"));
+        assert_eq!(twice, Ok([&expected[..], &expected].concat()), "{name}");
     }
 }
 
@@ -166,4 +171,22 @@ fn a_scenario_takes_each_lag_that_is_offered() {
             .unwrap_or_else(|why| panic!("{row:?}: {why}"));
     }
     assert!(lag([0, 0, 60_000_001], None).changes().is_err());
+}
+
+#[test]
+fn a_name_may_look_like_a_remark_or_like_json() {
+    for name in ["b {1}", "}{", "b (2)", "dc: 1", "b."] {
+        for pasted in [
+            json!([{ "application_name": name, "note": "\"}\\", "write_lag": 1, "flush_lag": 2, "replay_lag": 3 }]).to_string(),
+            format!("write_lag,flush_lag,replay_lag,application_name\n1,2,3,{name}"),
+            format!("application_name {name}\nwrite_lag 1\nflush_lag 2\nreplay_lag 3"),
+            format!("application_name write_lag flush_lag replay_lag\n---------------- --------- --------- ----------\n{name:16} {:9} {:9} {:10}", 1, 2, 3),
+        ] {
+            let expected = Standby {
+                name: name.to_owned(),
+                lags_us: Some([1_000_000, 2_000_000, 3_000_000]),
+            };
+            assert_eq!(read(&pasted), Ok(vec![expected]), "{pasted}");
+        }
+    }
 }

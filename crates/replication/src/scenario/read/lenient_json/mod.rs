@@ -12,11 +12,15 @@ const SHOWN_CHARS: usize = 30;
 
 /// The text of a file in UTF-8, UTF-16 or UTF-32. `None` if it is none of them.
 pub fn text_of(bytes: &[u8]) -> Option<String> {
-    text::encoding::decode(bytes)
+    text::encoding::decode(bytes).ok()
 }
 
-/// The same text as JSON. Everything stays on its line.
-pub(crate) fn as_json(text: &str) -> Read<String> {
+/// JSON as people type it, as plain JSON: without comments, and with the commas and quotes that JSON demands. Everything
+/// stays on its line.
+///
+/// # Errors
+/// One that names the line and the column, and says what to write there.
+pub fn as_json(text: &str) -> Result<String, ScenarioError> {
     let mut typed = Typed {
         text,
         at: 0,
@@ -32,7 +36,7 @@ pub(crate) fn as_json(text: &str) -> Read<String> {
         let is_history = text.contains("\"session\"") && text.contains("\"op\"");
         return Err(typed.refuse(match is_history {
             true => "nothing after the end of the object. This is a history, not a scenario: `replicascope history` judges it, and so does “Judge a history” on the page",
-            false => "nothing after the end of the scenario",
+            false => "nothing after the end of the object",
         }));
     }
     Ok(typed.json)

@@ -1,0 +1,91 @@
+//! `gallery`: adds stories to a site that is built.
+
+use std::ffi::{OsStr, OsString};
+use std::path::Path;
+
+use replication::scenario::as_json;
+use replication::scenario::limits::FILE_BYTES;
+use serde_json::{Value as Json, json};
+
+use crate::{Outcome, bytes_of, files, load_with_text, shown};
+
+const CHAPTER: &str = "Our stories";
+/// The name of the site's list of stories.
+const INDEX: &str = "index";
+
+/// Writes each story as JSON, adds it to the site's list, and prints the names of the files.
+pub fn gallery(site: &Path, stories: &[OsString]) -> Result<Outcome, String> {
+    let path_of = |name: &str| site.join("scenarios").join(format!("{name}.json"));
+    let mut index = read_index(&path_of(INDEX))?;
+    let chapters = index["chapters"].as_array_mut().expect("it was checked");
+    let (mut written, mut complaints) = (Vec::new(), Vec::new());
+    for file in stories {
+        let (name, (scenario, text)) = (name_of(file)?, load_with_text(file)?);
+        let path = path_of(name);
+        if written.iter().any(|(other, _)| *other == path) {
+            return Err(format!(
+                "{}: the name {name:?} is not allowed: another of these files has it. Rename one",
+                shown(file)
+            ));
+        }
+        let entries = own_stories(chapters);
+        let entry = json!({ "file": name, "title": scenario.title });
+        match entries.iter_mut().find(|old| old["file"] == name) {
+            Some(old) => old["title"] = entry["title"].clone(),
+            None => {
+                complaints.extend(path.exists().then(|| {
+                    let file = shown(file);
+                    format!("{file} replaces the site's story {name}. To keep both, rename it")
+                }));
+                entries.push(entry);
+            }
+        }
+        // JSON keeps the name of its preset, which the scenario no longer has.
+        let json = as_json(&text).unwrap_or_else(|_| scenario.to_text() + "\n");
+        written.push((path, json.into_bytes()));
+    }
+    written.push((path_of(INDEX), crate::json(&index).into_bytes()));
+    files::write(&written)?;
+    let names = written.iter().map(|(it, _)| shown(it.as_os_str()) + "\n");
+    Ok(Outcome {
+        complaints,
+        ..Outcome::fine(String::from_iter(names))
+    })
+}
+
+/// The site's list. It has an array `chapters`.
+fn read_index(path: &Path) -> Result<Json, String> {
+    let bytes = bytes_of(path.as_os_str(), FILE_BYTES)
+        .map_err(|why| format!("{why}. SITE is the folder of a site, such as dist"))?;
+    let index = serde_json::from_str::<Json>(&text::file::text(&bytes).unwrap_or_default());
+    let index = index.ok().filter(|index| index["chapters"].is_array());
+    index.ok_or_else(|| {
+        format!(
+            "{}: the file is no list of stories: JSON of at most {FILE_BYTES} bytes, with an array \"chapters\"",
+            shown(path.as_os_str())
+        )
+    })
+}
+
+/// The entries of [`CHAPTER`]. It is added if it is missing.
+fn own_stories(chapters: &mut Vec<Json>) -> &mut Vec<Json> {
+    let is_own = |it: &Json| it["chapter"] == CHAPTER && it["stories"].is_array();
+    let place = chapters.iter().position(is_own).unwrap_or_else(|| {
+        chapters.push(json!({ "chapter": CHAPTER, "stories": [] }));
+        chapters.len() - 1
+    });
+    let stories = chapters[place]["stories"].as_array_mut();
+    stories.expect("the chapter was chosen for them")
+}
+
+/// What a story is called in an address: the name of its file, without the ending.
+fn name_of(file: &OsStr) -> Result<&str, String> {
+    let name = Path::new(file).file_stem().and_then(OsStr::to_str);
+    let fits = |name: &&str| ![INDEX, "-"].contains(name) && !name.contains(['#', '?', '%']);
+    name.filter(fits).ok_or_else(|| {
+        format!(
+            "{}: this name is not allowed for a story: a file's name without #, ? and %, and not \"{INDEX}\"",
+            shown(file)
+        )
+    })
+}

@@ -1,0 +1,173 @@
+//! From the bytes of a file to its text: the first step of every reader.
+//!
+//! It takes UTF-8, UTF-16 and UTF-32, any ends of lines, and the code fence that chats and Markdown put around a text.
+//! Every line keeps its number. Other encodings are refused, because a wrong guess would garble names without a word.
+//!
+//! A text can be shorter than its file. So a reader checks its limit first.
+
+use std::borrow::Cow;
+
+use crate::encoding::{self, Wide};
+use crate::file_kind::{NoText, no_text};
+
+const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+/// Old programs end a file with Ctrl-Z.
+const END_OF_FILE: u8 = 0x1a;
+
+/// Why a file has no text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unreadable {
+    /// It is another kind of file.
+    Kind(NoText),
+    /// It is in another encoding, or damaged.
+    Encoding {
+        /// The first line that shows this, from 1.
+        line: usize,
+    },
+}
+
+impl Unreadable {
+    /// The error. `wanted` says what the reader takes instead of another kind of file.
+    pub fn said(self, wanted: &str) -> String {
+        match self {
+            Unreadable::Kind(NoText { kind, is_packed }) => {
+                let unpack = if is_packed { ". Unpack it first" } else { "" };
+                format!("the file is {kind}: {wanted}{unpack}")
+            }
+            Unreadable::Encoding { line } => {
+                format!("line {line}: not UTF-8. Save the file as UTF-8")
+            }
+        }
+    }
+}
+
+/// The text of a file, as [`tidy`] leaves it.
+///
+/// # Errors
+/// If it is another kind of file, or in another encoding.
+pub fn text(file: &[u8]) -> Result<String, Unreadable> {
+    if let Some(kind) = no_text(file) {
+        return Err(Unreadable::Kind(kind));
+    }
+    match encoding::decode(file) {
+        Ok(text) => Ok(tidy(&text)),
+        Err(before) => Err(Unreadable::Encoding {
+            line: tidy(&before).matches('\n').count() + 1,
+        }),
+    }
+}
+
+/// A text that was pasted or decoded, with a line feed at the end of its lines, and without what stands around it.
+pub fn tidy(text: &str) -> String {
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let bytes = unwrapped(text.into_bytes().into()).into_owned();
+    String::from_utf8(bytes).expect("only whole characters were taken away")
+}
+
+/// The same step for what programs have printed, which may be large and may quote anything. Bytes that are not UTF-8
+/// stay. So do carriage returns if there are line feeds: progress bars put them within a line.
+///
+/// # Errors
+/// If it is another kind of file.
+pub fn printed(mut file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, NoText> {
+    if let Some(kind) = no_text(&file) {
+        return Err(kind);
+    }
+    if let Some(wide) = Wide::of(&file) {
+        file = wide.transcode(file.into_owned()).into();
+    }
+    if !file.contains(&b'\n') && file.contains(&b'\r') {
+        let returns = file.to_mut().iter_mut().filter(|byte| **byte == b'\r');
+        returns.for_each(|byte| *byte = b'\n');
+    }
+    Ok(unwrapped(file))
+}
+
+/// Takes away the marks at both ends. If the text begins with a fence, all fences become blank lines.
+fn unwrapped(mut text: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
+    let start = BYTE_ORDER_MARK.len() * usize::from(text.starts_with(BYTE_ORDER_MARK));
+    let last = text.iter().rposition(|byte| *byte != END_OF_FILE);
+    let end = last.map_or(0, |at| at + 1);
+    match &mut text {
+        Cow::Borrowed(bytes) => *bytes = &bytes[start..end],
+        Cow::Owned(bytes) => {
+            bytes.truncate(end);
+            bytes.drain(..start);
+        }
+    }
+    let is_end = |byte: &u8| *byte == b'\n';
+    let first = text.trim_ascii_start().split(is_end).next();
+    if first.is_some_and(is_fence) {
+        let fences = text.to_mut().split_mut(is_end).filter(|it| is_fence(it));
+        fences.for_each(|line| line.fill(b' '));
+    }
+    text
+}
+
+/// Whether a line has the marks of a fence, and at most the name of a language.
+fn is_fence(line: &[u8]) -> bool {
+    let line = line.trim_ascii();
+    let marks = line.iter().take_while(|byte| b"`~".contains(byte)).count();
+    let is_of_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"{}.-_+".contains(byte);
+    marks >= 3 && line[marks..].trim_ascii().iter().all(is_of_name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_way_to_save_a_text_gives_the_same_lines() {
+        let lines = |text: &str| Vec::from_iter(text.lines().map(|it| it.trim().to_owned()));
+        for saved in [
+            "\nZoë\n東京\n\n",
+            "\u{feff}\nZoë\n東京\n\n\u{1a}",
+            "```\nZoë\n東京\n```\n",
+            "\u{feff}```` json\nZoë\n東京\n````",
+            "  ~~~{.csv}\nZoë\n東京\n  ~~~",
+        ] {
+            for end in ["\n", "\r\n", "\r"] {
+                let saved = saved.replace('\n', end);
+                let marked = format!("\u{feff}{}", saved.trim_start_matches('\u{feff}'));
+                let wide = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
+                for file in [saved.clone().into_bytes(), wide] {
+                    let expected = ["", "Zoë", "東京", ""];
+                    assert_eq!(lines(&text(&file).unwrap()), expected, "{saved:?}");
+                    for file in [Cow::Borrowed(&*file), Cow::Owned(file.clone())] {
+                        let text = printed(file).unwrap();
+                        let text = str::from_utf8(&text).unwrap();
+                        assert_eq!(lines(text), expected, "{saved:?}");
+                    }
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_fence_takes_no_content_with_it() {
+        for kept in ["```{\"a\": 1}```", "``` Ann writes x\n```", "a\n```\nb"] {
+            assert_eq!(tidy(kept), kept);
+        }
+        assert_eq!(tidy("```\na\n```\nThanks"), "   \na\n   \nThanks");
+    }
+
+    #[test]
+    fn a_log_keeps_its_odd_bytes_and_the_numbers_of_its_lines() {
+        let log = b"1 %\r2 %\r\ncaf\xe9\n";
+        assert_eq!(*printed(log[..].into()).unwrap(), *log);
+    }
+
+    #[test]
+    fn a_refusal_names_the_line_or_the_kind() {
+        let said = |file: &[u8]| text(file).unwrap_err().said("a list");
+        let in_line_2 = "line 2: not UTF-8. Save the file as UTF-8";
+        assert_eq!(said(b"Ann\r\nZo\xeb\r\n"), in_line_2);
+        assert_eq!(said(b"Ann\rZo\xeb\r"), in_line_2);
+        assert_eq!(said(b"\xff\xfea\0\n\0\0\xd8"), in_line_2);
+        assert_eq!(said(b"%PDF"), "the file is a PDF: a list");
+        assert_eq!(
+            said(b"\x1f\x8b"),
+            "the file is a gzip file: a list. Unpack it first"
+        );
+    }
+}
