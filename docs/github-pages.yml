@@ -1,6 +1,7 @@
 # Your own Replicascope on GitHub Pages, with your own stories.
 #
-#  1. Make a repository for it. Put this file into `.github/workflows/`, and your stories into `stories/`: one scenario a file.
+#  1. Make a repository for it. Put this file into `.github/workflows/`, and your stories into `stories/`: one scenario a file,
+#     as `.replicascope` or `.json`.
 #  2. Below, after `repository:`, write where the code of Replicascope is.
 #  3. In the repository's settings, under "Pages", choose "GitHub Actions" as the source.
 #
@@ -43,17 +44,17 @@ jobs:
         run: rustup update stable
       - name: Check that each story ends as it says
         working-directory: replicascope
-        run: cargo run --profile native --bin replicascope -- check ../stories/*.json
+        run: |
+          shopt -s nullglob
+          cargo run --profile native --bin replicascope -- check ../stories/*.{replicascope,json}
       - name: Build the site
         working-directory: replicascope
         run: cargo xtask dist
       - name: Add the stories, and list them in the gallery
+        working-directory: replicascope
         run: |
-          cp stories/*.json replicascope/dist/scenarios/
-          jq '{ file: input_filename | split("/")[-1] | rtrimstr(".json"), title }' stories/*.json > ours.json
-          cd replicascope/dist/scenarios
-          jq --slurpfile ours ../../../ours.json '.chapters += [{ chapter: "Our stories", stories: $ours }]' index.json > list.json
-          mv list.json index.json
+          shopt -s nullglob
+          cargo run --profile native --bin replicascope -- gallery dist ../stories/*.{replicascope,json}
       - uses: actions/upload-pages-artifact@v5
         with:
           path: replicascope/dist
