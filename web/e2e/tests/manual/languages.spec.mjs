@@ -121,6 +121,16 @@ test.describe('who chooses', () => {
     await expect(page.locator('.play')).toHaveText('Play');
   });
 
+  test('a catalogue is read from its bytes, so another encoding is understood or named', { tag: '@rare' }, async ({ page }) => {
+    const text = '{ "version": 1, "texts": { "Play": "Vorwärts" } }';
+    await page.route('**/languages/de.json', (route) => route.fulfill({ body: Buffer.from(`\ufeff${text}`, 'utf16le') }));
+    await page.route('**/languages/fr.json', (route) => route.fulfill({ body: Buffer.from(text, 'latin1') }));
+    await page.goto('./#double-transfer?lang=de');
+    await expect(page.locator('.play')).toHaveText('Vorwärts');
+    await page.goto('./#double-transfer?lang=fr');
+    await expect(page.getByRole('alert')).toHaveText(/languages\/fr\.json can’t be used: line 1: not UTF-8/);
+  });
+
   test('a language that the site does not have gets one error', { tag: '@rare' }, async ({ page, complaints }) => {
     complaints.expect(/404/);
     await page.goto('./#double-transfer?lang=pt-BR');
