@@ -1,12 +1,17 @@
 //! The name that somebody probably meant.
 
+/// How many letters have to be added, dropped, replaced or swapped to turn one word into the other.
+pub fn typos(one: &str, other: &str) -> usize {
+    strsim::osa_distance(one, other)
+}
+
 /// The name that is most like `given`, if it is a typo away or has `given` in it.
 pub fn nearest<'a>(given: &str, names: &[&'a str]) -> Option<&'a str> {
     let given = given.trim_start_matches('-').to_lowercase();
     let length = given.chars().count();
     let near = names.iter().filter_map(|name| {
         let bare = name.trim_start_matches('-');
-        let typos = strsim::osa_distance(&given, bare);
+        let typos = typos(&given, bare);
         (typos <= length / 3 || length >= 3 && bare.contains(&given)).then_some((typos, *name))
     });
     near.min_by_key(|(typos, _)| *typos).map(|(_, name)| name)

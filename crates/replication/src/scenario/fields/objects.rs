@@ -13,7 +13,8 @@ use crate::scenario::read::{self, shown_as, systems};
 
 const INTEGER: FieldForm = Whole(-(limits::INTEGER_MAX as f64), limits::INTEGER_MAX as f64);
 const TEXT: FieldForm = Text(0, limits::TEXT_CHARS);
-const VALUE: FieldForm = Either(&[INTEGER, TEXT, Null, List(0, limits::ITEMS, &NAME)]);
+const ITEMS: FieldForm = List(0, limits::ITEMS, &NAME);
+const VALUE: FieldForm = Either(&[INTEGER, TEXT, Null, ITEMS]);
 const SAY: FieldForm = Text(1, limits::SAY_CHARS);
 const POINTER: FieldForm = Text(1, limits::POINTER_CHARS);
 /// The name of a node can be longer than that of its region.
@@ -209,8 +210,8 @@ objects! {
         "when": object(), default: "always";
         /// What the page calls the step.
         "as": form(NAME), default: "none";
-        /// Sets one key.
-        "write": form(Map(&Either(&[INTEGER, TEXT, Null, Object])));
+        /// Sets one key. A list is a whole set.
+        "write": form(Map(&Either(&[INTEGER, TEXT, Null, ITEMS, Object])));
         /// Adds to one key.
         "add": form(Map(&INTEGER));
         /// Puts an item into one key, a set. There can be 32 different items in all.

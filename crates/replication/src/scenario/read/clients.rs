@@ -198,7 +198,7 @@ impl Mentioned {
         Ok(IdempotencyKey(number))
     }
 
-    /// A plain value: a number, a text, or nothing. `others` says what else could stand here.
+    /// A plain value: a number, a text, a set, or nothing. `others` ends the list of what could stand here.
     fn value(&mut self, at: &At<'_>, others: &str) -> Read<Value> {
         match at.json() {
             Some(Json::String(_)) => {
@@ -210,15 +210,22 @@ impl Mentioned {
             }
             Some(Json::Number(_)) => at.integer().map(Value::Number),
             Some(Json::Null) => Ok(Value::Absent),
-            _ => Err(at.refuse(format_args!("a whole number, a text, null or {others}"))),
+            Some(Json::Array(_)) => {
+                let mut items = ItemSet::default();
+                for at in at.list(0..=limits::ITEMS, "items")? {
+                    items = items.with(self.item(&at)?);
+                }
+                Ok(Value::Set(items))
+            }
+            _ => Err(at.refuse(format_args!("a whole number, a text, null{others}"))),
         }
     }
 
     /// What a write sets a key to.
     fn set_to(&mut self, at: &At<'_>) -> Read<Change> {
-        const CALL: &str = "an object with call or saw";
+        const OTHERS: &str = ", a list of items or an object with call or saw";
         if !matches!(at.json(), Some(Json::Object(_))) {
-            return self.value(at, CALL).map(Change::Set);
+            return self.value(at, OTHERS).map(Change::Set);
         }
         if at.json().is_some_and(|value| value.get("saw").is_some()) {
             // The client knows the value only in the run: see `applications`.
@@ -254,14 +261,7 @@ impl Mentioned {
 
     /// What a client last saw of a key.
     fn seen(&mut self, at: &At<'_>) -> Read<Value> {
-        if !matches!(at.json(), Some(Json::Array(_))) {
-            return self.value(at, "a list of items");
-        }
-        let mut items = ItemSet::default();
-        for at in at.list(0..=limits::ITEMS, "items")? {
-            items = items.with(self.item(&at)?);
-        }
-        Ok(Value::Set(items))
+        self.value(at, " or a list of items")
     }
 }
 

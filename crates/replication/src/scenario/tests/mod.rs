@@ -483,7 +483,7 @@ fn a_refusal_names_the_field_the_value_and_what_is_allowed() {
 /clients/0/does/0/write = {"a":1,"b":2}
     /clients/0/does/0/write: 2 keys are not allowed: exactly one, since a write to several at once would be a transaction
 /clients/0/does/0/write/photo = true
-    /clients/0/does/0/write/photo: true is not allowed: a whole number, a text, null or an object with call or saw
+    /clients/0/does/0/write/photo: true is not allowed: a whole number, a text, null, a list of items or an object with call or saw
 /clients/0/does/0/write/photo = 9007199254740992
     /clients/0/does/0/write/photo: 9007199254740992 is not allowed: a whole number from -9007199254740991 to 9007199254740991
 /clients/0/does/1/when/seen = {}

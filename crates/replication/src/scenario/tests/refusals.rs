@@ -139,8 +139,8 @@ fn a_refusal_of_a_new_field_of_one_leader_names_what_is_allowed() {
     /reads/paths/0/max_entries: 2000001 is not allowed: a whole number from 0 to 2000000
 /clients/0/region = "us"
     /clients/0/region: "us" is not allowed: it needs regions, and the scenario has none
-/clients/0/does/0/write/x = ["milk"]
-    /clients/0/does/0/write/x: ["milk"] is not allowed: a whole number, a text, null or an object with call or saw
+/clients/0/does/0/write/x = ["milk",1]
+    /clients/0/does/0/write/x/1: 1 is not allowed: a text of 1 to 40 characters
 /clients/0/does/0/write/x = {"call":"SYSDATE()"}
     /clients/0/does/0/write/x/call: "SYSDATE()" is not allowed: NOW(), RAND(), UUID(), NEXT_ID()
 /clients/0/does/0/w = 2
