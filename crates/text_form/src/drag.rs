@@ -153,13 +153,29 @@ impl Drag<'_> {
             (Event::Message { which, .. }, _) if *which == self.sending.name => {
                 Some(self.without(event.span))
             }
-            (Event::Write { write, copies, .. }, Some((brought, copy))) if *write == brought => {
-                match &others(copies, copy)[..] {
-                    left if left.len() == copies.it.len() => None,
-                    [] => Some(self.without(event.span)),
-                    left => Some((copies.span.range(), self.listed(left))),
+            (
+                Event::Write {
+                    write,
+                    copies,
+                    is_about_all,
+                    ..
+                },
+                Some((brought, copy)),
+            ) if *write == brought => match &others(copies, copy)[..] {
+                left if left.len() == copies.it.len() => None,
+                [] => Some(self.without(event.span)),
+                left if *is_about_all => {
+                    let line = &self.text[event.span.range()];
+                    let left = left
+                        .iter()
+                        .filter(|it| self.story.bringing(*write, **it).next().is_some());
+                    match self.listed(&left.copied().collect::<Vec<_>>()) {
+                        left if left == words::NOBODY[0] => Some(self.without(event.span)),
+                        left => Some((event.span.range(), format!("{line} on the way to {left}"))),
+                    }
                 }
-            }
+                left => Some((copies.span.range(), self.listed(left))),
+            },
             _ => None,
         };
         self.plot.events.iter().filter_map(edit).collect()

@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use replication::promise::PromiseId;
+
 use crate::BYTES_MAX;
 use crate::error::Span;
 use crate::syntax::{self, ClientAction, Expected, Line, Statement, spelled_key, spelled_name};
@@ -54,6 +56,7 @@ pub fn completions(text: &str, offset: usize) -> (usize, Vec<String>) {
     let parsed = syntax::parse(Line {
         text: before,
         span: Span { end, ..line.span },
+        ..line
     });
     let (copies, clients, keys) = names(text);
     let mut all: Vec<String> = Vec::new();
@@ -63,6 +66,7 @@ pub fn completions(text: &str, offset: usize) -> (usize, Vec<String>) {
             Expected::Name if before.trim().is_empty() => [&clients[..], &copies].concat(),
             Expected::Name => [&copies[..], &clients].concat(),
             Expected::Key => keys.clone(),
+            Expected::Promise => PromiseId::all().map(|it| it.name().to_owned()).collect(),
             _ => Vec::new(),
         };
         for word in words {
@@ -87,7 +91,7 @@ fn names(text: &str) -> (Vec<String>, Vec<String>, Vec<String>) {
             }
             Statement::Operation(operation) => {
                 clients.push(spelled_name(&operation.client.it));
-                match operation.deed {
+                match operation.action {
                     ClientAction::Change(_, key, _) => keys.push(spelled_key(&key.it)),
                     ClientAction::Read(read) => {
                         keys.extend(read.iter().map(|key| spelled_key(&key.it)))

@@ -31,7 +31,7 @@ impl Span {
     }
 }
 
-/// Why a text was refused.
+/// Why a text was refused, or what may be wrong with it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TextError {
     /// The wrong part, in bytes of the text.

@@ -16,6 +16,8 @@
 //! | Resolve names | `plot` | A scenario without times, and its events |
 //! | Run | `staging` | A time for each event. Then the run must give what the lines say |
 //!
+//! Any word can be a name, so a stray word need not be an error. `questions` finds the names that look like mistakes.
+//!
 //! People keep these texts. So a text of version 1 must always give the same scenario: the golden files hold that.
 
 #![forbid(unsafe_code)]
@@ -24,15 +26,18 @@ mod drag;
 mod editing;
 mod error;
 mod plot;
+mod questions;
 mod staging;
 mod syntax;
 
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
+use replication::warning::{Warning, WarningKind};
 
 pub use drag::with_arrival;
 pub use editing::{TokenKind, completions, tokens};
 pub use error::TextError;
+pub use questions::questions;
 
 /// The version of the form. A text that names none has version 1.
 pub const VERSION: u64 = 1;
@@ -67,6 +72,24 @@ pub struct Compiled {
     pub scenario: Scenario,
     /// For each line with an event: its number from 1, and when the event is over.
     pub moments: Vec<(usize, SimTime)>,
+    /// What the run does that no line says, and that its author may not expect.
+    pub surprises: Vec<TextError>,
+    sources: Vec<(String, error::Span)>,
+}
+
+impl Compiled {
+    /// A warning about its scenario, at the line that it is about. `None` if it is about what the translation has added.
+    pub fn at_its_line(&self, warning: &Warning) -> Option<TextError> {
+        let (_, span) = plot::source_of(&self.sources, &warning.pointer)?;
+        let said = warning.message.trim_end_matches('.');
+        let said = match warning.kind {
+            WarningKind::NoEffect | WarningKind::TooLate => return None,
+            WarningKind::NothingToEnd => "this has nothing to end: “restarts” follows “crashes”, and “resumes” follows “pauses”".to_owned(),
+            WarningKind::MixedTypes => said.replace("“insert”", "“adds”"),
+            _ => said.to_owned(),
+        };
+        Some(span.error(said))
+    }
 }
 
 /// Whether a text is meant as the text form, and not as JSON.
@@ -85,11 +108,13 @@ pub fn read(text: &str) -> Result<Compiled, TextError> {
     let lines = plot.events.iter().map(|event| event.span.line);
     Ok(Compiled {
         scenario: Scenario::clone(staged.run.scenario()),
+        surprises: staging::surprises(&plot, &staged),
         moments: lines.zip(staged.over).collect(),
+        sources: plot.sources,
     })
 }
 
 /// The preset that a text names last, if it names one. Its scenario has only the settings.
 pub fn preset_of(text: &str) -> Option<String> {
-    plot::preset(&syntax::statements(text).ok()?)
+    plot::settings::preset_name(&syntax::statements(text).ok()?)
 }

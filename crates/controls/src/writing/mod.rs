@@ -15,6 +15,7 @@ use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
+use text_form::{Compiled, TextError};
 pub use text_form::{EXAMPLE, EXTENSION, is_text_form};
 
 use crate::editing::lints;
@@ -33,15 +34,53 @@ pub struct Problem {
     pub is_error: bool,
 }
 
+impl Problem {
+    fn of(said: &TextError, is_error: bool) -> Self {
+        Problem {
+            span: said.span.clone(),
+            message: said.to_string(),
+            is_error,
+        }
+    }
+}
+
 /// Reads a scenario in either form.
 ///
 /// # Errors
 /// The first mistake.
 pub fn read(text: &str) -> Result<Scenario, String> {
     match is_text_form(text) {
-        true => (text_form::read(text).map(|figure| figure.scenario)).map_err(|e| e.to_string()),
+        true => text_form::read(text)
+            .map(|figure| figure.scenario)
+            .map_err(|error| {
+                // The cause may be a name on an earlier line.
+                let cause = text_form::questions(text)
+                    .into_iter()
+                    .find(|it| it.line < error.line);
+                cause.map_or(error.to_string(), |cause| format!("{error} ({cause})"))
+            }),
         false => Scenario::from_typed(text.as_bytes()).map_err(|error| error.to_string()),
     }
+}
+
+/// The first name in a text that looks like a mistake, as a sentence.
+pub fn question(text: &str) -> Option<String> {
+    let first = is_text_form(text).then(|| text_form::questions(text).into_iter().next());
+    Some(format!("Check the text of this figure, {}.", first??).replace("?.", "?"))
+}
+
+/// What an editor marks in a text: its error, if it has one, and what its author probably did not mean. This runs the scenario.
+pub fn problems(text: &str, read: &Result<Written, Problem>) -> Vec<Problem> {
+    let mut all = match read {
+        Ok(written) => written.warnings(text),
+        Err(error) => vec![error.clone()],
+    };
+    if is_text_form(text) {
+        let questions = text_form::questions(text);
+        let at = usize::from(read.is_err());
+        all.splice(at..at, questions.iter().map(|it| Problem::of(it, false)));
+    }
+    all
 }
 
 /// The open story as its author wrote it, without the changes of an address or of the visitor.
@@ -71,6 +110,8 @@ pub struct Written {
     moments: OnceCell<Vec<(Range<usize>, NamedMoment)>>,
     /// The moment for all other parts.
     otherwise: NamedMoment,
+    /// If it is in the text form.
+    figure: Option<Compiled>,
 }
 
 impl Written {
@@ -86,13 +127,10 @@ impl Written {
                 moments: OnceCell::new(),
                 scenario: Arc::new(scenario),
                 otherwise: NamedMoment::Outcome,
+                figure: None,
             });
         }
-        let figure = text_form::read(text).map_err(|error| Problem {
-            message: error.to_string(),
-            span: error.span,
-            is_error: true,
-        })?;
+        let figure = text_form::read(text).map_err(|error| Problem::of(&error, true))?;
         let (mut moments, mut start, mut at) = (Vec::new(), 0, SimTime::ZERO);
         for (place, line) in text.split('\n').enumerate() {
             // A line in which nothing happens shows how things stand after the lines above it.
@@ -102,7 +140,8 @@ impl Written {
             start += line.len() + 1;
         }
         Ok(Written {
-            scenario: Arc::new(figure.scenario),
+            scenario: Arc::new(figure.scenario.clone()),
+            figure: Some(figure),
             moments: moments.into(),
             otherwise: NamedMoment::At(at),
         })
@@ -125,12 +164,17 @@ impl Written {
         own.unwrap_or(self.otherwise)
     }
 
-    /// What its author probably did not mean. This runs the scenario. Warnings name places in JSON, so only that has any.
-    pub fn warnings(&self, text: &str) -> Vec<Problem> {
-        match is_text_form(text) {
-            true => Vec::new(),
-            false => json::warnings(text, &lints::warnings(&self.scenario, text)),
-        }
+    fn warnings(&self, text: &str) -> Vec<Problem> {
+        let Some(figure) = &self.figure else {
+            return json::warnings(text, &lints::warnings(&self.scenario, text));
+        };
+        // A point after thousands is a slip only in JSON.
+        let warnings = lints::warnings(&self.scenario, "");
+        let located = warnings.iter().filter_map(|it| figure.at_its_line(it));
+        located
+            .chain(figure.surprises.clone())
+            .map(|it| Problem::of(&it, false))
+            .collect()
     }
 }
 

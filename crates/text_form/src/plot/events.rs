@@ -1,26 +1,25 @@
 //! What each statement adds to the plot.
 
 use replication::primitives::ids::OpId;
-use replication::promise::PromiseId;
 use serde_json::{Value as Json, json};
 
-use super::{Copies, Event, FAR_MS, Message, Operation, Plot};
-use crate::error::{Span, TextError};
+use super::{Event, FAR_MS, Message, Operation, Plot, WAIT_MS_MAX};
+use crate::error::{Span, TextError, quoted};
 use crate::syntax::{
-    self, ClientAction, Fate, Fault, Reply, Spanned, Statement, System, Word, Words,
+    self, ClientAction, Fault, Gets, Reply, Spanned, Statement, System, Verdict, Word, Words,
 };
 
 /// How far a wrong clock is off: longer than a figure takes, unless it waits.
 const SKEW_MS: i64 = 10_000;
 
-/// The longest `wait`, in seconds.
-const WAIT_S_MAX: u64 = 60;
-
 impl Plot {
     pub(super) fn take(&mut self, statement: &Spanned<Statement>) -> Result<(), TextError> {
         let span = statement.span;
         let it = match &statement.it {
-            Statement::Version(_) | Statement::System(..) | Statement::Settings(_) => return Ok(()),
+            Statement::Version(_)
+            | Statement::System(..)
+            | Statement::Settings(_)
+            | Statement::Region(..) => return Ok(()),
             Statement::Title(text) => return self.put("/title", text.it.clone().into(), span),
             Statement::Story(text) => return self.put("/story", text.it.clone().into(), span),
             Statement::Start(values) => {
@@ -28,7 +27,7 @@ impl Plot {
                     .iter()
                     .try_for_each(|(key, value)| self.start(key, value));
             }
-            Statement::Expect { broken, promises } => return self.expect(*broken, promises, span),
+            Statement::Expect(verdicts) => return self.expect(verdicts, span),
             Statement::Say(text)
                 if self.events.is_empty() && self.document["narration"].is_null() =>
             {
@@ -38,35 +37,57 @@ impl Plot {
             }
             Statement::Say(text) => self.scripted(json!({ "say": text.it }), span)?,
             Statement::Operation(operation) => Event::Operation(self.step(operation, span)?),
-            Statement::Gets(client, reply) => return self.gets(client, reply),
-            Statement::Node(node, fault) => self.fault(node, *fault, span)?,
-            Statement::Cut(one, other) => self.link("cut", Some(one), other.as_ref(), span)?,
-            Statement::Heal(one, other) => self.link("heal", one.as_ref(), other.as_ref(), span)?,
-            Statement::Wait(Some(Spanned { it, span })) if *it > WAIT_S_MAX => {
+            Statement::Gets(client, gets) => return self.gets(client, gets),
+            Statement::Node(nodes, fault) => {
+                for node in &nodes.it {
+                    let it = self.fault(node, *fault, span)?;
+                    self.events.push(Spanned { it, span });
+                }
+                return Ok(());
+            }
+            Statement::Cut {
+                one,
+                other,
+                is_one_way,
+            } => {
+                let mut entry = self.link("cut", Some(one), other.as_ref())?;
+                if *is_one_way {
+                    entry["one_way"] = true.into();
+                }
+                self.scripted(entry, span)?
+            }
+            Statement::Heal(one, other) => {
+                let entry = self.link("heal", one.as_ref(), other.as_ref())?;
+                self.scripted(entry, span)?
+            }
+            Statement::Wait(Some(Spanned { it, span })) if *it > WAIT_MS_MAX => {
+                let minutes = WAIT_MS_MAX / 60_000;
                 return Err(span.error(format!(
-                    "{it} seconds are not allowed: at most {WAIT_S_MAX}"
+                    "this wait is too long: at most {minutes} minutes are allowed"
                 )));
             }
-            Statement::Wait(seconds) => {
-                Event::Wait(seconds.as_ref().map(|seconds| seconds.it * 1000))
+            Statement::Wait(ms) => {
+                self.cast.roles.clear();
+                Event::Wait(ms.as_ref().map(|ms| ms.it))
             }
-            Statement::Has { copy, key, values } => Event::Has {
-                copy: self.cast.copy(copy)?,
-                key: self.cast.key(key)?,
-                values: values.clone(),
-            },
+            Statement::Has(copies, held) => {
+                for copy in self.cast.copies(copies)?.it {
+                    for (key, values) in held {
+                        let (copy, key, values) = (copy.it, self.cast.key(key)?, values.clone());
+                        let it = Event::Has { copy, key, values };
+                        self.events.push(Spanned { it, span });
+                    }
+                }
+                return Ok(());
+            }
             Statement::Write {
-                key,
-                value,
+                which,
                 fate,
                 copies,
-            } => {
-                let write = self.last_write(key.as_ref(), value.as_ref(), span)?;
-                match self.arrival(write, *fate, self.cast.copies(copies)?)? {
-                    Some(event) => event,
-                    None => return Ok(()),
-                }
-            }
+            } => match self.arrival(which, *fate, copies.as_ref(), span)? {
+                Some(event) => event,
+                None => return Ok(()),
+            },
             Statement::Message {
                 number,
                 kind,
@@ -107,30 +128,34 @@ impl Plot {
         Ok(())
     }
 
-    fn expect(
-        &mut self,
-        broken: bool,
-        promises: &[Spanned<PromiseId>],
-        span: Span,
-    ) -> Result<(), TextError> {
-        for Spanned { it, span } in promises {
-            self.push(
-                if broken {
-                    "/expect/broken"
-                } else {
-                    "/expect/kept"
-                },
-                it.name().into(),
-                *span,
-            )?;
-            if it.standard().is_none() {
-                self.push("/watch", it.name().into(), *span)?;
+    fn expect(&mut self, verdicts: &[Spanned<Verdict>], span: Span) -> Result<(), TextError> {
+        for Spanned { it, span } in verdicts {
+            let mut above = self
+                .expected
+                .iter()
+                .flat_map(|line| &line.it)
+                .chain(verdicts);
+            if let Some(earlier) = above
+                .find(|other| other.it.promise == it.promise)
+                .filter(|other| other.span != *span)
+            {
+                let line = earlier.span.line;
+                return Err(
+                    span.error(format!("line {line} has a verdict on this promise already"))
+                );
+            }
+            let list = if it.is_broken {
+                "/expect/broken"
+            } else {
+                "/expect/kept"
+            };
+            self.push(list, it.promise.name().into(), *span)?;
+            if it.promise.standard().is_none() {
+                self.push("/watch", it.promise.name().into(), *span)?;
             }
         }
-        self.expected.push(Spanned {
-            it: (broken, promises.to_vec()),
-            span,
-        });
+        let it = verdicts.to_vec();
+        self.expected.push(Spanned { it, span });
         Ok(())
     }
 
@@ -145,7 +170,12 @@ impl Plot {
     }
 
     fn fault(&mut self, node: &Word, fault: Fault, span: Span) -> Result<Event, TextError> {
-        let node = self.cast.node(node)?;
+        let node = match fault {
+            Fault::SlowClock | Fault::FastClock | Fault::TakeOver => {
+                self.cast.name(self.cast.copy(node)?).to_owned()
+            }
+            _ => self.cast.node(node)?,
+        };
         let entry = match fault {
             Fault::Crash => json!({ "crash": node }),
             Fault::LoseDisk => json!({ "crash": node, "lose_disk": true }),
@@ -155,41 +185,64 @@ impl Plot {
             Fault::Pause => json!({ "pause": node }),
             Fault::Resume => json!({ "resume": node }),
             Fault::TakeOver if self.system == System::OneLeader => {
+                self.cast.roles = vec![("leader", node.clone())];
                 json!({ "promote": node, "forced": true })
             }
             Fault::TakeOver => return Err(span.error(
-                "“takes over” is allowed only with “leader”. A chain mends itself: write “wait”",
+                "“takes over” is allowed only with “leader”. Other systems go on by themselves: write “wait”",
             )),
         };
         self.scripted(entry, span)
     }
 
+    /// The entry of the script for a cut or its end.
     fn link(
         &mut self,
         verb: &str,
         one: Option<&Words>,
         other: Option<&Words>,
-        span: Span,
-    ) -> Result<Event, TextError> {
-        let mut entry = json!({ verb: "all" });
-        if let Some(one) = one {
-            entry[verb] = self.cast.places(one)?.into();
+    ) -> Result<Json, TextError> {
+        let one = one.map(|it| self.cast.places(it)).transpose()?;
+        let other = other.map(|it| self.cast.places(it)).transpose()?;
+        let mut entry = json!({ verb: one.as_ref().map_or(json!("all"), |it| json!(it)) });
+        if let Some(other) = &other {
+            entry["from"] = json!(other);
         }
-        if let Some(other) = other {
-            entry["from"] = self.cast.places(other)?.into();
+        let has = |end: &Option<Vec<String>>, name: &String| {
+            end.as_ref().is_none_or(|all| all.contains(name))
+        };
+        self.cuts
+            .retain(|[a, b]| !(has(&one, a) && has(&other, b) || has(&one, b) && has(&other, a)));
+        if let ("cut", Some(one), Some(other)) = (verb, &one, &other) {
+            let pairs = one
+                .iter()
+                .flat_map(|a| other.iter().map(move |b| [a.clone(), b.clone()]));
+            self.cuts.extend(pairs);
         }
-        self.scripted(entry, span)
+        Ok(entry)
     }
 
     fn step(&mut self, said: &syntax::Operation, span: Span) -> Result<Operation, TextError> {
         let client = self.cast.client(&said.client)?;
         let mut step = json!({ "wait_ms": FAR_MS });
-        let (keys, change) = match &said.deed {
+        let (keys, change) = match &said.action {
             ClientAction::Change(field, key, value) => {
+                let value = &self.written(value);
                 let mut stored = value.clone();
                 if let Some(source) = value["saw"].as_str() {
                     let it = source.to_owned();
-                    stored["saw"] = self.cast.key(&Word { it, span })?.into();
+                    let source = self.cast.key(&Word { it, span })?;
+                    let mut above =
+                        (0..self.events.len()).filter_map(|event| self.operation(event));
+                    if !above.any(|it| {
+                        it.op.client == client && it.change.is_none() && it.keys.contains(&source)
+                    }) {
+                        let name = &said.client.it;
+                        return Err(span.error(format!(
+                            "{name} computes with {source}, but has not read it. Add “{name} reads {source}” above, or write “adds 1 to {source}”"
+                        )));
+                    }
+                    stored["saw"] = source.into();
                 }
                 let key = self.cast.key(key)?;
                 step[field] = json!({ &key: stored });
@@ -215,10 +268,17 @@ impl Plot {
         let first = via.or(from.as_ref().map(|from| from.it[0].it));
         let own = &mut self.document["clients"][usize::from(client.0)];
         if self.system == System::ManyLeaders
-            && own["does"] == json!([])
             && let Some(first) = first
         {
-            own["region"] = self.cast.name(first).into();
+            let used = self.cast.name(first);
+            if own["does"] == json!([]) && own["region"].is_null() {
+                own["region"] = used.into();
+            }
+            let home = own["region"].as_str().unwrap_or(&self.cast.copies[0]);
+            self.crosses_a_cut |= self
+                .cuts
+                .iter()
+                .any(|pair| *pair == [home, used] || *pair == [used, home]);
         }
         if let Some(via) = via {
             step["via"] = self.cast.name(via).into();
@@ -247,11 +307,16 @@ impl Plot {
             .transpose()?;
         Ok(Operation {
             op: OpId { client, number },
+            gets: said
+                .gets
+                .as_ref()
+                .map(|gets| self.reply(gets, &keys))
+                .transpose()?,
             keys,
             change,
+            is_routed: first.is_some(),
             reaching,
             giver: giver.map(|op| op.client),
-            gets: said.gets.clone(),
         })
     }
 
@@ -274,110 +339,56 @@ impl Plot {
         keys.ok_or_else(|| span.error("no line above names a key. Add one, as in “for x”"))
     }
 
-    fn gets(&mut self, client: &Word, reply: &Spanned<Reply>) -> Result<(), TextError> {
+    fn gets(&mut self, client: &Word, gets: &Gets) -> Result<(), TextError> {
         let id = self.cast.client(client)?;
-        let last = self
-            .events
-            .iter_mut()
-            .rev()
-            .find_map(|event| match &mut event.it {
-                Event::Operation(it) if it.op.client == id => Some(&mut it.gets),
-                _ => None,
-            });
-        let open = last.filter(|gets| gets.is_none());
-        let open = open.ok_or_else(|| {
+        let mut above =
+            (0..self.events.len()).filter_map(|event| Some((event, self.operation(event)?)));
+        let open = above
+            .rfind(|(_, it)| it.op.client == id)
+            .filter(|(_, it)| it.gets.is_none());
+        let (event, operation) = open.ok_or_else(|| {
             client
                 .span
                 .error("this client has no read or write above whose result is still open")
         })?;
-        *open = Some(reply.clone());
+        let reply = self.reply(gets, &operation.keys)?;
+        if let Event::Operation(operation) = &mut self.events[event].it {
+            operation.gets = Some(reply);
+        }
         Ok(())
     }
 
-    /// The event of the last write so far that has this key and this value.
-    fn last_write(
-        &self,
-        key: Option<&Word>,
-        value: Option<&Json>,
-        span: Span,
-    ) -> Result<usize, TextError> {
-        let key = key.map(|key| self.cast.key(key)).transpose()?;
-        let found = self.last_write_before(self.events.len(), key.as_deref(), value);
-        found.ok_or_else(|| span.error("no line above this one makes this write"))
-    }
-
-    /// The same among the events before one. In "x = 1", the value may also be what a write adds or removes.
-    pub fn last_write_before(
-        &self,
-        event: usize,
-        key: Option<&str>,
-        value: Option<&Json>,
-    ) -> Option<usize> {
-        let last = |is_it: &dyn Fn(&str, &Json) -> bool| {
-            (0..event).rfind(|event| {
-                self.operation(*event).is_some_and(|it| {
-                    it.change
-                        .as_ref()
-                        .is_some_and(|(field, value)| is_it(field, value))
-                        && key.is_none_or(|key| it.keys[0] == key)
-                })
-            })
+    /// What an operation on these keys gets, with its values in the order of the keys.
+    fn reply(&self, gets: &Gets, keys: &[String]) -> Result<Spanned<Reply>, TextError> {
+        let mut reply = gets.reply.clone();
+        let Reply::Values(values) = &mut reply.it else {
+            return Ok(reply);
         };
-        let lower = |value: &Json| value.to_string().to_lowercase();
-        last(&|field, written| value.is_none_or(|value| field == "write" && value == written))
-            .or_else(|| {
-                last(&|_, written| value.is_some_and(|value| lower(value) == lower(written)))
-            })
-    }
-
-    /// Directly after its write, "x reaches Oslo" is the same as "reaching Oslo", and no event of its own.
-    fn arrival(
-        &mut self,
-        write: usize,
-        fate: Fate,
-        copies: Copies,
-    ) -> Result<Option<Event>, TextError> {
-        let is_next = write + 1 == self.events.len();
-        if let Event::Operation(Operation {
-            reaching: reaching @ None,
-            ..
-        }) = &mut self.events[write].it
-            && is_next
-            && fate == Fate::Arrives
-        {
-            *reaching = Some(copies);
-            return Ok(None);
-        }
-        for copy in &copies.it {
-            if let Some(earlier) = self
-                .lists_of(write)
-                .flat_map(|list| &list.it)
-                .find(|it| it.it == copy.it)
+        let mut placed: Vec<(usize, Json)> = Vec::new();
+        for (index, (word, value)) in gets.keys.iter().zip(values.drain(..)).enumerate() {
+            let named = word.as_ref().map(|word| {
+                super::cast::position(keys, &word.it).ok_or_else(|| {
+                    let key = quoted(&word.it);
+                    word.span.error(format!(
+                        "{key} is not a key of this operation. Allowed: {}",
+                        keys.join(", ")
+                    ))
+                })
+            });
+            let place = named.transpose()?.unwrap_or(index);
+            let after = placed.partition_point(|(other, _)| *other <= place);
+            if keys.len() > 1
+                && placed[..after]
+                    .last()
+                    .is_some_and(|(other, _)| *other == place)
             {
-                let (line, name) = (earlier.span.line, self.cast.name(copy.it));
-                return Err(copy.span.error(format!(
-                    "line {line} says already whether this write reaches {name}"
-                )));
+                return Err(reply
+                    .span
+                    .error(format!("this gives {} two values", keys[place])));
             }
+            placed.insert(after, (place, value));
         }
-        Ok(Some(Event::Write {
-            write,
-            fate,
-            copies,
-        }))
-    }
-
-    /// All lists of copies that say where a write goes.
-    fn lists_of(&self, write: usize) -> impl Iterator<Item = &Copies> {
-        self.events
-            .iter()
-            .enumerate()
-            .filter_map(move |(index, event)| match &event.it {
-                Event::Operation(operation) if index == write => operation.reaching.as_ref(),
-                Event::Write {
-                    write: of, copies, ..
-                } if *of == write => Some(copies),
-                _ => None,
-            })
+        values.extend(placed.into_iter().map(|(_, value)| value));
+        Ok(reply)
     }
 }

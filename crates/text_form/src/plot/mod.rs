@@ -2,33 +2,46 @@
 
 mod cast;
 mod events;
+mod pronouns;
+mod refusals;
+mod regions;
+pub(crate) mod settings;
 mod system;
+mod writes;
 
 use replication::primitives::ids::{ClientId, NodeId, OpId};
 use replication::primitives::names::MessageKind;
-use replication::promise::PromiseId;
-use replication::scenario::{Scenario, ScenarioError, pointer};
+use replication::scenario::{Scenario, pointer};
 use serde_json::{Value as Json, json};
 
 use crate::error::{Span, TextError};
-use crate::syntax::{self, Fate, Reply, Spanned, Statement, System};
+use crate::syntax::{self, Fate, Reply, Spanned, Statement, System, Verdict};
 use crate::{BYTES_MAX, EVENTS_MAX, VERSION};
 pub(crate) use cast::Cast;
-pub(crate) use system::preset;
 
 /// The time of all that has no time yet, in ms. No figure lasts so long.
 pub(crate) const FAR_MS: u64 = 3_000_000;
+/// The longest `wait`, in ms.
+const WAIT_MS_MAX: u64 = 600_000;
 
 pub(crate) struct Plot {
     pub system: System,
     pub cast: Cast,
     pub events: Vec<Spanned<Event>>,
-    /// For each line of `expect`: whether its promises are broken, and those.
-    pub expected: Vec<Spanned<(bool, Vec<Spanned<PromiseId>>)>>,
+    /// The lines of `expect`.
+    pub expected: Vec<Spanned<Vec<Spanned<Verdict>>>>,
+    /// How long `wait` lets timeouts run out, and how long copies get to come to rest.
+    pub wait_ms: u64,
+    /// Whether the timeouts of the leader are those of the form, and not those of a preset.
+    pub has_own_timeouts: bool,
     /// Every step waits for [`FAR_MS`], and every entry of the script stands there.
     pub document: Json,
     /// Which words each part of the document comes from, by JSON pointer.
-    sources: Vec<(String, Span)>,
+    pub sources: Vec<(String, Span)>,
+    /// The pairs of places between which a line has cut the link, as far as the events go.
+    cuts: Vec<[String; 2]>,
+    /// With many leaders: whether a client uses a leader from which its own is cut.
+    crosses_a_cut: bool,
 }
 
 pub(crate) enum Event {
@@ -40,6 +53,8 @@ pub(crate) enum Event {
         write: usize,
         fate: Fate,
         copies: Copies,
+        /// The line names no copy. It is about those to which the write is sent.
+        is_about_all: bool,
     },
     Message {
         which: Message,
@@ -62,6 +77,8 @@ pub(crate) struct Operation {
     pub keys: Vec<String>,
     /// Of a write: the step's field, and its value.
     pub change: Option<(&'static str, Json)>,
+    /// Whether its line says to which replicas it goes.
+    pub is_routed: bool,
     pub reaching: Option<Copies>,
     /// The client that hands over to it.
     pub giver: Option<ClientId>,
@@ -85,8 +102,9 @@ pub(crate) fn of(text: &str) -> Result<Plot, TextError> {
         )));
     }
     check_version(text)?;
-    let statements = syntax::statements(text)?;
-    let mut plot = system::plot(&statements)?;
+    let mut statements = syntax::statements(text)?;
+    pronouns::resolve(&mut statements)?;
+    let (mut plot, settings) = system::plot(&statements)?;
     for statement in &statements {
         plot.take(statement)?;
         if plot.events.len() > EVENTS_MAX {
@@ -103,7 +121,10 @@ pub(crate) fn of(text: &str) -> Result<Plot, TextError> {
             last.error("nobody reads or writes yet. Add a line such as “Alice writes x = 1”")
         );
     }
-    system::finish(&mut plot, &statements)?;
+    if plot.crosses_a_cut {
+        plot.separate_leaders_from_regions();
+    }
+    settings.finish(&mut plot)?;
     Ok(plot)
 }
 
@@ -124,6 +145,19 @@ fn check_version(text: &str) -> Result<(), TextError> {
     Ok(())
 }
 
+/// The words from which a place in the scenario comes, and the field that they make.
+pub(crate) fn source_of<'a>(
+    sources: &'a [(String, Span)],
+    place: &str,
+) -> Option<&'a (String, Span)> {
+    let is_within = |pointer: &str| {
+        let rest = place.strip_prefix(pointer);
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    };
+    let around = sources.iter().filter(|(pointer, _)| is_within(pointer));
+    around.max_by_key(|(pointer, _)| pointer.len())
+}
+
 impl Plot {
     pub fn operation(&self, event: usize) -> Option<&Operation> {
         match &self.events[event].it {
@@ -134,30 +168,14 @@ impl Plot {
 
     /// Reads a document that was made from this plot. An error points at the words that led to it.
     pub fn scenario(&self, document: Json) -> Result<Scenario, TextError> {
-        let scenario = Scenario::from_document(document).map_err(|error| self.located(&error))?;
+        let scenario = Scenario::from_document(document)
+            .map_err(|error| refusals::located(&self.sources, &error))?;
         if !scenario.names.nodes.starts_with(&self.cast.copies) {
             let (_, last) = self.sources[self.sources.len() - 1];
             return Err(last
                 .error("“set” can't remove or rename replicas. Change the line that names them"));
         }
         Ok(scenario)
-    }
-
-    fn located(&self, error: &ScenarioError) -> TextError {
-        let is_within = |pointer: &str| {
-            let rest = error.pointer.strip_prefix(pointer);
-            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-        };
-        let sources = self
-            .sources
-            .iter()
-            .filter(|(pointer, _)| is_within(pointer));
-        match sources.max_by_key(|(pointer, _)| pointer.len()) {
-            Some((pointer, span)) if !pointer.is_empty() => span.error(&error.message),
-            source => source
-                .map_or_else(Span::default, |(_, span)| *span)
-                .error(error.to_string()),
-        }
     }
 
     /// Sets a field, and makes the objects on the way to it.

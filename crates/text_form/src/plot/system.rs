@@ -1,18 +1,21 @@
-//! The replicas and their settings. Nothing is random, and nothing times out between two lines.
+//! The replicas, clients and keys. Nothing is random, and nothing times out between two lines.
 
 use replication::scenario::limits;
 use serde_json::{Value as Json, json};
 
-use super::{Cast, Event, Plot, cast};
+use super::cast::MANAGER;
+use super::settings::Settings;
+use super::{Cast, Plot, cast, regions};
 use crate::error::{Span, TextError, quoted};
-use crate::syntax::{ClientAction, Fault, Setting, Spanned, Statement, System, Word, Words};
+use crate::syntax::{ClientAction, Fault, Spanned, Statement, System, Word, Words};
 
 /// How long each message takes, in ms.
 const HOP_MS: u64 = 20;
-const MANAGER: &str = "manager";
+/// The scenario refuses more, with its own message.
+const MANAGERS_MAX: u64 = 3;
 
 /// A plot with its replicas, clients and keys, and no event yet.
-pub(super) fn plot(statements: &[Spanned<Statement>]) -> Result<Plot, TextError> {
+pub(super) fn plot(statements: &[Spanned<Statement>]) -> Result<(Plot, Settings<'_>), TextError> {
     let mut systems = statements
         .iter()
         .filter_map(|statement| match &statement.it {
@@ -38,7 +41,7 @@ pub(super) fn plot(statements: &[Spanned<Statement>]) -> Result<Plot, TextError>
     for statement in statements {
         if let Statement::Operation(operation) = &statement.it {
             cast.add_client(&operation.client)?;
-            match &operation.deed {
+            match &operation.action {
                 ClientAction::Change(_, key, _) => cast.add_key(key)?,
                 ClientAction::Read(keys) => keys.iter().try_for_each(|key| cast.add_key(key))?,
             }
@@ -55,21 +58,43 @@ pub(super) fn plot(statements: &[Spanned<Statement>]) -> Result<Plot, TextError>
             .span
             .error(format!("“leaders” takes 2 to {most} names, not {count}")));
     }
+    if count == 0 {
+        return Err(copies.span.error("0 replicas are not allowed: at least 1"));
+    }
     let fails_over = |it: &Spanned<Statement>| {
         matches!(
             it.it,
             Statement::Wait(_) | Statement::Node(_, Fault::TakeOver)
         )
     };
-    let has_manager = system == System::OneLeader
+    let settings = Settings::of(statements, system)?;
+    let gets_manager = system == System::OneLeader
         && statements.iter().any(fails_over)
-        && !has_word(statements, "majority")
-        && !has_word(statements, "raft");
-    if has_manager || system == System::Chain {
-        cast.helpers.push(MANAGER.to_owned());
+        && !settings.has_preset()
+        && !settings.has_word("majority")
+        && !settings.has_word("raft");
+    let promotion = settings.field("/protocol/promotion");
+    if promotion.map_or(gets_manager, |it| it == "reachable") || system == System::Chain {
+        let count = settings.field("/protocol/managers").and_then(Json::as_u64);
+        let others =
+            (2..=count.unwrap_or(1).min(MANAGERS_MAX)).map(|number| format!("{MANAGER} {number}"));
+        cast.managers = [MANAGER.to_owned()].into_iter().chain(others).collect();
     }
+    let regions = regions::arrange(system, &mut cast, statements)?;
+    let (first, last) = (cast.copies[0].clone(), cast.copies[count - 1].clone());
+    cast.roles = match system {
+        System::OneLeader => vec![("leader", first)],
+        System::Chain => vec![("head", first), ("tail", last)],
+        _ => Vec::new(),
+    };
     let mut plot = Plot {
-        document: document(system, &cast, has_manager),
+        document: document(system, &cast, gets_manager, settings.has_preset()),
+        wait_ms: settings.wait_ms(),
+        has_own_timeouts: system == System::OneLeader
+            && !settings.has_preset()
+            && settings.field("/protocol/failure_timeout_ms").is_none(),
+        cuts: Vec::new(),
+        crosses_a_cut: false,
         sources: vec![(String::new(), span)],
         events: Vec::new(),
         expected: Vec::new(),
@@ -82,7 +107,10 @@ pub(super) fn plot(statements: &[Spanned<Statement>]) -> Result<Plot, TextError>
         "/protocol/names"
     };
     plot.sources.push((list.to_owned(), copies.span));
-    Ok(plot)
+    for (pointer, value, span) in regions {
+        plot.put(&pointer, value, span)?;
+    }
+    Ok((plot, settings))
 }
 
 /// A number stands for so many replicas with the usual names.
@@ -102,6 +130,12 @@ fn names(system: System, copies: &Words) -> Result<Vec<String>, TextError> {
                 (_, System::OneLeader, index) => format!("F{index}"),
                 (_, _, index) => char::from(b'A' + index as u8).to_string(),
             };
+            if cast::is_reserved(&it) {
+                return Err(word.span.error(format!(
+                    "{} has a meaning of its own. Give the replica another name, or begin this one with a capital letter",
+                    quoted(&it)
+                )));
+            }
             if cast::position(&names, &it).is_some() {
                 return Err(word.span.error(format!(
                     "{} is there twice. Each replica needs a name of its own",
@@ -122,7 +156,7 @@ fn names(system: System, copies: &Words) -> Result<Vec<String>, TextError> {
     Ok(names)
 }
 
-fn document(system: System, cast: &Cast, has_manager: bool) -> Json {
+fn document(system: System, cast: &Cast, has_manager: bool, has_preset: bool) -> Json {
     let clients: Vec<Json> = cast
         .clients
         .iter()
@@ -134,6 +168,7 @@ fn document(system: System, cast: &Cast, has_manager: bool) -> Json {
         network["lag_split"] = json!({ "on_wire": 1 });
     }
     document["protocol"] = match system {
+        System::OneLeader if has_preset => json!({ "kind": "single_leader", "names": cast.copies }),
         System::OneLeader | System::Chain => {
             let mut protocol = json!({ "kind": "single_leader", "names": cast.copies, "heartbeat_ms": 2500, "failure_timeout_ms": 5000 });
             let switches: &[&str] = if system == System::Chain {
@@ -158,6 +193,7 @@ fn document(system: System, cast: &Cast, has_manager: bool) -> Json {
             network["distance_ms"] = 0.into();
             json!({ "kind": "multi_leader" })
         }
+        System::Leaderless if has_preset => json!({ "kind": "leaderless", "names": cast.copies }),
         System::Leaderless => {
             json!({ "kind": "leaderless", "names": cast.copies, "coordinator": "client" })
         }
@@ -165,158 +201,4 @@ fn document(system: System, cast: &Cast, has_manager: bool) -> Json {
     document["network"] = network;
     document["clients"] = clients.into();
     document
-}
-
-fn settings(statements: &[Spanned<Statement>]) -> impl Iterator<Item = &Spanned<Setting>> {
-    statements.iter().flat_map(|statement| match &statement.it {
-        Statement::System(_, _, settings) | Statement::Settings(settings) => &settings[..],
-        _ => &[],
-    })
-}
-
-pub(crate) fn preset(statements: &[Spanned<Statement>]) -> Option<String> {
-    let named = settings(statements).filter_map(|setting| match &setting.it {
-        Setting::Field(pointer, name) if pointer == "/preset" => name.as_str(),
-        _ => None,
-    });
-    named.last().map(str::to_owned)
-}
-
-fn has_word(statements: &[Spanned<Statement>], word: &str) -> bool {
-    settings(statements)
-        .any(|it| matches!(it.it, Setting::Switch(switch) if switch.word[0] == word))
-}
-
-/// Adds the settings. They come last, so that `set` can change all that the other lines have made.
-pub(super) fn finish(plot: &mut Plot, statements: &[Spanned<Statement>]) -> Result<(), TextError> {
-    let reads = statements
-        .iter()
-        .filter_map(|statement| match &statement.it {
-            Statement::Operation(operation) => operation.from.as_ref(),
-            _ => None,
-        });
-    let fewest = reads.min_by_key(|from| from.it.len());
-    let is_free_read = |it: &Spanned<Statement>| matches!(&it.it, Statement::Operation(it) if matches!(it.deed, ClientAction::Read(_)) && it.from.is_none());
-    if plot.system == System::OneLeader && fewest.is_some() && !statements.iter().any(is_free_read)
-    {
-        // That is what these reads do, so reading from the leader is a fix that can be tried.
-        plot.document["reads"] = json!({ "policy": "any" });
-        plot.document["knobs"] = json!(["/reads/policy"]);
-    }
-    if plot.system == System::Leaderless {
-        let is_routed = |it: &Spanned<Statement>| matches!(&it.it, Statement::Operation(it) if it.via.is_some());
-        // A version vector counts the writes that each replica has coordinated.
-        if statements.iter().any(is_routed) || has_word(statements, "version vectors") {
-            plot.document["protocol"]["coordinator"] = "node".into();
-            choose_coordinators(plot);
-        }
-        if !has_word(statements, "sloppy quorum") {
-            plot.document["protocol"]["doubt_after_ms"] = 60_000.into();
-        }
-        plot.document["knobs"] = json!(["/protocol/w", "/protocol/r"]);
-        if let Some(from) = fewest {
-            plot.put("/protocol/r", from.it.len().into(), from.span)?;
-        }
-    }
-    for Spanned { it, span } in settings(statements) {
-        for (pointer, value) in fields(plot, it, *span)? {
-            plot.put(pointer, value, *span)?;
-        }
-    }
-    if let Some((from, r)) = fewest.zip(plot.document["protocol"]["r"].as_u64())
-        && (from.it.len() as u64) < r
-        && r <= plot.cast.copies.len() as u64
-    {
-        return Err(from.span.error(format!(
-            "R is {r}, so a read asks at least {r} copies. Name more, or lower r"
-        )));
-    }
-    let has_place = |event: &Spanned<Event>| match &event.it {
-        Event::Operation(it) => plot
-            .document
-            .pointer(&format!(
-                "/clients/{}/does/{}",
-                it.op.client.0, it.op.number
-            ))
-            .is_some(),
-        Event::Scripted(entry) => plot.document.pointer(&format!("/script/{entry}")).is_some(),
-        _ => true,
-    };
-    match plot.events.iter().find(|event| !has_place(event)) {
-        Some(event) => Err(event
-            .span
-            .error("a line with “set” has replaced this event")),
-        None => Ok(()),
-    }
-}
-
-/// Without `via`, a request goes to the first copy that its line names, or to where the client's last one went.
-fn choose_coordinators(plot: &mut Plot) {
-    let mut last = vec![json!(plot.cast.copies[0]); plot.cast.clients.len()];
-    for event in &plot.events {
-        let Event::Operation(it) = &event.it else {
-            continue;
-        };
-        let client = usize::from(it.op.client.0);
-        let step = &mut plot.document["clients"][client]["does"][it.op.number as usize];
-        let reached = it.reaching.as_ref().and_then(|copies| copies.it.first());
-        let reached = reached.map(|copy| json!(plot.cast.name(copy.it)));
-        let named = step
-            .get("via")
-            .or(step.pointer("/ask/0"))
-            .cloned()
-            .or(reached);
-        last[client] = named.unwrap_or_else(|| last[client].take());
-        step["via"] = last[client].clone();
-    }
-}
-
-fn fields<'a>(
-    plot: &Plot,
-    setting: &'a Setting,
-    span: Span,
-) -> Result<Vec<(&'a str, Json)>, TextError> {
-    let only_with = |word: &str, systems: &[System]| {
-        let systems: Vec<String> = systems.iter().map(|system| quoted(system.word())).collect();
-        span.error(format!(
-            "“{word}” is not allowed with “{}”: only with {}",
-            plot.system.word(),
-            systems.join(" or ")
-        ))
-    };
-    match setting {
-        Setting::Field(pointer, _)
-            if plot.system != System::Leaderless
-                && ["/protocol/w", "/protocol/r"].contains(&&**pointer) =>
-        {
-            Err(only_with(
-                &pointer["/protocol/".len()..],
-                &[System::Leaderless],
-            ))
-        }
-        Setting::Field(pointer, value) => Ok(vec![(pointer, value.clone())]),
-        Setting::WaitingFor(_) if plot.system != System::OneLeader => {
-            Err(only_with("waiting for", &[System::OneLeader]))
-        }
-        Setting::WaitingFor(words) => {
-            let followers = plot.cast.copy_names(words)?;
-            let ack = json!({ "mode": "standbys", "any": followers.len(), "of": followers });
-            Ok(vec![("/protocol/ack", ack)])
-        }
-        Setting::Switch(switch) => {
-            let mut systems: Vec<System> = switch.sets.iter().map(|(system, ..)| *system).collect();
-            systems.dedup();
-            if !systems.contains(&plot.system) {
-                return Err(only_with(switch.word[0], &systems));
-            }
-            let own = switch
-                .sets
-                .iter()
-                .filter(|(system, ..)| *system == plot.system);
-            let read = |value| serde_json::from_str(value).expect("the table of switches has JSON");
-            Ok(own
-                .map(|(_, pointer, value)| (*pointer, read(value)))
-                .collect())
-        }
-    }
 }

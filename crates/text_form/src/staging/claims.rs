@@ -4,52 +4,91 @@ use std::sync::Arc;
 
 use replication::primitives::ids::{Change, Held, KeyId, NodeId, Value};
 use replication::primitives::time::SimTime;
-use replication::promise::{PromiseId, State};
+use replication::promise::State;
 use replication::run;
+use replication::scenario::{Conflicts, Versions};
 use replication::trace::{Action, DetailKind, Kind, MessageKind, Outcome, Record};
 use serde_json::Value as Json;
 
 use super::{Sending, Staged, Story};
 use crate::error::{Span, TextError};
 use crate::plot::{Event, Message, Operation, Plot};
-use crate::syntax::{Fate, Reply, Spanned, spelled_key, spelled_value, spelled_values, words};
+use crate::syntax::{
+    Fate, Reply, Spanned, System, Verdict, spelled_key, spelled_value, spelled_values, words,
+};
 
-struct Judge<'a> {
-    plot: &'a Plot,
-    staged: &'a Staged,
-    story: Story<'a>,
+pub(super) struct Judge<'a> {
+    pub plot: &'a Plot,
+    pub staged: &'a Staged,
+    pub story: Story<'a>,
 }
 
 type Checked = Result<(), TextError>;
 
 pub(crate) fn check(plot: &Plot, staged: &Staged) -> Checked {
-    let judge = Judge {
-        plot,
-        staged,
-        story: Story::of(plot, staged.run.as_ref()),
-    };
-    (0..plot.events.len()).try_for_each(|event| judge.event(event))?;
+    let judge = Judge::of(plot, staged);
+    // A result may stand on a later line than its operation.
+    let errors = (0..plot.events.len()).flat_map(|event| [judge.event(event), judge.result(event)]);
+    if let Some(first) = errors
+        .filter_map(Result::err)
+        .min_by_key(|error| error.line)
+    {
+        return Err(first);
+    }
     plot.expected
         .iter()
         .try_for_each(|line| judge.promises(line))
 }
 
-impl Judge<'_> {
+impl<'a> Judge<'a> {
+    pub fn of(plot: &'a Plot, staged: &'a Staged) -> Self {
+        let story = Story::of(plot, staged.run.as_ref());
+        Judge {
+            plot,
+            staged,
+            story,
+        }
+    }
+
+    fn result(&self, event: usize) -> Checked {
+        match self.plot.operation(event) {
+            Some(
+                it @ Operation {
+                    gets: Some(said), ..
+                },
+            ) => self.reply(event, it, said),
+            _ => Ok(()),
+        }
+    }
+
     fn event(&self, event: usize) -> Checked {
         let Spanned { it, span } = &self.plot.events[event];
         match it {
             Event::Operation(operation) => {
                 let mut reaching = operation.reaching.iter().flat_map(|list| &list.it);
-                reaching.try_for_each(|copy| self.arrival(event, copy, Fate::Arrives, event))?;
-                operation
-                    .gets
-                    .iter()
-                    .try_for_each(|said| self.reply(event, operation, said))
+                reaching.try_for_each(|copy| self.arrival(event, copy, Fate::Arrives, event))
+            }
+            Event::Write {
+                write,
+                copies,
+                is_about_all: true,
+                ..
+            } => {
+                let is_sent =
+                    |copy: &Spanned<NodeId>| self.story.bringing(*write, copy.it).next().is_some();
+                match copies.it.iter().any(is_sent) {
+                    true => Ok(()),
+                    false => Err(span.error(format!(
+                        "no message that could be lost takes {} to a copy",
+                        self.write_in_words(*write)
+                    ))),
+                }
             }
             Event::Write {
                 write,
                 fate,
                 copies,
+                ..
             } => copies
                 .it
                 .iter()
@@ -162,11 +201,13 @@ impl Judge<'_> {
 
     fn take_over(&self, event: usize, entry: &Json, span: Span) -> Checked {
         let during = self.staged.begins[event]..=self.staged.over[event];
-        let leader = self
-            .story
-            .new_leader(during)
-            .map(|it| self.plot.cast.name(it));
-        match (entry["promote"].as_str(), leader) {
+        // A wait above may have let it take over already.
+        let earlier = || {
+            self.lasting_successor(event)
+                .filter(|it| entry["promote"] == self.plot.cast.name(*it))
+        };
+        let leader = self.story.new_leader(during).or_else(earlier);
+        match (entry["promote"].as_str(), leader.map(|it| self.plot.cast.name(it))) {
             (Some(name), None) => Err(span.error(format!(
                 "{name} can't take over here. It must be a follower that is up and can be reached. With “majority” or “raft”, most replicas must vote for it"
             ))),
@@ -175,6 +216,17 @@ impl Judge<'_> {
             ))),
             _ => Ok(()),
         }
+    }
+
+    /// The replica that has replaced a leader, and still leads after this event.
+    fn lasting_successor(&self, event: usize) -> Option<NodeId> {
+        let over = self.staged.over[event];
+        let leader = self.story.successor(over)?;
+        let last = self.story.records.iter().rfind(|it| {
+            it.at <= over
+                && matches!(it.kind, Kind::Promoted { node, .. } | Kind::SteppedDown { node, .. } | Kind::Crashed { node, .. } if node == leader)
+        });
+        matches!(last?.kind, Kind::Promoted { .. }).then_some(leader)
     }
 
     fn reply(&self, event: usize, operation: &Operation, said: &Spanned<Reply>) -> Checked {
@@ -186,14 +238,7 @@ impl Judge<'_> {
                 "the read has {count} keys, so it gets as many values, in their order"
             )));
         }
-        let ended = self
-            .story
-            .records
-            .iter()
-            .find_map(|record| match record.kind {
-                Kind::Ended { op, outcome } if op == operation.op => Some((outcome, record)),
-                _ => None,
-            });
+        let ended = self.story.end_of(operation.op);
         let outcome = ended.map_or(Outcome::Unknown, |(outcome, _)| outcome);
         let (real, why) = match (outcome, &said.it) {
             (Outcome::Unknown, _) => (Reply::NoAnswer, self.silence(event)),
@@ -217,7 +262,7 @@ impl Judge<'_> {
             .corrected(said.span, real))
     }
 
-    fn silence(&self, event: usize) -> String {
+    pub fn silence(&self, event: usize) -> String {
         let during = self.staged.begins[event]..=self.staged.over[event];
         let sent = self
             .story
@@ -249,7 +294,7 @@ impl Judge<'_> {
         }
     }
 
-    fn refusal(&self, ended: Option<&Record>) -> String {
+    pub fn refusal(&self, ended: Option<&Record>) -> String {
         let delivered = ended.and_then(|it| self.story.records.get(it.cause?.index()));
         match self
             .story
@@ -405,12 +450,34 @@ impl Judge<'_> {
                 .is_some_and(|it| it.arrives.is_none());
             let lost = if is_lost {
                 ". Its message was lost. “wait” gives the protocol time to send it again"
+            } else if self
+                .plot
+                .operation(write)
+                .is_some_and(|it| it.reaching.is_some())
+                && self
+                    .story
+                    .reached(write, copy)
+                    .is_none_or(|at| Some(&at) > self.staged.over.last())
+            {
+                ". After “reaching”, the other copies get it only when a line says so"
             } else {
                 ""
             };
             return format!(
                 "{} has not reached {name}{lost}",
                 self.write_in_words(write)
+            );
+        }
+        let discarded = maker.and_then(|write| {
+            Some((
+                write,
+                self.story.discarded(write, copy).filter(|it| *it <= at)?,
+            ))
+        });
+        if let Some((write, at)) = discarded {
+            let (what, when) = (self.write_in_words(write), self.when(at));
+            return format!(
+                "{name} had {what}, but threw it away {when}, since the new leader does not have it"
             );
         }
         let own = held
@@ -437,30 +504,39 @@ impl Judge<'_> {
         }
     }
 
-    fn promises(&self, line: &Spanned<(bool, Vec<Spanned<PromiseId>>)>) -> Checked {
-        let (broken, promises) = &line.it;
-        let is_broken = |promise: &Spanned<PromiseId>| {
-            let verdict = self.staged.run.verdict_of(promise.it);
+    fn promises(&self, line: &Spanned<Vec<Spanned<Verdict>>>) -> Checked {
+        let promises = &line.it;
+        let is_broken = |said: &Spanned<Verdict>| {
+            let verdict = self.staged.run.verdict_of(said.it.promise);
             (verdict.state == State::Broken || verdict.checked > 0)
                 .then_some(verdict.state == State::Broken)
         };
-        let Some(wrong) = promises.iter().find(|it| is_broken(it) != Some(*broken)) else {
+        let Some(wrong) = promises
+            .iter()
+            .find(|it| is_broken(it) != Some(it.it.is_broken))
+        else {
             return Ok(());
         };
-        let name = wrong.it.name();
+        let name = wrong.it.promise.name();
         let violation = self
             .staged
             .run
             .all_violations()
             .iter()
-            .find(|it| it.promise == wrong.it);
+            .find(|it| it.promise == wrong.it.promise);
         let why = match (is_broken(wrong), violation) {
             (_, Some(it)) => format!(
                 "{name} is broken {}",
                 self.when(self.story.records[it.at.index()].at)
             ),
             (Some(_), _) => format!("{name} is kept in this run"),
-            (None, _) => format!("nothing in this run tests {name}"),
+            (None, _) if name == "linearizable" && self.has_no_registers() => {
+                format!("{name} is not judged if values are merged, or kept as siblings")
+            }
+            (None, _) => format!(
+                "nothing in this run tests {name}, so it is neither kept nor broken. What tests it: {}",
+                wrong.it.promise.tested_by().trim_end_matches('.')
+            ),
         };
         let lines = [(true, "broken"), (false, "kept")]
             .into_iter()
@@ -468,7 +544,7 @@ impl Judge<'_> {
                 let names: Vec<&str> = promises
                     .iter()
                     .filter(|it| is_broken(it) == Some(state))
-                    .map(|it| it.it.name())
+                    .map(|it| it.it.promise.name())
                     .collect();
                 (!names.is_empty()).then(|| format!("expect {word} {}", names.join(", ")))
             });
@@ -476,6 +552,17 @@ impl Judge<'_> {
             .span
             .error(why)
             .corrected(line.span, lines.collect::<Vec<_>>().join("\n")))
+    }
+
+    fn has_no_registers(&self) -> bool {
+        let structure = &self.staged.run.scenario().structure;
+        match self.plot.system {
+            System::ManyLeaders => {
+                matches!(structure.conflicts, Conflicts::Merge | Conflicts::Siblings)
+            }
+            System::Leaderless => structure.versions == Versions::Dotted,
+            System::OneLeader | System::Chain => false,
+        }
     }
 
     fn key(&self, name: &str) -> KeyId {
@@ -502,6 +589,18 @@ impl Judge<'_> {
 
     /// The order of siblings makes no difference.
     fn are_same(&self, held: &[Held], said: &[Json]) -> bool {
+        // The items of the only set need no braces.
+        if let [
+            Held {
+                value: value @ Value::Set(_),
+                ..
+            },
+        ] = held
+            && !said.is_empty()
+            && said.iter().all(Json::is_string)
+        {
+            return self.is_same(*value, &said.into());
+        }
         held.iter()
             .all(|held| said.iter().any(|said| self.is_same(held.value, said)))
             && said

@@ -3,6 +3,7 @@
 
 mod claims;
 mod story;
+mod surprises;
 
 use std::sync::Arc;
 
@@ -14,10 +15,11 @@ use replication::trace::{Kind, MessageKind, Record};
 use serde_json::{Value as Json, json};
 
 use crate::error::TextError;
-use crate::plot::{Copies, Event, FAR_MS, Message, Plot};
-use crate::syntax::Fate;
+use crate::plot::{Copies, Event, FAR_MS, Message, Operation, Plot};
+use crate::syntax::{Fate, Reply};
 pub(crate) use claims::check;
 pub(crate) use story::{Sending, Story};
+pub(crate) use surprises::surprises;
 
 /// The pause between two lines, in ms.
 const PAUSE_MS: u64 = 20;
@@ -25,8 +27,6 @@ const PAUSE_MS: u64 = 20;
 const QUIET_MS: u64 = 10;
 /// The longest that a line takes, unless it waits.
 const LINE_MS: u64 = 2_000;
-/// How long `wait` lets timeouts run out, and how long copies get to come to rest.
-const WAIT_MS: u64 = 15_000;
 /// How long the run goes on after its last event.
 const AFTER_MS: u64 = 40;
 /// The most records that all trial runs of a text may make together, and that one of them may make.
@@ -57,6 +57,8 @@ struct Stage<'a> {
     begins: Vec<u64>,
     held: Vec<(Message, Arrival)>,
     work: usize,
+    /// Whether replicas vote as in Raft.
+    is_raft: bool,
 }
 
 pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
@@ -66,6 +68,7 @@ pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
         begins: Vec::new(),
         held: Vec::new(),
         work: 0,
+        is_raft: false,
     };
     for (index, event) in plot.events.iter().enumerate() {
         if let Event::Message { which, fate, .. } = &event.it {
@@ -73,6 +76,7 @@ pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
         }
     }
     let mut run = stage.open(FAR_MS - 1)?;
+    stage.is_raft = run.scenario().first_options().raft_election;
     let (mut now_ms, mut over) = (0, Vec::new());
     for (index, event) in plot.events.iter().enumerate() {
         now_ms = match &event.it {
@@ -97,6 +101,9 @@ pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
                 };
                 if let Some(again_ms) = stage.stand_again(index, over_ms, run.as_ref()) {
                     (run, over_ms) = stage.play(again_ms, false)?;
+                }
+                if stage.follow_the_leader(index, run.as_ref()) {
+                    (run, over_ms) = stage.play(begins_ms, false)?;
                 }
                 over_ms
             }
@@ -175,13 +182,35 @@ impl Stage<'_> {
         Some(again_ms)
     }
 
+    /// A client that has not heard of a failover sends its request to the old leader. If that can't be reached, and the
+    /// line says that there is an answer, the request goes to the new leader instead. Returns whether it does.
+    fn follow_the_leader(&mut self, event: usize, run: &dyn Run) -> bool {
+        let is_answered = |it: &&Operation| {
+            it.gets
+                .as_ref()
+                .is_some_and(|said| said.it != Reply::NoAnswer)
+        };
+        let operation = self
+            .plot
+            .operation(event)
+            .filter(|it| is_answered(it) && !it.is_routed);
+        let missed =
+            operation.and_then(|it| Some((it.op, Story::of(self.plot, run).missed_leader(it.op)?)));
+        let Some((op, leader)) = missed else {
+            return false;
+        };
+        self.document["clients"][usize::from(op.client.0)]["does"][op.number as usize]["via"] =
+            self.plot.cast.name(leader).into();
+        true
+    }
+
     /// The entry of the script, if this event is `takes over` with Raft's election.
     fn raft_takeover(&self, event: usize) -> Option<usize> {
         let Event::Scripted(entry) = self.plot.events.get(event)?.it else {
             return None;
         };
         let is_takeover = self.document["script"][entry].get("promote").is_some();
-        (is_takeover && self.document["protocol"]["raft_election"] == true).then_some(entry)
+        (is_takeover && self.is_raft).then_some(entry)
     }
 
     /// In Raft, the first entry of a new leader decides later elections. So if the line after `takes over` says which copies
@@ -252,10 +281,10 @@ impl Stage<'_> {
             .plot
             .expected
             .iter()
-            .flat_map(|line| &line.it.1)
-            .any(|it| it.it == PromiseId::Convergence)
+            .flat_map(|line| &line.it)
+            .any(|it| it.it.promise == PromiseId::Convergence)
         {
-            run.seek(at_ms(end_ms + WAIT_MS));
+            run.seek(at_ms(end_ms + self.plot.wait_ms));
             let rests = run
                 .records()
                 .iter()
@@ -270,7 +299,7 @@ impl Stage<'_> {
     /// Runs the events so far, and says when the last one is over. Each message that should wait changes the run, so it
     /// begins again.
     fn play(&mut self, begins_ms: u64, is_wait: bool) -> Result<(Box<dyn Run>, u64), TextError> {
-        let ms = begins_ms + if is_wait { WAIT_MS } else { LINE_MS };
+        let ms = begins_ms + if is_wait { self.plot.wait_ms } else { LINE_MS };
         loop {
             let mut run = self.open(FAR_MS - 1)?;
             run.seek(at_ms(ms));
@@ -278,9 +307,9 @@ impl Stage<'_> {
             if self.work > WORK_MAX || run.records().len() as u64 >= RECORDS_MAX || ms >= FAR_MS / 2
             {
                 let event = &self.plot.events[self.begins.len().min(self.plot.events.len()) - 1];
-                return Err(event.span.error(
-                    "the run gets too long here. Use fewer events, or write the scenario as JSON",
-                ));
+                return Err(event
+                    .span
+                    .error("the run gets too long here. Use fewer events, or shorter waits"));
             }
             let story = Story::of(self.plot, run.as_ref());
             let changed_ms = if is_wait {
@@ -323,6 +352,7 @@ impl Stage<'_> {
                 write: of,
                 fate,
                 copies,
+                ..
             } if *of == write && copies.it.iter().any(|it| it.it == copy) => {
                 Some(arrival(*fate, index))
             }

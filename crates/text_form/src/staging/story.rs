@@ -2,11 +2,11 @@
 
 use std::ops::RangeInclusive;
 
-use replication::primitives::ids::{NodeId, Place, WriteId};
+use replication::primitives::ids::{NodeId, OpId, Place, WriteId};
 use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::Delivery;
-use replication::trace::{Action, Kind, MessageKind, Record, Seq};
+use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 
 use crate::plot::{FAR_MS, Message, Plot};
 
@@ -131,6 +131,45 @@ impl<'a> Story<'a> {
         found.map(|record| record.at)
     }
 
+    /// When a copy last threw the write of an event away.
+    pub fn discarded(&self, event: usize, copy: NodeId) -> Option<SimTime> {
+        let found = self.records.iter().rfind(|record| {
+            matches!(record.kind, Kind::Discarded { node, write: Some(write), .. } if node == copy && self.event_of(write) == Some(event))
+        });
+        found.map(|record| record.at)
+    }
+
+    /// How an operation ended.
+    pub fn end_of(&self, meant: OpId) -> Option<(Outcome, &'a Record)> {
+        self.records.iter().find_map(|record| match record.kind {
+            Kind::Ended { op, outcome } if op == meant => Some((outcome, record)),
+            _ => None,
+        })
+    }
+
+    /// The new leader, if an operation goes to another replica instead, and does not get there.
+    pub fn missed_leader(&self, meant: OpId) -> Option<NodeId> {
+        let invoked = self
+            .records
+            .iter()
+            .find(|it| matches!(it.kind, Kind::Invoked { op, .. } if op == meant))?;
+        let leader = self.successor(invoked.at)?;
+        let request = self.records[invoked.seq.index()..]
+            .iter()
+            .find_map(|it| match it.kind {
+                Kind::Sent { from, to, .. } if from == Place::Client(meant.client) => {
+                    Some((it.seq, to))
+                }
+                _ => None,
+            });
+        let (sent, to) = request?;
+        let is_missed = matches!(
+            self.outcome(sent)?.kind,
+            Kind::Undelivered | Kind::Lost { cut: true }
+        );
+        (is_missed && to != Place::Node(leader)).then_some(leader)
+    }
+
     /// What became of a message.
     pub fn outcome(&self, sent: Seq) -> Option<&'a Record> {
         self.records[sent.index()..].iter().find(|it| {
@@ -144,6 +183,11 @@ impl<'a> Story<'a> {
 
     pub fn has_new_leader(&self, during: RangeInclusive<SimTime>) -> bool {
         self.new_leader(during).is_some()
+    }
+
+    /// The last replica that has replaced a leader until then.
+    pub fn successor(&self, until: SimTime) -> Option<NodeId> {
+        self.new_leader(SimTime(1)..=until)
     }
 
     /// The last replica that is promoted in this time.

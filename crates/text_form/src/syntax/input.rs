@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use text::suggestion::nearest;
+use replication::promise::PromiseId;
 use winnow::error::EmptyError;
 use winnow::{Parser, Stateful};
 
@@ -23,10 +23,11 @@ pub(crate) enum Expected {
     Key,
     Value,
     Number,
+    Promise,
     End,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Notes {
     /// How many tokens were left at the furthest place at which a parser failed.
     pub left: usize,
@@ -93,14 +94,45 @@ pub(super) fn phrase(input: &mut Input<'_>, spellings: &[&'static str]) -> Found
     Ok(())
 }
 
-/// The first of these whose keyword is next.
+/// The one of these whose keyword is next. Of several, the longest counts.
 pub(super) fn choice<T, W: AsRef<[&'static str]>>(
     input: &mut Input<'_>,
     all: impl IntoIterator<Item = (W, T)>,
 ) -> Found<T> {
-    let mut all = all.into_iter();
-    let found = all.find(|(word, _)| phrase(input, word.as_ref()).is_ok());
-    found.map(|(_, it)| it).ok_or(EmptyError)
+    let mut longest: Option<(usize, W, T)> = None;
+    for (word, it) in all {
+        match length_of(input.input, word.as_ref()) {
+            Some(length) if longest.as_ref().is_none_or(|(most, ..)| length > *most) => {
+                longest = Some((length, word, it));
+            }
+            Some(_) => {}
+            None => drop(miss::<()>(input, Expected::Keyword(word.as_ref()[0]))),
+        }
+    }
+    let (_, word, it) = longest.ok_or(EmptyError)?;
+    phrase(input, word.as_ref()).map(|()| it)
+}
+
+/// Takes a keyword that an error need not offer.
+pub(super) fn skip(input: &mut Input<'_>, word: Keyword) -> bool {
+    begins(input.input, word) && phrase(input, word).is_ok()
+}
+
+pub(super) fn begins(tokens: &[Token<'_>], word: Keyword) -> bool {
+    length_of(tokens, word).is_some()
+}
+
+/// What a parser would find here. It leaves no notes.
+pub(super) fn tried<T>(
+    tokens: &[Token<'_>],
+    parser: impl FnOnce(&mut Input<'_>) -> Found<T>,
+) -> Option<T> {
+    let state = &RefCell::default();
+    parser(&mut Input {
+        input: tokens,
+        state,
+    })
+    .ok()
 }
 
 /// How many tokens a keyword takes here. Letter case, a colon after it, and hyphens for spaces make no difference.
@@ -109,10 +141,10 @@ pub(super) fn length_of(tokens: &[Token<'_>], spellings: &[&str]) -> Option<usiz
         b'-' | b'_' => b' ',
         _ => letter.to_ascii_lowercase(),
     };
-    spellings.iter().find_map(|spelling| {
+    let lengths = spellings.iter().filter_map(|spelling| {
         let mut rest = spelling.as_bytes();
         for (index, token) in tokens.iter().enumerate() {
-            let word = token.text.trim_end_matches(':').as_bytes();
+            let word = token.text.trim_end_matches([':', '!']).as_bytes();
             let (same, after) = rest.split_at_checked(word.len())?;
             if token.kind != Kind::Word
                 || !word.iter().zip(same).all(|(a, b)| plain(*a) == plain(*b))
@@ -126,7 +158,8 @@ pub(super) fn length_of(tokens: &[Token<'_>], spellings: &[&str]) -> Option<usiz
             }
         }
         None
-    })
+    });
+    lengths.max()
 }
 
 /// What a parser finds, with its place. The parser takes at least one token.
@@ -151,16 +184,35 @@ impl Notes {
         if token.kind == Kind::Unclosed {
             return token.span.error("this quotation mark is not closed");
         }
-        if let Some((token, meant)) = self.typo(tokens, stop) {
-            let word = quoted(token.text);
+        let negations = [0, stop].map(|at| {
+            tokens
+                .get(at)
+                .filter(|_| begins(&tokens[at..], words::NEGATIONS))
+        });
+        if let [Some(token), _] | [_, Some(token)] = negations
+            && !self.expected.contains(&Expected::Promise)
+        {
             return token.span.error(format!(
-                "{word} is not a word of the text form. Did you mean “{meant}”?"
+                "{} can't stand here. A line says what happens, and a setting that is not named is off. For what fails, \
+                 write “gets refused”, “gets no answer”, “never reaches” or “cut”",
+                quoted(token.text)
             ));
+        }
+        if let Some((at, (count, meant))) = self.typo(tokens, stop) {
+            let typed: Vec<&str> = tokens[at..at + count].iter().map(|it| it.text).collect();
+            return tokens[at]
+                .span
+                .to(tokens[at + count - 1].span)
+                .error(format!(
+                    "{} is not a word of the text form. Did you mean “{meant}”?",
+                    quoted(&typed.join(" "))
+                ));
         }
         if self.keywords.is_empty() {
             return tokens[0].span.to(tokens[tokens.len() - 1].span).error(
-                "this line says no event and no setting. Write, for example, “Alice writes x = 1”, “Bob reads x”, \
-                 “Oslo crashes”, “cut Oslo from Lima”, “Oslo has a slow clock” or “say …”. A comment begins with #",
+                "this line says no event and no setting. A client writes, adds, removes, deletes or reads. A replica crashes, \
+                 restarts, pauses, takes over or has a value. Replicas send their messages by themselves: write “x = 1 reaches \
+                 Pune” or “wait”. Other lines begin with cut, heal, start, say, expect or #",
             );
         }
         let allowed: Vec<String> = self.expected.iter().map(|it| it.in_words()).collect();
@@ -168,12 +220,17 @@ impl Notes {
         let word = quoted(token.text);
         let follows_text = stop > 0
             && self.expected.contains(&Expected::End)
+            && tokens[..stop]
+                .iter()
+                .rev()
+                .take(2)
+                .any(|it| it.kind == Kind::Mark('='))
             && !self.is_keyword(&tokens[stop - 1]);
         token.span.error(match (self.left, follows_text) {
             (0, _) => format!("something is missing after {word}: {allowed}"),
             (_, false) => format!("{word} can't stand here. Allowed: {allowed}"),
             (_, true) => format!(
-                "{word} can't stand here. Allowed: {allowed}. A value or a key of several words needs quotation marks"
+                "{word} can't stand here. Allowed: {allowed}. A value of several words needs quotation marks"
             ),
         })
     }
@@ -182,29 +239,35 @@ impl Notes {
         self.keywords.contains(&token.span)
     }
 
-    /// A word that is nearly a keyword. In a line without any keyword, it may have been taken for a part of a name.
-    fn typo<'a>(&self, tokens: &[Token<'a>], stop: usize) -> Option<(Token<'a>, &'static str)> {
-        let expected = self.expected.iter().filter_map(|it| match it {
-            Expected::Keyword(word) => Some(*word),
-            _ => None,
-        });
-        let near = |token: &Token<'a>, words: &[&'static str]| {
-            let meant = nearest(token.text, words)
-                .filter(|meant| meant.len().abs_diff(token.text.len()) <= 2)?;
-            (token.kind == Kind::Word && token.text.len() > 3).then_some((*token, meant))
+    /// Where words are nearly a keyword. Before the place at which the line stops, they were taken for a part of a name.
+    fn typo(&self, tokens: &[Token<'_>], stop: usize) -> Option<(usize, (usize, &'static str))> {
+        let texts: Vec<&str> = tokens.iter().map(|token| token.text).collect();
+        let near = |at: usize, keywords: &mut dyn Iterator<Item = &'static str>| {
+            let is_free = tokens.get(at).is_some_and(|it| {
+                it.kind == Kind::Word && !self.is_keyword(it) && !begins(&[*it], words::AND)
+            });
+            let meant = words::meant(&texts[at..], keywords).filter(|_| is_free)?;
+            length_of(&tokens[at..], &[meant.1])
+                .is_none()
+                .then_some((at, meant))
         };
+        let mut expected = self.expected.iter().flat_map(|it| match it {
+            Expected::Keyword(word) => vec![*word],
+            Expected::Promise => PromiseId::all().flat_map(words::names_of).collect(),
+            _ => Vec::new(),
+        });
+        let here = near(stop, &mut expected);
         if !self.keywords.is_empty() {
-            return near(tokens.get(stop)?, &expected.collect::<Vec<_>>());
+            return here;
         }
-        let verbs: Vec<&str> = words::VERBS.iter().map(|word| word[0]).collect();
-        let systems = words::SYSTEMS.iter().map(|(word, _)| word[0]);
-        let switches = words::SWITCHES.iter().map(|switch| switch.word[0]);
-        let openings: Vec<&str> = systems
-            .chain(switches)
-            .chain(["title", "start", "expect"])
-            .collect();
-        let verb = tokens.iter().skip(1).find_map(|token| near(token, &verbs));
-        verb.or_else(|| near(&tokens[0], &openings))
+        let verb = || (1..stop).find_map(|at| near(at, &mut words::of_events()));
+        // "Head" and "Follower1" are names.
+        let is_name = tokens[0].text.starts_with(char::is_uppercase)
+            && (tokens[0].text.len() < 5
+                || tokens[0].text.ends_with(|it: char| it.is_ascii_digit()));
+        let opening =
+            || near(0, &mut words::of_openings()).filter(|_| !is_name || tokens.len() == 1);
+        here.or_else(verb).or_else(opening)
     }
 }
 
@@ -218,6 +281,10 @@ impl Expected {
             Expected::Key => "a key".to_owned(),
             Expected::Value => "a value".to_owned(),
             Expected::Number => "a whole number".to_owned(),
+            Expected::Promise => {
+                let titles: Vec<&str> = PromiseId::all().map(PromiseId::title).collect();
+                format!("a promise ({})", titles.join(", ").to_lowercase())
+            }
             Expected::End => "the end of the line".to_owned(),
         }
     }

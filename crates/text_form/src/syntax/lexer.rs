@@ -11,6 +11,8 @@ use crate::error::Span;
 pub(crate) struct Line<'a> {
     pub text: &'a str,
     pub span: Span,
+    /// The capital letter that a lettered list has at this line. Any other one is an initial, as in "J. Doe".
+    pub letter: char,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,7 +38,7 @@ const SINGLE: [char; 4] = ['\'', '‘', '’', '‚'];
 
 /// The lines of a text, whichever way they end.
 pub(crate) fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
-    let mut next = Some(0);
+    let (mut next, mut next_letter) = (Some(0), 'A');
     (1..).map_while(move |line| {
         let start = next?;
         let length = text[start..].find(['\n', '\r']);
@@ -44,13 +46,85 @@ pub(crate) fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
         next = length.map(|_| end + 1 + usize::from(text[end..].starts_with("\r\n")));
         let span = Span { line, start, end };
         let text = &text[start..end];
-        Some(Line { text, span })
+        let letter = next_letter;
+        if list_mark(text, letter)
+            .trim_start_matches(is_space)
+            .starts_with(letter)
+        {
+            next_letter = char::from(letter as u8 + 1).min('Z');
+        }
+        Some(Line { text, span, letter })
     })
+}
+
+/// The beginning of a line, if that is the mark of a list: "-", "1.", "(a)", "iv)", "Step 2:", or several of those.
+pub(super) fn list_mark(text: &str, letter: char) -> &str {
+    let mut rest = text;
+    while let Some(after) = after_mark(rest.trim_start_matches(is_space), letter, rest == text) {
+        rest = after;
+    }
+    &text[..text.len() - rest.len()]
+}
+
+fn after_mark(text: &str, letter: char, is_first: bool) -> Option<&str> {
+    const BULLETS: [char; 13] = [
+        '-', '–', '—', '*', '+', '>', '•', '◦', '‣', '▪', '·', '●', '○',
+    ];
+    if let Some(rest) = text.strip_prefix(BULLETS) {
+        return rest
+            .starts_with(|it: char| is_space(it) || it.is_alphabetic())
+            .then_some(rest);
+    }
+    let is_step = text
+        .get(..5)
+        .is_some_and(|it| it.eq_ignore_ascii_case("step "));
+    let text = &text[if is_step { 5 } else { 0 }..];
+    let inner = text.trim_start_matches(['(', '[', '（']);
+    let rest = inner.trim_start_matches(|it: char| it.is_ascii_alphanumeric());
+    let label = &inner[..inner.len() - rest.len()];
+    // In "1.2 Alice", the number has two parts.
+    let is_number = label.starts_with(|it: char| it.is_ascii_digit());
+    let rest = match rest
+        .strip_prefix('.')
+        .filter(|it| is_number && it.starts_with(|it: char| it.is_ascii_digit()))
+    {
+        Some(part) => part.trim_start_matches(|it: char| it.is_ascii_digit()),
+        None => rest,
+    };
+    let is_roman = label.len() <= 5 && label.chars().all(|it| "ivxIVX".contains(it));
+    let has_digit = label.contains(|it: char| it.is_ascii_digit());
+    let mut after = rest.chars();
+    let is_mark = match after.next()? {
+        ')' | ']' | '）' => has_digit || label.len() == 1 || is_roman,
+        '.' | '．' | '、' => {
+            is_number
+                || is_roman
+                || label.len() == 1
+                    && label.starts_with(|it: char| it.is_lowercase() || it == letter)
+        }
+        ':' => has_digit && label.len() <= 3,
+        gap => {
+            is_space(gap)
+                && is_first
+                && is_number
+                && label.ends_with(|it: char| it.is_ascii_digit())
+        }
+    };
+    let after = if rest.starts_with(is_space) {
+        rest
+    } else {
+        after.as_str()
+    };
+    let is_apart = after.starts_with(|it: char| is_space(it) || is_number && it.is_uppercase());
+    (is_mark && is_apart && !label.is_empty()).then_some(after)
 }
 
 /// Whether the first line that is no comment begins with a word, and is not a field of JSON without its braces.
 pub(crate) fn begins_with_a_word(text: &str) -> bool {
-    let mut all = lines(text).map(|line| line.text.trim_start_matches(is_space));
+    let mut all = lines(text).map(|line| {
+        let mark = list_mark(line.text, line.letter);
+        line.text[mark.len()..].trim_start_matches(is_space)
+    });
     let first =
         all.find(|line| !(line.is_empty() || line.starts_with('#') || line.starts_with("//")));
     first.is_some_and(|line| line.starts_with(char::is_alphabetic) && !line.ends_with('{'))
@@ -69,6 +143,10 @@ fn mark(character: char) -> Option<char> {
         '}' | ']' => Some('}'),
         _ => None,
     }
+}
+
+pub(crate) fn is_quoted(text: &str) -> bool {
+    text.starts_with(DOUBLE) || text.starts_with(SINGLE)
 }
 
 /// The text between quotation marks, if they stand around all of it.

@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 
 use crate::error::{Span, TextError};
 pub(crate) use input::Expected;
-pub(crate) use lexer::{Line, begins_with_a_word, lines};
+pub(crate) use lexer::{Line, begins_with_a_word, is_quoted, lines};
 use words::Switch;
 
 /// Something that the text says, and where.
@@ -32,30 +32,29 @@ pub(crate) enum Statement {
     System(System, Words, Vec<Spanned<Setting>>),
     Settings(Vec<Spanned<Setting>>),
     Start(Vec<(Word, Spanned<Json>)>),
-    Expect {
-        broken: bool,
-        promises: Vec<Spanned<PromiseId>>,
-    },
+    /// A region, and the replicas and clients in it.
+    Region(Word, Words),
+    Expect(Vec<Spanned<Verdict>>),
     Say(Word),
     Operation(Box<Operation>),
     /// What a client gets for its last operation.
-    Gets(Word, Spanned<Reply>),
-    Node(Word, Fault),
-    Has {
-        copy: Word,
-        key: Word,
-        values: Spanned<Vec<Json>>,
+    Gets(Word, Gets),
+    Node(Words, Fault),
+    /// What some copies show of some keys.
+    Has(Words, Vec<(Word, Spanned<Vec<Json>>)>),
+    Cut {
+        one: Words,
+        other: Option<Words>,
+        is_one_way: bool,
     },
-    Cut(Words, Option<Words>),
     Heal(Option<Words>, Option<Words>),
-    /// So many seconds, or until nothing changes any more.
+    /// So many ms, or until nothing changes any more.
     Wait(Option<Spanned<u64>>),
-    /// The last write, or the last one with this key, or also with this value.
     Write {
-        key: Option<Word>,
-        value: Option<Json>,
+        which: WhichWrite,
         fate: Fate,
-        copies: Words,
+        /// Without a list: all copies that no other line is about.
+        copies: Option<Words>,
     },
     Message {
         number: Option<u32>,
@@ -64,6 +63,30 @@ pub(crate) enum Statement {
         to: Word,
         fate: Fate,
     },
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Verdict {
+    pub promise: PromiseId,
+    pub is_broken: bool,
+}
+
+/// The last write above that fits all of this.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct WhichWrite {
+    pub client: Option<Word>,
+    pub kind: WriteKind,
+    pub key: Option<Word>,
+    pub value: Option<Json>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum WriteKind {
+    #[default]
+    Any,
+    Delete,
+    Add,
+    Remove,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,24 +103,33 @@ pub(crate) enum Setting {
     /// A JSON pointer, and its value.
     Field(String, Json),
     WaitingFor(Vec<Word>),
+    Preset(Word),
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct Operation {
     pub client: Word,
-    pub deed: ClientAction,
+    pub action: ClientAction,
     pub via: Option<Word>,
     pub from: Option<Words>,
     pub reaching: Option<Words>,
     pub id: Option<Word>,
     /// The client whose last operation hands over to this one.
     pub after: Option<Word>,
-    pub gets: Option<Spanned<Reply>>,
+    pub gets: Option<Gets>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Gets {
+    pub reply: Spanned<Reply>,
+    /// For each value, the key that the line puts before it, as in "gets x = 0".
+    pub keys: Vec<Option<Word>>,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) enum ClientAction {
-    /// The step's field in the scenario, the key and the value. A formula is an object, as in the scenario.
+    /// The step's field in the scenario, the key and the value. A formula is an object, as in the scenario. If it
+    /// could also be a text, as "x-1" could, it has that in `text`.
     Change(&'static str, Word, Json),
     /// Without keys, it reads those of the last operation.
     Read(Vec<Word>),
@@ -166,11 +198,11 @@ pub(crate) fn spelled(name: &str, is_whole: impl Fn(&str) -> bool) -> String {
 }
 
 pub(crate) fn spelled_name(name: &str) -> String {
-    spelled(name, grammar::is_name)
+    spelled(name, grammar::terms::is_name)
 }
 
 pub(crate) fn spelled_key(key: &str) -> String {
-    spelled(key, grammar::is_text)
+    spelled(key, grammar::terms::is_text)
 }
 
 pub(crate) fn spelled_value(value: &Json) -> String {

@@ -1,27 +1,55 @@
 //! The words of the form. The first spelling of each is the one that the editor offers.
 
+use replication::promise::PromiseId;
+use text::suggestion::typos;
+
 use super::System::{self, Chain, Leaderless, ManyLeaders, OneLeader};
+use super::WriteKind;
 
 pub(crate) type Keyword = &'static [&'static str];
 
 pub(crate) const WRITES: Keyword = &["writes", "write", "sets", "puts"];
+/// The key comes first: "sets x to 1".
+pub(crate) const SETS: Keyword = &["sets", "set", "updates", "changes"];
+pub(crate) const INCREMENTS: Keyword = &["increments", "increases"];
+pub(crate) const DECREMENTS: Keyword = &["decrements", "decreases"];
 pub(crate) const ADDS: Keyword = &["adds", "add", "inserts"];
 pub(crate) const REMOVES: Keyword = &["removes", "remove", "subtracts"];
 pub(crate) const DELETES: Keyword = &["deletes", "delete"];
 pub(crate) const READS: Keyword = &["reads", "read"];
 pub(crate) const ASKS: Keyword = &["asks"];
-pub(crate) const CRASHES: Keyword = &["crashes", "fails", "goes down"];
-pub(crate) const RESTARTS: Keyword = &["restarts", "recovers", "comes back"];
-pub(crate) const PAUSES: Keyword = &["pauses"];
-pub(crate) const RESUMES: Keyword = &["resumes"];
-pub(crate) const TAKES_OVER: Keyword = &["takes over", "becomes leader", "is promoted"];
+pub(crate) const CRASHES: Keyword = &["crashes", "fails", "goes down", "is down"];
+pub(crate) const RESTARTS: Keyword = &[
+    "restarts",
+    "recovers",
+    "comes back",
+    "comes back up",
+    "is back",
+];
+pub(crate) const PAUSES: Keyword = &["pauses", "is paused"];
+pub(crate) const RESUMES: Keyword = &["resumes", "wakes up"];
+pub(crate) const TAKES_OVER: Keyword = &[
+    "takes over",
+    "takes over as leader",
+    "becomes leader",
+    "becomes the leader",
+    "becomes the new leader",
+    "is promoted",
+    "is elected",
+    "is elected leader",
+];
 pub(crate) const LOSES_DISK: Keyword = &["loses its disk"];
 pub(crate) const SLOW_CLOCK: Keyword = &["has a slow clock"];
 pub(crate) const FAST_CLOCK: Keyword = &["has a fast clock"];
 pub(crate) const HAS: Keyword = &["has", "holds"];
 pub(crate) const REACHES: Keyword = &["reaches", "arrives at"];
-pub(crate) const NEVER_REACHES: Keyword = &["never reaches"];
-pub(crate) const LOST_ON_THE_WAY: Keyword = &["is lost on the way to"];
+pub(crate) const NEVER_REACHES: Keyword = &["never reaches", "does not reach", "doesn't reach"];
+pub(crate) const LOST_ON_THE_WAY: Keyword = &["is lost on the way to", "is lost on its way to"];
+pub(crate) const TIMES_OUT: Keyword = &["times out", "gives up"];
+/// After several names.
+pub(crate) const CRASH: Keyword = &["crash", "fail", "go down"];
+pub(crate) const RESTART: Keyword = &["restart", "recover", "come back"];
+pub(crate) const HAVE: Keyword = &["have", "hold"];
 
 pub(crate) const VERBS: &[Keyword] = &[
     WRITES,
@@ -54,8 +82,30 @@ pub(crate) const ARRIVES: Keyword = &["arrives"];
 pub(crate) const IS_LOST: Keyword = &["is lost"];
 pub(crate) const AND: Keyword = &["and"];
 
-/// A line may begin with one of these, which change nothing.
-pub(crate) const THEN: Keyword = &["then", "now", "later", "next", "finally"];
+pub(crate) const CUT: Keyword = &["cut", "partition"];
+pub(crate) const LINK: Keyword = &["the link", "the links", "the connection"];
+pub(crate) const ONE_WAY: Keyword = &["one way", "in one direction"];
+pub(crate) const WAITING_FOR: Keyword = &["waiting for", "waits for"];
+pub(crate) const PRESET: Keyword = &["preset"];
+pub(crate) const START: Keyword = &["start", "initially", "start with"];
+pub(crate) const REGION: Keyword = &["region"];
+pub(crate) const PUZZLE: Keyword = &["puzzle break", "goal break", "puzzle"];
+pub(crate) const BROKEN: Keyword = &["broken", "not", "violated"];
+pub(crate) const KEPT: Keyword = &["kept", "holds"];
+
+/// These change nothing: at the beginning or the end of a line, before a verb, or before `gets`.
+#[rustfmt::skip]
+pub(crate) const FILLERS: Keyword = &[
+    "then", "and then", "now", "later", "next", "finally", "also", "again", "too", "still", "already", "just", "soon",
+    "immediately", "eventually", "afterwards", "after that", "at last", "at once", "but", "both", "tries to",
+];
+/// The same, but a line that begins with one needs a comma after it, since "First reader" is a name.
+pub(crate) const ORDINALS: Keyword = &["first", "second", "third"];
+/// A line says what happens, so these can't be true of it.
+#[rustfmt::skip]
+pub(crate) const NEGATIONS: Keyword = &[
+    "not", "no", "never", "without", "cannot", "can't", "does", "doesn't", "did", "didn't", "won't",
+];
 /// Without an error, these would become a part of a client's name.
 pub(crate) const MEANWHILE: Keyword = &[
     "meanwhile",
@@ -76,7 +126,31 @@ pub(crate) const JOINTS: &[Keyword] = &[
     &["is", "are", "for", "with", "only"],
 ];
 
+/// A name may begin with one of these, but it does not go on with one.
+pub(crate) const AFTER_NAME: &[Keyword] = &[
+    SETS,
+    INCREMENTS,
+    DECREMENTS,
+    TIMES_OUT,
+    CRASH,
+    RESTART,
+    HAVE,
+    ONE_WAY,
+    FILLERS,
+    &["first"],
+    NEGATIONS,
+    MEANWHILE,
+];
+
 pub(crate) const NOTHING: Keyword = &["nothing", "null", "nil"];
+pub(crate) const ALL_COPIES: Keyword = &[
+    "all replicas",
+    "all copies",
+    "all nodes",
+    "every replica",
+    "every copy",
+    "every node",
+];
 pub(crate) const NOBODY: Keyword = &["nobody", "no one", "none"];
 pub(crate) const DONE: Keyword = &["done", "ok"];
 pub(crate) const REFUSED: Keyword = &["refused", "an error"];
@@ -92,6 +166,8 @@ pub(crate) struct Switch {
 
 const MODE: &str = "/protocol/ack/mode";
 const CONFLICTS: &str = "/protocol/conflicts";
+const WRITE_QUORUM: &str = "/protocol/write_quorum";
+const READ_QUORUM: &str = "/protocol/read_quorum";
 const CLOCKS: &str = "/show_clocks";
 
 const fn switch(word: Keyword, sets: &'static [(System, &'static str, &'static str)]) -> Switch {
@@ -107,20 +183,25 @@ pub(crate) const SWITCHES: &[Switch] = &[
     switch(&["raft"], &[(OneLeader, MODE, "\"quorum\""), (OneLeader, "/protocol/raft_election", "true")]),
     switch(&["confirmed reads"], &[(OneLeader, "/reads/leader", "\"confirmed\"")]),
     switch(&["uncommitted reads"], &[(OneLeader, "/protocol/visible", "\"on_append\"")]),
+    switch(&["follower reads"], &[(OneLeader, "/reads/policy", "\"any\"")]),
+    switch(&["fencing"], &[(OneLeader, "/protocol/fencing", "true")]),
     switch(&["ring"], &[(ManyLeaders, "/protocol/topology", "\"ring\"")]),
     switch(&["star"], &[(ManyLeaders, "/protocol/topology", "\"star\"")]),
     switch(&["sticky"], &[(ManyLeaders, "/reads/policy", "\"sticky\"")]),
     switch(&["merge"], &[(ManyLeaders, CONFLICTS, "\"merge\"")]),
     switch(&["causal delivery"], &[(ManyLeaders, "/protocol/causal_delivery", "true")]),
-    switch(&["last write wins"],
+    switch(&["last write wins", "last writer wins", "lww"],
         &[(ManyLeaders, CONFLICTS, "\"last_write_wins\""), (Leaderless, "/protocol/versions", "\"timestamps\"")]),
     switch(&["last to arrive wins", "last to arrive"],
         &[(ManyLeaders, CONFLICTS, "\"last_to_arrive\""), (Leaderless, "/protocol/last_to_arrive", "true")]),
     switch(&["version vectors", "siblings"],
         &[(ManyLeaders, CONFLICTS, "\"siblings\""), (Leaderless, "/protocol/versions", "\"dotted\"")]),
     switch(&["read repair"], &[(Leaderless, "/protocol/repair", "\"background\"")]),
+    switch(&["anti-entropy", "repair"], &[(Leaderless, "/protocol/anti_entropy_ms", "5000")]),
+    switch(&["local quorum"], &[(Leaderless, WRITE_QUORUM, "\"own_region\""), (Leaderless, READ_QUORUM, "\"own_region\"")]),
+    switch(&["each quorum"], &[(Leaderless, WRITE_QUORUM, "\"each_region\""), (Leaderless, READ_QUORUM, "\"each_region\"")]),
     switch(&["write back"], &[(Leaderless, "/protocol/repair", "\"write_back\"")]),
-    switch(&["sloppy quorum", "sloppy"], &[(Leaderless, "/protocol/quorum", "\"sloppy\"")]),
+    switch(&["sloppy quorum", "sloppy", "hinted handoff"], &[(Leaderless, "/protocol/quorum", "\"sloppy\"")]),
     switch(&["vector clocks"],
         &[(OneLeader, CLOCKS, "true"), (Chain, CLOCKS, "true"), (ManyLeaders, CLOCKS, "true"), (Leaderless, CLOCKS, "true")]),
 ];
@@ -142,6 +223,111 @@ pub(crate) const SYSTEMS: &[(Keyword, System)] = &[
     (&["leaderless"], Leaderless),
     (&["chain"], Chain),
 ];
+
+/// What "the delete" and its like mean.
+pub(crate) const WRITE_NOUNS: &[(Keyword, WriteKind)] = &[
+    (&["write", "update", "change"], WriteKind::Any),
+    (&["delete", "deletion"], WriteKind::Delete),
+    (&["add", "addition", "insert", "increment"], WriteKind::Add),
+    (&["removal", "remove"], WriteKind::Remove),
+];
+
+/// Units of time, in ms.
+pub(crate) const UNITS: &[(Keyword, u64)] = &[
+    (&["seconds", "second", "s", "sec", "secs"], 1000),
+    (&["ms", "milliseconds", "millisecond"], 1),
+    (&["minutes", "minute", "min"], 60_000),
+];
+
+/// Terms of the glossary that have an entry of their own, and the promise that each names.
+#[rustfmt::skip]
+const PROMISE_TERMS: &[(Keyword, &str)] = &[
+    (&["read-after-write consistency", "read after write", "read my writes", "read your own writes"], "read_your_writes"),
+    (&["consistent prefix reads"], "consistent_prefix"),
+    (&["causal consistency", "causally consistent"], "causal"),
+    (&["eventual consistency", "eventually consistent"], "convergence"),
+    (&["strong consistency"], "linearizable"),
+    (&["durability", "durable"], "no_acked_write_lost"),
+];
+
+/// All names of a promise: in files, on the page, and in the glossary.
+pub(crate) fn names_of(promise: PromiseId) -> Vec<&'static str> {
+    let term = promise.term();
+    // Other words that lead to its entry may mean the opposite.
+    let is_form = |word: &&&str| word.get(..5) == term.name.get(..5);
+    let terms = PROMISE_TERMS
+        .iter()
+        .filter(|(_, name)| *name == promise.name());
+    let mut all = vec![promise.name(), promise.title(), term.name];
+    all.extend(
+        term.synonyms
+            .iter()
+            .chain(term.found_by.iter().filter(is_form)),
+    );
+    all.extend(terms.flat_map(|(words, _)| *words));
+    all
+}
+
+/// All spellings of the words that may follow the name of a replica in the system's line.
+pub(crate) fn of_settings() -> impl Iterator<Item = &'static str> {
+    let all = SWITCHES
+        .iter()
+        .map(|switch| switch.word)
+        .chain(NUMBERS.iter().map(|(word, _)| *word));
+    all.chain([FOLLOWERS, WAITING_FOR, PRESET])
+        .flatten()
+        .copied()
+}
+
+/// The same for a name in any other line.
+pub(crate) fn of_events() -> impl Iterator<Item = &'static str> {
+    let more = [
+        SETS,
+        LOST_ON_THE_WAY,
+        SLOW_CLOCK,
+        FAST_CLOCK,
+        REACHING,
+        FROM,
+        VIA,
+        GETS,
+        WITH_ID,
+        AFTER,
+        ARRIVES,
+        IS_LOST,
+    ];
+    VERBS.iter().copied().chain(more).flatten().copied()
+}
+
+/// The words with which a line can begin.
+pub(crate) fn of_openings() -> impl Iterator<Item = &'static str> {
+    let systems = SYSTEMS.iter().map(|(word, _)| word[0]);
+    let others = [
+        "say", "title", "story", "start", "expect", "version", "cut", "heal", "wait", "region",
+        "puzzle",
+    ];
+    systems.chain(of_settings()).chain(others)
+}
+
+/// The keyword that these words begin with, but for a typing mistake, and how many of the words that takes.
+pub(crate) fn meant(
+    words: &[&str],
+    keywords: impl Iterator<Item = &'static str>,
+) -> Option<(usize, &'static str)> {
+    let plain = |text: &str| text.to_lowercase().replace(['-', '_'], " ");
+    let near = keywords
+        .filter(|keyword| keyword.len() > 2)
+        .flat_map(|keyword| {
+            (1..=words.len().min(5)).filter_map(move |count| {
+                let given = plain(&words[..count].join(" "));
+                let most = (keyword.len() / 4).clamp(1, 2);
+                let is_as_long = given.len() > 2 && given.len().abs_diff(keyword.len()) <= most;
+                let typos = is_as_long.then(|| typos(&given, &plain(keyword)))?;
+                (typos <= most).then_some((typos, count, keyword))
+            })
+        });
+    near.min_by_key(|(typos, ..)| *typos)
+        .map(|(_, count, keyword)| (count, keyword))
+}
 
 impl System {
     pub(crate) fn word(self) -> &'static str {

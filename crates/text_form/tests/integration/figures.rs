@@ -9,7 +9,7 @@ use replication::warning;
 use crate::{known, played, root, scenario};
 
 /// The examples of the manual and of the reference.
-fn examples() -> Vec<(String, String)> {
+pub fn examples() -> Vec<(String, String)> {
     let of_page = |page: &str| {
         let text = fs::read_to_string(root().join(format!("docs/{page}.md"))).expect("a page");
         let blocks = text.split("```replicascope\n").skip(1);

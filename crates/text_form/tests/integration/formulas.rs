@@ -10,7 +10,10 @@ fn a_write_computes_its_value_from_what_was_read() {
         ("x + 1", "11"),
         ("X × 2", "20"),
         ("x * -3 - 4", "-34"),
-        ("x+1", "x+1"),
+        ("x+1", "11"),
+        ("x*2 -1", "19"),
+        ("\"x+1\"", "\"x+1\""),
+        ("order-1", "order-1"),
     ] {
         scenario(&format!(
             "{BEGIN}Mia writes y = {formula} reaching nobody\nLima has y = nothing\ny = {formula} reaches Lima\nLima has y = {value}"
@@ -30,7 +33,7 @@ fn each_mistake_is_named_at_its_line() {
     for (line, error) in [
         (
             "Noah writes x = x + 1",
-            "a key that an earlier step of this client reads",
+            "Noah computes with x, but has not read it",
         ),
         ("Mia writes x = z + 1", "“z” is not a key"),
         ("Mia writes x = x * two", "a whole number"),

@@ -5,7 +5,11 @@ mod drag;
 mod editing;
 mod figures;
 mod formulas;
+mod questions;
 mod refusals;
+mod sentences;
+mod slips;
+mod systems;
 mod typed;
 
 use std::fs;
@@ -15,6 +19,7 @@ use std::sync::Arc;
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
+use trials::Random;
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -49,8 +54,17 @@ fn scenario(text: &str) -> Scenario {
         .scenario
 }
 
+/// The same, with "; " between the lines.
+fn of_lines(lines: &str) -> Scenario {
+    scenario(&lines.replace("; ", "\n"))
+}
+
 fn played(scenario: &Scenario, seed: u64) -> Box<dyn Run> {
     let mut run = run::open(Arc::new(scenario.clone()), seed);
     run.seek(SimTime(u64::MAX));
     run
+}
+
+fn one<'a, T>(all: &'a [T], random: &mut Random) -> &'a T {
+    &all[random.below(all.len() as u32) as usize]
 }

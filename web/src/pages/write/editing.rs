@@ -4,7 +4,7 @@ use std::cell::{Ref, RefCell};
 use std::rc::{Rc, Weak};
 
 use controls::storage::drafts;
-use controls::writing::{NamedMoment, Problem, Written, arrivals};
+use controls::writing::{self, NamedMoment, Problem, Written, arrivals};
 use gloo_timers::callback::Timeout;
 use yew::Callback;
 
@@ -187,11 +187,8 @@ impl Editing {
 
     fn show_problems(&self) {
         let state = self.state();
-        let problems = match &state.read {
-            Some(Ok(written)) => written.warnings(&state.text),
-            Some(Err(error)) => vec![error.clone()],
-            None => Vec::new(),
-        };
+        let read = state.read.as_ref();
+        let problems = read.map_or(Vec::new(), |read| writing::problems(&state.text, read));
         drop(state);
         self.set_problems(problems);
     }

@@ -14,6 +14,9 @@ pub fn text_form(text: &str) -> bool {
     }
     let (start, _) = text_form::completions(text, text.len() / 2);
     assert!(start <= text.len() / 2);
+    for question in text_form::questions(text) {
+        assert!(text.get(question.span.clone()).is_some(), "{question}");
+    }
     match text_form::read(text) {
         Ok(figure) => {
             let again = Scenario::from_bytes(figure.scenario.to_text().as_bytes());

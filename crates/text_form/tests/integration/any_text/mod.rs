@@ -4,13 +4,9 @@ mod held;
 
 use std::fmt::Write;
 
-use trials::{Random, try_all};
+use trials::try_all;
 
-use crate::known;
-
-fn one<'a, T>(all: &'a [T], random: &mut Random) -> &'a T {
-    &all[random.below(all.len() as u32) as usize]
-}
+use crate::{known, one};
 
 #[test]
 fn whatever_a_text_has_it_is_read_or_refused() {
@@ -22,6 +18,11 @@ fn whatever_a_text_has_it_is_read_or_refused() {
         "Oslo crashes",
         "cut Oslo",
         "majority",
+        "preset patroni",
+        "preset cassandra",
+        "region Europe has Oslo, Lima, Pune, Mia",
+        "cut Oslo to Lima",
+        "the write is lost",
         "set /script = 1",
         "set /limits = 1",
         "set /start = 1",

@@ -1,0 +1,123 @@
+//! What runs, but is asked about.
+
+use std::fmt::Write;
+
+use expect_test::expect_file;
+use replication::warning;
+
+use crate::{figures::examples, known};
+
+/// All that the editor shows about a text that runs.
+fn asked(text: &str) -> Vec<text_form::TextError> {
+    let figure = text_form::read(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
+    let warnings = warning::of_scenario(&figure.scenario, 1..2, u32::MAX);
+    let mut all = text_form::questions(text);
+    all.extend(warnings.iter().filter_map(|it| figure.at_its_line(it)));
+    all.extend(figure.surprises);
+    all
+}
+
+#[test]
+fn each_question_points_at_its_words() {
+    const LEADER: &str = "leader Oslo followers Lima, Pune; ";
+    let cases = [
+        (
+            "",
+            "leader Oslo followers Lima, Pune  sycn; Ann writes x = 1",
+        ),
+        (
+            "",
+            "leader Oslo followers Lima, Pune majorty; Ann writes x = 1",
+        ),
+        (
+            "",
+            "leader Oslo followers Lima, Pune, synk; Ann writes x = 1",
+        ),
+        (
+            "",
+            "leader Oslo followers Lima, Pune paxos; Ann writes x = 1",
+        ),
+        (
+            "",
+            "leader Oslo followers Lima, Pune  Paxos; Ann writes x = 1",
+        ),
+        ("", "leader Oslo folowers Lima, Pune; Ann writes x = 1"),
+        ("", "leader L followers F1 F2; Ann writes x = 1"),
+        ("", "leaders Oslo, Lima  version vector; Ann writes x = 1"),
+        ("", "leaderless A B C; Ann writes x = 1"),
+        ("", "leaderless three copies; Ann writes x = 1"),
+        (
+            "",
+            "leaders Oslo, Lima; cut Oslo and Lima; Ann writes x = 1",
+        ),
+        (
+            "",
+            "leaderless A, B, C; B and C crash; Ann writes x = 1 gets no answer; B restarts; Bob reads x from A, B gets 1",
+        ),
+        (LEADER, "Ann writes x = 1; Ann quietly reads x"),
+        (LEADER, "First Ann writes x = 1; Ann reads x"),
+        (LEADER, "Alice writes x = 1; Alice reads x; Alcie reads x"),
+        (
+            LEADER,
+            "start price = 1; Ann writes prize = 2; Ann reads price",
+        ),
+        (LEADER, "Ann writes x to 1"),
+        (LEADER, "Ann writes x to Oslo"),
+        (LEADER, "Ann writes x = 123456789012345678901234567890"),
+        (LEADER, "sync; async; start x = 0; start x = 1; Ann reads x"),
+        (LEADER, "Ann writes x = 1; Ann reads x at Lima"),
+        (
+            LEADER,
+            "Ann writes x = 1; Lima crashes; Ann reads x from Lima",
+        ),
+        (LEADER, "Oslo crashes; Lima takes over; Ann writes x = 1"),
+        (LEADER, "Ann writes x = 1; Ann reads y"),
+        (LEADER, "Ann writes x = 1; Ann adds tea to x"),
+        (LEADER, "Ann writes x = 1; Lima restarts"),
+        (LEADER, "set /preset = postgresql; Ann writes x = 1; wait"),
+    ];
+    let mut all = String::new();
+    for (head, lines) in cases {
+        let text = format!("{head}{lines}").replace("; ", "\n");
+        let asked = asked(&text);
+        assert!(!asked.is_empty(), "{text}");
+        writeln!(all, "{lines}").unwrap();
+        for question in asked {
+            writeln!(all, "  at [{}]\n  {question}", &text[question.span.clone()]).unwrap();
+        }
+        all.push('\n');
+    }
+    expect_file!["questions.txt"].assert_eq(&all);
+}
+
+#[test]
+fn the_line_with_the_mistake_is_asked_about_although_a_later_one_fails() {
+    for text in [
+        "leader Olso\nAnn writes x = 1\nOslo crashes",
+        "leader Oslo quickly\nAnn writes x = 1\nOslo crashes",
+        "start x = Helo\nleader Oslo\nAnn reads x gets Hello",
+    ] {
+        assert_eq!(text_form::read(text).unwrap_err().line, 3, "{text}");
+        let lines: Vec<usize> = text_form::questions(text)
+            .iter()
+            .map(|it| it.line)
+            .collect();
+        assert_eq!(lines, [1], "{text}");
+    }
+}
+
+#[test]
+fn ordinary_names_and_the_shipped_figures_get_no_question() {
+    let own = [
+        "leader New York followers Node 1, Node 2, Rio de Janeiro, Hong Kong; Client A writes x = 1; Client B reads x",
+        "leader Main server followers Hot standby, Cold standby; Reader writes key1 = v1; Reader 2 writes key2 = v2",
+        "leader primary followers replica, backup; UserA writes x = 1; UserB writes y = 2; J. Doe reads x; M. Doe reads y",
+        "leader Oslo followers Oslo standby; Oslo user writes x = 1 reaching Oslo standby",
+        "leaders 北京, 上海; 小明 writes 余额 = 1; 小红 reads 余额",
+        "leader Oslo followers Lima, \"Pune sycn\"; Ann writes \"1\" = 1; \"Ann phone\" reads \"1\"; Tim reads \"1\"; \"Tom\" reads \"1\"",
+    ];
+    let shipped = known().into_iter().chain(examples()).map(|(_, text)| text);
+    for text in shipped.chain(own.map(|it| it.replace("; ", "\n"))) {
+        assert_eq!(asked(&text), [], "{text}");
+    }
+}

@@ -1,0 +1,106 @@
+//! Presets, repair, regions and puzzles.
+
+use replication::scenario::presets::presets;
+
+use crate::of_lines;
+
+#[test]
+fn each_preset_gives_all_its_settings() {
+    for preset in presets() {
+        let system = match &*preset.kind {
+            "single_leader" => "leader A followers B, C",
+            "multi_leader" => "leaders A, B, C",
+            _ => "leaderless 5 copies",
+        };
+        let text = format!(
+            "{system}  preset {}; Ann writes x = 1 gets done; wait; Ann reads x gets 1",
+            preset.id
+        );
+        let document = of_lines(&text).document;
+        assert_eq!(
+            text_form::preset_of(&text.replace("; ", "\n")).as_ref(),
+            Some(&preset.id)
+        );
+        for (pointer, value) in preset
+            .changes
+            .iter()
+            .filter(|(pointer, _)| pointer != "/protocol/nodes")
+        {
+            assert_eq!(
+                document.pointer(pointer),
+                Some(value),
+                "{}: {pointer}",
+                preset.id
+            );
+        }
+    }
+}
+
+#[test]
+fn a_failover_takes_as_long_as_in_the_real_system() {
+    const CUT: &str = "leader A followers B  preset redis-sentinel; Ann writes x = 0; cut A from B, manager; Ann writes x = 1 gets done";
+    of_lines(&format!(
+        "{CUT}; wait 25 seconds; Bob writes x = 2 via B gets refused"
+    ));
+    of_lines(&format!(
+        "{CUT}; wait; Bob writes x = 2 via B gets done; heal; wait; A has x = 2"
+    ));
+    // The other two managers still hear the leader.
+    of_lines(&format!(
+        "{}; wait; Bob writes x = 2 via B gets refused",
+        CUT.replace("manager", "manager 2")
+    ));
+    of_lines(
+        "leader A followers B, C  preset etcd; Ann writes x = 1 reaching B; A crashes; B takes over; Ann reads x gets 1",
+    );
+}
+
+#[test]
+fn anti_entropy_repairs_a_copy_that_nobody_reads() {
+    let text = "leaderless A, B, C WORD; C crashes; Ann writes x = 1; C restarts; C has x = nothing; wait; C has x =";
+    for (word, value) in [
+        ("", "nothing"),
+        ("read repair", "nothing"),
+        ("anti-entropy", "1"),
+        ("repair", "1"),
+    ] {
+        of_lines(&format!("{} {value}", text.replace("WORD", word)));
+    }
+    of_lines(
+        "leaderless 3 copies  read repair; Ann writes x = 1 reaching A, B; Bob reads x from B, C; C has x = 1",
+    );
+}
+
+#[test]
+fn a_local_quorum_goes_on_when_its_region_is_cut_off() {
+    let text = "leaderless A, B, C, D WORD; region Europe: A, C, Ann; B, D and Bob are in America; cut Europe from America; \
+        Ann writes x = 1 gets";
+    let local = of_lines(&format!(
+        "{} done; Bob reads x gets nothing",
+        text.replace("WORD", "local quorum")
+    ));
+    assert_eq!(local.names.regions, ["Europe", "America"]);
+    assert_eq!(local.names.nodes[..4], ["A", "C", "B", "D"]);
+    of_lines(&format!(
+        "{} no answer; Bob reads x",
+        text.replace("WORD", "each quorum")
+    ));
+    of_lines(
+        "leaders A, B; Ann is in B; Ann writes x = 1 reaching nobody; B has x = 1; A has x = nothing",
+    );
+}
+
+#[test]
+fn a_puzzle_has_a_goal_and_faults() {
+    let text = "leader A followers B  follower reads; puzzle: break Read your writes with 2 crashes, 1 election; Ann writes x = 1; Ann reads x";
+    let puzzle = of_lines(text).puzzle().unwrap();
+    assert_eq!(
+        (
+            puzzle.promise.name(),
+            puzzle.crashes,
+            puzzle.cuts,
+            puzzle.elections
+        ),
+        ("read_your_writes", 2, 0, 1)
+    );
+}
