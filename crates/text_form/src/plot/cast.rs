@@ -167,6 +167,28 @@ impl Cast {
         Ok(all[known(&all, &self.by_role(word), "a replica or a client")?].clone())
     }
 
+    /// The same after "from", where "the others" are all replicas and managers that are not at the first end.
+    pub(super) fn other_end(
+        &self,
+        words: &Words,
+        first: &[String],
+    ) -> Result<Vec<String>, TextError> {
+        let is_rest = matches!(&words.it[..], [word] if words::THE_OTHERS.contains(&&*word.it.to_lowercase()));
+        let rest = self
+            .copies
+            .iter()
+            .chain(&self.managers)
+            .filter(|it| !first.contains(it));
+        let rest: Vec<String> = rest.cloned().collect();
+        self.places(words).or_else(|error| {
+            if is_rest && !rest.is_empty() {
+                Ok(rest)
+            } else {
+                Err(error)
+            }
+        })
+    }
+
     pub(super) fn places(&self, words: &Words) -> Result<Vec<String>, TextError> {
         let all = [
             &self.copies[..],

@@ -203,7 +203,9 @@ impl Plot {
         other: Option<&Words>,
     ) -> Result<Json, TextError> {
         let one = one.map(|it| self.cast.places(it)).transpose()?;
-        let other = other.map(|it| self.cast.places(it)).transpose()?;
+        let other = other
+            .map(|it| self.cast.other_end(it, one.as_deref().unwrap_or_default()))
+            .transpose()?;
         let mut entry = json!({ verb: one.as_ref().map_or(json!("all"), |it| json!(it)) });
         if let Some(other) = &other {
             entry["from"] = json!(other);

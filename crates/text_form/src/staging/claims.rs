@@ -1,21 +1,18 @@
-//! Holds the run against what the lines say. An error says what happens instead, and why.
+//! Holds the run against what the lines say. An error says what happens instead.
 
 use std::sync::Arc;
 
-use replication::primitives::ids::{Change, Held, KeyId, NodeId, Value};
-use replication::primitives::time::SimTime;
+use replication::primitives::ids::{Change, Held, NodeId};
 use replication::promise::State;
 use replication::run;
 use replication::scenario::{Conflicts, Versions};
-use replication::trace::{Action, DetailKind, Kind, MessageKind, Outcome, Record};
+use replication::trace::{Action, DetailKind, Kind, Outcome};
 use serde_json::Value as Json;
 
 use super::{Sending, Staged, Story};
 use crate::error::{Span, TextError};
 use crate::plot::{Event, Message, Operation, Plot};
-use crate::syntax::{
-    Fate, Reply, Spanned, System, Verdict, spelled_key, spelled_value, spelled_values, words,
-};
+use crate::syntax::{Fate, Reply, Spanned, System, Verdict, spelled_values, words};
 
 pub(super) struct Judge<'a> {
     pub plot: &'a Plot,
@@ -128,22 +125,6 @@ impl<'a> Judge<'a> {
             _ => return Ok(()),
         };
         Err(copy.span.error(why))
-    }
-
-    /// Why a message has not arrived in time.
-    fn obstacle(&self, sending: Option<&Sending>) -> String {
-        let Some(Sending { seq, name, .. }) = sending else {
-            return "nobody has sent it there yet".to_owned();
-        };
-        let Message { from, to, .. } = name;
-        match self.story.outcome(*seq).map(|record| record.kind) {
-            Some(Kind::Lost { cut: true }) => format!("the link from {from} to {to} is cut"),
-            Some(Kind::Undelivered) => format!("{to} is down"),
-            Some(Kind::Lost { .. } | Kind::Dropped) => "the message is lost".to_owned(),
-            _ => format!(
-                "{from} sends its writes in order, and an earlier one has not reached {to} yet"
-            ),
-        }
     }
 
     fn message(&self, event: usize, which: &Message, is_numbered: bool, fate: Fate) -> Checked {
@@ -262,55 +243,6 @@ impl<'a> Judge<'a> {
             .corrected(said.span, real))
     }
 
-    pub fn silence(&self, event: usize) -> String {
-        let during = self.staged.begins[event]..=self.staged.over[event];
-        let sent = self
-            .story
-            .sendings
-            .iter()
-            .filter(|it| during.contains(&it.at));
-        let mut failed = sent.filter(|it| {
-            self.story
-                .outcome(it.seq)
-                .is_none_or(|it| it.kind != Kind::Delivered || it.at > *during.end())
-        });
-        match failed.next() {
-            Some(it)
-                if it.arrives.is_some()
-                    && self
-                        .story
-                        .outcome(it.seq)
-                        .is_none_or(|it| it.kind == Kind::Delivered) =>
-            {
-                format!(
-                    "the “{}” from {} to {} arrives too late",
-                    it.name.kind.name(),
-                    it.name.from,
-                    it.name.to
-                )
-            }
-            Some(it) => self.obstacle(Some(it)),
-            None => "too few replicas answer in time".to_owned(),
-        }
-    }
-
-    pub fn refusal(&self, ended: Option<&Record>) -> String {
-        let delivered = ended.and_then(|it| self.story.records.get(it.cause?.index()));
-        match self
-            .story
-            .sendings
-            .iter()
-            .find(|it| Some(it.seq) == delivered.and_then(|it| it.cause))
-        {
-            Some(it) if it.name.kind == MessageKind::NotLeader => format!(
-                "{} does not lead. “from” and “via” name another replica",
-                it.name.from
-            ),
-            Some(it) => format!("{} answers “{}”", it.name.from, it.name.kind.name()),
-            None => "no replica can take it".to_owned(),
-        }
-    }
-
     /// What a read returned, and why that is not what the line says. If it is, the line's own words.
     fn read(&self, event: usize, operation: &Operation, said: &Reply) -> (Reply, String) {
         let wanted = if let Reply::Values(values) = said {
@@ -423,87 +355,6 @@ impl<'a> Judge<'a> {
         Err(error.corrected(said.span, real))
     }
 
-    /// Why a copy has these values at a moment, and not the wanted ones.
-    fn other_value(
-        &self,
-        event: usize,
-        (copy, at): (NodeId, SimTime),
-        key: &str,
-        held: &[Held],
-        wanted: &[Json],
-    ) -> String {
-        let name = self.plot.cast.name(copy);
-        let missing = wanted
-            .iter()
-            .find(|value| !held.iter().any(|held| self.is_same(held.value, value)));
-        let maker =
-            missing.and_then(|value| self.plot.last_write_before(event, Some(key), Some(value)));
-        if let Some(write) = maker.filter(|write| {
-            self.story
-                .reached(*write, copy)
-                .is_none_or(|reached| reached > at)
-        }) {
-            let is_lost = self
-                .story
-                .bringing(write, copy)
-                .next()
-                .is_some_and(|it| it.arrives.is_none());
-            let lost = if is_lost {
-                ". Its message was lost. “wait” gives the protocol time to send it again"
-            } else if self
-                .plot
-                .operation(write)
-                .is_some_and(|it| it.reaching.is_some())
-                && self
-                    .story
-                    .reached(write, copy)
-                    .is_none_or(|at| Some(&at) > self.staged.over.last())
-            {
-                ". After “reaching”, the other copies get it only when a line says so"
-            } else {
-                ""
-            };
-            return format!(
-                "{} has not reached {name}{lost}",
-                self.write_in_words(write)
-            );
-        }
-        let discarded = maker.and_then(|write| {
-            Some((
-                write,
-                self.story.discarded(write, copy).filter(|it| *it <= at)?,
-            ))
-        });
-        if let Some((write, at)) = discarded {
-            let (what, when) = (self.write_in_words(write), self.when(at));
-            return format!(
-                "{name} had {what}, but threw it away {when}, since the new leader does not have it"
-            );
-        }
-        let own = held
-            .last()
-            .and_then(|held| self.story.event_of(held.write?));
-        match own.and_then(|write| Some((write, self.story.reached(write, copy)?))) {
-            Some((write, reached)) => format!(
-                "{} has reached {name} {}",
-                self.write_in_words(write),
-                self.when(reached)
-            ),
-            None if maker.is_some() => format!("{name} has the write, but does not show it"),
-            None if self
-                .plot
-                .last_write_before(event, Some(key), None)
-                .is_some() =>
-            {
-                format!("{name} shows no write to {key} yet")
-            }
-            None => format!(
-                "no line above writes {key}. “start {} = …” gives it a first value",
-                spelled_key(key)
-            ),
-        }
-    }
-
     fn promises(&self, line: &Spanned<Vec<Spanned<Verdict>>>) -> Checked {
         let promises = &line.it;
         let is_broken = |said: &Spanned<Verdict>| {
@@ -563,100 +414,6 @@ impl<'a> Judge<'a> {
             System::Leaderless => structure.versions == Versions::Dotted,
             System::OneLeader | System::Chain => false,
         }
-    }
-
-    fn key(&self, name: &str) -> KeyId {
-        let keys = &self.staged.run.scenario().names.keys;
-        KeyId(keys.iter().position(|key| key == name).unwrap_or(0) as u8)
-    }
-
-    fn json(&self, value: Value) -> Json {
-        let names = &self.staged.run.scenario().names;
-        match value {
-            Value::Absent => Json::Null,
-            Value::Number(number) => number.into(),
-            Value::Text(_) => names.value(value).into(),
-            Value::Set(items) => items
-                .iter()
-                .map(|item| names.items[usize::from(item.0)].as_str())
-                .collect(),
-        }
-    }
-
-    fn all_json(&self, held: &[Held]) -> Vec<Json> {
-        held.iter().map(|held| self.json(held.value)).collect()
-    }
-
-    /// The order of siblings makes no difference.
-    fn are_same(&self, held: &[Held], said: &[Json]) -> bool {
-        // The items of the only set need no braces.
-        if let [
-            Held {
-                value: value @ Value::Set(_),
-                ..
-            },
-        ] = held
-            && !said.is_empty()
-            && said.iter().all(Json::is_string)
-        {
-            return self.is_same(*value, &said.into());
-        }
-        held.iter()
-            .all(|held| said.iter().any(|said| self.is_same(held.value, said)))
-            && said
-                .iter()
-                .all(|said| held.iter().any(|held| self.is_same(held.value, said)))
-    }
-
-    /// Nor does the order of items. Letter case counts only if the figure has both spellings.
-    fn is_same(&self, value: Value, said: &Json) -> bool {
-        let names = &self.staged.run.scenario().names;
-        let is_text = |real: &Json, said: &Json| match (real.as_str(), said.as_str()) {
-            (Some(real), Some(said))
-                if !names.texts.iter().chain(&names.items).any(|it| it == said) =>
-            {
-                real.to_lowercase() == said.to_lowercase()
-            }
-            _ => real == said,
-        };
-        match (self.json(value), said) {
-            (Json::Array(real), Json::Array(said)) => {
-                real.len() == said.len()
-                    && real
-                        .iter()
-                        .all(|real| said.iter().any(|said| is_text(real, said)))
-            }
-            (Json::Null, Json::Array(none)) => none.is_empty(),
-            (real, said) => is_text(&real, said),
-        }
-    }
-
-    fn write_in_words(&self, event: usize) -> String {
-        let line = self.plot.events[event].span.line;
-        match self.plot.operation(event) {
-            Some(Operation {
-                keys,
-                change: Some(("write", value)),
-                ..
-            }) => format!("{} = {} (line {line})", keys[0], spelled_value(value)),
-            _ => format!("the write of line {line}"),
-        }
-    }
-
-    fn line_at(&self, at: SimTime) -> String {
-        let event = self.staged.over.iter().position(|over| at <= *over);
-        event.map_or("the last line".to_owned(), |event| {
-            format!("line {}", self.plot.events[event].span.line)
-        })
-    }
-
-    fn when(&self, at: SimTime) -> String {
-        let is_after = self.staged.over.last().is_some_and(|over| at > *over);
-        format!(
-            "{} {}",
-            if is_after { "after" } else { "in" },
-            self.line_at(at)
-        )
     }
 }
 

@@ -1,9 +1,11 @@
 //! Gives each event its time, by running the scenario so far. A line begins when all that the line before it set off
 //! is over. A message that a later line is about stays on the wire until then.
 
+mod causes;
 mod claims;
 mod story;
 mod surprises;
+mod values;
 
 use std::sync::Arc;
 
@@ -182,13 +184,13 @@ impl Stage<'_> {
         Some(again_ms)
     }
 
-    /// A client that has not heard of a failover sends its request to the old leader. If that can't be reached, and the
+    /// A client that has not heard of a failover sends its request to the old leader. If that does not take it, and the
     /// line says that there is an answer, the request goes to the new leader instead. Returns whether it does.
     fn follow_the_leader(&mut self, event: usize, run: &dyn Run) -> bool {
         let is_answered = |it: &&Operation| {
             it.gets
                 .as_ref()
-                .is_some_and(|said| said.it != Reply::NoAnswer)
+                .is_some_and(|said| matches!(said.it, Reply::Done | Reply::Values(_)))
         };
         let operation = self
             .plot

@@ -147,7 +147,7 @@ impl<'a> Story<'a> {
         })
     }
 
-    /// The new leader, if an operation goes to another replica instead, and does not get there.
+    /// The new leader, if an operation goes to another replica instead, and does not get there or is refused.
     pub fn missed_leader(&self, meant: OpId) -> Option<NodeId> {
         let invoked = self
             .records
@@ -163,11 +163,12 @@ impl<'a> Story<'a> {
                 _ => None,
             });
         let (sent, to) = request?;
+        let is_refused = matches!(self.end_of(meant), Some((Outcome::Refused, _)));
         let is_missed = matches!(
             self.outcome(sent)?.kind,
             Kind::Undelivered | Kind::Lost { cut: true }
         );
-        (is_missed && to != Place::Node(leader)).then_some(leader)
+        ((is_missed || is_refused) && to != Place::Node(leader)).then_some(leader)
     }
 
     /// What became of a message.

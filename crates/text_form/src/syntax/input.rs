@@ -218,21 +218,23 @@ impl Notes {
         let allowed: Vec<String> = self.expected.iter().map(|it| it.in_words()).collect();
         let allowed = allowed.join(", ");
         let word = quoted(token.text);
-        let follows_text = stop > 0
-            && self.expected.contains(&Expected::End)
-            && tokens[..stop]
-                .iter()
-                .rev()
-                .take(2)
-                .any(|it| it.kind == Kind::Mark('='))
-            && !self.is_keyword(&tokens[stop - 1]);
-        token.span.error(match (self.left, follows_text) {
-            (0, _) => format!("something is missing after {word}: {allowed}"),
-            (_, false) => format!("{word} can't stand here. Allowed: {allowed}"),
-            (_, true) => format!(
-                "{word} can't stand here. Allowed: {allowed}. A value of several words needs quotation marks"
-            ),
-        })
+        let said = match self.left {
+            0 => format!("something is missing after {word}: {allowed}"),
+            _ => format!("{word} can't stand here. Allowed: {allowed}"),
+        };
+        // In "start x = Elm Street", the second word could still be a key.
+        let value = stop.checked_sub(if self.expected == [Expected::Mark('=')] {
+            2
+        } else {
+            1
+        });
+        let sign = value.and_then(|at| tokens.get(at.checked_sub(1)?));
+        token.span.error(
+            match sign.is_some_and(|it| it.kind == Kind::Mark('=')) && token.kind == Kind::Word {
+                true => said + ". A value of several words needs quotation marks",
+                false => said,
+            },
+        )
     }
 
     fn is_keyword(&self, token: &Token<'_>) -> bool {

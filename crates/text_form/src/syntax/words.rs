@@ -83,6 +83,8 @@ pub(crate) const IS_LOST: Keyword = &["is lost"];
 pub(crate) const AND: Keyword = &["and"];
 
 pub(crate) const CUT: Keyword = &["cut", "partition"];
+pub(crate) const CUT_OFF: Keyword = &["is cut off", "are cut off", "goes offline", "is offline"];
+pub(crate) const ONLINE: Keyword = &["comes back online", "goes online", "reconnects"];
 pub(crate) const LINK: Keyword = &["the link", "the links", "the connection"];
 pub(crate) const ONE_WAY: Keyword = &["one way", "in one direction"];
 pub(crate) const WAITING_FOR: Keyword = &["waiting for", "waits for"];
@@ -135,6 +137,8 @@ pub(crate) const AFTER_NAME: &[Keyword] = &[
     CRASH,
     RESTART,
     HAVE,
+    CUT_OFF,
+    ONLINE,
     ONE_WAY,
     FILLERS,
     &["first"],
@@ -151,6 +155,7 @@ pub(crate) const ALL_COPIES: Keyword = &[
     "every copy",
     "every node",
 ];
+pub(crate) const THE_OTHERS: Keyword = &["the others", "the rest", "the other replicas"];
 pub(crate) const NOBODY: Keyword = &["nobody", "no one", "none"];
 pub(crate) const DONE: Keyword = &["done", "ok"];
 pub(crate) const REFUSED: Keyword = &["refused", "an error"];

@@ -111,6 +111,11 @@ fn errors() {
             "Ann writes x = 1; expect kept causal; expect broken causal",
         ),
         (LEADER, "Ann writes x = 1; wait 500"),
+        (LEADER, "start x = Elm Street"),
+        (
+            LEADER,
+            "Oslo crashes; Lima takes over; Ann writes x = 1; Lima has x = 1",
+        ),
         (LEADER, "Ann writes x = 1; expect kept linearizable"),
         (
             LEADER,

@@ -50,6 +50,7 @@ fn of_clients() {
             "Ann also reads x from Lima, but still gets 100",
             "Ann immediately reads x again from Lima and then gets 100",
             "And then she reads x = 100 from Lima",
+            "Ann reads x from Lima again and gets 100",
             "Second, Ann now reads x from Lima too; She still gets x = 100",
         ],
     );
@@ -110,6 +111,18 @@ fn of_time_and_faults() {
         of_lines(&format!("{HEAD}; wait 501 ms"))
     );
     say_the_same(HEAD, &["wait 90 s", "wait 1.5 minutes"]);
+    say_the_same(HEAD, &["cut B from A, C", "cut B from the others"]);
+    say_the_same(
+        HEAD,
+        &["cut A; heal A", "A goes offline; A comes back online"],
+    );
+    say_the_same(
+        HEAD,
+        &[
+            "Ann deletes x; A has x = nothing",
+            "Ann deletes x; A has no x",
+        ],
+    );
     say_the_same(
         HEAD,
         &[
@@ -236,6 +249,9 @@ fn after_a_failover_a_client_that_gets_an_answer_has_found_the_new_leader() {
         "{HEAD}; Ann reads x gets 1; Bob writes x = 2 gets done; B has x = 2"
     ));
     of_lines(&format!("{HEAD}; Ann reads x gets no answer"));
+    of_lines(&format!(
+        "{HEAD}; A restarts; wait; Ann reads x gets 1; Bob reads x gets refused"
+    ));
 }
 
 #[test]

@@ -40,6 +40,15 @@ pub(super) fn of_nodes(input: &mut Input<'_>) -> Found<Statement> {
     if !skip(input, HAVE) {
         phrase(input, HAS)?;
     }
+    if !is_keyed(input.input) && skip(input, &["no"]) {
+        let key = key(input)?;
+        let span = key.span;
+        let nothing = Spanned {
+            it: vec![Json::Null],
+            span,
+        };
+        return Ok(Statement::Has(nodes, vec![(key, nothing)]));
+    }
     Ok(Statement::Has(nodes, listed(held, input)?))
 }
 
@@ -128,11 +137,14 @@ fn ends(input: &mut Input<'_>) -> Found<(Words, Option<Words>, bool)> {
     Ok((one, other, is_one_way))
 }
 
-/// "Oslo is cut off from Lima".
+/// "Oslo is cut off from Lima", "Oslo comes back online".
 pub(super) fn cut_off(input: &mut Input<'_>) -> Found<Statement> {
     let one = names(input)?;
     fillers(input);
-    phrase(input, &["is cut off", "are cut off"])?;
+    if skip(input, ONLINE) {
+        return Ok(Statement::Heal(Some(one), None));
+    }
+    phrase(input, CUT_OFF)?;
     let other = opt(preceded(keyword(FROM), names)).parse_next(input)?;
     Ok(Statement::Cut {
         one,

@@ -90,12 +90,11 @@ fn clause<'a, T>(
     }
     let part = |input: &mut Input<'a>| {
         fillers(input);
+        opt(comma).parse_next(input)?;
+        fillers(input);
         part(input)
     };
-    *place = opt(preceded(opt(comma), part))
-        .parse_next(input)
-        .ok()
-        .flatten();
+    *place = opt(part).parse_next(input).ok().flatten();
     place.is_some()
 }
 
