@@ -57,7 +57,7 @@ struct Entry {
 pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outcome, String> {
     let file = &arguments.file;
     check_target(arguments)?;
-    let loaded = load(file)?;
+    let loaded = load(file)?.scenario;
     let scenario = changed(&loaded, &arguments.changes)?;
     warn_of(
         &shown(file),

@@ -24,13 +24,13 @@ mod questions;
 mod report;
 mod runner;
 mod seeds;
+mod source;
 mod stories;
 mod survey;
 
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, Read};
-use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
@@ -38,16 +38,14 @@ use exports::Format;
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
-use replication::scenario::limits::FILE_BYTES;
-use replication::warning;
 use serde_json::Value as Json;
-use text::file::Unreadable;
 
 use crate::arguments::{CliCommand, FixesArguments, NoCommand, RunArguments, SeedChoice};
 use crate::fixes::Fixes;
 use crate::output::{Audience, BAD, GOOD, Text, complain};
 use crate::report::{RunReport, unmet};
 use crate::seeds::ManySeeds;
+use crate::source::load;
 
 /// What a command prints, its complaints and its exit code.
 struct Outcome {
@@ -96,12 +94,6 @@ fn carry_out_and_print(command: CliCommand) -> Result<u8, Vec<String>> {
     printed.map(|()| outcome.exit).map_err(|error| vec![error])
 }
 
-/// Says what may be wrong with a scenario. Call it before the runs, which can take long.
-fn warn(file: &str, scenario: &Scenario, seeds: &SeedChoice) {
-    let warnings = warning::of_scenario(scenario, no_effect::range(scenario, seeds), u32::MAX);
-    warn_of(file, warnings.iter().map(ToString::to_string));
-}
-
 fn warn_of(file: &str, doubts: impl IntoIterator<Item = String>) {
     for doubt in doubts {
         complain(&format!("{file}: {doubt}"));
@@ -112,7 +104,9 @@ fn carry_out(command: CliCommand, audience: Audience) -> Result<Outcome, Vec<Str
     let outcome = match command {
         CliCommand::Run(arguments) => run_one(&arguments, audience),
         CliCommand::Check { files } => return check(&files),
-        CliCommand::Translate { file } => load(&file).map(|it| Outcome::fine(it.to_text() + "\n")),
+        CliCommand::Translate { file } => {
+            load(&file).map(|it| Outcome::fine(it.scenario.to_text() + "\n"))
+        }
         CliCommand::Survey(arguments) => return survey::survey(&arguments),
         CliCommand::Merge(arguments) => survey::merge(&arguments),
         CliCommand::Explore(arguments) => explore::explore(&arguments, audience),
@@ -159,12 +153,12 @@ fn logged(run: &dyn Run) -> Outcome {
 fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, String> {
     let file = &arguments.file;
     let (changes, seeds) = (&arguments.changes, &arguments.seeds());
-    let loaded = load(file)?;
-    let scenario = changed(&loaded, changes)?;
-    warn(&shown(file), &scenario, seeds);
+    let source = load(file)?;
+    let scenario = changed(&source.scenario, changes)?;
+    source.warn(&shown(file), &scenario, seeds);
     warn_of(
         &shown(file),
-        no_effect::of_changes(&loaded, changes, &[], seeds),
+        no_effect::of_changes(&source.scenario, changes, &[], seeds),
     );
     let scenario = audience.scenario(scenario)?;
     let seed = match seeds {
@@ -209,14 +203,15 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
 
 /// Tries the known fixes for the promises that a run breaks. The command succeeds even if no fix helps.
 fn fix(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String> {
-    let (loaded, text) = load_with_text(&arguments.file)?;
-    let scenario = changed(&loaded, &arguments.changes)?;
+    let source = load(&arguments.file)?;
+    let (loaded, text) = (&source.scenario, &source.text);
+    let scenario = changed(loaded, &arguments.changes)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
-    warn(&shown(&arguments.file), &scenario, &SeedChoice::One(seed));
-    let idle = no_effect::of_changes(&loaded, &arguments.changes, &[], &SeedChoice::One(seed));
+    source.warn(&shown(&arguments.file), &scenario, &SeedChoice::One(seed));
+    let idle = no_effect::of_changes(loaded, &arguments.changes, &[], &SeedChoice::One(seed));
     warn_of(&shown(&arguments.file), idle);
     let scenario = audience.scenario(scenario)?;
-    let system = fixes::real_system(&scenario, &text, &arguments.changes);
+    let system = fixes::real_system(&scenario, text, &arguments.changes);
     let fixes = Fixes::of(&scenario, &system, seed, arguments.promise);
     Ok(Outcome::fine(if arguments.json {
         json(&fixes).into()
@@ -237,10 +232,10 @@ fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
     }
     let mut outcome = Outcome::fine(String::new());
     let mut failed = 0;
-    for (file, scenario) in files.iter().zip(loaded.into_iter().flatten()) {
-        let (file, seed) = (shown(file), scenario.seed);
-        warn(&file, &scenario, &SeedChoice::Own);
-        let scenario = Audience::People.scenario(scenario);
+    for (file, source) in files.iter().zip(loaded.into_iter().flatten()) {
+        let (file, seed) = (shown(file), source.scenario.seed);
+        source.warn(&file, &source.scenario, &SeedChoice::Own);
+        let scenario = Audience::People.scenario(source.scenario);
         let run = run_to_the_end(&scenario.map_err(|error| vec![error])?, seed);
         let mut unmet = unmet(run.as_ref());
         let solved = match run.scenario().is_puzzle() {
@@ -272,51 +267,6 @@ fn run_to_the_end(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {
     let mut run = run::open(Arc::clone(scenario), seed);
     run.seek(SimTime(u64::MAX));
     run
-}
-
-/// Reads a scenario from a file or a story, but no more bytes than a scenario may have.
-fn load(file: &OsStr) -> Result<Scenario, String> {
-    Ok(load_with_text(file)?.0)
-}
-
-/// The same, with the text of the file.
-fn load_with_text(file: &OsStr) -> Result<(Scenario, String), String> {
-    let bytes = match stories::instead_of(file) {
-        Some(story) => story.into(),
-        None => bytes_of(file, FILE_BYTES).map_err(|error| error + &stories::advice(file))?,
-    };
-    let refused = |why: String| format!("{}: {why}", shown(file));
-    let text = match text::file::text(&bytes) {
-        // Such a file was not read to its end, so its last character may be cut.
-        Ok(_) | Err(Unreadable::Encoding { .. }) if bytes.len() > FILE_BYTES => Err(format!(
-            "the file is larger than {FILE_BYTES} bytes: a scenario has at most that many, and {} in the text form",
-            text_form::BYTES_MAX
-        )),
-        Ok(text) if text.trim().is_empty() => Err(
-            "the file is empty. For a scenario to begin with, run: replicascope stories".to_owned(),
-        ),
-        text => text.map_err(|why| why.said("a scenario is plain text")),
-    };
-    let text = text.map_err(refused)?;
-    if is_in_text_form(file, &text) {
-        let figure = text_form::read(&text);
-        let figure = figure.map_err(|error| refused(excerpt::in_text_form(&error, &text)))?;
-        return Ok((figure.scenario, text));
-    }
-    let scenario = Scenario::from_typed(text.as_bytes())
-        .map_err(|error| refused(excerpt::located(&error, &text)))?;
-    if let Some(doubt) = warning::of_text(&text) {
-        complain(&format!("{}: {doubt}", shown(file)));
-    }
-    Ok((scenario, text))
-}
-
-/// A text that begins with a mistake does not show its form. Then the ending of its file does.
-fn is_in_text_form(file: &OsStr, text: &str) -> bool {
-    let ending = Path::new(file).extension().unwrap_or_default();
-    let may_be_json = |line: &str| line.trim_start().starts_with('{') || line.contains("*/");
-    text_form::is_text_form(text)
-        || (ending.eq_ignore_ascii_case(text_form::EXTENSION) && !text.lines().any(may_be_json))
 }
 
 /// The scenario with the changes of `--set`.

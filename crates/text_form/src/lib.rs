@@ -72,14 +72,22 @@ pub struct Compiled {
     pub scenario: Scenario,
     /// For each line with an event: its number from 1, and when the event is over.
     pub moments: Vec<(usize, SimTime)>,
-    /// What the run does that no line says, and that its author may not expect.
-    pub surprises: Vec<TextError>,
+    surprises: Vec<TextError>,
     sources: Vec<(String, error::Span)>,
 }
 
 impl Compiled {
-    /// A warning about its scenario, at the line that it is about. `None` if it is about what the translation has added.
-    pub fn at_its_line(&self, warning: &Warning) -> Option<TextError> {
+    /// What may be wrong with its run, at the lines that it is about: these warnings about its scenario, and what happens
+    /// although no line says it.
+    pub fn doubts(&self, warnings: &[Warning]) -> Vec<TextError> {
+        let located = warnings
+            .iter()
+            .filter_map(|warning| self.at_its_line(warning));
+        located.chain(self.surprises.clone()).collect()
+    }
+
+    /// `None` if it is about what the translation has added, or about a line that [`read`] has checked.
+    fn at_its_line(&self, warning: &Warning) -> Option<TextError> {
         let (_, span) = plot::source_of(&self.sources, &warning.pointer)?;
         let said = warning.message.trim_end_matches('.');
         let said = match warning.kind {

@@ -15,7 +15,7 @@ use serde_json::json;
 
 use crate::arguments::SeedChoice;
 use crate::arguments::picture::{PictureArguments, PictureFormat, Theme};
-use crate::{Outcome, changed, files, load, no_effect, shown, stories, warn, warn_of};
+use crate::{Outcome, changed, files, load, no_effect, shown, stories, warn_of};
 use moments::Moments;
 
 /// How many pixels a PNG has at most, and each frame of a GIF.
@@ -27,24 +27,25 @@ const MISSING_MAX: usize = 8;
 /// Writes the pictures, and prints their names.
 pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
     files::check_output(&arguments.output.path, &arguments.file)?;
-    let story = load(&arguments.file)?;
+    let source = load(&arguments.file)?;
+    let story = &source.scenario;
     let seed = arguments.seed.map(|seed| ("/seed".to_owned(), json!(seed)));
     let changes: Vec<_> = arguments.changes.iter().cloned().chain(seed).collect();
-    let scenario = changed(&story, &changes)?;
+    let scenario = changed(story, &changes)?;
     language::choose(arguments.lang.as_deref(), &scenario)?;
     let seeds = SeedChoice::One(scenario.seed);
-    let idle = no_effect::of_changes(&story, &arguments.changes, &[], &seeds);
-    warn(&shown(&arguments.file), &scenario, &seeds);
+    let idle = no_effect::of_changes(story, &arguments.changes, &[], &seeds);
+    source.warn(&shown(&arguments.file), &scenario, &seeds);
     warn_of(&shown(&arguments.file), idle);
 
-    let is_changed = differs(&story, &scenario);
+    let is_changed = differs(story, &scenario);
     let is_same_run = !is_changed && story.seed == scenario.seed;
     let key = stories::key_moment(&arguments.file).filter(|_| is_same_run);
     let mut still = match is_changed {
         true => retold(scenario, &story)?,
         false => Still::of(scenario, None),
     };
-    let moments = Moments::of(&mut still, &story, key);
+    let moments = Moments::of(&mut still, story, key);
     let plan = moments.plan(&mut still, arguments)?;
     let look = PictureStyle {
         subject: match arguments.diagram {

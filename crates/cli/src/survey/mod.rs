@@ -20,7 +20,7 @@ use replication::survey::{Asked, Survey, Surveyor};
 use crate::arguments::{MergeArguments, SeedChoice, SurveyArguments, SurveyFormat};
 use crate::runner::Runner;
 use crate::{
-    INTERRUPTED, Outcome, bytes_of, changed, load, name, no_effect, output, shown, warn, warn_of,
+    INTERRUPTED, Outcome, bytes_of, changed, load, name, no_effect, output, shown, warn_of,
 };
 use document::Document;
 use precision::{Precision, Reached, next_look};
@@ -43,7 +43,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     let mut refused = Vec::new();
     for file in &arguments.files {
         let loaded = load(file).and_then(|loaded| {
-            let scenario = changed(&loaded, &arguments.changes);
+            let scenario = changed(&loaded.scenario, &arguments.changes);
             let scenario = scenario.map_err(|error| format!("{}: {error}", shown(file)))?;
             Ok((loaded, Arc::new(scenario)))
         });
@@ -54,7 +54,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
                 continue;
             }
         };
-        originals.push((shown(file), loaded));
+        let first = scenarios.len();
         scenarios.push((name(file), Arc::clone(&scenario)));
         for change @ (pointer, value) in &arguments.also {
             match scenario.with(pointer, value.clone()) {
@@ -65,19 +65,25 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
                 Err(error) => refused.push(format!("{}: --also: {error}", shown(file))),
             }
         }
+        originals.push((shown(file), loaded, first..scenarios.len()));
     }
     if !refused.is_empty() {
         return Err(refused);
     }
     let seeds = arguments.shard.of(&arguments.seeds);
     let each = SeedChoice::Each(seeds.clone());
-    for (file, scenario) in &scenarios {
-        warn(file, scenario, &each);
-        crate::warn_of(file, replication::promise::single_runs_only(scenario));
+    for (_, source, own) in &originals {
+        for (file, scenario) in &scenarios[own.clone()] {
+            source.warn(file, scenario, &each);
+            warn_of(file, replication::promise::single_runs_only(scenario));
+        }
     }
-    for (file, loaded) in &originals {
+    for (file, source, _) in &originals {
         let (set, also) = (&arguments.changes, &arguments.also);
-        warn_of(file, no_effect::of_changes(loaded, set, also, &each));
+        warn_of(
+            file,
+            no_effect::of_changes(&source.scenario, set, also, &each),
+        );
     }
     let runner = Runner {
         is_stopped: stop_with_ctrl_c(),

@@ -163,3 +163,20 @@ fn a_text_is_advised_about_the_system_that_it_names() {
         given.stdout
     );
 }
+
+#[test]
+fn a_doubt_about_a_text_names_its_line_and_no_field() {
+    let text = "leader Oslo followers Pune  sycn\nAnn writes x = 1\nOslo restarts\n";
+    let given = replicascope(&["run", "-"], text.as_bytes());
+    assert_eq!(given.exit, Some(0));
+    let [name, restart] = given.complaints()[..] else {
+        panic!("{}", given.stderr);
+    };
+    assert!(name.contains("line 1, column 23") && name.contains("Did you mean “sync”?"));
+    assert!(restart.contains("line 3") && !restart.contains("/script"));
+    let given = replicascope(
+        &["run", "-"],
+        text.replace("Oslo restarts", "Pune crashes").as_bytes(),
+    );
+    assert_eq!((given.exit, given.complaints()[0]), (Some(2), name));
+}

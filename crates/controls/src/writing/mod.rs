@@ -169,12 +169,8 @@ impl Written {
             return json::warnings(text, &lints::warnings(&self.scenario, text));
         };
         // A point after thousands is a slip only in JSON.
-        let warnings = lints::warnings(&self.scenario, "");
-        let located = warnings.iter().filter_map(|it| figure.at_its_line(it));
-        located
-            .chain(figure.surprises.clone())
-            .map(|it| Problem::of(&it, false))
-            .collect()
+        let doubts = figure.doubts(&lints::warnings(&self.scenario, ""));
+        doubts.iter().map(|it| Problem::of(it, false)).collect()
     }
 }
 

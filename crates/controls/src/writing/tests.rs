@@ -76,6 +76,28 @@ fn each_beginning_of_a_text_is_read_or_refused_at_a_place_within_it() {
 }
 
 #[test]
+fn a_doubtful_name_is_marked_in_the_editor_and_named_by_a_figure() {
+    let marks = |text: &'static str| {
+        let all = problems(text, &Written::read(text));
+        Vec::from_iter(all.into_iter().map(|it| (&text[it.span], it.is_error)))
+    };
+    let runs = "leader Oslo followers Pune sycn\nAnn writes x = 1\nOslo restarts";
+    assert_eq!(
+        marks(runs),
+        [("Pune sycn", false), ("Oslo restarts", false)]
+    );
+    assert!(question(runs).is_some_and(|it| it.contains("line 1: “Pune sycn”")));
+    let fails = "leader Oslo followers Pune sycn\nAnn writes x = 1\nPune crashes";
+    assert_eq!(marks(fails), [("Pune", true), ("Pune sycn", false)]);
+    let error = read(fails).unwrap_err();
+    assert!(
+        error.starts_with("line 3") && error.contains("Did you mean “sync”?"),
+        "{error}"
+    );
+    assert_eq!((marks(EXAMPLE), question(EXAMPLE)), (Vec::new(), None));
+}
+
+#[test]
 fn a_line_has_its_moment() {
     let (written, run) = (Written::read(JSON).unwrap(), watched(JSON));
     let at = |words| written.moment(JSON, JSON.find(words)).find(&run).unwrap();

@@ -12,8 +12,7 @@ fn asked(text: &str) -> Vec<text_form::TextError> {
     let figure = text_form::read(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
     let warnings = warning::of_scenario(&figure.scenario, 1..2, u32::MAX);
     let mut all = text_form::questions(text);
-    all.extend(warnings.iter().filter_map(|it| figure.at_its_line(it)));
-    all.extend(figure.surprises);
+    all.extend(figure.doubts(&warnings));
     all
 }
 

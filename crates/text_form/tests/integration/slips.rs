@@ -75,7 +75,7 @@ fn after_a_stray_word_a_typing_mistake_or_a_list_mark_the_run_is_the_same_or_its
             same += 1;
             return;
         }
-        messages.extend(read.map_or_else(|error| vec![error], |it| it.surprises));
+        messages.extend(read.map_or_else(|error| vec![error], |it| it.doubts(&[])));
         assert!(
             text_form::is_text_form(&text) && messages.iter().any(|it| it.line == line + 1),
             "line {}: {messages:?}\n{text}",

@@ -1,0 +1,100 @@
+//! A scenario's file, in JSON or in the text form, and what may be wrong with it.
+
+use std::ffi::OsStr;
+use std::path::Path;
+
+use replication::scenario::Scenario;
+use replication::scenario::limits::FILE_BYTES;
+use replication::warning;
+use text::file::Unreadable;
+use text_form::Compiled;
+
+use crate::arguments::SeedChoice;
+use crate::output::complain;
+use crate::{bytes_of, excerpt, no_effect, shown, stories, warn_of};
+
+/// What a file holds.
+pub struct Source {
+    pub scenario: Scenario,
+    pub text: String,
+    /// If it is in the text form.
+    figure: Option<Compiled>,
+}
+
+impl Source {
+    /// Says what may be wrong with its scenario, which options may have changed. Call it before the runs, which can take long.
+    pub fn warn(&self, file: &str, scenario: &Scenario, seeds: &SeedChoice) {
+        let warnings = warning::of_scenario(scenario, no_effect::range(scenario, seeds), u32::MAX);
+        // After `--set`, the lines of a text no longer tell what happens.
+        let seedless = |scenario: &Scenario| scenario.with("/seed", 0.into()).map(|it| it.document);
+        match self
+            .figure
+            .as_ref()
+            .filter(|_| seedless(scenario) == seedless(&self.scenario))
+        {
+            Some(figure) => warn_of(
+                file,
+                figure
+                    .doubts(&warnings)
+                    .iter()
+                    .map(|it| excerpt::in_text_form(it, &self.text)),
+            ),
+            None => warn_of(file, warnings.iter().map(ToString::to_string)),
+        }
+    }
+}
+
+/// Reads a scenario from a file or a story, but no more bytes than a scenario may have.
+pub fn load(file: &OsStr) -> Result<Source, String> {
+    let bytes = match stories::instead_of(file) {
+        Some(story) => story.into(),
+        None => bytes_of(file, FILE_BYTES).map_err(|error| error + &stories::advice(file))?,
+    };
+    let refused = |why: String| format!("{}: {why}", shown(file));
+    let text = match text::file::text(&bytes) {
+        // Such a file was not read to its end, so its last character may be cut.
+        Ok(_) | Err(Unreadable::Encoding { .. }) if bytes.len() > FILE_BYTES => Err(format!(
+            "the file is larger than {FILE_BYTES} bytes: a scenario has at most that many, and {} in the text form",
+            text_form::BYTES_MAX
+        )),
+        Ok(text) if text.trim().is_empty() => Err(
+            "the file is empty. For a scenario to begin with, run: replicascope stories".to_owned(),
+        ),
+        text => text.map_err(|why| why.said("a scenario is plain text")),
+    };
+    let text = text.map_err(refused)?;
+    if is_in_text_form(file, &text) {
+        // These come before an error, since they may be its cause.
+        warn_of(
+            &shown(file),
+            text_form::questions(&text)
+                .iter()
+                .map(|it| excerpt::in_text_form(it, &text)),
+        );
+        let figure = text_form::read(&text);
+        let figure = figure.map_err(|error| refused(excerpt::in_text_form(&error, &text)))?;
+        return Ok(Source {
+            scenario: figure.scenario.clone(),
+            figure: Some(figure),
+            text,
+        });
+    }
+    let scenario = Scenario::from_typed(text.as_bytes())
+        .map_err(|error| refused(excerpt::located(&error, &text)))?;
+    if let Some(doubt) = warning::of_text(&text) {
+        complain(&format!("{}: {doubt}", shown(file)));
+    }
+    Ok(Source {
+        scenario,
+        figure: None,
+        text,
+    })
+}
+
+/// A text that begins with a mistake does not show its form. Then the ending of its file does.
+fn is_in_text_form(file: &OsStr, text: &str) -> bool {
+    let ending = Path::new(file).extension().unwrap_or_default();
+    let may_be_json = |line: &str| line.trim_start().starts_with('{') || line.contains("*/");
+    text_form::is_text_form(text)
+        || (ending.eq_ignore_ascii_case(text_form::EXTENSION) && !text.lines().any(may_be_json))
+}
