@@ -67,13 +67,14 @@
     const address = new URL(src, document.baseURI);
     // As the server has it now or, without a network, as the browser has kept it.
     const answer = await fetch(address, { cache: 'no-cache' }).catch(() => fetch(address, { cache: 'force-cache' }));
-    const text = await answer.text();
+    // The figure finds out the encoding.
+    const file = await answer.blob();
     // Some servers answer with a page if there is no such file.
-    if (!answer.ok || text.trim().startsWith('<')) return '';
-    return packText(text);
+    if (!answer.ok || (await file.text()).trim().startsWith('<')) return '';
+    return packText(file);
   }
 
-  /** @param {string} text */
+  /** @param {string | Blob} text */
   async function packText(text) {
     const packed = new Response(new Blob([text]).stream().pipeThrough(new CompressionStream('deflate-raw')));
     const bytes = new Uint8Array(await packed.arrayBuffer());
@@ -114,7 +115,7 @@
   }
 
   /** A line of the text form that says what there is. */
-  const SETUP = /^(title|story|start|set|preset|version(?= \d)|leader(s|less)?|(one|single|many|multi)[ -]leaders?|primary|chain)\s/i;
+  const SETUP = /^(title|story|start|set|preset|version(?= \d)|leader(s|less)?|(one|single|many|multi)[ -]leaders?|primary|raft|chain)\s/i;
 
   /** A line of the text form in which a client does something. */
   const OPERATION = /\s((writes?|sets|puts)\s([^=]+=|\S+\s+(in)?to\s)|(adds?|inserts|removes?|subtracts|asks)\s.+\s(to|into|from|for)\s|(reads?|deletes?)\s+\S+(,|\s+(from|asking|via|at|gets?|sees|returns|and|->|→)\s|\s*$))/i;

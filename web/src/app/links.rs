@@ -79,13 +79,15 @@ pub fn open(app: &AppContext) {
     };
     let app = app.clone();
     let file = path.clone();
-    let heard = Callback::from(move |text: Option<String>| {
+    let heard = Callback::from(move |bytes: Option<Vec<u8>>| {
         // Of several that are on their way, the one that was asked for last is opened.
         if platform::fragment() != fragment {
             return;
         }
-        if let Some(text) = text {
-            return enter(&app, &address, &text, damage.clone());
+        match bytes.as_deref().map(writing::text_of) {
+            Some(Ok(text)) => return enter(&app, &address, &text, damage.clone()),
+            Some(Err(why)) => return stories::fail(&app, format!("{path} can’t be read: {why}.")),
+            None => {}
         }
         let why = if platform::site().starts_with("file:") {
             format!(
@@ -102,12 +104,12 @@ pub fn open(app: &AppContext) {
         };
         stories::fail(&app, why);
     });
-    platform::read_file(&file, heard);
+    platform::read_file_bytes(&file, heard);
 }
 
 /// Goes to the run, and to its moment. Then says what was wrong with the link, if anything was.
 fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>) {
-    let (app, address, text) = (app.clone(), address.clone(), text.to_owned());
+    let (app, address, text) = (app.clone(), address.clone(), writing::tidy(text));
     let fragment = platform::fragment();
     late::then(move || {
         if platform::fragment() != fragment {
@@ -146,12 +148,17 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
             Some(LinkedMoment::Time(_)) => app.light_here(),
             None => {}
         }
+        let question = writing::question(&text);
         let (damage, made, checked) = (damage.clone(), address.made, app.clone());
         app.player().once_there(Callback::from(move |()| {
             let differs = |made: address::Made| {
                 checked.with(|run, _| made.differs(&run.records()[..run.happened()]))
             };
-            if let Some(why) = damage.clone().or_else(|| made.and_then(differs)) {
+            if let Some(why) = damage
+                .clone()
+                .or_else(|| made.and_then(differs))
+                .or(question.clone())
+            {
                 checked.complain(why);
             }
         }));

@@ -15,6 +15,7 @@ use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
+pub use text::file::tidy;
 use text_form::{Compiled, TextError};
 pub use text_form::{EXAMPLE, EXTENSION, is_text_form};
 
@@ -42,6 +43,14 @@ impl Problem {
             is_error,
         }
     }
+}
+
+/// The text of a scenario's file.
+///
+/// # Errors
+/// If it is another kind of file, or in an unknown encoding.
+pub fn text_of(file: &[u8]) -> Result<String, String> {
+    text::file::text(file).map_err(|why| why.said("a scenario is plain text"))
 }
 
 /// Reads a scenario in either form.

@@ -52,6 +52,13 @@ test('the picture follows keys and the cursor, and stays while the text has an e
   await expect(button(page, 'Open in the player')).toBeFocused();
 });
 
+test('a pasted text loses its fence, and a doubtful name is marked', async ({ page }) => {
+  await write(page, '```\nleader Oslo followers Pune sycn\nZoe writes x = 1\n```');
+  await expect(stage(page)).toContainText('Zoe');
+  await expect(page.locator('.problems')).toContainText('line 2: “Pune sycn”');
+  await expect(error(page)).toHaveCount(0);
+});
+
 test('a finger or a mouse puts the cursor, and a key replaces several lines', { tag: ['@desk', '@phone'] }, async ({ page, isMobile }) => {
   await write(page);
   const before = await typed(page);

@@ -9,7 +9,7 @@ import { serve } from '../../server.mjs';
  * Serves a page of another site that shows figures, and the files beside it.
  * @param {string} site
  * @param {string} body
- * @param {Record<string, string>} [files]
+ * @param {Record<string, string | Buffer>} [files]
  * @param {import('../../server.mjs').Habits} [habits]
  */
 async function course(site, body, files = {}, habits = {}) {
@@ -234,13 +234,17 @@ test('an element shows the text form that is written in it, or in its file', asy
   complaints.expect(/another host/);
   const text = (title) => `title ${title}\nleaderless Oslo, Lima, Pune  w 2  r 1\n\nAlice writes x = 1\n`;
   const indented = `\n${text('Inside').replace(/^/gm, '      ')}`;
-  const host = await course(baseURL, `<replica-scope>${indented}</replica-scope>`, { 'week3.replicascope': text('Beside') });
+  // As Windows saves what was copied from a chat, and with a slip.
+  const saved = Buffer.from(`\ufeff~~~\n${text('Beside').replace('Pune', 'Pune sycn')}~~~`.replaceAll('\n', '\r\n'), 'utf16le');
+  const host = await course(baseURL, `<replica-scope>${indented}</replica-scope>`, { 'week3.replicascope': saved });
   await page.goto(host.url);
   const title = page.frameLocator('iframe').locator('.head-row h1');
   const element = page.locator('replica-scope');
   await expect(title).toHaveText('Inside');
   await element.evaluate((element) => element.setAttribute('src', 'week3.replicascope'));
   await expect(title).toHaveText('Beside');
+  const question = page.frameLocator('iframe').getByText(/line 3: “Pune sycn”/);
+  await expect(question).toBeVisible();
   // The text still counts after a move.
   await element.evaluate((element) => {
     element.remove();
@@ -248,6 +252,7 @@ test('an element shows the text form that is written in it, or in its file', asy
     document.body.append(element);
   });
   await expect(title).toHaveText('Inside');
+  await expect(question).toHaveCount(0);
   await host.close();
 });
 

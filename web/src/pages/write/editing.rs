@@ -66,8 +66,7 @@ impl Editing {
     /// Puts a text into the field.
     pub fn show(&self, text: &str) {
         // A field has only one kind of line end.
-        let text = text.replace("\r\n", "\n").replace('\r', "\n");
-        self.take(text.into(), None);
+        self.take(writing::tidy(text).into(), None);
         self.fill_field();
     }
 
@@ -82,6 +81,11 @@ impl Editing {
     /// Call this when the visitor has typed, or moved the cursor. Returns whether the text has changed.
     pub fn follow_field(&self) -> bool {
         let text = self.field.text();
+        // A text that is pasted from a chat has a fence around it.
+        if text.contains('\n') && writing::tidy(&text) != text {
+            self.show(&text);
+            return true;
+        }
         let cursor = self.field.cursor(&text);
         self.field.hint(&text, cursor);
         if *self.state().text != text {

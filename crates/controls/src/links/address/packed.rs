@@ -6,6 +6,8 @@ use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use replication::scenario::limits;
 
+use crate::writing;
+
 /// The slowest level: a scenario is small, and an address should be.
 const LEVEL: u8 = 10;
 /// The fastest level, for a text with more bytes than [`SMALL`]. The page writes an address after each change.
@@ -27,7 +29,12 @@ pub fn unpack(packed: &str) -> Result<String, String> {
     let damaged = || "a part of the link is missing or was changed on its way".to_owned();
     let bytes = URL_SAFE_NO_PAD.decode(packed).map_err(|_| damaged())?;
     let text = decompress_to_vec_with_limit(&bytes, limits::FILE_BYTES).map_err(|_| damaged())?;
-    String::from_utf8(text).map_err(|_| damaged())
+    // The element packs a file as it is, in any encoding.
+    match str::from_utf8(&text) {
+        Ok(text) if !text.contains('\0') => Ok(text.to_owned()),
+        _ => writing::text_of(&text)
+            .map_err(|why| format!("{}, or its file can’t be read: {why}", damaged())),
+    }
 }
 
 #[cfg(test)]
