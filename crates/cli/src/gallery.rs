@@ -7,7 +7,7 @@ use replication::scenario::as_json;
 use replication::scenario::limits::FILE_BYTES;
 use serde_json::{Value as Json, json};
 
-use crate::source::{Source, load};
+use crate::source::{ScenarioFile, load};
 use crate::{Outcome, bytes_of, files, shown};
 
 const CHAPTER: &str = "Our stories";
@@ -21,7 +21,7 @@ pub fn gallery(site: &Path, stories: &[OsString]) -> Result<Outcome, String> {
     let chapters = index["chapters"].as_array_mut().expect("it was checked");
     let (mut written, mut complaints) = (Vec::new(), Vec::new());
     for file in stories {
-        let (name, Source { scenario, text, .. }) = (name_of(file)?, load(file)?);
+        let (name, ScenarioFile { scenario, text, .. }) = (name_of(file)?, load(file)?);
         let path = path_of(name);
         if written.iter().any(|(other, _)| *other == path) {
             return Err(format!(

@@ -14,14 +14,14 @@ use crate::output::complain;
 use crate::{bytes_of, excerpt, no_effect, shown, stories, warn_of};
 
 /// What a file holds.
-pub struct Source {
+pub struct ScenarioFile {
     pub scenario: Scenario,
     pub text: String,
     /// If it is in the text form.
     figure: Option<Compiled>,
 }
 
-impl Source {
+impl ScenarioFile {
     /// Says what may be wrong with its scenario, which options may have changed. Call it before the runs, which can take long.
     pub fn warn(&self, file: &str, scenario: &Scenario, seeds: &SeedChoice) {
         let warnings = warning::of_scenario(scenario, no_effect::range(scenario, seeds), u32::MAX);
@@ -45,7 +45,7 @@ impl Source {
 }
 
 /// Reads a scenario from a file or a story, but no more bytes than a scenario may have.
-pub fn load(file: &OsStr) -> Result<Source, String> {
+pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
     let bytes = match stories::instead_of(file) {
         Some(story) => story.into(),
         None => bytes_of(file, FILE_BYTES).map_err(|error| error + &stories::advice(file))?,
@@ -73,7 +73,7 @@ pub fn load(file: &OsStr) -> Result<Source, String> {
         );
         let figure = text_form::read(&text);
         let figure = figure.map_err(|error| refused(excerpt::in_text_form(&error, &text)))?;
-        return Ok(Source {
+        return Ok(ScenarioFile {
             scenario: figure.scenario.clone(),
             figure: Some(figure),
             text,
@@ -84,7 +84,7 @@ pub fn load(file: &OsStr) -> Result<Source, String> {
     if let Some(doubt) = warning::of_text(&text) {
         complain(&format!("{}: {doubt}", shown(file)));
     }
-    Ok(Source {
+    Ok(ScenarioFile {
         scenario,
         figure: None,
         text,

@@ -68,7 +68,7 @@ fn several_names(copy: &Word, system: System, replicas: usize) -> Option<String>
     };
     let is_alone = replicas == 1
         && system != System::OneLeader
-        && !parts.last().is_some_and(|it| it.parse::<u64>().is_ok());
+        && parts.last().is_none_or(|it| it.parse::<u64>().is_err());
     (parts.len() > 1 && (parts.iter().all(is_label) || is_alone)).then(|| {
         "For several, put commas between their names, or write their number in digits.".to_owned()
     })
