@@ -114,8 +114,10 @@ pub fn read(text: &str) -> Result<Compiled, TextError> {
     let staged = staging::stage(&plot)?;
     staging::check(&plot, &staged)?;
     let lines = plot.events.iter().map(|event| event.span.line);
+    // As in a file, a name that nobody can see becomes its code points.
+    let scenario = Scenario::from_bytes(staged.run.scenario().document.to_string().as_bytes());
     Ok(Compiled {
-        scenario: Scenario::clone(staged.run.scenario()),
+        scenario: scenario.map_err(|error| plot.located(&error))?,
         surprises: staging::surprises(&plot, &staged),
         moments: lines.zip(staged.over).collect(),
         sources: plot.sources,

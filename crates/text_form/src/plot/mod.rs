@@ -11,7 +11,7 @@ mod writes;
 
 use replication::primitives::ids::{ClientId, NodeId, OpId};
 use replication::primitives::names::MessageKind;
-use replication::scenario::{Scenario, pointer};
+use replication::scenario::{Scenario, ScenarioError, pointer};
 use serde_json::{Value as Json, json};
 
 use crate::error::{Span, TextError};
@@ -168,14 +168,18 @@ impl Plot {
 
     /// Reads a document that was made from this plot. An error points at the words that led to it.
     pub fn scenario(&self, document: Json) -> Result<Scenario, TextError> {
-        let scenario = Scenario::from_document(document)
-            .map_err(|error| refusals::located(&self.sources, &error))?;
+        let scenario = Scenario::from_document(document).map_err(|error| self.located(&error))?;
         if !scenario.names.nodes.starts_with(&self.cast.copies) {
             let (_, last) = self.sources[self.sources.len() - 1];
             return Err(last
                 .error("“set” can't remove or rename replicas. Change the line that names them"));
         }
         Ok(scenario)
+    }
+
+    /// An error of its scenario, at the words that led to it.
+    pub fn located(&self, error: &ScenarioError) -> TextError {
+        refusals::located(&self.sources, error)
     }
 
     /// Sets a field, and makes the objects on the way to it.

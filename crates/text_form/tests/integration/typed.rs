@@ -111,6 +111,12 @@ fn a_deleted_value_comes_back_after_its_tombstone_is_gone() {
 }
 
 #[test]
+fn a_name_that_nobody_can_see_is_spelled_out() {
+    let names = scenario("leader A\nAnn writes \u{200d} = 1").names;
+    assert_eq!(names.keys, ["U+200D"]);
+}
+
+#[test]
 fn json_is_not_taken_for_the_text_form() {
     for text in [
         "",
