@@ -1,18 +1,19 @@
-// For the pages of `docs/` that belong to the site: puts the site's own address into the examples, and adds a button to
-// copy each. For these pages, it also does what `boot.js` does to keep a page up to date: see `offline.js`.
+// For the pages of `docs/` that belong to the site: works the bar's buttons, puts the site's own address into the examples, and
+// adds a button to copy each. It also does what `boot.js` does to keep a page up to date: see `offline.js`.
 //
 // This script is in the head and not deferred, so that the page has its colours before it is visible.
 (() => {
   /** The examples have this address instead of the site's. `crates/xtask/src/documents/page.rs` uses it too. */
   const EXAMPLE = 'https://example.org/replicascope/';
 
-  // The theme that the visitor has chosen in Replicascope.
-  try {
-    const theme = localStorage.getItem('replicascope.theme');
-    if (theme) document.documentElement.dataset.theme = theme;
-  } catch {
-    // A frame may have no storage.
-  }
+  /** The theme that the visitor has chosen. */
+  const THEME = 'replicascope.theme';
+  /** The visitor's run in the playground: see `web/src/app/stories.rs`. */
+  const PLAYGROUND = `replicascope.playground:${new URL('.', location.href).pathname}`;
+
+  const root = document.documentElement;
+  const chosen = withStorage(() => localStorage.getItem(THEME));
+  if (chosen) root.dataset.theme = chosen;
 
   const site = new URL('.', document.baseURI).href;
   renew().catch(() => {});
@@ -23,6 +24,7 @@
   }
 
   document.addEventListener('DOMContentLoaded', () => {
+    workTheBar();
     replaceInExamples(EXAMPLE, site);
     needsName.then((isNeeded) => {
       if (!isNeeded) return;
@@ -56,6 +58,45 @@
       example.before(button);
     }
   });
+
+  /**
+   * @template T
+   * @param {() => T} use
+   */
+  function withStorage(use) {
+    try {
+      return use();
+    } catch {
+      // A frame may have no storage.
+      return undefined;
+    }
+  }
+
+  function workTheBar() {
+    const run = withStorage(() => sessionStorage.getItem(PLAYGROUND));
+    for (const link of run ? document.querySelectorAll('.topbar :is([href="./"], [href="./#playground"])') : []) link.setAttribute('href', `./#${run}`);
+    /** @type {HTMLElement} */
+    const menu = document.querySelector('.more-ways');
+    // A SCORM package has none.
+    if (!menu) return;
+    const ways = menu.parentElement;
+    const show = (/** @type {boolean} */ isOpen) => {
+      // The entry with the focus disappears.
+      if (!isOpen && document.activeElement.closest('.ways.open .listed')) menu.focus();
+      menu.setAttribute('aria-expanded', String(ways.classList.toggle('open', isOpen)));
+    };
+    document.addEventListener('click', ({ target }) => show(target === menu && !ways.matches('.open')));
+    document.addEventListener('keydown', ({ key }) => key === 'Escape' && show(false));
+
+    const theme = ways.querySelector('.theme');
+    const isDark = () => (root.dataset.theme ? root.dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches);
+    theme.setAttribute('aria-pressed', String(isDark()));
+    theme.addEventListener('click', () => {
+      root.dataset.theme = isDark() ? 'light' : 'dark';
+      theme.setAttribute('aria-pressed', String(isDark()));
+      withStorage(() => localStorage.setItem(THEME, root.dataset.theme));
+    });
+  }
 
   /** Loads the page again if it came from the browser's cache, and the server has another text by now. */
   async function renew() {

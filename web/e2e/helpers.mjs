@@ -162,7 +162,7 @@ export const editor = (page) => page.locator('.write .text');
  * @param {Page} page
  */
 export async function openEditor(page) {
-  await choose(page, 'Write your own');
+  await choose(page, 'Write');
   await expect(editor(page)).not.toHaveJSProperty('value', '');
 }
 

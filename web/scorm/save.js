@@ -112,6 +112,7 @@ function graded(html) {
   page.body.dataset.graded = '';
   // Platforms have no page for a folder.
   for (const { content } of page.querySelectorAll('template')) content.querySelector('replica-scope')?.setAttribute('site', 'index.html');
+  page.querySelector('.ways').replaceChildren(page.querySelector('.ways [href="learn.html"]'));
   for (const link of page.querySelectorAll('a')) {
     const address = link.getAttribute('href');
     if (/^(learn[.-]|#|https?:)/.test(address)) continue;

@@ -24,7 +24,7 @@ thread_local! {
 
 /// The tag that the address or the visitor has chosen. It is empty if neither has.
 pub fn chosen() -> String {
-    let kept = || platform::kept_in(&of_the_tab()?, KEY);
+    let kept = || platform::kept_in(&platform::tab_storage()?, KEY);
     let kept = || kept().or_else(|| platform::kept(KEY)).unwrap_or_default();
     CHOSEN.with_borrow_mut(|chosen| chosen.get_or_insert_with(kept).clone())
 }
@@ -32,15 +32,9 @@ pub fn chosen() -> String {
 /// Takes on the language of an address. It stays when the visitor goes to another story.
 pub fn follow(tag: &str) {
     CHOSEN.set(Some(tag.to_owned()));
-    if let Some(storage) = of_the_tab() {
+    if let Some(storage) = platform::tab_storage() {
         platform::keep_in(&storage, KEY, tag);
     }
-}
-
-/// Figures in one tab may have different languages, so they keep none.
-fn of_the_tab() -> Option<web_sys::Storage> {
-    let window = web_sys::window().filter(|_| !platform::is_framed())?;
-    window.session_storage().ok().flatten()
 }
 
 /// The tag of the page's language.

@@ -3,7 +3,7 @@
 use std::cell::{Cell, RefCell};
 
 use controls::edits::Edit;
-use controls::links::address::{self, Address, LinkedMoment, Play, StorySource, Theme};
+use controls::links::address::{self, Address, LinkedMoment, Play, StorySource, Theme, ViewMode};
 use controls::playground;
 use controls::storage::{drafts, runs};
 use controls::writing;
@@ -167,7 +167,6 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
             // settings and their runs are still here.
             let is_here = link.is_empty() || SURVEY_LINK.with_borrow(|last| last == link);
             ASKED.set((!is_here).then(|| link.clone()));
-            app.explore(true);
             app.toggle_survey();
         }
         if address.play == Play::Seen {
@@ -191,11 +190,40 @@ pub fn recall_runs(app: &AppContext) {
     }
 }
 
-/// Writes the run and its moment into the page's address. Back and forward lead past it: only another story is another place.
+/// Writes the run and its moment into the page's address. Back and forward lead past that. Only another story or another view is
+/// another place.
 pub fn follow(app: &AppContext) {
-    if stories::is_shown() {
-        platform::replace_fragment(&address(app, true).to_string());
-        stories::note_address();
+    if !stories::is_shown() {
+        return;
+    }
+    let store = app.store();
+    let is_alone = !store.lecture && store.beside.is_none() && !store.shows_survey;
+    let is_playground = store.is_playground() && is_alone && !stories::is_small();
+    let now = match is_playground && (store.playing || store.resumes) {
+        true => Address {
+            play: Play::Seen,
+            ..address(app, false)
+        },
+        false => address(app, true),
+    };
+    let old = Address::read(&stories::shown()).unwrap_or_default();
+    if (old.view, old.beside.is_some()) != (now.view, now.beside.is_some())
+        && !platform::is_framed()
+    {
+        if old.beside.is_none() {
+            let before = Address {
+                view: old.view,
+                beside: None,
+                ..now.clone()
+            };
+            platform::replace_fragment(&before.to_string());
+        }
+        platform::push_place();
+    }
+    platform::replace_fragment(&now.to_string());
+    stories::note_address();
+    if is_playground {
+        stories::note_playground(&stories::shown());
     }
 }
 
@@ -226,8 +254,17 @@ pub fn address(app: &AppContext, is_here: bool) -> Address {
         false => address::of_whole_run(app.store(), base),
     });
     Address {
-        view: old.view,
-        play: old.play,
+        view: match old.view {
+            ViewMode::Figure => ViewMode::Figure,
+            _ if app.store().lecture => ViewMode::Lecture,
+            _ => ViewMode::Page,
+        },
+        // In the whole page, the address is written when the run stands.
+        play: if stories::is_small() {
+            old.play
+        } else {
+            Play::Click
+        },
         theme: old.theme,
         language: old.language,
         often: app

@@ -15,6 +15,9 @@ use crate::app::late::{self, Later};
 use crate::app::store::Stopped;
 use crate::platform;
 
+/// The name under which a tab keeps the visitor's run in the playground. `web/docs.js` reads it, too.
+const PLAYGROUND: &str = "replicascope.playground";
+
 thread_local! {
     /// The address of the open run, when it was opened or when the run was last written into the address. If the
     /// current address differs, either another page is open, or another run is loading.
@@ -33,6 +36,19 @@ pub fn shown() -> String {
 /// Notes that the open run is the one in the address.
 pub fn note_address() {
     SHOWN.set(platform::fragment());
+}
+
+/// The address of the visitor's run in the playground.
+pub fn playground_address() -> String {
+    let kept = platform::tab_storage().and_then(|storage| platform::kept_in(&storage, PLAYGROUND));
+    kept.unwrap_or_else(|| catalogue::PLAYGROUND.to_owned())
+}
+
+/// Notes that address, for as long as the tab is open.
+pub fn note_playground(address: &str) {
+    if let Some(storage) = platform::tab_storage() {
+        platform::keep_in(&storage, PLAYGROUND, address);
+    }
 }
 
 /// Call this when a story was opened. It brings back the runs that the visitor has tried in it before.
@@ -101,9 +117,23 @@ const SMALL: &str = "view=figure";
 
 /// Whether the address asks for a figure.
 pub fn is_small() -> bool {
+    has_part(SMALL)
+}
+
+fn has_part(meant: &str) -> bool {
     platform::fragment()
         .split(['?', '&'])
-        .any(|part| part == SMALL)
+        .any(|part| part == meant)
+}
+
+/// Opens or leaves the lecture view, as the address says. A lecture goes on with another story.
+pub fn follow_lecture(app: &AppContext) {
+    let name = |address: String| address.split('?').next().map(str::to_owned);
+    let is_other_story = name(shown()) != name(platform::fragment());
+    let is_wanted = has_part("view=lecture") || app.store().lecture && is_other_story;
+    if is_wanted != app.store().lecture {
+        app.show_lecture(is_wanted);
+    }
 }
 
 /// The address of the same run in the whole page.

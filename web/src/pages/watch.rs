@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use controls::playground;
+use controls::playground::{self, Setup};
 use gloo_timers::callback::Timeout;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlAnchorElement;
@@ -174,7 +174,10 @@ fn use_address(app: &AppContext) -> (Option<Page>, String) {
         use_effect_with((), move |()| match Page::asked() {
             Some(_) => {}
             None if stories::is_opening() => stories::arrive(&app),
-            None => stories::open_named(&app),
+            None => {
+                stories::follow_lecture(&app);
+                stories::open_named(&app);
+            }
         });
     }
     use_following(app);
@@ -193,22 +196,38 @@ fn use_address(app: &AppContext) -> (Option<Page>, String) {
         turned.set(Page::asked());
         // Back from another page, whatever was made of a story stays.
         if Page::asked().is_none() && !stories::is_shown() {
+            stories::follow_lecture(&app);
             stories::open_named(&app);
         }
     });
     (*asked, format!("#{back}"))
 }
 
-/// Has the address follow what the visitor does, once they stay a while.
+/// Has the address follow what the visitor does: another view at once, and all else once they stay a while.
 #[hook]
 fn use_following(app: &AppContext) {
+    let store = app.store();
+    let later = |app: AppContext| Timeout::new(FOLLOW_MS, move || stories::write_address(&app));
     let waits = use_mut_ref(|| None::<Timeout>);
-    let stands = (app.stands_at(), app.store().playing);
+    let moved = app.clone();
+    use_effect_with((app.stands_at(), store.playing), move |_| {
+        waits.replace(stories::has_moved(&moved).then(|| later(moved)));
+    });
+    // The playground keeps playing, so it never stands anywhere.
+    let setup = store.is_playground().then(|| Setup::of(&store.scenario));
+    let view = (store.lecture, store.beside.is_some());
+    let last = use_mut_ref(|| (setup, view, None::<Timeout>));
     let app = app.clone();
-    use_effect_with(stands, move |_| {
-        let next = stories::has_moved(&app)
-            .then(|| Timeout::new(FOLLOW_MS, move || stories::write_address(&app)));
-        waits.replace(next);
+    use_effect_with((setup, view), move |_| {
+        let (old_setup, old_view, _) = last.replace((setup, view, None));
+        if stories::is_small() {
+            return;
+        }
+        if view != old_view {
+            stories::write_address(&app);
+        } else if setup.zip(old_setup).is_some_and(|(new, old)| new != old) {
+            last.borrow_mut().2 = Some(later(app));
+        }
     });
 }
 

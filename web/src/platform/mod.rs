@@ -112,6 +112,12 @@ pub fn set_dark(dark: bool) {
     prefer(THEME_KEY, theme);
 }
 
+/// What lasts as long as the tab. Figures in one tab may differ, so they have none.
+pub fn tab_storage() -> Option<web_sys::Storage> {
+    let window = web_sys::window().filter(|_| !is_framed())?;
+    window.session_storage().ok().flatten()
+}
+
 /// Keeps a choice for later visits, where the browser lets it.
 pub fn keep_choice(key: &str, is_on: bool) {
     prefer(key, if is_on { "on" } else { "off" });

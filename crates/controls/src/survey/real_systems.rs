@@ -1,4 +1,4 @@
-//! The comparison that "Compare designs" opens with: real systems with the same clients, and a crash in each run.
+//! The comparison that "Compare" opens with: real systems with the same clients, and a crash in each run.
 
 use std::sync::Arc;
 

@@ -1,6 +1,10 @@
-//! The frame around the text of a page: its head, the link back and, in a chapter, the link to the next one.
+//! The frame around the text of a page: its head, the bar at the top and, in a chapter, the link to the next one.
+
+#[path = "../../../../web/src/components/panels/places.rs"]
+mod places;
 
 use super::page::ManualPage;
+use places::Link;
 
 /// The place of a page among the others.
 pub enum Navigation {
@@ -25,6 +29,8 @@ pub enum Navigation {
 pub struct Sheets<'a> {
     /// The colours.
     pub tokens: &'a str,
+    /// The bar at the top, and its links.
+    pub bar: [&'a str; 2],
     /// The shapes of the stage.
     pub stage: &'a str,
 }
@@ -32,7 +38,11 @@ pub struct Sheets<'a> {
 /// The whole page.
 pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation) -> String {
     let ManualPage { title, body, .. } = page;
-    let Sheets { tokens, stage } = sheets;
+    let Sheets {
+        tokens,
+        bar: [bar, ways],
+        stage,
+    } = sheets;
     let with_cards = |script: &str| {
         format!(
             r#"<link rel="stylesheet" href="{stage}">
@@ -41,17 +51,22 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation) -> String 
 "#
         )
     };
-    let [mut in_gallery, mut in_path, mut class] = [""; 3];
+    let top = top_bar(match place {
+        Navigation::Reference => None,
+        Navigation::Gallery => Some(places::STORIES),
+        Navigation::Path | Navigation::Chapter { .. } => Some(places::LEARN),
+    });
+    let mut class = "";
     let [mut before, mut after] = [String::new(), String::new()];
     let own = match place {
         Navigation::Reference => FIGURES.to_owned(),
         Navigation::Gallery => {
-            (in_gallery, class) = (CURRENT, " class=\"gallery\"");
+            class = " class=\"gallery\"";
             after += "<noscript><p>The stories need JavaScript. Allow it for this page, and reload.</p></noscript>\n";
             with_cards("stories.js")
         }
         Navigation::Path => {
-            (in_path, class) = (CURRENT, " class=\"gallery lessons\"");
+            class = " class=\"gallery lessons\"";
             with_cards("lessons.js") + "<script src=\"learn.js\" defer></script>\n"
         }
         Navigation::Chapter { number, of, next } => {
@@ -70,11 +85,13 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation) -> String 
 <meta name="color-scheme" content="light dark">
 <link rel="icon" href="favicon.svg">
 <link rel="stylesheet" href="{tokens}">
+<link rel="stylesheet" href="{bar}">
+<link rel="stylesheet" href="{ways}">
 <link rel="stylesheet" href="docs.css">
 <script src="docs.js"></script>
 {own}</head>
 <body>
-<header><a href="./"><img src="favicon.svg" width="22" height="22" alt="">Replicascope</a><a href="stories.html"{in_gallery}>Stories</a><a href="learn.html"{in_path}>Learn</a><a href="manual.html">Manual</a></header>
+{top}
 <main{class}>
 {before}{body}{after}</main>
 </body>
@@ -83,7 +100,30 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation) -> String 
     )
 }
 
-const CURRENT: &str = " aria-current=\"page\"";
+/// The bar as `web/src/components/panels/topbar.rs` draws it, without what needs a run. `web/docs.js` works its buttons.
+fn top_bar(here: Option<Link>) -> String {
+    let link = |class: &str, it: Link| {
+        let Link { label, address } = it;
+        let page = if address.starts_with('#') { "./" } else { "" };
+        let current = if here == Some(it) {
+            r#" aria-current="page""#
+        } else {
+            ""
+        };
+        format!(r#"<a{class} href="{page}{address}"{current}>{label}</a>"#)
+    };
+    let tab = |it| match it == places::STORIES {
+        true => link(r#" class="tab stories""#, it),
+        false => link(r#" class="tab""#, it),
+    };
+    let (stories, tabs) = (tab(places::STORIES), places::PLACES.map(tab).concat());
+    let others = places::OTHERS.map(|it| link("", it)).concat();
+    format!(
+        r#"<header class="topbar"><a class="brand" href="./"><img src="favicon.svg" width="22" height="22" alt="">Replicascope</a>
+<nav class="ways" aria-label="Site">{stories}<button type="button" class="more-ways" aria-label="Menu" aria-expanded="false">⋯</button>
+<div class="listed">{tabs}<div class="other-ways">{others}<button type="button" class="theme">Dark</button></div></div></nav></header>"#
+    )
+}
 
 /// The script for live figures.
 const FIGURES: &str = "<script src=\"replica-scope.js\" defer></script>\n";

@@ -54,6 +54,7 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
     };
     let sheets = Sheets {
         tokens: sheet("tokens-")?,
+        bar: [sheet("bar-")?, sheet("ways-")?],
         stage: sheet("stage-")?,
     };
     let gallery = ManualPage::read(GALLERY, GALLERY_TEXT)?;

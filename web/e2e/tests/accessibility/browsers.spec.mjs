@@ -108,7 +108,7 @@ test.describe('on a phone', () => {
       await page.setViewportSize({ width, height: 640 });
       await page.goto('./#leader-crash-async');
       await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', /leader crashes/);
-      await choose(page, 'Compare');
+      await choose(page, 'Side by side');
       await page.getByRole('button', { name: /^Semi-sync/ }).click();
       await expect(page.locator('[data-stage-ready]')).toHaveCount(2);
       const outside = await page.locator('.compare .player').evaluate((player) => {

@@ -290,9 +290,9 @@ test('the page counts the same as the command line', async ({ page }) => {
   expect(JSON.parse(counted)).toEqual(JSON.parse(read('survey.json')).surveys[0].counts);
 });
 
-test('“Compare designs” opens with real systems, and leads with four charts', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
+test('“Compare” opens with real systems, and leads with four charts', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
   await open(page);
-  await choose(page, 'Compare designs');
+  await choose(page, 'Compare');
   const charts = page.locator('.often').getByRole('figure');
   await expect(charts.locator('figcaption b')).toHaveText(['Stale reads', 'Latency', 'Writes lost', 'Time without service']);
   const plot = (/** @type {number} */ chart, /** @type {string} */ design) => charts.nth(chart).locator('.design-plot', { hasText: design });
@@ -311,7 +311,7 @@ test('“Compare designs” opens with real systems, and leads with four charts'
 
 test('the way to compare designs is still there once all panels are shown', { tag: '@rare' }, async ({ page }) => {
   await open(page);
+  await choose(page, 'Side by side');
   await choose(page, 'Compare');
-  await choose(page, 'Compare designs');
   await expect(page.getByRole('heading', { name: 'How often does it happen?' })).toBeVisible();
 });

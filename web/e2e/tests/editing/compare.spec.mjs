@@ -9,7 +9,7 @@ test.beforeEach(async ({ page }) => {
 });
 
 async function beside(page, name) {
-  await choose(page, 'Compare');
+  await choose(page, 'Side by side');
   await page.getByRole('button', { name }).click();
   await expect(page.locator('[data-stage-ready]')).toHaveCount(2);
   await expect(page.locator('.outcome table.different')).toBeVisible();
@@ -39,7 +39,7 @@ test('both runs show the same read, each with its own clock and its verdict', as
 
 test('async beside semi-sync, under the same crash, in two clicks', { tag: '@firefox' }, async ({ page, axe }) => {
   const story = await documentOf(page);
-  await choose(page, 'Compare');
+  await choose(page, 'Side by side');
   await axe();
   await page.getByRole('button', { name: /^Semi-sync/ }).click();
   await expect(page.locator('[data-stage-ready]')).toHaveCount(2);
@@ -190,7 +190,7 @@ test.describe('where others have their turn before a rendering is done with', ()
       });
       observer.observe(document, { childList: true, subtree: true });
     });
-    await choose(page, 'Compare');
+    await choose(page, 'Side by side');
 
     await expect(page.locator('.play')).toBeFocused();
   });

@@ -105,7 +105,7 @@ test.describe('with all panels', () => {
 
 test('an engineer finds many runs of people who read and write all the time', { tag: '@rare' }, async ({ page }) => {
   await open(page);
-  await choose(page, 'Compare designs');
+  await choose(page, 'Compare');
   await expect(page.getByRole('heading', { name: 'How often does it happen?' })).toBeVisible();
   await expect(page.getByRole('slider', { name: 'Everyone writes' })).toBeEnabled();
   for (const after of ['50 to 63 ms', '200 to 250 ms', '1 to 1.25 s']) {

@@ -338,7 +338,12 @@ impl AppContext {
         if self.is_choosing() && !self.store.lecture {
             return self.complain(CHOOSE_FIRST.to_owned());
         }
-        self.store.dispatch(Intent::Lecture(!self.store.lecture));
+        self.show_lecture(!self.store.lecture);
+    }
+
+    /// Opens or leaves the lecture view.
+    pub fn show_lecture(&self, is_open: bool) {
+        self.store.dispatch(Intent::Lecture(is_open));
     }
 
     /// Shows the results of many runs, or the single run again.

@@ -4,6 +4,7 @@ pub mod exercise;
 pub mod explore;
 pub mod lamps;
 pub mod offer;
+pub mod places;
 pub mod possible;
 pub mod seed;
 pub mod survey;

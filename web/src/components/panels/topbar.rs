@@ -1,6 +1,5 @@
 //! The top of the page: the ways to the playground, the stories and everything else.
 
-use controls::puzzles::levels::LEVELS;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
@@ -9,6 +8,8 @@ use crate::app::context::{AppContext, AppProps};
 use crate::app::language;
 use crate::app::late::{Late, LateView};
 use crate::app::store::Open;
+use crate::app::stories;
+use crate::components::panels::places::{self, Link};
 use crate::pages::Page;
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -45,7 +46,7 @@ pub fn Topbar(props: &Props) -> Html {
     }
 }
 
-/// The main ways, and a menu with the others. On a phone, only the stories are outside the menu.
+/// The six places, and a menu with the rest.
 #[component]
 pub fn Ways(props: &AppProps) -> Html {
     let app = &props.app;
@@ -66,43 +67,42 @@ pub fn Ways(props: &AppProps) -> Html {
         Callback::from(move |_: MouseEvent| is_open.set(!*is_open))
     };
     let shows = |open: Open| app.does(move |app| app.show(open));
-    let is_here = app.store().is_playground() && Page::asked().is_none();
     let pressed = |is_on: bool| if is_on { "true" } else { "false" };
-    let playground = html! {
-        <a class="tab to-playground" href={format!("#{}", catalogue::PLAYGROUND)} aria-current={is_here.then_some("page")}>{ "Playground" }</a>
+    let here = place_of(app);
+    let is_puzzle = here == Some(places::PUZZLES);
+    let tab = |place: Link| {
+        let class = classes!("tab", (place == places::STORIES).then_some("stories"));
+        let current = (here == Some(place)).then_some("page");
+        let href = match place == places::PLAYGROUND {
+            true => format!("#{}", stories::playground_address()),
+            false => place.address.to_owned(),
+        };
+        html! {
+            if place == places::STORIES && is_one_file() {
+                <button type="button" {class} aria-haspopup="dialog">{ place.label }</button>
+            } else {
+                <a {class} {href} aria-current={current}>{ place.label }</a>
+            }
+        }
     };
-    let scenario = &app.store().scenario;
-    let is_puzzle = scenario.is_puzzle() && Page::asked().is_none();
-    let is_story =
-        !controls::playground::is_round(scenario) && Page::asked().is_none() && !is_puzzle;
+    let other = |link: Link| html! { <a href={link.address}>{ link.label }</a> };
+    let is_there = |link: &Link| link.address.starts_with('#') || !is_one_file();
     html! {
         <nav class={classes!("ways", is_open.then_some("open"))} aria-label="Site">
-            { playground.clone() }
-            if is_one_file() {
-                <button type="button" class="tab stories" aria-haspopup="dialog">{ "Stories" }</button>
-            } else {
-                <a class="tab stories" href="stories.html">{ "Stories" }</a>
-            }
-            if is_story { <span class="story" aria-current="page">{ &scenario.title }</span> }
+            if here == Some(places::STORIES) { <span class="story">{ &app.store().scenario.title }</span> }
+            { tab(places::STORIES) }
             <button type="button" class="more-ways" aria-label="Menu" aria-expanded={pressed(*is_open)} onclick={ontoggle}>{ "⋯" }</button>
             <div class="listed">
-                { playground }
-                <a class="tab learn" href="learn.html">{ "Learn" }</a>
-                <a class="tab" href="#everyone-reads-and-writes?often=designs">{ "Compare designs" }</a>
-                <a class="tab" href="#write" aria-current={(Page::asked() == Some(Page::Write)).then_some("page")}>{ "Write your own" }</a>
+                <>{ for places::PLACES.into_iter().filter(|it| is_there(it) || *it == places::STORIES).map(tab) }</>
                 <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ "Share" }</button>
                 <div class="other-ways">
                     if !is_puzzle {
-                        <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.does(AppContext::toggle_comparing)}>{ "Compare" }</button>
+                        <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.does(AppContext::toggle_comparing)}>{ "Side by side" }</button>
                     }
                     if !app.is_choosing() && !is_puzzle {
                         <button type="button" class="to-lecture" onclick={app.does(AppContext::toggle_lecture)}>{ "Lecture" }</button>
                     }
-                    <a href={format!("#{}", LEVELS[0])} aria-current={is_puzzle.then_some("page")}>{ "Puzzles" }</a>
-                    <a href="#practice">{ "Practice" }</a>
-                    <a href="#history">{ "Judge a history" }</a>
-                    <a href="#glossary">{ "Words" }</a>
-                    <a href="#limits">{ "What is left out" }</a>
+                    <>{ for places::OTHERS.into_iter().filter(is_there).map(other) }</>
                     <button type="button" class="keys" aria-haspopup="dialog" onclick={shows(Open::Keys)}>{ "Help" }</button>
                     <button type="button" class="theme" aria-pressed={pressed(dark)} onclick={ontheme}>{ "Dark" }</button>
                     { language::choice(app) }
@@ -110,6 +110,19 @@ pub fn Ways(props: &AppProps) -> Html {
             </div>
         </nav>
     }
+}
+
+/// The place to which the open view belongs, if it belongs to one.
+fn place_of(app: &AppContext) -> Option<Link> {
+    let store = app.store();
+    Some(match Page::asked() {
+        Some(Page::Write) => places::WRITE,
+        Some(_) => return None,
+        None if store.scenario.is_puzzle() => places::PUZZLES,
+        None if store.shows_survey => places::COMPARE,
+        None if controls::playground::is_round(&store.scenario) => places::PLAYGROUND,
+        None => places::STORIES,
+    })
 }
 
 /// Whether this is the site in one file. It has no other pages, so `web/one-file/gallery.js` opens the gallery over this one.

@@ -82,6 +82,8 @@ pub enum ViewMode {
     Page,
     /// The run, its player and a few knobs, for somebody else's page.
     Figure,
+    /// Only the run, and large.
+    Lecture,
 }
 
 /// When a figure begins to play.
@@ -191,7 +193,11 @@ const PARTS: [&str; 13] = [
     "src", "story", "set", "seed", "beside", "at", "view", "knobs", "play", "theme", "lang",
     "made", "often",
 ];
-const VIEWS: [(&str, ViewMode); 2] = [("page", ViewMode::Page), ("figure", ViewMode::Figure)];
+const VIEWS: [(&str, ViewMode); 3] = [
+    ("page", ViewMode::Page),
+    ("figure", ViewMode::Figure),
+    ("lecture", ViewMode::Lecture),
+];
 const PLAYS: [(&str, Play); 2] = [("click", Play::Click), ("seen", Play::Seen)];
 const THEMES: [(&str, Theme); 2] = [("light", Theme::Light), ("dark", Theme::Dark)];
 
