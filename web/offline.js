@@ -170,7 +170,8 @@ async function keepSite(present) {
   if (!(await load(PAGE))) await load(PAGE, '');
 
   const { chapters } = await (await cache.match(SITE + LIST)).json();
-  const stories = chapters.flatMap((chapter) => chapter?.stories ?? []).slice(0, STORIES_MAX);
+  // The histories are in the program.
+  const stories = chapters.filter((chapter) => chapter?.folder !== 'histories').flatMap((chapter) => chapter?.stories ?? []).slice(0, STORIES_MAX);
   const listed = stories.map((story) => nameOf(new URL(`scenarios/${story?.file}.json`, SITE).href));
   await loadAll(listed.filter((name) => name && !FILES.includes(name)));
 }

@@ -1,10 +1,12 @@
-// The stories of the gallery. `scenarios/index.json` says which there are, and a host may have changed it. `facts.json` has
-// what the build knows about its own stories: see `crates/scene/tests/integration/gallery`.
+// The library. `scenarios/index.json` says what is in it, and a host may have changed that. `facts.json` has what the build
+// knows about its own entries: see `crates/scene/tests/integration/gallery`.
 import { ownStories } from './kept.js';
 
 /**
  * @typedef {object} Story
- * @property {string} file What opens it: the part of the page's address after the `#`.
+ * @property {string} file Its name.
+ * @property {string} address What opens it: the part of the page's address after the `#`.
+ * @property {string} label What it is, unless it is a story.
  * @property {string} title
  * @property {string} chapter
  * @property {string[]} terms The field's words for what it shows, the main one first.
@@ -16,11 +18,15 @@ import { ownStories } from './kept.js';
  * @property {string} promise
  * @property {boolean} isBroken
  * @property {string} story
+ * @property {string[]} rows The lines of a history.
  *
  * @typedef {{ name: string, also: string[], means: string }} Term An entry of the glossary. The words in `also` find it, and not all are synonyms.
  */
 
-const UNKNOWN = { terms: [], alsoIn: '', twinOf: '', hasPicture: false, kind: '', mode: '', promise: '', isBroken: false, story: '' };
+const UNKNOWN = { label: '', rows: [], terms: [], alsoIn: '', twinOf: '', hasPicture: false, kind: '', mode: '', promise: '', isBroken: false, story: '' };
+
+/** What the entries of a chapter are, by its `folder`. */
+const LABELS = new Map([['puzzles', 'Puzzle'], ['figures', 'Known figure'], ['histories', 'History']]);
 
 /**
  * The visitor's own stories, then those of the site. If the list of the site can't be read, `isComplete` is false.
@@ -29,13 +35,13 @@ const UNKNOWN = { terms: [], alsoIn: '', twinOf: '', hasPicture: false, kind: ''
 export async function loadCatalogue() {
   const [index, facts] = await Promise.all(['scenarios/index.json', 'gallery/facts.json'].map(read));
   const built = new Map(Object.entries(facts?.stories ?? {}));
-  const own = ownStories().map(({ address, title }) => ({ ...UNKNOWN, file: address, title, chapter: 'Your stories' }));
+  const own = ownStories().map(({ address, title }) => ({ ...UNKNOWN, file: address, address, title, chapter: 'Your stories' }));
   const listed = list(index?.chapters).flatMap((chapter) => list(chapter?.stories).filter((entry) => text(entry?.file)).map((entry) => ({
     ...UNKNOWN,
-    ...built.get(entry.file),
-    promise: text(built.get(entry.file)?.promise),
-    hasPicture: built.has(entry.file),
+    ...factsOf(built.get(entry.file), chapter.folder),
     file: entry.file,
+    address: addressOf(entry.file, chapter.folder),
+    label: LABELS.get(chapter.folder) ?? '',
     title: text(entry.title) || entry.file,
     chapter: text(chapter.chapter) || 'More stories',
     terms: list(entry.terms).filter(text),
@@ -43,6 +49,26 @@ export async function loadCatalogue() {
     twinOf: text(entry.twin_of),
   })));
   return { stories: [...own, ...listed], glossary: list(facts?.glossary), isComplete: Array.isArray(index?.chapters) };
+}
+
+/**
+ * What the build knows about an entry. A host's own story may have the name of a history or a known figure, and is another thing.
+ * @param {any} facts
+ * @param {unknown} folder
+ */
+function factsOf(facts, folder) {
+  if (!facts || text(facts.folder) !== text(folder)) return {};
+  return { ...facts, promise: text(facts.promise), hasPicture: !facts.rows };
+}
+
+/**
+ * A card opens its run playing. A puzzle has no player.
+ * @param {string} file
+ * @param {unknown} folder
+ */
+function addressOf(file, folder) {
+  if (folder === 'histories') return `history=${file}`;
+  return folder === 'puzzles' || file.includes('?') ? file : `${file}?play`;
 }
 
 /** @param {unknown} json */

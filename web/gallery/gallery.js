@@ -1,10 +1,13 @@
 // The gallery: a search, filters, and a card for each story that they leave.
 import { loadCatalogue } from './catalogue.js';
-import { card, chapterFilter, definitions, element, filter } from './elements.js';
+import { card, chapterFilter, definitions, element, filter, group } from './elements.js';
 import { seenStories } from './kept.js';
 import { search } from './search.js';
 
 /** @typedef {import('./catalogue.js').Story} Story */
+
+/** A phone, upright or on its side. There, the gallery is a list of its chapters. */
+const SMALL = matchMedia('(max-width: 720px), (max-height: 480px)');
 
 /**
  * Adds the gallery to an element, and returns a function that draws its cards again.
@@ -13,8 +16,9 @@ import { search } from './search.js';
  * @param {string} options.page The address of the page that plays stories.
  * @param {URLSearchParams} [options.choice] The search and the filters at the start.
  * @param {(choice: URLSearchParams) => void} [options.onchoice]
+ * @param {string[]} [options.open] The chapters that are open at the start, on a phone.
  */
-export async function showGallery(root, { page, choice = new URLSearchParams(), onchoice }) {
+export async function showGallery(root, { page, choice = new URLSearchParams(), onchoice, open = [] }) {
   const { stories, glossary, isComplete } = await loadCatalogue();
   const form = formFor(stories, choice);
   const status = element('p', { className: 'found' });
@@ -37,11 +41,16 @@ export async function showGallery(root, { page, choice = new URLSearchParams(), 
     for (const { story, term } of shown) {
       const heading = query ? 'Stories' : (now.get('chapter') ?? story.chapter);
       if (!chapters.has(heading)) chapters.set(heading, []);
-      chapters.get(heading).push(card(story, { href: `${page}#${story.file}`, isSeen: seen.has(story.file), term }));
+      chapters.get(heading).push(card(story, { href: `${page}#${story.address}`, isSeen: seen.has(story.file), term, label: query ? story.label : '' }));
     }
+    const isFolded = SMALL.matches && !query && !now.has('chapter');
+    if (results.querySelector('details')) open = openChapters(results);
+    form.querySelector('fieldset').hidden = SMALL.matches && !choice.has('chapter') && !now.has('chapter');
     results.replaceChildren(
       found.glossary.length > 0 ? definitions(found.glossary) : '',
-      ...[...chapters].flatMap(([heading, cards]) => [element('h2', { className: query ? 'unseen' : '' }, heading), element('ul', {}, ...cards)]),
+      ...[...chapters].flatMap(([heading, cards]) => (isFolded
+        ? [group(heading, cards, open.includes(heading))]
+        : [element('h2', { className: query ? 'unseen' : '' }, heading), element('ul', {}, ...cards)])),
     );
     status.textContent = summary(shown.length, found, shown.filter(({ story }) => seen.has(story.file)).length);
   };
@@ -51,10 +60,19 @@ export async function showGallery(root, { page, choice = new URLSearchParams(), 
     onchoice?.(chosen());
   });
   form.addEventListener('submit', (event) => event.preventDefault());
+  SMALL.addEventListener('change', draw);
   root.append(form, status, results);
   if (!isComplete) form.before(element('p', { role: 'alert' }, 'The list of stories did not load. Check your connection, and reload the page.'));
   draw();
   return draw;
+}
+
+/**
+ * The chapters that the visitor has opened on a phone.
+ * @param {HTMLElement} root
+ */
+export function openChapters(root) {
+  return [...root.querySelectorAll('details[open] h2')].map((heading) => heading.textContent);
 }
 
 /**
@@ -73,7 +91,7 @@ function formFor(stories, choice) {
   for (const button of chapters.querySelectorAll('input')) button.checked ||= button.value === choice.get('chapter');
   for (const list of lists) for (const option of list.options) option.selected ||= option.value === choice.get(list.name);
   const unseen = element('label', {}, element('input', { type: 'checkbox', name: 'unseen', checked: choice.has('unseen') }), 'Not seen');
-  return element('form', { role: 'search', autocomplete: 'off' }, query, chapters, ...lists, unseen);
+  return element('form', { role: 'search', autocomplete: 'off' }, query, chapters, element('div', { className: 'filters' }, ...lists, unseen));
 }
 
 /**

@@ -1,8 +1,12 @@
 // What the page has kept in this browser about the visitor's stories. The gallery only reads it.
 
-/** The names of the stories that were played to their end: see `web/src/app/progress.rs`. */
+/**
+ * The names of the stories that were played to their end, and of the puzzles that were solved: see `web/src/app/progress.rs`
+ * and `crates/controls/src/puzzles/levels.rs`.
+ */
 export function seenStories() {
-  return new Set(kept('localStorage', 'replicascope.seen')?.split(' '));
+  const solved = kept('localStorage', 'replicascope.puzzles')?.replaceAll('*', '').split(' ').slice(1) ?? [];
+  return new Set([...(kept('localStorage', 'replicascope.seen')?.split(' ') ?? []), ...solved]);
 }
 
 /** The stories that the visitor wrote, the newest first: see `crates/controls/src/storage/drafts.rs`. */

@@ -62,9 +62,10 @@ export function search(query, stories, glossary) {
 
     const found = ranked(stories, [
       (story) => [story.title, ...story.terms.slice(0, 1)].some(isIt),
-      (story) => [story.promise, story.mode, story.chapter, story.alsoIn].some(isIt),
-      (story) => [story.title, ...story.terms.slice(0, 1)].some(has),
-      (story) => [...story.terms, story.promise].some(has),
+      (story) => [story.promise, story.mode, story.chapter, story.alsoIn, story.file].some(isIt),
+      // A story explains its term, so it comes before a puzzle, a known figure or a history.
+      (story) => !story.label && [story.title, ...story.terms.slice(0, 1)].some(has),
+      (story) => [story.title, ...story.terms, story.promise].some(has),
       (story) => [story.title, ...story.terms, story.promise, story.mode, story.kind, story.file].some(means),
       (story) => mentions([story.title, ...story.terms, story.chapter, story.story].join(' . ')),
     ]);

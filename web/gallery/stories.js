@@ -1,5 +1,5 @@
 // `stories.html`: the gallery as a page of its own, with the visitor's choice in its address.
-import { showGallery } from './gallery.js';
+import { openChapters, showGallery } from './gallery.js';
 
 const main = document.querySelector('main');
 
@@ -13,11 +13,12 @@ function remember(/** @type {object | null} */ state, address = location.href) {
 showGallery(main, {
   page: './',
   choice: new URLSearchParams(location.search),
+  open: history.state?.open,
   onchoice: (choice) => remember(null, `${location.pathname}${String(choice) && '?'}${choice}`),
 }).then((redraw) => {
   // The cards come too late for the browser to find the place that the visitor left.
   if (history.state?.top) scrollTo(0, history.state.top);
-  main.addEventListener('click', () => remember({ top: scrollY }));
+  main.addEventListener('click', () => remember({ top: scrollY, open: openChapters(main) }));
   // The browser has kept the whole page, but the visitor has seen a story since.
   addEventListener('pageshow', (event) => event.persisted && redraw());
 });

@@ -139,7 +139,7 @@ pub enum CliCommand {
         #[arg(value_name = "FILE", required = true, value_hint = FilePath)]
         files: Vec<OsString>,
     },
-    /// List the built-in stories, or print one as a start for your own scenario
+    /// List the built-in stories, puzzles, known figures and histories, or print one as a start for your own
     ///
     /// `replicascope stories double-transfer > mine.json` gives you a file to edit. If your changes give other verdicts,
     /// change its `expect` too.
@@ -366,8 +366,8 @@ pub struct FixesArguments {
 
 #[derive(Debug, PartialEq, Args)]
 pub struct HistoryArguments {
-    /// JSON Lines, rows such as `P1: W(x)a R(x)b`, a history or a log of Jepsen, CSV, or - for standard input. It may
-    /// be packed with gzip
+    /// JSON Lines, rows such as `P1: W(x)a R(x)b`, a history or a log of Jepsen, CSV, the name of a built-in history, or -
+    /// for standard input. A file may be packed with gzip
     #[arg(value_hint = FilePath)]
     pub file: OsString,
     /// Say that one primary takes all writes, so that their times show their order

@@ -9,8 +9,9 @@ use text::file_kind::GZIP;
 
 use crate::arguments::{ALL_PROMISES, HistoryArguments};
 use crate::output::{self, Audience, BAD, FAINT, GOOD, Text};
+use crate::stories::{self, EntryKind};
 use crate::survey::progress::spinner;
-use crate::{Outcome, UNMET, bytes_of, shown};
+use crate::{Outcome, UNMET, shown};
 
 /// How many operations of an order are shown.
 const ORDER_MAX: usize = 12;
@@ -18,7 +19,7 @@ const ORDER_MAX: usize = 12;
 /// Reads and judges the history. Without `--expect`, the command succeeds whatever the verdicts are.
 pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
     let file = &arguments.file;
-    let bytes = unpacked(bytes_of(file, FILE_BYTES_MAX)?)
+    let bytes = unpacked(stories::read(file, EntryKind::History, FILE_BYTES_MAX)?)
         .map_err(|why| format!("{}: {why}", shown(file)))?;
     let history =
         history::read_owned(bytes).map_err(|error| format!("{}: {error}", shown(file)))?;

@@ -11,7 +11,8 @@ use text_form::Compiled;
 
 use crate::arguments::SeedChoice;
 use crate::output::complain;
-use crate::{bytes_of, excerpt, no_effect, shown, stories, warn_of};
+use crate::stories::{self, EntryKind};
+use crate::{excerpt, no_effect, shown, warn_of};
 
 /// What a file holds.
 pub struct ScenarioFile {
@@ -46,10 +47,7 @@ impl ScenarioFile {
 
 /// Reads a scenario from a file or a story, but no more bytes than a scenario may have.
 pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
-    let bytes = match stories::instead_of(file) {
-        Some(story) => story.into(),
-        None => bytes_of(file, FILE_BYTES).map_err(|error| error + &stories::advice(file))?,
-    };
+    let bytes = stories::read(file, EntryKind::Scenario, FILE_BYTES)?;
     let refused = |why: String| format!("{}: {why}", shown(file));
     let text = match text::file::text(&bytes) {
         // Such a file was not read to its end, so its last character may be cut.

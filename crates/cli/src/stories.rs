@@ -1,21 +1,33 @@
-//! The stories of the page, its puzzles and the known figures, built into the command.
+//! The library, built into the command: stories, exercises, puzzles, known figures and histories.
 
 use std::ffi::OsStr;
 use std::path::Path;
+use std::sync::LazyLock;
 
-use include_dir::{Dir, File, include_dir};
+use include_dir::{Dir, include_dir};
 use replication::primitives::time::SimTime;
-use replication::scenario::Scenario;
 use serde::Deserialize;
 
 use crate::output::Text;
+use crate::{bytes_of, shown};
 use text::suggestion::nearest;
 
 static SCENARIOS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
 static FIGURES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../figures");
 static PUZZLES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../puzzles");
-/// A new story gets a line in this file, so Cargo notices it.
-const INDEX: &str = include_str!("../../../web/stories/index.json");
+static HISTORIES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../histories");
+/// A new entry gets a line in this file, so Cargo notices it.
+static INDEX: LazyLock<Index> = LazyLock::new(|| {
+    let index = include_str!("../../../web/stories/index.json");
+    serde_json::from_str(index).expect("the index of the library is valid")
+});
+
+/// What the text of an entry is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum EntryKind {
+    Scenario,
+    History,
+}
 
 #[derive(Deserialize)]
 struct Index {
@@ -25,7 +37,37 @@ struct Index {
 #[derive(Deserialize)]
 struct Chapter {
     chapter: String,
+    #[serde(default)]
+    folder: Folder,
     stories: Vec<Story>,
+}
+
+#[derive(Clone, Copy, Default, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Folder {
+    #[default]
+    Scenarios,
+    Figures,
+    Puzzles,
+    Histories,
+}
+
+impl Folder {
+    fn files(self) -> &'static Dir<'static> {
+        match self {
+            Folder::Scenarios => &SCENARIOS,
+            Folder::Figures => &FIGURES,
+            Folder::Puzzles => &PUZZLES,
+            Folder::Histories => &HISTORIES,
+        }
+    }
+
+    fn kind(self) -> EntryKind {
+        match self {
+            Folder::Histories => EntryKind::History,
+            Folder::Scenarios | Folder::Figures | Folder::Puzzles => EntryKind::Scenario,
+        }
+    }
 }
 
 #[derive(Deserialize)]
@@ -35,89 +77,89 @@ struct Story {
     at_ms: Option<f64>,
 }
 
+/// The names of all entries.
 pub fn names() -> Vec<&'static str> {
-    let files = SCENARIOS.files().chain(PUZZLES.files());
-    let names = files.filter_map(|file| file.path().to_str()?.strip_suffix(".json"));
-    names.chain(figures().map(|(name, _)| name)).collect()
+    entries().map(|(_, story)| &*story.file).collect()
 }
 
-/// The name and the text of each known figure.
-fn figures() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let files = FIGURES.files();
-    files.filter_map(|file| file.path().file_stem()?.to_str().zip(file.contents_utf8()))
-}
-
-fn name_and_title(file: &'static File) -> Option<(&'static str, String)> {
-    let title = Scenario::from_bytes(file.contents()).ok()?.title;
-    Some((file.path().file_stem()?.to_str()?, title))
-}
-
-/// All stories by chapter, a line for each.
+/// All entries by chapter, a line for each.
 pub fn list() -> Text {
-    let index = index();
-    let rows = index.chapters.iter().flat_map(|chapter| {
-        let stories = chapter.stories.iter();
-        stories.map(|story| [&*chapter.chapter, &story.file, &story.title])
-    });
-    let figures = figures().map(|(name, text)| {
-        let title = text.lines().find_map(|line| {
-            let in_json = || line.strip_prefix(r#"  "title": ""#)?.strip_suffix("\",");
-            line.strip_prefix("title ").or_else(in_json)
-        });
-        ["Known figures", name, title.unwrap_or_default()]
-    });
-    let puzzles: Vec<_> = PUZZLES.files().filter_map(name_and_title).collect();
-    let puzzles = puzzles.iter().map(|(name, title)| ["Puzzles", name, title]);
-    let mut text = Text::listing(&rows.chain(figures).chain(puzzles).collect::<Vec<_>>());
+    let rows = entries().map(|(chapter, story)| [&*chapter.chapter, &story.file, &story.title]);
+    let mut text = Text::listing(&rows.collect::<Vec<_>>());
     writeln!(text, "\nTo run one: replicascope run NAME");
+    writeln!(text, "To judge a history: replicascope history NAME");
     writeln!(text, "To change one: replicascope stories NAME > mine.json");
     text
 }
 
-/// The scenario of a story, as it was written.
+/// The text of an entry, as it was written.
 pub fn text(name: &str) -> Result<&'static str, String> {
-    find(name).ok_or_else(|| format!("{name:?} is not a story. {}", hint(name)))
+    let found = find(name).map(|(_, text)| text);
+    found.ok_or_else(|| format!("{name:?} is not a story. {}", hint(name, None)))
 }
 
-/// The story that a FILE on the command line stands for. Anything that can be read under this name comes first.
-pub fn instead_of(file: &OsStr) -> Option<&'static str> {
-    let path = Path::new(file);
-    find(file.to_str()?).filter(|_| !path.exists() || path.is_dir())
-}
-
-/// What to add to the error for a FILE that can't be read, if it may have been meant as a story.
-pub fn advice(file: &OsStr) -> String {
-    let path = Path::new(file);
-    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
-    let is_bare_word = *stem == *file.to_string_lossy();
-    match file != "-" && !path.exists() && (is_bare_word || find(&stem).is_some()) {
-        true => format!(". {}", hint(&stem)),
-        false => String::new(),
+/// The content of a FILE on the command line, or of the entry that it stands for.
+pub fn read(file: &OsStr, wanted: EntryKind, bytes_max: usize) -> Result<Vec<u8>, String> {
+    let name = shown(file);
+    match instead_of(file) {
+        None => bytes_of(file, bytes_max).map_err(|error| error + &advice(file, wanted)),
+        Some((kind, text)) if kind == wanted => Ok(text.into()),
+        Some((EntryKind::History, _)) => Err(format!(
+            "{name} is a history, and not a scenario. To judge it, run: replicascope history {name}"
+        )),
+        Some((EntryKind::Scenario, _)) => Err(format!(
+            "{name} is a scenario, and not a history. To judge it, run: replicascope run {name}"
+        )),
     }
 }
 
 /// The moment that the gallery shows of the story that a FILE stands for, if the index names one.
 pub fn key_moment(file: &OsStr) -> Option<SimTime> {
     instead_of(file)?;
-    let mut stories = index().chapters.into_iter().flat_map(|it| it.stories);
-    let ms = stories.find(|story| *file == *story.file)?.at_ms?;
+    let ms = entries().find(|(_, story)| *file == *story.file)?.1.at_ms?;
     Some(SimTime((ms * 1000.0).round() as u64))
 }
 
-fn index() -> Index {
-    serde_json::from_str(INDEX).expect("the index of the stories is valid")
+/// The entry that a FILE stands for. Anything that can be read under this name comes first.
+fn instead_of(file: &OsStr) -> Option<(EntryKind, &'static str)> {
+    let path = Path::new(file);
+    find(file.to_str()?).filter(|_| !path.exists() || path.is_dir())
 }
 
-fn find(name: &str) -> Option<&'static str> {
-    let file = format!("{name}.json");
-    let file = SCENARIOS.get_file(&file).or(PUZZLES.get_file(&file));
-    let figure = || Some(figures().find(|(figure, _)| *figure == name)?.1);
-    file.map_or_else(figure, |file| file.contents_utf8())
+/// What to add to the error for a FILE that can't be read, if it may have been meant as an entry.
+fn advice(file: &OsStr, wanted: EntryKind) -> String {
+    let path = Path::new(file);
+    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
+    let is_bare_word = *stem == *file.to_string_lossy();
+    let is_named = find(&stem).is_some_and(|(kind, _)| kind == wanted);
+    match file != "-" && !path.exists() && (is_bare_word || is_named) {
+        true => format!(". {}", hint(&stem, Some(wanted))),
+        false => String::new(),
+    }
 }
 
-fn hint(name: &str) -> String {
-    match nearest(name, &names()) {
-        Some(story) => format!("Did you mean the story {story}?"),
-        None => "For the names of the stories, run: replicascope stories".to_owned(),
+fn entries() -> impl Iterator<Item = (&'static Chapter, &'static Story)> {
+    let chapters = INDEX.chapters.iter();
+    chapters.flat_map(|chapter| chapter.stories.iter().map(move |story| (chapter, story)))
+}
+
+fn find(name: &str) -> Option<(EntryKind, &'static str)> {
+    let (chapter, _) = entries().find(|(_, story)| story.file == name)?;
+    let mut files = chapter.folder.files().files();
+    let file = files.find(|file| file.path().file_stem() == Some(name.as_ref()))?;
+    Some((chapter.folder.kind(), file.contents_utf8()?))
+}
+
+fn hint(name: &str, wanted: Option<EntryKind>) -> String {
+    let fitting =
+        entries().filter(|(chapter, _)| wanted.is_none_or(|it| it == chapter.folder.kind()));
+    let names = Vec::from_iter(fitting.map(|(_, story)| &*story.file));
+    let (one, many) = match wanted {
+        Some(EntryKind::History) => ("history", "histories"),
+        _ => ("story", "stories"),
+    };
+    match nearest(name, &names) {
+        Some(near) => format!("Did you mean the {one} {near}?"),
+        None => format!("For the names of the {many}, run: replicascope stories"),
     }
 }

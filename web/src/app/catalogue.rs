@@ -23,6 +23,8 @@ pub struct Story {
     pub title: String,
     /// Whether another story makes the same point. Then only that one is offered.
     pub is_twin: bool,
+    /// The `folder` of its chapter. It is empty, except for puzzles, known figures and histories.
+    pub folder: String,
 }
 
 /// The address of a story's text, by the name of its file.
@@ -49,13 +51,16 @@ fn read(list: &str) -> Rc<[Story]> {
     let list: Json = serde_json::from_str(list).unwrap_or_default();
     let text = |of: &Json, field: &str| of[field].as_str().unwrap_or_default().to_owned();
     let all = |of: &Json| of.as_array().cloned().unwrap_or_default();
-    let story = |of: Json| Story {
+    let story = |of: Json, chapter: &Json| Story {
         file: text(&of, "file"),
         title: text(&of, "title"),
         is_twin: of["twin_of"].is_string(),
+        folder: text(chapter, "folder"),
     };
     let chapters = all(&list["chapters"]).into_iter();
-    let entries = chapters.flat_map(|chapter| all(&chapter["stories"]));
-    let stories = entries.map(story);
+    let stories = chapters.flat_map(|chapter| {
+        let entries = all(&chapter["stories"]).into_iter();
+        entries.map(move |entry| story(entry, &chapter))
+    });
     stories.filter(|story| !story.file.is_empty()).collect()
 }

@@ -84,6 +84,11 @@ pub fn open(app: &AppContext) {
         if platform::fragment() != fragment {
             return;
         }
+        if let StorySource::Named(name) = &address.story
+            && stories::turns_to_history(&app, name, bytes.as_deref())
+        {
+            return;
+        }
         match bytes.as_deref().map(writing::text_of) {
             Some(Ok(text)) => return enter(&app, &address, &text, damage.clone()),
             Some(Err(why)) => return stories::fail(&app, format!("{path} can’t be read: {why}.")),

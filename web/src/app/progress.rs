@@ -14,16 +14,28 @@ fn is_seen(story: &Story) -> bool {
     seen.split(' ').any(|file| file == story.file)
 }
 
-/// At the end of a story, this notes that the visitor has seen it, and offers the next one in the list.
+/// Whether the address of the open run names this story.
+fn is_open(story: &Story) -> bool {
+    stories::shown().split('?').next() == Some(&*story.file)
+}
+
+/// At the end of a story, this notes that the visitor has seen it, and offers the next one of its kind in the list.
 #[component]
 pub fn Onward(props: &AppProps) -> Html {
     let store = props.app.store();
     let stories = catalogue::use_stories();
     // After a change, the title has the name of the change at its end.
     let title = store.scenario.title.split(" · ").next();
-    let place = stories
+    let has_title = |story: &Story| Some(story.title.as_str()) == title;
+    // A known figure may have the title of a story.
+    let named = stories
         .iter()
-        .position(|story| Some(story.title.as_str()) == title);
+        .position(|story| has_title(story) && is_open(story));
+    let place = named.or_else(|| {
+        stories
+            .iter()
+            .position(|story| has_title(story) && story.folder.is_empty())
+    });
     let here = place.map(|place| stories[place].clone());
     use_effect_with((here, store.stopped), |(here, stopped)| {
         if let Some(story) = here
@@ -34,7 +46,11 @@ pub fn Onward(props: &AppProps) -> Html {
             platform::keep(platform::SEEN, format!("{seen} {}", story.file).trim());
         }
     });
-    match place.and_then(|place| stories[place + 1..].iter().find(|story| !story.is_twin)) {
+    let next = place.and_then(|place| {
+        let mut later = stories[place + 1..].iter();
+        later.find(|story| !story.is_twin && story.folder == stories[place].folder)
+    });
+    match next {
         Some(next) => html! {
             <a class="onward" href={format!("#{}", next.file)}>{ format!("Next story: {}", next.title) }</a>
         },
@@ -46,10 +62,8 @@ pub fn Onward(props: &AppProps) -> Html {
 #[component]
 pub fn Unseen() -> Html {
     let listed = catalogue::use_stories();
-    let mut all = listed.iter();
+    let mut all = listed.iter().filter(|story| story.folder.is_empty());
     let is_new_here = all.clone().all(|story| !is_seen(story));
-    let shown = stories::shown();
-    let is_open = |story: &Story| shown.split('?').next() == Some(&*story.file);
     let next = all.find(|story| !story.is_twin && !is_seen(story) && !is_open(story));
     match next.filter(|_| !is_new_here) {
         Some(next) => html! {

@@ -5,6 +5,7 @@
 
 use std::cell::{Cell, RefCell};
 
+use controls::judged::EXAMPLE_NAMES;
 use controls::playground;
 use yew::Callback;
 
@@ -13,6 +14,7 @@ use crate::app::context::AppContext;
 use crate::app::drafts::tried_runs;
 use crate::app::late::{self, Later};
 use crate::app::store::Stopped;
+use crate::pages::EXAMPLE_ADDRESS;
 use crate::platform;
 
 /// The name under which a tab keeps the visitor's run in the playground. `web/docs.js` reads it, too.
@@ -26,7 +28,13 @@ thread_local! {
     static OPENED: RefCell<String> = const { RefCell::new(String::new()) };
     /// Whether this is a figure whose story could not be opened.
     static HAS_FAILED: Cell<bool> = const { Cell::new(false) };
+    /// Whether the story that is loading is to play at once.
+    static PLAYS: Cell<bool> = const { Cell::new(false) };
 }
+
+/// After a name, this starts the story at once. The gallery's cards have it. It does not stay in the address, so a link
+/// that the visitor passes on waits for Play.
+const PLAY: &str = "?play";
 
 /// The address of the run that is open.
 pub fn shown() -> String {
@@ -55,6 +63,9 @@ pub fn note_playground(address: &str) {
 pub fn arrive(app: &AppContext) {
     note_address();
     HAS_FAILED.set(false);
+    if PLAYS.take() && !platform::prefers_still() && !app.store().scenario.is_puzzle() {
+        app.play_on();
+    }
     if keeps_runs(app) && !tried_runs().is_empty() {
         let app = app.clone();
         late::with(Later::Pages, move |links| (links.recall_runs)(&app));
@@ -69,6 +80,25 @@ pub fn fail(app: &AppContext, why: String) {
         SHOWN.take();
     }
     app.complain(why);
+}
+
+/// If the site has no story with this name, but the library has a history, this leads there and returns true. `file` is
+/// what the site has answered. Some servers answer with a page if there is no such file.
+pub fn turns_to_history(app: &AppContext, name: &str, file: Option<&[u8]>) -> bool {
+    let is_missing = file.is_none_or(|file| file.trim_ascii_start().starts_with(b"<"));
+    if !is_missing || !EXAMPLE_NAMES.contains(&name) {
+        return false;
+    }
+    match is_small() {
+        true => fail(
+            app,
+            format!(
+                "“{name}” is a history, and a figure can only show a story. Link to the history instead."
+            ),
+        ),
+        false => platform::redirect(&format!("{EXAMPLE_ADDRESS}{name}")),
+    }
+    true
 }
 
 /// Why a figure shows no run, if it shows none.
@@ -174,6 +204,11 @@ pub fn open_again(app: &AppContext) {
 /// Opens the story or run in the address, or the playground if the address is empty.
 pub fn open_named(app: &AppContext) {
     let mut fragment = platform::fragment();
+    PLAYS.set(fragment.ends_with(PLAY));
+    if let Some(name) = fragment.strip_suffix(PLAY) {
+        platform::replace_fragment(name);
+        fragment = name.to_owned();
+    }
     if fragment.contains('=') && !fragment.contains('?') {
         // Without a name, people leave out the "?" too.
         fragment.insert(0, '?');
@@ -181,8 +216,7 @@ pub fn open_named(app: &AppContext) {
     }
     OPENED.set(fragment.clone());
     if fragment.contains('?') {
-        let app = app.clone();
-        return late::with(Later::Pages, move |links| (links.open)(&app));
+        return open_as_link(app);
     }
     let name = fragment.as_str();
     if ["", catalogue::PLAYGROUND].contains(&name) {
@@ -196,10 +230,13 @@ pub fn open_named(app: &AppContext) {
     let path = catalogue::address_of(&name);
     let heard = Callback::from(move |text: Option<String>| {
         // If several stories are loading, only the one that was chosen last is opened.
-        if platform::fragment() != fragment {
+        if platform::fragment() != fragment
+            || turns_to_history(&app, &name, text.as_deref().map(str::as_bytes))
+        {
             return;
         }
         match text {
+            Some(text) if !text.trim_start().starts_with(['{', '<']) => open_as_link(&app),
             Some(text) => open(&app, &text, fragment.clone()),
             None => app.complain(format!(
                 "There is no story called “{name}” here, or it did not load. Check the link and your connection."
@@ -207,6 +244,12 @@ pub fn open_named(app: &AppContext) {
         }
     });
     platform::read_file(&path, heard);
+}
+
+/// The code for links reads the parts of an address, and the text form.
+fn open_as_link(app: &AppContext) {
+    let app = app.clone();
+    late::with(Later::Pages, move |links| (links.open)(&app));
 }
 
 fn open(app: &AppContext, text: &str, fragment: String) {

@@ -14,7 +14,7 @@ pub mod watch;
 pub mod write;
 
 /// The address of an example of a history begins with this.
-const EXAMPLE_ADDRESS: &str = "history=";
+pub const EXAMPLE_ADDRESS: &str = "history=";
 
 /// A page that the address can open beside the run. The run waits meanwhile.
 #[derive(Clone, Copy, PartialEq, Eq)]

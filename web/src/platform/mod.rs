@@ -311,6 +311,13 @@ pub fn replace_fragment(fragment: &str) {
     }
 }
 
+/// Goes to another address of this page. “Back” does not lead to the old one.
+pub fn redirect(fragment: &str) {
+    if let Some(window) = web_sys::window() {
+        _ = window.location().replace(&format!("{}#{fragment}", site()));
+    }
+}
+
 /// Adds an entry to the browser's history, with the same address. So “Back” leads here, whatever the address says then.
 pub fn push_place() {
     let history = web_sys::window().and_then(|window| window.history().ok());

@@ -33,7 +33,7 @@ fn each_shipped_scenario_is_listed_and_printed_as_it_is() {
     let rows = list.lines().filter_map(|line| line.strip_prefix("  "));
     let names: Vec<&str> = rows.filter_map(|row| row.split(' ').next()).collect();
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
-    let files = ["scenarios", "figures", "puzzles"]
+    let files = ["scenarios", "figures", "puzzles", "histories"]
         .map(|name| fs::read_dir(format!("{root}/{name}")).unwrap());
     let files: Vec<_> = files
         .into_iter()
@@ -81,6 +81,23 @@ fn each_command_takes_a_story_as_it_takes_its_file() {
         let given = folder.run(line);
         assert_eq!(given.exit, Some(0), "{line}: {given:?}");
         assert_eq!(given.stdout, expected.replace(file, "double-transfer"));
+    }
+}
+
+#[test]
+fn a_history_is_judged_by_its_name_and_the_wrong_command_names_the_right_one() {
+    let folder = Folder::new("history");
+    let of_file = replicascope(&["history", "histories/two-orders.txt"], b"").stdout;
+    let given = folder.run("history two-orders");
+    assert_eq!((given.exit, given.stdout), (Some(0), of_file));
+    for (line, end) in [
+        ("run two-orders", " replicascope history two-orders\n"),
+        ("history split-brain", " replicascope run split-brain\n"),
+        ("history two-order", " the history two-orders?\n"),
+    ] {
+        let given = folder.run(line);
+        assert_eq!((given.exit, &*given.stdout), (Some(2), ""), "{given:?}");
+        assert!(given.stderr.ends_with(end), "{given:?}");
     }
 }
 

@@ -1,4 +1,4 @@
-//! The histories in the folder `histories`, which an address can open.
+//! The histories of the library's index, which an address can open.
 
 /// A history like those that courses teach with.
 pub struct Example {
@@ -16,25 +16,15 @@ macro_rules! examples {
         pub const EXAMPLES: &[Example] = &[$(Example {
             name: $name,
             title: $title,
-            text: include_str!(concat!("../../../../histories/", $name, ".txt")),
+            text: include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../../histories/", $name, ".txt")),
         },)*];
+
+        /// Their names alone, so that the first part of the page needs none of their texts.
+        pub const EXAMPLE_NAMES: &[&str] = &[$($name,)*];
     };
 }
 
-examples! {
-    "overlapping-writes": "Reads during a write",
-    "new-then-old": "First the new value, then the old one",
-    "either-order": "Two writes in either order",
-    "readers-disagree": "Two readers disagree",
-    "stale-read": "A stale read",
-    "slow-read": "A slow read",
-    "compare-and-set": "Compare-and-set",
-    "appends": "Two appends",
-    "appends-swapped": "Two appends change places",
-    "one-order": "Sequential",
-    "two-orders": "Causal, but not sequential",
-    "effect-before-cause": "An effect before its cause",
-}
+include!(concat!(env!("OUT_DIR"), "/examples.rs"));
 
 /// The text of the example with this name.
 ///

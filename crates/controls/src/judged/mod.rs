@@ -11,7 +11,7 @@ use text::file::{self, Unreadable};
 
 use drawing::drawing;
 pub use drawing::{Drawing, JudgedOperation, SessionLane};
-pub use examples::{EXAMPLES, Example, example};
+pub use examples::{EXAMPLE_NAMES, EXAMPLES, Example, example};
 
 /// The largest file that the page takes, in bytes. The command line takes more.
 pub const FILE_BYTES_MAX: usize = 32 << 20;

@@ -1,20 +1,7 @@
 //! The levels of the site, and which of them a browser has solved.
 
-/// Their names, from easy to hard. Each is a file in `puzzles/`.
-pub const LEVELS: [&str; 12] = [
-    "puzzle-own-write",
-    "puzzle-back-in-time",
-    "puzzle-one-waits",
-    "puzzle-all-wait",
-    "puzzle-lost-write",
-    "puzzle-majority",
-    "puzzle-no-overlap",
-    "puzzle-overlap",
-    "puzzle-old-leader",
-    "puzzle-answer-first",
-    "puzzle-one-log",
-    "puzzle-quorum-back",
-];
+/// Their names, from easy to hard, as the library's index lists them.
+pub const LEVELS: &[&str] = &include!(concat!(env!("OUT_DIR"), "/levels.rs"));
 
 /// The first word of what the browser keeps. A word for each solved level follows: its name, and `*` for a star.
 const VERSION: &str = "1";

@@ -1,6 +1,6 @@
 //! Tests that the menu lists every shipped scenario, that each of them opens, and that each is told briefly.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use replication::primitives::time::SimTime;
@@ -13,21 +13,24 @@ use crate::knobs::{self, Board};
 use crate::playback::cached_run::CachedRun;
 use crate::store::PageState;
 use crate::tests::shipped;
+use crate::writing;
 
 const CATALOGUE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../web/stories/index.json");
 
-/// The chapter and the title of each story in the menu, by the name of its file.
-fn listed() -> BTreeMap<String, (String, String)> {
+/// The chapter and the title of each entry of the menu that is in this folder, by the name of its file.
+fn listed(folder: &str) -> BTreeMap<String, (String, String)> {
     let text = fs::read_to_string(CATALOGUE).expect("the menu can be read");
     let chapters: Json = serde_json::from_str(&text).expect("the menu is JSON");
     assert_eq!(chapters["version"], 1);
     let written = |json: &Json| json.as_str().expect("a text").to_owned();
-    let mut listed = BTreeMap::new();
+    let (mut names, mut listed) = (BTreeSet::new(), BTreeMap::new());
     for chapter in chapters["chapters"].as_array().expect("a list") {
         for story in chapter["stories"].as_array().expect("a list") {
             let entry = (written(&chapter["chapter"]), written(&story["title"]));
-            let twice = listed.insert(written(&story["file"]), entry);
-            assert_eq!(twice, None, "{}", story["file"]);
+            assert!(names.insert(written(&story["file"])), "{}", story["file"]);
+            if chapter["folder"].as_str().unwrap_or("scenarios") == folder {
+                listed.insert(written(&story["file"]), entry);
+            }
         }
     }
     listed
@@ -43,7 +46,24 @@ fn every_shipped_scenario_is_in_the_menu_under_its_chapter_and_title() {
             (entry.0.expect("a chapter"), entry.1.expect("a title")),
         )
     });
-    assert_eq!(listed(), shipped.collect());
+    assert_eq!(listed("scenarios"), shipped.collect());
+}
+
+#[test]
+fn every_known_figure_and_puzzle_is_in_the_menu_under_its_title() {
+    for folder in ["figures", "puzzles"] {
+        let files = fs::read_dir(format!("{}/../../{folder}", env!("CARGO_MANIFEST_DIR")));
+        let shipped = files.unwrap().map(|file| {
+            let path = file.unwrap().path();
+            let scenario = writing::read(&fs::read_to_string(&path).unwrap()).unwrap();
+            let name = path.file_stem().unwrap().to_str().unwrap();
+            (name.to_owned(), scenario.title)
+        });
+        let titles = listed(folder)
+            .into_iter()
+            .map(|(name, (_, title))| (name, title));
+        assert_eq!(BTreeMap::from_iter(titles), shipped.collect());
+    }
 }
 
 #[test]
@@ -51,7 +71,7 @@ fn every_story_of_the_menu_opens_and_can_be_played() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
     let first = shipped::one("double-transfer");
     let mut store = PageState::open(first.clone(), first.seed, "".into());
-    for (file, (_, title)) in listed() {
+    for (file, (_, title)) in listed("scenarios") {
         let text = fs::read_to_string(format!("{folder}/{file}.json")).expect("a file");
         let edit = edits::load(&text).unwrap_or_else(|why| panic!("{file}: {why}"));
         store = store.after(edit.action);

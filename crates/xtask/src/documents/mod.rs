@@ -45,6 +45,7 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
     for name in site::files_of(&project.root().join("web/gallery"))? {
         copy(&project.root().join("web"), &format!("gallery/{name}"))?;
     }
+    add_to_scenarios(project.root(), dist)?;
     site::editor::write(project, dist)?;
     let files = site::files_of(dist)?;
     let sheet = |start: &str| {
@@ -69,6 +70,19 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
         fs::write(dist.join(name), text).map_err(|error| format!("{name}: {error}"))?;
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// Puts the puzzles and the known figures where the page looks for a name: `scenarios/NAME.json`. So a host's own story
+/// replaces one of the same name. The page tells the text form by its content, so that keeps its lines.
+fn add_to_scenarios(root: &Path, dist: &Path) -> Result<(), String> {
+    for folder in ["puzzles", "figures"] {
+        for name in site::files_of(&root.join(folder))? {
+            let to = dist.join("scenarios").join(&name).with_extension("json");
+            let copied = fs::copy(root.join(folder).join(&name), to);
+            copied.map_err(|error| format!("{folder}/{name}: {error}"))?;
+        }
+    }
+    Ok(())
 }
 
 /// The folders whose texts are pages of the site, each with the beginning of their names there.

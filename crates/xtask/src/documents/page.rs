@@ -161,8 +161,11 @@ impl ManualPage {
         if let Some(file) = path.strip_prefix("histories/") {
             return Ok(format!("./#history={}", file.trim_end_matches(".txt")));
         }
-        if path.starts_with("figures/") {
-            return Ok(format!("./#?src={path}"));
+        if let Some((name, _)) = path
+            .strip_prefix("figures/")
+            .and_then(|it| it.split_once('.'))
+        {
+            return Ok(format!("./#{name}"));
         }
         let file = match name_in_site(&path) {
             _ if file.is_empty() => String::new(),

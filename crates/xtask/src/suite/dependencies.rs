@@ -60,6 +60,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
 /// What the tests of a crate may name besides, apart from `trials`. For example, the core is compared with the judge of histories.
 const ALLOWED_IN_TESTS: &[(&str, &str)] = &[
     ("replication", "history"),
+    ("scene", "text_form"),
     ("questions", "replication"),
     ("questions", "text_form"),
 ];

@@ -341,7 +341,7 @@ test('on a host without pages for folders, lessons have their figures, and the s
   await expect(page.locator('.live').first().frameLocator('iframe').getByRole('button', { name: 'Play' })).toBeVisible();
   await page.getByRole('link', { name: 'Stories', exact: true }).click();
   await page.getByRole('searchbox').fill('split brain');
-  await expect(page.getByRole('link', { name: 'Split brain', exact: true })).toHaveAttribute('href', 'index.html#split-brain');
+  await expect(page.getByRole('link', { name: 'Split brain', exact: true })).toHaveAttribute('href', 'index.html#split-brain?play');
   await page.getByRole('link', { name: 'Replicascope', exact: true }).click();
   await expect(page.locator('[data-stage-ready]')).toBeVisible();
   await takeOver(page);

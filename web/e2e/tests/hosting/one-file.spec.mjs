@@ -41,6 +41,14 @@ test('it opens from a disk, with all its stories', async ({ page }) => {
   await expect(page.locator('.write .stage')).toContainText('Zoe');
 });
 
+test('a figure from it opens a known figure by its name, and says that it can’t show a history', async ({ page }) => {
+  await page.goto(`${pathToFileURL(FILE)}#time-goes-backwards?view=figure`);
+  await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', 'Time goes backwards');
+  await page.goto(`${pathToFileURL(FILE)}#two-orders?view=figure`);
+  await expect(page.getByRole('alert')).toContainText('“two-orders” is a history');
+  await expect(page.locator('[data-run-title]')).toHaveCount(0);
+});
+
 test('it plays in a frame that may only run scripts', { tag: '@rare' }, async ({ page, complaints }) => {
   complaints.expect(/another host/);
   const site = await serve({ folder: SITE, headers: {} });

@@ -7,13 +7,14 @@ import { choose, now_us, scrub, storyTitle, tabTo } from '../../helpers.mjs';
 
 const INDEX = JSON.parse(await readFile(new URL('../../../stories/index.json', import.meta.url), 'utf8'));
 const ENTRIES = INDEX.chapters.flatMap((chapter) => chapter.stories);
+const HISTORIES = INDEX.chapters.find(({ folder }) => folder === 'histories').stories;
 const titleOf = (/** @type {string} */ file) => ENTRIES.find((entry) => entry.file === file).title;
 
 /** @param {Page} page */
 const links = (page) => page.getByRole('listitem').getByRole('link');
 
 /** @param {Page} page */
-const cardOf = (page, /** @type {string} */ file) => page.locator(`li:has(> a[href$="#${file}"])`);
+const cardOf = (page, /** @type {string} */ file) => page.locator(`li:has(> a[href$="#${file}?play"])`);
 
 /**
  * Terms from the index of a textbook, as people type them. Each has the first story and the first entry of the glossary that it
@@ -51,6 +52,9 @@ const TERMS = [
   ['tombstones', 'deleted-and-back', 'tombstone'],
   ['happens-before', 'the-answer-overtakes', 'happens-before'],
   ['chain replication', 'chain', 'chain replication'],
+  ['DDIA figure 6-4', 'time-goes-backwards', null],
+  ['puzzles', 'puzzle-own-write', null],
+  ['two-orders', 'history=two-orders', null],
   ['Merkle trees', null, 'Merkle tree'],
   ['2PC', null, 'two-phase commit'],
   ['write skew', null, 'serializability'],
@@ -62,7 +66,7 @@ test('the terms of a textbook find their story, their entry in the glossary, or 
   for (const [query] of TERMS) {
     await page.getByRole('searchbox').fill(query);
     found.push([query, ...await page.evaluate(() => [
-      document.querySelector('li a')?.getAttribute('href').split('#')[1] ?? null,
+      document.querySelector('li a')?.getAttribute('href').split(/[#?]/)[1] ?? null,
       document.querySelector('dt')?.textContent ?? null,
     ])]);
   }
@@ -124,14 +128,18 @@ test.describe('on a first visit', () => {
 
 // A test in `crates/controls` opens every story, and compares the list with the scenarios.
 test('each story but the twins is listed with its picture, and a story of each chapter opens', { tag: '@rare' }, async ({ page }) => {
+  // So only the test moves the cursor.
+  await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.goto('./stories.html');
   await expect(page.getByRole('heading', { level: 2 })).toHaveText(INDEX.chapters.map(({ chapter }) => chapter));
   const listed = ENTRIES.filter((entry) => !entry.twin_of);
   await expect(links(page)).toHaveText(listed.map(({ title }) => title));
-  await expect(page.locator('[data-picture]')).toHaveCount(listed.length);
-  await links(page).last().scrollIntoViewIfNeeded();
-  await expect(cardOf(page, listed.at(-1).file).locator('svg')).toBeVisible();
-  for (const { chapter, stories: [{ title }] } of INDEX.chapters) {
+  const drawn = listed.filter((entry) => !HISTORIES.includes(entry));
+  await expect(page.locator('[data-picture]')).toHaveCount(drawn.length);
+  await expect(page.locator('.rows')).toHaveCount(HISTORIES.length);
+  await cardOf(page, drawn.at(-1).file).scrollIntoViewIfNeeded();
+  await expect(cardOf(page, drawn.at(-1).file).locator('svg')).toBeVisible();
+  for (const { chapter, stories: [{ title }] } of INDEX.chapters.filter(({ folder }) => !['puzzles', 'histories'].includes(folder))) {
     await page.getByRole('radio', { name: chapter }).check();
     await page.getByRole('link', { name: title, exact: true }).click();
     await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', title);
@@ -153,6 +161,68 @@ test('a twin is found by its own words, keeps its address, and is not offered as
     await scrub(page, 1);
     await expect(page.getByRole('link', { name: /^Next story/ })).toHaveText(`Next story: ${after.title}`);
   }
+});
+
+test('a card opens playing, but not where motion is reduced, and its address alone waits for Play', async ({ page }) => {
+  for (const file of ['double-transfer', 'time-goes-backwards']) {
+    await page.goto(`./stories.html?q=${file}`);
+    await cardOf(page, file).click();
+    await expect(storyTitle(page)).toHaveText(titleOf(file));
+    await expect.poll(() => now_us(page)).toBeGreaterThan(0);
+    expect(page.url()).not.toContain('play');
+  }
+  const waits = async (/** @type {string} */ file) => {
+    await expect(storyTitle(page)).toHaveText(titleOf(file));
+    await expect(page.locator('button.play')).toHaveText('Play');
+    expect(await now_us(page)).toBe(0);
+  };
+  await page.goto('./#split-brain');
+  await waits('split-brain');
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.goto('./stories.html');
+  await cardOf(page, 'double-transfer').click();
+  await waits('double-transfer');
+});
+
+test('a puzzle and a history open from their cards, and the name of a history is an address', async ({ page, complaints }) => {
+  complaints.expect(/404/);
+  await page.goto('./stories.html?chapter=Puzzles');
+  await links(page).first().click();
+  await expect(page.getByRole('link', { name: 'Level 1', exact: true })).toHaveAttribute('aria-current', 'page');
+  await page.goto('./stories.html?chapter=Histories');
+  await links(page).first().click();
+  const history = page.getByRole('textbox', { name: 'The history' });
+  await expect(history).toHaveValue(/the second write takes effect/);
+  await page.goto('./stories.html');
+  await page.goto('./#two-orders');
+  await expect(history).toHaveValue(/Causal, but not sequential/);
+  await page.goBack();
+  await expect(page).toHaveURL(/stories\.html$/);
+});
+
+test('a host’s own story keeps a name that a history has too', { tag: '@rare' }, async ({ page }) => {
+  const chapters = [{ chapter: 'Our course', stories: [{ file: 'stale-read', title: 'Ours' }] }];
+  await page.route('**/scenarios/index.json', (route) => route.fulfill({ json: { version: 1, chapters } }));
+  const story = { version: 1, title: 'Ours', protocol: { kind: 'single_leader' }, clients: [{ name: 'Zoë', does: [{ write: { a: 1 } }] }] };
+  await page.route('**/scenarios/stale-read.json', (route) => route.fulfill({ json: story }));
+  await page.goto('./stories.html');
+  await expect(cardOf(page, 'stale-read').locator('.stand-in')).toBeVisible();
+  await links(page).click();
+  await expect(storyTitle(page)).toHaveText('Ours');
+});
+
+test('on a phone the gallery is a list of chapters, and Back leads to the one that was open', { tag: '@phone' }, async ({ page, axe }) => {
+  await page.goto('./stories.html');
+  await expect(page.locator('summary h2')).toHaveText(INDEX.chapters.map(({ chapter }) => chapter));
+  await expect(links(page)).toHaveCount(0);
+  await page.locator('summary', { hasText: 'Failover' }).tap();
+  await axe();
+  await cardOf(page, 'split-brain').tap();
+  await expect(storyTitle(page)).toHaveText('Split brain');
+  await page.goBack();
+  await expect(cardOf(page, 'split-brain')).toBeInViewport();
+  await page.getByRole('searchbox').fill('tombstone');
+  await expect(links(page)).toHaveText([titleOf('deleted-and-back')]);
 });
 
 test('a story that the host has added is listed, found and opened', async ({ page }) => {

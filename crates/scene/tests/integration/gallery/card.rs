@@ -5,7 +5,7 @@ use replication::scenario::{Ack, ProtocolKind, Scenario};
 use scene::export::still::Still;
 use serde_json::{Value as Json, json};
 
-use super::scenario;
+use super::{scenario, text};
 
 /// The size of the stage. It is narrow enough for the layout of phones, which has the largest shapes.
 /// `web/gallery/gallery.css` gives a picture the same shape.
@@ -33,6 +33,13 @@ pub fn facts(scenario: &Scenario, entry: &Json) -> Result<Json, String> {
     }))
 }
 
+/// A history's rows, which are its picture, and its comments for the search.
+pub fn facts_of_history(text: &str) -> Json {
+    let comments = Vec::from_iter(text.lines().filter_map(|line| line.strip_prefix("# ")));
+    let rows = Vec::from_iter(text.lines().filter(|line| !line.starts_with('#')));
+    json!({ "rows": rows, "story": comments.join(" ") })
+}
+
 /// The kind of replication, and the mode within it.
 fn mode(scenario: &Scenario) -> (&'static str, &'static str) {
     let mode = match (scenario.structure.kind, scenario.settings.ack) {
@@ -48,11 +55,11 @@ fn mode(scenario: &Scenario) -> (&'static str, &'static str) {
     ("Single-leader", mode)
 }
 
-/// The stage at the entry's `at_ms`, or where the story's promise breaks. It has only shapes with their classes: the page
-/// that shows it has the style sheets, and says in words what it is.
+/// The stage at the entry's `at_ms`, or where the story's promise breaks. A puzzle is at its start, so it gives nothing away.
+/// The picture has only shapes with their classes: the page that shows it has the style sheets, and says in words what it is.
 pub fn picture(scenario: Scenario, entry: &Json) -> Result<String, String> {
     let at = match &entry["at_ms"] {
-        Json::Null => None,
+        Json::Null => scenario.is_puzzle().then_some(SimTime::ZERO),
         at => {
             let ms = at.as_f64().filter(|ms| *ms >= 0.0);
             let ms = ms.ok_or_else(|| format!("at_ms is {at}, and not a number from 0 on"))?;
@@ -66,7 +73,7 @@ pub fn picture(scenario: Scenario, entry: &Json) -> Result<String, String> {
 
 #[test]
 fn the_promise_and_the_mode_are_those_of_the_scenario() {
-    let story = scenario("quorum-overlap").unwrap();
+    let story = scenario(&text("scenarios", "quorum-overlap").unwrap()).unwrap();
     let said = |entry: Json| {
         let facts = facts(&story, &entry)?;
         Ok::<_, String>(json!([facts["mode"], facts["promise"], facts["isBroken"]]))
@@ -84,7 +91,8 @@ fn the_promise_and_the_mode_are_those_of_the_scenario() {
 
 #[test]
 fn the_entry_chooses_the_moment_of_the_picture() {
-    let at = |ms: Json| picture(scenario("double-transfer")?, &json!({ "at_ms": ms }));
+    let story = text("scenarios", "double-transfer").unwrap();
+    let at = |ms: Json| picture(scenario(&story)?, &json!({ "at_ms": ms }));
     let broken = at(Json::Null).unwrap();
     assert!(broken.starts_with("<svg ") && broken.contains("$40"));
     assert!(!at(json!(500.5)).unwrap().contains("$40"));

@@ -1,6 +1,7 @@
 //! The pictures and `facts.json` in `web/stories/cards` are those that the stories give. They are kept as files, so that
 //! neither the gallery nor the site's build needs an engine. `cargo xtask fix` writes them again.
 //!
+//! A chapter's `folder` says where its files are: `puzzles`, `figures` or `histories`. Without it, they are in `scenarios`.
 //! Beside `file` and `title`, a story's entry in `web/stories/index.json` may have:
 //!
 //! - `terms`: the field's words for what it shows. The search finds them, and the card shows the first one.
@@ -68,11 +69,21 @@ fn files() -> Result<BTreeMap<String, String>, String> {
     for entry in entries()? {
         let file = entry["file"].as_str().ok_or("a story has no file")?;
         let in_file = |why| format!("{file}: {why}");
-        let scenario = scenario(file).map_err(in_file)?;
-        let facts = card::facts(&scenario, &entry).map_err(in_file)?;
+        let text = text(entry["folder"].as_str().unwrap_or("scenarios"), file)?;
+        let mut facts = match entry["folder"] == "histories" {
+            true => card::facts_of_history(&text),
+            false => {
+                let scenario = scenario(&text).map_err(in_file)?;
+                let facts = card::facts(&scenario, &entry).map_err(in_file)?;
+                let picture = card::picture(scenario, &entry).map_err(in_file)?;
+                files.insert(format!("{file}.svg"), picture);
+                facts
+            }
+        };
+        if entry["folder"].is_string() {
+            facts["folder"] = entry["folder"].clone();
+        }
         stories.insert(file.to_owned(), facts);
-        let picture = card::picture(scenario, &entry).map_err(in_file)?;
-        files.insert(format!("{file}.svg"), picture);
     }
     let glossary = TERMS.iter();
     let glossary: Vec<Json> = glossary
@@ -86,18 +97,33 @@ fn files() -> Result<BTreeMap<String, String>, String> {
     Ok(files)
 }
 
-/// The entries of all chapters in the list of stories.
+/// The entries of all chapters in the index, each with the `folder` of its chapter.
 fn entries() -> Result<Vec<Json>, String> {
     let index: Json = serde_json::from_str(&read("web/stories/index.json")?)
         .map_err(|error| format!("index.json: {error}"))?;
     let all = |list: &Json| list.as_array().cloned().unwrap_or_default();
-    let chapters = all(&index["chapters"]).into_iter();
-    Ok(chapters.flat_map(|it| all(&it["stories"])).collect())
+    let mut entries = Vec::new();
+    for chapter in all(&index["chapters"]) {
+        for mut entry in all(&chapter["stories"]) {
+            entry["folder"] = chapter["folder"].clone();
+            entries.push(entry);
+        }
+    }
+    Ok(entries)
 }
 
-fn scenario(file: &str) -> Result<Scenario, String> {
-    let text = read(&format!("scenarios/{file}.json"))?;
-    Scenario::from_bytes(text.as_bytes()).map_err(|error| error.to_string())
+fn text(folder: &str, file: &str) -> Result<String, String> {
+    let with = |ending: &str| read(&format!("{folder}/{file}.{ending}"));
+    with("txt").or(with(text_form::EXTENSION)).or(with("json"))
+}
+
+fn scenario(text: &str) -> Result<Scenario, String> {
+    match text_form::is_text_form(text) {
+        true => Ok(text_form::read(text)
+            .map_err(|error| error.to_string())?
+            .scenario),
+        false => Scenario::from_bytes(text.as_bytes()).map_err(|error| error.to_string()),
+    }
 }
 
 fn read(path: &str) -> Result<String, String> {
