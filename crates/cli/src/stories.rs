@@ -82,10 +82,14 @@ pub fn names() -> Vec<&'static str> {
     entries().map(|(_, story)| &*story.file).collect()
 }
 
-/// All entries by chapter, a line for each.
+/// The scenarios by chapter, a line for each. Scripts run each of these lines, so the histories stand apart.
 pub fn list() -> Text {
-    let rows = entries().map(|(chapter, story)| [&*chapter.chapter, &story.file, &story.title]);
+    let of_kind = |kind| entries().filter(move |(chapter, _)| chapter.folder.kind() == kind);
+    let rows = of_kind(EntryKind::Scenario)
+        .map(|(chapter, story)| [&*chapter.chapter, &story.file, &story.title]);
     let mut text = Text::listing(&rows.collect::<Vec<_>>());
+    let histories = Vec::from_iter(of_kind(EntryKind::History).map(|(_, story)| &*story.file));
+    writeln!(text, "\nHistories: {}", histories.join(", "));
     writeln!(text, "\nTo run one: replicascope run NAME");
     writeln!(text, "To judge a history: replicascope history NAME");
     writeln!(text, "To change one: replicascope stories NAME > mine.json");

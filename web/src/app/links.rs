@@ -96,7 +96,7 @@ pub fn open(app: &AppContext) {
         }
         let why = if platform::site().starts_with("file:") {
             format!(
-                "A page from your disk can’t read {path}. Go to “Write your own”, and open the file there."
+                "A page from your disk can’t read {path}. Go to “Write”, and open the file there."
             )
         } else if stories::is_small() {
             format!(

@@ -33,7 +33,7 @@ fn each_shipped_scenario_is_listed_and_printed_as_it_is() {
     let rows = list.lines().filter_map(|line| line.strip_prefix("  "));
     let names: Vec<&str> = rows.filter_map(|row| row.split(' ').next()).collect();
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
-    let files = ["scenarios", "figures", "puzzles", "histories"]
+    let files = ["scenarios", "figures", "puzzles"]
         .map(|name| fs::read_dir(format!("{root}/{name}")).unwrap());
     let files: Vec<_> = files
         .into_iter()
@@ -87,6 +87,14 @@ fn each_command_takes_a_story_as_it_takes_its_file() {
 #[test]
 fn a_history_is_judged_by_its_name_and_the_wrong_command_names_the_right_one() {
     let folder = Folder::new("history");
+    let list = folder.run("stories").stdout;
+    for file in fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../histories")).unwrap() {
+        let path = file.unwrap().path();
+        assert!(
+            list.contains(path.file_stem().unwrap().to_str().unwrap()),
+            "{path:?}"
+        );
+    }
     let of_file = replicascope(&["history", "histories/two-orders.txt"], b"").stdout;
     let given = folder.run("history two-orders");
     assert_eq!((given.exit, given.stdout), (Some(0), of_file));

@@ -47,7 +47,7 @@ const OF_A_CHAIN: ChoiceOptions = &[
 ];
 
 /// How to add another budget.
-const MORE_PATHS: &str = "Each kind of read can have its own budget. To add one, open “Write your own” and list them all under “reads”: \"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 }, { \"name\": \"balance\", \"max_ms\": 0 }].";
+const MORE_PATHS: &str = "Each kind of read can have its own budget. To add one, open “Write” and list them all under “reads”: \"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 }, { \"name\": \"balance\", \"max_ms\": 0 }].";
 
 pub fn knobs(board: &Board) -> Knob {
     let policy = board.settings.reads;

@@ -120,15 +120,18 @@ fn read_bytes(bytes: Cow<'_, [u8]>) -> Result<History, ParseError> {
             allowed: allowed.to_owned(),
         }
     })?;
-    read_text(&mut bytes).map_err(|error| match bytes.len() < SCENARIO_BYTES_MAX && is_scenario(&bytes) {
-        true => ParseError {
-            line: None,
-            field: "the file".to_owned(),
-            value: "a scenario".to_owned(),
-            allowed: "a history. `replicascope run` runs a scenario, and so does “Write your own” on the page"
-                .to_owned(),
-        },
-        false => error,
+    read_text(&mut bytes).map_err(|error| {
+        match bytes.len() < SCENARIO_BYTES_MAX && is_scenario(&bytes) {
+            true => ParseError {
+                line: None,
+                field: "the file".to_owned(),
+                value: "a scenario".to_owned(),
+                allowed:
+                    "a history. `replicascope run` runs a scenario, and so does “Write” on the page"
+                        .to_owned(),
+            },
+            false => error,
+        }
     })
 }
 

@@ -430,7 +430,7 @@ fn a_scenario_is_no_history() {
     let scenario = include_str!("../../../../../scenarios/double-transfer.json");
     assert_eq!(
         error_of(scenario),
-        "the file: a scenario is not allowed: a history. `replicascope run` runs a scenario, and so does “Write your own” on the page"
+        "the file: a scenario is not allowed: a history. `replicascope run` runs a scenario, and so does “Write” on the page"
     );
 }
 
