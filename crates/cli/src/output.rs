@@ -25,7 +25,7 @@ use crate::arguments::{CliCommand, SurveyFormat};
 /// so a name stays within its limit, and the run stays the same.
 const MARK: &str = "\u{fdd0}";
 
-/// In an error, this begins each line of an excerpt from a file. It is reserved like [`MARK`].
+/// In an error or a warning, this begins each line of an excerpt from a file. It is reserved like [`MARK`].
 pub const EXCERPT: char = '\u{fdd1}';
 
 // Colour only repeats what a word says.
@@ -196,18 +196,22 @@ pub fn written(printed: io::Result<()>) -> Result<(), String> {
 
 /// Writes one sentence to the standard error.
 pub fn complain(complaint: &str) {
-    say(UNSURE, complaint, []);
+    say_with_excerpt(UNSURE, complaint);
 }
 
-/// Writes why the command failed to the standard error, with its excerpt if it has one.
+/// Writes why the command failed to the standard error.
 pub fn fail(error: &str) {
-    match error.split(EXCERPT).collect::<Vec<_>>()[..] {
+    say_with_excerpt(BAD, error);
+}
+
+fn say_with_excerpt(style: Style, said: &str) {
+    match said.split(EXCERPT).collect::<Vec<_>>()[..] {
         [sentence, source, marks] if [source, marks].iter().all(|it| has_gutter(it)) => {
             let (gutter, marks) = marks.split_at(marks.find('^').unwrap_or_default());
-            let marks = format!("{}{BAD}{}{BAD:#}", line(gutter), line(marks));
-            say(BAD, sentence, [line(source), marks]);
+            let marks = format!("{}{style}{}{style:#}", line(gutter), line(marks));
+            say(style, sentence, [line(source), marks]);
         }
-        _ => say(BAD, error, []),
+        _ => say(style, said, []),
     }
 }
 

@@ -173,6 +173,11 @@ fn a_doubt_about_a_text_names_its_line_and_no_field() {
         panic!("{}", given.stderr);
     };
     assert!(name.contains("line 1, column 23") && name.contains("Did you mean “sync”?"));
+    assert!(
+        given
+            .stderr
+            .contains("\n   1 | leader Oslo followers Pune  sycn\n")
+    );
     assert!(restart.contains("line 3") && !restart.contains("/script"));
     let given = replicascope(
         &["run", "-"],

@@ -10,7 +10,7 @@ use text::suggestion::typos;
 use crate::BYTES_MAX;
 use crate::error::{TextError, quoted};
 use crate::plot::settings;
-use crate::syntax::{self, Setting, Spanned, Statement};
+use crate::syntax::{self, ClientAction, Setting, Spanned, Statement};
 use mentions::{Mentions, Role, Spelling};
 
 /// So many are enough to show that something is wrong.
@@ -33,6 +33,11 @@ pub fn questions(text: &str) -> Vec<TextError> {
         statements
             .iter()
             .filter_map(|it| cuts_nothing(it, &mentions)),
+    );
+    all.extend(
+        statements
+            .iter()
+            .filter_map(|it| removes_nothing(it, &mentions)),
     );
     all.sort_by_key(|question| question.span.start);
     all.truncate(QUESTIONS_MAX);
@@ -74,8 +79,7 @@ fn has_more_words(name: &str, other: &str) -> bool {
         .filter(|word| wanted.next_if_eq(word).is_none())
         .collect();
     // "Reader" and "Reader 2" are two on purpose.
-    let is_word =
-        |word: &&str| !(["1", "2", "3", "a", "b", "c"].contains(word) && name.ends_with(word));
+    let is_word = |word: &&str| !(["2", "3"].contains(word) && name.ends_with(word));
     wanted.next().is_none() && further.iter().any(is_word)
 }
 
@@ -207,6 +211,25 @@ fn cuts_nothing(statement: &Spanned<Statement>, mentions: &Mentions) -> Option<T
         one.span.error(format!(
             "these stay connected to one another, and lose only their other links. For the link between them, write “cut {} from {}”",
             first.text, second.text
+        ))
+    })
+}
+
+fn removes_nothing(statement: &Spanned<Statement>, mentions: &Mentions) -> Option<TextError> {
+    let Statement::Operation(operation) = &statement.it else {
+        return None;
+    };
+    let ClientAction::Change("remove", _, Json::String(item)) = &operation.action else {
+        return None;
+    };
+    let lower = item.to_lowercase();
+    let is_added = mentions
+        .all()
+        .any(|it| it.role == Role::Value && it.is_given && it.lower == lower);
+    (!is_added).then(|| {
+        statement.span.error(format!(
+            "no line adds {}, so this removes nothing",
+            quoted(item)
         ))
     })
 }

@@ -11,7 +11,10 @@ use crate::syntax::Reply;
 pub(crate) fn surprises(plot: &Plot, staged: &Staged) -> Vec<TextError> {
     let judge = Judge::of(plot, staged);
     let of_operations = (0..plot.events.len()).filter_map(|event| judge.unexpected_end(event));
-    of_operations.chain(short_timeouts(plot)).collect()
+    of_operations
+        .chain(short_timeouts(plot))
+        .chain(hand_over_in_a_puzzle(plot))
+        .collect()
 }
 
 impl Judge<'_> {
@@ -73,4 +76,16 @@ fn short_timeouts(plot: &Plot) -> Option<TextError> {
             "with “set”, a leader is still replaced after 5 seconds. For the timeouts of the real system, write “preset {name}”"
         ))
     })
+}
+
+fn hand_over_in_a_puzzle(plot: &Plot) -> Option<TextError> {
+    let has_giver = |event: &usize| plot.operation(*event).is_some_and(|it| it.giver.is_some());
+    let event = (0..plot.events.len())
+        .find(has_giver)
+        .filter(|_| plot.document["puzzle"].is_object())?;
+    Some(
+        plot.events[event]
+            .span
+            .error("a puzzle can't have “after hearing from”, since its player chooses the order"),
+    )
 }

@@ -60,6 +60,15 @@ fn each_question_points_at_its_words() {
             LEADER,
             "start price = 1; Ann writes prize = 2; Ann reads price",
         ),
+        (LEADER, "Ann writes x = 1; Ann a reads x"),
+        (
+            LEADER,
+            "puzzle break linearizable; Ann writes x = 1; Bob reads x after hearing from Ann",
+        ),
+        (
+            LEADER,
+            "Ann adds tea to cart; Ann adds jam to cart; Ann removes rice from cart",
+        ),
         (LEADER, "Ann writes x to 1"),
         (LEADER, "Ann writes x to Oslo"),
         (LEADER, "Ann writes x = 123456789012345678901234567890"),

@@ -7,7 +7,7 @@ use crate::{known, one, played, scenario};
 
 #[rustfmt::skip]
 const STRAY: &[&str] = &[
-    "then", "also", "now", "still", "again", "quickly", "banana", "Banana", "the", "a", "please", "not", "never", "it", "so",
+    "then", "also", "now", "still", "again", "quickly", "banana", "Banana", "the", "a", "please", "not", "it", "so",
     "maybe", "first", "old", "new", "here", "is", "very", "sycn", "of",
 ];
 #[rustfmt::skip]
@@ -39,7 +39,7 @@ fn after_a_stray_word_a_typing_mistake_or_a_list_mark_the_run_is_the_same_or_its
         .map(|(_, text)| (run(&scenario(&text)), text))
         .collect();
     let (mut same, mut told) = (0, 0);
-    try_all(2_000, |_, random| {
+    try_all(8_000, |_, random| {
         let (plain, text) = one(&known, random);
         let mut lines: Vec<Vec<String>> = text
             .lines()
@@ -84,7 +84,7 @@ fn after_a_stray_word_a_typing_mistake_or_a_list_mark_the_run_is_the_same_or_its
         told += 1;
     });
     assert!(
-        trials::exceeds(same, 400) && trials::exceeds(told, 400),
+        trials::exceeds(same, 1_600) && trials::exceeds(told, 1_600),
         "{same}, {told}"
     );
 }

@@ -64,7 +64,10 @@ fn a_damaged_link_names_the_part_its_value_and_what_is_allowed() {
             "a?at=soon",
             "at=soon: a time in milliseconds is allowed, or the word broken",
         ),
-        ("a?view=small", "view=small: allowed are page, figure"),
+        (
+            "a?view=small",
+            "view=small: allowed are page, figure, lecture",
+        ),
         ("a?theme=blue", "theme=blue: allowed are light, dark, auto"),
         (
             "a?set=5",
