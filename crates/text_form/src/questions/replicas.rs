@@ -56,7 +56,10 @@ fn swallowed_setting(copy: &Word, copies: &[Word]) -> Option<String> {
         )
     };
     let (_, meant) = (0..parts.len()).filter(may_be_setting).find_map(meant)?;
-    Some(format!("Did you mean “{meant}”?"))
+    Some(match copy.it == meant {
+        true => "For the setting, leave out the comma before it.".to_owned(),
+        false => format!("Did you mean “{meant}”?"),
+    })
 }
 
 /// "A B C", "F1 F2", or the only replica of a system that is about several.

@@ -10,7 +10,7 @@ pub(crate) type Keyword = &'static [&'static str];
 
 pub(crate) const WRITES: Keyword = &["writes", "write", "sets", "puts"];
 /// The key comes first: "sets x to 1".
-pub(crate) const SETS: Keyword = &["sets", "set", "updates", "changes"];
+pub(crate) const SETS: Keyword = &["sets", "updates", "changes"];
 pub(crate) const INCREMENTS: Keyword = &["increments", "increases"];
 pub(crate) const DECREMENTS: Keyword = &["decrements", "decreases"];
 pub(crate) const ADDS: Keyword = &["adds", "add", "inserts"];
@@ -128,7 +128,7 @@ pub(crate) const JOINTS: &[Keyword] = &[
     &["is", "are", "for", "with", "only"],
 ];
 
-/// A name may begin with one of these, but it does not go on with one.
+/// A name may begin with one of these, but it goes on with one only if that begins with a capital letter.
 pub(crate) const AFTER_NAME: &[Keyword] = &[
     SETS,
     INCREMENTS,

@@ -43,6 +43,7 @@ fn each_question_points_at_its_words() {
         ("", "leader Oslo folowers Lima, Pune; Ann writes x = 1"),
         ("", "leader L followers F1 F2; Ann writes x = 1"),
         ("", "leaders Oslo, Lima  version vector; Ann writes x = 1"),
+        ("", "leaderless A, B, C, repair; Ann writes x = 1"),
         ("", "leaderless A B C; Ann writes x = 1"),
         ("", "leaderless three copies; Ann writes x = 1"),
         (

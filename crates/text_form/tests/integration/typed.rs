@@ -68,6 +68,14 @@ fn a_replica_may_be_named_after_its_role() {
 }
 
 #[test]
+fn a_name_may_have_a_word_that_means_something_elsewhere() {
+    let text = "leaderless Node First, replica set 2, Repair\nDr No writes x = 1 reaching Node First, replica set 2";
+    let names = scenario(text).names;
+    assert_eq!(names.nodes[..3], ["Node First", "replica set 2", "Repair"]);
+    assert_eq!(names.clients, ["Dr No"]);
+}
+
+#[test]
 fn a_read_in_a_chain_goes_where_its_line_says() {
     scenario(
         "chain A, B, C\nstart x = 5\nAnn adds 1 to x reaching nobody\nBob reads x from A gets 6\nBob reads x gets 5",

@@ -78,9 +78,10 @@ fn declared(input: &mut Input<'_>) -> Found<Vec<Word>> {
         counted,
         opt(keyword(&["copies", "copy", "replicas", "nodes", "servers"])),
     );
-    // After a comma, "R1" is a name, and "r 1" a setting.
+    // After a comma, "R1" and "Repair" are names, and "r 1" a setting.
     let one = |input: &mut Input<'_>| match is_setting(input.input)
         && input.first().and_then(joined).is_none()
+        && !begins(input.input, &["repair", "fencing"])
     {
         true => miss(input, Expected::Name),
         // In "leader Node 1 followers …", but not in "leader L, Follower 1".

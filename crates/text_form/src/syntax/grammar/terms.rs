@@ -54,7 +54,11 @@ pub(super) fn name_until(input: &mut Input<'_>, ends: fn(&[Token<'_>]) -> bool) 
     let tokens = input.input;
     let is_part = |index: &usize| {
         let rest = &tokens[*index..];
-        let goes_on = || !ends(rest) && !AFTER_NAME.iter().any(|word| begins(rest, word));
+        // "Dr No" and "Node First" are names.
+        let is_proper = rest[0].text.starts_with(char::is_uppercase)
+            && rest[0].text.contains(char::is_lowercase);
+        let goes_on =
+            || !ends(rest) && (is_proper || !AFTER_NAME.iter().any(|word| begins(rest, word)));
         rest[0].kind == Kind::Word && !is_reserved(rest) && (*index == 0 || goes_on())
     };
     let length = match tokens.first() {
