@@ -9,7 +9,6 @@
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { test as base, expect } from '@playwright/test';
-import { openAllPanels } from './helpers.mjs';
 import { BLANK, serve } from './server.mjs';
 import { Tabs } from './tabs.mjs';
 
@@ -22,7 +21,6 @@ let hearBreach = (/** @type {string} */ _what) => {};
  * @typedef {object} Own What a test of the page can ask for, besides what Playwright gives.
  * @property {Complaints} complaints
  * @property {boolean} cold
- * @property {boolean} explores
  * @property {boolean} interrupted
  * @property {import('./tabs.mjs').Tab} tab
  * @property {object} _combinedContextOptions Playwright's own fixture with all options of a context.
@@ -81,16 +79,12 @@ export const test = /** @type {typeof base.extend<Own, OfWorker>} */ (base.exten
    */
   interrupted: [false, { option: true }],
 
-  /** Whether all panels are open, as for returning visitors. First visitors see few. */
-  explores: [true, { option: true }],
-
   /** Whether the browser has never seen the site. This is for tests of how the page loads. */
   cold: [false, { option: true }],
 
-  tab: async ({ browser, browserName, tabs, cold, explores, interrupted, _combinedContextOptions: options }, use, { expectedStatus }) => {
-    const tab = await tabs.take(JSON.stringify([options, cold, explores, interrupted]), async () => {
+  tab: async ({ browser, browserName, tabs, cold, interrupted, _combinedContextOptions: options }, use, { expectedStatus }) => {
+    const tab = await tabs.take(JSON.stringify([options, cold, interrupted]), async () => {
       const context = await browser.newContext(options);
-      if (explores) await openAllPanels(context);
       if (interrupted) await context.addInitScript(slowDownDate);
       await context.exposeBinding('reportViolation', (_, what) => hearBreach(what));
       await context.addInitScript(reportBreaches);

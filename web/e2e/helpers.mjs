@@ -5,17 +5,25 @@ import { expect } from '@playwright/test';
 /** @typedef {import('@playwright/test').Page} Page */
 
 /**
- * Opens all panels in every new page, as for returning visitors.
- * @param {import('@playwright/test').BrowserContext} context
+ * Opens a tab of the panel, and returns its content.
+ * @param {Page} page
+ * @param {'Settings' | 'Why' | 'Fixes' | 'How often'} name
  */
-export async function openAllPanels(context) {
-  await context.addInitScript(() => {
-    try {
-      localStorage.setItem('replicascope.explore', 'on');
-    } catch {
-      // A sandboxed frame has no storage.
-    }
-  });
+export async function openTab(page, name) {
+  if (!(await page.locator('.inspector').count())) await page.getByRole('button', { name: 'More settings' }).click();
+  await page.getByRole('tab', { name }).click();
+  const content = page.getByRole('tabpanel', { name });
+  await expect(content).not.toBeEmpty();
+  return content;
+}
+
+/**
+ * Opens the player's speed and steps, unless they are in sight.
+ * @param {Page} page
+ */
+export async function openTools(page) {
+  await expect(page.locator('.to-tools, .player-tools').first()).toBeVisible();
+  if (!(await page.locator('.player-tools').count())) await page.locator('.to-tools').click();
 }
 
 /**
@@ -101,7 +109,9 @@ export async function untilItStops(page, start) {
  * @param {Page} page
  */
 export async function playFast(page) {
+  await openTools(page);
   await page.getByRole('slider', { name: 'Speed' }).fill('10');
+  if (await page.locator('.to-tools').count()) await page.locator('.to-tools').click();
   const play = page.locator('.play');
   do await untilItStops(page, () => play.click());
   while ((await play.innerText()) === 'Next');

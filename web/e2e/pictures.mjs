@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from './chromium.mjs';
-import { openAllPanels, playFast, settled } from './helpers.mjs';
+import { playFast, settled } from './helpers.mjs';
 import { serve } from './server.mjs';
 
 const SCENARIOS = fileURLToPath(new URL('../../scenarios', import.meta.url));
@@ -36,7 +36,6 @@ await site.close();
 async function pictures(name, size, viewport) {
   const scenario = JSON.parse(await readFile(join(SCENARIOS, `${name}.json`), 'utf8'));
   const context = await browser.newContext({ viewport, colorScheme: 'light' });
-  await openAllPanels(context);
   const page = await context.newPage();
   page.setDefaultTimeout(PATIENCE_MS);
   await page.goto(`${site.url}#${name}`);

@@ -47,8 +47,8 @@ pub struct PageState {
     pub tally: Rc<EarlierBreaks>,
     /// The event that the picture holds while settings change. Anything else that the visitor does lets it go.
     pub held: Option<HeldEvent>,
-    /// Whether all panels are open, or only those that a first visitor needs.
-    pub explores: bool,
+    /// The open tab of the panel beside the stage, if the panel is open.
+    pub panel: Option<PanelTab>,
     /// The violation that is lit on the stage, by its place among the run's.
     pub focus: Option<usize>,
     /// The one thing that is open over the page.
@@ -69,6 +69,34 @@ pub struct PageState {
     pub lecture: bool,
     /// Whether the page shows what many runs gave, in place of the one.
     pub shows_survey: bool,
+}
+
+/// A tab of the panel beside the stage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PanelTab {
+    /// The settings that the toolbar lacks.
+    Settings,
+    /// How a promise was broken.
+    Why,
+    /// What would keep it.
+    Fixes,
+    /// How often it breaks, by the positions of two sliders.
+    Often,
+}
+
+impl PanelTab {
+    /// All tabs, in their order.
+    pub const ALL: [PanelTab; 4] = [Self::Settings, Self::Why, Self::Fixes, Self::Often];
+
+    /// Its name for visitors.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Settings => "Settings",
+            Self::Why => "Why",
+            Self::Fixes => "Fixes",
+            Self::Often => "How often",
+        }
+    }
 }
 
 /// An event that stays in the picture while settings change.
@@ -166,8 +194,8 @@ pub enum Intent {
     Pace(Speed),
     /// Whether a told story goes on by itself.
     Flow(bool),
-    /// Opens all panels, or leaves only those that a first visitor needs.
-    Explore(bool),
+    /// Opens a tab of the panel, or closes the panel.
+    Panel(Option<PanelTab>),
     /// Lights a violation, or none.
     Focus(Option<usize>),
     /// Leaves out of the pictures what went wrong, or shows it again.
@@ -242,7 +270,7 @@ impl PageState {
             resumes: false,
             tally: Rc::default(),
             held: None,
-            explores: false,
+            panel: None,
             playing: false,
             played: 0,
             asked_to_see: 0,
@@ -333,12 +361,14 @@ impl PageState {
                 store.halt();
                 store.open = Open::Nothing;
                 store.lecture = lecture;
+                store.panel = None;
                 store.shows_survey = false;
             }
             Intent::Survey(shows_survey) => {
                 store.halt();
                 store.open = Open::Nothing;
                 store.beside = None;
+                store.panel = store.panel.filter(|_| shows_survey == store.shows_survey);
                 store.shows_survey = shows_survey;
             }
             Intent::Compared(compared) => store.compared = compared,
@@ -348,7 +378,7 @@ impl PageState {
             }
             Intent::Pace(speed) => store.speed = speed,
             Intent::Flow(flows) => store.flows = flows,
-            Intent::Explore(explores) => store.explores = explores,
+            Intent::Panel(tab) => store.panel = tab,
             Intent::Focus(focus) => {
                 store.focus = focus;
                 store.stopped = None;
@@ -421,6 +451,7 @@ impl PageState {
             Intent::Load(scenario, written) => {
                 store.written = written;
                 store.compared.clear();
+                store.panel = None;
                 store.tally = Rc::default();
                 store.beside = None;
                 store.shows_survey = false;
@@ -447,6 +478,7 @@ impl PageState {
                 store.halt();
                 store.open = Open::Nothing;
                 store.beside = beside;
+                store.panel = None;
                 store.shows_survey = false;
             }
             Intent::Refuse(why) => store.refused = Some(why),

@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from '../chromium.mjs';
-import { load, open, openAllPanels } from '../helpers.mjs';
+import { load, open } from '../helpers.mjs';
 import { serve } from '../server.mjs';
 import { trace } from './tasks.mjs';
 import { memoryOf, mib, rank, round, watchMemory } from './figures.mjs';
@@ -20,7 +20,6 @@ const ROUNDS = 10;
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
 const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, baseURL: site.url, serviceWorkers: 'block' });
-await openAllPanels(context);
 const page = await context.newPage();
 await watchMemory(page);
 const cdp = await context.newCDPSession(page);

@@ -34,27 +34,27 @@ use crate::app::flow::Flow;
 use crate::app::language;
 use crate::app::links;
 use crate::app::progress::Unseen;
+use crate::components::designs::Designs;
 use crate::components::diagram::Diagram;
 use crate::components::dialogs::help::Keys;
 use crate::components::dialogs::menu::{Menu, Whose};
 use crate::components::dialogs::share::Share;
 use crate::components::dialogs::terms::{Prose, TermCard};
 use crate::components::host::Host;
+use crate::components::inspector::Inspector;
 use crate::components::knobs::{knobs, told_knobs};
+use crate::components::often::Often;
 use crate::components::panels::exercise::Exercise;
 use crate::components::panels::lamps::{lamps, unlit};
 use crate::components::panels::offer::Offer;
-use crate::components::panels::survey::SurveyPanel;
 use crate::components::panels::toolbar::Extras;
 use crate::components::panels::topbar::Ways;
-use crate::components::player::branches::Branches;
 use crate::components::player::lecture::lecture;
 use crate::components::player::luck::Luck;
 use crate::components::player::timeline::Timeline;
 use crate::components::player::tools::PlayerTools;
-use crate::components::results::Results;
-use crate::components::results::details::Figures;
 use crate::components::results::promises::Promises;
+use crate::components::results::{FixesTab, Why};
 use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::narration;
 use crate::components::stage::{Buttons, text_alternative};
@@ -81,8 +81,6 @@ type Failure = std::convert::Infallible;
 pub enum LateView {
     /// What screen readers announce. It also asks for [`LateView::Luck`].
     Announce,
-    /// The visitor's other runs.
-    Branches,
     /// The buttons on a stage.
     Buttons(Rc<scene::Stage>),
     /// Two runs side by side.
@@ -116,7 +114,7 @@ pub enum LateView {
     /// The fix that a broken promise offers.
     Offer,
     /// The results of many runs.
-    SurveyPanel,
+    Designs,
     /// The player's tools and notices, and the diagram below it.
     PlayerTools,
     /// A page beside the run, and the address that leads back to the run.
@@ -127,10 +125,14 @@ pub enum LateView {
     Prose(AttrValue, AttrValue),
     /// The open scenario as a puzzle.
     Puzzle,
-    /// The results of the run.
-    Results,
-    /// More results, which first visitors do not need.
-    Figures,
+    /// The panel beside the stage.
+    Inspector,
+    /// Its tab “Why”.
+    Why,
+    /// Its tab “Fixes”.
+    Fixes,
+    /// Its tab “How often”.
+    Often,
     /// The card that explains a term.
     TermCard,
     /// The links that lead to the run from elsewhere.
@@ -153,12 +155,13 @@ impl LateView {
         matches!(
             self,
             LateView::Announce
-                | LateView::Branches
                 | LateView::Extras
                 | LateView::Flow
                 | LateView::PlayerTools
                 | LateView::Promises
-                | LateView::Results
+                | LateView::Why
+                | LateView::Fixes
+                | LateView::Often
                 | LateView::TermCard
                 | LateView::Timeline
                 | LateView::TextAlternative
@@ -264,9 +267,9 @@ fn panels() -> Result<Offered, Failure> {
         draw: |app, view| {
             let app = app.clone();
             match view {
-                LateView::Branches => html! { <Branches {app}/> },
                 LateView::Diagram => html! { <Diagram {app} part={Part::Diagram}/> },
-                LateView::Figures => html! { <Figures {app} part={Part::Read}/> },
+                LateView::Why => html! { <Why {app} part={Part::Read}/> },
+                LateView::Fixes => html! { <FixesTab {app} part={Part::Read}/> },
                 LateView::Knobs => in_turn(&app, Part::Read, knobs),
                 _ => Html::default(),
             }
@@ -296,7 +299,8 @@ fn surveys() -> Result<Offered, Failure> {
     replication::run::later::arrive();
     Ok(Offered {
         draw: |app, view| match view {
-            LateView::SurveyPanel => html! { <SurveyPanel app={app.clone()}/> },
+            LateView::Designs => html! { <Designs app={app.clone()}/> },
+            LateView::Often => html! { <Often app={app.clone()}/> },
             _ => Html::default(),
         },
         answer: |_, request| RunSurvey::serve(request),
@@ -353,7 +357,7 @@ fn draw(app: &AppContext, view: &LateView) -> Html {
         LateView::Promises => html! {
             <div class="on-paper"><Promises {app} part={Part::Promises}/></div>
         },
-        LateView::Results => html! { <Results {app} part={Part::Read}/> },
+        LateView::Inspector => html! { <Inspector {app}/> },
         LateView::TermCard => html! { <TermCard/> },
         LateView::TextAlternative => in_turn(&app, Part::Told, text_alternative),
         LateView::Unseen => html! { <Unseen/> },
@@ -372,7 +376,7 @@ fn draw(app: &AppContext, view: &LateView) -> Html {
 pub enum Later {
     /// The rest of the program, which loads by itself.
     Rest,
-    /// The panels that a first visitor does not see.
+    /// The diagram, and the tabs of the panel that need no workers.
     Panels,
     /// Pages, dialogs and links to runs, which load on request.
     Pages,
@@ -542,9 +546,7 @@ impl PartialEq for Props {
 #[component]
 pub fn Late(props: &Props) -> Html {
     let part = match props.view {
-        LateView::Branches | LateView::Diagram | LateView::Figures | LateView::Knobs => {
-            Later::Panels
-        }
+        LateView::Diagram | LateView::Why | LateView::Fixes | LateView::Knobs => Later::Panels,
         _ => Later::Rest,
     };
     let state = use_part(part);
@@ -569,7 +571,7 @@ pub fn Late(props: &Props) -> Html {
 pub fn Asked(props: &Props) -> Html {
     let part = match props.view {
         LateView::Page(Page::History | Page::Practice, _) => Later::Judge,
-        LateView::SurveyPanel => Later::Surveys,
+        LateView::Designs | LateView::Often => Later::Surveys,
         LateView::Puzzle => Later::Searches,
         _ => Later::Pages,
     };

@@ -174,6 +174,9 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
             ASKED.set((!is_here).then(|| link.clone()));
             app.toggle_survey();
         }
+        if !stories::is_small() && !app.store().lecture {
+            app.show_panel(address.panel);
+        }
         if address.play == Play::Seen {
             // Where nobody sees it, time stands still.
             app.play_alone();
@@ -211,24 +214,33 @@ pub fn follow(app: &AppContext) {
         },
         false => address(app, true),
     };
+    let now = Address {
+        panel: store.panel,
+        ..now
+    };
     let old = Address::read(&stories::shown()).unwrap_or_default();
-    if (old.view, old.beside.is_some()) != (now.view, now.beside.is_some())
-        && !platform::is_framed()
-    {
-        if old.beside.is_none() {
+    let view = |it: &Address| (it.view, it.beside.is_some(), it.often.is_some());
+    let is_other_view = view(&old) != view(&now);
+    if (is_other_view || old.panel != now.panel) && !platform::is_framed() {
+        if old.beside.is_none() && (old.often.is_none() || now.often.is_some()) {
             let before = Address {
                 view: old.view,
+                panel: old.panel,
                 beside: None,
+                often: old.often.as_ref().and(now.often.clone()),
                 ..now.clone()
             };
             platform::replace_fragment(&before.to_string());
         }
-        platform::push_place();
+        match is_other_view {
+            true => stories::push_place(),
+            false => stories::push_panel(old.panel),
+        }
     }
     platform::replace_fragment(&now.to_string());
     stories::note_address();
     if is_playground {
-        stories::note_playground(&stories::shown());
+        stories::note_playground(&Address { panel: None, ..now }.to_string());
     }
 }
 

@@ -13,7 +13,7 @@ use crate::app::catalogue;
 use crate::app::context::AppContext;
 use crate::app::drafts::tried_runs;
 use crate::app::late::{self, Later};
-use crate::app::store::Stopped;
+use crate::app::store::{PanelTab, Stopped};
 use crate::pages::EXAMPLE_ADDRESS;
 use crate::platform;
 
@@ -30,6 +30,8 @@ thread_local! {
     static HAS_FAILED: Cell<bool> = const { Cell::new(false) };
     /// Whether the story that is loading is to play at once.
     static PLAYS: Cell<bool> = const { Cell::new(false) };
+    /// The entries of the browser's history that only the panel tells from the present one, each with its tab.
+    static PANEL_STEPS: RefCell<Vec<(String, Option<PanelTab>)>> = const { RefCell::new(Vec::new()) };
 }
 
 /// After a name, this starts the story at once. The gallery's cards have it. It does not stay in the address, so a link
@@ -63,6 +65,7 @@ pub fn note_playground(address: &str) {
 pub fn arrive(app: &AppContext) {
     note_address();
     HAS_FAILED.set(false);
+    PANEL_STEPS.take();
     if PLAYS.take() && !platform::prefers_still() && !app.store().scenario.is_puzzle() {
         app.play_on();
     }
@@ -164,6 +167,34 @@ pub fn follow_lecture(app: &AppContext) {
     if is_wanted != app.store().lecture {
         app.show_lecture(is_wanted);
     }
+}
+
+/// Adds an entry to the browser's history. “Back” then opens the run that the address names now.
+pub fn push_place() {
+    PANEL_STEPS.take();
+    platform::push_place();
+}
+
+/// Adds an entry for another tab of the panel. “Back” then leads to the tab `left`, and the run stays as it is.
+pub fn push_panel(left: Option<PanelTab>) {
+    PANEL_STEPS.with_borrow_mut(|steps| steps.push((platform::fragment(), left)));
+    platform::push_place();
+}
+
+/// If the browser has gone back to such an entry, this opens its tab and returns true.
+pub fn follow_panel(app: &AppContext) -> bool {
+    let fragment = platform::fragment();
+    let step = PANEL_STEPS.with_borrow_mut(|steps| {
+        let place = steps
+            .iter()
+            .rposition(|(address, _)| *address == fragment)?;
+        steps.drain(place..).next()
+    });
+    if let Some((_, tab)) = step {
+        note_address();
+        app.show_panel(tab);
+    }
+    step.is_some()
 }
 
 /// The address of the same run in the whole page.

@@ -40,7 +40,7 @@ pub fn Figure(props: &Props) -> Html {
             if !props.is_small && app.store().scenario.goal.is_some() {
                 <Asked app={app.clone()} view={LateView::Exercise}/>
             }
-            if !platform::is_framed() && (props.is_small || !app.store().explores) {
+            if !platform::is_framed() {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
                 <Late app={app.clone()} view={LateView::Promises}/>
             }

@@ -1,10 +1,13 @@
 //! The parts of the page, one in each file. Each gets a context, draws the context's state and calls its verbs.
 
+pub mod designs;
 pub mod diagram;
 pub mod dialogs;
 pub mod figure;
 pub mod host;
+pub mod inspector;
 pub mod knobs;
+pub mod often;
 pub mod panels;
 pub mod player;
 pub mod results;

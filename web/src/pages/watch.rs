@@ -16,7 +16,6 @@ use crate::app::stories;
 use crate::components::figure::Figure;
 use crate::components::panels::toolbar::Toolbar;
 use crate::components::panels::topbar::Topbar;
-use crate::components::widgets::fold::Fold;
 use crate::pages::Page;
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -32,7 +31,6 @@ pub fn Watch() -> Html {
         let seed = scenario.seed;
         PageState {
             flows: platform::is_chosen(platform::FLOW),
-            explores: stories::is_small() || platform::is_chosen(platform::EXPLORE),
             ..PageState::open(scenario, seed, playground::OPENING.into())
         }
     });
@@ -44,10 +42,7 @@ pub fn Watch() -> Html {
         use_effect_with((), move |()| late::then(move || player.find_marks_again()));
     }
     use_focus(app.store().beside.is_some(), None);
-    use_focus(app.store().explores, Some(".knobs"));
-    let has_results = app.store().explores && !app.store().lecture;
-    let shows_fixes = !has_results && app.is_searching() && app.told().is_some();
-    use_focus(shows_fixes, Some(".results"));
+    use_focus(app.store().panel.is_some(), None);
     use_focus(app.store().shows_survey, Some(".watch"));
     use_focus(app.store().lecture, Some(".lecture-bar .on"));
     use_focus(beside.is_some(), None);
@@ -82,7 +77,7 @@ pub fn Watch() -> Html {
             } else if is_small {
                 <Small app={app.clone()}/>
             } else {
-                { whole(&app, shows_fixes) }
+                { whole(&app) }
             }
             if store.open == Open::Keys { <Asked app={app.clone()} view={LateView::Keys}/> }
             if store.open == Open::Share { <Asked app={app.clone()} view={LateView::Share}/> }
@@ -93,16 +88,14 @@ pub fn Watch() -> Html {
     }
 }
 
-/// The run with the toolbar, and beside it what the visitor has asked for: all settings and results, or only the fixes.
-fn whole(app: &AppContext, shows_fixes: bool) -> Html {
+/// The run with the toolbar, or the designs of “Compare”, and the panel beside them.
+fn whole(app: &AppContext) -> Html {
     let store = app.store();
-    let explores = (store.explores || store.shows_survey) && !store.lecture;
     let class = classes!(
         "watch",
         store.lecture.then_some("lecture"),
         store.shows_survey.then_some("surveyed"),
-        explores.then_some("explores"),
-        shows_fixes.then_some("shows-fixes"),
+        store.panel.map(|_| "inspected"),
     );
     let has_toolbar = !store.shows_survey && (!store.lecture || store.is_playground());
     html! {
@@ -110,15 +103,12 @@ fn whole(app: &AppContext, shows_fixes: bool) -> Html {
             if store.lecture { <Asked app={app.clone()} view={LateView::Lecture}/> }
             if has_toolbar { <Toolbar app={app.clone()} has_more={!store.lecture}/> }
             if store.shows_survey {
-                <Asked app={app.clone()} view={LateView::SurveyPanel}/>
+                <Asked app={app.clone()} view={LateView::Designs}/>
             } else {
                 <Figure app={app.clone()}/>
-                if explores || shows_fixes { <Late app={app.clone()} view={LateView::Results}/> }
             }
-            if explores {
-                <div class="knobs" tabindex="-1">
-                    <Fold id="knobs" name="Settings" open={store.revision > 0}><Late app={if store.shows_survey { app.to_renew() } else { app.clone() }} view={LateView::Knobs}/></Fold>
-                </div>
+            if store.panel.is_some() {
+                <section class="inspector" aria-label="Panel"><Late app={app.clone()} view={LateView::Inspector}/></section>
             }
         </main>
     }
@@ -191,6 +181,9 @@ fn use_address(app: &AppContext) -> (Option<Page>, String) {
     });
     let (app, turned, back) = (app.clone(), asked.setter(), stories::shown());
     use_listener(web_sys::window, "hashchange", move |_| {
+        if stories::follow_panel(&app) {
+            return;
+        }
         app.pause();
         app.close();
         turned.set(Page::asked());
@@ -215,7 +208,7 @@ fn use_following(app: &AppContext) {
     });
     // The playground keeps playing, so it never stands anywhere.
     let setup = store.is_playground().then(|| Setup::of(&store.scenario));
-    let view = (store.lecture, store.beside.is_some());
+    let view = (store.lecture, store.beside.is_some(), store.panel);
     let last = use_mut_ref(|| (setup, view, None::<Timeout>));
     let app = app.clone();
     use_effect_with((setup, view), move |_| {
@@ -295,6 +288,7 @@ pub fn act_more(app: &AppContext, event: &KeyboardEvent) -> bool {
         "Escape" if app.store().open != Open::Nothing => app.close(),
         "Escape" if app.store().lecture && !app.is_choosing() => app.toggle_lecture(),
         "Escape" if app.store().beside.is_some() => app.compare_no_more(),
+        "Escape" if app.store().panel.is_some() => app.show_panel(None),
         _ => return false,
     }
     true

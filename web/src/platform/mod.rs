@@ -21,8 +21,6 @@ use yew::{Callback, NodeRef};
 const THEME_KEY: &str = "replicascope.theme";
 /// Whether stories go on by themselves.
 pub const FLOW: &str = "replicascope.flow";
-/// Whether all panels are open.
-pub const EXPLORE: &str = "replicascope.explore";
 /// The stories that were played to their end, by the names of their files.
 pub const SEEN: &str = "replicascope.seen";
 

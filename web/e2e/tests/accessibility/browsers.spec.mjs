@@ -190,7 +190,7 @@ test('on a slow machine the broken promises ahead are marked all the same', asyn
 });
 
 test.describe('on a first visit', () => {
-  test.use({ cold: true, explores: false });
+  test.use({ cold: true });
 
   test('on a low window the page does not scroll away from a reader', async ({ page }) => {
     // The playground plays on by itself when its later parts come. Here, the reader has scrolled down by then.

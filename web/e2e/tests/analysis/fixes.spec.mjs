@@ -1,7 +1,7 @@
 // "What would fix it?": a worker tries each change that theory proposes, in this run and then with other seeds. A click
 // runs one.
 import { test, expect } from '../../fixtures.mjs';
-import { drawFrames, load, now_us, open, openAllPanels, playFast, scrub, search, storyTitle, unfoldKnobs } from '../../helpers.mjs';
+import { drawFrames, load, now_us, open, playFast, scrub, search, storyTitle, unfoldKnobs } from '../../helpers.mjs';
 
 const READ_YOUR_WRITES = /Read your writes/;
 
@@ -184,7 +184,6 @@ test('where there are no workers, the page finds the same by itself', { tag: '@r
   const found = await rowsOf(page);
 
   const context = await browser.newContext({ baseURL });
-  await openAllPanels(context);
   await context.addInitScript(() => { Object.assign(globalThis, { Worker: class { constructor() { throw new Error('none here'); } } }); });
   const alone = await context.newPage();
   await open(alone);

@@ -33,7 +33,7 @@ const look = (page) =>
 test('no text of a catalogue is missing or unused', () => expect(problems()).toEqual([]));
 
 test.describe('on a phone', () => {
-  test.use({ explores: false, viewport: { width: 390, height: 844 } });
+  test.use({ viewport: { width: 390, height: 844 } });
 
   for (const [tag, english] of Object.entries(ENGLISH)) {
     test(`the playground and “Start here” have no English in ${tag}, and nothing overflows`, { tag: tag === 'es' ? [] : '@rare' }, async ({ page }) => {
@@ -80,7 +80,7 @@ test.describe('on a phone', () => {
 });
 
 test.describe('who chooses', () => {
-  test.use({ cold: true, explores: false });
+  test.use({ cold: true });
 
   test('English loads no catalogue; the menu chooses, and the choice stays', async ({ page }) => {
     await page.goto('./#double-transfer');

@@ -2,7 +2,6 @@
 import { test, expect } from '../../fixtures.mjs';
 import { atTheTop, choose, open, storyTitle } from '../../helpers.mjs';
 
-test.use({ explores: false });
 
 const PLACES = ['Playground', 'Stories', 'Learn', 'Puzzles', 'Compare', 'Write'];
 

@@ -10,7 +10,7 @@ const FILM = '.film:visible';
 const START_US = 5_000_000;
 
 // These tests see the page as a first visitor does.
-test.use({ cold: true, explores: false });
+test.use({ cold: true });
 
 /** Opens the page without its code. The code loads when the returned function is called. */
 async function openWithoutCode(page, address = './') {

@@ -2,7 +2,6 @@
 import { test, expect } from '../../fixtures.mjs';
 import { choose, drawFrames, now_us, open } from '../../helpers.mjs';
 
-test.use({ explores: false });
 
 test('a story opens with its own settings and no panel, and one button plays it', { tag: '@phone' }, async ({ page, axe }) => {
   await open(page);
@@ -79,7 +78,6 @@ test('all panels open when they are asked for, and are there on the next visit',
 });
 
 test.describe('with all panels', () => {
-  test.use({ explores: true });
 
   // A test in `crates/controls` checks how long each sentence stays.
   test('a story can go on by itself', { tag: '@rare' }, async ({ page }) => {

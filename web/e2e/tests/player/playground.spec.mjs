@@ -5,7 +5,6 @@ import { choose, now_us, tabTo } from '../../helpers.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
 
-test.use({ explores: false });
 
 const MODES = ['Async', 'Semi-sync', 'Sync', 'Majority', 'Leaderless', 'Multi-leader'];
 const SLIDERS = ['Copies N', 'Write W', 'Read R', 'Lag'];

@@ -2,7 +2,6 @@
 import { test, expect } from '../../fixtures.mjs';
 import { now_us, open } from '../../helpers.mjs';
 
-test.use({ explores: false });
 
 test.beforeEach(async ({ page }) => {
   await open(page);

@@ -27,8 +27,8 @@ use yew::prelude::*;
 use crate::app::late::{self, Later};
 use crate::app::player::{Player, PlayerEvents};
 use crate::app::recording;
-use crate::app::store::{Intent, Open, PageState, SharedState, Stopped};
-use crate::platform;
+use crate::app::store::{Intent, Open, PageState, PanelTab, SharedState, Stopped};
+use crate::app::stories;
 use crate::workers::fixes::FixWorker;
 pub use playground::ToolbarRequest;
 
@@ -127,8 +127,8 @@ pub fn use_app(open: impl FnOnce() -> PageState) -> AppContext {
             store.until,
             store.played,
         );
-        // Visitors who see the speed control get exactly the speed that it shows.
-        let hurries = !store.explores;
+        // A figure keeps the speed that its author saw.
+        let hurries = !stories::is_small();
         use_effect_with(pace, move |(speed, until, _)| {
             let rest_ms = player.rest_ms().filter(|_| hurries);
             let hurry = |speed: Speed| rest_ms.map_or(speed, |rest_ms| speed.hurried(rest_ms));
@@ -290,9 +290,6 @@ impl AppContext {
         if self.player.over().is_some() && !self.store.is_playground() {
             self.player.seek(self.start());
         }
-        if self.is_searching() && !self.store.explores {
-            self.search.forget();
-        }
         self.store.dispatch(intent);
     }
 
@@ -301,10 +298,9 @@ impl AppContext {
         self.store.dispatch(Intent::Flow(flows));
     }
 
-    /// Opens all panels, or only those that first visitors need.
-    pub fn explore(&self, explores: bool) {
-        platform::keep_choice(platform::EXPLORE, explores);
-        self.store.dispatch(Intent::Explore(explores));
+    /// Opens a tab of the panel, or closes the panel.
+    pub fn show_panel(&self, tab: Option<PanelTab>) {
+        self.store.dispatch(Intent::Panel(tab));
     }
 
     /// Plays although nobody has pressed Play. It begins with a pause, so that the first sentence can be read.

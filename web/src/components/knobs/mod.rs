@@ -12,6 +12,7 @@ use crate::app::context::AppContext;
 use crate::app::stories;
 use crate::components::dialogs::actions::verbs;
 use crate::components::panels::seed::Seed;
+use crate::components::player::branches::Branches;
 use draw::draw;
 use presets::Presets;
 
@@ -107,6 +108,7 @@ fn all(props: &Props) -> Html {
             <>{ for others.into_iter().map(|knob| draw(app, knob)) }</>
             <fieldset><legend>{ "Chance" }</legend><Seed app={app.clone()}/></fieldset>
             { verbs(app) }
+            <Branches app={app.clone()}/>
         </>
     }
 }

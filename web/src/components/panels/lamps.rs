@@ -4,6 +4,8 @@ use controls::playback::lamps::{ALWAYS, Lamp};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
+use crate::app::store::PanelTab;
+use crate::app::stories;
 
 /// The lamps at the cursor. A click on one shows how its promise breaks.
 pub fn lamps(app: &AppContext) -> Html {
@@ -43,8 +45,8 @@ pub fn lamps(app: &AppContext) -> Html {
     html! {
         <div class="lamps" role="group" aria-label="Promises">
             <>{ for lamps.into_iter().map(view) }</>
-            if more > 0 && !app.store().explores {
-                <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={app.does(|app: &AppContext| app.explore(true))}>{ format!("+{more}") }</button>
+            if more > 0 && !stories::is_small() {
+                <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={app.does(|app: &AppContext| app.show_panel(Some(PanelTab::Why)))}>{ format!("+{more}") }</button>
             }
         </div>
     }

@@ -1,13 +1,9 @@
 //! What stands around the stage: the toolbar, the lamps and the offer of a fix.
 
 pub mod exercise;
-pub mod explore;
 pub mod lamps;
 pub mod offer;
 pub mod places;
-pub mod possible;
 pub mod seed;
-pub mod survey;
-mod survey_charts;
 pub mod toolbar;
 pub mod topbar;

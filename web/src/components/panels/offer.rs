@@ -8,6 +8,7 @@ use replication::fixes::Fix;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
+use crate::app::store::PanelTab;
 use crate::app::stories;
 use crate::platform;
 
@@ -20,7 +21,8 @@ pub fn Offer(props: &AppProps) -> Html {
     let (app, store) = (&props.app, props.app.store());
     let promise = app.with_lit(|_, _, lit| Some(lit?.promise));
     // In an exercise, the fix is the answer. And once all fixes are listed, one list is enough.
-    let promise = promise.filter(|_| store.scenario.goal.is_none() && !app.is_searching());
+    let promise =
+        promise.filter(|_| store.scenario.goal.is_none() && store.panel != Some(PanelTab::Fixes));
     let about = promise.map(|promise| (Arc::as_ptr(&store.scenario), store.seed, promise));
     let found = use_state(|| None);
     {
@@ -45,7 +47,7 @@ pub fn Offer(props: &AppProps) -> Html {
         <div class="offer">
             if let Some(fix) = fix { { try_it(app, fix) } }
             if !stories::is_small() {
-                <button type="button" onclick={app.does(move |app| app.search(promise))}>
+                <button type="button" onclick={app.does(move |app| { app.search(promise); app.show_panel(Some(PanelTab::Fixes)); })}>
                     { if fix.is_some() { "Other fixes" } else { "Look for a fix" } }
                 </button>
             }

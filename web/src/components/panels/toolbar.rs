@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, ToolbarRequest};
 use crate::app::late::{self, Late, LateView, Later};
+use crate::app::store::PanelTab;
 use crate::platform;
 
 /// The properties of the toolbar.
@@ -26,19 +27,23 @@ impl PartialEq for Props {
 #[component]
 pub fn Toolbar(props: &Props) -> Html {
     let (app, store) = (&props.app, props.app.store());
-    let (is_playground, explores) = (store.is_playground(), store.explores);
-    let onclick = app.does(move |app: &AppContext| app.explore(!explores));
+    let (is_playground, is_open) = (
+        store.is_playground(),
+        store.panel == Some(PanelTab::Settings),
+    );
+    let onclick =
+        app.does(move |app: &AppContext| app.show_panel((!is_open).then_some(PanelTab::Settings)));
     html! {
         <section class={classes!("toolbar", is_playground.then_some("of-playground"))} aria-label="Main settings">
             if is_playground {
                 { modes(app, Setup::of(&store.scenario).mode) }
                 { dials(app, Setup::of(&store.scenario)) }
                 <Late app={app.clone()} view={LateView::Extras}/>
-            } else if !explores && !store.scenario.knobs.is_empty() {
+            } else if !store.scenario.knobs.is_empty() {
                 <div class="story-knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
             }
             if props.has_more {
-                <button type="button" class="explore" aria-expanded={if explores { "true" } else { "false" }} {onclick}>{ "More settings" }</button>
+                <button type="button" class="more-settings" aria-expanded={if is_open { "true" } else { "false" }} {onclick}>{ "More settings" }</button>
             }
         </section>
     }

@@ -9,7 +9,7 @@ use scene::timeline::Scale;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::stories;
+use crate::app::store::PanelTab;
 use crate::paint::number;
 
 /// The marks of a context's run, and of the one beside it.
@@ -21,7 +21,7 @@ pub fn marks(app: &AppContext, scale: Scale<'_>) -> Html {
 
 /// Whether broken promises that the story is not about are shown too.
 pub fn shows_all(app: &AppContext) -> bool {
-    app.store().explores && !stories::is_small()
+    app.store().panel == Some(PanelTab::Why)
 }
 
 /// A place on the time line, from 0 to 1, as a length for SVG.

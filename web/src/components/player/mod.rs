@@ -80,10 +80,9 @@ pub fn transport(app: &AppContext) -> Html {
     }
 }
 
-/// Whether the tools are always in sight. First visitors need few buttons, but visitors who compare two runs need all.
+/// Whether the tools are always in sight. Visitors who compare two runs need them all the time.
 fn shows_tools(app: &AppContext) -> bool {
-    let store = app.store();
-    (store.explores || store.beside.is_some()) && !stories::is_small()
+    app.store().beside.is_some() && !stories::is_small()
 }
 
 /// The value of `aria-disabled` for a button that does nothing now. The button is not really disabled: if the visitor

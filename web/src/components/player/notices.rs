@@ -47,7 +47,7 @@ fn status(app: &AppContext) -> Html {
         return html! { <strong class="paused-note">{ "Paused: a promise was broken." }</strong> };
     }
     // The narration already says how the story ended.
-    let is_said = !store.explores && app.with(scene::is_told);
+    let is_said = !stories::is_small() && app.with(scene::is_told);
     match player.over().is_some() && !is_said {
         true => ended(app),
         false => Html::default(),

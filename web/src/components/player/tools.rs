@@ -1,4 +1,4 @@
-//! The player's other controls: speed, steps, branches and the diagram. A first visitor opens them with one button.
+//! The player's other controls: speed, steps and the diagram. One button opens them.
 
 use controls::playback::speed::Speed;
 use replication::primitives::time::SimTime;
@@ -13,9 +13,6 @@ use crate::app::late::{Late, LateView};
 use crate::app::stories;
 use crate::platform;
 
-/// These screens have room for the diagram below the stage.
-const ROOMY: &str = "(min-width: 1120px) and (min-height: 820px)";
-
 /// Everything in the player but the main button and the time line.
 #[component]
 pub fn PlayerTools(props: &AppProps) -> Html {
@@ -23,16 +20,14 @@ pub fn PlayerTools(props: &AppProps) -> Html {
     let store = app.store();
     let is_open = use_state_eq(|| false);
     let opener = use_node_ref();
-    let is_roomy = *use_state(|| platform::matches_media(ROOMY));
-    // Whether the diagram is open, once the visitor has chosen that.
-    let chosen = use_state_eq(|| None::<bool>);
+    let chosen = use_state_eq(|| false);
 
     let is_single = store.beside.is_none() && !stories::is_small();
-    let has_diagram = is_single && chosen.unwrap_or(store.explores && is_roomy);
+    let has_diagram = is_single && *chosen;
     let to_diagram = is_single.then(|| {
         let (chosen, is_open) = (chosen.setter(), is_open.setter());
         let onclick = Callback::from(move |_: MouseEvent| {
-            chosen.set(Some(!has_diagram));
+            chosen.set(!has_diagram);
             is_open.set(false);
         });
         html! { <button type="button" class="to-diagram" aria-expanded={has_diagram.to_string()} {onclick}>{ "Diagram" }</button> }
@@ -73,7 +68,6 @@ pub fn PlayerTools(props: &AppProps) -> Html {
                     { to_diagram.clone() }
                     { speed_slider(app) }
                     if is_single && app.with(scene::is_told) { { waits(app) } }
-                    if is_single { <Late app={app.clone()} view={LateView::Branches}/> }
                 </div>
             }
             { to_diagram }

@@ -9,27 +9,36 @@ pub mod violation;
 
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Turning, use_turns};
-use crate::app::late::{Late, LateView};
+use crate::app::context::{AppContext, Part, Turning, use_turns};
+use crate::components::results::details::Figures;
+use crate::components::results::fixes::Fixes;
 use crate::components::results::violation::violation_card;
 use crate::components::stage::screens::screens;
 
 /// The column beside the stage.
 #[component]
-pub fn Results(props: &Turning) -> Html {
+pub fn Why(props: &Turning) -> Html {
     let app = &use_turns(&props.app, props.part);
     html! {
         // On low screens this column scrolls. It may contain nothing else that takes the focus, so it takes the focus
         // itself.
-        <div class="results" data-at-us={app.player().now().0.to_string()} role="region" aria-label="Results" tabindex="0">
+        <div class="results" data-at-us={app.player().now().0.to_string()}>
             { violation_card(app) }
-            if app.store().explores || app.store().beside.is_some() {
-                { summary(app) }
-                { screens(app) }
-                <Late app={props.app.clone()} view={LateView::Figures}/>
-            }
+            { summary(app) }
+            { screens(app) }
+            <Figures app={props.app.clone()} part={Part::Read}/>
         </div>
     }
+}
+
+/// The tab “Fixes”.
+#[component]
+pub fn FixesTab(props: &Turning) -> Html {
+    let app = &use_turns(&props.app, props.part);
+    let promise = app
+        .told()
+        .map(|told| app.with(|run, _| run.all_violations()[told].promise));
+    html! { if let Some(promise) = promise { <Fixes key={promise.name()} app={app.clone()} {promise}/> } }
 }
 
 /// What the story is about. A changed run has no story, so this is the story of the first run.

@@ -30,7 +30,6 @@ pub fn Promises(props: &Turning) -> Html {
         <section aria-labelledby="promises-title">
             <div class="promises-head">
                 <h2 id="promises-title">{ "Promises" }</h2>
-                if app.store().explores { <button type="button" class="how-often" onclick={app.does(AppContext::toggle_survey)}>{ "How often?" }</button> }
                 if !tested.is_empty() {
                     <button type="button" class="link" aria-pressed={if meant { "true" } else { "false" }} {onclick}>{ "what they mean" }</button>
                 }

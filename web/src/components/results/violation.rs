@@ -8,7 +8,6 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::components::dialogs::terms::Prose;
-use crate::components::results::fixes::Fixes;
 
 /// How many violations the list shows.
 const LISTED_MAX: usize = 50;
@@ -30,14 +29,10 @@ pub fn violation_card(app: &AppContext) -> Html {
     html! {
         <section class="violation-card" aria-labelledby="violation-title">
             <h3 id="violation-title">{ &violation.title }</h3>
-            if app.store().explores {
-                <p>{ &violation.sentence }</p>
-            } else {
                 <p>{ app.with(|run, index| scene::plain_words(run, index, &violation)) }</p>
                 <details><summary>{ "Exactly what happened" }</summary><p>{ &violation.sentence }</p></details>
-            }
             <p class="time"><Prose text={violation.promise.title()}/>{ " · " }<span class="at">{ format!("at {}", moment(at.0)) }</span></p>
-            if app.store().explores && !also.is_empty() {
+            if !also.is_empty() {
                 <p class="also">
                     { "also: " }
                     for (place, (number, promise)) in also.iter().enumerate() {
@@ -48,12 +43,11 @@ pub fn violation_card(app: &AppContext) -> Html {
             }
             <div class="row">
                 if !lit { <button type="button" onclick={show(told)}>{ "Show me" }</button> }
-                <Fixes key={violation.promise.name()} app={app.clone()} promise={violation.promise}/>
             </div>
             if so_far < all as usize {
                 <p>{ format!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>
             }
-            if app.store().explores && so_far > 1 {
+            if so_far > 1 {
                 <details class="all-so-far">
                     <summary>{ format!("All {all} so far") }</summary>
                     if listed < all as usize { <p>{ format!("The last {listed} that have a mark:") }</p> }

@@ -14,6 +14,7 @@ use std::fmt::{self, Write};
 use replication::primitives::time::SimTime;
 use replication::scenario::limits::INTEGER_MAX;
 
+use crate::store::PanelTab;
 pub use changes::Patch;
 pub(crate) use packed::{pack, unpack};
 pub(crate) use run::seeded;
@@ -40,6 +41,8 @@ pub struct Address {
     pub at: Option<LinkedMoment>,
     /// How much of the page there is.
     pub view: ViewMode,
+    /// The open tab of the panel, if the panel is open.
+    pub panel: Option<PanelTab>,
     /// The knobs of a figure, as JSON pointers, if they are not the story's own.
     pub knobs: Option<Vec<String>>,
     /// When a figure begins to play.
@@ -164,6 +167,7 @@ impl Address {
             }
             "at" => self.at = Some(moment(value)?),
             "view" => self.view = one_of(value, &VIEWS)?,
+            "panel" => self.panel = Some(one_of(value, &TABS)?),
             "play" => self.play = one_of(value, &PLAYS)?,
             "theme" => {
                 self.theme = match value {
@@ -189,14 +193,20 @@ impl Address {
     }
 }
 
-const PARTS: [&str; 13] = [
-    "src", "story", "set", "seed", "beside", "at", "view", "knobs", "play", "theme", "lang",
-    "made", "often",
+const PARTS: [&str; 14] = [
+    "src", "story", "set", "seed", "beside", "at", "view", "panel", "knobs", "play", "theme",
+    "lang", "made", "often",
 ];
 const VIEWS: [(&str, ViewMode); 3] = [
     ("page", ViewMode::Page),
     ("figure", ViewMode::Figure),
     ("lecture", ViewMode::Lecture),
+];
+const TABS: [(&str, PanelTab); 4] = [
+    ("settings", PanelTab::Settings),
+    ("why", PanelTab::Why),
+    ("fixes", PanelTab::Fixes),
+    ("often", PanelTab::Often),
 ];
 const PLAYS: [(&str, Play); 2] = [("click", Play::Click), ("seen", Play::Seen)];
 const THEMES: [(&str, Theme); 2] = [("light", Theme::Light), ("dark", Theme::Dark)];
@@ -287,6 +297,9 @@ impl fmt::Display for Address {
         }
         if self.view != ViewMode::default() {
             parts.push(("view", name_of(&self.view, &VIEWS).to_owned()));
+        }
+        if let Some(tab) = &self.panel {
+            parts.push(("panel", name_of(tab, &TABS).to_owned()));
         }
         if let Some(knobs) = &self.knobs {
             parts.push(("knobs", encoded(&knobs.join(","))));

@@ -9,7 +9,7 @@ use replication::scenario::Scenario;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::components::panels::survey::show;
+use crate::components::designs::show;
 use crate::workers::pool::with_lab;
 use crate::workers::requests::SearchOrders;
 use crate::workers::worker::Worker;

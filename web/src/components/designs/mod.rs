@@ -1,5 +1,7 @@
 //! "How often?": the results of many runs of the current settings, next to settings that the visitor has kept.
 
+mod charts;
+
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -13,10 +15,8 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 use crate::app::links;
+use crate::app::store::PanelTab;
 use crate::app::stories::write_address;
-use crate::components::panels::explore::Ever;
-use crate::components::panels::possible::Possible;
-use crate::components::panels::survey_charts;
 use crate::platform;
 use crate::platform::files;
 use crate::workers::pool::{WorkerPool, with_lab};
@@ -39,7 +39,7 @@ struct Shown {
 
 /// Charts, sentences and a table, which are updated while the runs are made.
 #[component]
-pub fn SurveyPanel(props: &AppProps) -> Html {
+pub fn Designs(props: &AppProps) -> Html {
     let app = &props.app;
     let redraw = use_force_update();
     let work = use_state_eq(|| Work::Going);
@@ -94,7 +94,7 @@ pub fn SurveyPanel(props: &AppProps) -> Html {
                 { buttons(lab, &work, &redraw) }
                 // Screen readers tell what appears in an element that was there before.
                 <p role="status">{ if lab.keeps && lines.len() < LINES_MAX { "Kept. Now change a setting: the new results appear beside these." } else { "" } }</p>
-                { survey_charts::all(lines, &surveys) }
+                { charts::all(lines, &surveys) }
                 <p class="quiet-words">{ "Shorter and lower is better. Thin lines and bands are 95 % confidence intervals. This is a model, not a benchmark: times follow from its delays and timeouts." }</p>
                 if let Some(note) = replication::promise::single_runs_only(scenario) { <p>{ note }</p> }
                 if let Some(notice) = notice { <p role="status">{ notice }</p> }
@@ -120,11 +120,6 @@ pub fn SurveyPanel(props: &AppProps) -> Html {
                         }
                     </ul>
                 }
-                // The answers of a search only hold for these settings. The key removes them when the settings change.
-                <div key={lines.iter().map(|line| format!("{} ", line.id)).collect::<String>()}>
-                    <Ever app={app.clone()}/>
-                    <Possible app={app.clone()}/>
-                </div>
                 if *has_details {
                     <h3>{ "Settings of these runs" }</h3>
                     { listed(settings(lines)) }
@@ -303,7 +298,7 @@ fn in_words(
     let change = app.does(move |app| {
         if let Some(settings) = with_lab(|lab| lab.take_up(id)) {
             app.rewrite(Ok(Scenario::clone(&settings)));
-            platform::focus_on(".knobs");
+            app.show_panel(Some(PanelTab::Settings));
         }
     });
     let forget = {
@@ -377,7 +372,6 @@ pub fn show(
     app.does(move |app| {
         // The address may not name the newest runs yet.
         write_address(app);
-        platform::push_place();
         with_lab(|lab| lab.before_example(&scenario));
         app.show_seed(&scenario, seed, promise);
         let shown = app.clone();

@@ -6,7 +6,7 @@ use controls::searches::results::{Chip, Listed, ResultRow, ResultTable};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::components::panels::survey::show;
+use crate::components::designs::show;
 use crate::workers::pool::with_lab;
 use crate::workers::requests::ListResults;
 use crate::workers::worker::Worker;
