@@ -118,9 +118,8 @@ pub fn remake(
 /// The last scenario of this kind of replication that the visitor has been in, or else the last one with leaders. What a
 /// link has brought along came before that.
 fn earlier(store: &PageState, kind: ProtocolKind) -> Option<&Scenario> {
-    let rows = store.branches.rows().into_iter();
-    let rows = rows.filter_map(|row| store.branches.get(row.id));
-    let been_in = rows.map(|branch| (&branch.scenario, Some(branch.id)));
+    let been_in = store.branches.all().iter();
+    let been_in = been_in.map(|branch| (&branch.scenario, Some(branch.id)));
     let compared = store.compared.iter().map(|scenario| (scenario, None));
     let (last, _) = compared.chain(been_in).max_by_key(|(scenario, id)| {
         let other = scenario.structure.kind;

@@ -35,7 +35,7 @@ pub use diagram::{Diagram, space_time};
 pub use export::svg::svg;
 pub use messages::underway::{Underway, underway};
 pub use messages::{ChipShape, Flight, LossMark, Soon, flights, flights_of, marks, position, soon};
-pub use narration::branches::{Branch, BranchRow, Branches, change_words, protocol_words};
+pub use narration::branches::{Branch, Branches, change_words, protocol_words};
 pub use narration::captions::{
     Caption, PromiseRow, caption, promise_rows, state_caption, verdict_words,
 };

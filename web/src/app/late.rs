@@ -51,6 +51,7 @@ use crate::components::panels::toolbar::Extras;
 use crate::components::panels::topbar::Ways;
 use crate::components::player::lecture::lecture;
 use crate::components::player::luck::Luck;
+use crate::components::player::notices::notices;
 use crate::components::player::timeline::Timeline;
 use crate::components::player::tools::PlayerTools;
 use crate::components::results::promises::Promises;
@@ -111,11 +112,13 @@ pub enum LateView {
     Menu(Whose, Rect, (f64, f64)),
     /// The caption of a story.
     Narration,
+    /// Why the run has stopped, and what the last change did.
+    Notices,
     /// The fix that a broken promise offers.
     Offer,
     /// The results of many runs.
     Designs,
-    /// The player's tools and notices, and the diagram below it.
+    /// The player's tools, and the diagram below it.
     PlayerTools,
     /// A page beside the run, and the address that leads back to the run.
     Page(Page, String),
@@ -157,6 +160,7 @@ impl LateView {
             LateView::Announce
                 | LateView::Extras
                 | LateView::Flow
+                | LateView::Notices
                 | LateView::PlayerTools
                 | LateView::Promises
                 | LateView::Why
@@ -348,6 +352,7 @@ fn draw(app: &AppContext, view: &LateView) -> Html {
                 if language::is_foreign(&app) { <Asked {app} view={LateView::Translator}/> }
             </>
         },
+        LateView::Notices => notices(&app),
         LateView::PlayerTools => html! { <PlayerTools {app}/> },
         LateView::Timeline => html! { <Timeline {app}/> },
         LateView::Prose(text, _) if app.player().is_sliding() => html! { { text } },

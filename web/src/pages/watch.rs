@@ -95,7 +95,9 @@ fn whole(app: &AppContext) -> Html {
         "watch",
         store.lecture.then_some("lecture"),
         store.shows_survey.then_some("surveyed"),
+        (!store.lecture && !store.shows_survey).then_some("of-run"),
         store.panel.map(|_| "inspected"),
+        store.is_playground().then_some("of-playground"),
     );
     let has_toolbar = !store.shows_survey && (!store.lecture || store.is_playground());
     html! {
@@ -106,6 +108,7 @@ fn whole(app: &AppContext) -> Html {
                 <Asked app={app.clone()} view={LateView::Designs}/>
             } else {
                 <Figure app={app.clone()}/>
+                <div class="notices"><Late app={app.clone()} view={LateView::Notices}/></div>
             }
             if store.panel.is_some() {
                 <section class="inspector" aria-label="Panel"><Late app={app.clone()} view={LateView::Inspector}/></section>
@@ -143,14 +146,17 @@ fn head(app: &AppContext) -> Html {
 fn Small(props: &AppProps) -> Html {
     let app = &props.app;
     html! {
-        <main class="watch" data-figure="" data-run-title={app.store().scenario.title.clone()}>
-            <Figure app={app.clone()} is_small=true/>
-            if app.store().is_playground() {
-                <Toolbar app={app.clone()} has_more=false/>
-            } else {
-                <div class="knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
-            }
+        <main class={classes!("watch", app.store().is_playground().then_some("of-playground"))} data-figure="" data-run-title={app.store().scenario.title.clone()}>
+            <div class="with-knobs">
+                <Figure app={app.clone()} is_small=true/>
+                if app.store().is_playground() {
+                    <Toolbar app={app.clone()} has_more=false/>
+                } else {
+                    <div class="knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
+                }
+            </div>
             if app.store().scenario.goal.is_some() { <Asked app={app.clone()} view={LateView::Exercise}/> }
+            <div class="notices"><Late app={app.clone()} view={LateView::Notices}/></div>
         </main>
     }
 }

@@ -2,7 +2,7 @@
 
 use replication::scenario::{ProtocolKind, fields};
 
-use super::parts::{Board, Knob, fold};
+use super::parts::{Board, Knob};
 
 pub fn knobs(board: &Board) -> Knob {
     let backups = board.settings.backups;
@@ -17,5 +17,5 @@ pub fn knobs(board: &Board) -> Knob {
             knobs.push(board.knob(&fields::BACKUP_POINT_IN_TIME));
         }
     }
-    fold("Backups", knobs)
+    Knob::Group("Backups", knobs)
 }

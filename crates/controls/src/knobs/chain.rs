@@ -3,7 +3,7 @@
 use replication::scenario::fields;
 
 use super::failover;
-use super::parts::{Board, Knob, KnobChange, Switch, fold};
+use super::parts::{Board, Knob, KnobChange, Switch};
 use crate::editing::reshape::Reshape;
 
 pub fn switch(board: &Board) -> Knob {
@@ -18,8 +18,8 @@ pub fn switch(board: &Board) -> Knob {
     })
 }
 
-/// The knobs that are folded away.
-pub fn folded(board: &Board) -> Vec<Knob> {
+/// The groups that only a chain has in this form.
+pub fn groups(board: &Board) -> Vec<Knob> {
     let mut repair = Vec::from(failover::timers(board));
     repair.push(board.knob(&fields::NOTICE_CRASHES));
     repair.extend(failover::manager(board));
@@ -28,5 +28,5 @@ pub fn folded(board: &Board) -> Vec<Knob> {
         board.knob(&fields::FLUSH_MS),
         board.knob(&fields::APPLY_MS),
     ];
-    vec![fold("Failover", repair), fold("Disks and applying", disks)]
+    vec![Knob::Group("Failover", repair), Knob::Group("Disks", disks)]
 }

@@ -10,9 +10,6 @@ use crate::editing::reshape::Reshape;
 /// The most copies that the slider offers. A scenario's own text may ask for more.
 const COPIES_MAX: u32 = 12;
 
-/// The id of the sentence that explains why quorums do not apply here.
-const QUORUMS_WHY: &str = "quorums-why";
-
 pub fn knobs(board: &Board) -> Knob {
     match board.kind() {
         ProtocolKind::MultiLeader => of_many(board),
@@ -23,26 +20,14 @@ pub fn knobs(board: &Board) -> Knob {
 
 fn of_one(board: &Board) -> Knob {
     let structure = board.structure();
-    let n = structure.nodes;
-    let mut knobs = vec![
-        Knob::Slider(Slider {
-            note: Some("The leader is one of them.".to_owned()),
-            ..copies(board, 2, n)
-        }),
-        quorum(board, "write-quorum", "Copies for a write (W)", &fields::W, n),
-        quorum(board, "read-quorum", "Copies for a read (R)", &fields::R, n),
-        Knob::Words(Words {
-            id: Some(QUORUMS_WHY),
-            role: NoteKind::Why,
-            text: "With one leader, W and R have no meaning. The rule for “done” decides how many copies a write waits for, and a read asks one replica.".to_owned(),
-        }),
-    ];
-    if board.scenario.is_chain() {
-        knobs.truncate(1);
-    } else if structure.keys > 1 {
+    let mut knobs = vec![Knob::Slider(Slider {
+        note: Some("The leader is one of them.".to_owned()),
+        ..copies(board, 2, structure.nodes)
+    })];
+    if structure.keys > 1 && !board.scenario.is_chain() {
         knobs.extend(partitions(board));
     }
-    Knob::Group("Copies and quorums", knobs)
+    Knob::Group("Copies", knobs)
 }
 
 fn of_none(board: &Board) -> Knob {
@@ -53,7 +38,7 @@ fn of_none(board: &Board) -> Knob {
     let of_spare = |spare: u32| KnobChange::Reshape(Reshape::Spare(spare.into()));
     let overlap = settings.overlap(structure) && settings.sloppy.is_none();
     Knob::Group(
-        "Copies and quorums",
+        "Copies",
         vec![
             Knob::Slider(copies(board, 1, n)),
             Knob::Slider(Slider {
@@ -64,7 +49,6 @@ fn of_none(board: &Board) -> Knob {
             quorum(board, "write-quorum", "Copies for a write (W)", &fields::W, n),
             quorum(board, "read-quorum", "Copies for a read (R)", &fields::R, n),
             Knob::Words(Words {
-                id: None,
                 role: if overlap { NoteKind::Overlap } else { NoteKind::Miss },
                 text: scene::quorum_words(settings, structure),
             }),
@@ -84,28 +68,16 @@ fn copies(board: &Board, first: u32, n: u8) -> Slider {
     }
 }
 
-/// How many of `n` copies a request waits for. This only applies to leaderless replication.
+/// How many of `n` copies a request waits for.
 fn quorum(board: &Board, id: &str, name: &str, field: &Field, n: u8) -> Knob {
     let value = match field.name() {
         "w" => board.settings.w,
         _ => board.settings.r,
     };
     let change = |count: u32| KnobChange::of(field, count);
-    let slider = counted(id, name, (1, n.into()), value.into(), change);
-    if board.is(ProtocolKind::Leaderless) {
-        return Knob::Slider(Slider {
-            is_told: board.is_told(field),
-            ..slider
-        });
-    }
-    let mut slider = slider;
-    for place in &mut slider.places {
-        place.words = "–".to_owned();
-    }
     Knob::Slider(Slider {
-        is_off: true,
-        described_by: Some(QUORUMS_WHY),
-        ..slider
+        is_told: board.is_told(field),
+        ..counted(id, name, (1, n.into()), value.into(), change)
     })
 }
 
@@ -124,7 +96,7 @@ fn of_many(board: &Board) -> Knob {
     };
     let last = (12 / regions).max(each) as u32;
     Knob::Group(
-        "Regions and copies",
+        "Copies",
         vec![
             Knob::Slider(Slider {
                 starts_new_run: true,

@@ -1,7 +1,7 @@
 //! One leader: when the client hears “done”.
 
 use replication::primitives::ids::Place;
-use replication::scenario::{Ack, ProtocolKind, fields};
+use replication::scenario::{Ack, fields};
 use serde_json::{Map, Value as Json};
 
 use super::parts::{
@@ -57,22 +57,7 @@ const TIMEOUTS_MS: &[u64] = &[
 ];
 
 pub fn knobs(board: &Board) -> Knob {
-    let is_off = !board.is(ProtocolKind::SingleLeader);
     let rule = board.settings.ack;
-    let (chosen, means) = match board.kind() {
-        ProtocolKind::SingleLeader => (name(rule), scene::ack_words(rule, board.structure())),
-        ProtocolKind::MultiLeader if board.structure().has_one_log() => (
-            "",
-            "There is no choice here. A leader says “done” when a majority has the write, and its place in the order of all writes, on disk."
-                .to_owned(),
-        ),
-        ProtocolKind::MultiLeader => (
-            "",
-            "There is no choice here. Each leader says “done” when it has the write on its own disk."
-                .to_owned(),
-        ),
-        ProtocolKind::Leaderless => ("", "Without a leader, W decides: see below.".to_owned()),
-    };
     // The other fields of the rule stay, so that the visitor can go back to the mode that uses them.
     let written = match board.at(&fields::ACK) {
         Json::Object(written) => written,
@@ -84,14 +69,10 @@ pub fn knobs(board: &Board) -> Knob {
         legend: "Rule for “done”",
         options: MODES,
         changes: changes.collect(),
-        chosen: chosen.to_owned(),
-        means: Some(means),
-        is_off,
-        is_told: !is_off && board.is_told(&fields::ACK_MODE),
-        more: match is_off {
-            true => Vec::new(),
-            false => more(board, rule, &written),
-        },
+        chosen: name(rule).to_owned(),
+        means: Some(scene::ack_words(rule, board.structure())),
+        is_told: board.is_told(&fields::ACK_MODE),
+        more: more(board, rule, &written),
         ..Choice::default()
     })
 }

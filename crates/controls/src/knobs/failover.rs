@@ -3,7 +3,7 @@
 use replication::scenario::{Fencing, LeaderReads, fields};
 use serde_json::{Value as Json, json};
 
-use super::parts::{Board, Knob, KnobChange, Slider, Switch, counted, fold};
+use super::parts::{Board, Knob, KnobChange, Slider, Switch, counted};
 use super::regions::region_list;
 
 pub fn knobs(board: &Board) -> Knob {
@@ -28,7 +28,7 @@ pub fn knobs(board: &Board) -> Knob {
     if board.at(&fields::NOTICE_CRASHES) == true {
         knobs.push(board.knob(&fields::CRASH_TIMEOUT_MS));
     }
-    fold("Failover", knobs)
+    Knob::Group("Failover", knobs)
 }
 
 /// The failure timeout, and the time between two heartbeats.

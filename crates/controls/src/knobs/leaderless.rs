@@ -2,20 +2,29 @@
 
 use replication::scenario::{ReadsSentTo, Versions, fields};
 
-use super::parts::{Board, Knob, KnobChange, fold};
+use super::parts::{Board, Knob, KnobChange};
 use crate::editing::reshape::Reshape;
 
-pub fn knobs(board: &Board) -> Vec<Knob> {
-    let mut knobs = vec![board.knob(&fields::REPAIR), coordinator(board)];
+/// The knobs about writes.
+pub fn writes(board: &Board) -> Vec<Knob> {
+    let mut knobs = vec![coordinator(board)];
     if board.structure().regions > 1 {
         knobs.push(board.knob(&fields::WRITE_QUORUM));
+    }
+    knobs
+}
+
+/// The knobs about reads.
+pub fn reads(board: &Board) -> Vec<Knob> {
+    let mut knobs = vec![board.knob(&fields::REPAIR)];
+    if board.structure().regions > 1 {
         knobs.push(board.knob(&fields::READ_QUORUM));
     }
     knobs
 }
 
-/// The knobs that are folded away.
-pub fn folded(board: &Board) -> Vec<Knob> {
+/// The groups that are only there without a leader.
+pub fn groups(board: &Board) -> Vec<Knob> {
     let mut stand_ins = vec![quorum(board)];
     if board.settings.sloppy.is_some() {
         stand_ins.push(board.knob(&fields::HINT_EXPIRES_MS));
@@ -50,8 +59,8 @@ pub fn folded(board: &Board) -> Vec<Knob> {
     others.push(board.knob(&fields::FLUSH_MS));
     others.extend(board.options(false));
     vec![
-        fold("Stand-ins and hints", stand_ins),
-        fold("Versions, repair, disks", others),
+        Knob::Group("Stand-ins and hints", stand_ins),
+        Knob::Group("Versions, repair, disks", others),
     ]
 }
 

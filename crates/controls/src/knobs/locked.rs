@@ -37,56 +37,27 @@ fn all(board: &Board, locks: &Locks, knobs: Vec<Knob>) -> Vec<Knob> {
     for knob in &mut knobs {
         let inside = match knob {
             Knob::Choice(choice) => Some(&mut choice.more),
-            Knob::Group(_, knobs) | Knob::Fold { knobs, .. } | Knob::Folds(knobs) => Some(knobs),
+            Knob::Group(_, knobs) => Some(knobs),
             _ => None,
         };
         if let Some(inside) = inside {
             *inside = all(board, locks, std::mem::take(inside));
         }
-        if let Some((changes, locked)) = as_locked(knob)
-            && is_locked(board, locks, &changes)
+        if is_locked(board, locks, &knob.changes())
+            && let Some((id, name, value)) = knob.reading()
         {
-            *knob = Knob::Locked(locked);
+            *knob = Knob::Locked(Locked {
+                id: id.to_owned(),
+                name: name.to_owned(),
+                value: value.to_owned(),
+                more: match knob {
+                    Knob::Choice(choice) => std::mem::take(&mut choice.more),
+                    _ => Vec::new(),
+                },
+            });
         }
     }
     knobs
-}
-
-/// The changes that a knob offers, and how it looks if it is locked.
-fn as_locked(knob: &Knob) -> Option<(Vec<&KnobChange>, Locked)> {
-    let locked = |id: &str, name: &str, value: &str| Locked {
-        id: id.to_owned(),
-        name: name.to_owned(),
-        value: value.to_owned(),
-        more: Vec::new(),
-    };
-    Some(match knob {
-        Knob::Choice(it) if !it.is_off => {
-            let chosen = it.options.iter().find(|(value, ..)| *value == it.chosen);
-            let locked = Locked {
-                more: it.more.clone(),
-                ..locked(it.id, it.legend, chosen.map_or("", |(_, words, _)| words))
-            };
-            (it.changes.iter().collect(), locked)
-        }
-        Knob::Slider(it) if !it.is_off => {
-            let now = it.places.get(it.value.saturating_sub(it.first) as usize);
-            let changes = it.places.iter().map(|place| &place.change);
-            let value = now.map_or("", |place| &place.words);
-            (changes.collect(), locked(&it.id, &it.name, value))
-        }
-        Knob::Switch(it) => {
-            let value = if it.is_on { "on" } else { "off" };
-            (vec![&it.change], locked(&it.id, &it.name, value))
-        }
-        Knob::List(it) => {
-            let chosen = it.entries.iter().find(|entry| entry.value == it.chosen);
-            let changes = it.entries.iter().filter_map(|entry| entry.change.as_ref());
-            let value = chosen.map_or("", |entry| &entry.words);
-            (changes.collect(), locked(&it.id, &it.name, value))
-        }
-        _ => return None,
-    })
 }
 
 fn is_locked(board: &Board, locks: &Locks, changes: &[&KnobChange]) -> bool {

@@ -2,8 +2,9 @@
 
 use replication::scenario::fields;
 
-use super::parts::{Board, Knob, fold};
+use super::parts::{Board, Knob};
 
+/// The knobs about writes.
 pub fn knobs(board: &Board) -> Vec<Knob> {
     let mut knobs = vec![board.knob(&fields::CONFLICTS)];
     // With one order of all writes, every leader takes part, so the topology does not matter.
@@ -11,16 +12,24 @@ pub fn knobs(board: &Board) -> Vec<Knob> {
         knobs.push(board.knob(&fields::TOPOLOGY));
         knobs.push(board.knob(&fields::CAUSAL_DELIVERY));
     }
-    let mut folded = vec![
+    knobs.push(board.knob(&fields::WRITE_TO_HOME));
+    knobs
+}
+
+/// The groups that only many leaders have in this form.
+pub fn groups(board: &Board) -> Vec<Knob> {
+    let mut disks = vec![
         board.knob(&fields::DISK_MS),
         board.knob(&fields::FLUSH_MS),
         board.knob(&fields::APPLY_MS),
     ];
-    folded.extend(board.options(false));
-    let mut folds = vec![fold("Disks and applying", folded)];
+    disks.extend(board.options(false));
+    let mut groups = vec![Knob::Group("Disks", disks)];
     if board.structure().has_one_log() {
-        folds.push(fold("Failover", super::failover::timers(board).into()));
+        groups.push(Knob::Group(
+            "Failover",
+            super::failover::timers(board).into(),
+        ));
     }
-    knobs.extend([board.knob(&fields::WRITE_TO_HOME), Knob::Folds(folds)]);
-    knobs
+    groups
 }

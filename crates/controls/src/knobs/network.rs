@@ -5,9 +5,7 @@ use replication::primitives::ids::RegionId;
 use replication::scenario::{ProtocolKind, fields};
 use serde_json::{Map, Value as Json, json};
 
-use super::parts::{
-    Board, Knob, KnobChange, List, ListEntry, Slider, fold, fraction, ms, scaled, why,
-};
+use super::parts::{Board, Knob, KnobChange, List, ListEntry, Slider, fraction, ms, scaled, why};
 
 const LAGS_MS: &[u64] = &[
     0, 1, 2, 3, 5, 7, 10, 15, 20, 25, 30, 35, 40, 50, 60, 70, 80, 100, 120, 140, 160, 200, 250,
@@ -75,10 +73,6 @@ pub fn knobs(board: &Board) -> Knob {
         ),
         _ => (0, 10),
     };
-    let note = |note: String| match own_legs {
-        true => Some("No meaning here: each leg has a delay of its own.".to_owned()),
-        false => Some(note),
-    };
     let mut knobs = Vec::new();
     if leaderless {
         knobs.extend(measured_legs(board, &legs));
@@ -89,14 +83,15 @@ pub fn knobs(board: &Board) -> Knob {
         false => "Replication lag",
     };
     let change = |ms: u64| KnobChange::set(pointer, ms);
-    knobs.push(Knob::Slider(Slider {
-        note: note(format!(
-            "How much later the other replicas show a write. Half of the writes take longer.{}",
-            far_away(board, lag_ms)
-        )),
-        is_told: board.told(&[pointer]),
-        is_off: own_legs,
-        ..scaled("lag", name, LAGS_MS, lag_ms, ms, change)
+    knobs.extend((!own_legs).then(|| {
+        Knob::Slider(Slider {
+            note: Some(format!(
+                "How much later the other replicas show a write. Half of the writes take longer.{}",
+                far_away(board, lag_ms)
+            )),
+            is_told: board.told(&[pointer]),
+            ..scaled("lag", name, LAGS_MS, lag_ms, ms, change)
+        })
     }));
     if !leaderless {
         knobs.push(board.knob(&fields::SPIKES_TO_MS));
@@ -113,22 +108,24 @@ pub fn knobs(board: &Board) -> Knob {
     let jitter = scene::quantity::decimal(jitter_tenths, 10);
     let written = |tenths| format!("×{}", scene::quantity::decimal(tenths, 10));
     let change = |tenths: u64| KnobChange::set(pointer, fraction(tenths, 10));
-    knobs.push(Knob::Slider(Slider {
-        note: note(format!(
-            "One delay in 100 is more than {jitter} times the usual one."
-        )),
-        is_told: board.told(&[pointer]),
-        is_off: own_legs,
-        ..scaled(
-            "jitter",
-            "Jitter",
-            JITTERS_TENTHS,
-            jitter_tenths,
-            written,
-            change,
-        )
+    knobs.extend((!own_legs).then(|| {
+        Knob::Slider(Slider {
+            note: Some(format!(
+                "One delay in 100 is more than {jitter} times the usual one."
+            )),
+            is_told: board.told(&[pointer]),
+            ..scaled(
+                "jitter",
+                "Jitter",
+                JITTERS_TENTHS,
+                jitter_tenths,
+                written,
+                change,
+            )
+        })
     }));
     knobs.push(board.knob(&fields::LOSS_PERCENT));
+    knobs.extend(rare(board));
     Knob::Group("Network", knobs)
 }
 
@@ -235,8 +232,8 @@ fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
     ]
 }
 
-/// The knobs that are folded away.
-pub fn folded(board: &Board) -> Knob {
+/// The knobs that few visitors need.
+fn rare(board: &Board) -> Vec<Knob> {
     let mut knobs = Vec::new();
     if fields::STREAM_WRITES_PER_S.is_for(board.kind()) {
         knobs.push(board.knob(&fields::STREAM_WRITES_PER_S));
@@ -259,5 +256,5 @@ pub fn folded(board: &Board) -> Knob {
         is_told: board.told(&["/show_clocks"]),
         change: KnobChange::renew("/show_clocks", !is_on),
     }));
-    fold("More of the network", knobs)
+    knobs
 }

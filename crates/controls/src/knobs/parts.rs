@@ -3,6 +3,7 @@
 //! A knob is plain data: what it shows, and a [`KnobChange`] for each thing that a visitor can do with it. Most knobs set
 //! one place in the scenario. These follow from the declaration of that setting: see `Board::knob`.
 
+use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::fields::{self, Control, Field, KnobSpec};
 use replication::scenario::{ProtocolKind, Scenario, Settings, Structure};
@@ -72,17 +73,56 @@ pub enum Knob {
     PastedLag,
     /// Knobs that belong together.
     Group(&'static str, Vec<Knob>),
-    /// Knobs that are folded away unless the story is about them.
-    Fold {
-        /// The name of the fold.
-        name: &'static str,
-        /// Whether the story is about one of its knobs.
-        is_told: bool,
-        /// The knobs.
-        knobs: Vec<Knob>,
-    },
-    /// Folds in one group.
-    Folds(Vec<Knob>),
+}
+
+impl Knob {
+    /// Its id in the page, its name and its value in words, if it is a setting.
+    pub fn reading(&self) -> Option<(&str, &str, &str)> {
+        Some(match self {
+            Knob::Choice(it) => {
+                let chosen = it.options.iter().find(|(value, ..)| *value == it.chosen);
+                (it.id, it.legend, chosen.map_or("", |(_, words, _)| words))
+            }
+            Knob::Slider(it) => {
+                let now = it.places.get(it.value.saturating_sub(it.first) as usize);
+                (&it.id, &it.name, now.map_or("", |place| &place.words))
+            }
+            Knob::Switch(it) => (&it.id, &it.name, if it.is_on { "on" } else { "off" }),
+            Knob::List(it) => {
+                let chosen = it.entries.iter().find(|entry| entry.value == it.chosen);
+                (&it.id, &it.name, chosen.map_or("", |entry| &entry.words))
+            }
+            Knob::Locked(it) => (&it.id, &it.name, &it.value),
+            _ => return None,
+        })
+    }
+
+    /// Its id in the page, if it is a setting.
+    pub fn id(&self) -> Option<&str> {
+        self.reading().map(|(id, ..)| id)
+    }
+
+    /// Whether the story is about it.
+    pub fn is_told(&self) -> bool {
+        match self {
+            Knob::Choice(Choice { is_told, .. })
+            | Knob::Slider(Slider { is_told, .. })
+            | Knob::Switch(Switch { is_told, .. })
+            | Knob::List(List { is_told, .. }) => *is_told,
+            _ => false,
+        }
+    }
+
+    /// The changes that it offers.
+    pub fn changes(&self) -> Vec<&KnobChange> {
+        match self {
+            Knob::Choice(it) => it.changes.iter().collect(),
+            Knob::Slider(it) => it.places.iter().map(|place| &place.change).collect(),
+            Knob::Switch(it) => vec![&it.change],
+            Knob::List(it) => it.entries.iter().flat_map(|entry| &entry.change).collect(),
+            _ => Vec::new(),
+        }
+    }
 }
 
 /// A choice between a few options.
@@ -102,8 +142,6 @@ pub struct Choice {
     pub chosen: String,
     /// What the current choice means, if the options themselves do not say it.
     pub means: Option<String>,
-    /// Whether it does not apply here; `means` says why.
-    pub is_off: bool,
     /// Whether the story is about it.
     pub is_told: bool,
     /// The knobs that belong to the chosen option.
@@ -127,12 +165,8 @@ pub struct Slider {
     pub value: u32,
     /// A remark about it.
     pub note: Option<String>,
-    /// The element with the explanation, if several sliders share one.
-    pub described_by: Option<&'static str>,
     /// Whether the story is about it.
     pub is_told: bool,
-    /// Whether it does not apply here.
-    pub is_off: bool,
 }
 
 impl Slider {
@@ -210,8 +244,6 @@ pub struct Locked {
 /// A sentence about the knobs beside it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Words {
-    /// Its id in the page, if a slider refers to it.
-    pub id: Option<&'static str>,
     /// Whether it explains, approves or warns.
     pub role: NoteKind,
     /// The sentence.
@@ -232,7 +264,6 @@ pub enum NoteKind {
 /// A sentence that explains.
 pub fn why(text: impl Into<String>) -> Knob {
     Knob::Words(Words {
-        id: None,
         role: NoteKind::Why,
         text: text.into(),
     })
@@ -255,6 +286,15 @@ impl<'a> Board<'a> {
             scenario,
             document: scenario.in_force(run.now()),
             settings: run.settings().clone(),
+        }
+    }
+
+    /// The board before the run begins.
+    pub fn at_start(scenario: &'a Scenario) -> Self {
+        Board {
+            scenario,
+            document: scenario.in_force(SimTime::ZERO),
+            settings: scenario.settings.clone(),
         }
     }
 
@@ -392,22 +432,6 @@ fn spec_of(field: &Field) -> &'static KnobSpec {
     let declared = fields::knobs().find(|(of, _)| of.pointer == field.pointer);
     let (_, spec) = declared.expect("each setting declares a knob, or why it has none");
     spec
-}
-
-/// Knobs that are folded away unless the story is about one of them.
-pub(super) fn fold(name: &'static str, knobs: Vec<Knob>) -> Knob {
-    let is_told = knobs.iter().any(|knob| match knob {
-        Knob::Choice(Choice { is_told, .. })
-        | Knob::Slider(Slider { is_told, .. })
-        | Knob::Switch(Switch { is_told, .. })
-        | Knob::List(List { is_told, .. }) => *is_told,
-        _ => false,
-    });
-    Knob::Fold {
-        name,
-        is_told,
-        knobs,
-    }
 }
 
 /// A slider over an uneven scale. The scenario's own value is added to the scale.

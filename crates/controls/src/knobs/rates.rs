@@ -4,7 +4,7 @@ use std::iter;
 
 use replication::scenario::Does;
 
-use super::parts::{Board, Knob, KnobChange, Slider, fraction, ms, scaled, why};
+use super::parts::{Board, Knob, KnobChange, Slider, fraction, ms, scaled};
 
 const RATES_TENTHS: &[u64] = &[
     0, 1, 2, 5, 10, 20, 30, 50, 80, 100, 150, 200, 300, 500, 1000,
@@ -26,12 +26,8 @@ pub fn knobs(board: &Board) -> Knob {
     let random: Vec<usize> = random.map(|(number, _)| number).collect();
     let mut knobs = Vec::new();
     match random.len() {
-        0 => {
-            knobs.extend(rates(board, ["Writes a second", "Reads a second"], &[]));
-            knobs.push(why(
-                "You can’t change these here: in this story, everyone follows a fixed list. To change them, open the story “Everyone reads and writes”.",
-            ));
-        }
+        // Everyone follows a fixed list.
+        0 => {}
         1..=OWN_RATES_MAX => {
             for client in random.iter().copied() {
                 let name = &board.scenario.clients[client].name;
@@ -43,7 +39,7 @@ pub fn knobs(board: &Board) -> Knob {
     }
     knobs.extend(keys(board, &random));
     knobs.push(length(board));
-    Knob::Group("How busy people are, and for how long", knobs)
+    Knob::Group("Traffic", knobs)
 }
 
 /// How many keys these clients share. `None` if each has a list of its own.
@@ -91,23 +87,16 @@ fn rates<S: Into<String>>(board: &Board, names: [S; 2], clients: &[usize]) -> [K
     let first = clients.first().copied();
     let rates = first.and_then(|client| board.settings.rates.get(client));
     let rates = rates.copied().unwrap_or_default();
-    let is_off = clients.is_empty();
     let slider = |name: S, field: &str, per_s: f64| {
         let id = format!("{field}-{}", first.unwrap_or_default());
-        let written: fn(u64) -> String = match is_off {
-            true => |_| "–".to_owned(),
-            false => |tenths| format!("{} /s", scene::quantity::decimal(tenths, 10)),
-        };
+        let written = |tenths| format!("{} /s", scene::quantity::decimal(tenths, 10));
         let change = |tenths: u64| {
             let pointers = clients.iter();
             let pointers = pointers.map(|client| format!("/clients/{client}/random/{field}"));
             KnobChange::Set(pointers.map(|at| (at, fraction(tenths, 10))).collect())
         };
         let value = (per_s * 10.0).round() as u64;
-        Knob::Slider(Slider {
-            is_off,
-            ..scaled(id, name, RATES_TENTHS, value, written, change)
-        })
+        Knob::Slider(scaled(id, name, RATES_TENTHS, value, written, change))
     };
     let [writes, reads] = names;
     [

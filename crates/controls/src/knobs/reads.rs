@@ -49,9 +49,12 @@ const OF_A_CHAIN: ChoiceOptions = &[
 /// How to add another budget.
 const MORE_PATHS: &str = "Each kind of read can have its own budget. To add one, open “Write” and list them all under “reads”: \"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 }, { \"name\": \"balance\", \"max_ms\": 0 }].";
 
-pub fn knobs(board: &Board) -> Knob {
+/// `None` if every request goes to a proxy, or each client asks the copies itself.
+pub fn knobs(board: &Board) -> Option<Knob> {
+    if board.structure().proxy().is_some() {
+        return None;
+    }
     let policy = board.settings.reads;
-    let proxied = board.structure().proxy().is_some();
     let is_chain = board.scenario.is_chain();
     let options = match board.kind() {
         _ if is_chain => OF_A_CHAIN,
@@ -59,16 +62,11 @@ pub fn knobs(board: &Board) -> Knob {
         ProtocolKind::MultiLeader => &POLICIES[..PLAIN],
         ProtocolKind::Leaderless => &POLICIES[1..PLAIN],
     };
-    let means = match proxied {
-        true if board.chosen(&fields::COORDINATOR) == "client" => {
-            "Each client asks R copies itself.".to_owned()
-        }
-        true => "Every request goes to the proxy, which asks R copies.".to_owned(),
-        false if is_chain && policy == ReadPolicy::Leader => OF_A_CHAIN[0].2.to_owned(),
+    let means = match is_chain && policy == ReadPolicy::Leader {
+        true => OF_A_CHAIN[0].2.to_owned(),
         false => scene::reads_words(policy, board.kind()),
     };
     let chosen = match policy {
-        _ if proxied => "",
         // Where nobody leads there is no leader to ask.
         ReadPolicy::Leader if board.is(ProtocolKind::Leaderless) => "any",
         _ => board.chosen(&fields::READ_POLICY),
@@ -84,18 +82,17 @@ pub fn knobs(board: &Board) -> Knob {
     }
     let changes = options.iter();
     let changes = changes.map(|(policy, ..)| KnobChange::of(&fields::READ_POLICY, *policy));
-    Knob::Choice(Choice {
+    Some(Knob::Choice(Choice {
         id: "reads",
         legend,
         options,
         changes: changes.collect(),
         chosen: chosen.to_owned(),
         means: Some(means),
-        is_off: proxied,
-        is_told: !proxied && board.is_told(&fields::READ_POLICY),
+        is_told: board.is_told(&fields::READ_POLICY),
         more,
         ..Choice::default()
-    })
+    }))
 }
 
 /// The other settings of the chosen policy.
@@ -249,7 +246,7 @@ fn read_path(board: &Board, number: usize) -> Vec<Knob> {
     };
     let value = path.max_entries.map_or(ANY_NUMBER, u64::from);
     knobs.push(Knob::Slider(Slider {
-        is_told,
+        is_told: is_told && path.max_entries.is_some(),
         ..scaled(id, name, BUDGETS, value, words, change)
     }));
     knobs

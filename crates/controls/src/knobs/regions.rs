@@ -24,11 +24,7 @@ pub fn knobs(board: &Board) -> Knob {
         knobs.extend((0..board.scenario.clients.len()).map(|client| home(board, client)));
         knobs.extend(distances(board));
     }
-    Knob::Fold {
-        name: "Regions and distances",
-        is_told: board.told(&["/regions", "/network/distance", "/clients"]),
-        knobs,
-    }
+    Knob::Group("Regions", knobs)
 }
 
 fn count(board: &Board) -> Knob {

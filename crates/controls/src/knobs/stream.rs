@@ -4,7 +4,7 @@ use replication::primitives::ids::NodeId;
 use replication::scenario::{Stream, fields};
 use serde_json::Value as Json;
 
-use super::parts::{Board, Knob, KnobChange, Switch, fold};
+use super::parts::{Board, Knob, KnobChange, Switch};
 
 pub fn knobs(board: &Board) -> Knob {
     let mut knobs = vec![board.knob(&fields::STREAM)];
@@ -24,7 +24,7 @@ pub fn knobs(board: &Board) -> Knob {
         knobs.push(board.knob(&fields::SNAPSHOT_MS));
     }
     knobs.extend(board.options(false));
-    fold("The log and its stream", knobs)
+    Knob::Group("Log and disks", knobs)
 }
 
 /// A switch for whether a replica has another storage version.

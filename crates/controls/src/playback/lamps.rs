@@ -1,4 +1,4 @@
-//! The lamps above the stage: three promises that are always there, and others once they break.
+//! The lamps above the stage: the playground's three promises or a story's own, and others once they break.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use replication::scenario::Scenario;
 
 use crate::playback::violations::{moment_of, most_telling, violations_until};
 
-/// The promises that always have a lamp.
+/// The promises that always have a lamp in the playground, and in a run that is about none.
 pub const ALWAYS: [PromiseId; 3] = [
     PromiseId::ReadYourWrites,
     PromiseId::MonotonicReads,
@@ -77,18 +77,18 @@ impl EarlierBreaks {
         Some((earlier.round, earlier.seed, tally))
     }
 
-    /// The lamps at the cursor, and how many more promises are broken.
+    /// The lamps at the cursor, and how many more promises are broken. `story` is the scenario before the visitor's changes.
     ///
     /// One old answer often breaks several promises, and the weakest of them says most. So the others get no lamp for it.
-    pub fn lamps(&self, run: &dyn Run) -> (Vec<Lamp>, usize) {
-        let shown = self.shown_in(run);
-        let others = PromiseId::all().filter(|it| !ALWAYS.contains(it));
+    pub fn lamps(&self, run: &dyn Run, story: &Scenario) -> (Vec<Lamp>, usize) {
+        let (standing, shown) = (standing(story), self.shown_in(run));
+        let others = PromiseId::all().filter(|it| !standing.contains(it));
         let others = others.map(|promise| self.lamp(run, promise));
         let (own, more): (Vec<Lamp>, Vec<Lamp>) = others
             .filter(|lamp| lamp.count > 0)
-            .partition(|lamp| shown[lamp.promise.number()]);
-        let always = ALWAYS.map(|promise| self.lamp(run, promise));
-        (always.into_iter().chain(own).collect(), more.len())
+            .partition(|lamp| shown[lamp.promise.number()] && scene::is_about(run, lamp.promise));
+        let standing = standing.iter().map(|promise| self.lamp(run, *promise));
+        (standing.chain(own).collect(), more.len())
     }
 
     fn lamp(&self, run: &dyn Run, promise: PromiseId) -> Lamp {
@@ -114,6 +114,26 @@ impl EarlierBreaks {
         }
         shown
     }
+}
+
+/// The promises that have a lamp from the start: the goal of an exercise, or those that a story breaks, or else those that
+/// it keeps. There are at most three.
+pub fn standing(story: &Scenario) -> Vec<PromiseId> {
+    let goal = story.goal.iter().flat_map(|goal| &goal.keep);
+    let mut own: Vec<PromiseId> = goal.map(|promise| (*promise).into()).collect();
+    if own.is_empty() {
+        own.extend(story.expected_broken());
+    }
+    if own.is_empty() {
+        // Most stories with a leader expect this in passing. It is their subject only if they name it first.
+        let is_subject = |(place, promise): &(usize, PromiseId)| {
+            *place == 0 || *promise != PromiseId::OneLeaderAtATime
+        };
+        let kept = scene::own_promises(story).enumerate().filter(is_subject);
+        own.extend(kept.map(|(_, promise)| promise));
+    }
+    own.truncate(ALWAYS.len());
+    if own.is_empty() { ALWAYS.into() } else { own }
 }
 
 /// The violation that a click on a lamp goes to: the last one up to the cursor, or else the next one.

@@ -7,11 +7,11 @@ use super::opening;
 use crate::editing::reshape::with_script_of;
 
 /// The places of the slider for the lag, in milliseconds.
-const LAGS_MS: [u32; 15] = [
-    5, 10, 20, 40, 60, 80, 120, 160, 240, 320, 400, 500, 640, 800, 1000,
+const LAGS_MS: [u32; 19] = [
+    5, 10, 20, 40, 60, 80, 120, 160, 240, 320, 400, 500, 640, 800, 1000, 1500, 2000, 3000, 5000,
 ];
-/// With a single copy, W and R would have nothing to choose from. More than seven don't fit side by side on a phone.
-const COPIES: (u32, u32) = (2, 7);
+/// With a single copy, W and R would have nothing to choose from.
+const COPIES: (u32, u32) = (2, 12);
 /// The regions of many leaders. The first person lives in the first one, and the others in the second.
 const REGIONS: [&str; 2] = ["Oslo", "Lima"];
 /// The field of `protocol` that comes and goes with [`Mode::Majority`].
@@ -130,7 +130,12 @@ impl Parameter {
 impl Setup {
     /// The setup of a round.
     pub fn of(round: &Scenario) -> Setup {
-        let (settings, n) = (&round.settings, u32::from(round.structure.nodes));
+        let (settings, structure) = (&round.settings, &round.structure);
+        // Without a leader, there may be other nodes besides the copies.
+        let n = u32::from(match structure.kind {
+            ProtocolKind::Leaderless => structure.copies,
+            _ => structure.nodes,
+        });
         let (mode, w, r) = match (round.structure.kind, settings.ack) {
             (ProtocolKind::Leaderless, _) => {
                 (Mode::Leaderless, settings.w.into(), settings.r.into())
@@ -297,7 +302,15 @@ impl Setup {
             return remove(&mut document["protocol"], "nodes");
         }
         let protocol = &mut document["protocol"];
-        protocol["nodes"] = json!(n);
+        let copies = protocol.get("copies").and_then(Json::as_u64);
+        let nodes = protocol.get("nodes").and_then(Json::as_u64);
+        let others = nodes
+            .zip(copies)
+            .map_or(0, |(nodes, copies)| nodes.saturating_sub(copies));
+        protocol["nodes"] = json!((u64::from(n) + others).min(COPIES.1.max(n).into()));
+        if copies.is_some() {
+            protocol["copies"] = json!(n);
+        }
         match (before.map(|it| it.mode), mode) {
             (Some(Mode::Majority), Mode::Majority) => {}
             (_, Mode::Majority) => protocol[RAFT_ELECTION] = json!(true),

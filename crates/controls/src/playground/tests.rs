@@ -31,8 +31,11 @@ fn round(setup: Setup) -> Scenario {
 
 /// Each mode with each number of copies.
 fn setups() -> impl Iterator<Item = Setup> {
-    let with_copies =
-        |mode| (2..=7).map(move |n| usual().turned(Parameter::Copies, n).in_mode(mode));
+    let with_copies = |mode| {
+        (2..=7)
+            .chain([12])
+            .map(move |n| usual().turned(Parameter::Copies, n).in_mode(mode))
+    };
     Mode::ALL.into_iter().flat_map(with_copies)
 }
 
@@ -269,10 +272,10 @@ fn lamps_count_across_rounds_and_lead_back_to_the_last_one_that_broke() {
     let tally = EarlierBreaks::default().with(&first, ended.as_ref());
     let mut next = whole(&next_round(&first, ended.as_ref()).expect("a next round"));
     next.seek(START);
-    assert!(broken > 0 && tally.lamps(next.as_ref()).0[0].count == broken);
+    assert!(broken > 0 && tally.lamps(next.as_ref(), &opening()).0[0].count == broken);
     let (earlier, seed, before) = tally.back_to(PromiseId::ReadYourWrites).expect("a round");
     assert_eq!((earlier, seed), (first.clone(), first.seed));
-    assert_eq!(before.lamps(ended.as_ref()).0[0].count, broken);
+    assert_eq!(before.lamps(ended.as_ref(), &opening()).0[0].count, broken);
     assert!(tally.back_to(PromiseId::ConsistentPrefix).is_none());
 }
 
@@ -280,7 +283,7 @@ fn lamps_count_across_rounds_and_lead_back_to_the_last_one_that_broke() {
 fn one_old_answer_lights_one_lamp() {
     let mut run = whole(&opening());
     run.seek(moment_of(run.as_ref(), 0));
-    let (lamps, more) = EarlierBreaks::default().lamps(run.as_ref());
+    let (lamps, more) = EarlierBreaks::default().lamps(run.as_ref(), &opening());
     let counts: Vec<u32> = lamps.iter().map(|lamp| lamp.count).collect();
     assert_eq!((counts, more), (vec![1, 0, 0], 2));
 }
@@ -289,4 +292,18 @@ fn one_old_answer_lights_one_lamp() {
 fn under_another_title_a_round_is_a_story() {
     let own = opening().with("/title", json!("My bank"));
     assert_eq!(start_of(&own.expect("a valid title")), SimTime::ZERO);
+}
+
+#[test]
+fn without_a_leader_n_counts_the_copies_and_other_nodes_stay() {
+    let round = usual().in_mode(Mode::Leaderless).applied_to(&opening());
+    let spare = [
+        ("/protocol/nodes", json!(5)),
+        ("/protocol/copies", json!(3)),
+    ];
+    let round = round.unwrap().with_all(spare).unwrap();
+    assert_eq!(Setup::of(&round).n, 3);
+    let more = Setup::of(&round).turned(Parameter::Copies, 4);
+    let structure = more.applied_to(&round).unwrap().structure;
+    assert_eq!((structure.copies, structure.nodes), (4, 6));
 }

@@ -123,7 +123,7 @@ fn not_asked_for(attempt: &Attempt) -> String {
 
 /// The page's name for the setting at a JSON pointer; the pointer itself if there is no slider for it.
 fn name(board: &Board, pointer: &str) -> String {
-    let mut open = knobs::others(board);
+    let mut open = knobs::all(board);
     while let Some(knob) = open.pop() {
         match knob {
             Knob::Slider(slider) => {
@@ -135,7 +135,7 @@ fn name(board: &Board, pointer: &str) -> String {
                 }
             }
             Knob::Choice(choice) => open.extend(choice.more),
-            Knob::Group(_, knobs) | Knob::Fold { knobs, .. } | Knob::Folds(knobs) => {
+            Knob::Group(_, knobs) => {
                 open.extend(knobs);
             }
             _ => {}

@@ -37,12 +37,11 @@ impl CompareOffer {
 
 /// Everything that the current run can be compared with.
 pub fn offers(store: &PageState, run: &dyn Run) -> Vec<Offer> {
-    let rows = store.branches.rows();
-    let branches = rows.into_iter().filter(|row| !row.current);
+    let branches = store.branches.all().iter().filter(|it| it.id != store.id);
     let mut offers = vec![Offer {
         name: "Runs of this story".to_owned(),
         rivals: branches
-            .map(|row| CompareOffer::Branch(row.id, row.name))
+            .map(|branch| CompareOffer::Branch(branch.id, branch.name.clone()))
             .collect(),
     }];
     let mut known: Vec<Scenario> = Vec::new();

@@ -134,7 +134,7 @@ mod tests {
     }
 
     fn names(branches: &Branches) -> Vec<String> {
-        branches.rows().into_iter().map(|row| row.name).collect()
+        branches.all().iter().map(|it| it.name.clone()).collect()
     }
 
     #[test]

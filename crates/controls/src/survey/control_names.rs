@@ -23,12 +23,12 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::knobs::{Board, Knob, others};
+    use crate::knobs::{Board, Knob, all};
     use crate::tests::shipped;
 
     fn has(knob: &Knob, pointer: &str, wanted: &str) -> bool {
         let name = match knob {
-            Knob::Group(_, knobs) | Knob::Fold { knobs, .. } | Knob::Folds(knobs) => {
+            Knob::Group(_, knobs) => {
                 return knobs.iter().any(|knob| has(knob, pointer, wanted));
             }
             Knob::Slider(slider) => &slider.name,
@@ -45,7 +45,7 @@ mod tests {
         let story = story.with("/network/lag_spikes", json!({ "to_ms": 5000 }));
         let story = Arc::new(story.unwrap());
         let run = run::open(Arc::clone(&story), 0);
-        let all = Knob::Folds(others(&Board::of(&story, run.as_ref())));
+        let all = Knob::Group("", all(&Board::of(&story, run.as_ref())));
         for (pointer, name) in NAMES {
             assert!(has(&all, pointer, name), "{pointer}");
         }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use replication::primitives::time::SimTime;
+use replication::promise::PromiseId;
 use replication::run;
 use replication::scenario::NarrationEvent;
 use serde_json::Value as Json;
@@ -11,6 +12,7 @@ use serde_json::Value as Json;
 use crate::edits;
 use crate::knobs::{self, Board};
 use crate::playback::cached_run::CachedRun;
+use crate::playback::lamps::{EarlierBreaks, standing};
 use crate::store::PageState;
 use crate::tests::shipped;
 use crate::writing;
@@ -147,4 +149,25 @@ fn every_story_is_told_in_few_and_short_sentences() {
         }
     }
     assert!(long.is_empty(), "{}", long.join("\n"));
+}
+
+#[test]
+fn a_story_has_its_own_lamps_and_tests_each_of_them() {
+    let titles = |file: &str| {
+        Vec::from_iter(
+            standing(&shipped::one(file))
+                .into_iter()
+                .map(PromiseId::title),
+        )
+    };
+    assert_eq!(titles("double-transfer"), ["Read your writes"]);
+    for (file, story) in shipped::all()
+        .into_iter()
+        .filter(|(_, it)| !it.about.is_empty())
+    {
+        let mut run = run::open(story.clone(), story.seed);
+        run.seek(SimTime(u64::MAX));
+        let (lamps, _) = EarlierBreaks::default().lamps(run.as_ref(), &story);
+        assert!(lamps.iter().all(|lamp| lamp.is_tested), "{file}: {lamps:?}");
+    }
 }

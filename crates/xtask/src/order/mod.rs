@@ -67,7 +67,7 @@ const ORDERS: &[Order] = &[
             &["playback", "editing", "judged", "worker_api"],
             &["playground", "knobs"],
             &["store"],
-            &["texts", "searches"],
+            &["texts", "searches", "settings_tab"],
             &["edits", "writing"],
             &["links"],
             &["survey", "storage", "puzzles"],

@@ -25,8 +25,7 @@ pub fn verbs(app: &AppContext) -> Html {
         kept && run.backups().iter().any(|backup| backup.worked)
     });
     html! {
-        <section aria-labelledby="verbs-title">
-            <h2 id="verbs-title">{ "Break something" }</h2>
+        <section aria-label="Break something">
             <ul class="verbs">
                 { for replicas.map(|node| replica(app, node)) }
                 if regions.len() > 1 { { for regions.map(|id| region(app, id)) } }
@@ -35,7 +34,7 @@ pub fn verbs(app: &AppContext) -> Html {
                 { for all.iter().map(|command| button(app, command, None)) }
             </div>
             if point_in_time { <BackTo app={app.clone()}/> }
-            <h2>{ "Have someone write or read" }</h2>
+            <p class="lead">{ "Have someone write or read" }</p>
             <ul class="verbs">
                 { for clients.map(|id| client(app, id)) }
             </ul>

@@ -1,106 +1,92 @@
-//! Draws the knobs, which [`controls::knobs`] describes.
+//! Draws the control of a knob, which [`controls::knobs`] describes.
 
 use std::rc::Rc;
 
-use controls::knobs::{Choice, Knob, List, NoteKind, Slider, Switch, Words};
+use controls::knobs::{Knob, KnobChange, List, Slider, Switch};
 use yew::prelude::*;
 
-use super::pasted_lag::PastedLag;
 use crate::app::context::AppContext;
-use crate::components::dialogs::terms::Prose;
-use crate::components::widgets::choice::Choice as ChoiceOf;
 use crate::components::widgets::slider::Slider as SliderOf;
 use crate::platform;
 
-const NEW_RUN: AttrValue = AttrValue::Static("starts a new run");
+/// The options of a list stand side by side if their names have no more characters than this. A phone has room for so many.
+const IN_A_ROW_MAX: usize = 48;
 
-/// Draws one knob, and the knobs that belong to it.
-///
-/// Lists of knobs are in fragments of their own, where each has a key. Beside elements without keys, a knob that comes or
-/// goes would make the browser draw the others again, and the one that is in use would lose the focus.
-pub fn draw(app: &AppContext, knob: Knob) -> Html {
-    let all = |knobs: Vec<Knob>| knobs.into_iter().map(|knob| draw(app, knob));
-    match knob {
-        Knob::Choice(choice) => draw_choice(app, choice),
-        Knob::Slider(slider) => draw_slider(app, slider),
-        Knob::Switch(switch) => draw_switch(app, switch),
-        Knob::List(list) => draw_list(app, list),
-        Knob::Locked(locked) => html! {
-            <div key={locked.id.clone()} class="knob locked">
-                <div class="head" id={locked.id}>
-                    <span class="name">{ locked.name }<span class="tag">{ "locked" }</span></span>
-                    <strong>{ locked.value }</strong>
-                </div>
-                <>{ for all(locked.more) }</>
-            </div>
-        },
-        Knob::Words(words) => draw_words(words),
-        Knob::Source { says, title, link } => html! {
-            <p key={link} class="why">
-                { says }
-                <a href={link} target="_blank" rel="noopener noreferrer">{ title }</a>
-                { "." }
-            </p>
-        },
-        Knob::PastedLag => html! { <PastedLag key="pasted-lag" app={app.clone()}/> },
-        Knob::Group(legend, knobs) => html! {
-            <fieldset key={legend}><legend>{ legend }</legend><>{ for all(knobs) }</></fieldset>
-        },
-        Knob::Fold {
-            name,
-            is_told,
-            knobs,
-        } => html! {
-            <details key={name} class="group" open={is_told}>
-                <summary><h3>{ name }</h3>{ try_this(is_told) }</summary>
-                <>{ for all(knobs) }</>
-            </details>
-        },
-        Knob::Folds(folds) => {
-            // A panel can have two such lists, and their keys must differ.
-            let first = folds.iter().find_map(|fold| match fold {
-                Knob::Fold { name, .. } => Some(*name),
-                _ => None,
-            });
-            html! { <div key={first.unwrap_or_default()} class="groups">{ for all(folds) }</div> }
+/// The name of a setting, as the label of its control.
+pub fn label(knob: &Knob) -> Html {
+    match (knob, knob.reading()) {
+        (Knob::Locked(it), _) => html! { <span class="name">{ &it.name }</span> },
+        (_, Some((id, name, _))) => {
+            html! { <label class="name" for={id.to_owned()}>{ name }</label> }
         }
+        _ => Html::default(),
     }
 }
 
-fn try_this(is_told: bool) -> Html {
-    html! { if is_told { <span class="tag try">{ "try this" }</span> } }
+/// The control of a setting. `described_by` is the id of its explanation.
+pub fn control(app: &AppContext, knob: Knob, described_by: Option<AttrValue>) -> Html {
+    match knob {
+        Knob::Slider(slider) => draw_slider(app, slider, described_by),
+        Knob::Switch(Switch {
+            id, is_on, change, ..
+        }) => {
+            let onchange: Callback<Event> = app.does(move |app| app.change(&change));
+            html! { <input type="checkbox" {id} checked={is_on} aria-describedby={described_by} {onchange}/> }
+        }
+        Knob::List(list) => html! { <Select app={app.clone()} {list} {described_by}/> },
+        Knob::Locked(it) => html! {
+            <span class="locked" id={it.id}><strong>{ it.value }</strong>{ " " }<small>{ "locked" }</small></span>
+        },
+        _ => Html::default(),
+    }
 }
 
-fn draw_choice(app: &AppContext, choice: Choice) -> Html {
-    let on_choose = {
-        let (app, options, changes) = (app.clone(), choice.options, choice.changes);
-        Callback::from(move |chosen: &'static str| {
-            let place = options.iter().position(|(value, ..)| *value == chosen);
-            if let Some(change) = place.and_then(|place| changes.get(place)) {
-                app.change(change);
-            }
-        })
+/// A knob that stands beside the stage, as the playground's do. With `has_room`, a short list shows all its options.
+pub fn in_sight(app: &AppContext, knob: Knob, has_room: bool) -> Html {
+    let key = knob.id().unwrap_or_default().to_owned();
+    let class = match knob {
+        Knob::List(list) if has_room && fits_in_a_row(&list) => return side_by_side(app, &list),
+        Knob::Slider(_) => "knob dial",
+        Knob::Switch(_) => "knob flip",
+        _ => "knob",
     };
-    let more = choice.more.into_iter().map(|knob| draw(app, knob));
+    html! { <div {key} {class}>{ label(&knob) }{ control(app, knob, None) }</div> }
+}
+
+fn fits_in_a_row(list: &List) -> bool {
+    list.entries
+        .iter()
+        .map(|entry| entry.words.len())
+        .sum::<usize>()
+        <= IN_A_ROW_MAX
+}
+
+fn side_by_side(app: &AppContext, list: &List) -> Html {
+    let onchange = |change: Option<KnobChange>| {
+        app.does(move |app| change.iter().for_each(|it| app.change(it)))
+    };
     html! {
-        <ChoiceOf
-            key={choice.id}
-            id={choice.id}
-            legend={choice.legend}
-            tag={choice.starts_new_run.then_some(NEW_RUN)}
-            options={choice.options}
-            chosen={choice.chosen}
-            means={choice.means.map(AttrValue::from)}
-            off={choice.is_off}
-            story={choice.is_told}
-            {on_choose}
-        >
-            { for more }
-        </ChoiceOf>
+        <div key={list.id.clone()} class="knob">
+            <span class="name" aria-hidden="true">{ &list.name }</span>
+            <div class="modes" id={list.id.clone()} role="radiogroup" aria-label={list.name.clone()}>
+                for entry in &list.entries {
+                    <label key={entry.value.clone()}>
+                        <input
+                            type="radio"
+                            name={list.id.clone()}
+                            value={entry.value.clone()}
+                            checked={entry.value == list.chosen}
+                            onchange={onchange(entry.change.clone())}
+                        />
+                        <span>{ &entry.words }</span>
+                    </label>
+                }
+            </div>
+        </div>
     }
 }
 
-fn draw_slider(app: &AppContext, slider: Slider) -> Html {
+fn draw_slider(app: &AppContext, slider: Slider, described_by: Option<AttrValue>) -> Html {
     let (first, last) = (slider.first, slider.last());
     let id = AttrValue::from(slider.id);
     let places = Rc::new(slider.places);
@@ -113,75 +99,40 @@ fn draw_slider(app: &AppContext, slider: Slider) -> Html {
         let (app, id) = (app.clone(), id.clone());
         Callback::from(move |number| app.slide(&places[at(number)].change, Some(&id)))
     };
-    html! {
-        <SliderOf
-            key={&*id}
-            id={id.clone()}
-            name={slider.name}
-            tag={slider.starts_new_run.then_some(NEW_RUN)}
-            value={slider.value}
-            {first}
-            {last}
-            {written}
-            {on_turn}
-            is_live={app.is_live()}
-            note={slider.note.map(AttrValue::from)}
-            described_by={slider.described_by.map(AttrValue::Static)}
-            story={slider.is_told}
-            off={slider.is_off}
-        />
-    }
+    html! { <SliderOf {id} value={slider.value} {first} {last} {written} {on_turn} is_live={app.is_live()} {described_by}/> }
 }
 
-/// A box to tick, and what it means.
-fn draw_switch(app: &AppContext, switch: Switch) -> Html {
-    let note_id = (!switch.note.is_empty()).then(|| format!("{}-note", switch.id));
-    let change = switch.change;
-    let onchange: Callback<Event> = app.does(move |app| app.change(&change));
-    html! {
-        <div key={switch.id.clone()} class="knob">
-            <label class="flip">
-                <input type="checkbox" id={switch.id} checked={switch.is_on} aria-describedby={note_id.clone()} {onchange}/>
-                <span>{ switch.name }</span>
-                { try_this(switch.is_told) }
-            </label>
-            if note_id.is_some() { <p class="why" id={note_id}><Prose text={switch.note}/></p> }
-        </div>
-    }
+#[derive(PartialEq, Properties)]
+struct SelectProps {
+    app: AppContext,
+    list: List,
+    described_by: Option<AttrValue>,
 }
 
-fn draw_list(app: &AppContext, list: List) -> Html {
-    let entries = Rc::new(list.entries);
-    let onchange = {
-        let (app, entries) = (app.clone(), entries.clone());
-        Callback::from(move |event: Event| {
-            let value = platform::changed::<String>(&event);
-            let mut entries = entries.iter();
-            let chosen = entries.find(|entry| value.as_ref() == Some(&entry.value));
-            if let Some(change) = chosen.and_then(|entry| entry.change.as_ref()) {
-                app.change(change);
+#[component]
+fn Select(props: &SelectProps) -> Html {
+    let (list, field) = (&props.list, use_node_ref());
+    {
+        // Once the visitor has chosen, the browser no longer follows the options' attributes, as after Undo or a refusal.
+        let field = field.clone();
+        let chosen = (list.chosen.clone(), props.app.store().refused.is_some());
+        use_effect_with(chosen, move |(chosen, _)| {
+            platform::set_value(&field, chosen)
+        });
+    }
+    let (app, entries) = (props.app.clone(), list.entries.clone());
+    let onchange = Callback::from(move |event: Event| {
+        let value = platform::changed::<String>(&event);
+        let chosen = entries.iter().find(|it| value.as_ref() == Some(&it.value));
+        if let Some(change) = chosen.and_then(|entry| entry.change.as_ref()) {
+            app.change(change);
+        }
+    });
+    html! {
+        <select ref={field} id={list.id.clone()} aria-describedby={props.described_by.clone()} {onchange}>
+            for entry in &list.entries {
+                <option key={entry.value.clone()} value={entry.value.clone()} selected={entry.value == list.chosen}>{ &entry.words }</option>
             }
-        })
-    };
-    html! {
-        <div key={list.id.clone()} class="knob">
-            <div class="head">
-                <label for={list.id.clone()}>{ list.name }{ try_this(list.is_told) }</label>
-            </div>
-            <select id={list.id} {onchange}>
-                for entry in entries.iter() {
-                    <option key={entry.value.clone()} value={entry.value.clone()} selected={entry.value == list.chosen}>{ &entry.words }</option>
-                }
-            </select>
-        </div>
+        </select>
     }
-}
-
-fn draw_words(words: Words) -> Html {
-    let class = match words.role {
-        NoteKind::Why => "why",
-        NoteKind::Overlap => "quorum overlap",
-        NoteKind::Miss => "quorum miss",
-    };
-    html! { <p key={class} {class} id={words.id}>{ words.text }</p> }
 }

@@ -1,22 +1,37 @@
-//! The knobs, and what else decides how a run goes: real systems to choose from, the seed, and what one can break.
+//! The tab “Settings”, and the knobs of a story that stand beside the stage.
 
+mod branches;
 mod draw;
+mod line;
 mod pasted_lag;
 mod presets;
+mod seed;
 
-use controls::knobs::{Board, IN_A_FIGURE, entrance, others, told, with_locks};
+use std::rc::Rc;
+
+use controls::knobs::{Board, KnobGroup, KnobLine, TOLD_IN_SIGHT, told, with_locks};
+use controls::playground::without_extras;
+use controls::settings_tab::{groups, in_toolbar, is_found};
+use controls::writing::story_of;
 use replication::primitives::time::SimTime;
+use replication::scenario::presets::presets;
+use scene::language::translated;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::app::stories;
 use crate::components::dialogs::actions::verbs;
-use crate::components::panels::seed::Seed;
-use crate::components::player::branches::Branches;
-use draw::draw;
-use presets::Presets;
+use crate::platform;
+use branches::Branches;
+use draw::in_sight;
+use line::{Group, line};
+use presets::{Presets, followed};
+use seed::Seed;
 
-/// All that the knobs depend on, so that time that passes does not draw them again.
+/// So many groups are open at first.
+const OPEN_GROUPS: usize = 2;
+
+/// All that the tab depends on, so that time that passes does not draw it again.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Standing {
     /// What the visitor did.
@@ -28,7 +43,7 @@ struct Standing {
     is_over: bool,
 }
 
-/// All knobs, and what one can break.
+/// The tab.
 pub fn knobs(app: &AppContext) -> Html {
     let from_start = app.player().now() == SimTime::ZERO || app.changes_whole_run();
     let standing = Standing {
@@ -37,28 +52,27 @@ pub fn knobs(app: &AppContext) -> Html {
         from_start,
         is_over: app.is_over(),
     };
-    html! { <Panel app={app.clone()} {standing}/> }
+    html! { <SettingsTab app={app.clone()} {standing}/> }
 }
 
-/// The knobs that the story is about. In a figure, if they are many, most of them are folded away.
+/// The knobs that the story is about. A figure has no panel, so if they are many, it folds the others away.
 pub fn told_knobs(app: &AppContext) -> Html {
-    let app = &app.to_renew();
+    let (app, is_small) = (&app.to_renew(), stories::is_small());
     let mut knobs = app.with(|run, _| {
         let board = Board::of(&app.store().scenario, run);
-        with_locks(&board, told(&board))
+        match is_small {
+            true => with_locks(&board, told(&board)),
+            false => in_toolbar(&board),
+        }
     });
-    let shown = match stories::is_small() {
-        true => knobs.len().min(IN_A_FIGURE),
-        false => knobs.len(),
-    };
-    let more = knobs.split_off(shown);
+    let more = knobs.split_off(knobs.len().min(TOLD_IN_SIGHT));
     html! {
         <>
-            for knob in knobs { { draw(app, knob) } }
+            for knob in knobs { { in_sight(app, knob, !is_small) } }
             if !more.is_empty() {
                 <details>
                     <summary>{ "More settings" }</summary>
-                    <div class="row-of-knobs">for knob in more { { draw(app, knob) } }</div>
+                    <div class="row-of-knobs">for knob in more { { in_sight(app, knob, false) } }</div>
                 </details>
             }
         </>
@@ -77,38 +91,84 @@ impl PartialEq for Props {
     }
 }
 
-/// From when on a knob holds.
+/// From when on a change holds.
 fn lead(standing: Standing) -> &'static str {
     match standing {
         Standing {
             from_start: true, ..
-        } => "Your changes apply from the start.",
-        Standing { is_over: true, .. } => "The run is over: a change starts a new one.",
-        _ => "A change counts from this moment on. To change the whole run, go to the start first.",
+        } => "Changes apply from the start.",
+        Standing { is_over: true, .. } => "A change starts a new run.",
+        _ => "Changes apply from this moment on.",
     }
 }
 
-#[component(Panel)]
-fn all(props: &Props) -> Html {
-    let app = &props.app;
-    let (entrance, others) = app.with(|run, _| {
-        let board = Board::of(&app.store().scenario, run);
-        (
-            with_locks(&board, vec![entrance(&board)]),
-            with_locks(&board, others(&board)),
-        )
-    });
-    html! {
-        <>
-            <p class="lead">
-                { lead(props.standing) }
-            </p>
-            <>{ for entrance.into_iter().map(|knob| draw(app, knob)) }</>
-            <Presets app={app.clone()}/>
-            <>{ for others.into_iter().map(|knob| draw(app, knob)) }</>
-            <fieldset><legend>{ "Chance" }</legend><Seed app={app.clone()}/></fieldset>
-            { verbs(app) }
-            <Branches app={app.clone()}/>
-        </>
+#[component]
+fn SettingsTab(props: &Props) -> Html {
+    let (app, store) = (&props.app, props.app.store());
+    let query = use_state(String::new);
+    let oninput = {
+        let query = query.setter();
+        Callback::from(move |event: InputEvent| {
+            query.set(platform::changed(&event).unwrap_or_default())
+        })
+    };
+    let presets = use_memo((), |()| presets());
+    let story = use_memo(Rc::clone(&store.written), |_| story_of(store));
+    // In the playground, the mode and the sliders are no changes.
+    let plain = store
+        .is_playground()
+        .then(|| without_extras(&store.scenario));
+    let first = plain
+        .as_ref()
+        .map_or(&**story, |it| it.as_ref().unwrap_or(&store.scenario));
+    let board = app.with(|run, _| Board::of(&store.scenario, run));
+    let system = followed(app, &presets, &board, first).map(|preset| &*preset.name);
+
+    let is_searching = !query.trim().is_empty();
+    let mut groups = groups(store, &board, first);
+    if is_searching {
+        for KnobGroup { name, lines } in &mut groups {
+            lines.retain(|line| finds(&query, &[line.texts(), vec![name]].concat()));
+        }
+        groups.retain(|group| !group.lines.is_empty());
     }
+    let has_presets = finds(&query, &["Like a real system", "preset"])
+        || presets.iter().any(|it| finds(&query, &[&it.name]));
+    let has_seed = !store.shows_survey && finds(&query, &["Chance", "Seed"]);
+    let has_verbs = !store.shows_survey && finds(&query, &["Break something", "Crash"]);
+    let group = |(place, KnobGroup { name, lines }): (usize, KnobGroup)| {
+        let has = |is: fn(&KnobLine) -> bool| lines.iter().any(is);
+        let is_changed = has(|line| line.is_changed);
+        let is_open =
+            is_searching || place < OPEN_GROUPS || is_changed || has(|line| line.knob.is_told());
+        // Each line has a key. So one that comes or goes does not take the focus from another.
+        html! { <Group key={name} {name} {is_open} {is_changed}>{ for lines.into_iter().map(|it| line(app, it, system)) }</Group> }
+    };
+    html! {
+        <div class="settings">
+            <input type="search" aria-label="Find a setting" placeholder="Find a setting: timeout, acks…" autocomplete="off" {oninput}/>
+            <p class="lead" role="status">
+                { if groups.is_empty() && !(has_presets || has_seed || has_verbs) { "No setting here has these words." } else { lead(props.standing) } }
+            </p>
+            if has_presets { <Presets app={app.clone()} presets={presets.clone()}/> }
+            // With another key, the groups begin anew: all are open during a search.
+            for key in [u8::from(is_searching)] {
+                <div {key}>
+                    <>{ for groups.clone().into_iter().enumerate().map(group) }</>
+                    if has_seed { <Group name="Chance" is_open={is_searching}><Seed app={app.clone()}/></Group> }
+                    if has_verbs { <Group name="Break something" is_open={is_searching}>{ verbs(app) }</Group> }
+                </div>
+            }
+            if !store.shows_survey { <Branches app={app.clone()}/> }
+        </div>
+    }
+}
+
+/// Whether a search finds these texts, in English or in the page's language.
+fn finds(query: &str, texts: &[&str]) -> bool {
+    let in_language = || {
+        let texts: Vec<String> = texts.iter().filter_map(|text| translated(text)).collect();
+        is_found(query, &Vec::from_iter(texts.iter().map(String::as_str)))
+    };
+    is_found(query, texts) || in_language()
 }

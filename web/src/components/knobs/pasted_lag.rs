@@ -20,7 +20,7 @@ pub fn PastedLag(props: &AppProps) -> Html {
         &platform::value_of(&round_trip),
     );
     html! {
-        <details class="knob pasted-lag">
+        <details class="pasted-lag">
             <summary>{ "Take it from PostgreSQL" }</summary>
             <label for="pasted-rows">{ "Paste rows of pg_stat_replication" }</label>
             <textarea

@@ -1,28 +1,63 @@
 //! The settings of real systems, by name.
 
+use std::rc::Rc;
+
 use controls::editing::presets::{fits_in_run, holds, kind_named, on_its_kind};
 use controls::knobs::{Board, KnobChange, open_presets};
-use replication::scenario::presets::{Preset, presets};
+use replication::scenario::Scenario;
+use replication::scenario::presets::Preset;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps};
+use super::line::{SettingLine, about_id};
+use crate::app::context::AppContext;
 use crate::components::panels::topbar::is_one_file;
 use crate::platform;
 
-/// A list of presets by system, and what the chosen one claims.
+const NAME: &str = "Like a real system";
+
+/// The properties of the list.
+#[derive(PartialEq, Properties)]
+pub struct PresetsProps {
+    /// The context.
+    pub app: AppContext,
+    /// All presets.
+    pub presets: Rc<Vec<Preset>>,
+}
+
+/// The preset that has these settings. Two systems may have the same: then it is the one that the visitor chose last.
+fn holding<'a>(app: &AppContext, presets: &'a [Preset], board: &Board) -> Option<&'a Preset> {
+    let last = app.last_preset().get().map(|place| &presets[place]);
+    let mut all = last.into_iter().chain(presets);
+    all.find(|preset| holds(preset, &board.document))
+}
+
+/// The preset that the settings come from, even if some were changed since. `first` is the scenario before all changes.
+pub fn followed<'a>(
+    app: &AppContext,
+    presets: &'a [Preset],
+    board: &Board,
+    first: &Scenario,
+) -> Option<&'a Preset> {
+    let last = || app.last_preset().get().map(|place| &presets[place]);
+    let earlier = || last().or_else(|| holding(app, presets, &Board::at_start(first)));
+    let is_same_kind = |preset: &&Preset| kind_named(&preset.kind) == board.scenario.structure.kind;
+    holding(app, presets, board).or_else(|| earlier().filter(is_same_kind))
+}
+
+/// A list of presets by system, and on request what the chosen one claims.
 #[component]
-pub fn Presets(props: &AppProps) -> Html {
-    let app = &props.app;
-    let presets = use_memo((), |()| presets());
+pub fn Presets(props: &PresetsProps) -> Html {
+    let (app, presets) = (&props.app, &props.presets);
     let scenario = &app.store().scenario;
     let board = app.with(|run, _| Board::of(scenario, run));
-    let open = open_presets(&board, &presets);
-    // Two systems may have the same settings. Then the one that the visitor chose last is shown.
-    let last = app.last_preset().get().map(|place| &presets[place].id);
-    let redraw = use_force_update();
-    let is_last = |preset: &&Preset| last == Some(&preset.id);
-    let mut fitting = open.iter().copied().filter(|it| holds(it, &board.document));
-    let chosen = fitting.clone().find(is_last).or_else(|| fitting.next());
+    let open = open_presets(&board, presets);
+    let chosen = holding(app, presets, &board).filter(|preset| open.contains(preset));
+    let (redraw, field) = (use_force_update(), use_node_ref());
+    {
+        // The browser would go on showing the visitor's last choice.
+        let (field, id) = (field.clone(), chosen.map(|preset| preset.id.clone()));
+        use_effect(move || platform::set_value(&field, &id.unwrap_or_default()));
+    }
     if open.is_empty() {
         return Html::default();
     }
@@ -53,32 +88,44 @@ pub fn Presets(props: &AppProps) -> Html {
         };
         html! { <optgroup {label}>{ for presets.iter().map(option) }</optgroup> }
     };
+    let label = html! { <label class="name" for="preset">{ NAME }</label> };
+    let about = match chosen {
+        Some(preset) => claims(preset),
+        None => {
+            html! { <p>{ "A preset takes a real system’s rules and timeouts. The delays and the people stay." }</p> }
+        }
+    };
     html! {
-        <fieldset>
-            <legend><label for="preset">{ "Like a real system" }</label></legend>
-            <select id="preset" class="wide" {onchange}>
-                <option value="" selected={chosen.is_none()} disabled={chosen.is_some()}>{ "none: your own settings" }</option>
+        <SettingLine id="preset" name={NAME} {label} {about}>
+            <select ref={field} id="preset" aria-describedby={about_id("preset")} {onchange}>
+                <option value="" selected={chosen.is_none()} disabled={chosen.is_some()}>{ "None" }</option>
                 { for open.chunk_by(|one, next| one.system == next.system).map(group) }
             </select>
-            if let Some(preset) = chosen {
-                <p class="means">
-                    { &preset.claims }
-                    { " " }
-                    { &preset.leaves_out }
-                    { " " }
-                    <a href={preset.link.clone()} target="_blank" rel="noopener noreferrer">{ "What its makers say" }</a>
-                    { format!(" ({})", preset.version) }
-                </p>
-                { evidence(preset) }
-            }
-        </fieldset>
+        </SettingLine>
+    }
+}
+
+/// What a preset claims, and where that comes from.
+fn claims(preset: &Preset) -> Html {
+    html! {
+        <>
+            <p>
+                { &preset.claims }
+                { " " }
+                { &preset.leaves_out }
+                { " " }
+                <a href={preset.link.clone()} target="_blank" rel="noopener noreferrer">{ "What its makers say" }</a>
+                { format!(" ({})", preset.version) }
+            </p>
+            { evidence(preset) }
+        </>
     }
 }
 
 /// Whether a preset has been compared with its system.
 fn evidence(preset: &Preset) -> Html {
     html! {
-        <p class="why" id="preset-evidence">
+        <p id="preset-evidence">
             if let Some(server) = preset.measured_against() {
                 { format!("Measured against a real server, {server}. ") }
                 if !is_one_file() {

@@ -1,6 +1,7 @@
-//! A lamp for each of three promises, and for others once they break.
+//! A lamp for each of the playground's or the story's promises, and for others once they break.
 
-use controls::playback::lamps::{ALWAYS, Lamp};
+use controls::playback::lamps::{ALWAYS, Lamp, violation_of};
+use replication::promise::PromiseId;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -9,10 +10,13 @@ use crate::app::stories;
 
 /// The lamps at the cursor. A click on one shows how its promise breaks.
 pub fn lamps(app: &AppContext) -> Html {
+    let store = app.store();
+    let story = &store.branches.first().scenario;
     if app.is_exam {
+        // The story's own lamps would give the answer away.
         return unlit();
     }
-    let (lamps, more) = app.with(|run, _| app.store().tally.lamps(run));
+    let (lamps, more) = app.with(|run, _| store.tally.lamps(run, story));
     let lit = app.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
     let view = |lamp: Lamp| {
         let (promise, count) = (lamp.promise, lamp.count);
@@ -23,7 +27,8 @@ pub fn lamps(app: &AppContext) -> Html {
             _ => ("broken", "✗", format!("broken {count} times")),
         };
         let does = match count {
-            0 => "Show how it breaks",
+            0 if store.is_playground() => "Show how it breaks",
+            0 if app.with(|run, _| violation_of(run, promise)).is_none() => "Show all promises",
             _ => "Go to that moment",
         };
         html! {
@@ -32,7 +37,7 @@ pub fn lamps(app: &AppContext) -> Html {
                 type="button"
                 class={classes!("lamp", class, (lit == Some(promise)).then_some("lit"))}
                 title={format!("{}\n{does}", promise.meaning())}
-                onclick={app.does(move |app| app.show_promise(promise))}
+                onclick={app.does(move |app| show(app, promise))}
             >
                 <i aria-hidden="true">{ sign }</i>
                 <span>{ promise.title() }</span>
@@ -49,6 +54,15 @@ pub fn lamps(app: &AppContext) -> Html {
                 <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={app.does(|app: &AppContext| app.show_panel(Some(PanelTab::Why)))}>{ format!("+{more}") }</button>
             }
         </div>
+    }
+}
+
+/// Goes to where a promise breaks. A story in which it does not break stays open, and the panel says what it means.
+fn show(app: &AppContext, promise: PromiseId) {
+    let breaks = app.with(|run, _| violation_of(run, promise)).is_some();
+    match breaks || app.store().is_playground() {
+        true => app.show_promise(promise),
+        false => app.show_panel(Some(PanelTab::Why)),
     }
 }
 

@@ -4,6 +4,5 @@ pub mod exercise;
 pub mod lamps;
 pub mod offer;
 pub mod places;
-pub mod seed;
 pub mod toolbar;
 pub mod topbar;

@@ -34,7 +34,7 @@ pub fn Toolbar(props: &Props) -> Html {
     let onclick =
         app.does(move |app: &AppContext| app.show_panel((!is_open).then_some(PanelTab::Settings)));
     html! {
-        <section class={classes!("toolbar", is_playground.then_some("of-playground"))} aria-label="Main settings">
+        <section class="toolbar" aria-label="Main settings">
             if is_playground {
                 { modes(app, Setup::of(&store.scenario).mode) }
                 { dials(app, Setup::of(&store.scenario)) }

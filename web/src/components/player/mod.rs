@@ -2,13 +2,12 @@
 //!
 //! This file has what the first seconds need. The other files are in a later part of the program.
 
-pub mod branches;
 pub mod ended;
 pub mod lecture;
 pub mod luck;
 pub mod making;
 mod marks;
-mod notices;
+pub mod notices;
 pub mod timeline;
 pub mod tools;
 

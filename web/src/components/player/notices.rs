@@ -1,10 +1,12 @@
 //! The notices of the player: why the run has stopped, and what the visitor can do next.
+//!
+//! They come and go, so they stand below all controls: none moves under a finger.
 
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::app::progress::{self, Onward};
-use crate::app::store::Stopped;
+use crate::app::store::{PanelTab, Stopped};
 use crate::app::stories;
 use crate::components::player::ended::ended;
 use crate::components::player::making::Making;
@@ -31,7 +33,7 @@ pub fn notices(app: &AppContext) -> Html {
             <Making app={app.clone()}/>
             { status(app) }
             if let Some(notice) = &store.notice { <span class="notice-words">{ notice }</span> }
-            if store.branches.parent().is_some() && store.beside.is_none() {
+            if store.branches.parent().is_some() && store.beside.is_none() && store.panel != Some(PanelTab::Settings) {
                 <button type="button" class="link" onclick={undo}>{ "Undo your last change" }</button>
                 <button type="button" class="link" onclick={app.does(AppContext::compare_with_parent)}>{ "Compare with the previous run" }</button>
             }

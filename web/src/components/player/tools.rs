@@ -5,7 +5,6 @@ use replication::primitives::time::SimTime;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::notices::notices;
 use super::{idle, shows_tools};
 use crate::app::context::{AppContext, AppProps};
 use crate::app::flow::waits;
@@ -71,7 +70,6 @@ pub fn PlayerTools(props: &AppProps) -> Html {
                 </div>
             }
             { to_diagram }
-            { notices(app) }
             if has_diagram { <Late app={app.clone()} view={LateView::Diagram}/> }
         </>
     }

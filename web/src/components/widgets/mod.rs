@@ -1,6 +1,5 @@
 //! Small controls that know nothing about replication.
 
-pub mod choice;
 pub mod fold;
 pub mod in_turn;
 pub mod slider;

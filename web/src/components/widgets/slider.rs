@@ -6,7 +6,6 @@ use std::rc::Rc;
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::components::dialogs::terms::Prose;
 use crate::platform;
 
 /// How long it waits for the next key.
@@ -17,8 +16,6 @@ const KEYS_MS: u32 = 500;
 pub struct Props {
     /// Its id in the page, for addresses and labels.
     pub id: AttrValue,
-    /// Its name.
-    pub name: AttrValue,
     /// Its current place.
     pub value: u32,
     /// Its first place.
@@ -33,24 +30,12 @@ pub struct Props {
     /// Whether it acts while it moves.
     #[prop_or_default]
     pub is_live: bool,
-    /// A remark about it.
-    #[prop_or_default]
-    pub note: Option<AttrValue>,
-    /// The element with the explanation, if several sliders share one.
+    /// The element with its explanation.
     #[prop_or_default]
     pub described_by: Option<AttrValue>,
-    /// A word beside its name.
-    #[prop_or_default]
-    pub tag: Option<AttrValue>,
-    /// Whether the story is about it.
-    #[prop_or_default]
-    pub story: bool,
-    /// Whether it does not apply here; the note says why.
-    #[prop_or_default]
-    pub off: bool,
 }
 
-/// A slider with its name, its value and a remark.
+/// A slider with its value. Its label is elsewhere.
 #[component]
 pub fn Slider(props: &Props) -> Html {
     let dragged = use_state(|| None::<u32>);
@@ -100,22 +85,9 @@ pub fn Slider(props: &Props) -> Html {
     let onkeydown = Callback::from(move |_: KeyboardEvent| *is_by_key.borrow_mut() = true);
     let value = dragged.unwrap_or(props.value);
     let written = props.written.emit(value);
-    let note_id = format!("{}-note", props.id);
-    let described_by = props
-        .note
-        .is_some()
-        .then(|| AttrValue::from(note_id.clone()))
-        .or_else(|| props.described_by.clone());
     html! {
-        <div class={classes!("knob", props.off.then_some("off"))}>
-            <div class="head">
-                <label for={props.id.clone()}>
-                    { props.name.clone() }
-                    if let Some(tag) = &props.tag { <span class="tag">{ tag.clone() }</span> }
-                if props.story { <span class="tag try">{ "try this" }</span> }
-                </label>
-                <output for={props.id.clone()}>{ written.clone() }</output>
-            </div>
+        <>
+            <output for={props.id.clone()}>{ written.clone() }</output>
             <input
                 type="range"
                 id={props.id.clone()}
@@ -124,14 +96,12 @@ pub fn Slider(props: &Props) -> Html {
                 step="1"
                 value={value.to_string()}
                 aria-valuetext={written}
-                aria-describedby={described_by}
-                disabled={props.off}
+                aria-describedby={props.described_by.clone()}
                 {oninput}
                 {onchange}
                 {onkeydown}
                 {onblur}
             />
-            if let Some(note) = &props.note { <p class="why" id={note_id}><Prose text={note.clone()}/></p> }
-        </div>
+        </>
     }
 }

@@ -21,6 +21,7 @@ use crate::app::store::{Beside, PageState, Rival};
 use crate::app::stories;
 use crate::components::dialogs::terms::Prose;
 use crate::components::player::lecture::lecture as lecture_bar;
+use crate::components::player::notices::notices;
 use crate::components::player::transport;
 use crate::components::stage::Stage;
 use crate::components::stage::announce::Announce;
@@ -40,12 +41,8 @@ pub fn Compare(props: &AppProps) -> Html {
     use_effect_with((), |()| platform::go_to("compare"));
     let offers = {
         let store = app.store();
-        let branches: Vec<(u32, String)> = store
-            .branches
-            .rows()
-            .into_iter()
-            .map(|row| (row.id, row.name))
-            .collect();
+        let branches = store.branches.all().iter();
+        let branches = Vec::from_iter(branches.map(|it| (it.id, it.name.clone())));
         let key = (Arc::as_ptr(&store.scenario) as usize, store.seed, branches);
         let app = app.clone();
         use_memo(key, move |_| app.with(|run, _| offers(app.store(), run)))
@@ -154,6 +151,7 @@ fn Pair(props: &PairProps) -> Html {
             </div>
             <div class="player">
                 { in_turn(&app, Part::Player, transport) }
+                { in_turn(&app, Part::Player, notices) }
                 <Announce app={app.clone()} part={Part::Told}/>
             </div>
             // In a lecture, the results only appear at the end.
@@ -184,7 +182,7 @@ fn says(app: &AppContext) -> Html {
 
 /// `setting` is the value in the left run of the setting that differs.
 fn pick_left(app: &AppContext, setting: Option<&str>) -> Html {
-    let rows = app.store().branches.rows();
+    let (rows, current) = (app.store().branches.all(), app.store().id);
     let is_alone = rows.len() == 1;
     let onchange = {
         let app = app.clone();
@@ -199,11 +197,11 @@ fn pick_left(app: &AppContext, setting: Option<&str>) -> Html {
             <span>{ "First" }</span>
             <select class="left" {onchange}>
                 for row in rows {
-                    <option key={row.id} value={row.id.to_string()} selected={row.current}>
-                        { match setting.filter(|_| row.current) {
+                    <option key={row.id} value={row.id.to_string()} selected={row.id == current}>
+                        { match setting.filter(|_| row.id == current) {
                             Some(setting) if is_alone => setting.to_owned(),
                             Some(setting) => format!("{setting} ({})", row.name),
-                            None => row.name,
+                            None => row.name.clone(),
                         } }
                     </option>
                 }

@@ -129,7 +129,7 @@ pub fn Practice(props: &Back) -> Html {
                 if progress.answered > 0 { <p class="score">{ format!("{} of {} right", progress.right, progress.answered) }</p> }
                 <nav aria-label="Back"><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
             </div>
-            <div class="segments" role="radiogroup" aria-label="Kind of question">{ for kinds }</div>
+            <div class="modes" role="radiogroup" aria-label="Kind of question">{ for kinds }</div>
             if let Some(why) = damage {
                 <p class="refused" role="alert">{ format!("This link is damaged, so you see another question. {why}.") }</p>
             }

@@ -12,7 +12,7 @@ use crate::knobs::KnobChange;
 use crate::tests::shipped;
 
 /// Scenarios with the knobs that only show up beside another setting.
-fn with_more_knobs() -> Vec<Scenario> {
+pub(super) fn with_more_knobs() -> Vec<Scenario> {
     let regions = json!(["a", "b", "c", "d"].map(|name| json!({ "name": name })));
     let scenario = |protocol: Json| {
         let document = json!({

@@ -79,10 +79,10 @@ impl Turn {
         }
     }
 
-    /// The change that a knob offers for this; `None` if it is another knob, or can't be used.
+    /// The change that a knob offers for this; `None` if it is another knob.
     fn change(&self, knob: &Knob) -> Option<KnobChange> {
         match (knob, &self.to) {
-            (Knob::Choice(choice), To::Value(value)) if choice.id == self.id && !choice.is_off => {
+            (Knob::Choice(choice), To::Value(value)) if choice.id == self.id => {
                 let mut options = choice.options.iter();
                 let place = options.position(|(option, ..)| option == value)?;
                 Some(choice.changes[place].clone())
@@ -91,7 +91,7 @@ impl Turn {
                 let mut entries = list.entries.iter();
                 entries.find(|entry| entry.value == *value)?.change.clone()
             }
-            (Knob::Slider(slider), To::Place(place)) if slider.id == self.id && !slider.is_off => {
+            (Knob::Slider(slider), To::Place(place)) if slider.id == self.id => {
                 let place = place.checked_sub(slider.first)?;
                 Some(slider.places.get(place as usize)?.change.clone())
             }
@@ -526,17 +526,14 @@ fn from_each_kind_to_each_other() {
 }
 
 #[test]
-fn a_knob_without_a_meaning_is_not_there_or_can_not_be_used() {
+fn a_knob_without_a_meaning_is_not_there() {
     let ids = |document: &Json| -> Vec<String> {
         let knobs = knobs_of(&open(document).scenario);
-        let id = |knob: &Knob| match knob {
-            Knob::Choice(choice) if !choice.is_off => Some(choice.id.to_owned()),
-            Knob::Slider(slider) => Some(slider.id.clone()),
-            Knob::Switch(switch) => Some(switch.id.clone()),
-            Knob::List(list) => Some(list.id.clone()),
-            _ => None,
-        };
-        knobs.iter().filter_map(id).collect()
+        knobs
+            .iter()
+            .filter_map(Knob::id)
+            .map(str::to_owned)
+            .collect()
     };
     let has = |ids: &[String], id: &str| ids.iter().any(|other| other == id);
     let [one, many, none] = [one_leader(), many_leaders(), no_leader()].map(|one| ids(&one));
@@ -548,6 +545,6 @@ fn a_knob_without_a_meaning_is_not_there_or_can_not_be_used() {
         assert!(has(&one, id) && !has(&many, id), "{id}");
     }
     for id in ["repair", "write-quorum"] {
-        assert!(has(&none, id) && !has(&many, id), "{id}");
+        assert!(has(&none, id) && !has(&many, id) && !has(&one, id), "{id}");
     }
 }

@@ -19,7 +19,7 @@ fn locked(story: &Scenario, locks: Json) -> Arc<Scenario> {
 fn panel(exercise: &Arc<Scenario>) -> (Vec<Knob>, Vec<String>) {
     let run = run::open(exercise.clone(), 1);
     let board = Board::of(exercise, run.as_ref());
-    let mut rest = with_locks(&board, [vec![entrance(&board)], others(&board)].concat());
+    let mut rest = with_locks(&board, all(&board));
     let (mut open, mut locked) = (Vec::new(), Vec::new());
     while let Some(knob) = rest.pop() {
         if offered(&knob).is_some_and(|(_, changes, _)| !changes.is_empty()) {
@@ -31,9 +31,7 @@ fn panel(exercise: &Arc<Scenario>) -> (Vec<Knob>, Vec<String>) {
                 locked.push(format!("{}: {}", it.name, it.value));
                 rest.extend(it.more);
             }
-            Knob::Group(_, knobs) | Knob::Fold { knobs, .. } | Knob::Folds(knobs) => {
-                rest.extend(knobs)
-            }
+            Knob::Group(_, knobs) => rest.extend(knobs),
             _ => {}
         }
     }

@@ -17,13 +17,12 @@ mod systems;
 fn knobs_of(scenario: &Arc<Scenario>) -> Vec<Knob> {
     let run = run::open(scenario.clone(), scenario.seed);
     let board = Board::of(scenario, run.as_ref());
+    let mut open = all(&board);
     let mut all = Vec::new();
-    let mut open = others(&board);
-    open.push(entrance(&board));
     while let Some(knob) = open.pop() {
         match &knob {
             Knob::Choice(choice) => open.extend(choice.more.clone()),
-            Knob::Group(_, knobs) | Knob::Fold { knobs, .. } | Knob::Folds(knobs) => {
+            Knob::Group(_, knobs) => {
                 open.extend(knobs.clone());
             }
             _ => {}
@@ -36,14 +35,12 @@ fn knobs_of(scenario: &Arc<Scenario>) -> Vec<Knob> {
 /// The id of a knob, the changes that it offers, and the change that would keep the current value.
 fn offered(knob: &Knob) -> Option<(&str, Vec<&KnobChange>, Option<&KnobChange>)> {
     let offered = match knob {
-        Knob::Choice(choice) if choice.is_off => (choice.id, Vec::new(), None),
         Knob::Choice(choice) => {
             let mut options = choice.options.iter();
             let now = options.position(|(value, ..)| *value == choice.chosen);
             let now = now.map(|place| &choice.changes[place]);
             (choice.id, choice.changes.iter().collect(), now)
         }
-        Knob::Slider(slider) if slider.is_off => (slider.id.as_str(), Vec::new(), None),
         Knob::Slider(slider) => {
             // If both ends are allowed, everything between them is allowed too.
             let ends = [slider.places.first(), slider.places.last()];
@@ -167,4 +164,23 @@ fn a_story_shows_a_knob_for_each_setting_that_it_is_about() {
         }
     }
     assert_eq!(missing, BTreeSet::new());
+}
+
+/// The manual and the table of fixes have the sources.
+#[test]
+fn each_real_name_belongs_to_a_knob_and_is_documented() {
+    let documented = concat!(
+        include_str!("../../../../../docs/reference/settings.md"),
+        include_str!("../../../../../docs/real-systems.md"),
+        include_str!("../../../../replication/real_settings.json"),
+    );
+    let scenarios = shipped::all_bare().into_iter().map(|(_, it)| it);
+    let scenarios = scenarios.chain(declared::with_more_knobs()).map(Arc::new);
+    let knobs: Vec<Knob> = scenarios.flat_map(|it| knobs_of(&it)).collect();
+    for (id, names) in real_names::ALL {
+        assert!(knobs.iter().any(|knob| knob.id() == Some(id)), "{id}");
+        for name in names.iter().flat_map(|(_, name)| name.split(", ")) {
+            assert!(documented.contains(name), "{id}: {name}");
+        }
+    }
 }

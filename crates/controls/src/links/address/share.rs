@@ -3,7 +3,7 @@
 use text::escape;
 
 use super::{Address, Patch, StorySource, ViewMode, encoded, notation, packed};
-use crate::knobs::IN_A_FIGURE;
+use crate::knobs::TOLD_IN_SIGHT;
 
 /// The pieces of text that lead to a run, for those who copy them.
 #[derive(Debug, PartialEq, Eq)]
@@ -34,7 +34,8 @@ impl Below {
             return (670, "59400px - 9900cqw".to_owned(), 1080);
         }
         // On a phone, each setting has a row, and so has what leads to the others.
-        let rows = 66 * self.knobs.min(IN_A_FIGURE) + 36 * usize::from(self.knobs > IN_A_FIGURE);
+        let rows =
+            66 * self.knobs.min(TOLD_IN_SIGHT) + 36 * usize::from(self.knobs > TOLD_IN_SIGHT);
         let (height, narrow, most) = match self.has_goal {
             // With what it says about the settings that were tried.
             true => (690, 1210 + rows, 950 + rows),

@@ -43,21 +43,6 @@ pub struct Branches {
     next: u32,
 }
 
-/// A branch as a row of a tree.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct BranchRow {
-    /// The key of the branch.
-    pub id: u32,
-    /// Its name.
-    pub name: String,
-    /// How many branches are above it in the tree.
-    pub depth: usize,
-    /// Where it diverges from its parent's run, in microseconds.
-    pub forked_at_us: u64,
-    /// Whether it is the current branch.
-    pub current: bool,
-}
-
 impl Branches {
     /// The most branches that are kept.
     pub const MAX: usize = 50;
@@ -120,33 +105,6 @@ impl Branches {
     /// The branch that the current one was made from.
     pub fn parent(&self) -> Option<&Branch> {
         self.get(self.current().parent?)
-    }
-
-    /// All of them, each with its children under it.
-    pub fn rows(&self) -> Vec<BranchRow> {
-        let mut rows = Vec::new();
-        for branch in &self.all {
-            let is_under = |row: &BranchRow| Some(row.id) == branch.parent;
-            let row = |depth| BranchRow {
-                id: branch.id,
-                name: branch.name.clone(),
-                depth,
-                forked_at_us: branch.forked_at.0,
-                current: branch.id == self.current,
-            };
-            match rows.iter().position(is_under) {
-                None => rows.push(row(0)),
-                Some(parent) => {
-                    let depth: usize = rows[parent].depth;
-                    let below = rows[parent + 1..]
-                        .iter()
-                        .take_while(|other: &&BranchRow| other.depth > depth);
-                    let place = parent + 1 + below.count();
-                    rows.insert(place, row(depth + 1));
-                }
-            }
-        }
-        rows
     }
 
     /// The moments at which other branches leave the current run, with their names.

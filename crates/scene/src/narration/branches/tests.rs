@@ -110,13 +110,19 @@ fn a_branch_is_named_by_what_made_it() {
     assert_eq!(change_words(&crashed, &crashed, (1, 2)), "seed 2");
 }
 
-fn tree(branches: &Branches) -> String {
-    let rows = branches.rows();
-    let lines = rows.iter().map(|row| {
-        let mark = if row.current { "*" } else { "" };
-        format!("{}{}{mark}", " ".repeat(row.depth), row.name)
-    });
-    lines.collect::<Vec<_>>().join("\n")
+/// Each branch with the name of its parent.
+fn listed(branches: &Branches) -> Vec<String> {
+    let line = |branch: &Branch| {
+        let mark = if branch.id == branches.current().id {
+            "*"
+        } else {
+            ""
+        };
+        let parent = branch.parent.and_then(|parent| branches.get(parent));
+        let parent = parent.map_or("", |parent| &parent.name[..1]);
+        format!("{parent}>{}{mark}", branch.name)
+    };
+    branches.all().iter().map(line).collect()
 }
 
 fn grown() -> Branches {
@@ -136,11 +142,11 @@ fn grown() -> Branches {
 }
 
 #[test]
-fn children_stand_under_their_parent_and_no_two_have_one_name() {
+fn each_branch_knows_its_parent_and_no_two_have_one_name() {
     let branches = grown();
     assert_eq!(
-        tree(&branches),
-        "the story as it was\n a\n  b\n  b (2)*\n c"
+        listed(&branches),
+        [">the story as it was", "t>a", "a>b", "t>c", "a>b (2)*"]
     );
 }
 
@@ -148,8 +154,11 @@ fn children_stand_under_their_parent_and_no_two_have_one_name() {
 fn a_removed_branch_leaves_its_children_to_its_parent() {
     let mut branches = grown();
     branches.remove(1);
-    assert_eq!(tree(&branches), "the story as it was\n b\n c\n b (2)*");
-    let forked_us: Vec<u64> = branches.rows().iter().map(|row| row.forked_at_us).collect();
+    assert_eq!(
+        listed(&branches),
+        [">the story as it was", "t>b", "t>c", "t>b (2)*"]
+    );
+    let forked_us: Vec<u64> = branches.all().iter().map(|it| it.forked_at.0).collect();
     assert_eq!(forked_us, [0, 500, 300, 500]);
     assert_eq!(branches.parent().unwrap().id, 0);
     assert!(branches.remove(branches.current().id).is_none());
@@ -179,6 +188,6 @@ fn of_more_than_are_kept_the_oldest_is_forgotten_but_never_the_story() {
     }
     assert_eq!(branches.count(), Branches::MAX);
     assert_eq!(forgotten, ["1", "2", "3"]);
-    assert_eq!(branches.rows()[0].name, "the story as it was");
+    assert_eq!(branches.first().name, "the story as it was");
     assert_eq!(branches.current().name, "52");
 }

@@ -3,6 +3,7 @@
 use replication::scenario::limits;
 use yew::prelude::*;
 
+use super::line::{SettingLine, about_id};
 use crate::app::context::AppProps;
 use crate::platform;
 
@@ -27,14 +28,19 @@ pub fn Seed(props: &AppProps) -> Html {
         let drawn = (js_sys::Math::random() * DRAWN_BELOW) as u64;
         app.reseed(&drawn.to_string());
     });
+    let label = html! { <label class="name" for="seed">{ "Seed" }</label> };
+    let about = html! {
+        <>
+            <p>{ format!("Everything random in a run comes from this number (0 to {}). The same seed gives the same run.", limits::INTEGER_MAX) }</p>
+            <p>{ "A change starts a new run." }</p>
+        </>
+    };
     html! {
-        <div class="knob">
-            <div class="head"><label for="seed">{ "Seed" }<span class="tag">{ "starts a new run" }</span></label></div>
-            <div class="seed">
-                <input ref={field} type="text" inputmode="numeric" id="seed" value={seed.to_string()} aria-describedby="seed-note" autocomplete="off" {onchange}/>
-                <button type="button" onclick={another}>{ "Another seed" }</button>
-            </div>
-            <p class="why" id="seed-note">{ format!("Everything random in a run comes from this number (0 to {}). The same seed gives the same run.", limits::INTEGER_MAX) }</p>
-        </div>
+        <>
+            <SettingLine id="seed" name="Seed" {label} {about}>
+                <input ref={field} type="text" inputmode="numeric" id="seed" value={seed.to_string()} aria-describedby={about_id("seed")} autocomplete="off" {onchange}/>
+            </SettingLine>
+            <div class="all"><button type="button" onclick={another}>{ "Another seed" }</button></div>
+        </>
     }
 }
