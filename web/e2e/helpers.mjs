@@ -76,8 +76,9 @@ export async function drawFrames(page, count = 30) {
  * @param {Page} page
  */
 export async function settled(page) {
-  const results = page.locator('.results');
-  if (await results.count()) await expect(results).toHaveAttribute('data-at-us', String(await now_us(page)));
+  const at_us = String(await now_us(page));
+  if (await page.locator('.play', { hasText: 'Pause' }).count()) return;
+  for (const part of await page.locator('.watch [data-at-us]').all()) await expect(part).toHaveAttribute('data-at-us', at_us);
 }
 
 /**
@@ -150,15 +151,6 @@ export async function tabTo(page, selector, words = '') {
 export async function stageInWords(page) {
   await expect(page.locator('.stage .unseen').first()).toHaveAttribute('data-at-us', String(await now_us(page)));
   return page.locator('.stage .unseen li').allTextContents();
-}
-
-/**
- * Unfolds the knobs if they are folded.
- * @param {Page} page
- */
-export async function unfoldKnobs(page) {
-  const fold = page.locator('.fold[aria-controls=knobs]');
-  if (await fold.isVisible()) await fold.click();
 }
 
 /**
@@ -249,12 +241,15 @@ export async function fingerprints(page, document, seeds) {
 }
 
 /**
- * Unfolds all groups of settings.
+ * Opens the tab “Settings”, and unfolds all its groups.
  * @param {import('@playwright/test').Page} page
  */
-export const unfoldAll = (page) => page.locator('.knobs details').evaluateAll((all) => {
-  for (const group of all) group.setAttribute('open', '');
-});
+export async function unfoldAll(page) {
+  await openTab(page, 'Settings');
+  await page.locator('.settings details').evaluateAll((all) => {
+    for (const group of all) group.setAttribute('open', '');
+  });
+}
 
 /**
  * A button or link at the top of the page. If it is in the menu, this opens the menu.

@@ -484,7 +484,12 @@ impl PageState {
             Intent::Refuse(why) => store.refused = Some(why),
             Intent::Accept => store.refused = None,
         }
-        if asks_to_see || store.branches.count() > self.branches.count() {
+        // A slider must stay under the finger that holds it.
+        let is_slid = store
+            .held
+            .as_ref()
+            .is_some_and(|held| held.slider.is_some());
+        if asks_to_see || store.branches.count() > self.branches.count() && !is_slid {
             store.asked_to_see = store.revision;
         }
         store

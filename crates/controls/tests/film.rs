@@ -91,7 +91,7 @@ fn toolbar(setup: Setup) -> String {
             "<label class=\"dial\"><span>{name}</span><b>{written}</b><input type=\"range\" min=\"{first}\" max=\"{last}\" value=\"{now}\"></label>"
         );
     }
-    out + "</div>\n<button type=\"button\" class=\"explore\">More settings</button>\n</div>\n"
+    out + "</div>\n<button type=\"button\" class=\"more-settings\">More settings</button>\n</div>\n"
 }
 
 /// The captions at the start and at the end of the recording, and the lamps.

@@ -1,10 +1,10 @@
-//! A figure: caption, stage, player, exercise and space-time diagram. A page can have several, because no figure uses
+//! A figure: caption, stage, player and space-time diagram. A page can have several, because no figure uses
 //! global state.
 
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Part};
-use crate::app::late::{Asked, Late, LateView};
+use crate::app::late::{Late, LateView};
 use crate::components::player::transport;
 use crate::components::stage::Stage;
 use crate::components::stage::caption::caption;
@@ -36,10 +36,6 @@ pub fn Figure(props: &Props) -> Html {
             </div>
             <Stage app={app.clone()} part={Part::Stage}/>
             { in_turn(app, Part::Player, transport) }
-            // In a small figure, the settings come before the exercise.
-            if !props.is_small && app.store().scenario.goal.is_some() {
-                <Asked app={app.clone()} view={LateView::Exercise}/>
-            }
             if !platform::is_framed() {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
                 <Late app={app.clone()} view={LateView::Promises}/>

@@ -108,12 +108,22 @@ fn whole(app: &AppContext) -> Html {
                 <Asked app={app.clone()} view={LateView::Designs}/>
             } else {
                 <Figure app={app.clone()}/>
-                <div class="notices"><Late app={app.clone()} view={LateView::Notices}/></div>
+                { notices(app) }
             }
             if store.panel.is_some() {
                 <section class="inspector" aria-label="Panel"><Late app={app.clone()} view={LateView::Inspector}/></section>
             }
         </main>
+    }
+}
+
+/// What grows and shrinks as the visitor changes settings. It stands below all controls, so that none moves under a finger.
+fn notices(app: &AppContext) -> Html {
+    html! {
+        <div class="notices">
+            if app.store().scenario.goal.is_some() { <Asked app={app.clone()} view={LateView::Exercise}/> }
+            <Late app={app.clone()} view={LateView::Notices}/>
+        </div>
     }
 }
 
@@ -155,8 +165,7 @@ fn Small(props: &AppProps) -> Html {
                     <div class="knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
                 }
             </div>
-            if app.store().scenario.goal.is_some() { <Asked app={app.clone()} view={LateView::Exercise}/> }
-            <div class="notices"><Late app={app.clone()} view={LateView::Notices}/></div>
+            { notices(app) }
         </main>
     }
 }
@@ -187,12 +196,12 @@ fn use_address(app: &AppContext) -> (Option<Page>, String) {
     });
     let (app, turned, back) = (app.clone(), asked.setter(), stories::shown());
     use_listener(web_sys::window, "hashchange", move |_| {
+        turned.set(Page::asked());
         if stories::follow_panel(&app) {
             return;
         }
         app.pause();
         app.close();
-        turned.set(Page::asked());
         // Back from another page, whatever was made of a story stays.
         if Page::asked().is_none() && !stories::is_shown() {
             stories::follow_lecture(&app);

@@ -132,6 +132,11 @@ pub fn standing(story: &Scenario) -> Vec<PromiseId> {
         let kept = scene::own_promises(story).enumerate().filter(is_subject);
         own.extend(kept.map(|(_, promise)| promise));
     }
+    let mut seen = Vec::new();
+    own.retain(|promise| {
+        seen.push(*promise);
+        !seen[..seen.len() - 1].contains(promise)
+    });
     own.truncate(ALWAYS.len());
     if own.is_empty() { ALWAYS.into() } else { own }
 }

@@ -1,7 +1,7 @@
 // Differences between browsers: older ones, small windows, Windows' high contrast, slow machines.
 import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, drawFrames, open, openEditor, storyTitle, turnTo, unfoldKnobs } from '../../helpers.mjs';
+import { choose, drawFrames, open, openEditor, storyTitle, turnTo, unfoldAll } from '../../helpers.mjs';
 
 /** Rewrites every style sheet before the page gets it. */
 async function restyle(page, change) {
@@ -58,8 +58,8 @@ test('those plain colours are the light ones of the two themes', async () => {
 test('a browser without popovers shows no card that nobody asked for', { tag: '@rare' }, async ({ page }) => {
   // Such a browser would show the card like any other part of the page.
   await restyle(page, (css) => `@layer{[popover]{display:block}}${css.replaceAll(':popover-open', ':not-known')}`);
-  await open(page);
-  await page.locator('.results .term').first().waitFor();
+  await page.goto('./#double-transfer?at=broken');
+  await page.locator('.caption .term').first().waitFor();
   await expect(page.locator('.term-card')).toBeAttached();
   await expect(page.locator('.term-card')).toBeHidden();
 });
@@ -74,8 +74,8 @@ test('a browser that is too old is told so', async ({ page, complaints, axe }) =
 });
 
 test('the card of a word can be closed by a tap on its button', { tag: '@phone' }, async ({ page }) => {
-  await open(page);
-  await page.locator('.results .term:visible').first().click();
+  await page.goto('./#double-transfer?at=broken');
+  await page.locator('.caption .term').first().click();
   const card = page.getByRole('dialog');
   await card.getByRole('button', { name: 'Close' }).click();
   await expect(card).toHaveCount(0);
@@ -84,9 +84,8 @@ test('the card of a word can be closed by a tap on its button', { tag: '@phone' 
 test('high contrast shows what is chosen, and where a slider runs', { tag: '@rare' }, async ({ page }) => {
   await page.emulateMedia({ forcedColors: 'active' });
   await open(page);
-  await unfoldKnobs(page);
-  const chosen = await colour(page, '.segments label:has(:checked)', 'backgroundColor');
-  expect(chosen).not.toBe(await colour(page, '.segments label:not(:has(:checked))', 'backgroundColor'));
+  const chosen = await colour(page, '.modes :checked + span', 'backgroundColor');
+  expect(chosen).not.toBe(await colour(page, '.modes :not(:checked) + span', 'backgroundColor'));
 
   // The slider's line is visible to the right of its handle.
   const slider = page.getByRole('slider', { name: 'Moment of the run' });
@@ -123,10 +122,8 @@ test.describe('on a phone', () => {
 
   test('no field is so small that an iPhone zooms in on it', { tag: '@phone' }, async ({ page }) => {
     await open(page);
-    await unfoldKnobs(page);
-    const folded = page.locator('.knobs details:not([open]) > summary');
-    while ((await folded.count()) > 0) await folded.first().click();
-    const small = () => page.locator('select, textarea, input:is([type=text], [type=number], :not([type]))').evaluateAll((all) => all
+    await unfoldAll(page);
+    const small = () => page.locator('select, textarea, input:is([type=text], [type=search], [type=number], :not([type]))').evaluateAll((all) => all
       .filter((each) => each.getClientRects().length && parseFloat(getComputedStyle(each).fontSize) < 16)
       .map((each) => each.outerHTML.slice(0, 80)));
     expect(await small()).toEqual([]);
@@ -197,7 +194,7 @@ test.describe('on a first visit', () => {
     let deliver;
     const delivery = new Promise((resolve) => { deliver = resolve; });
     await page.route('**/split_rest.wasm', (route) => delivery.then(() => route.continue()));
-    await page.setViewportSize({ width: 640, height: 400 });
+    await page.setViewportSize({ width: 480, height: 400 });
     await page.goto('./');
     await expect(page.locator('[data-stage-ready]')).toBeVisible();
     await page.getByRole('button', { name: 'More settings' }).scrollIntoViewIfNeeded();
@@ -227,7 +224,7 @@ test('the fix that a broken promise offers leaves the focus on the player', asyn
 test('at 400 % zoom, a menu does not hide the button that has the focus', async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 180 });
   await page.goto('./#double-transfer?at=broken');
-  await expect(page.locator('.violation-card')).toBeAttached();
+  await expect(page.locator('.lamp.lit')).toBeAttached();
   await page.locator('[data-place=n2] .hit').press('Enter');
   const crash = page.getByRole('button', { name: 'Crash it' });
   await crash.focus();

@@ -1,6 +1,6 @@
 // Accessibility: every page in every state, in the light and in the dark theme.
 import { test, expect } from '../../fixtures.mjs';
-import { open, openEditor, playFast, unfoldKnobs } from '../../helpers.mjs';
+import { open, openEditor, playFast, unfoldAll } from '../../helpers.mjs';
 
 for (const [address, heading] of [
   ['#limits', /does not model/],
@@ -17,11 +17,9 @@ for (const [address, heading] of [
 
 test('nothing keeps people out where a promise was broken, with everything unfolded', { tag: '@dark' }, async ({ page, axe }) => {
   await open(page);
-  await unfoldKnobs(page);
+  await unfoldAll(page);
   const diagram = page.getByRole('button', { name: 'Diagram', exact: true });
-  if ((await diagram.getAttribute('aria-expanded')) === 'false') await diagram.click();
-  const folded = page.locator('.knobs details:not([open]) > summary');
-  while ((await folded.count()) > 0) await folded.first().click();
+  await diagram.click();
   await playFast(page);
   await axe();
 });

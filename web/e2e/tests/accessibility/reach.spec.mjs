@@ -1,6 +1,6 @@
 // The page works by keyboard alone, in words, on any screen and in both themes.
 import { test, expect } from '../../fixtures.mjs';
-import { atTheTop, choose, drawFrames, now_us, open, scrub, tabTo, unfoldKnobs } from '../../helpers.mjs';
+import { atTheTop, choose, drawFrames, now_us, open, openTab, openTools, scrub, search, tabTo, turnTo, unfoldAll } from '../../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
@@ -43,25 +43,28 @@ test('the keyboard alone plays, steps, acts and goes back', { tag: '@firefox' },
 test('a whole story by keyboard alone: its violation, what would have fixed it, and the run with that', { tag: '@rare' }, async ({ page }) => {
   await tabTo(page, '.play');
   await page.keyboard.press('Enter');
+  await tabTo(page, '.to-tools');
+  await page.keyboard.press('Enter');
   await tabTo(page, '.speed input');
   await page.keyboard.press('End');
   await expect(page.locator('.play')).toHaveText('Go on');
-  await expect(page.locator('.violation-card')).toBeVisible();
+  await expect(page.locator('.lamp.lit')).toBeVisible();
 
-  await tabTo(page, '.violation-card button', 'What would fix it?');
+  await tabTo(page, '.offer button', 'Other fixes');
   await page.keyboard.press('Enter');
-  await expect(page.getByRole('status').filter({ hasText: 'every time' })).toBeVisible();
-  await tabTo(page, '.fix.kept .run');
+  await expect(page.getByRole('tab', { name: 'Fixes' })).toBeFocused();
+  await search(page);
+  await tabTo(page, '.fix.kept button', 'Try');
   await page.keyboard.press('Enter');
+  await page.keyboard.press('Escape');
   await expect(page.locator('.play')).toBeFocused();
   await page.keyboard.press('Space');
   await expect(page.locator('.play')).toHaveText('Play again');
-  await expect(page.locator('.promise', { hasText: 'Read your writes' })).toHaveClass(/kept/);
+  await expect(page.locator('.lamp', { hasText: 'Read your writes' })).toHaveClass(/kept/);
 });
 
 test('the keyboard turns a knob, and several keys in a row are one change', async ({ page }) => {
   await page.keyboard.press('ArrowRight');
-  await unfoldKnobs(page);
   const lag = page.locator('#lag');
   const before = await page.locator('output[for="lag"]').textContent();
   await lag.focus();
@@ -85,20 +88,23 @@ test('of many things what people hear is told, then a broken promise, the end, a
   await scrub(page, 0.28);
   // The very last event before this moment was a follower's write to its disk, which is not worth telling.
   await expect(told).toHaveText('Alice hears “done” for #2.');
+  await openTools(page);
   await page.getByRole('button', { name: 'Next broken promise' }).click();
   await expect(told).toContainText('Alice’s own write was missing.');
   await scrub(page, 1);
   await expect(told).toHaveText(/^The run is over: .* was broken/);
-  await page.getByLabel('Seed').fill('8');
+  await unfoldAll(page);
+  await page.getByLabel('Seed', { exact: true }).fill('8');
   await page.keyboard.press('Enter');
   await expect(told).toContainText('This started a new run from 0.');
-  await page.getByRole('button', { name: 'Undo your last change' }).click();
+  await page.getByRole('button', { name: 'Undo' }).click();
   await expect(told).toContainText('Back in “the story as it was”.');
 });
 
 test('the focus stays with whoever uses it', async ({ page }) => {
   const play = page.locator('.play');
   await page.keyboard.press('ArrowRight');
+  await openTools(page);
   for (const name of ['To the start', 'Next broken promise', 'Previous broken promise']) {
     const button = page.getByRole('button', { name, exact: true });
     await button.focus();
@@ -140,7 +146,7 @@ test('the theme can be chosen, and is kept', async ({ page }) => {
 
 test('nothing is wider than the screen, at 200 % too', { tag: ['@desk', '@phone'] }, async ({ page }) => {
   const overflow_px = () => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
-  await unfoldKnobs(page);
+  await unfoldAll(page);
   expect(await overflow_px()).toBe(0);
   const { width, height } = page.viewportSize();
   await page.setViewportSize({ width: Math.max(320, Math.round(width / 2)), height: Math.round(height / 2) });
@@ -149,10 +155,10 @@ test('nothing is wider than the screen, at 200 % too', { tag: ['@desk', '@phone'
 });
 
 test('what one touches on a phone is large enough', { tag: '@phone' }, async ({ page }) => {
-  await unfoldKnobs(page);
+  await unfoldAll(page);
   const small = await page.locator('button:visible, select:visible, input:visible, .stage .hit').evaluateAll((controls) =>
     controls
-      .map((control) => ({ control, box: (control.closest('.segments label, .waits, label.flip') ?? control).getBoundingClientRect() }))
+      .map((control) => ({ control, box: (control.closest('.modes label, .waits, .flip, .setting:has([type=checkbox])') ?? control).getBoundingClientRect() }))
       // What a small button on the stage does is also in the menu of its copy or person.
       .filter(({ control, box }) => box.height < (control.matches('.stage [role=button]:not([aria-haspopup])') ? 24 : 40))
       .filter(({ control }) => !control.matches('.link, .term, [type=file]'))
@@ -160,3 +166,15 @@ test('what one touches on a phone is large enough', { tag: '@phone' }, async ({ 
   );
   expect(small).toEqual([]);
 });
+
+for (const [width, height] of [[844, 390], [640, 360]]) {
+  test(`a window of ${width} by ${height} shows the stage and Play together, with the panel too`, async ({ page, axe }) => {
+    await page.setViewportSize({ width, height });
+    for (const show of [() => turnTo(page, 'playground'), () => openTab(page, 'Settings')]) {
+      await show();
+      for (const part of ['.topbar', '.stage', '.play']) await expect(page.locator(part)).toBeInViewport({ ratio: 0.99 });
+      expect((await page.locator('.stage').boundingBox()).height).toBeGreaterThan(240);
+      await axe();
+    }
+  });
+}

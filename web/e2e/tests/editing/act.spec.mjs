@@ -1,13 +1,13 @@
 // Changes to the run: knobs, crashes, the visitor's own writes, another seed, another text.
 import { test, expect } from '../../fixtures.mjs';
-import { documentOf, load, now_us, open, scrub, stageInWords, unfoldKnobs } from '../../helpers.mjs';
+import { documentOf, load, now_us, open, openTab, scrub, stageInWords, unfoldAll } from '../../helpers.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
 test('a slider acts from the cursor on, once, and can be undone', async ({ page }) => {
   await scrub(page, 0.4);
   const at_us = await now_us(page);
-  await unfoldKnobs(page);
+  await unfoldAll(page);
   const lag = page.getByRole('slider', { name: 'Replication lag' });
   const before = await lag.inputValue();
   await lag.fill('0');
@@ -25,7 +25,7 @@ test('a slider acts from the cursor on, once, and can be undone', async ({ page 
 });
 
 test('a knob that is turned while time runs does not stop it', async ({ page }) => {
-  await unfoldKnobs(page);
+  await unfoldAll(page);
   await page.locator('.play').click();
   await expect.poll(() => now_us(page)).toBeGreaterThan(0);
   await page.getByRole('slider', { name: 'Jitter' }).fill('0');
@@ -36,16 +36,17 @@ test('a knob that is turned while time runs does not stop it', async ({ page }) 
 });
 
 test('where nobody leads, W and R mean something and the leader’s knobs do not', { tag: '@rare' }, async ({ page, axe }) => {
-  await unfoldKnobs(page);
-  await expect(page.getByRole('slider', { name: 'Copies for a write (W)' })).toBeDisabled();
-  await page.getByRole('radio', { name: 'No leader' }).check({ force: true });
+  await unfoldAll(page);
+  await expect(page.getByRole('slider', { name: 'Copies for a write (W)' })).toHaveCount(0);
+  await page.locator('#entrance').selectOption('leaderless');
+  await unfoldAll(page);
 
   await expect(page.getByRole('slider', { name: 'Copies for a write (W)' })).toBeEnabled();
-  await expect(page.getByRole('radio', { name: 'Semi-sync' })).toBeDisabled();
-  await expect(page.locator('.quorum')).not.toBeEmpty();
+  await expect(page.locator('#done')).toHaveCount(0);
+  await expect(page.locator('.settings .quorum')).not.toBeEmpty();
   await page.getByRole('slider', { name: 'Copies for a write (W)' }).fill('1');
   await page.getByRole('slider', { name: 'Copies for a read (R)' }).fill('1');
-  await expect(page.locator('.quorum')).toHaveClass(/miss/);
+  await expect(page.locator('.settings .quorum')).toHaveClass(/miss/);
   await axe();
 });
 
@@ -85,7 +86,7 @@ test('a client writes what one types', async ({ page, axe }) => {
 test('a seed that is none says what is allowed, and changes nothing', async ({ page, axe }) => {
   await scrub(page, 0.4);
   const at_us = await now_us(page);
-  await unfoldKnobs(page);
+  await unfoldAll(page);
   const seed = page.getByRole('textbox', { name: /^Seed/ });
   const before = await seed.inputValue();
   for (const bad of ['9007199254740992', '-1', 'seven', '1.5']) {
@@ -132,8 +133,9 @@ test('long names stay where they belong', { tag: '@phone' }, async ({ page }) =>
     clients: [{ name, does: [{ write: { [key]: 'W'.repeat(40) } }, { read: [key] }] }],
   });
   await scrub(page, 0.5);
-  const key_in_card = page.locator('.screen dt', { hasText: key }).first();
-  await expect(key_in_card).toBeVisible();
-  expect(await key_in_card.evaluate((dt) => dt.scrollWidth - dt.clientWidth)).toBeLessThanOrEqual(0);
+  await openTab(page, 'Why');
+  const tab = page.getByRole('tabpanel');
+  await expect(tab.locator('.violation')).toBeVisible();
+  expect(await tab.evaluate((tab) => tab.scrollWidth - tab.clientWidth)).toBe(0);
   expect(await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBe(0);
 });

@@ -1,8 +1,11 @@
 // Earlier runs are kept, and the visitor can name them and go back to them. Keys go to broken promises.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, documentOf, fingerprints, now_us, open, scrub, stageInWords, turnTo } from '../../helpers.mjs';
+import { choose, documentOf, fingerprints, now_us, open, openTab, openTools, scrub, stageInWords, turnTo } from '../../helpers.mjs';
 
-test.beforeEach(({ page }) => open(page));
+test.beforeEach(async ({ page }) => {
+  await open(page);
+  await openTab(page, 'Settings');
+});
 
 async function crash(page, place) {
   await page.locator(`[data-place=${place}]`).click();
@@ -14,6 +17,7 @@ const runs = (page) => page.getByRole('region', { name: 'Runs of this story' });
 
 /** The fingerprints of the current run and of the run before, from the comparison. */
 async function shown(page) {
+  await page.getByRole('button', { name: 'Close the panel' }).click();
   await page.getByRole('button', { name: 'Compare with the previous run' }).click();
   await page.locator('.outcome summary').click();
   await expect(page.locator('[data-fingerprint]')).toHaveCount(2);
@@ -78,14 +82,15 @@ test('runs and their names come back after a reload, another story, and another 
   await page.getByLabel('Name of this run').fill('for class');
   await page.keyboard.press('Enter');
   // The address follows once time stands still.
-  await expect(page).toHaveURL(/double-transfer\?/);
+  await expect(page).toHaveURL(/double-transfer\?.*crash/);
   const same = async () => {
     await expect(runs(page).getByRole('listitem')).toHaveCount(2);
     await expect(runs(page).locator('[aria-current]')).toHaveText('for class');
   };
   await page.reload();
   await same();
-  await turnTo(page, 'split-brain');
+  await turnTo(page, 'split-brain?panel=settings');
+  await expect(page.locator('[data-run-title="Split brain"] .settings')).toBeVisible();
   await expect(runs(page)).toHaveCount(0);
   await page.goBack();
   await same();
@@ -94,24 +99,25 @@ test('runs and their names come back after a reload, another story, and another 
   await page.goBack();
   await same();
   // The story itself has them, too.
-  await page.goto('./#double-transfer');
+  await page.goto('./#double-transfer?panel=settings');
   await expect(runs(page).locator('[aria-current]')).toHaveText('the story as it was');
   await runs(page).getByRole('button', { name: 'Remove: for class' }).click();
   await page.reload();
-  await expect(page.locator('[data-stage-ready]')).toBeVisible();
+  await expect(page.locator('.settings')).toBeVisible();
   await expect(runs(page)).toHaveCount(0);
 });
 
 test('N goes from one broken promise to the next, and Shift+N back', async ({ page }) => {
   await page.goto('./#leader-crash-async');
   await expect(page.locator('[data-run-title]')).toHaveAttribute('data-run-title', 'The leader crashes: async');
+  await openTools(page);
   const next = page.getByRole('button', { name: 'Next broken promise' });
   const before = page.getByRole('button', { name: 'Previous broken promise' });
   await expect(before).toBeDisabled();
   await page.keyboard.press('n');
   const first_us = await now_us(page);
   expect(first_us).toBeGreaterThan(0);
-  await expect(page.locator('.violation-card')).toBeVisible();
+  await expect(page.locator('.lamp.lit')).toBeVisible();
   await next.click();
   const second_us = await now_us(page);
   expect(second_us).toBeGreaterThan(first_us);
@@ -121,6 +127,7 @@ test('N goes from one broken promise to the next, and Shift+N back', async ({ pa
 });
 
 test('a mark on the time line leads to its moment', async ({ page }) => {
+  await page.getByRole('button', { name: 'Close the panel' }).click();
   // If there are several marks at one moment, the last is on top.
   await page.locator('.marks .violation').last().click();
   const at_us = await now_us(page);

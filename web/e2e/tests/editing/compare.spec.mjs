@@ -1,6 +1,6 @@
 // Two runs side by side: one cursor, where they diverge, and how each ended.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, documentOf, fingerprints, now_us, playFast, scrub, untilItStops } from '../../helpers.mjs';
+import { choose, documentOf, fingerprints, now_us, openTab, playFast, scrub, untilItStops } from '../../helpers.mjs';
 
 test.beforeEach(async ({ page }) => {
   await page.goto('./#leader-crash-async');
@@ -123,6 +123,7 @@ test('each run shows its whole clock, and the player its whole slider', { tag: '
 test('a promise that the second run breaks is lit there, and told', { tag: '@rare' }, async ({ page }) => {
   await beside(page, /^Sync/);
   await page.getByRole('button', { name: /^Go on with “/ }).click();
+  await openTab(page, 'Settings');
   await page.getByRole('button', { name: 'Compare this run with: the story as it was' }).click();
   await expect(page.locator('[data-stage-ready]')).toHaveCount(2);
   await playFast(page);
@@ -170,6 +171,7 @@ test('one goes on with the right one, and finds the left one among the branches'
   await page.getByRole('button', { name: /^Go on with “/ }).click();
   await expect(page.locator('[data-stage-ready]')).toHaveCount(1);
   expect(await now_us(page)).toBe(at_us);
+  await openTab(page, 'Settings');
   const runs = page.getByRole('region', { name: 'Runs of this story' });
   await expect(runs.locator('[aria-current]')).toContainText('With: Sync');
   await runs.getByRole('button', { name: 'Compare this run with: the story as it was' }).click();

@@ -1,6 +1,6 @@
 // The knobs from the visitor's view. Tests in `crates/controls` check what each of them writes into the scenario.
 import { test, expect } from '../../fixtures.mjs';
-import { documentOf, fingerprints, load, now_us, open, scrub, stageInWords, unfoldAll } from '../../helpers.mjs';
+import { documentOf, drawFrames, fingerprints, load, now_us, open, openTab, scrub, stageInWords, unfoldAll } from '../../helpers.mjs';
 
 const SEED = 5;
 const busy = (name, keys, more = {}) => ({ name, random: { writes_per_s: 6, reads_per_s: 8, keys }, ...more });
@@ -26,7 +26,7 @@ const none = scenario(
   { script: [{ at_ms: 1000, crash: 'B' }, { at_ms: 2500, restart: 'B' }] },
 );
 
-const choose = (page, id, value) => page.locator(`#${id} input[value=${value}]`).check({ force: true });
+const choose = (page, id, value) => page.locator(`#${id}`).selectOption(value);
 const slide = (page, id, place) => page.locator(`#${id}`).fill(String(place));
 
 test('a choice, a slider, a box and a list write into the scenario, and the run is another one', async ({ page }) => {
@@ -50,22 +50,22 @@ test('the knobs of each kind are for everyone', { tag: ['@rare', '@desk', '@phon
   // Axe checks all knobs of three systems.
   test.slow();
   await open(page);
-  const fold = page.locator('.fold[aria-controls=knobs]');
   for (const system of [one_placed, many, none]) {
     await load(page, { ...system, backups: {} });
-    if (await fold.isVisible() && (await fold.getAttribute('aria-expanded')) === 'false') await fold.click();
     await unfoldAll(page);
     await axe();
     expect(await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBe(0);
   }
-  // Without a leader, the quorum decides when a write is acknowledged. The choice is still there, and says so.
-  await expect(page.locator('#done input').first()).toBeDisabled();
+  // Without a leader, the quorum decides when a write is acknowledged.
+  await expect(page.locator('#done')).toHaveCount(0);
 });
 
 test.describe('real systems', () => {
   test('one can be chosen, is then the one that is chosen, and links to what its makers say', async ({ page }) => {
     await open(page);
-    const presets = page.getByLabel('Like a real system');
+    await openTab(page, 'Settings');
+    await page.getByRole('button', { name: 'Explain: Like a real system' }).click();
+    const presets = page.getByLabel('Like a real system', { exact: true });
     await expect(presets.locator('optgroup').first()).toHaveAttribute('label', 'PostgreSQL');
     const claims = new Set();
     for (const id of ['postgresql-on', 'dynamo', 'riak']) {
@@ -73,7 +73,7 @@ test.describe('real systems', () => {
       await expect(page.getByRole('alert')).toHaveCount(0);
       await expect(presets).toHaveValue(id);
       await now_us(page);
-      claims.add(await page.locator('fieldset', { has: presets }).locator('.means').innerText());
+      claims.add(await page.locator('#preset-note p').first().innerText());
       const link = page.getByRole('link', { name: 'What its makers say' });
       expect(await link.getAttribute('href')).toMatch(/^https:\/\//);
       expect(await link.getAttribute('rel')).toBe('noopener noreferrer');
@@ -83,7 +83,9 @@ test.describe('real systems', () => {
 
   test('one says whether it was measured against a real server', { tag: '@rare' }, async ({ page }) => {
     await open(page);
-    const presets = page.getByLabel('Like a real system');
+    await openTab(page, 'Settings');
+    await page.getByRole('button', { name: 'Explain: Like a real system' }).click();
+    const presets = page.getByLabel('Like a real system', { exact: true });
     await presets.selectOption('postgresql-on');
     await expect(page.locator('#preset-evidence')).toContainText('Measured against a real server, PostgreSQL');
     await presets.selectOption('dynamo');
@@ -127,5 +129,49 @@ test('backups begin when they are switched on', { tag: '@rare' }, async ({ page 
   await slide(page, 'backup-every', 1);
   await scrub(page, 1);
   expect((await stageInWords(page)).join('\n')).toMatch(/backup/i);
+  await openTab(page, 'Why');
   await expect(page.locator('.backups li').first()).toContainText('✓');
 });
+
+test('a setting is found by a real system’s name, explained on request, marked once it is changed, and undone', async ({ page, axe }) => {
+  await open(page);
+  const tab = await openTab(page, 'Settings');
+  await tab.getByRole('searchbox').fill('wal_sender');
+  const line = tab.locator('.setting');
+  await expect(line).toHaveCount(1);
+  await expect(line).toContainText('PostgreSQL: wal_sender_timeout');
+  const note = line.getByText('A slow or paused leader looks the same');
+  await expect(note).toBeHidden();
+  await line.getByRole('button', { name: /^Explain/ }).click();
+  await expect(note).toBeVisible();
+  await axe();
+
+  await tab.getByRole('searchbox').fill('rule for');
+  const rule = tab.locator('.setting:has(#done)');
+  for (const mode of ['sync', 'quorum']) await rule.getByRole('combobox').selectOption(mode);
+  await expect(rule).toHaveClass(/changed/);
+  await tab.getByRole('button', { name: 'Undo' }).click();
+  await expect(rule.getByRole('combobox')).toHaveValue('sync');
+  await tab.getByRole('button', { name: 'Undo' }).click();
+  await expect(rule).not.toHaveClass(/changed/);
+});
+
+for (const address of ['playground', 'quorum-no-overlap?at=broken', 'leader-after-write?at=broken&view=figure']) {
+  test(`no slider of ${address} moves under the finger`, { tag: ['@desk', '@phone'] }, async ({ page }) => {
+    await page.goto(`./#${address}`);
+    await expect(page.locator('.offer button').first()).toBeVisible();
+    for (const slider of await page.locator('.dial input').all()) {
+      await slider.scrollIntoViewIfNeeded();
+      const box = await slider.boundingBox();
+      await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2);
+      await page.mouse.down();
+      for (const share of [0.99, 0.5, 0.01]) {
+        await page.mouse.move(box.x + box.width * share, box.y + box.height / 2);
+        await drawFrames(page, 10);
+        expect(await slider.boundingBox()).toEqual(box);
+      }
+      await page.mouse.up();
+      await drawFrames(page, 10);
+    }
+  });
+}

@@ -44,6 +44,13 @@ async function alone(page, picture, type, scale = 1) {
   await page.locator('img').evaluate((/** @type {HTMLImageElement} */ image) => image.decode());
 }
 
+/** Opens the diagram below the run, unless it is open. */
+async function openDiagram(page) {
+  const button = page.getByRole('button', { name: 'Diagram', exact: true });
+  if ((await button.getAttribute('aria-expanded')) === 'false') await button.click();
+  await expect(page.locator('.lanes .scene')).toBeVisible();
+}
+
 /**
  * How differently two screenshots show the same: the share of their pixels that differ clearly.
  * @param {import('@playwright/test').Page} page
@@ -112,6 +119,7 @@ test('a PNG from the command looks like the stage of the page', { tag: '@rare' }
   const viewer = await context.newPage();
   for (const [story, at, theme] of [['double-transfer', 'broken', 'light'], ['quorum-no-overlap', 'broken', 'dark'], ['split-brain', '2500', 'light']]) {
     await page.goto(`./#${story}?at=${at}&theme=${theme}`);
+    await openDiagram(page);
     await expect(page.locator('.lanes .bracket').first()).toBeAttached();
     const stage = page.locator('.stage');
     await expect(stage.locator('.chips .chip').first()).toBeAttached();
@@ -166,7 +174,7 @@ test('two runs, and the diagram below a run, are pictures too', { tag: '@rare' }
   const bare = (await save(page, 'Picture of the stage (SVG)')).content.toString();
   for (const name of await page.locator('.side option:checked').allTextContents()) for (const svg of [both, bare]) expect(svg).toContain(name);
   await page.goto('./#leader-crash-async?at=1000&theme=dark');
-  await expect(page.locator('.lanes .scene')).toBeVisible();
+  await openDiagram(page);
   const diagram = (await save(page, 'Space-time diagram (SVG)')).content.toString();
   // Dark only because the address says so.
   expect([both, diagram].map((svg) => /<rect fill="([^"]+)"/.exec(svg)[1])).toEqual(['rgb(255, 255, 255)', 'rgb(22, 27, 34)']);
@@ -178,7 +186,7 @@ test('a picture is well-formed, whatever characters the names have', { tag: '@ra
   await page.goto('./#double-transfer');
   await load(page, story);
   await expect(page.locator('.stage')).toContainText('<&');
-  await expect(page.locator('.lanes .scene')).toBeVisible();
+  await openDiagram(page);
   for (const picture of ['Picture of the stage (SVG)', 'Space-time diagram (SVG)']) {
     const { content } = await save(page, picture, true);
     expect(content.toString()).toContain('A\\u{1b}\\u{ffff}&lt;&amp;');
@@ -248,7 +256,7 @@ for (const [what, view] of [['the page', 'page'], ['a figure', 'figure']]) {
     }
     await page.emulateMedia({ media: 'print' });
     for (const seen of ['.caption h2', '.stage .node', '.promise.broken']) await expect(page.locator(seen).first()).toBeVisible();
-    for (const gone of ['.play', '.knobs', '.topbar', '.scrub']) await expect(page.locator(gone)).not.toBeVisible();
+    for (const gone of ['.play', '.knobs, .toolbar', '.topbar', '.scrub']) await expect(page.locator(gone)).not.toBeVisible();
     const title = await page.locator('main').evaluate((main) => getComputedStyle(main, '::before').content);
     expect(title).toBe('"The double transfer"');
     await expect(page.locator('body')).toHaveCSS('color', 'rgb(29, 36, 48)');

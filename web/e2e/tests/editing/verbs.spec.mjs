@@ -1,7 +1,7 @@
 // Everything that a visitor can do to a replica, a link, a region and a client: each action once, and what the run says
 // about it.
 import { test, expect } from '../../fixtures.mjs';
-import { documentOf, load, now_us, open, scrub, stageInWords } from '../../helpers.mjs';
+import { documentOf, load, now_us, open, scrub, stageInWords, unfoldAll } from '../../helpers.mjs';
 
 const SCENARIO = {
   version: 1,
@@ -105,6 +105,7 @@ test('a replica: cut off, slow, healed', { tag: '@rare' }, async ({ page }) => {
   await act(page, 'n2', 'Slow by 300 ms');
   expect(await lastDeed(page)).toEqual({ slow: 'F2', by_ms: 300 });
   await expect(page.locator('.wire.slow')).not.toHaveCount(0);
+  await unfoldAll(page);
   await page.getByRole('button', { name: 'Heal all links' }).click();
   expect(await lastDeed(page)).toEqual({ heal: 'all' });
   await expect(page.locator('.wire.slow')).toHaveCount(0);
@@ -125,8 +126,10 @@ test('a clock: ahead, behind, right again', { tag: '@rare' }, async ({ page }) =
 test('backups: one replica, all, and as of a moment', async ({ page }) => {
   await act(page, 'n1', 'Restore the newest backup');
   expect(await lastDeed(page)).toEqual({ restore: 'F1' });
+  await unfoldAll(page);
   await page.getByRole('button', { name: 'Restore all from the newest backup' }).click();
   expect(await lastDeed(page)).toEqual({ restore: 'all' });
+  await unfoldAll(page);
   await page.getByLabel('Restore all to this time (s)').fill('1.25');
   await page.getByRole('button', { name: 'Restore', exact: true }).click();
   expect(await lastDeed(page)).toEqual({ restore: 'all', as_of_ms: 1250 });
@@ -205,13 +208,16 @@ test('a message on the wire: dropped where it is clicked, held up from the menu 
 test('a region is cut off and healed, and everyone brought back up', { tag: '@rare' }, async ({ page }) => {
   await load(page, { ...SCENARIO, protocol: { kind: 'multi_leader' }, backups: null, regions: REGIONS });
   await scrub(page, 0.3);
+  await unfoldAll(page);
   await page.getByRole('button', { name: 'Cut off the region eu-west' }).click();
   expect(await lastDeed(page)).toEqual({ cut: 'eu-west' });
   await expect(page.locator('.wire.is-cut')).not.toHaveCount(0);
+  await unfoldAll(page);
   await page.getByRole('button', { name: 'Heal the region eu-west' }).click();
   await expect(page.locator('.wire.is-cut')).toHaveCount(0);
-  await page.locator('.knobs').getByRole('button', { name: 'Crash us-east 1' }).click();
+  await page.locator('.settings').getByRole('button', { name: 'Crash us-east 1' }).click();
   await act(page, 'n2', 'Pause it');
+  await unfoldAll(page);
   await page.getByRole('button', { name: 'Bring everyone back up' }).click();
   await expect(page.locator('.node.down, .node.paused')).toHaveCount(0);
 });

@@ -19,6 +19,7 @@ use scene::language::translated;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
+use crate::app::store::PanelTab;
 use crate::app::stories;
 use crate::components::dialogs::actions::verbs;
 use crate::platform;
@@ -57,7 +58,9 @@ pub fn knobs(app: &AppContext) -> Html {
 
 /// The knobs that the story is about. A figure has no panel, so if they are many, it folds the others away.
 pub fn told_knobs(app: &AppContext) -> Html {
-    let (app, is_small) = (&app.to_renew(), stories::is_small());
+    // The tab “Settings” says from when on a change holds. Without it, a visitor expects the whole run to change.
+    let renewing = (app.store().panel != Some(PanelTab::Settings)).then(|| app.to_renew());
+    let (app, is_small) = (renewing.as_ref().unwrap_or(app), stories::is_small());
     let mut knobs = app.with(|run, _| {
         let board = Board::of(&app.store().scenario, run);
         match is_small {

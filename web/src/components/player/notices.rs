@@ -1,6 +1,4 @@
 //! The notices of the player: why the run has stopped, and what the visitor can do next.
-//!
-//! They come and go, so they stand below all controls: none moves under a finger.
 
 use yew::prelude::*;
 

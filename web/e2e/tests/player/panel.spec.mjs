@@ -1,0 +1,52 @@
+// The panel beside the stage: its room, its address, and the browser's Back.
+import { census } from '../../census.mjs';
+import { test, expect } from '../../fixtures.mjs';
+import { open, openTab } from '../../helpers.mjs';
+
+const openName = (page) => page.getByRole('tab', { selected: true });
+
+test('each tab has an address and is a step for Back, which keeps the settings', { tag: '@smoke' }, async ({ page }) => {
+  await open(page);
+  await openTab(page, 'Settings');
+  await expect(page).toHaveURL(/panel=settings/);
+  await page.keyboard.press('ArrowRight');
+  await expect(openName(page)).toBeFocused();
+  await expect(page).toHaveURL(/panel=why/);
+  await page.getByRole('radio', { name: 'Leader' }).check();
+
+  await page.goBack();
+  await expect(openName(page)).toHaveText('Settings');
+  await page.goBack();
+  await expect(page.locator('.inspector')).toHaveCount(0);
+  await expect(page.getByRole('radio', { name: 'Leader' })).toBeChecked();
+  await expect(page).toHaveURL(/policy:leader/);
+
+  await openTab(page, 'Fixes');
+  await expect(page).toHaveURL(/panel=fixes/);
+  await page.reload();
+  await expect(openName(page)).toHaveText('Fixes');
+  // It is closed on the next visit.
+  await page.goto('./');
+  await expect(page.locator('[data-run-title=Playground] .lamps button').first()).toBeVisible();
+  await expect(page.locator('.inspector')).toHaveCount(0);
+});
+
+for (const story of ['playground', 'double-transfer']) {
+  test(`beside each tab, the stage of ${story} has 45 % of the window, among at most 190 words`, async ({ page }) => {
+    await page.goto(`./#${story}?at=broken`);
+    await expect(page.locator('.lamp.lit')).toBeVisible();
+    for (const name of /** @type {const} */ (['Settings', 'Why', 'Fixes', 'How often'])) {
+      const tab = await openTab(page, name);
+      await expect(tab.locator('progress, [aria-busy=true]')).toHaveCount(0, { timeout: 120_000 });
+      const { stage_percent, words } = await census(page);
+      expect(stage_percent, name).toBeGreaterThanOrEqual(45);
+      expect(words.length, name).toBeLessThanOrEqual(190);
+    }
+  });
+}
+
+test('“More settings” shows settings at once, under the whole stage', { tag: '@phone' }, async ({ page }) => {
+  await page.goto('./');
+  await page.getByRole('region', { name: 'Main settings' }).getByRole('button', { name: 'More settings' }).click();
+  for (const part of ['.stage', '.play', '#preset', '#reads']) await expect(page.locator(part)).toBeInViewport({ ratio: 0.99 });
+});
