@@ -8,10 +8,15 @@
 
   /** The theme that the visitor has chosen. */
   const THEME = 'replicascope.theme';
+  /** The sites on one origin keep their choices apart by this. */
+  const FOLDER = new URL('.', location.href).pathname;
+  /** The language that the visitor has chosen: see `web/src/app/language.rs`. */
+  const LANGUAGE = `replicascope.language:${FOLDER}`;
   /** The visitor's run in the playground: see `web/src/app/stories.rs`. */
-  const PLAYGROUND = `replicascope.playground:${new URL('.', location.href).pathname}`;
+  const PLAYGROUND = `replicascope.playground:${FOLDER}`;
 
   const root = document.documentElement;
+  root.classList.add('scripted');
   const chosen = withStorage(() => localStorage.getItem(THEME));
   if (chosen) root.dataset.theme = chosen;
 
@@ -72,20 +77,27 @@
     }
   }
 
-  function workTheBar() {
+  function linkToTheRun() {
     const run = withStorage(() => sessionStorage.getItem(PLAYGROUND));
-    for (const link of run ? document.querySelectorAll('.topbar :is([href="./"], [href="./#playground"])') : []) link.setAttribute('href', `./#${run}`);
+    for (const link of run ? document.querySelectorAll('.topbar :is(.brand, [href*="#playground"])') : []) {
+      link.setAttribute('href', `${link.getAttribute('href').split('#')[0]}#${run}`);
+    }
+  }
+
+  function workTheBar() {
+    linkToTheRun();
     /** @type {HTMLElement} */
     const menu = document.querySelector('.more-ways');
     // A SCORM package has none.
     if (!menu) return;
     const ways = menu.parentElement;
+    const language = ways.querySelector('select');
     const show = (/** @type {boolean} */ isOpen) => {
       // The entry with the focus disappears.
       if (!isOpen && document.activeElement.closest('.ways.open .listed')) menu.focus();
       menu.setAttribute('aria-expanded', String(ways.classList.toggle('open', isOpen)));
     };
-    document.addEventListener('click', ({ target }) => show(target === menu && !ways.matches('.open')));
+    document.addEventListener('click', ({ target }) => language.contains(/** @type {Node} */ (target)) || show(target === menu && !ways.matches('.open')));
     document.addEventListener('keydown', ({ key }) => key === 'Escape' && show(false));
 
     const theme = ways.querySelector('.theme');
@@ -95,6 +107,57 @@
       root.dataset.theme = isDark() ? 'light' : 'dark';
       theme.setAttribute('aria-pressed', String(isDark()));
       withStorage(() => localStorage.setItem(THEME, root.dataset.theme));
+    });
+    workLanguage(language);
+    workShare(ways.querySelector('.share-it'));
+  }
+
+  /**
+   * The text of this page stays English. Its figures and the playground follow the choice.
+   * @param {HTMLSelectElement} list
+   */
+  function workLanguage(list) {
+    // After Back, the page may be as it was left, while the choice is not.
+    const showChoice = () => {
+      const tag = withStorage(() => sessionStorage.getItem(LANGUAGE) ?? localStorage.getItem(LANGUAGE));
+      if (!tag) return;
+      if (![...list.options].some(({ value }) => value === tag)) list.options[0].after(new Option(tag));
+      list.value = tag;
+    };
+    showChoice();
+    addEventListener('pageshow', showChoice);
+    list.addEventListener('change', () => {
+      withStorage(() => {
+        for (const storage of [sessionStorage, localStorage]) storage.setItem(LANGUAGE, list.value);
+        // An address that names the old language would bring it back.
+        const run = sessionStorage.getItem(PLAYGROUND);
+        if (run) sessionStorage.setItem(PLAYGROUND, run.replace(/([?&]lang=)[^&]*/, `$1${list.value}`));
+      });
+      linkToTheRun();
+      // A figure reads the choice when it starts. Its address has its run.
+      for (const frame of document.querySelectorAll('iframe')) frame.contentDocument?.location.reload();
+    });
+  }
+
+  /**
+   * Gives this page's link to the system's share sheet, or else copies it.
+   * @param {HTMLElement} button
+   */
+  function workShare(button) {
+    const said = Object.assign(document.createElement('p'), { className: 'link-copied' });
+    said.setAttribute('aria-live', 'polite');
+    button.closest('.topbar').append(said);
+    /** @type {ReturnType<typeof setTimeout>} */
+    let timer;
+    const copyLink = () => {
+      said.textContent = copy(location.href) ? 'Link copied' : 'Copy the link from the address bar';
+      clearTimeout(timer);
+      timer = setTimeout(() => said.replaceChildren(), 3000);
+    };
+    button.addEventListener('click', () => {
+      if (!navigator.share) return copyLink();
+      // If the visitor closes the sheet, that is an AbortError.
+      navigator.share({ title: document.title, url: location.href }).catch(({ name }) => name === 'AbortError' || copyLink());
     });
   }
 

@@ -5,16 +5,15 @@ use std::cell::{Cell, RefCell};
 use scene::language::{ENGLISH, of_story};
 use yew::prelude::*;
 
-use crate::app::context::AppContext;
+use crate::app::context::{AppContext, AppProps};
+use crate::app::shipped_languages::{ORIGINAL, TRANSLATED, TRANSLATED_BY};
 use crate::app::stories;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
 /// Where a choice is kept: the visitor's for later visits, and that of an address until the tab is closed.
+/// `web/docs.js` keeps it there, too.
 const KEY: &str = "replicascope.language";
-
-/// The languages in the menu, by their tags and their own names.
-const SHIPPED: [(&str, &str); 3] = [(ENGLISH, "English"), ("es", "Español"), ("zh", "中文")];
 
 thread_local! {
     /// The last choice, of the visitor or of an address. It is `None` until the storages have been read.
@@ -64,28 +63,43 @@ pub fn use_translating() -> bool {
     IS_TRANSLATING.get()
 }
 
-/// The row of the menu in which the visitor chooses.
-pub fn choice(app: &AppContext) -> Html {
-    let wanted = wanted(app);
-    let button = |(tag, name): (&'static str, &'static str)| {
-        let pressed = if wanted == tag { "true" } else { "false" };
-        let onclick = app.does(move |app| choose(app, tag));
-        html! { <button type="button" lang={tag} translate="no" aria-pressed={pressed} {onclick}>{ name }</button> }
+/// The list in which the visitor chooses. It also has the language of an address or a story, if that is another one.
+#[component]
+pub fn LanguageChoice(props: &AppProps) -> Html {
+    let wanted = wanted(&props.app);
+    let list = use_node_ref();
+    {
+        let list = list.clone();
+        use_effect_with(wanted.clone(), move |tag| platform::set_value(&list, tag));
+    }
+    let app = props.app.clone();
+    let onchange = Callback::from(move |event: Event| {
+        if let Some(tag) = platform::changed::<String>(&event) {
+            choose(&app, &tag);
+        }
+    });
+    let option = |(tag, name): (&str, &str)| {
+        html! { <option value={tag.to_owned()} lang={tag.to_owned()} translate="no" selected={tag == wanted}>{ name }</option> }
     };
+    let is_shipped = wanted == ORIGINAL.0 || TRANSLATED.iter().any(|(tag, _)| wanted == *tag);
     html! {
-        <div class="languages" role="group" aria-label="Language">
-            <>{ for SHIPPED.into_iter().map(button) }</>
-            if SHIPPED[1..].iter().any(|(tag, _)| wanted == *tag) { <small>{ "Translated by a model" }</small> }
-        </div>
+        <select ref={list} class="language" aria-label="Language" {onchange}>
+            { option(ORIGINAL) }
+            if !is_shipped { { option((&wanted, &wanted)) } }
+            <optgroup label={TRANSLATED_BY}>{ for TRANSLATED.map(option) }</optgroup>
+        </select>
     }
 }
 
 fn choose(app: &AppContext, tag: &str) {
-    let (fragment, part) = (platform::fragment(), format!("lang={}", chosen()));
-    if fragment.contains(&part) {
-        platform::replace_fragment(&fragment.replace(&part, &format!("lang={tag}")));
+    // An address that names the old language would bring it back.
+    let (old, new) = (format!("lang={}", chosen()), format!("lang={tag}"));
+    let fragment = platform::fragment();
+    if fragment.contains(&old) {
+        platform::replace_fragment(&fragment.replace(&old, &new));
         stories::note_address();
     }
+    stories::note_playground(&stories::playground_address().replace(&old, &new));
     platform::keep(KEY, tag);
     follow(tag);
     app.player().changed();

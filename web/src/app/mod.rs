@@ -11,5 +11,6 @@ pub(crate) mod panic_message;
 pub(crate) mod player;
 pub(crate) mod progress;
 pub(crate) mod recording;
+pub(crate) mod shipped_languages;
 pub(crate) mod store;
 pub(crate) mod stories;

@@ -2,9 +2,12 @@
 
 #[path = "../../../../web/src/components/panels/places.rs"]
 mod places;
+#[path = "../../../../web/src/app/shipped_languages.rs"]
+mod shipped_languages;
 
 use super::page::ManualPage;
 use places::Link;
+use shipped_languages::{ORIGINAL, TRANSLATED, TRANSLATED_BY};
 
 /// The place of a page among the others.
 pub enum Navigation {
@@ -118,10 +121,15 @@ fn top_bar(here: Option<Link>) -> String {
     };
     let (stories, tabs) = (tab(places::STORIES), places::PLACES.map(tab).concat());
     let others = places::OTHERS.map(|it| link("", it)).concat();
+    let option = |(tag, name)| format!(r#"<option value="{tag}" lang="{tag}">{name}</option>"#);
+    let (original, translated) = (option(ORIGINAL), TRANSLATED.map(option).concat());
     format!(
-        r#"<header class="topbar"><a class="brand" href="./"><img src="favicon.svg" width="22" height="22" alt="">Replicascope</a>
+        r#"<header class="topbar"><a class="brand" href="./"><img src="favicon.svg" width="22" height="22" alt=""><span class="name">Replicascope</span></a>
 <nav class="ways" aria-label="Site">{stories}<button type="button" class="more-ways" aria-label="Menu" aria-expanded="false">⋯</button>
-<div class="listed">{tabs}<div class="other-ways">{others}<button type="button" class="theme">Dark</button></div></div></nav></header>"#
+<div class="listed">{tabs}
+<select class="language" aria-label="Language" autocomplete="off">{original}<optgroup label="{TRANSLATED_BY}">{translated}</optgroup></select>
+<button type="button" class="share-it">Share</button>
+<div class="other-ways">{others}<button type="button" class="theme">Dark</button></div></div></nav></header>"#
     )
 }
 

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::app::catalogue;
 use crate::app::context::{AppContext, AppProps};
-use crate::app::language;
+use crate::app::language::LanguageChoice;
 use crate::app::late::{Late, LateView};
 use crate::app::store::Open;
 use crate::app::stories;
@@ -46,7 +46,7 @@ pub fn Topbar(props: &Props) -> Html {
     }
 }
 
-/// The six places, and a menu with the rest.
+/// The six places, the language, Share, and a menu with the rest.
 #[component]
 pub fn Ways(props: &AppProps) -> Html {
     let app = &props.app;
@@ -94,6 +94,7 @@ pub fn Ways(props: &AppProps) -> Html {
             <button type="button" class="more-ways" aria-label="Menu" aria-expanded={pressed(*is_open)} onclick={ontoggle}>{ "⋯" }</button>
             <div class="listed">
                 <>{ for places::PLACES.into_iter().filter(|it| is_there(it) || *it == places::STORIES).map(tab) }</>
+                <LanguageChoice app={app.clone()}/>
                 <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ "Share" }</button>
                 <div class="other-ways">
                     if !is_puzzle {
@@ -105,7 +106,6 @@ pub fn Ways(props: &AppProps) -> Html {
                     <>{ for places::OTHERS.into_iter().filter(is_there).map(other) }</>
                     <button type="button" class="keys" aria-haspopup="dialog" onclick={shows(Open::Keys)}>{ "Help" }</button>
                     <button type="button" class="theme" aria-pressed={pressed(dark)} onclick={ontheme}>{ "Dark" }</button>
-                    { language::choice(app) }
                 </div>
             </div>
         </nav>
@@ -131,7 +131,7 @@ pub fn is_one_file() -> bool {
     marked.is_some()
 }
 
-/// Whether the menu is open. Escape closes it, and so does any click except on its own button.
+/// Whether the menu is open. Escape closes it, and so does any click except on its own button or on the language.
 #[hook]
 fn use_menu() -> UseStateHandle<bool> {
     let is_open = use_state_eq(|| false);
@@ -152,7 +152,7 @@ fn use_menu() -> UseStateHandle<bool> {
         }
     });
     use_listener(platform::document, "click", move |event| {
-        if platform::around(event, ".more-ways").is_none() {
+        if platform::around(event, ".more-ways, .ways .language").is_none() {
             close(event);
         }
     });
