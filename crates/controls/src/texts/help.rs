@@ -1,42 +1,39 @@
-//! The texts of the help: what the signs on the stage and the time line mean, and what the keys do.
+//! The texts of the help: what visitors can do, what the signs on the stage and the time line mean, and what the keys do.
 
 use scene::stage::CellState;
 
 use crate::playback::marks::MarkShape;
 
-/// A key, and what it does.
-pub const KEYS: &[(&str, &str)] = &[
+/// What visitors can do.
+pub const THINGS_TO_DO: [&str; 4] = [
+    "Change a setting, and the run changes at once.",
+    "Tap a copy to crash it, a wire to cut it, or a person to write and read.",
+    "Tap a red promise to see where it is broken.",
+    "Tap a word with dots under it to see what it means.",
+];
+
+/// The keys that are used most, and what they do.
+pub const KEYS: [(&str, &str); 6] = [
     ("Space", "play or pause"),
-    ("→", "step to the next event"),
-    ("←", "step back"),
-    ("Home", "to the start"),
-    ("N", "to the next broken promise"),
-    ("Shift+N", "to the broken promise before"),
-    ("U", "undo: back to the run before your last change"),
-    (
-        "C",
-        "compare this run with another; press again to come back",
-    ),
-    (
-        "L",
-        "lecture view: large, for a room; press again to come back",
-    ),
-    (
-        "Page Down",
-        "in the lecture view: play to the next key moment; press again to jump there",
-    ),
-    (
-        "Page Up",
-        "in the lecture view: back to the key moment before",
-    ),
-    ("Escape", "close what is open"),
-    ("?", "this list"),
-    (
-        "↑ ↓",
-        "in the diagram: what happened before or next, in words; Enter goes there",
-    ),
-    ("+ − 0", "in the diagram: closer, further, all of the run"),
-    ("Shift ← →", "in the diagram: earlier, later"),
+    ("← →", "step back or forward"),
+    ("Home", "go to the start"),
+    ("N", "go to the next broken promise"),
+    ("U", "undo your last change"),
+    ("Escape", "close the panel, a menu or a view"),
+];
+
+/// The other keys.
+pub const MORE_KEYS: [(&str, &str); 10] = [
+    ("Shift+N", "go to the previous broken promise"),
+    ("Tab, Enter", "choose and open something on the stage"),
+    ("C", "show two runs side by side"),
+    ("L", "open or leave the lecture view"),
+    ("Page Down", "in a lecture: play to the next key moment"),
+    ("Page Up", "in a lecture: go back one key moment"),
+    ("↑ ↓", "in the diagram: read the events; Enter goes there"),
+    ("+ − 0", "in the diagram: zoom in, zoom out, show all"),
+    ("Shift ← →", "in the diagram: move left or right"),
+    ("?", "open this help"),
 ];
 
 /// A cell of a log, what it looks like, and what it means.
@@ -73,9 +70,16 @@ pub const CELLS: [(CellState, &str, &str); 6] = [
 pub const CROSS: &str =
     "A message was lost here. The link was cut or lost it, or somebody dropped it.";
 
+/// What a cylinder means.
+pub const COPY: &str = "A copy of the data. It has the colour of its value.";
+
 /// The classes of a replica that mark leaders, what they look like, and what they mean.
 pub const CROWNS: [(&str, &str, &str); 2] = [
-    ("node crowned", "Crown", "It leads."),
+    (
+        "node crowned",
+        "Crown",
+        "The leader: the copy that takes writes.",
+    ),
     (
         "node deposed",
         "Hollow crown",

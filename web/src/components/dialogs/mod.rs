@@ -3,6 +3,7 @@
 pub mod actions;
 pub mod help;
 pub mod menu;
+mod modal;
 pub mod requests;
 mod saving;
 mod scorm;

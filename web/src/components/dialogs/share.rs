@@ -7,9 +7,9 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps};
+use crate::app::context::AppProps;
 use crate::app::links;
-use crate::components::dialogs::help::use_modal;
+use crate::components::dialogs::modal::Modal;
 use crate::components::dialogs::saving::Saving;
 use crate::pages::Page;
 use crate::platform;
@@ -25,8 +25,6 @@ const THEMES: [(&str, Option<Theme>); 3] = [
 #[component]
 pub fn Share(props: &AppProps) -> Html {
     let app = &props.app;
-    let dialog = use_node_ref();
-    use_modal(&dialog);
     let store = app.store();
     // A friend should see what the visitor sees. A figure for a course should not begin with its answer.
     let is_within = app.player().now().0 > 0 && app.player().over().is_none();
@@ -96,8 +94,7 @@ pub fn Share(props: &AppProps) -> Html {
         }
     };
     html! {
-        <dialog ref={dialog} class="share" aria-labelledby="share-title" onclose={app.does(AppContext::close)}>
-            <h2 id="share-title" tabindex="-1" autofocus=true>{ "Share this run" }</h2>
+        <Modal app={app.clone()} class="share" title="Share this run">
             <p>{ "The link contains the story and your settings. Nothing is stored on a server." }</p>
             if is_file {
                 <p>{ "You have opened this page from a file, so these links work only on this computer. To share one, open the site on the web." }</p>
@@ -120,10 +117,7 @@ pub fn Share(props: &AppProps) -> Html {
             { moment(&figure_here, "The figures start at this moment") }
             <Saving app={app.clone()} element={figure.element} has_goal={below.has_goal}/>
             <a class="quiet" href="embedding.html" target="_blank">{ "How to put a figure into a course page" }</a>
-            <div class="row">
-                <button type="button" onclick={app.does(AppContext::close)}>{ "Close" }</button>
-            </div>
-        </dialog>
+        </Modal>
     }
 }
 

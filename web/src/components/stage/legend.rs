@@ -1,7 +1,8 @@
 //! What the signs on the stage and on the time line mean.
 
 use controls::playback::marks::MarkShape;
-use controls::texts::help::{CELLS, CROSS, CROWNS, MARKS};
+use controls::texts::help::{CELLS, COPY, CROSS, CROWNS, MARKS};
+use scene::messages::ChipShape;
 use scene::messages::legend::{CHIP_RADIUS, LegendRow, legend};
 use scene::picture::geometry::{Point, Rect};
 use scene::picture::glyphs;
@@ -15,26 +16,41 @@ const HEIGHT: f64 = 2.6 * CHIP_RADIUS;
 /// The largest width of a picture, in pixels.
 const WIDTH: f64 = 84.0;
 
-/// A picture and its words for each shape.
-#[component]
-pub fn Legend() -> Html {
-    let crown = |(class, looks, words): (&'static str, &'static str, &'static str)| {
-        let at = Rect::around(Point::default(), 18.0, 11.0);
-        drawn(
-            html! { <g {class}><path class="crown" d={glyphs::crown(at)}/></g> },
-            looks,
-            words,
-        )
+/// The messages that a newcomer sees first.
+const FIRST_MESSAGES: [ChipShape; 4] = [
+    ChipShape::Request,
+    ChipShape::Replicate,
+    ChipShape::Done,
+    ChipShape::ReadRequest,
+];
+
+/// The signs that a newcomer needs, each as a picture with its words.
+pub fn first_signs() -> Html {
+    let cylinder = html! {
+        <>
+            <path class="disc v7" d="M-15 -8v16a15 4 0 0 0 30 0v-16z"/>
+            <ellipse class="lid v7" cy="-8" rx="15" ry="4"/>
+        </>
     };
     html! {
+        <dl class="legend">
+            { drawn(cylinder, "Cylinder", COPY) }
+            { crown(CROWNS[0]) }
+            { messages(true) }
+        </dl>
+    }
+}
+
+/// All other signs.
+pub fn more_signs() -> Html {
+    html! {
         <>
-        <h3>{ "What is what on the stage" }</h3>
         <dl class="legend">
             for (looks, words, picture) in signs() { { drawn(picture, looks, words) } }
-            for row in legend().iter() { { message(row) } }
+            { messages(false) }
             { drawn(html! { <path class="lost" d={glyphs::cross(Point::default(), 0.5 * CHIP_RADIUS)}/> }, "Cross", CROSS) }
             for (state, looks, words) in CELLS { { cell(state, looks, words) } }
-            for each in CROWNS { { crown(each) } }
+            { crown(CROWNS[1]) }
         </dl>
         <h3>{ "On the time line" }</h3>
         <dl class="legend">
@@ -42,6 +58,18 @@ pub fn Legend() -> Html {
         </dl>
         </>
     }
+}
+
+fn crown((class, looks, words): (&'static str, &'static str, &'static str)) -> Html {
+    let at = Rect::around(Point::default(), 18.0, 11.0);
+    let picture = html! { <g {class}><path class="crown" d={glyphs::crown(at)}/></g> };
+    drawn(picture, looks, words)
+}
+
+/// The messages that a newcomer sees first, or the others.
+fn messages(are_first: bool) -> Html {
+    let is_meant = |row: &&LegendRow| FIRST_MESSAGES.contains(&row.flight.shape) == are_first;
+    legend().iter().filter(is_meant).map(message).collect()
 }
 
 /// The signs of waiting, of quorums, of reads and of mechanisms: what each looks like, what it means, and its picture.
