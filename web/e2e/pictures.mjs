@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from './chromium.mjs';
 import { playFast, settled } from './helpers.mjs';
+import { setSpeed, withTools } from './player.mjs';
 import { serve } from './server.mjs';
 
 const SCENARIOS = fileURLToPath(new URL('../../scenarios', import.meta.url));
@@ -60,11 +61,9 @@ async function pictures(name, size, viewport) {
  */
 async function goToItsMoment(page, scenario) {
   const scrubber = page.getByRole('slider', { name: 'Moment of the run' });
-  const speed = page.getByRole('slider', { name: 'Speed' });
-  const usual = await speed.inputValue();
-  await speed.fill('10');
+  const usual = await withTools(page, () => page.getByRole('slider', { name: 'Speed' }).inputValue());
   const why = await breaks(page, scenario.expect?.broken?.[0]);
-  await speed.fill(usual);
+  await setSpeed(page, usual);
   await page.mouse.move(0, 0);
   if (why) return why;
   const last = Number(await scrubber.getAttribute('max'));
@@ -89,8 +88,8 @@ async function breaks(page, promise) {
     await playFast(page);
     if ((await page.locator('.play').innerText()) !== 'Go on') return undefined;
     if (!title) return 'its first broken promise';
-    const card = await page.locator('.violation-card').innerText();
-    if (card.toLowerCase().includes(title)) return title;
+    const broken = await page.locator('.lamp.broken').allTextContents();
+    if (broken.join().toLowerCase().includes(title)) return title;
   }
   return undefined;
 }

@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from '../chromium.mjs';
 import { load, open } from '../helpers.mjs';
+import { withTools } from '../player.mjs';
 import { serve } from '../server.mjs';
 import { trace } from './tasks.mjs';
 import { memoryOf, mib, rank, round, watchMemory } from './figures.mjs';
@@ -70,7 +71,7 @@ async function bare(count) {
 /** Plays a run at the usual speed: the frames' cost, and the share of the main thread that it takes. */
 async function played(name) {
   await fresh(readJson(new URL(`${name}.json`, import.meta.url)));
-  await page.getByRole('slider', { name: 'Speed' }).fill(await stepOf('1×'));
+  await withTools(page, () => slideSpeedTo('1×'));
   await page.locator('.play').click();
   await page.waitForTimeout(1500);
   const [tasks] = await traced(() => page.waitForTimeout(PLAYED_MS));
@@ -153,12 +154,12 @@ async function seek(share) {
   await scrubber.fill(String(Math.round(Number(await scrubber.getAttribute('max')) * share)));
 }
 
-/** The place of a speed on its slider. */
-async function stepOf(written) {
+/** Moves the slider of the speed until it says this. */
+async function slideSpeedTo(written) {
   const slider = page.getByRole('slider', { name: 'Speed' });
   for (let step = 0; step <= Number(await slider.getAttribute('max')); step += 1) {
     await slider.fill(String(step));
-    if ((await slider.getAttribute('aria-valuetext')) === written) return String(step);
+    if ((await slider.getAttribute('aria-valuetext')) === written) return;
   }
   throw new Error(`no speed is written ${written}`);
 }

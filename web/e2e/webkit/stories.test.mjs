@@ -50,20 +50,24 @@ test('a story opens where its promise is broken, and the page names it', async (
 
 test('a worker finds what keeps the promise', async () => {
   await page.click('.offer button', 'Other fixes');
-  await page.until(() => /Alice.*“done”/s.test(document.querySelector('.violation-card')?.textContent ?? ''));
-  await page.until(() => [...document.querySelectorAll('.fix')].some((row) => /kept (in this run|in [\d,]+ of)/.test(row.textContent ?? '')));
-  await page.until(() => document.querySelector('.fixes [role=status]')?.textContent?.includes('every time'));
+  await page.until(() => [...document.querySelectorAll('li.fix')].some((row) => /Read from the leader/.test(row.textContent ?? '')));
+  await page.click('[role=tab]', 'Why');
+  await page.until(() => /Alice.*“done”/s.test(document.querySelector('section.violation')?.textContent ?? ''));
 });
 
 test('a word with dots under it opens its card, and Escape closes the card', async () => {
+  await page.open(`${site.url}#two-titles`);
+  await page.until(() => document.querySelector('[data-run-title^="Two titles"] .caption .term'));
   assert.match(await page.ask(() => getComputedStyle(/** @type {Element} */ (document.querySelector('button.term'))).textDecorationLine), /underline/);
-  await page.click('.results button.term');
+  await page.click('.caption button.term');
   await page.until(() => document.querySelector('.term-card:popover-open'));
   await page.press('Escape');
   await page.until(() => !document.querySelector('.term-card:popover-open'));
 });
 
 test('a replica is crashed from its menu', async () => {
+  await page.open(`${site.url}#double-transfer?at=broken`);
+  await page.until(() => document.querySelector('.offer .best'));
   await page.click('[data-place=n2] .hit');
   await page.click('[role=dialog] button', 'Crash it');
   await page.until(() => document.querySelector('[data-place=n2].down'));

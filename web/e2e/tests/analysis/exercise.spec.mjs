@@ -1,7 +1,7 @@
 // An exercise, from a wrong try to the solution.
 import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
-import { unfoldKnobs } from '../../helpers.mjs';
+import { openTab, unfoldAll } from '../../helpers.mjs';
 
 test('a wrong try shows a run that went wrong, a costly one says so, and the solution is found', async ({ page, axe }) => {
   await page.goto('./#exercise-quorums');
@@ -15,7 +15,6 @@ test('a wrong try shows a run that went wrong, a costly one says so, and the sol
   await exercise.getByRole('button', { name: 'Show me such a run' }).click();
   await expect(page.locator('.stage .screen.harmed').first()).toBeVisible();
 
-  await unfoldKnobs(page);
   for (const name of ['Copies for a write (W)', 'Copies for a read (R)']) await page.getByRole('slider', { name }).fill('3');
   await expect(said).toHaveText('');
   await check.click();
@@ -44,18 +43,20 @@ test('a locked setting can’t be turned, and neither an address nor a preset ge
   await page.route('**/locked.json', (route) => route.fulfill({ json: story }));
   const exercise = page.getByRole('region', { name: 'Exercise' });
   const said = exercise.getByRole('status');
-  const writes = page.locator('.knob.locked > #write-quorum');
+  const writes = page.locator('.locked#write-quorum');
   await page.goto('./#?src=locked.json&set=/protocol/w:5&set=/goal/least:[]');
   await expect(said).toContainText('This run does not count');
   await page.reload();
   await expect(said).toContainText('This run does not count');
-  await unfoldKnobs(page);
-  await expect(writes).toHaveText(/locked\s*5$/);
+  await openTab(page, 'Settings');
+  await expect(writes).toBeAttached();
+  await unfoldAll(page);
+  await expect(writes).toHaveText('5 locked');
   await expect(page.getByRole('slider', { name: 'Copies for a write (W)' })).toHaveCount(0);
-  await axe('.knobs');
+  await axe('.inspector');
 
   await exercise.getByRole('button', { name: 'Start again' }).click();
-  await expect(writes).toHaveText(/locked\s*2$/);
+  await expect(writes).toHaveText('2 locked');
   await expect(said).toHaveText('');
   await page.getByRole('slider', { name: 'Copies for a read (R)' }).fill('4');
   await exercise.getByRole('button', { name: 'Check my settings' }).click();

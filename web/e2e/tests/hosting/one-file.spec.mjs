@@ -18,7 +18,8 @@ test('it opens from a disk, with all its stories', async ({ page }) => {
   await page.goto(`${pathToFileURL(saved)}#double-transfer?set=/reads/policy:leader`);
   await expect(page.locator('input[name=reads]:checked')).toHaveValue('leader');
   await scrub(page, 1);
-  await expect(page.locator('.promise.broken')).toHaveCount(0);
+  await expect(page.locator('.lamp.kept', { hasText: 'Read your writes' })).toBeVisible();
+  await expect(page.locator('.lamp.broken, .lamp.more')).toHaveCount(0);
   await choose(page, 'Stories');
   const gallery = page.getByRole('dialog', { name: 'Stories' });
   await gallery.getByRole('searchbox').pressSequentially('partial quorum');
@@ -79,7 +80,7 @@ test('under the site’s own policy it says what to do, and under the other one 
   // The first story plays by itself, unless the address names it.
   await page.goto(`${other.url}replicascope.html#double-transfer`);
   await scrub(page, 1);
-  await expect(page.locator('.promise.broken').first()).toBeAttached();
+  await expect(page.locator('.lamp.broken').first()).toBeVisible();
   await expect(page.locator('pre')).toHaveCount(0);
   await Promise.all([strict, other].map((host) => host.close()));
 });

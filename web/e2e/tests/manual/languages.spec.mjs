@@ -82,21 +82,41 @@ test.describe('on a phone', () => {
 test.describe('who chooses', () => {
   test.use({ cold: true });
 
-  test('English loads no catalogue; the menu chooses, and the choice stays', async ({ page }) => {
+  test('English loads no catalogue; the bar chooses, and the choice stays', async ({ page }) => {
     await page.goto('./#double-transfer');
     await expect(page.locator('.topbar .story')).toHaveText('The double transfer');
     await drawFrames(page, 5);
     expect(await page.evaluate(() => performance.getEntriesByType('resource').filter(({ name }) => /\/language/.test(name)).length)).toBe(0);
-    await page.getByRole('button', { name: 'Menu' }).click();
-    await page.getByRole('button', { name: 'Español' }).click();
+    await page.getByRole('combobox', { name: 'Language' }).selectOption('Español');
     await expect(page.locator('.topbar .story')).toHaveText('La transferencia doble');
     await page.reload();
-    await page.getByRole('button', { name: 'Menú' }).click();
-    await expect(page.getByText('Traducido por un modelo')).toBeVisible();
-    await page.getByRole('button', { name: 'English' }).click();
+    const list = page.getByRole('combobox', { name: 'Idioma' });
+    await expect(list.locator('optgroup[label^="Traducido por un modelo"] :checked')).toHaveText('Español');
+    await list.selectOption('English');
     await expect(page.locator('.topbar .story')).toHaveText('The double transfer');
     await expect(page.locator('.scene').first()).toContainText('waits for nobody');
     await expect(page.locator('html')).toHaveAttribute('lang', 'en');
+  });
+
+  test('a lesson has the same choice: its figures and the playground follow it', { tag: ['@desk', '@phone'] }, async ({ page, isMobile }) => {
+    const list = page.locator('.ways .language');
+    await page.goto('./learn-why-copies.html');
+    await page.locator('.live').first().scrollIntoViewIfNeeded();
+    const figure = page.locator('.live').first().frameLocator('iframe');
+    await expect(figure.locator('[data-stage-ready]')).toBeVisible();
+    if (isMobile) await page.getByRole('button', { name: 'Menu' }).click();
+    // A click on the list does not close the menu.
+    await list.dispatchEvent('click');
+    await list.selectOption('Español');
+    await expect(figure.locator('html')).toHaveAttribute('lang', 'es');
+    await expect(page.locator('html')).toHaveAttribute('lang', 'en');
+    await page.getByRole('link', { name: 'Playground', exact: true }).click();
+    await expect(page.locator('html')).toHaveAttribute('lang', 'es');
+    if (isMobile) await page.getByRole('button', { name: 'Menú' }).click();
+    await list.dispatchEvent('click');
+    await list.selectOption('中文');
+    await page.goBack();
+    await expect(list).toHaveValue('zh');
   });
 
   test('a story chooses, unless the address does; its own words keep their language', { tag: '@rare' }, async ({ page }) => {
@@ -115,6 +135,7 @@ test.describe('who chooses', () => {
     await page.route('**/languages/fr.json', (route) => route.fulfill({ json: { version: 1, texts: { 'Try: {1}': 'Essaie {2}' } } }));
     await page.goto('./#double-transfer?lang=de');
     await expect(page.locator('.play')).toHaveText('<b>Los</b>');
+    await expect(page.getByRole('combobox', { name: 'Language' })).toHaveValue('de');
     await expect(page.locator('.topbar .story')).toHaveText('The double transfer');
     await page.goto('./#double-transfer?lang=fr');
     await expect(page.getByRole('alert')).toHaveText(/languages\/fr\.json can’t be used: the translation of “Try: \{1\}” has the placeholder \{2\}/);

@@ -1,12 +1,15 @@
-// The technical terms: explained where they are used, and listed in a glossary. The legend explains the signs on the
+// The technical terms: explained where they are used, and listed in a glossary. The help explains the signs on the
 // stage.
 import { test, expect } from '../../fixtures.mjs';
-import { open, unfoldKnobs } from '../../helpers.mjs';
+import { choose, open, openTab, unfoldAll } from '../../helpers.mjs';
 
 test('a word says what it means, beside where it stands', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
   await open(page);
-  await unfoldKnobs(page);
-  const word = page.locator('#done .term').first();
+  const setting = (await openTab(page, 'Settings')).locator('.setting', { has: page.locator('#done') });
+  await expect(setting).toBeAttached();
+  await unfoldAll(page);
+  await setting.getByRole('button', { name: /^Explain/ }).click();
+  const word = setting.locator('.term').first();
   const term = await word.innerText();
   await word.click();
   const card = page.getByRole('dialog');
@@ -48,11 +51,15 @@ test('time waits for who looks up a word of what is told', async ({ page, axe })
   await expect(word).toBeFocused();
 });
 
-test('help shows what is what on the stage', async ({ page, axe }) => {
+test('help is one screen, and has all other signs on request', { tag: ['@desk', '@phone'] }, async ({ page, isMobile, axe }) => {
   await open(page);
-  await page.keyboard.press('?');
+  await choose(page, 'Help');
   const help = page.getByRole('dialog', { name: 'Help' });
-  await expect(help.locator('.legend dt svg')).not.toHaveCount(0);
+  await expect(help.getByRole('img')).toHaveCount(6);
+  await expect(help.getByText('close the panel')).toBeVisible({ visible: !isMobile });
+  expect(await help.evaluate((it) => it.scrollHeight - it.clientHeight)).toBe(0);
+  await expect(help).toBeInViewport({ ratio: 0.99 });
+  await help.getByText('More signs').click();
   await expect(help.locator('.legend').getByRole('img', { name: /\w/ })).toHaveCount(await help.locator('.legend dt').count());
   await expect(help).toContainText('A client’s write.');
   await expect(help).toContainText('Another one leads from here on.');

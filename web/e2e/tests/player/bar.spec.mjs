@@ -1,7 +1,6 @@
 // The bar at the top of every page, and the browser's Back.
 import { test, expect } from '../../fixtures.mjs';
-import { atTheTop, choose, open, storyTitle } from '../../helpers.mjs';
-
+import { atTheTop, choose, now_us, open, scrub, storyTitle } from '../../helpers.mjs';
 
 const PLACES = ['Playground', 'Stories', 'Learn', 'Puzzles', 'Compare', 'Write'];
 
@@ -23,6 +22,8 @@ test('each place has the same bar, and a reload and Back work at each', { tag: [
     if (isMobile) await page.getByRole('button', { name: 'Menu' }).click();
     const shown = await page.locator('.ways .tab:visible').allTextContents();
     expect(isMobile ? shown.sort() : shown).toEqual(isMobile ? PLACES.toSorted() : PLACES);
+    await expect(page.getByRole('combobox', { name: 'Language' })).toBeVisible();
+    await expect(page.getByRole('button', { name: 'Share', exact: true })).toBeVisible();
     await page.keyboard.press('Escape');
   }
   for (const place of PLACES.slice(0, -1).reverse()) {
@@ -43,7 +44,7 @@ test('the way back to the playground leads to the visitor’s own run', async ({
     await choose(page, 'Playground');
     await isAt(page, 'Playground');
     await expect(mode).toBeChecked();
-    await expect(page.locator('main.explores')).toHaveCount(0);
+    await expect(page.locator('.inspector')).toHaveCount(0);
   }
 });
 
@@ -59,4 +60,77 @@ test('the lecture view and two runs side by side have an address, and Back leave
     await expect(shown).toHaveCount(0);
     await expect(storyTitle(page)).toHaveText('The double transfer');
   }
+});
+
+test('Back closes Help and Share, and the run stays; Close leaves no step behind', { tag: '@firefox' }, async ({ page }) => {
+  const dialog = page.getByRole('dialog');
+  await page.goto('./manual.html');
+  await open(page);
+  for (const [name, share] of /** @type {const} */ ([['Help', 0.3], ['Share', 0.6]])) {
+    await page.locator('.play').click();
+    await scrub(page, share);
+    await choose(page, name);
+    await expect(dialog).toBeVisible();
+    // The address follows the run while the dialog is open.
+    const at_us = await now_us(page);
+    await expect(page).toHaveURL(new RegExp(`at=${at_us / 1000}&`));
+    const address = page.url();
+    await page.goBack();
+    await expect(dialog).toHaveCount(0);
+    await expect(page).toHaveURL(address);
+    expect(await now_us(page)).toBe(at_us);
+  }
+  for (const close of [() => dialog.getByRole('button', { name: 'Close' }).click(), () => dialog.press('Escape')]) {
+    await choose(page, 'Help');
+    await close();
+    await expect(dialog).toHaveCount(0);
+  }
+  await page.goBack();
+  await expect(page).toHaveURL(/manual\.html$/);
+});
+
+test('on a page without a run, Share copies the page’s link, or gives it to the system', async ({ page }) => {
+  await page.goto('./stories.html?q=quorum');
+  await page.evaluate(() => {
+    navigator.share = undefined;
+  });
+  await choose(page, 'Share');
+  await expect(page.getByText('Link copied')).toBeVisible();
+  const address = page.url();
+  await page.getByRole('searchbox').fill('');
+  await page.keyboard.press('ControlOrMeta+V');
+  await expect(page.getByRole('searchbox')).toHaveValue(address);
+
+  await page.goto('./manual.html');
+  await page.evaluate(() => {
+    navigator.share = async (data) => void Object.assign(globalThis, { shared: data.url });
+  });
+  await choose(page, 'Share');
+  expect(await page.evaluate(() => globalThis.shared)).toBe(page.url());
+  await expect(page.getByText('Link copied')).toHaveCount(0);
+});
+
+test('the bar fits every width, and is low in a low window', { tag: '@rare' }, async ({ page }) => {
+  const bar = page.locator('.topbar');
+  for (const address of ['stories.html', '#playground?lang=en', '#double-transfer?lang=es', '#playground?lang=es']) {
+    await page.goto(`./${address}`);
+    await expect(page.locator('.ways > .stories')).toHaveText(address.endsWith('=es') ? 'Historias' : 'Stories');
+    for (const width of [320, 390, 899, 900, 960, 1120, 1440]) {
+      await page.setViewportSize({ width, height: 400 });
+      const { x, width: own } = await page.locator('.more-ways').boundingBox();
+      expect(x + own, `${address} at ${width}`).toBeLessThanOrEqual(width - 8);
+      expect((await bar.boundingBox()).height).toBe(41);
+    }
+  }
+});
+
+test.describe('without JavaScript', () => {
+  test.use({ javaScriptEnabled: false });
+
+  test('the bar has all its links, and no control', { tag: ['@rare', '@phone'] }, async ({ page }) => {
+    await page.goto('./manual.html');
+    await expect(page.locator('.ways .tab:visible')).toHaveText(PLACES);
+    await expect(page.locator('.ways').getByRole('link', { name: 'Manual' })).toBeInViewport();
+    await expect(page.locator('.ways :is(button, select):visible')).toHaveCount(0);
+  });
 });

@@ -1,14 +1,13 @@
 // The space-time diagram: visitors zoom, drag and point at it, use it by keyboard, and read it as text.
 import { test, expect } from '../../fixtures.mjs';
-import { inMs, now_us, open, scrub } from '../../helpers.mjs';
+import { inMs, now_us, open, scrub, stageInWords } from '../../helpers.mjs';
 
 test.beforeEach(async ({ page }) => {
   await open(page);
   // The whole run is known, and the cursor is in the middle.
   await scrub(page, 1);
   await scrub(page, 0.3);
-  const unfold = page.getByRole('button', { name: 'Diagram', exact: true });
-  if ((await unfold.getAttribute('aria-expanded')) === 'false') await unfold.click();
+  await page.getByRole('button', { name: 'Diagram', exact: true }).click();
   await expect(page.locator('.lane').first()).toBeAttached();
 });
 
@@ -74,6 +73,8 @@ test('long quiet is folded, says how long it is, and unfolds', { tag: '@rare' },
 
 test('by keyboard one goes from message to message, in words, and to its moment', async ({ page, axe }) => {
   await scrub(page, 0);
+  // Like these words, the diagram follows once the cursor rests.
+  await stageInWords(page);
   const lanes = page.locator('.lanes');
   await lanes.focus();
   await page.keyboard.press('ArrowDown');
@@ -105,12 +106,12 @@ test('a bracket goes to its violation, whose evidence is joined and lit', async 
   await chip.scrollIntoViewIfNeeded();
   const { x, y, width, height } = await chip.boundingBox();
   await page.mouse.click(x + width / 2, y + height / 2);
-  await expect(page.locator('.violation-card')).toBeVisible();
+  await expect(page.locator('.lamp.lit')).toBeVisible();
   await expect(page.locator('.evidence circle').nth(1)).toBeAttached();
   await expect(page.locator('.things.lit .slant').first()).toBeAttached();
   const [broken, text] = await page.locator('.bracket').first().evaluate((bracket) => [bracket.dataset.violation, bracket.textContent]);
   expect(broken).toBe('0');
-  await expect(page.locator('.violation-card .time').first()).toContainText(text.replace(' ✗', ''));
+  await expect(page.locator('.lamp.lit')).toContainText(text.replace(' ✗', ''));
   await axe();
 });
 

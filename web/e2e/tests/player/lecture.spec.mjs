@@ -1,6 +1,7 @@
 // The lecture view: only the run, in large type, from one key moment to the next.
 import { test, expect } from '../../fixtures.mjs';
 import { choose, load, now_us, open, untilItStops } from '../../helpers.mjs';
+import { setSpeed } from '../../player.mjs';
 
 test('what is worth saying next may be further away than the page has looked', { tag: '@rare' }, async ({ page }) => {
   const at_ms = 500_000;
@@ -27,9 +28,10 @@ test('what is worth saying next may be further away than the page has looked', {
 
 test('a presenter’s keys go from one thing worth saying to the next, and back', { tag: '@firefox' }, async ({ page }) => {
   await open(page);
-  await page.getByRole('slider', { name: 'Speed' }).fill('10');
+  await setSpeed(page, 10);
+  await expect(page.locator('.toolbar')).toBeVisible();
   await choose(page, 'Lecture');
-  await expect(page.locator('.knobs')).toBeHidden();
+  await expect(page.locator('.toolbar')).toBeHidden();
   const headline = page.locator('.caption h2');
   const size = await headline.evaluate((element) => element.getBoundingClientRect().height);
   expect(size).toBeGreaterThan(30);
@@ -48,7 +50,7 @@ test('a presenter’s keys go from one thing worth saying to the next, and back'
     await expect(headline).toHaveText(said);
   }
   await page.keyboard.press('Escape');
-  await expect(page.locator('.knobs')).toBeVisible();
+  await expect(page.locator('.toolbar')).toBeVisible();
 });
 
 for (const [width, height, least_px] of [[1024, 768, 16], [1440, 900, 24], [1920, 1080, 30]]) {

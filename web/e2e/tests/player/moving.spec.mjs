@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
 import { test, expect } from '../../fixtures.mjs';
 import { drawFrames, load, now_us, open, scrub } from '../../helpers.mjs';
+import { setSpeed } from '../../player.mjs';
 
 /** These messages are so slow that they hardly move at a hundredth of real time. */
 const SLOW = {
@@ -19,7 +20,7 @@ const SLOW = {
 async function busy(page) {
   await open(page);
   await load(page, SLOW);
-  await page.getByRole('slider', { name: 'Speed' }).fill('0');
+  await setSpeed(page, 0);
   await scrub(page, 0.53);
   expect(await page.locator('.chip').count()).toBeGreaterThan(8);
 }
@@ -161,15 +162,14 @@ test('after hundreds of messages, too', { tag: '@rare' }, async ({ page }) => {
   await keepCanvas(page);
   await open(page);
   await load(page, many);
-  const speed = page.getByRole('slider', { name: 'Speed' });
-  await speed.fill('10');
+  await setSpeed(page, 10);
   await page.locator('.play').click();
   // Each write has its own looks. When a broken promise stops time, the test plays on.
   await expect.poll(async () => {
     if ((await page.locator('.play').innerText()) !== 'Pause') await page.locator('.play').click();
     return now_us(page);
   }, { timeout: 60_000 }).toBeGreaterThan(120_000_000);
-  await speed.fill('0');
+  await setSpeed(page, 0);
   expect(await looksAlike(page)).toBeGreaterThan(20);
 });
 
@@ -274,7 +274,7 @@ test('where there can be no worker, the elements move', async ({ page }) => {
   const chip = page.locator('.chip').first();
   const place = () => chip.evaluate((/** @type {SVGGElement} */ group) => group.transform.baseVal.getItem(0).matrix.e);
   const before = await place();
-  await page.getByRole('slider', { name: 'Speed' }).fill('5');
+  await setSpeed(page, 5);
   await page.locator('.play').click();
   await expect.poll(place).not.toBe(before);
   await expect(page.locator('.play')).toHaveText('Pause');

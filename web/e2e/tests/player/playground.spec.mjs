@@ -5,7 +5,6 @@ import { choose, now_us, tabTo } from '../../helpers.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
 
-
 const MODES = ['Async', 'Semi-sync', 'Sync', 'Majority', 'Leaderless', 'Multi-leader'];
 const SLIDERS = ['Copies N', 'Write W', 'Read R', 'Lag'];
 const PROMISES = { 'Read your writes': 'read_your_writes', 'Monotonic reads': 'monotonic_reads', 'Consistent prefix': 'consistent_prefix' };
@@ -115,12 +114,12 @@ test('when a slider rests, the time line and the words for screen readers follow
 });
 
 test('in a story, the lamp of a promise that it keeps leads to a case in the playground', async ({ page }) => {
-  await page.goto('./#double-transfer');
+  await page.goto('./#double-transfer?set=/reads/policy:leader');
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
-  await lamp(page, 'Consistent prefix').click();
-  await expect(page.locator('.caption h2')).toHaveText('Carol sees only the answer.');
+  await lamp(page, 'Read your writes').click();
+  await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
   await expect(page.locator('.caption p')).toContainText('This is the playground.');
-  await expect(page.locator('.lamp.lit')).toContainText('Consistent prefix');
+  await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
   await page.goBack();
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
 });
@@ -132,8 +131,7 @@ test('one button fixes the same read, and one takes the fix back', { tag: '@phon
   await page.getByRole('button', { name: /^Take back: / }).click();
   await expect(alice(page)).toContainText(/saw.*\$100/);
   await page.getByRole('button', { name: 'Other fixes' }).click();
-  await expect(page.locator('.fix').first()).toBeVisible();
-  await expect(page.locator('.violation-card h3')).toBeInViewport();
+  await expect(page.getByRole('tabpanel', { name: 'Fixes' }).locator('.fix').first()).toBeInViewport();
 });
 
 test('its address opens the same settings at the same moment', async ({ page, context }) => {

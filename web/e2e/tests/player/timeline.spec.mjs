@@ -2,7 +2,6 @@
 import { test, expect } from '../../fixtures.mjs';
 import { now_us, open } from '../../helpers.mjs';
 
-
 test.beforeEach(async ({ page }) => {
   await open(page);
   await expect(page.locator('.op-broken')).toHaveCount(1);

@@ -1,6 +1,7 @@
-// The story as a visitor sees it: one sentence, one button, a broken promise and its card.
+// The story as a visitor sees it: one sentence, one button, and a broken promise with its reason.
 import { test, expect } from '../../fixtures.mjs';
-import { now_us, open, playFast, scrub, stageInWords, } from '../../helpers.mjs';
+import { now_us, open, openTab, openTools, playFast, scrub, stageInWords } from '../../helpers.mjs';
+import { setSpeed, withTools } from '../../player.mjs';
 
 test.beforeEach(({ page }) => open(page));
 
@@ -8,18 +9,19 @@ test('pauses by itself where the promise is broken, and says who was told what',
   await playFast(page);
 
   await expect(page.locator('.play')).toHaveText('Go on');
-  const card = page.locator('.violation-card');
-  await expect(card.getByRole('heading')).toContainText('Alice');
-  await expect(card).toContainText('“done”');
-  await expect(card).toContainText('Read your writes');
-  const moment = (await page.locator('[data-now-us]').textContent()).trim();
-  await expect(card).toContainText(`at ${moment}`);
-  await expect(page.locator('.promise.broken').first()).toContainText('Read your writes');
+  await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
+  await openTab(page, 'Why');
+  const told = page.locator('section.violation');
+  await expect(told.getByRole('heading', { level: 2 })).toContainText('Read your writes');
+  await expect(told).toContainText('Alice');
+  await expect(told).toContainText('“done”');
+  await expect(told).toContainText((await page.locator('[data-now-us]').textContent()).trim());
+  await expect(page.locator('.inspector .promise.broken').first()).toContainText('Read your writes');
   await expect(page.locator('.node.bad')).toHaveCount(1);
   await axe();
 
   // This speed is slow enough that the run is not over before the next check.
-  await page.getByRole('slider', { name: 'Speed' }).fill('3');
+  await setSpeed(page, 3);
   await page.getByRole('button', { name: 'Go on' }).click();
   await expect(page.locator('.play')).toHaveText('Pause');
 });
@@ -27,26 +29,25 @@ test('pauses by itself where the promise is broken, and says who was told what',
 test('time stops where each promise of the story is first broken, and a button leads back to each broken promise', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#split-brain');
   await expect(page.locator('[data-run-title="Split brain"] [data-stage-ready]')).toBeVisible();
-  const card = page.locator('.violation-card');
+  await openTab(page, 'Why');
   const stops_us = [];
   const told = new Set();
   for (;;) {
     await playFast(page);
     if ((await page.locator('.play').textContent()) !== 'Go on') break;
     stops_us.push(await now_us(page));
-    const time = await card.locator('.time').first().innerText();
-    for (const name of [time.split(' · ')[0], ...(await card.locator('.also button').allInnerTexts())]) told.add(name);
+    for (const name of await page.locator('.lamp.broken > span').allTextContents()) told.add(name);
   }
   expect(stops_us.length).toBeGreaterThan(1);
   expect(stops_us).toEqual([...new Set(stops_us)].sort((one, other) => one - other));
   expect([...told].sort()).toEqual(['Acknowledged writes survive', 'One leader at a time']);
   // A promise that the story is not about is broken too, but it only has a mark.
-  await expect(page.locator('button.promise.broken .title', { hasText: 'Linearizable' })).toBeVisible();
+  await expect(page.locator('.inspector .promise.broken', { hasText: 'Linearizable' })).toBeVisible();
 
-  await page.getByRole('button', { name: 'Previous broken promise' }).click();
+  await withTools(page, () => page.getByRole('button', { name: 'Previous broken promise' }).click());
   // The promise that only has a mark is broken later.
   expect(await now_us(page)).toBeGreaterThan(stops_us.at(-1));
-  await expect(card).toContainText('Linearizable');
+  await expect(page.locator('section.violation h2')).toContainText('Linearizable');
 });
 
 test('that a promise was broken comes into sight on a small screen too', { tag: '@phone' }, async ({ page }) => {
@@ -62,7 +63,7 @@ test('a broken promise leads to its moment', { tag: ['@phone', '@slow'] }, async
   await scrub(page, 1);
   expect(await now_us(page)).toBeGreaterThan(broken_us);
 
-  await page.locator('button.promise.broken').first().click();
+  await page.locator('.lamp.broken').first().click();
   expect(await now_us(page)).toBe(broken_us);
   await expect(page.locator('.node.bad')).toHaveCount(1);
   await expect(page.locator('.node.bad')).toBeInViewport();
@@ -70,14 +71,16 @@ test('a broken promise leads to its moment', { tag: ['@phone', '@slow'] }, async
 
 test('a promise that is broken still says what it means', { tag: '@rare' }, async ({ page }) => {
   const meaning = 'You see your own writes, or newer ones.';
-  await expect(page.locator('.promise', { hasText: 'Read your writes' })).toContainText(meaning);
+  const lamp = page.locator('button.lamp', { hasText: 'Read your writes' });
+  await expect(lamp).toHaveAttribute('title', new RegExp(`^${meaning}`));
   await playFast(page);
-  await expect(page.locator('.promise.broken', { hasText: 'Read your writes' })).toContainText(meaning);
+  await expect(await openTab(page, 'Why')).toContainText(meaning);
 });
 
 test('a step back restores what was there', { tag: ['@slow', '@firefox'] }, async ({ page }) => {
   await scrub(page, 0.08);
   const before = { at_us: await now_us(page), words: await stageInWords(page) };
+  await openTools(page);
   const step = page.getByRole('button', { name: 'step ▸' });
   const back = page.getByRole('button', { name: '◂ step' });
   await step.click();
@@ -95,13 +98,13 @@ test('the scrubber goes anywhere', async ({ page }) => {
   await expect(page.locator('.play')).toHaveText('Play again');
   await scrub(page, 0.5);
   expect(await now_us(page)).toBeLessThan(end_us);
+  await openTools(page);
   await page.getByRole('button', { name: 'To the start' }).click();
   expect(await now_us(page)).toBe(0);
 });
 
 test('a click in the diagram goes to its moment', { tag: '@firefox' }, async ({ page, axe }) => {
-  const unfold = page.getByRole('button', { name: 'Diagram', exact: true });
-  if ((await unfold.getAttribute('aria-expanded')) === 'false') await unfold.click();
+  await page.getByRole('button', { name: 'Diagram', exact: true }).click();
   const lanes = page.locator('.lanes');
   await expect(lanes.locator('.lane')).toHaveCount(4);
   const { width, height } = await lanes.boundingBox();
@@ -175,7 +178,7 @@ test.describe('where others have their turn before a rendering is done with', ()
       });
       observer.observe(document, { childList: true, subtree: true, characterData: true });
     });
-    await page.getByRole('slider', { name: 'Speed' }).fill('10');
+    await setSpeed(page, 10);
     await page.locator('.play').click();
 
     await expect.poll(() => page.evaluate(() => globalThis.stopped_us ?? 0)).toBeGreaterThan(0);
