@@ -56,8 +56,9 @@ test('a locked setting can’t be turned, and neither an address nor a preset ge
   await axe('.inspector');
 
   await exercise.getByRole('button', { name: 'Start again' }).click();
-  await expect(writes).toHaveText('2 locked');
   await expect(said).toHaveText('');
+  await openTab(page, 'Settings');
+  await expect(writes).toHaveText('2 locked');
   await page.getByRole('slider', { name: 'Copies for a read (R)' }).fill('4');
   await exercise.getByRole('button', { name: 'Check my settings' }).click();
   await expect(said).toContainText('Solved');

@@ -113,14 +113,11 @@ test('when a slider rests, the time line and the words for screen readers follow
   await expect(page.locator('.stage > .unseen')).toHaveAttribute('data-at-us', String(await now_us(page)));
 });
 
-test('in a story, the lamp of a promise that it keeps leads to a case in the playground', async ({ page }) => {
+test('in a story, the lamp of a promise that it keeps opens Why, and the story stays', async ({ page }) => {
   await page.goto('./#double-transfer?set=/reads/policy:leader');
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
   await lamp(page, 'Read your writes').click();
-  await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
-  await expect(page.locator('.caption p')).toContainText('This is the playground.');
-  await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
-  await page.goBack();
+  await expect(page.getByRole('tabpanel', { name: 'Why' })).toBeVisible();
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
 });
 
