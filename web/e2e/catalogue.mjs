@@ -8,12 +8,12 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** The files and folders whose texts the playground, the stage or a figure shows, by the folder that they are in. */
 const SOURCES = {
   'crates/scene/src': 'diagram messages narration/branches narration/captions.rs narration/fixes.rs narration/retold.rs narration/state.rs narration/text_alternative.rs phrases query stage timeline',
-  'crates/controls/src': 'editing/commands.rs editing/requests.rs edits.rs knobs playback/marks.rs playground searches/exercise.rs searches/offers.rs settings_tab.rs store.rs texts/announcements.rs texts/words.rs',
+  'crates/controls/src': 'editing/commands.rs editing/requests.rs edits.rs knobs playback/marks.rs playground searches/exercise.rs searches/offers.rs settings_tab.rs store.rs texts/announcements.rs texts/help.rs texts/words.rs',
   'crates/replication/src': 'promise fixes/one_read.rs fixes/pairs.rs fixes/timing.rs fixes/verdict.rs',
   'crates/text/src': 'phrase.rs',
-  'web/src': 'app/drafts.rs app/flow.rs app/language.rs app/late.rs app/progress.rs app/stories.rs pages/mod.rs pages/watch.rs',
+  'web/src': 'app/drafts.rs app/flow.rs app/language.rs app/late.rs app/progress.rs app/shipped_languages.rs app/stories.rs pages/mod.rs pages/watch.rs',
   'web/src/components':
-    'diagram dialogs/actions.rs dialogs/menu.rs dialogs/requests.rs figure.rs inspector.rs knobs/branches.rs knobs/draw.rs knobs/line.rs knobs/mod.rs panels/exercise.rs panels/lamps.rs panels/offer.rs panels/places.rs panels/toolbar.rs panels/topbar.rs player results/promises.rs results/violation.rs stage',
+    'diagram dialogs/actions.rs dialogs/help.rs dialogs/menu.rs dialogs/modal.rs dialogs/requests.rs figure.rs inspector.rs knobs/branches.rs knobs/draw.rs knobs/line.rs knobs/mod.rs panels/exercise.rs panels/lamps.rs panels/offer.rs panels/places.rs panels/toolbar.rs panels/topbar.rs player results/promises.rs results/violation.rs stage',
 };
 /** The declarations of fields. Only their knobs are shown. */
 const FIELDS = 'crates/replication/src/scenario/fields';

@@ -315,7 +315,7 @@ fn is_for_the_page(event: &KeyboardEvent) -> bool {
         || event.ctrl_key()
         || event.meta_key()
         || event.alt_key()
-        || is_within(event, "dialog, input, select, textarea")
+        || is_within(event, "dialog, [popover], input, select, textarea")
         || Page::asked().is_some())
 }
 

@@ -161,6 +161,8 @@ fn a_story_has_its_own_lamps_and_tests_each_of_them() {
         )
     };
     assert_eq!(titles("double-transfer"), ["Read your writes"]);
+    let changed = edits::untold(&shipped::one("double-transfer")).unwrap();
+    assert_eq!(standing(&changed), [PromiseId::ReadYourWrites]);
     for (file, story) in shipped::all()
         .into_iter()
         .filter(|(_, it)| !it.about.is_empty())
