@@ -1,4 +1,4 @@
-// The time from the move of a slider in the playground to the new picture.
+// The time from the move of a slider in the playground to the new picture, and how soon the map of "How often" appears.
 //
 // Prints one line of JSON.
 import { chromium } from '@playwright/test';
@@ -9,30 +9,85 @@ import { rank } from './figures.mjs';
 /** How many moves are timed for each slider. */
 const MOVES = 60;
 const SLOWER = 6;
+/** How often the map is opened. */
+const TURNS = 3;
 
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
-const figures = { slider: await slider(1), slower: await slider(SLOWER) };
+const figures = { slider: await slider(1), slower: await slider(SLOWER), map: await map() };
 await browser.close();
 await site.close();
 console.log(JSON.stringify(figures));
 
-/** Drags the lag and W with a leader, and R and the lag without one, with five copies, at Alice's first read. */
-async function slider(rate) {
+/** The playground with five copies, at Alice's first read. */
+async function paused() {
   // The service worker would load the whole site meanwhile, from a server on the same processor.
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, serviceWorkers: 'block' });
   await page.goto(site.url);
   await page.locator('.lamp.lit').waitFor();
   await page.getByRole('button', { name: 'Pause' }).click();
   await page.getByRole('slider', { name: 'Copies N' }).fill('5');
-  const cdp = await page.context().newCDPSession(page);
-  await cdp.send('Emulation.setCPUThrottlingRate', { rate });
+  return page;
+}
+
+/** Drags the lag and W with a leader, and R and the lag without one. `before` is awaited before each drag. */
+async function drags(page, before = async () => {}) {
   const times_ms = [];
   for (const name of ['Lag', 'Write W', 'Read R', 'Lag']) {
+    await before();
     times_ms.push(...(await page.getByRole('slider', { name }).evaluate(drag, MOVES)));
   }
   await page.close();
+  return times_ms;
+}
+
+async function slider(rate) {
+  const page = await paused();
+  const cdp = await page.context().newCDPSession(page);
+  await cdp.send('Emulation.setCPUThrottlingRate', { rate });
+  const times_ms = await drags(page);
   return { p50_ms: rank(times_ms, 50), p95_ms: rank(times_ms, 95) };
+}
+
+/** The time until the map appears, and the sliders beside it, against the sliders without a panel. They take turns. */
+async function map() {
+  const [without_ms, with_ms, filled] = [[], [], []];
+  for (let turn = 0; turn < TURNS; turn += 1) {
+    without_ms.push(...(await drags(await paused())));
+    const page = await paused();
+    await page.getByRole('button', { name: 'More settings' }).click();
+    filled.push(await page.getByRole('tab', { name: 'How often' }).evaluate(fill));
+    with_ms.push(...(await drags(page, () => page.locator('.how-often progress').evaluate(grows))));
+  }
+  const median = (name) => rank(filled.map((times) => times[name]), 50);
+  const ratio = (percent) => Number((rank(with_ms, percent) / rank(without_ms, percent)).toFixed(2));
+  return { first_ms: median('first_ms'), all_ms: median('all_ms'), p50_ratio: ratio(50), p95_ratio: ratio(95) };
+}
+
+/**
+ * Opens the tab. The times are until the first field has a result, and until all have one.
+ * @param {HTMLElement} tab
+ */
+async function fill(tab) {
+  const from_ms = performance.now();
+  const until = async (holds) => {
+    while (!holds([...document.querySelectorAll('.slider-map button')].map((field) => field.textContent !== ''))) await new Promise(requestAnimationFrame);
+    return performance.now() - from_ms;
+  };
+  tab.click();
+  return { first_ms: await until((fields) => fields.includes(true)), all_ms: await until((fields) => !fields.includes(false)) };
+}
+
+/**
+ * Waits for more runs, so that a drag begins while the map computes.
+ * @param {HTMLProgressElement} progress
+ */
+async function grows(progress) {
+  const [before, from_ms] = [progress.value, performance.now()];
+  while (progress.value === before || progress.value === 0 || progress.value === progress.max) {
+    if (performance.now() - from_ms > 10_000) throw new Error('The map does not compute.');
+    await new Promise(requestAnimationFrame);
+  }
 }
 
 /**

@@ -1,4 +1,4 @@
-//! The workers that make the many runs of a [`Lab`]: as many as the machine has processors, minus one for the page.
+//! The workers that make the many runs of a [`Lab`] or a map: as many as the machine has processors, minus one for the page.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -24,6 +24,35 @@ pub fn with_lab<T>(look: impl FnOnce(&mut Lab) -> T) -> T {
     LAB.with_borrow_mut(look)
 }
 
+/// What a pool works for.
+pub trait BatchSource {
+    /// The next runs to make, if there are any now.
+    fn next_batch(&self) -> Option<SeedBatch>;
+
+    /// Takes the survey of a batch, which took `took_ms`. Returns whether it is the survey of that batch.
+    fn take(&self, batch: &SeedBatch, given: &Survey, took_ms: f64) -> bool;
+
+    /// Takes back a batch that was not run.
+    fn give_back(&self, batch: SeedBatch);
+}
+
+/// The lab of [`with_lab`].
+struct PageLab;
+
+impl BatchSource for PageLab {
+    fn next_batch(&self) -> Option<SeedBatch> {
+        with_lab(Lab::next_batch)
+    }
+
+    fn take(&self, batch: &SeedBatch, given: &Survey, took_ms: f64) -> bool {
+        with_lab(|lab| lab.take(batch, given, took_ms)).is_ok()
+    }
+
+    fn give_back(&self, batch: SeedBatch) {
+        with_lab(|lab| lab.give_back(batch));
+    }
+}
+
 /// A worker, and the batch that it runs, with the time at which it started.
 struct Slot {
     worker: Worker,
@@ -32,6 +61,7 @@ struct Slot {
 
 /// All workers. If this is dropped, they stop at once.
 pub struct WorkerPool {
+    source: Rc<dyn BatchSource>,
     slots: RefCell<Vec<Slot>>,
     /// Called after each result. The argument says whether the work goes on.
     tell: Callback<bool>,
@@ -40,14 +70,20 @@ pub struct WorkerPool {
 impl Drop for WorkerPool {
     fn drop(&mut self) {
         let runs = self.slots.take().into_iter().filter_map(|slot| slot.runs);
-        runs.for_each(|(batch, _)| with_lab(|lab| lab.give_back(batch)));
+        runs.for_each(|(batch, _)| self.source.give_back(batch));
     }
 }
 
 impl WorkerPool {
-    /// Starts the workers. Returns `None` if this page may not have any.
+    /// Starts the workers for the lab. Returns `None` if this page may not have any.
     pub fn hire(tell: Callback<bool>) -> Option<Rc<WorkerPool>> {
+        WorkerPool::hire_for(Rc::new(PageLab), tell)
+    }
+
+    /// The same for any source of batches.
+    pub fn hire_for(source: Rc<dyn BatchSource>, tell: Callback<bool>) -> Option<Rc<WorkerPool>> {
         let pool = Rc::new(WorkerPool {
+            source,
             slots: RefCell::default(),
             tell,
         });
@@ -84,12 +120,9 @@ impl WorkerPool {
             return;
         };
         let took_ms = platform::now_ms() - since_ms;
-        let is_taken = given.is_some_and(|given| {
-            let taken = with_lab(|lab| lab.take(&batch, &given, took_ms));
-            taken.is_ok()
-        });
+        let is_taken = given.is_some_and(|given| self.source.take(&batch, &given, took_ms));
         if !is_taken {
-            with_lab(|lab| lab.give_back(batch));
+            self.source.give_back(batch);
             return self.tell.emit(false);
         }
         self.go_on(place);
@@ -98,14 +131,14 @@ impl WorkerPool {
     }
 
     fn go_on(&self, place: usize) {
-        let Some(batch) = with_lab(Lab::next_batch) else {
+        let Some(batch) = self.source.next_batch() else {
             return;
         };
         let slot = &mut self.slots.borrow_mut()[place];
         let (document, seeds) = (batch.document.clone(), batch.seeds.clone());
         match slot.worker.send(&RunSurvey { document, seeds }) {
             Ok(()) => slot.runs = Some((batch, platform::now_ms())),
-            Err(_) => with_lab(|lab| lab.give_back(batch)),
+            Err(_) => self.source.give_back(batch),
         }
     }
 }

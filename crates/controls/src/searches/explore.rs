@@ -1,4 +1,4 @@
-//! Answers “Can it ever happen?”: searches through every order of events, under the settings of one run or of several.
+//! Answers “Can it ever break?”: searches through every order of events, under the settings of a run.
 //!
 //! A worker does the searching, in pieces. The page asks for [the next piece](Searches::next_ask), and brings back what
 //! the worker's [`Searcher`] returned.
@@ -12,68 +12,80 @@ use replication::scenario::{Promotion, ProtocolKind, ReadPolicy, Scenario, Token
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-/// The most states and bytes of one search: a phone has room for that.
+/// The most states of one search: a phone has room for that.
 const STATES: u32 = 3_000_000;
+/// A search that nobody has asked for stops after about this many states.
+const SHORT_STATES: u32 = 100_000;
+/// The most bytes of one search.
 pub(super) const BYTES: usize = 300_000_000;
 /// The shortest time after which a failover manager considers a leader down, in milliseconds.
 const MANAGER_MS: u64 = 300;
 /// A searcher explores this many states before it looks at the clock.
 pub(super) const SLICE: u32 = 1_000;
 
-/// A promise under some settings, and what is known about it.
+/// A promise, and what is known about it.
 #[derive(Clone, Debug)]
 pub struct Exploration {
-    /// Which of the settings it is about, counted from 0.
-    pub place: usize,
-    /// The name of the settings.
-    pub settings: String,
     /// The promise.
     pub promise: PromiseId,
-    /// What the search has found so far, in words.
+    /// How far the search is.
+    pub finding: SearchFinding,
+    /// What it has found so far, in words.
     pub says: String,
-    /// The shortest run that breaks it, if there is one.
-    pub run: Option<Arc<Scenario>>,
     /// The scenario that is searched.
     document: String,
-    state: State,
+    /// Whether the visitor has asked for more than a short search.
+    is_long: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum State {
-    Waits,
-    Begun,
-    Over,
+/// How far a search is.
+#[derive(Clone, Debug, PartialEq)]
+pub enum SearchFinding {
+    /// It waits for its turn.
+    Waiting,
+    /// It is under way.
+    Searching,
+    /// It was stopped early. A longer search may have an answer.
+    CutShort,
+    /// There is no answer: the search was refused, has reached its limit, or never tests the promise.
+    Unanswered,
+    /// No order of events breaks the promise.
+    Never,
+    /// This is the shortest run that breaks it.
+    Broken(Arc<Scenario>),
 }
 
-/// Several searches, one after the other.
+/// A search for each promise, one after the other.
 #[derive(Clone, Debug, Default)]
 pub struct Searches {
     cases: Vec<Exploration>,
 }
 
 impl Searches {
-    /// Plans a search for each promise, under each of these settings.
-    pub fn of<'a>(settings: impl Iterator<Item = (&'a str, &'a Scenario)>) -> Self {
-        let cases = settings.enumerate().flat_map(|(place, (name, scenario))| {
-            let case = move |promise: PromiseId| {
-                let (document, says, state) = match small(scenario, promise) {
-                    Ok(small) => (small.document.to_string(), String::new(), State::Waits),
-                    Err(why) => (String::new(), why, State::Over),
-                };
-                Exploration {
-                    place,
-                    settings: name.to_owned(),
-                    promise,
-                    says,
-                    run: None,
-                    document,
-                    state,
-                }
+    /// Plans a short search for each promise, under these settings.
+    pub fn of(scenario: &Scenario) -> Self {
+        let case = |promise: PromiseId| {
+            let (document, says, finding) = match small(scenario, promise) {
+                Ok(it) => (
+                    it.document.to_string(),
+                    String::new(),
+                    SearchFinding::Waiting,
+                ),
+                Err(why) => (String::new(), why, SearchFinding::Unanswered),
             };
-            Search::all_promises(scenario).into_iter().map(case)
-        });
+            Exploration {
+                promise,
+                finding,
+                says,
+                document,
+                is_long: false,
+            }
+        };
         Searches {
-            cases: cases.collect(),
+            cases: Search::all_promises(scenario)
+                .into_iter()
+                .map(case)
+                .collect(),
         }
     }
 
@@ -82,34 +94,65 @@ impl Searches {
         &self.cases
     }
 
-    /// The next question for the searcher: a document and the name of a promise. Both are empty if it should continue.
-    /// `None` if all searches are over.
-    pub fn next_ask(&mut self) -> Option<(String, &'static str)> {
-        let mut cases = self.cases.iter_mut();
-        let case = cases.find(|case| case.state != State::Over)?;
-        Some(match std::mem::replace(&mut case.state, State::Begun) {
-            State::Waits => (case.document.clone(), case.promise.name()),
-            _ => (String::new(), ""),
-        })
+    /// Searches to the end for a promise whose search was cut short, or cuts its search short.
+    pub fn toggle(&mut self, promise: PromiseId) {
+        for case in self.cases.iter_mut().filter(|case| case.promise == promise) {
+            case.is_long = true;
+            case.finding = match &case.finding {
+                SearchFinding::CutShort => SearchFinding::Waiting,
+                SearchFinding::Waiting | SearchFinding::Searching => SearchFinding::CutShort,
+                other => other.clone(),
+            };
+        }
     }
 
-    /// Takes a searcher's answer.
-    ///
-    /// # Errors
-    /// If no search has begun, or the run in the report is refused.
-    pub fn take(&mut self, report: SearchReport) -> Result<(), String> {
-        let mut cases = self.cases.iter_mut();
-        let case = cases.find(|case| case.state == State::Begun);
-        let case = case.ok_or("nobody has asked")?;
+    /// Cuts all searches short that are not over.
+    pub fn stop(&mut self) {
+        for case in self.cases.iter_mut().filter(|case| case.is_open()) {
+            case.finding = SearchFinding::CutShort;
+        }
+    }
+
+    /// The next question for the searcher: a document and the name of a promise. Both are empty if it should continue.
+    /// `None` if all searches are over. Ask again only once the answer is taken.
+    pub fn next_ask(&mut self) -> Option<(String, &'static str)> {
+        if self.under_way().is_some() {
+            return Some((String::new(), ""));
+        }
+        let case = self.cases.iter_mut().find(|case| case.is_open())?;
+        case.finding = SearchFinding::Searching;
+        Some((case.document.clone(), case.promise.name()))
+    }
+
+    /// Takes a searcher's answer. If its search was stopped meanwhile, it is dropped.
+    pub fn take(&mut self, report: SearchReport) {
+        let Some(case) = self.under_way() else { return };
+        let run = report
+            .run
+            .and_then(|run| Scenario::from_bytes(run.as_bytes()).ok());
         case.says = report.says;
-        if report.is_over {
-            case.state = State::Over;
-        }
-        if let Some(run) = report.run {
-            let run = Scenario::from_bytes(run.as_bytes());
-            case.run = Some(Arc::new(run.map_err(|error| error.to_string())?));
-        }
-        Ok(())
+        case.finding = match run {
+            Some(run) => SearchFinding::Broken(Arc::new(run)),
+            None if report.is_never => SearchFinding::Never,
+            None if report.is_over => SearchFinding::Unanswered,
+            None if report.states >= SHORT_STATES && !case.is_long => SearchFinding::CutShort,
+            None => SearchFinding::Searching,
+        };
+    }
+
+    fn under_way(&mut self) -> Option<&mut Exploration> {
+        let mut cases = self.cases.iter_mut();
+        cases.find(|case| case.finding == SearchFinding::Searching)
+    }
+}
+
+impl Exploration {
+    /// Whether its search waits or is under way.
+    pub fn is_open(&self) -> bool {
+        matches!(
+            self.finding,
+            SearchFinding::Waiting | SearchFinding::Searching
+        )
     }
 }
 
@@ -138,6 +181,8 @@ pub(super) fn with_requests(
     let mut document = scenario.document.clone();
     let fields = document.as_object_mut().ok_or("not an object")?;
     for field in [
+        // Without its chapter, a run that is found is no round of the playground.
+        "chapter",
         "script",
         "narration",
         "goal",
@@ -190,7 +235,9 @@ pub(super) fn with_requests(
 pub struct SearchReport {
     says: String,
     is_over: bool,
-    /// How many states it has found. The benchmark reads this.
+    /// Whether it has tried every order, and none breaks the promise.
+    is_never: bool,
+    /// How many states it has found.
     states: u32,
     /// The text of the shortest scenario that breaks the promise.
     run: Option<String>,
@@ -232,7 +279,8 @@ impl Searcher {
         let search = self.0.as_mut().ok_or("there is no search to go on with")?;
         let until = now_ms() + for_ms;
         while !search.advance(SLICE).is_over && now_ms() < until {}
-        let run = match search.answer() {
+        let answer = search.answer();
+        let run = match &answer {
             Answer::Broken(found) if found.is_confirmed => {
                 Some(found.scenario.document.to_string())
             }
@@ -242,6 +290,7 @@ impl Searcher {
         Ok(SearchReport {
             says: search.sentence(),
             is_over: progress.is_over,
+            is_never: answer == Answer::Never,
             states: progress.states,
             run,
         })
@@ -275,6 +324,7 @@ fn bounds(scenario: &Scenario) -> Bounds {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::playground;
     use crate::tests::shipped;
 
     /// Searches to the end, and returns the number of pieces that it took.
@@ -283,33 +333,45 @@ mod tests {
         let mut pieces = 0;
         while let Some((document, promise)) = searches.next_ask() {
             let given = searcher.go_on(&document, promise, for_ms, &|| 0.0);
-            searches
-                .take(given.expect("a valid scenario"))
-                .expect("its own answer");
+            searches.take(given.expect("a valid scenario"));
             pieces += 1;
         }
         pieces
     }
 
+    /// A long search for one promise.
+    fn only(scenario: &Scenario, promise: PromiseId) -> Searches {
+        let mut searches = Searches::of(scenario);
+        searches.cases.retain(|case| case.promise == promise);
+        searches.cases[0].is_long = true;
+        searches
+    }
+
     #[test]
-    fn each_promise_of_each_setting_gets_an_answer() {
+    fn each_promise_gets_an_answer() {
         let one = shipped::one("quorum-no-overlap");
         let two = one.with_all([("/protocol/w", 2.into()), ("/protocol/r", 2.into())]);
-        let two = two.expect("they may be set");
-        let mut searches = Searches::of([("one", &*one), ("two", &two)].into_iter());
-        search(&mut searches, 1.0);
-        let broken = |settings: &str, promise: PromiseId| {
-            let mut cases = searches.cases().iter();
-            let case = cases.find(|case| case.settings == settings && case.promise == promise);
+        let [one, two] = [&*one, &two.expect("they may be set")].map(|scenario| {
+            let mut searches = Searches::of(scenario);
+            search(&mut searches, 1.0);
+            searches
+        });
+        let finding = |searches: &Searches, promise: PromiseId| {
+            let case = searches.cases().iter().find(|case| case.promise == promise);
             let case = case.expect("there is such a case");
             assert!(!case.says.is_empty());
-            case.run.is_some()
+            case.finding.clone()
         };
-        assert!(broken("one", PromiseId::ReadYourWrites));
-        assert!(!broken("two", PromiseId::ReadYourWrites));
-        assert!(broken("two", PromiseId::Linearizable));
-        assert!(broken("one", PromiseId::ConsistentPrefix));
-        assert!(broken("one", PromiseId::Sequential));
+        let broken =
+            |searches, promise| matches!(finding(searches, promise), SearchFinding::Broken(_));
+        assert!(broken(&one, PromiseId::ReadYourWrites));
+        assert_eq!(
+            finding(&two, PromiseId::ReadYourWrites),
+            SearchFinding::Never
+        );
+        assert!(broken(&two, PromiseId::Linearizable));
+        assert!(broken(&one, PromiseId::ConsistentPrefix));
+        assert!(broken(&one, PromiseId::Sequential));
     }
 
     #[test]
@@ -318,30 +380,55 @@ mod tests {
             ("/reads/policy", "session_token".into()),
             ("/reads/token", "position".into()),
         ]);
-        let own = own.expect("it may be set");
-        let mut searches = Searches::of(std::iter::once(("it", &own)));
-        searches
-            .cases
-            .retain(|case| case.promise == PromiseId::ReadYourWrites);
+        let mut searches = only(&own.expect("it may be set"), PromiseId::ReadYourWrites);
         search(&mut searches, 1000.0);
         let case = &searches.cases()[0];
-        assert!(case.run.is_some(), "{}", case.says);
+        assert!(
+            matches!(case.finding, SearchFinding::Broken(_)),
+            "{}",
+            case.says
+        );
     }
 
     #[test]
     fn a_long_search_comes_in_pieces() {
-        let scenario = shipped::one("leader-crash-quorum");
-        let mut searches = Searches::of(std::iter::once(("it", &*scenario)));
-        let is_it = |case: &Exploration| case.promise == PromiseId::NoAckedWriteLost;
-        searches.cases.retain(is_it);
+        let mut searches = only(
+            &shipped::one("leader-crash-quorum"),
+            PromiseId::NoAckedWriteLost,
+        );
         assert!(search(&mut searches, 0.0) > 2);
         let says = &searches.cases()[0].says;
         assert!(says.contains("all of them"), "{says}");
     }
 
     #[test]
-    fn what_nobody_asked_for_is_refused() {
-        assert!(Searches::default().take(SearchReport::default()).is_err());
+    fn a_search_that_is_cut_short_or_reaches_its_limit_never_says_never() {
+        let mut searches = Searches::of(&shipped::one("double-transfer"));
+        let hear = |searches: &mut Searches, is_over| {
+            searches.next_ask();
+            searches.take(SearchReport {
+                is_over,
+                states: SHORT_STATES,
+                ..SearchReport::default()
+            });
+            searches.cases()[0].finding.clone()
+        };
+        assert_eq!(hear(&mut searches, false), SearchFinding::CutShort);
+        searches.toggle(PromiseId::ReadYourWrites);
+        assert_eq!(hear(&mut searches, false), SearchFinding::Searching);
+        assert_eq!(hear(&mut searches, true), SearchFinding::Unanswered);
+    }
+
+    #[test]
+    fn a_run_that_is_found_in_the_playground_is_no_round() {
+        let mut searches = only(&playground::opening(), PromiseId::ReadYourWrites);
+        search(&mut searches, 1.0);
+        let finding = &searches.cases()[0].finding;
+        assert!(matches!(finding, SearchFinding::Broken(run) if !playground::is_round(run)));
+    }
+
+    #[test]
+    fn there_is_nothing_to_go_on_with_at_first() {
         assert!(Searcher::default().go_on("", "", 1.0, &|| 0.0).is_err());
     }
 }

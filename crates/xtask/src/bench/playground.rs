@@ -1,4 +1,4 @@
-//! What the playground costs: the time from a slider's move to the new picture, and the memory after an hour.
+//! What the playground costs: the time from a slider's move to the new picture, the map, and the memory after an hour.
 
 use super::Row;
 use super::page::{report, rows_of};
@@ -13,6 +13,20 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
         ("slider to picture, 5 copies, p50", "slider", "p50_ms", "ms"),
         ("slider to picture, 5 copies, p95", "slider", "p95_ms", "ms"),
         ("the same, 6 times slower, p95", "slower", "p95_ms", "ms"),
+        (
+            "while the map computes, p50",
+            "map",
+            "p50_ratio",
+            "times as long",
+        ),
+        (
+            "while the map computes, p95",
+            "map",
+            "p95_ratio",
+            "times as long",
+        ),
+        ("the map, 5 copies: first fields", "map", "first_ms", "ms"),
+        ("the map, 5 copies: all fields", "map", "all_ms", "ms"),
     ];
     rows_of(&report(project, "web/e2e/bench/sliders.mjs")?, &rows)
 }

@@ -1,4 +1,4 @@
-// The shipped WebAssembly gives the same fingerprints as the native core, in all modes.
+// The shipped WebAssembly gives the same fingerprints as the native core, in all modes. The map has the command's numbers.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test, expect } from '../../fixtures.mjs';
@@ -107,4 +107,24 @@ test('wasm and native runs have the same fingerprints', async ({ page }) => {
 test('so they have under every option, and under faults', async ({ page }) => {
   await open(page);
   for (const [name, document] of options()) await compare(page, name, document, SEEDS.slice(0, 4));
+});
+
+test('the numbers of the map are those of the command', async ({ page }) => {
+  const semiSync = ['/protocol/ack={"mode":"semi_sync","k":1}', '/network/replication_lag_ms=80'];
+  const fields = [
+    { address: 'playground', file: 'crates/controls/src/playground/opening.json', position: 'W 2 (Semi-sync), lag 80 ms', sets: semiSync },
+    { address: 'quorum-no-overlap', file: 'scenarios/quorum-no-overlap.json', position: 'W 1, R 2', sets: ['/protocol/w=1', '/protocol/r=2'] },
+  ];
+  for (const { address, file, position, sets } of fields) {
+    const input = readFileSync(new URL(file, ROOT));
+    const printed = execFileSync(NATIVE, ['survey', '-', '--figures', 'promises', '--json', ...sets.flatMap((set) => ['--set', set])], { input, encoding: 'utf8' });
+    const { hits, tests } = JSON.parse(printed).surveys[0].counts.promises.find(({ promise }) => promise === 'linearizable').runs;
+    expect(hits > 0 && hits < tests, 'chance decides here').toBe(true);
+    await page.goto(`./#${address}?panel=often`);
+    const field = page.getByRole('grid').getByRole('button', { name: position });
+    await field.waitFor();
+    await page.getByRole('combobox', { name: 'Promise' }).selectOption('Linearizable');
+    await expect(field).toHaveAccessibleName(`${position}: broken in ${hits} of ${tests} runs`);
+    await expect(field).toHaveText(`${Math.round((100 * hits) / tests)} %`);
+  }
 });

@@ -1,18 +1,26 @@
-//! "Can it ever happen?": searches through every order of events, for the settings that "How often?" compares.
+//! “Can it ever break?”: a tick or a cross for each promise, from a search through every order of events.
 
+use std::cell::RefCell;
 use std::rc::Rc;
-use std::sync::Arc;
 
-use controls::searches::explore::{Exploration, SearchReport, Searches};
-use replication::promise::PromiseId;
-use replication::scenario::Scenario;
+use controls::searches::explore::{Exploration, SearchFinding, SearchReport, Searches};
+use controls::searches::map::FieldFinding;
+use replication::promise::Promise;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps};
-use crate::components::designs::show;
-use crate::workers::pool::with_lab;
+use super::Subject;
 use crate::workers::requests::SearchOrders;
 use crate::workers::worker::Worker;
+
+/// The properties of the row.
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub subject: Subject,
+    /// The promises that runs of the map have broken under these settings. A search has few requests, and may miss that.
+    pub seen: Vec<(Promise, FieldFinding)>,
+    /// Changes when a slider comes to rest. The search waits for that.
+    pub settled: u32,
+}
 
 /// The searches, and the worker that makes them.
 #[derive(Default)]
@@ -20,155 +28,176 @@ struct Work {
     searches: Searches,
     /// If this is dropped, the worker stops at once.
     worker: Option<Worker>,
+    /// Whether an answer is due.
+    has_asked: bool,
     /// Whether the worker did not answer.
     has_failed: bool,
 }
 
 impl Work {
-    /// Asks for the next piece, if there is any.
-    fn go_on(&mut self) {
-        let Some(worker) = &self.worker else { return };
+    /// Asks for the next piece, if there is any. `heard` gets the answers of a new worker.
+    fn go_on(&mut self, heard: Callback<Option<SearchReport>>) {
+        if self.has_asked {
+            return;
+        }
         let Some((document, promise)) = self.searches.next_ask() else {
             self.worker = None;
             return;
         };
-        let promise = promise.to_owned();
-        if worker.send(&SearchOrders { document, promise }).is_err() {
-            self.fail();
+        let request = SearchOrders {
+            document,
+            promise: promise.to_owned(),
+        };
+        self.worker = (self.worker.take()).or_else(|| Worker::spawn::<SearchOrders>(heard.clone()));
+        self.has_asked = true;
+        if self
+            .worker
+            .as_ref()
+            .is_none_or(|worker| worker.send(&request).is_err())
+        {
+            yew::platform::spawn_local(async move { heard.emit(None) });
         }
     }
 
     fn hear(&mut self, given: Option<SearchReport>) {
-        let is_taken = given.is_some_and(|given| self.searches.take(given).is_ok());
-        match is_taken {
-            true => self.go_on(),
-            false => self.fail(),
+        (self.has_asked, self.has_failed) = (false, given.is_none());
+        match given {
+            Some(given) => self.searches.take(given),
+            None => self.searches.stop(),
         }
-    }
-
-    fn fail(&mut self) {
-        self.worker = None;
-        self.has_failed = true;
     }
 }
 
-/// A button, and what the searches have found out so far.
+/// What a promise's button shows, and what it does.
+struct PromiseChip {
+    class: &'static str,
+    sign: &'static str,
+    /// The sign and the action in words.
+    means: &'static str,
+    onclick: Callback<MouseEvent>,
+}
+
+/// The row, and a fold that says what was searched. Short searches start by themselves.
 #[component]
-pub fn Ever(props: &AppProps) -> Html {
-    let app = &props.app;
+pub(super) fn Ever(props: &Props) -> Html {
     let redraw = use_force_update();
-    let work = use_mut_ref(Work::default);
-    let is_searching = work.borrow().worker.is_some();
-    let onclick = {
-        let (work, redraw) = (work.clone(), redraw.clone());
-        Callback::from(move |_: MouseEvent| {
-            if work.borrow_mut().worker.take().is_none() {
-                let searches = with_lab(|lab| {
-                    let lines = lab.lines().iter();
-                    Searches::of(lines.map(|line| (line.name.as_str(), &*line.scenario)))
-                });
-                let heard = {
-                    let (work, redraw) = (Rc::downgrade(&work), redraw.clone());
-                    Callback::from(move |given| {
-                        if let Some(work) = work.upgrade() {
-                            work.borrow_mut().hear(given);
-                            redraw.force_update();
-                        }
-                    })
-                };
-                let worker = Worker::spawn::<SearchOrders>(heard);
-                let has_failed = worker.is_none();
-                work.replace(Work {
-                    searches,
-                    worker,
-                    has_failed,
-                });
-                work.borrow_mut().go_on();
-            }
-            redraw.force_update();
+    let fold = use_node_ref();
+    let work = use_memo(props.subject.clone(), |subject| {
+        let searches = Searches::of(&subject.scenario);
+        RefCell::new(Work {
+            searches,
+            ..Work::default()
         })
+    });
+    {
+        let (work, redraw) = (work.clone(), redraw.clone());
+        let player = props.subject.app.player().clone();
+        use_effect(move || {
+            let weak = Rc::downgrade(&work);
+            let heard = Callback::from(move |given| {
+                if let Some(work) = weak.upgrade() {
+                    work.borrow_mut().hear(given);
+                    redraw.force_update();
+                }
+            });
+            if !player.is_sliding() {
+                work.borrow_mut().go_on(heard);
+            }
+        });
+    }
+    let button = |case: &Exploration| {
+        let (work, redraw, promise) = (work.clone(), redraw.clone(), case.promise);
+        let toggle = Callback::from(move |_| {
+            work.borrow_mut().searches.toggle(promise);
+            redraw.force_update();
+        });
+        let fold = fold.clone();
+        let unfold = Callback::from(move |_| {
+            _ = fold
+                .cast::<web_sys::Element>()
+                .map(|fold| fold.set_attribute("open", ""));
+        });
+        let PromiseChip {
+            class,
+            sign,
+            means,
+            onclick,
+        } = chip(case, props, toggle, unfold);
+        html! {
+            <button type="button" {class} aria-label={format!("{}: {means}", promise.title())} title={means} {onclick}>
+                <b>{ sign }</b>{ promise.title() }
+            </button>
+        }
     };
     let work = work.borrow();
     let cases = work.searches.cases();
-    // Some runs above may have broken a promise that the search can't break with few requests.
-    let has_happened = |case: &Exploration| {
-        with_lab(|lab| {
-            Some(
-                lab.lines()
-                    .get(case.place)?
-                    .breaks(case.promise.standard()?)
-                    .is_some(),
-            )
-        })
-    };
-    let is_found = |case: &&Exploration| case.run.is_some() || has_happened(case) == Some(true);
-    let found = cases.iter().filter(is_found).count();
-    let found = format!(
-        "A promise can be broken in {found} of {} cases.",
-        cases.len()
-    );
     html! {
-        <section class="ever" aria-label="Can it ever happen?">
-            <h3>{ "Can it ever happen?" }</h3>
-            <p>{ "Many runs can miss what is rare. A search tries every order of events instead: people write and read once or twice, and one replica may crash." }</p>
-            <div class="row">
-                <button type="button" {onclick}>{ if is_searching { "Stop the search" } else { "Search" } }</button>
-                <span role="status">
-                    if is_searching { { "Searching… " } }
-                    if !cases.is_empty() { { found } }
-                    if work.has_failed { { "A part of the program did not answer. Try again." } }
-                </span>
-            </div>
-            <>{ for cases.chunk_by(|one, next| one.place == next.place).map(|cases| of_settings(cases, app)) }</>
+        <section class="ever" aria-label="Can it ever break?">
+            <h3>{ "Can it ever break?" }</h3>
+            <div class="row">{ for cases.iter().map(button) }</div>
+            <p class="signs">{ "✗ Yes · ✓ No · ? Search longer" }</p>
+            <details ref={fold.clone()}>
+                <summary>{ "What was searched" }</summary>
+                <p>{ "Many runs can miss what is rare. A search tries every order of events instead: two people write and read once or twice, and one replica may crash. A tick says nothing about more than that." }</p>
+                <dl>{ for cases.iter().map(|case| in_words(case, props)) }</dl>
+            </details>
+            if work.has_failed { <p role="alert">{ "A part of the program did not answer. Try again." }</p> }
         </section>
     }
 }
 
-fn of_settings(cases: &[Exploration], app: &AppContext) -> Html {
-    html! {
-        <>
-            <h4>{ &cases[0].settings }</h4>
-            <dl>{ for cases.iter().map(|case| of_promise(case, app)) }</dl>
-        </>
+fn chip(
+    case: &Exploration,
+    props: &Props,
+    toggle: Callback<MouseEvent>,
+    unfold: Callback<MouseEvent>,
+) -> PromiseChip {
+    let show = |run, seed| {
+        let (subject, promise) = (props.subject.clone(), case.promise);
+        Callback::from(move |_| {
+            subject.show(&run, seed);
+            subject.app.first_violation_of(promise);
+        })
+    };
+    let (class, sign, means, onclick) = match (&case.finding, seen(case, props)) {
+        (SearchFinding::Broken(run), _) => (
+            "some",
+            "✗",
+            "Yes. Show the shortest run",
+            show(run.clone(), run.seed),
+        ),
+        (_, Some(FieldFinding::Broken { seed, .. })) => (
+            "some",
+            "✗",
+            "Yes. Show a run of the map",
+            show(props.subject.scenario.clone(), seed),
+        ),
+        (SearchFinding::Never, _) => ("none", "✓", "No. Show what was searched", unfold),
+        (SearchFinding::Unanswered, _) => ("", "–", "No answer. Show why", unfold),
+        (SearchFinding::CutShort, _) => ("", "?", "Not known yet. Search longer", toggle),
+        _ => ("", "…", "Searching. Stop the search", toggle),
+    };
+    PromiseChip {
+        class,
+        sign,
+        means,
+        onclick,
     }
 }
 
-/// What is known about a promise. The runs above may have broken it, even if the search finds nothing.
-fn of_promise(case: &Exploration, app: &AppContext) -> Html {
-    let title = case.promise.title();
-    let (run, promise) = (&case.run, case.promise.standard());
-    let seen = with_lab(|lab| {
-        let line = lab.lines().get(case.place).filter(|_| run.is_none())?;
-        let (share, seed) = line.breaks(promise?)?;
-        Some((share, show(app, &line.scenario, seed, promise)))
-    });
-    if seen.is_none() && case.says.is_empty() {
-        return Html::default();
-    }
+fn in_words(case: &Exploration, props: &Props) -> Html {
     html! {
         <>
-            <dt>{ format!("Can “{title}” be broken?") }</dt>
+            <dt>{ case.promise.title() }</dt>
             <dd>
-                if let Some((share, onclick)) = seen {
-                    { format!("Yes. This happens in {share} of the runs above. ") }
-                    <button type="button" class="link" aria-label={format!("Show a run: {title}")} {onclick}>{ "Show" }</button>
-                } else {
-                    { &case.says }
-                }
-                if let Some(run) = run {
-                    { " " }
-                    <button type="button" class="link" aria-label={format!("Show the shortest run: {title}")} onclick={show_broken(app, run, case.promise)}>{ "Show" }</button>
-                }
+                if let Some(finding) = seen(case, props) { { format!("In the map, it is {}. ", finding.words()) } }
+                { &case.says }
             </dd>
         </>
     }
 }
 
-/// Shows a run where it breaks a promise, which need not be a standard one.
-fn show_broken(app: &AppContext, run: &Arc<Scenario>, promise: PromiseId) -> Callback<MouseEvent> {
-    let (show, app) = (show(app, run, run.seed, None), app.clone());
-    Callback::from(move |event| {
-        show.emit(event);
-        app.first_violation_of(promise);
-    })
+fn seen(case: &Exploration, props: &Props) -> Option<FieldFinding> {
+    let mut seen = props.seen.iter();
+    Some(seen.find(|(promise, _)| case.promise == *promise)?.1)
 }

@@ -1,14 +1,144 @@
-//! The tab “How often”.
+//! The tab “How often”: a map of two sliders, what can ever break, and which results are possible.
 
 mod explore;
+mod grid;
+mod map_work;
 mod possible;
 
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use controls::searches::map::{FieldFinding, has_same_runs};
+use replication::promise::{Promise, single_runs_only};
+use replication::scenario::Scenario;
 use yew::prelude::*;
 
-use crate::app::context::AppProps;
+use crate::app::context::{AppContext, AppProps};
+use crate::platform;
+use explore::Ever;
+use grid::Grid;
+use map_work::{use_map, with_map};
+use possible::Possible;
+
+/// The settings that the tab is about: those of the visitor's run. They stay from round to round, and while the visitor
+/// looks at a run that the tab has opened.
+#[derive(Clone)]
+struct Subject {
+    app: AppContext,
+    scenario: Arc<Scenario>,
+    /// The run that the tab has opened last.
+    example: Rc<RefCell<Option<Arc<Scenario>>>>,
+}
+
+impl PartialEq for Subject {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.scenario, &other.scenario)
+    }
+}
+
+impl Subject {
+    /// Opens a run that serves as an example.
+    fn show(&self, scenario: &Arc<Scenario>, seed: u64) {
+        self.example.replace(Some(Arc::clone(scenario)));
+        self.app.show_seed(scenario, seed, None);
+    }
+}
+
+/// The properties of a part of the tab.
+#[derive(PartialEq, Properties)]
+pub struct SubjectProps {
+    subject: Subject,
+}
 
 /// The tab.
 #[component]
 pub fn Often(props: &AppProps) -> Html {
-    html! { <><explore::Ever app={props.app.clone()}/><possible::Possible app={props.app.clone()}/></> }
+    let app = &props.app;
+    let subject = use_subject(app);
+    let promise = use_promise(app);
+    let work = use_map(&subject);
+    let onchange = {
+        let promise = promise.clone();
+        Callback::from(move |event: Event| {
+            if let Some(place) = platform::changed::<usize>(&event) {
+                promise.set(Promise::ALL[place]);
+            }
+        })
+    };
+    let (findings, (made, of), here) = with_map(|map| {
+        let here = Promise::ALL.into_iter();
+        let here = here.filter_map(|promise| Some((promise, map.finding_here(promise)?)));
+        let broken = here.filter(|(_, it)| matches!(it, FieldFinding::Broken { .. }));
+        (
+            map.findings(*promise),
+            map.progress(),
+            Vec::from_iter(broken),
+        )
+    });
+    let legend = FieldFinding::legend(&findings);
+    html! {
+        <div class="how-often">
+            <h2>{ "How many runs break it?" }</h2>
+            <select aria-label="Promise" {onchange}>
+                for (place, it) in Promise::ALL.into_iter().enumerate() {
+                    // A list that the visitor has used ignores the attribute, so the chosen option is made anew.
+                    <option key={format!("{place}{}", it == *promise)} value={place.to_string()} selected={it == *promise}>{ it.title() }</option>
+                }
+            </select>
+            <p>{ "Tap a field to go there." }</p>
+            <Grid app={app.clone()} {findings}/>
+            <progress class={(made == of).then_some("done")} max={of.to_string()} value={made.to_string()} aria-label="Runs made"></progress>
+            <p class="signs">{ legend }</p>
+            if work.has_failed() {
+                <p role="alert">
+                    { "A part of the program did not answer. " }
+                    <button type="button" class="link" onclick={move |_| work.try_again()}>{ "Try again" }</button>
+                </p>
+            }
+            <Ever subject={subject.clone()} seen={here} settled={app.player().settled()}/>
+            <Possible subject={subject.clone()}/>
+            <button type="button" class="all-figures" onclick={app.does(AppContext::toggle_survey)}>{ "All figures" }</button>
+            if let Some(note) = single_runs_only(&subject.scenario) { <p class="signs">{ note }</p> }
+        </div>
+    }
+}
+
+#[hook]
+fn use_subject(app: &AppContext) -> Subject {
+    let now = &app.store().scenario;
+    let subject = use_mut_ref(|| Subject {
+        app: app.clone(),
+        scenario: Arc::clone(now),
+        example: Rc::default(),
+    });
+    let mut subject = subject.borrow_mut();
+    let is_example = (subject.example.borrow().as_ref()).is_some_and(|it| has_same_runs(it, now));
+    if !is_example && !has_same_runs(&subject.scenario, now) {
+        subject.scenario = Arc::clone(now);
+    }
+    subject.clone()
+}
+
+/// The promise of the map. At first it is the one that broke last. After that, only the visitor changes it: in the list,
+/// or by going to a violation.
+#[hook]
+fn use_promise(app: &AppContext) -> UseStateHandle<Promise> {
+    let promise_of = |app: &AppContext, number: usize| {
+        app.with(|run, _| run.all_violations().get(number)?.promise.standard())
+    };
+    let promise = use_state_eq(|| {
+        let own = scene::own_promises(&app.store().scenario).find_map(|it| it.standard());
+        let told = app.told().and_then(|number| promise_of(app, number));
+        told.or(own).unwrap_or(Promise::ReadYourWrites)
+    });
+    let (app, chosen) = (app.clone(), promise.setter());
+    use_effect_with(app.store().asked_to_see, move |_| {
+        // After a move of a slider, a violation lights up by itself.
+        let lit = app.store().focus.filter(|_| app.store().held.is_none());
+        if let Some(promise) = lit.and_then(|number| promise_of(&app, number)) {
+            chosen.set(promise);
+        }
+    });
+    promise
 }

@@ -1,13 +1,12 @@
 //! "Which results are possible?": a row of values for each result of the present settings. A click opens its run.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use controls::searches::results::{Chip, Listed, ResultRow, ResultTable};
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps};
-use crate::components::designs::show;
-use crate::workers::pool::with_lab;
+use super::{Subject, SubjectProps};
 use crate::workers::requests::ListResults;
 use crate::workers::worker::Worker;
 
@@ -38,13 +37,13 @@ impl Work {
     }
 }
 
-/// A button, and the results once they are listed.
+/// A fold with a button, and the results once they are listed.
 #[component]
-pub fn Possible(props: &AppProps) -> Html {
+pub fn Possible(props: &SubjectProps) -> Html {
     let redraw = use_force_update();
-    let work = use_mut_ref(Work::default);
+    let work = use_memo(props.subject.clone(), |_| RefCell::<Work>::default());
     let onclick = {
-        let work = work.clone();
+        let (work, scenario) = (work.clone(), props.subject.scenario.clone());
         Callback::from(move |_: MouseEvent| {
             if work.take().worker.is_none() {
                 let heard = {
@@ -56,10 +55,9 @@ pub fn Possible(props: &AppProps) -> Html {
                         }
                     })
                 };
-                let document = with_lab(|lab| Some(lab.lines().last()?.scenario.to_text()));
                 let mut work = work.borrow_mut();
                 work.worker = Worker::spawn::<ListResults>(heard);
-                work.ask(document.unwrap_or_default());
+                work.ask(scenario.document.to_string());
             }
             redraw.force_update();
         })
@@ -68,8 +66,8 @@ pub fn Possible(props: &AppProps) -> Html {
     let is_listing = work.worker.is_some();
     let over = work.listed.as_ref().filter(|listed| listed.is_over);
     html! {
-        <section class="possible" aria-label="Which results are possible?">
-            <h3>{ "Which results are possible?" }</h3>
+        <details class="possible" aria-label="Which results are possible?">
+            <summary>{ "Which results are possible?" }</summary>
             <div class="row">
                 <button type="button" {onclick}>{ if is_listing { "Stop listing" } else { "List them" } }</button>
                 <span role="status">
@@ -85,10 +83,8 @@ pub fn Possible(props: &AppProps) -> Html {
                 </span>
             </div>
             if let Some(listed) = over {
-                <div class="lists">
-                    { table("The reads can return", listed, |it| &it.reads, &props.app) }
-                    { table("The final values can be", listed, |it| &it.finals, &props.app) }
-                </div>
+                { table("The reads can return", listed, |it| &it.reads, &props.subject) }
+                { table("The final values can be", listed, |it| &it.finals, &props.subject) }
             }
             if let Some(listed) = &work.listed {
                 <p>
@@ -96,7 +92,7 @@ pub fn Possible(props: &AppProps) -> Html {
                     { &listed.says }
                 </p>
             }
-        </section>
+        </details>
     }
 }
 
@@ -104,16 +100,16 @@ fn table(
     title: &'static str,
     listed: &Rc<Listed>,
     of: fn(&Listed) -> &ResultTable,
-    app: &AppContext,
+    subject: &Subject,
 ) -> Html {
     let ResultTable { columns, rows } = of(listed);
     let row = |(place, row): (usize, &ResultRow)| {
-        let (listed, app) = (Rc::clone(listed), app.clone());
+        let (listed, subject) = (Rc::clone(listed), subject.clone());
         // A click on the button reaches its row too.
-        let onclick = Callback::from(move |event| {
+        let onclick = Callback::from(move |_| {
             if let Some((scenario, at)) = of(&listed).rows[place].run() {
-                show(&app, &scenario, scenario.seed, None).emit(event);
-                app.wait_at(at);
+                subject.show(&scenario, scenario.seed);
+                subject.app.wait_at(at);
             }
         });
         let cells = row
@@ -133,7 +129,7 @@ fn table(
     };
     html! {
         if !rows.is_empty() {
-            <div>
+            <div class="scrolls">
                 <table>
                     <caption>{ title }</caption>
                     <thead><tr>{ for columns.iter().map(column) }<td/></tr></thead>

@@ -1,0 +1,77 @@
+//! What a field of the map says about a promise.
+
+use scene::quantity::count;
+
+/// What the runs of a field have found. As in a survey, only the runs that test the promise count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FieldFinding {
+    /// There are no runs yet.
+    Waiting,
+    /// In an exercise, the visitor has not tried these settings.
+    Hidden,
+    /// The scenario refuses these settings.
+    Refused,
+    /// No run has tested the promise.
+    Untested,
+    /// No run has broken it.
+    Kept {
+        /// How many have tested it.
+        runs: u64,
+    },
+    /// Some runs have broken it.
+    Broken {
+        /// How many.
+        hits: u64,
+        /// How many have tested it.
+        runs: u64,
+        /// The seed of the first one.
+        seed: u64,
+    },
+}
+
+impl FieldFinding {
+    /// A sign, or the share in percent. Only all runs make 100, and a single one is more than 0.
+    pub fn sign(self) -> String {
+        match self {
+            Self::Waiting => String::new(),
+            Self::Hidden => "?".to_owned(),
+            Self::Refused | Self::Untested => "–".to_owned(),
+            Self::Kept { .. } => "✓".to_owned(),
+            Self::Broken { hits, runs, .. } => match (hits * 200 + runs) / (runs * 2) {
+                0 => "<1".to_owned(),
+                100 if hits < runs => ">99".to_owned(),
+                percent => percent.to_string(),
+            },
+        }
+    }
+
+    /// The same in full.
+    pub fn words(self) -> String {
+        match self {
+            Self::Waiting => "no runs yet".to_owned(),
+            Self::Hidden => "try it to find out".to_owned(),
+            Self::Refused => "not possible with the other settings".to_owned(),
+            Self::Untested => "no run tests this promise".to_owned(),
+            Self::Kept { runs } => format!("broken in none of {}", count(runs, "run", "runs")),
+            Self::Broken { hits, runs, .. } => {
+                format!("broken in {hits} of {}", count(runs, "run", "runs"))
+            }
+        }
+    }
+
+    /// What the signs of a map mean, in one line. A tick claims no more runs than the field with the fewest has.
+    pub fn legend(all: &[FieldFinding]) -> String {
+        let kept = all.iter().filter_map(|it| match it {
+            Self::Kept { runs } => Some(*runs),
+            _ => None,
+        });
+        let kept = kept
+            .min()
+            .map(|runs| format!("✓ In none of {}", count(runs, "run", "runs")));
+        let is_untested = all
+            .iter()
+            .any(|it| matches!(it, Self::Untested | Self::Refused));
+        let untested = is_untested.then(|| "– Not tested".to_owned());
+        Vec::from_iter(kept.into_iter().chain(untested)).join(" · ")
+    }
+}

@@ -1,0 +1,70 @@
+// The tab "How often": the map of two sliders, and "Can it ever break?".
+import { test, expect } from '../../fixtures.mjs';
+import { census } from '../../census.mjs';
+
+/** @typedef {import('@playwright/test').Page} Page */
+
+/** @param {Page} page @param {string} position */
+const field = (page, position) => page.getByRole('grid').getByRole('button', { name: position });
+/** @param {Page} page */
+const made = async (page) => Number(await page.locator('.how-often progress').getAttribute('value'));
+/** @param {Page} page */
+const filled = (page) => expect(page.getByRole('grid').getByRole('button', { name: /broken in/ })).not.toHaveCount(0).then(() => expect(field(page, 'no runs yet')).toHaveCount(0));
+
+test('a tap on the map moves the sliders, and only other settings renew it', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
+  await page.goto('./#playground?panel=often');
+  await filled(page);
+  await expect(field(page, 'W 1 (Async), lag 320 ms')).toHaveAttribute('aria-current', 'true');
+  await expect(page.locator('.how-often > .signs')).toHaveText(/^✓ In none of \d+ runs?$/);
+  await axe();
+  await expect.poll(() => made(page)).toBe(15_000);
+  await field(page, 'W 3 (Sync), lag 20 ms').click();
+  await expect(field(page, 'W 3 (Sync), lag 20 ms')).toHaveAttribute('aria-current', 'true');
+  expect(await made(page)).toBe(15_000);
+  await expect(page.locator('.dial b')).toHaveText(['3', '3', '1', '20 ms']);
+  await page.getByRole('combobox', { name: 'Promise' }).selectOption('Consistent prefix');
+  await expect(page.getByRole('grid').getByRole('button')).toHaveText(Array(15).fill('–'));
+  if (isMobile) return;
+  await page.getByRole('slider', { name: 'Lag' }).fill('3');
+  await expect(field(page, 'lag 20 ms (nearest to your lag)')).toHaveAttribute('aria-current', 'true');
+  expect(await made(page)).toBe(15_000);
+  await page.getByRole('slider', { name: 'Copies N' }).fill('7');
+  await expect(page.getByRole('grid').getByRole('button')).toHaveCount(35);
+  await expect(page.getByRole('combobox', { name: 'Promise' }).locator(':checked')).toHaveText('Consistent prefix');
+  await page.getByRole('combobox', { name: 'Promise' }).selectOption('Read your writes');
+  await filled(page);
+  expect((await census(page)).words.length).toBeLessThanOrEqual(190);
+  await page.getByRole('button', { name: 'Close the panel' }).click();
+  await expect.poll(() => page.workers().length).toBe(0);
+});
+
+test('the map is one stop for the Tab key, and arrows move in it', async ({ page }) => {
+  await page.goto('./#exercise-quorums?panel=often');
+  await expect(field(page, 'try it to find out')).toHaveCount(8);
+  await page.getByRole('combobox', { name: 'Promise' }).press('Tab');
+  await expect(field(page, 'W 1, R 1')).toBeFocused();
+  for (const key of ['ArrowLeft', 'ArrowUp', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
+  await expect(field(page, 'W 2, R 2')).toHaveAttribute('aria-current', 'true');
+  await expect(field(page, 'W 2, R 2')).toBeFocused();
+  await expect(field(page, 'try it to find out')).toHaveCount(7);
+  await expect(page.getByRole('grid').locator('[tabindex="0"]')).toHaveCount(1);
+});
+
+test('a search says what can ever break, and shows the shortest run', { tag: '@firefox' }, async ({ page, axe }) => {
+  await page.goto('./#double-transfer?panel=often');
+  const search = page.getByRole('region', { name: 'Can it ever break?' });
+  await search.getByText('What was searched').click();
+  await expect(search.getByRole('definition').first()).toContainText('The shortest run has 2 steps.', { timeout: 20_000 });
+  await axe();
+  const cross = search.getByRole('button', { name: 'Read your writes: Yes. Show the shortest run' });
+  await cross.click();
+  await expect(page.locator('.lamp.lit', { hasText: 'Read your writes' })).toBeVisible();
+  await expect(cross).toBeFocused();
+});
+
+test('if the search finds nothing, a cross opens a run of the map', { tag: '@rare' }, async ({ page }) => {
+  await page.goto('./#STORY?panel=often');
+  const search = page.getByRole('region', { name: 'Can it ever break?' });
+  await search.getByText('What was searched').click();
+  await expect(search).toContainText(/In the map, it is broken in \d+ of \d+ runs/);
+});
