@@ -1,6 +1,7 @@
 // The tab "How often": the map of two sliders, and "Can it ever break?".
 import { test, expect } from '../../fixtures.mjs';
 import { census } from '../../census.mjs';
+import { now_us } from '../../helpers.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
 
@@ -8,8 +9,12 @@ import { census } from '../../census.mjs';
 const field = (page, position) => page.getByRole('grid').getByRole('button', { name: position });
 /** @param {Page} page */
 const made = async (page) => Number(await page.locator('.how-often progress').getAttribute('value'));
+
 /** @param {Page} page */
-const filled = (page) => expect(page.getByRole('grid').getByRole('button', { name: /broken in/ })).not.toHaveCount(0).then(() => expect(field(page, 'no runs yet')).toHaveCount(0));
+async function filled(page) {
+  await expect(field(page, 'broken in')).not.toHaveCount(0);
+  await expect(field(page, 'no runs yet')).toHaveCount(0);
+}
 
 test('a tap on the map moves the sliders, and only other settings renew it', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
   await page.goto('./#playground?panel=often');
@@ -28,14 +33,28 @@ test('a tap on the map moves the sliders, and only other settings renew it', { t
   await page.getByRole('slider', { name: 'Lag' }).fill('3');
   await expect(field(page, 'lag 20 ms (nearest to your lag)')).toHaveAttribute('aria-current', 'true');
   expect(await made(page)).toBe(15_000);
-  await page.getByRole('slider', { name: 'Copies N' }).fill('7');
-  await expect(page.getByRole('grid').getByRole('button')).toHaveCount(35);
+  await page.getByRole('slider', { name: 'Copies N' }).fill('5');
+  await expect(page.getByRole('grid').getByRole('button')).toHaveCount(25);
   await expect(page.getByRole('combobox', { name: 'Promise' }).locator(':checked')).toHaveText('Consistent prefix');
   await page.getByRole('combobox', { name: 'Promise' }).selectOption('Read your writes');
+  await page.getByRole('slider', { name: 'Write W' }).fill('1');
+  await page.getByRole('slider', { name: 'Lag' }).fill('9');
+  await page.locator('.lamp', { hasText: 'Read your writes' }).click();
+  await expect(page.locator('.offer button').first()).toBeVisible();
   await filled(page);
   expect((await census(page)).words.length).toBeLessThanOrEqual(190);
   await page.getByRole('button', { name: 'Close the panel' }).click();
   await expect.poll(() => page.workers().length).toBe(0);
+});
+
+test('the map and its promise stay from round to round', async ({ page }) => {
+  await page.goto('./#playground?at=35000&panel=often');
+  await page.getByRole('combobox', { name: 'Promise' }).selectOption('Monotonic reads');
+  await expect.poll(() => made(page)).toBe(15_000);
+  await page.getByRole('button', { name: 'Play', exact: true }).click();
+  await expect.poll(() => now_us(page)).toBeLessThan(35_000_000);
+  expect(await made(page)).toBe(15_000);
+  await expect(page.getByRole('combobox', { name: 'Promise' }).locator(':checked')).toHaveText('Monotonic reads');
 });
 
 test('the map is one stop for the Tab key, and arrows move in it', async ({ page }) => {
@@ -63,8 +82,10 @@ test('a search says what can ever break, and shows the shortest run', { tag: '@f
 });
 
 test('if the search finds nothing, a cross opens a run of the map', { tag: '@rare' }, async ({ page }) => {
-  await page.goto('./#STORY?panel=often');
+  await page.goto('./#split-brain?panel=often');
   const search = page.getByRole('region', { name: 'Can it ever break?' });
   await search.getByText('What was searched').click();
   await expect(search).toContainText(/In the map, it is broken in \d+ of \d+ runs/);
+  await search.getByRole('button', { name: 'One leader at a time: Yes. Show a run of the map' }).click();
+  await expect(page.locator('.lamp.lit', { hasText: 'One leader at a time' })).toBeVisible();
 });

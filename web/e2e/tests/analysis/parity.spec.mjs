@@ -113,7 +113,7 @@ test('the numbers of the map are those of the command', async ({ page }) => {
   const semiSync = ['/protocol/ack={"mode":"semi_sync","k":1}', '/network/replication_lag_ms=80'];
   const fields = [
     { address: 'playground', file: 'crates/controls/src/playground/opening.json', position: 'W 2 (Semi-sync), lag 80 ms', sets: semiSync },
-    { address: 'quorum-no-overlap', file: 'scenarios/quorum-no-overlap.json', position: 'W 1, R 2', sets: ['/protocol/w=1', '/protocol/r=2'] },
+    { address: 'trap-read-during-write', file: 'scenarios/trap-read-during-write.json', position: 'W 1, R 2', sets: ['/protocol/w=1', '/protocol/r=2'] },
   ];
   for (const { address, file, position, sets } of fields) {
     const input = readFileSync(new URL(file, ROOT));
@@ -124,7 +124,8 @@ test('the numbers of the map are those of the command', async ({ page }) => {
     const field = page.getByRole('grid').getByRole('button', { name: position });
     await field.waitFor();
     await page.getByRole('combobox', { name: 'Promise' }).selectOption('Linearizable');
-    await expect(field).toHaveAccessibleName(`${position}: broken in ${hits} of ${tests} runs`);
-    await expect(field).toHaveText(`${Math.round((100 * hits) / tests)} %`);
+    const share = `${Math.round((100 * hits) / tests)} %`;
+    await expect(field).toHaveAccessibleName(`${position}: ${share}, broken in ${hits} of ${tests} runs`);
+    await expect(field).toHaveText(share);
   }
 });

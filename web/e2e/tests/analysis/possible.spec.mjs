@@ -17,5 +17,5 @@ test('each possible result is a row, and opens a run that has it', async ({ page
   await result('c, b, b').press('Enter');
   await expect(result('c, b, b')).toBeFocused();
   await expect.poll(() => now_us(page)).toBeGreaterThan(0);
-  await expect(page.locator('.lamp.lit', { hasText: 'Monotonic reads' })).toBeVisible();
+  await expect(page.locator('.lamp.broken', { hasText: 'Monotonic reads' })).toBeVisible();
 });

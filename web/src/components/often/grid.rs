@@ -84,7 +84,10 @@ fn button(
     } else {
         ""
     };
-    let name = format!("{}{near}: {}", map.axes.name(field), finding.words());
+    let is_share = matches!(finding, FieldFinding::Broken { .. });
+    let share = is_share.then(|| format!("{} %, ", finding.sign()));
+    let (position, share) = (map.axes.name(field), share.unwrap_or_default());
+    let name = format!("{position}{near}: {share}{}", finding.words());
     let class = match finding {
         FieldFinding::Kept { .. } => "none".to_owned(),
         FieldFinding::Broken { hits, runs, .. } => format!("some s{}", hits * 4 / runs),
@@ -101,7 +104,7 @@ fn button(
             title={name}
             onfocus={move |_| cursor.set(Some(field))}
             onclick={app.does(move |app| go_to(app, field))}
-        >{ finding.sign() }if matches!(finding, FieldFinding::Broken { .. }) { <small>{ " %" }</small> }</button>
+        >{ finding.sign() }if is_share { <small>{ " %" }</small> }</button>
     }
 }
 

@@ -105,6 +105,10 @@ impl MapAxes {
 
     /// Whether a scenario differs from the fields only by the two sliders.
     pub(super) fn holds(&self, scenario: &Scenario) -> bool {
+        // In the playground, a move of R would make any round leaderless.
+        if scenario.structure.kind != self.base.structure.kind {
+            return false;
+        }
         let (field, _) = self.field_of(scenario);
         let scenario = without_story(scenario);
         let both = self.moved(&scenario, field).zip(self.scenario(field));

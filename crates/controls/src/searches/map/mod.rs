@@ -38,7 +38,7 @@ pub struct SliderMap {
     fields: Vec<MapField>,
     /// The number of the first field in a batch. No earlier map has used it.
     first_id: u32,
-    /// How long a run of the last batch took.
+    /// How long a run took in the quickest batch. Other batches may have waited for something.
     run_ms: Option<f64>,
 }
 
@@ -152,7 +152,8 @@ impl SliderMap {
         if field.promises.is_empty() {
             field.promises.clone_from(&given.promises);
         }
-        self.run_ms = Some(took_ms / (batch.seeds.end - batch.seeds.start) as f64);
+        let run_ms = took_ms / (batch.seeds.end - batch.seeds.start) as f64;
+        self.run_ms = Some(self.run_ms.map_or(run_ms, |known_ms| known_ms.min(run_ms)));
     }
 
     fn field_for(&mut self, batch: &SeedBatch) -> Option<&mut MapField> {

@@ -90,11 +90,16 @@ fn another_round_and_the_maps_own_sliders_keep_its_runs_and_other_settings_do_no
 }
 
 #[test]
-fn the_same_w_in_another_mode_is_another_map() {
-    let mut map = SliderMap::of(&round(Mode::Majority));
-    assert_eq!(map.axes.name(map.here), "W 2 (Majority), lag 320 ms");
-    map.follow(&round(Mode::SemiSync));
-    assert_eq!(map.axes.name(map.here), "W 2 (Semi-sync), lag 320 ms");
+fn after_any_change_of_the_mode_the_marked_field_is_the_visitors_round() {
+    for (from, to) in Mode::ALL
+        .iter()
+        .flat_map(|from| Mode::ALL.map(|to| (*from, to)))
+    {
+        let mut map = SliderMap::of(&round(from));
+        map.follow(&round(to));
+        let marked = map.axes.scenario(map.here).unwrap();
+        assert!(has_same_runs(&marked, &round(to)), "{from:?} to {to:?}");
+    }
 }
 
 #[test]
