@@ -14,6 +14,7 @@ pub mod playback;
 pub mod playground;
 pub mod puzzles;
 pub mod searches;
+pub mod slider_map;
 pub mod storage;
 pub mod store;
 pub mod survey;

@@ -1,8 +1,7 @@
-//! Questions that take many runs: a fix, an exercise, a counterexample, a map of two sliders, or a run to compare with.
+//! Questions that take many runs: a fix, an exercise, a counterexample, or a run to compare with.
 
 pub mod exercise;
 pub mod explore;
 pub mod fixes;
-pub mod map;
 pub mod offers;
 pub mod results;

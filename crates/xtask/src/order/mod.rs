@@ -71,6 +71,7 @@ const ORDERS: &[Order] = &[
             &["edits", "writing"],
             &["links"],
             &["survey", "storage", "puzzles"],
+            &["slider_map"],
         ],
     },
 ];

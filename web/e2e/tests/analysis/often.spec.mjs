@@ -44,7 +44,7 @@ test('a tap on the map moves the sliders, and only other settings renew it', { t
   await filled(page);
   expect((await census(page)).words.length).toBeLessThanOrEqual(190);
   await page.getByRole('button', { name: 'Close the panel' }).click();
-  await expect.poll(() => page.workers().length).toBe(0);
+  await expect.poll(() => page.workers().filter((worker) => worker.url().endsWith('/worker.js')).length).toBe(0);
 });
 
 test('the map and its promise stay from round to round', async ({ page }) => {

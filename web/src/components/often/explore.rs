@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use controls::searches::explore::{Exploration, SearchFinding, SearchReport, Searches};
-use controls::searches::map::FieldFinding;
+use controls::slider_map::FieldFinding;
 use replication::promise::Promise;
 use yew::prelude::*;
 

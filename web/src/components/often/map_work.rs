@@ -3,7 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use controls::searches::map::SliderMap;
+use controls::slider_map::SliderMap;
 use controls::survey::SeedBatch;
 use gloo_timers::callback::Timeout;
 use replication::survey::Survey;

@@ -9,7 +9,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::searches::map::{FieldFinding, has_same_runs};
+use controls::slider_map::{FieldFinding, has_same_runs};
 use replication::promise::{Promise, single_runs_only};
 use replication::scenario::Scenario;
 use yew::prelude::*;
