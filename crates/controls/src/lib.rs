@@ -15,6 +15,7 @@ pub mod playground;
 pub mod puzzles;
 pub mod searches;
 pub mod settings_tab;
+pub mod slider_map;
 pub mod storage;
 pub mod store;
 pub mod survey;
