@@ -38,6 +38,11 @@ thread_local! {
 /// that the visitor passes on waits for Play.
 const PLAY: &str = "?play";
 
+/// The address of the place “Compare”.
+const COMPARE: &str = "compare";
+/// What it is short for.
+const REAL_SYSTEMS: &str = "everyone-reads-and-writes?often=designs";
+
 /// The address of the run that is open.
 pub fn shown() -> String {
     SHOWN.with_borrow(String::clone)
@@ -239,6 +244,10 @@ pub fn open_named(app: &AppContext) {
     if let Some(name) = fragment.strip_suffix(PLAY) {
         platform::replace_fragment(name);
         fragment = name.to_owned();
+    }
+    if fragment == COMPARE {
+        fragment = REAL_SYSTEMS.to_owned();
+        platform::replace_fragment(&fragment);
     }
     if fragment.contains('=') && !fragment.contains('?') {
         // Without a name, people leave out the "?" too.
