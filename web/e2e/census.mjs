@@ -22,7 +22,7 @@ export function census(page) {
     for (const list of all('select')) texts.push([list.selectedOptions[0]?.textContent ?? '', list]);
     const wordsOf = (text) => text.split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word));
     const sizes = texts.filter(([text]) => wordsOf(text).length > 0).map(([, element]) => Number.parseFloat(getComputedStyle(element).fontSize));
-    const stage = document.querySelector('.stage').getBoundingClientRect();
+    const stage = document.querySelector('.stage')?.getBoundingClientRect() ?? new DOMRect();
     const height = Math.min(stage.bottom, innerHeight) - Math.max(stage.top, 0);
     return {
       stage_percent: Math.round((100 * stage.width * height) / (innerWidth * innerHeight)),
