@@ -39,7 +39,7 @@ pub fn set_survey_link(link: &str) {
     SURVEY_LINK.set(link.to_owned());
 }
 
-/// What the link by which one came says of settings to compare: once.
+/// What the link by which one came says of designs to compare: once. It is empty if the run's design is all that it names.
 pub fn take_survey_link() -> Option<String> {
     ASKED.take()
 }
@@ -170,8 +170,8 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
         if let Some(link) = &address.often {
             // Without a text, it is a link to these settings alone. If the text is the last one that the page wrote, the
             // settings and their runs are still here.
-            let is_here = link.is_empty() || SURVEY_LINK.with_borrow(|last| last == link);
-            ASKED.set((!is_here).then(|| link.clone()));
+            let is_here = SURVEY_LINK.with_borrow(|last| last == link);
+            ASKED.set(Some(if is_here { String::new() } else { link.clone() }));
             app.toggle_survey();
         }
         if !stories::is_small() && !app.store().lecture {

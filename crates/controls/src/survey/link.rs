@@ -1,4 +1,4 @@
-//! The part of a link that describes compared settings, so that the same runs can be made elsewhere.
+//! The part of a link that describes compared designs, so that the same runs can be made elsewhere.
 //!
 //! It is packed JSON, in the part `often` of an address. The current settings are not in it: the rest of the address
 //! has them.
@@ -9,63 +9,90 @@ use replication::scenario::Scenario;
 use replication::survey::SeedSet;
 use serde_json::{Value as Json, json};
 
-use super::{LINES_MAX, Lab, Line, RUNS};
+use super::{LINES_MAX, Lab, Line, RUNS, Unfolded, WorldFault};
 use crate::links::address::{pack, unpack};
 
-/// The version that is written, and the newest that is read.
-const VERSION: u64 = 1;
+/// The version that is written, and the newest that is read. Version 1 has `crashes` in place of `fault`. It has no `base`
+/// and no folds, and its current settings come last.
+const VERSION: u64 = 2;
+
+/// What a link calls each of [`WorldFault::ALL`].
+const FAULTS: [&str; 3] = ["nothing", "crash", "split"];
 
 impl Lab {
     /// This lab as a part of a link. The link names the runs that were made, so that whoever opens it gets the same
     /// numbers. While runs are being made, it names a round number of them, so that the address does not change all the
     /// time.
     pub fn to_link(&self, is_going: bool) -> String {
-        let (current, kept) = match self.lines.split_last() {
-            Some((last, kept)) => (Some(last), kept),
-            None => (None, &[][..]),
-        };
+        let current = self.lines.get(self.current);
+        let places = self.lines.iter().enumerate();
         // These are whole scenarios. What they have in common takes almost no room once it is packed.
-        let kept = kept.iter().map(|line| {
-            let document = &line.settings.document;
-            json!({ "name": line.name, "scenario": document, "seeds": seeds(line, is_going) })
-        });
+        let kept = places
+            .filter(|(place, _)| *place != self.current)
+            .map(|(_, line)| {
+                let document = &line.settings.document;
+                json!({ "name": line.name, "scenario": document, "seeds": seeds(line, is_going) })
+            });
         let kept: Vec<Json> = kept.collect();
+        let Unfolded {
+            figures,
+            details,
+            assumptions,
+        } = self.unfolded;
         let link = json!({
-            "version": VERSION, "crashes": self.crashes, "kept": kept,
-            "current": current.map_or("", |line| &line.name),
+            "version": VERSION, "fault": FAULTS[self.fault as usize], "kept": kept,
+            "current": current.map_or("", |line| &line.name), "place": self.current,
             "seeds": current.map(|line| seeds(line, is_going)),
+            "base": self.base.as_ref().map(|base| &base.document),
+            "figures": figures, "details": details, "assumptions": assumptions,
         });
         pack(&link.to_string())
     }
 
-    /// Starts the lab with the lines of a link. The current settings are not in the link, and come last.
+    /// Starts the lab with the lines of a link. The `current` settings are not in the link: the store has them.
     ///
     /// # Errors
     /// If the link is damaged, or if a newer version wrote it. Then nothing changes.
-    pub fn open_link(&mut self, packed: &str) -> Result<(), String> {
+    pub fn open_link(&mut self, packed: &str, current: &Arc<Scenario>) -> Result<(), String> {
         let damaged = || "a part of the link is missing or was changed on its way".to_owned();
         let link: Json = serde_json::from_str(&unpack(packed)?).map_err(|_| damaged())?;
-        match link["version"].as_u64() {
-            Some(VERSION) => {}
-            Some(_) => return Err("it was made by a newer version of Replicascope".to_owned()),
-            None => return Err(damaged()),
-        }
+        let fault = match link["version"].as_u64().ok_or_else(damaged)? {
+            1 if link["crashes"] == true => WorldFault::Crash,
+            1 => WorldFault::Nothing,
+            VERSION => {
+                let known = FAULTS.iter().position(|name| link["fault"] == *name);
+                WorldFault::ALL[known.ok_or_else(damaged)?]
+            }
+            _ => return Err("it was made by a newer version of Replicascope".to_owned()),
+        };
+        let read = |document: &Json| {
+            let scenario = Scenario::from_document(document.clone());
+            scenario.map(Arc::new).map_err(|error| error.to_string())
+        };
         let mut lab = Lab {
-            next_id: self.next_id,
-            crashes: link["crashes"] == true,
-            current: link["current"]
-                .as_str()
-                .map(|name| (name.to_owned(), first_seeds(&link))),
-            ..Lab::default()
+            fault,
+            unfolded: Unfolded {
+                figures: link["figures"] == true,
+                details: link["details"] == true,
+                assumptions: link["assumptions"] == true,
+            },
+            ..self.emptied(current)
         };
         let kept = link["kept"].as_array().ok_or_else(damaged)?;
         for line in kept.iter().take(LINES_MAX - 1) {
-            let scenario = Scenario::from_document(line["scenario"].clone());
-            let scenario = scenario.map_err(|error| error.to_string())?;
             let name = line["name"].as_str().ok_or_else(damaged)?;
-            lab.add(&Arc::new(scenario), name, first_seeds(line));
+            lab.push(&read(&line["scenario"])?, name, first_seeds(line));
         }
-        lab.keeps = !lab.lines.is_empty();
+        let name = link["current"].as_str().unwrap_or(&current.title);
+        let line = lab.line(current, name, first_seeds(&link));
+        let place = link["place"].as_u64().unwrap_or(u64::MAX);
+        lab.current = place.min(lab.lines.len() as u64) as usize;
+        lab.lines.insert(lab.current, line);
+        lab.base = Some(match &link["base"] {
+            Json::Null => Arc::clone(&lab.lines[0].settings),
+            base => read(base)?,
+        });
+        lab.is_from_link = true;
         *self = lab;
         Ok(())
     }
@@ -101,36 +128,53 @@ fn first_seeds(of: &Json) -> Option<SeedSet> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::survey::tests::{alone, beside};
     use crate::tests::shipped;
 
     /// A link of version 1. Later versions must still read it.
     const GOLDEN: &str = include_str!("link-v1.txt");
 
+    /// The same of version 2.
+    const GOLDEN_2: &str = include_str!("link-v2.txt");
+
+    fn story() -> Arc<Scenario> {
+        shipped::one("double-transfer")
+    }
+
     fn lab() -> Lab {
-        let story = shipped::one("double-transfer");
-        let other = story.with_all([("/reads/policy", "leader".into())]);
-        let mut lab = Lab::default();
-        lab.follow(&Arc::new(other.expect("it may be set")), "from the leader");
-        lab.keeps = true;
-        lab.follow(&story, "the story");
-        lab.crash(true);
+        let mut lab = alone(&story());
+        beside(&mut lab, &[("/reads/policy", "leader".into())]);
+        lab.rename(1, "from the leader");
+        lab.take_up(0);
+        lab.fail(WorldFault::Split);
+        lab.unfolded.assumptions = true;
+        lab.run_all();
         lab
     }
 
-    #[test]
-    fn a_link_leads_to_the_same_runs() {
-        let lab = lab();
+    fn opened(link: &str) -> Lab {
         let mut there = Lab::default();
-        there.open_link(&lab.to_link(false)).expect("its own link");
-        there.follow(&shipped::one("double-transfer"), "what it is called there");
-        let runs = |lab: &Lab| -> Vec<(String, Json)> {
+        there
+            .open_link(link.trim(), &story())
+            .expect("a valid link");
+        there
+    }
+
+    #[test]
+    fn a_link_leads_to_the_same_lines_in_the_same_places() {
+        let all = |lab: &Lab| {
             let lines = lab.lines().iter();
-            lines
-                .map(|line| (line.name.clone(), line.scenario.document.clone()))
-                .collect()
+            let lines = lines.map(|line| (line.name.clone(), line.scenario.document.clone()));
+            (Vec::from_iter(lines), lab.current, lab.fault, lab.unfolded)
         };
-        assert_eq!(runs(&there), runs(&lab));
-        assert_eq!(runs(&there).len(), 2);
+        assert_eq!(all(&opened(&lab().to_link(false))), all(&lab()));
+        let (lines, current, fault, unfolded) = all(&opened(GOLDEN_2));
+        assert_eq!(
+            (current, fault, unfolded),
+            (0, WorldFault::Split, lab().unfolded)
+        );
+        assert_eq!(lines[1].0, "from the leader");
+        assert_eq!(lines[1].1["reads"]["policy"], "leader");
     }
 
     /// Makes all runs that are left.
@@ -154,9 +198,7 @@ mod tests {
                 _ => lab.take(&batch, &given.unwrap(), 30.0).unwrap(),
             }
         }
-        let mut there = Lab::default();
-        there.open_link(&lab.to_link(false)).expect("its own link");
-        there.follow(&shipped::one("double-transfer"), "what it is called there");
+        let mut there = opened(&lab.to_link(false));
         // No line has to wait until another one is complete.
         for _ in 0..there.lines().len() {
             assert!(there.status(true).contains("the numbers can change"));
@@ -200,10 +242,11 @@ mod tests {
 
     #[test]
     fn a_link_of_the_first_version_opens() {
-        let mut there = Lab::default();
-        there.open_link(GOLDEN.trim()).expect("a saved link");
+        let there = opened(GOLDEN);
         assert!(!there.has_more());
-        assert!(there.crashes);
+        assert_eq!((there.fault, there.current), (WorldFault::Crash, 1));
+        let crash = json!([{ "at_us": story().limits.time.0 / 2, "crash": "leader" }]);
+        assert_eq!(there.lines()[1].scenario.document["script"], crash);
         assert_eq!(there.lines()[0].name, "from the leader");
         let policy = there.lines()[0].settings.document.pointer("/reads/policy");
         assert_eq!(policy, Some(&"leader".into()));
@@ -213,9 +256,10 @@ mod tests {
     fn a_damaged_link_changes_nothing() {
         let mut lab = lab();
         let before = lab.to_link(false);
-        let newer = pack(r#"{"version":2,"crashes":false,"kept":[]}"#);
-        for wrong in ["", "x", &before[..20], &newer, &pack("[]")] {
-            assert!(lab.open_link(wrong).is_err(), "{wrong}");
+        let newer = pack(r#"{"version":3,"fault":"crash","kept":[]}"#);
+        let unknown = pack(r#"{"version":2,"fault":"flood","kept":[]}"#);
+        for wrong in ["", "x", &before[..20], &newer, &unknown, &pack("[]")] {
+            assert!(lab.open_link(wrong, &story()).is_err(), "{wrong}");
         }
         assert_eq!(lab.to_link(false), before);
     }

@@ -16,7 +16,7 @@ const VALUE_CHARS: usize = 60;
 /// Some settings, in words.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Note {
-    /// Which columns have them. `None` if there is only one.
+    /// Which designs have them. `None` if there is only one.
     pub about: Option<String>,
     /// The places and their values.
     pub words: String,
@@ -44,7 +44,7 @@ pub fn settings(lines: &[Line]) -> Vec<Note> {
     for fields in others {
         fields.retain(|field| !shared.contains(field));
     }
-    let about_all = (lines.len() > 1).then(|| "All columns".to_owned());
+    let about_all = (lines.len() > 1).then(|| "All designs".to_owned());
     let about = lines.iter().map(|line| Some(line.name.clone()));
     let named = [about_all].into_iter().chain(about);
     let notes = named.zip([shared].into_iter().chain(all));
@@ -118,27 +118,22 @@ fn add(pointer: String, value: &str, fields: &mut Vec<Field>) {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use super::*;
-    use crate::survey::Lab;
+    use crate::survey::tests::{alone, beside};
     use crate::tests::shipped;
 
     #[test]
     fn what_all_lines_have_is_said_once() {
         let story = shipped::one("everyone-reads-and-writes");
-        let other = story.with_all([
-            ("/reads/policy", "leader".into()),
-            ("/clients/1/random/reads_per_s", 8.into()),
-        ]);
-        let mut lab = Lab::default();
-        assert_eq!(settings(lab.lines()), []);
-        lab.follow(&story, "any");
+        assert_eq!(settings(&[]), []);
+        let mut lab = alone(&story);
+        lab.rename(0, "any");
         let notes = settings(lab.lines());
         assert_eq!((notes.len(), &notes[0].about), (1, &None));
         assert!(notes[0].words.contains("/reads/policy=any"));
-        lab.keeps = true;
-        lab.follow(&Arc::new(other.expect("it may be set")), "leader");
+        let reads = ("/clients/1/random/reads_per_s", 8.into());
+        beside(&mut lab, &[("/reads/policy", "leader".into()), reads]);
+        lab.rename(1, "leader");
         let notes = settings(lab.lines());
         let own = |about: &str, words: &str| Note {
             about: Some(about.to_owned()),

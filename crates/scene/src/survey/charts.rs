@@ -191,16 +191,21 @@ fn latency(surveys: &[&Survey], until: &str) -> DesignChart {
         surveys,
         &|survey| {
             let timed = |label, timed| {
-                let regions = Survey::regions_of(&[survey]).into_iter();
-                let all = regions.map(|region| survey.latency(timed, region));
-                let all = all.map(|it| [0.5, 0.99].map(|rank| it.quantile(rank)));
-                let slowest = all.max_by_key(|[median, _]| median.map(|it| it.value as u64));
                 let words = |estimate| time(survey, Some(estimate)).value;
-                median(label, slowest.unwrap_or_default(), &words)
+                median(label, slowest(survey, timed), &words)
             };
             vec![timed("writes", Timed::Writes), timed("reads", Timed::Reads)]
         },
     )
+}
+
+/// The median and the 99th percentile in the region with the highest median.
+pub(super) fn slowest(survey: &Survey, timed: Timed) -> [Option<Estimate>; 2] {
+    let regions = Survey::regions_of(&[survey]).into_iter();
+    let all = regions.map(|region| survey.latency(timed, region));
+    let all = all.map(|it| [0.5, 0.99].map(|rank| it.quantile(rank)));
+    let slowest = all.max_by_key(|[median, _]| median.map(|it| it.value as u64));
+    slowest.unwrap_or_default()
 }
 
 fn lost(surveys: &[&Survey]) -> DesignChart {

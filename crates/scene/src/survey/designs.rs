@@ -154,5 +154,13 @@ fn run(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
                 .map(|[us, _]| format!("failover after {}", duration(us))),
         );
     }
+    let when = |is_it: fn(&Intervention) -> bool| {
+        let entry = scenario.script.iter().find(|entry| is_it(&entry.does))?;
+        Some(duration(entry.at.0))
+    };
+    let cut = when(|does| matches!(does, Intervention::Cut { .. }));
+    let healed = when(|does| matches!(does, Intervention::Heal { .. }));
+    words.extend(cut.map(|at| format!("cut at {at}")));
+    words.extend(healed.map(|at| format!("healed at {at}")));
     words
 }

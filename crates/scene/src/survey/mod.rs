@@ -1,4 +1,4 @@
-//! How often things happen: the results of many runs of one to four settings, as sentences, a table and charts.
+//! How often things happen: the results of many runs of one or more designs, as a scoreboard, sentences, a table and charts.
 
 mod against;
 mod caveats;
@@ -7,6 +7,7 @@ mod charts;
 mod designs;
 pub mod figures;
 mod scale;
+mod scoreboard;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -23,6 +24,7 @@ use cells::{after, lasted, percent};
 pub use charts::{CurvePaths, DesignChart, IntervalBar, Plot, Reading, charts};
 pub use designs::{DESIGNS, designs};
 pub use scale::Tick;
+pub use scoreboard::{SCORES, Score, ScoreRow, Scoreboard, scoreboard};
 pub use table::{RowGroup, SurveyRow, shows_failures, table};
 
 /// What the runs say about these settings, in a few sentences. If there are several settings, all sentences are about

@@ -1,23 +1,52 @@
-// "How often?": many runs of the settings, next to others that the visitor has kept.
+// “Compare”: many runs of several designs in one world.
 import { readFileSync } from 'node:fs';
+import { census } from '../../census.mjs';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, drawFrames, now_us, open, openEditor, typed, unfoldAll } from '../../helpers.mjs';
+import { choose, drawFrames, now_us, open, openEditor, typed } from '../../helpers.mjs';
 
-/** @param {import('@playwright/test').Page} page */
-async function ask(page) {
-  await open(page);
-  await page.getByRole('button', { name: 'How often?' }).click();
-  await expect(page.getByRole('heading', { name: 'How often does it happen?' })).toBeVisible();
+/** @typedef {import('@playwright/test').Page} Page */
+
+/** @param {Page} page */
+const rows = (page) => page.locator('.design-row');
+/** @param {Page} page */
+const names = (page) => rows(page).locator('option:checked');
+/** @param {Page} page */
+const scores = (page) => page.locator('.scored').allInnerTexts();
+/** @param {Page} page */
+const runs = async (page) => Number(/^\d+/.exec(await page.locator('.runs-made span').innerText())?.[0]);
+
+/**
+ * Opens a story as the only design. Its figures are open then.
+ * @param {Page} page
+ */
+async function ask(page, story = 'double-transfer') {
+  await page.goto(`./#${story}?often=`);
+  await expect(rows(page)).toHaveCount(1);
 }
 
-/** @param {import('@playwright/test').Page} page */
-const runs = async (page) => Number(/^\d+/.exec(await page.locator('.often > .row > span').innerText())?.[0]);
-
-/** @param {import('@playwright/test').Page} page */
+/** @param {Page} page */
 async function stop(page) {
   await page.getByRole('button', { name: 'Stop', exact: true }).click();
-  await expect(page.locator('.often').getByRole('button', { name: 'Go on' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Go on' })).toBeVisible();
 }
+
+/**
+ * Presses a button in the menu of a row.
+ * @param {Page} page
+ * @param {number} place
+ * @param {string} name
+ */
+async function change(page, place, name) {
+  await rows(page).nth(place).getByRole('button', { name: /^Change: / }).click();
+  await rows(page).nth(place).getByRole('button', { name, exact: true }).click();
+}
+
+/**
+ * Says in the panel where reads go.
+ * @param {Page} page
+ * @param {string} policy
+ */
+const readFrom = (page, policy) => page.locator(`#reads input[value=${policy}]`).check({ force: true });
 
 /**
  * How many sheets of paper the page fills.
@@ -28,6 +57,98 @@ async function sheets(page) {
   return pdf.match(/\/Type\s*\/Page\b/g)?.length;
 }
 
+test('“Compare” opens with real systems, one number in each cell and few words', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
+  await open(page);
+  await choose(page, 'Compare');
+  await expect(names(page)).toHaveText(['PostgreSQL, async', 'PostgreSQL, remote_apply', 'Cassandra, QUORUM', 'etcd (Raft)']);
+  const places = () => page.locator('.designs :is(select, .worst, .unfolds)').evaluateAll((all) => all.map((it) => it.getBoundingClientRect().top));
+  const before = await places();
+  await expect(rows(page).nth(0).locator('.scored b')).toHaveText([/^[1-9][\d.]* %/, /^\d+ ms/, /^[1-9][\d.]* %/, /^5.* s/]);
+  await expect(rows(page).nth(2).locator('.scored').last()).toContainText(/none\s*in \d+ runs/);
+  await expect(rows(page).nth(3).locator('.scored b')).toHaveText(['none', /^\d+ ms/, 'none', /^1\.\d+ s/]);
+  await expect(rows(page).locator('.named small')).toContainText(['measured', 'measured', 'documentation', 'measured']);
+  await expect(page.getByRole('heading', { name: 'Only one of these had no stale read and lost no write.' })).toBeInViewport();
+  expect(await places()).toEqual(before);
+  await stop(page);
+  if (!isMobile) expect((await census(page)).words.length).toBeLessThanOrEqual(170);
+  await axe();
+
+  await page.getByRole('button', { name: 'Curves and all figures' }).click();
+  await page.getByRole('button', { name: 'What this assumes' }).click();
+  const charts = page.locator('.designs').getByRole('figure');
+  await expect(charts.locator('figcaption b')).toHaveText(['Stale reads', 'Latency', 'Writes lost', 'Time without service']);
+  await expect(charts.first().getByRole('img').first()).toHaveAccessibleName(/, [1-9][\d.]* % of reads miss the write \(/);
+  await expect(page.getByRole('row', { name: /^Each run/ })).toContainText('crash at 5 s');
+  expect(await page.locator('html, .designs').evaluateAll((all) => all.filter((it) => it.scrollWidth > it.clientWidth).length)).toBe(0);
+  await axe();
+});
+
+test('“Back” undoes one step: the panel, the worst run, and “Compare” itself', async ({ page }) => {
+  await open(page);
+  await choose(page, 'Compare');
+  await expect(rows(page).first().locator('.scored').nth(2)).toContainText('of runs');
+  await stop(page);
+  const made = await runs(page);
+  await change(page, 2, 'Settings');
+  await expect(page).toHaveURL(/panel=settings/);
+  await page.goBack();
+  await expect(page.locator('.inspector')).toHaveCount(0);
+  await rows(page).first().getByRole('button', { name: 'Worst run' }).click();
+  await expect(page.locator('.lamp.broken.lit')).toContainText(/writes/i);
+  await expect(page).not.toHaveURL(/often=/);
+  await page.goBack();
+  await expect(rows(page)).toHaveCount(4);
+  expect(await runs(page)).toBeGreaterThanOrEqual(made);
+  await page.goBack();
+  await expect(page.locator('[data-run-title="The double transfer"] [data-stage-ready]')).toBeVisible();
+});
+
+test('the address has every change, and leads first to the same numbers', async ({ page }) => {
+  await page.goto('./#everyone-reads-and-writes?often=designs');
+  await rows(page).nth(1).getByRole('combobox').selectOption('kafka');
+  await page.getByRole('button', { name: 'Add a design' }).click();
+  await change(page, 0, 'Remove');
+  await rows(page).nth(2).getByRole('button', { name: /^Change: / }).click();
+  await page.getByRole('textbox', { name: 'Name' }).fill('(c) ours');
+  await page.getByRole('slider', { name: 'Lag' }).press('ArrowRight');
+  await page.getByRole('slider', { name: 'Writes a second' }).press('ArrowRight');
+  await page.getByRole('radio', { name: 'The network splits' }).check();
+  await page.getByRole('button', { name: 'What this assumes' }).click();
+  const expected = ['Kafka, acks=all', 'Cassandra, QUORUM', '(c) ours', 'PostgreSQL, asynchronous (the default)'];
+  await expect(names(page)).toHaveText([...expected.slice(0, 3), /MySQL/]);
+  await rows(page).nth(3).getByRole('combobox').selectOption('postgresql');
+  await expect(page.locator('.scored b', { hasText: '…' })).toHaveCount(0);
+  await stop(page);
+  const [made, numbers] = [await runs(page), await scores(page)];
+  // This address is only for paper.
+  const printed = page.locator('.designs .address');
+  await expect(printed).toBeHidden();
+  await expect.poll(() => printed.evaluate((/** @type {HTMLAnchorElement} */ link) => link.hash === location.hash)).toBe(true);
+
+  await page.reload();
+  await expect(page.locator('.runs-made')).toContainText(`${made} runs, as the sender of this link had them`);
+  await expect(names(page)).toHaveText(expected);
+  expect(await scores(page)).toEqual(numbers);
+  await expect(page.locator('.world .dial b')).toHaveText(['120 ms', '8']);
+  await expect(page.getByRole('radio', { name: 'The network splits' })).toBeChecked();
+  await expect(page.getByRole('row', { name: /^Each run/ })).toContainText('cut at 5 s');
+  await page.getByRole('button', { name: 'More runs' }).click();
+  await expect.poll(() => runs(page)).toBeGreaterThan(made);
+});
+
+test('a link of the first version opens, and its designs can be put in one world', async ({ page }) => {
+  const link = readFileSync(new URL('../../../../crates/controls/src/survey/link-v1.txt', import.meta.url), 'utf8').trim();
+  await page.goto(`./#double-transfer?set=/network/replication_lag_ms:40&often=${link}`);
+  await expect(names(page)).toHaveText(['from the leader', 'the story']);
+  await expect(page.getByRole('radio', { name: 'The leader crashes' })).toBeChecked();
+  await page.getByRole('button', { name: 'What this assumes' }).click();
+  const lags = page.getByRole('row', { name: /^Lag/ }).getByRole('cell');
+  await expect(lags).toHaveText([/^(?!40 ms)\d+ ms/, /^40 ms/]);
+  await page.getByRole('button', { name: 'Make them the same' }).click();
+  await expect(lags).toHaveText([/^40 ms/, /^40 ms/]);
+  await expect(page.locator('.other-worlds')).toHaveCount(0);
+});
+
 test('runs are made until there are enough, and can be stopped', { tag: '@firefox' }, async ({ page, axe }) => {
   await ask(page);
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(10);
@@ -37,7 +158,7 @@ test('runs are made until there are enough, and can be stopped', { tag: '@firefo
   expect(await runs(page)).toBe(made);
   await page.getByRole('button', { name: 'Go on' }).click();
   await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(made);
-  await expect(page.locator('.often .lines')).toContainText(/“Read your writes” is broken in [\d.]+ % of the runs \([\d.]+ to [\d.]+ %\)/);
+  await expect(page.locator('.designs .sentences')).toContainText(/“Read your writes” is broken in [\d.]+ % of the runs \([\d.]+ to [\d.]+ %\)/);
   await axe();
 });
 
@@ -45,7 +166,7 @@ test.describe('if results come faster than the page can draw them', () => {
   test.use({ interrupted: true });
 
   /** Waits until the browser's address is the one that the page would print. */
-  const addressFollows = (page) => expect.poll(() => page.locator('.often .address').evaluate((link) => link.hash === location.hash)).toBe(true);
+  const addressFollows = (page) => expect.poll(() => page.locator('.designs .address').evaluate((link) => link.hash === location.hash)).toBe(true);
 
   test.beforeEach(async ({ page }) => {
     await page.goto('./#everyone-reads-and-writes?set=/limits/time_ms:120000&often=');
@@ -75,7 +196,7 @@ test.describe('if results come faster than the page can draw them', () => {
     // The address names a round number of runs, which is another one by then.
     await expect.poll(() => runs(page)).toBeGreaterThan(2.5 * early);
     const made = await runs(page);
-    await page.getByRole('button', { name: 'Show a run: Read your writes' }).click();
+    await page.getByRole('button', { name: 'Worst run' }).click();
     await page.evaluate(() => { globalThis.isBehind = false; });
     await expect(page).not.toHaveURL(/often=/);
     await page.goBack();
@@ -83,199 +204,60 @@ test.describe('if results come faster than the page can draw them', () => {
   });
 });
 
-test('settings that are kept stand beside the new ones', async ({ page }) => {
+test('the panel changes the marked row, which keeps its place', async ({ page }) => {
   await ask(page);
   const row = page.getByRole('row', { name: /^Read your writes/ });
-  await expect(row.getByRole('cell')).toHaveCount(1, { timeout: 20_000 });
-  await page.getByRole('button', { name: 'Keep these to compare' }).click();
-  await expect(page.getByRole('status').filter({ hasText: 'Kept.' })).toBeVisible();
-  const knobs = page.getByRole('button', { name: 'Settings' });
-  if (await knobs.isVisible()) await knobs.click();
-  await page.locator('#reads input[value=leader]').check({ force: true });
-  await expect(row.getByRole('cell')).toHaveCount(2);
-  await expect(row.getByRole('cell').nth(0)).not.toHaveText(/^0 %/);
-  await expect(row.getByRole('cell').nth(1)).toHaveText(/^0 %/, { timeout: 20_000 });
-  await page.getByRole('button', { name: 'Remove', exact: true }).click();
+  await expect(row.getByRole('cell')).toHaveCount(1);
+  await change(page, 0, 'Copy and change');
+  await expect(rows(page).nth(1)).toHaveAttribute('aria-current', 'true');
+  await readFrom(page, 'leader');
+  await expect(row.getByRole('cell')).toHaveText([/^(?!0 %)\d/, /^0 %/]);
+  await page.getByRole('button', { name: 'What this assumes' }).click();
+  const reads = page.getByRole('row', { name: /^Reads go to/ }).getByRole('cell');
+  await expect(reads).toHaveText(['any replica', 'the leader']);
+  await change(page, 0, 'Settings');
+  await expect(rows(page).nth(0)).toContainText('Open in Settings');
+  await readFrom(page, 'sticky');
+  await expect(reads).toHaveText([/same/, 'the leader']);
+  await change(page, 0, 'Remove');
   await expect(row.getByRole('cell')).toHaveCount(1);
 });
 
-test('a column that was kept can be changed, and the others stay', { tag: '@rare' }, async ({ page }) => {
-  await ask(page);
-  const reads = page.getByRole('row', { name: /^Reads go to/ }).getByRole('cell');
-  await page.getByRole('button', { name: 'Keep these to compare' }).click();
-  await page.locator('#reads input[value=leader]').check({ force: true });
-  await expect(reads).toHaveText(['any replica', 'the leader']);
-  await page.getByRole('button', { name: 'Change', exact: true }).click();
-  await expect(reads).toHaveText(['the leader', 'any replica']);
-  await page.locator('#reads input[value=sticky]').check({ force: true });
-  await expect(reads).toHaveText(['the leader', /same/]);
-});
-
-test('a result leads to a run that shows it', async ({ page }) => {
-  await ask(page);
-  await page.getByRole('button', { name: 'Show a run: Read your writes' }).click({ timeout: 20_000 });
-  await expect(page.locator('.promise.broken', { hasText: 'Read your writes' })).toBeVisible();
-  expect(await now_us(page)).toBeGreaterThan(0);
-});
-
 test('an example shows the promise that was asked for, and leads back to the same runs', { tag: '@rare' }, async ({ page }) => {
-  await page.goto('./#everyone-reads-and-writes?often=');
-  await page.getByLabel('In each run, a replica crashes: the leader, if there is one').check();
-  await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(100);
+  await ask(page, 'everyone-reads-and-writes');
+  await page.getByRole('radio', { name: 'The leader crashes' }).check();
+  await expect.poll(() => runs(page)).toBeGreaterThan(100);
   await stop(page);
   const made = await runs(page);
-  const heading = page.getByRole('heading', { name: 'How often does it happen?' });
 
   // In this story, other promises break first.
   await page.getByRole('button', { name: 'Show a run: Monotonic reads' }).click();
-  await expect(page.locator('.promise.broken', { hasText: 'Monotonic reads' })).toBeVisible();
-  await expect(page.locator('.violation-card')).toContainText('Monotonic reads');
+  await expect(page.locator('.lamp.broken.lit')).toContainText('Monotonic reads');
+  expect(await now_us(page)).toBeGreaterThan(0);
   await expect(page).not.toHaveURL(/often=/);
   await page.goBack();
-  await expect(heading).toBeVisible();
   await expect.poll(() => runs(page)).toBeGreaterThanOrEqual(made);
 
-  // The crash is added only once.
-  await page.getByRole('button', { name: 'Show a run: Read your writes' }).click();
-  await page.getByRole('button', { name: 'How often?' }).click();
-  await expect(heading).toBeVisible();
-  await expect.poll(() => runs(page)).toBeGreaterThanOrEqual(made);
-  await page.getByRole('button', { name: 'Show a run: Read your writes' }).click();
-  await openEditor(page);
-  const text = await typed(page);
-  expect(text.match(/"crash"/g)).toHaveLength(1);
-});
-
-test('an example of an outage begins at its crash', { tag: '@rare' }, async ({ page }) => {
-  await page.goto('./#everyone-reads-and-writes?often=');
-  await page.getByLabel('In each run, a replica crashes').check();
-  await page.getByRole('button', { name: 'Show a run: Time in which nobody can write: most' }).click({ timeout: 20_000 });
+  // An outage begins at its crash, which is added only once.
+  await page.getByRole('button', { name: 'Show a run: Time in which nobody can write: most' }).click();
   await expect.poll(() => now_us(page)).toBe(5_000_000);
+  await openEditor(page);
+  expect((await typed(page)).match(/"crash"/g)).toHaveLength(1);
 });
 
-test('a search first names a run that was found above', { tag: '@rare' }, async ({ page }) => {
-  await page.goto('./#everyone-reads-and-writes?often=');
-  await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(10);
-  const search = page.getByRole('region', { name: 'Can it ever happen?' });
-  await search.getByRole('button', { name: 'Search' }).click();
-  await expect(search).toContainText(/This happens in [\d.]+ % of the runs above/);
-});
-
-test('the address leads to the same settings and numbers', { tag: '@rare' }, async ({ page }) => {
-  // It makes 20,000 runs twice.
-  test.slow();
-  await ask(page);
-  const row = page.getByRole('row', { name: /^Runs that lose an acknowledged write/ });
-  await page.getByRole('button', { name: 'Keep these to compare' }).click();
-  await page.locator('#reads input[value=leader]').check({ force: true });
-  await page.getByLabel('In each run, a replica crashes: the leader, if there is one').check();
-  await expect(page.locator('.often > .row [role=status]')).toHaveText('20000 runs', { timeout: 60_000 });
-  const cells = await row.getByRole('cell').allInnerTexts();
-  await expect(page).toHaveURL(/often=/);
-  // Its address is only for paper.
-  const printed = page.locator('.often > .address');
-  await expect(printed).toBeHidden();
-  expect((await page.pdf()).toString('latin1')).toMatch(/\/URI \(http[^)]*often=/);
-  const link = String(await printed.getAttribute('href'));
-
-  await page.goto(link);
-  await expect(page.getByLabel('In each run, a replica crashes: the leader, if there is one')).toBeChecked({ timeout: 20_000 });
-  await expect(page.locator('.often > .row [role=status]')).toHaveText('20000 runs', { timeout: 60_000 });
-  expect(await row.getByRole('cell').allInnerTexts()).toEqual(cells);
-  expect(cells[0]).not.toMatch(/^0 %/);
-});
-
-test('a link stops first where its sender stopped', async ({ page }) => {
-  await ask(page);
-  await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(10);
+test('four designs fit on one page of paper, with their rows or with their figures', async ({ page }) => {
+  await page.goto('./#compare');
+  await expect.poll(() => runs(page)).toBeGreaterThan(50);
   await stop(page);
-  const made = await runs(page);
-  const said = await page.locator('.often .lines').innerText();
-
-  await page.reload();
-  await page.getByRole('button', { name: 'Make more runs' }).waitFor({ timeout: 30_000 });
-  expect(await runs(page)).toBe(made);
-  await expect(page.locator('.often > .row')).toContainText('as the sender of this link had them');
-  expect(await page.locator('.often .lines').innerText()).toBe(said);
-  await page.getByRole('button', { name: 'Make more runs' }).click();
-  await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(made);
-});
-
-test('another system beside this one keeps the crash, and a column can have another name', { tag: '@rare' }, async ({ page }) => {
-  await page.goto('./#leader-crash-async');
-  await page.getByRole('button', { name: 'How often?' }).click();
-  await page.getByRole('button', { name: 'Keep these to compare' }).click();
-  await page.locator('#preset').selectOption('cassandra-quorum');
-  const names = page.getByLabel('Name of these settings');
-  await expect(names).toHaveCount(2);
-  await names.nth(1).fill('(c) quorum');
-  await names.nth(1).blur();
-  await expect(page.getByRole('columnheader', { name: '(c) quorum' })).toBeVisible();
-  await expect(page.locator('.often')).not.toContainText('their script is not that of the first');
-});
-
-test('a corrected assumption can be given to all columns', { tag: '@rare' }, async ({ page }) => {
-  await page.goto('./#everyone-reads-and-writes?often=');
-  await page.getByRole('button', { name: 'Keep these to compare' }).click();
-  await page.locator('#reads input[value=leader]').check({ force: true });
-  const lags = page.getByRole('row', { name: /^Lag/ }).getByRole('cell');
-  await expect(lags).toHaveText(['100 ms', '100 ms'], { timeout: 20_000 });
-  await page.locator('#lag').press('ArrowRight');
-  await expect(lags).toHaveText(['100 ms', '120 ms']);
-  await page.getByRole('button', { name: 'Use this network and these clients in all columns' }).click();
-  await expect(lags).toHaveText(['120 ms', '120 ms']);
-});
-
-test('four settings fit on one page of paper', async ({ page }) => {
-  await ask(page);
-  for (const policy of ['leader', 'sticky', 'session_token']) {
-    await page.getByRole('button', { name: 'Keep these to compare' }).click();
-    await page.locator(`#reads input[value=${policy}]`).check({ force: true });
-  }
-  await expect.poll(() => runs(page), { timeout: 20_000 }).toBeGreaterThan(50);
-  await expect(page.getByText('To add another, remove one.')).toBeVisible();
   expect(await sheets(page)).toBe(1);
-  await page.getByRole('button', { name: 'Remove all other columns' }).click();
-  await expect(page.getByLabel('Name of these settings')).toHaveCount(0);
-});
-
-test('four designs in two regions, with a crash, fit on one page of paper until all numbers are asked for', { tag: '@rare' }, async ({ page }) => {
-  await page.goto('./#everyone-reads-and-writes?often=');
-  await page.locator('#preset').selectOption('postgresql');
-  await unfoldAll(page);
-  for (const [slider, comes] of [['lag-spikes', 'lag-spikes-together'], ['regions', 'region-0']]) {
-    await page.locator(`#${slider}`).press('ArrowRight');
-    await expect(page.locator(`#${comes}`)).toBeVisible();
-  }
-  await page.getByLabel('In each run, a replica crashes').check();
-  for (const [place, preset] of ['postgresql-on', 'cassandra-quorum', 'cassandra-local-quorum'].entries()) {
-    await page.getByRole('button', { name: 'Keep these to compare' }).click();
-    await page.locator('#preset').selectOption(preset);
-    await expect(page.getByLabel('Name of these settings')).toHaveCount(place + 2);
-  }
-  await expect(page.getByRole('cell', { name: '…' })).toHaveCount(0, { timeout: 20_000 });
-  await page.getByRole('button', { name: 'Stop', exact: true }).click();
-  await expect(page.getByRole('row', { name: /^Replicas/ })).toContainText('2 in us-east, 1 in eu-west');
+  expect((await page.pdf()).toString('latin1')).toMatch(/\/URI \(http[^)]*often=/);
+  await page.getByRole('button', { name: 'Curves and all figures' }).click();
+  await expect(page.getByRole('button', { name: 'Print' })).toBeVisible();
   expect(await sheets(page)).toBe(1);
   const details = page.getByRole('row', { name: /, 99th percentile/ });
   await expect(details).toHaveCount(0);
   await page.getByLabel('Show all numbers and settings').check();
-  await expect(details).toHaveCount(8);
-});
-
-test('a search says what can ever happen, and shows the shortest run', { tag: '@firefox' }, async ({ page, axe }) => {
-  await ask(page);
-  // At first, the table above grows and moves the search.
-  await expect(page.getByRole('row', { name: /^Read your writes/ })).toBeVisible({ timeout: 20_000 });
-  await page.getByRole('button', { name: 'Stop', exact: true }).click();
-  const search = page.getByRole('region', { name: 'Can it ever happen?' });
-  await search.getByRole('button', { name: 'Search' }).click();
-  await expect(search.getByRole('definition').first()).toContainText('The shortest run has 2 steps.', { timeout: 20_000 });
-  await axe();
-  await expect(search.getByRole('button', { name: 'Stop the search' })).toBeFocused();
-  await search.getByRole('button', { name: 'Stop the search' }).click();
-  await search.getByRole('button', { name: 'Show the shortest run: Read your writes' }).click();
-  await expect(page.locator('.promise.broken', { hasText: 'Read your writes' })).toBeVisible();
+  await expect(details).toHaveCount(4);
 });
 
 test('the page counts the same as the command line', async ({ page }) => {
@@ -288,30 +270,4 @@ test('the page counts the same as the command line', async ({ page }) => {
     return JSON.stringify(survey, (_, value) => (typeof value === 'bigint' ? Number(value) : (value ?? null)));
   }, read('survey-scenario.json'));
   expect(JSON.parse(counted)).toEqual(JSON.parse(read('survey.json')).surveys[0].counts);
-});
-
-test('“Compare” opens with real systems, and leads with four charts', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
-  await open(page);
-  await choose(page, 'Compare');
-  const charts = page.locator('.often').getByRole('figure');
-  await expect(charts.locator('figcaption b')).toHaveText(['Stale reads', 'Latency', 'Writes lost', 'Time without service']);
-  const plot = (/** @type {number} */ chart, /** @type {string} */ design) => charts.nth(chart).locator('.design-plot', { hasText: design });
-  await expect(plot(0, 'PostgreSQL, asynchronous').getByRole('img')).toHaveAccessibleName(/, [1-9][\d.]* % of reads miss the write \(/, { timeout: 20_000 });
-  await expect(plot(0, 'etcd')).toContainText(/all reads 0 % 0 to [\d.]+ %/, { timeout: 20_000 });
-  await expect(plot(1, 'PostgreSQL, sync')).toContainText(/writes \d+ ms p99 \d+ ms/);
-  await expect(plot(2, 'PostgreSQL, asynchronous')).toContainText(/runs with a loss by failure [1-9]/, { timeout: 20_000 });
-  await expect(plot(3, 'Cassandra')).toContainText('write outage none');
-  await expect(plot(3, 'etcd (Raft)')).toContainText(/write outage 1\.\d+ s/);
-  await expect(charts.first().locator('figcaption')).toBeInViewport();
-  if (!isMobile) for (const chart of await charts.all()) await expect(chart).toBeInViewport({ ratio: 0.99 });
-  expect(await charts.evaluateAll((all) => all.filter((chart) => chart.getBoundingClientRect().right > innerWidth).length)).toBe(0);
-  await stop(page);
-  await axe();
-});
-
-test('the way to compare designs is still there once all panels are shown', { tag: '@rare' }, async ({ page }) => {
-  await open(page);
-  await choose(page, 'Side by side');
-  await choose(page, 'Compare');
-  await expect(page.getByRole('heading', { name: 'How often does it happen?' })).toBeVisible();
 });

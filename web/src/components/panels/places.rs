@@ -22,7 +22,7 @@ pub const LEARN: Link = link("Learn", "learn.html");
 /// The first puzzle.
 pub const PUZZLES: Link = link("Puzzles", "#puzzle-own-write");
 /// Real systems under the same conditions.
-pub const COMPARE: Link = link("Compare", "#everyone-reads-and-writes?often=designs");
+pub const COMPARE: Link = link("Compare", "#compare");
 /// The editor.
 pub const WRITE: Link = link("Write", "#write");
 

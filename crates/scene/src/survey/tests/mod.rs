@@ -402,3 +402,46 @@ fn the_table_says_what_is_compared() {
         "only 4.2 of 10 planned writes/s to 1 key"
     );
 }
+
+#[test]
+fn the_headline_says_only_what_the_runs_have_shown() {
+    let (stale, fresh) = (survey(&reads_after(10), 20), survey(&reads_after(9000), 20));
+    let unread = survey(r#""does": [ { "write": { "x": 1 } } ]"#, 20);
+    let unmade = survey(&reads_after(10), 0);
+    let said = |surveys: &[&Survey]| scoreboard(surveys, &["a", "b", "c"]).headline;
+    assert!(said(&[&stale]).starts_with("This design had stale reads, but"));
+    assert!(said(&[&stale, &stale]).starts_with("Each of these"));
+    assert!(said(&[&stale, &fresh]).starts_with("Only one of these"));
+    assert!(said(&[&fresh, &stale, &fresh]).starts_with("2 of these"));
+    assert!(said(&[&fresh, &fresh]).starts_with("None of these"));
+    assert!(said(&[&fresh, &unread]).contains("too few reads"));
+    assert!(said(&[&fresh, &unmade]).starts_with("Making"));
+    let board = scoreboard(&[&stale, &fresh], &["a", "b"]);
+    // Their writes are equally fast.
+    assert_eq!(board.price, "");
+    let none = &board.rows[1].scores[0];
+    assert_eq!([&none.value, &none.note], ["none", "in 20 runs"]);
+    assert_eq!(board.rows[1].worst, None);
+    let (seed, promise) = board.rows[0].worst.expect("a stale read");
+    assert!(stale.missed_own.seeds.seeds().contains(&seed));
+    assert_eq!(promise, Some(Promise::ReadYourWrites));
+}
+
+#[test]
+fn each_score_is_a_figure_of_the_table() {
+    let survey = cut_off();
+    let groups = table(&[&survey], true);
+    let rows = || groups.iter().flat_map(|group| &group.rows);
+    let names = [
+        "anybody’s write, at any time",
+        "writes, median",
+        "Runs that lose an acknowledged write",
+        "Time in which nobody can write: median",
+    ];
+    let board = scoreboard(&[&survey], &["a"]);
+    for (score, name) in board.rows[0].scores.iter().zip(names) {
+        let value = score.value.replace('≥', "at least").replace("none", "0 %");
+        let is_it = |row: &SurveyRow| row.name == name && row.cells[0].value == value;
+        assert!(rows().any(is_it), "{name}: {score:?}");
+    }
+}

@@ -1,0 +1,206 @@
+//! Designs at a glance: one number for each design and each question, and what these numbers say together.
+
+use replication::promise::Promise;
+use replication::survey::{Period, Proportion, Survey, Timed};
+
+use super::cells::{lasted, percent, time};
+use super::charts::slowest;
+use crate::quantity::count;
+
+/// The questions. Less is always better.
+pub const SCORES: [&str; 4] = [
+    "Stale reads",
+    "A write takes",
+    "Writes lost",
+    "No writes for",
+];
+
+/// All designs.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Scoreboard {
+    /// What the runs have shown. It says nothing about runs that were not made.
+    pub headline: String,
+    /// What the best design pays for it. Empty if its writes are not certainly slower.
+    pub price: String,
+    /// A row for each design.
+    pub rows: Vec<ScoreRow>,
+}
+
+/// One design.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ScoreRow {
+    /// Its answer to each of [`SCORES`].
+    pub scores: [Score; 4],
+    /// The seed of a run with the worst kind of harm, and the promise that this breaks. An outage breaks none.
+    pub worst: Option<(u64, Option<Promise>)>,
+}
+
+/// One number.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Score {
+    /// "22 %". Empty if no run has measured it.
+    pub value: String,
+    /// What belongs to it: "of runs".
+    pub note: String,
+    /// Whether it was looked for and did not happen.
+    pub is_none: bool,
+    /// The length of its bar, in percent of the longest one for this question.
+    pub bar: f64,
+}
+
+/// The scoreboard of these surveys, which have these names.
+pub fn scoreboard(surveys: &[&Survey], names: &[&str]) -> Scoreboard {
+    let row = |survey: &&Survey| ScoreRow {
+        scores: [stale, write, lost, outage].map(|score| score(survey)),
+        worst: worst(survey),
+    };
+    let mut rows: Vec<ScoreRow> = surveys.iter().map(row).collect();
+    for question in 0..SCORES.len() {
+        let bars = rows.iter().map(|row| row.scores[question].bar);
+        let longest = bars.fold(f64::MIN_POSITIVE, f64::max);
+        for row in &mut rows {
+            row.scores[question].bar = row.scores[question].bar / longest * 100.0;
+        }
+    }
+    let is_ready = surveys.iter().all(|survey| !survey.seeds.is_empty());
+    let (headline, price) = match is_ready {
+        true => (headline(&rows), price(&rows, surveys, names)),
+        false => ("Making the first runs…".to_owned(), None),
+    };
+    Scoreboard {
+        headline,
+        price: price.unwrap_or_default(),
+        rows,
+    }
+}
+
+impl ScoreRow {
+    /// Whether no read was stale and no write was lost.
+    fn is_clean(&self) -> bool {
+        let [stale, _, lost, _] = &self.scores;
+        stale.is_none && lost.is_none
+    }
+}
+
+fn headline(rows: &[ScoreRow]) -> String {
+    let is_measured = |row: &ScoreRow| row.scores[..3].iter().all(|it| !it.value.is_empty());
+    let clean = rows.iter().filter(|row| row.is_clean()).count();
+    let words = match (rows, clean) {
+        _ if !rows.iter().all(is_measured) => {
+            "These runs have too few reads or writes for a verdict."
+        }
+        ([only], _) => match [0, 2].map(|question| only.scores[question].is_none) {
+            [true, true] => "This design had no stale read and lost no write.",
+            [true, false] => "This design had no stale read, but it lost writes.",
+            [false, true] => "This design had stale reads, but it lost no write.",
+            [false, false] => "This design had stale reads, and it lost writes.",
+        },
+        (_, 0) => "Each of these had stale reads or lost writes.",
+        (_, 1) => "Only one of these had no stale read and lost no write.",
+        _ if clean == rows.len() => "None of these had a stale read or lost a write.",
+        _ => return format!("{clean} of these had no stale read and lost no write."),
+    };
+    words.to_owned()
+}
+
+/// Compares the fastest design without harm with the fastest of all.
+fn price(rows: &[ScoreRow], surveys: &[&Survey], names: &[&str]) -> Option<String> {
+    let medians = surveys.iter().map(|it| slowest(it, Timed::Writes)[0]);
+    let medians = medians.enumerate().filter_map(|(at, it)| Some((at, it?)));
+    let fastest = |only_clean: bool| {
+        let open = medians
+            .clone()
+            .filter(|(at, _)| !only_clean || rows[*at].is_clean());
+        open.min_by_key(|(_, median)| median.value as u64)
+    };
+    let ((clean, slow), (other, fast)) = (fastest(true)?, fastest(false)?);
+    let [takes, not] = [clean, other].map(|at| &rows[at].scores[1].value);
+    let name = names[clean];
+    (slow.low > fast.high && takes != not)
+        .then(|| format!("“{name}” pays for it: a write takes {takes}, not {not}."))
+}
+
+/// The higher of the shares before and after a fault. A share of whole runs would depend on how long they are.
+fn stale(survey: &Survey) -> Score {
+    let [usual, after] = [Period::Usual, Period::AfterFault].map(|it| survey.seen(it).stale);
+    let value = |share: &Proportion| share.estimate().map_or(0.0, |it| it.value);
+    match () {
+        () if survey.stale.hits == 0 => share(&survey.stale, ""),
+        () if value(after) > value(usual) => share(after, "after the fault"),
+        () if survey.reads_after_faults() => share(usual, "before the fault"),
+        () => share(usual, ""),
+    }
+}
+
+/// The median until something fails, in the slowest region.
+fn write(survey: &Survey) -> Score {
+    let [median, _] = slowest(survey, Timed::Writes);
+    Score {
+        value: time(survey, median).value,
+        bar: median.map_or(0.0, |it| it.value),
+        ..Score::default()
+    }
+}
+
+fn lost(survey: &Survey) -> Score {
+    match (survey.lost_writes.some.hits, survey.dropped.hits) {
+        (0, 1..) => share(&survey.dropped, "of writes, in conflicts"),
+        (_, 0) => share(&survey.lost_writes.some, "of runs"),
+        _ => share(&survey.lost_writes.some, "of runs, plus conflicts"),
+    }
+}
+
+/// The longest outage of a run: the median of the runs that have one.
+fn outage(survey: &Survey) -> Score {
+    let runs = &survey.longest_outage_us;
+    let Some(us) = runs.typical() else {
+        return share(&runs.some, "");
+    };
+    Score {
+        value: lasted(runs, us).replace("at least", "≥"),
+        note: match () {
+            () if runs.some.hits < runs.some.tests => {
+                format!("in {} of runs", percent(runs.some.estimate()).0)
+            }
+            () if survey.premises.client_regions > 1 => "in one region".to_owned(),
+            () => String::new(),
+        },
+        is_none: false,
+        bar: us as f64,
+    }
+}
+
+fn share(of: &Proportion, note: &str) -> Score {
+    match of.estimate() {
+        None => Score::default(),
+        Some(_) if of.hits == 0 => Score {
+            value: "none".to_owned(),
+            note: format!("in {}", count(of.runs, "run", "runs")),
+            is_none: true,
+            bar: 0.0,
+        },
+        Some(estimate) => Score {
+            value: percent(Some(estimate)).0,
+            note: note.to_owned(),
+            is_none: false,
+            bar: estimate.value,
+        },
+    }
+}
+
+/// The run that lost the most writes. Else one with a conflict, one with a stale read, or that with the longest outage.
+fn worst(survey: &Survey) -> Option<(u64, Option<Promise>)> {
+    let first = |share: &Proportion| share.seeds.seeds().first().copied();
+    let harms = [
+        (
+            survey.lost_writes.worst.map(|it| it.seed),
+            Some(Promise::NoAckedWriteLost),
+        ),
+        (first(&survey.dropped), Some(Promise::NoSilentOverwrite)),
+        (first(&survey.missed_own), Some(Promise::ReadYourWrites)),
+        (first(&survey.stale), Some(Promise::Linearizable)),
+        (survey.longest_outage_us.worst.map(|it| it.seed), None),
+    ];
+    let mut harms = harms.into_iter();
+    harms.find_map(|(seed, promise)| Some((seed?, promise)))
+}

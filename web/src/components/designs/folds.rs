@@ -1,0 +1,134 @@
+//! What opens below the table: all figures, and what they assume.
+
+use controls::survey::{Lab, Line, control_name, settings};
+use replication::promise::single_runs_only;
+use replication::survey::Survey;
+use scene::survey::{DESIGNS, RowGroup, against, assumptions, designs, sentences, table, warnings};
+use yew::prelude::*;
+
+use super::{LabHandle, charts, show};
+use crate::app::context::AppContext;
+use crate::platform;
+
+/// Charts, sentences and the figures with their intervals.
+pub fn figures(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
+    let (lines, has_details) = (lab.lines(), lab.unfolded.details);
+    // About more designs, a table is easier to read.
+    let has_sentences = has_details || lines.len() <= 2;
+    let ondetails = handle.does(move |lab| lab.unfolded.details = !has_details);
+    html! {
+        <section class={classes!("figures", (!has_sentences).then_some("brief"))} aria-label="Curves and all figures">
+            <div class="figure-tools">
+                <label class="flip"><input type="checkbox" checked={has_details} onchange={ondetails}/><span>{ "Show all numbers and settings" }</span></label>
+                <button type="button" onclick={|_| platform::print()}>{ "Print" }</button>
+            </div>
+            { charts::all(lines, surveys) }
+            <p class="quiet-words">{ "Shorter and lower is better. Thin lines, bands and small ranges are 95 % confidence intervals: the true value is likely in them." }</p>
+            if has_sentences {
+                <ul class="sentences">
+                    for (place, line) in lines.iter().enumerate() {
+                        <li class={format!("c{place}")}>
+                            if lines.len() > 1 { <b>{ &line.name }</b>{ " " } }
+                            { in_words(line, &lines[0], surveys) }
+                        </li>
+                    }
+                </ul>
+            }
+            { grid(&table(surveys, has_details), lines, &handle.app) }
+            if has_details {
+                <h3>{ "Settings of these runs" }</h3>
+                <ul class="quiet-words">
+                    for note in settings(lines) {
+                        <li>if let Some(about) = note.about { <b>{ about }{ ": " }</b> }{ note.words }</li>
+                    }
+                </ul>
+            }
+        </section>
+    }
+}
+
+/// Warnings, and the settings that the figures depend on most. Paper has them even if the screen does not.
+pub fn assumed(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
+    let lines = lab.lines();
+    let names = Vec::from_iter(lines.iter().map(|line| format!("“{}”", line.name)));
+    let compared = Vec::from_iter(lines.iter().map(|line| (&*line.scenario, &line.survey)));
+    let groups = [designs(&compared)].into_iter().chain(assumptions(surveys));
+    let about =
+        |line: &Line, words: &str| html! { <li><b>{ &line.name }{ ": " }</b>{ words }</li> };
+    html! {
+        <section class={classes!("assumed", lab.unfolded.assumptions.then_some("open"))} aria-label="What this assumes">
+            <h3>{ "What to know about these numbers" }</h3>
+            <ul>
+                <li>{ "This is a model, not a benchmark: times follow from its delays and timeouts. Each run has other delays, drawn by chance." }</li>
+                <li>{ lab.fault().meaning() }</li>
+                <li class="of-rows">{ "“Stale reads” is the higher of the shares before and after a fault. “A write takes” is the median before it. “No writes for” is the median of the longest outages (recovery time)." }</li>
+                <li class="of-rows">{ "“Measured against” means that the preset was compared with a real server of that version. The numbers here are simulated." }</li>
+                if lines.iter().any(|line| !line.has_lag()) {
+                    <li>{ "“Lag” does not change a design without a leader. Its Settings have the delay of a write to a copy instead." }</li>
+                }
+                if let Some(note) = single_runs_only(&lines[lab.current()].scenario) { <li>{ note }</li> }
+                for line in lines {
+                    if let Some(words) = line.warning(&lines[0]) { { about(line, words) } }
+                }
+                for warning in warnings(surveys, &names) {
+                    <li>{ &warning.message }{ control(&warning.pointer) }</li>
+                }
+            </ul>
+            <ul class="of-rows">
+                for line in lines {
+                    if let Some(preset) = &line.preset { { about(line, &preset.leaves_out) } }
+                }
+            </ul>
+            { grid(&Vec::from_iter(groups), lines, app) }
+        </section>
+    }
+}
+
+/// The results of one design, and what it costs compared with the first.
+fn in_words(line: &Line, first: &Line, surveys: &[&Survey]) -> String {
+    let mut said = sentences(&line.survey, surveys);
+    said.extend(against(&first.survey, &line.survey, line.is_as_long(first)));
+    said.join(" ")
+}
+
+/// A table with a column for each design. On a phone it scrolls by itself.
+fn grid(groups: &[RowGroup], lines: &[Line], app: &AppContext) -> Html {
+    html! {
+        <div class="sideways" tabindex="0">
+            <table>
+                if lines.len() > 1 {
+                    <thead><tr><td/>{ for lines.iter().map(|line| html! { <th scope="col">{ &line.name }</th> }) }</tr></thead>
+                }
+                // In a fragment of its own, each group keeps its buttons when others appear.
+                <>{ for groups.iter().map(|group| body(group, lines, app)) }</>
+            </table>
+        </div>
+    }
+}
+
+fn body(group: &RowGroup, lines: &[Line], app: &AppContext) -> Html {
+    html! {
+        <tbody key={group.title}>
+            <tr key=""><th scope="rowgroup" colspan={(lines.len() + 1).to_string()}>{ group.title }</th></tr>
+            for row in &group.rows {
+                <tr key={row.name.clone()}>
+                    <th scope="row">{ &row.name }{ row.pointer.map(control) }</th>
+                    for (cell, line) in row.cells.iter().zip(lines) {
+                        <td>
+                            <span>{ if line.survey.seeds.is_empty() && group.title != DESIGNS { "…" } else if cell.value.is_empty() { "–" } else { &cell.value } }</span>
+                            if !cell.range.is_empty() { { " " }<small>{ &cell.range }</small> }
+                            if let Some(seed) = cell.seed { { " " }<button type="button" class="link" aria-label={format!("Show a run: {}", row.name)} onclick={show(app, &line.scenario, seed, row.promise)}>{ "Show" }</button> }
+                        </td>
+                    }
+                </tr>
+            }
+        </tbody>
+    }
+}
+
+/// Names the control that sets a place in the scenario.
+fn control(pointer: &str) -> Html {
+    html! {
+        if let Some(name) = control_name(pointer) { { " " }<small>{ format!("see “{name}”") }</small> }
+    }
+}

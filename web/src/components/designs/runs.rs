@@ -1,0 +1,103 @@
+//! Making the runs of all designs: starting, stopping, and how many there are.
+
+use std::rc::Rc;
+
+use controls::survey::Lab;
+use yew::prelude::*;
+
+use crate::workers::pool::{WorkerPool, with_lab};
+
+/// The state of the work.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Work {
+    /// Workers are making runs.
+    Going,
+    /// The visitor has stopped them.
+    Stopped,
+    /// All runs that were asked for are made.
+    Done,
+    /// A worker did not answer.
+    Failed,
+}
+
+/// Has workers make the runs while the work goes on. It goes on again after each change of a design.
+#[hook]
+pub fn use_runs(redraw: &UseForceUpdateHandle) -> UseStateHandle<Work> {
+    let work = use_state_eq(|| Work::Going);
+    let pool = use_mut_ref(|| None::<Rc<WorkerPool>>);
+    let is_going = *work == Work::Going;
+    // This can't be left to the effect. Yew draws new results first, and on a slow machine there always are some.
+    if !is_going {
+        pool.take();
+    }
+    {
+        let (work, redraw) = (work.clone(), redraw.clone());
+        use_effect(move || {
+            if !is_going {
+                return;
+            }
+            let (made, of) = with_lab(|lab| lab.progress());
+            if made == of {
+                return work.set(Work::Done);
+            }
+            if let Some(pool) = &*pool.borrow() {
+                return pool.wake();
+            }
+            let state = work.setter();
+            let tell = Callback::from(move |goes_on| {
+                let (made, of) = with_lab(|lab| lab.progress());
+                match goes_on {
+                    false if made < of => state.set(Work::Failed),
+                    false => state.set(Work::Done),
+                    true => {}
+                }
+                redraw.force_update();
+            });
+            match WorkerPool::hire(tell) {
+                Some(hired) => _ = pool.replace(Some(hired)),
+                None => work.set(Work::Failed),
+            }
+        });
+    }
+    let newest = with_lab(|lab| lab.lines().iter().map(|line| line.id).max());
+    let state = work.setter();
+    use_effect_with(newest, move |_| state.set(Work::Going));
+    work
+}
+
+/// How many runs are made, and the button that stops them or makes more.
+pub fn controls(lab: &Lab, work: &UseStateHandle<Work>) -> Html {
+    let toggle = {
+        let work = work.clone();
+        Callback::from(move |_: MouseEvent| {
+            if *work == Work::Done {
+                with_lab(|lab| lab.run_all());
+            }
+            work.set(match *work {
+                Work::Going => Work::Stopped,
+                _ => Work::Going,
+            });
+        })
+    };
+    let go = match **work {
+        Work::Going => Some("Stop"),
+        Work::Done => lab.has_more().then_some("More runs"),
+        _ => Some("Go on"),
+    };
+    let (made, of) = lab.progress();
+    let runs = lab.status(**work == Work::Going);
+    let status = match **work {
+        Work::Failed => format!("{runs}. Then a part of the program did not answer. Try again."),
+        _ => runs,
+    };
+    html! {
+        <div class="runs-made">
+            if **work != Work::Done {
+                <progress max={of.to_string()} value={made.to_string()} aria-label="Runs made"></progress>
+            }
+            // While it counts, the number changes faster than anybody can hear it.
+            <span role={(**work != Work::Going).then_some("status")}>{ status }</span>
+            if let Some(go) = go { <button type="button" onclick={toggle}>{ go }</button> }
+        </div>
+    }
+}
