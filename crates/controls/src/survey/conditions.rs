@@ -7,13 +7,13 @@ use std::sync::Arc;
 
 use replication::primitives::delay::Delay;
 use replication::scenario::presets::Preset;
-use replication::scenario::{Does, Scenario};
+use replication::scenario::{Does, ProtocolKind, Scenario};
 use scene::quantity::{decimal, duration};
 use serde_json::{Value as Json, json};
 
 use super::{Lab, Line, has_lag, is_same};
 use crate::editing::presets::kind_named;
-use crate::editing::reshape::{LAG, of_kind};
+use crate::editing::reshape::{LAG, Reshape, of_kind};
 
 /// The stops of the slider for the lag, in milliseconds.
 const LAGS_MS: &[u32] = &[
@@ -147,6 +147,15 @@ impl Lab {
         let Some(world) = self.world() else {
             return base;
         };
+        // Many leaders bring regions of their own. Other regions are the visitor's choice.
+        let current = &self.lines[self.current].settings.structure;
+        let is_chosen = current.kind != ProtocolKind::MultiLeader;
+        let spread = (is_chosen && current.regions > base.structure.regions).then(|| {
+            let nodes = base.structure.nodes.max(current.regions);
+            Reshape::Regions(current.regions.into(), nodes.into()).of(&base)
+        });
+        let spread = spread.and_then(|it| Scenario::from_document(it).ok());
+        let base = spread.map_or(base, Arc::new);
         // A base without a leader could not take on the lag.
         let with_leaders = (!has_lag(&base)).then(|| of_kind(&base, kind_named(&preset.kind)));
         let with_leaders = with_leaders.and_then(|it| Scenario::from_document(it).ok());

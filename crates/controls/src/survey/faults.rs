@@ -119,6 +119,12 @@ impl Lab {
         }
     }
 
+    /// Whether the fault comes after the clients have done all that the story has them do.
+    pub fn is_fault_late(&self) -> bool {
+        let is_late = |line: &Line| !line.survey.seeds.is_empty() && !line.survey.has_faults();
+        self.fault != WorldFault::Nothing && self.lines.iter().all(is_late)
+    }
+
     /// The current settings with the fault that was added to them. `None` if there is none.
     pub fn with_fault(&self) -> Option<&Arc<Scenario>> {
         let line = self.lines.get(self.current)?;

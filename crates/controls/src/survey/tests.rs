@@ -7,6 +7,7 @@ use scene::survey::scoreboard;
 use serde_json::{Value as Json, json};
 
 use super::*;
+use crate::editing::reshape::Reshape;
 use crate::store::PageState;
 use crate::tests::shipped;
 
@@ -209,6 +210,29 @@ fn the_sliders_change_each_line_that_has_their_setting() {
     assert_eq!(names(&lab).join("|"), before);
     assert_eq!(written(&alone(&story()))[1], None);
     assert_eq!(written(&alone(&lab.lines[2].settings))[0], None);
+}
+
+#[test]
+fn another_system_gets_the_regions_that_the_visitor_has_chosen() {
+    let mut lab = systems();
+    let spread = Reshape::Regions(2, 3).of(&lab.lines[0].settings);
+    lab.follow(&Arc::new(Scenario::from_document(spread).unwrap()));
+    lab.choose(1, &preset("cassandra-local-quorum")).unwrap();
+    let structure = &lab.lines[1].settings.structure;
+    assert_eq!((structure.regions, structure.nodes), (2, 6));
+}
+
+#[test]
+fn a_fault_is_late_if_nobody_reads_or_writes_after_it() {
+    let long = with(&story(), "/limits/time_ms", 60_000.into());
+    for (story, is_late) in [(busy(), false), (long, true)] {
+        let mut lab = alone(&story);
+        work(&mut lab, 1);
+        assert!(!lab.is_fault_late());
+        lab.fail(WorldFault::Crash);
+        work(&mut lab, 1);
+        assert_eq!(lab.is_fault_late(), is_late);
+    }
 }
 
 #[test]

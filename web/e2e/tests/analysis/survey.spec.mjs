@@ -61,7 +61,7 @@ test('“Compare” opens with real systems, one number in each cell and few wor
   await open(page);
   await choose(page, 'Compare');
   await expect(names(page)).toHaveText(['PostgreSQL, async', 'PostgreSQL, remote_apply', 'Cassandra, QUORUM', 'etcd (Raft)']);
-  const places = () => page.locator('.designs :is(select, .worst, .unfolds)').evaluateAll((all) => all.map((it) => it.getBoundingClientRect().top));
+  const places = () => page.locator('.designs :is(select, .worst, .opener)').evaluateAll((all) => all.map((it) => it.getBoundingClientRect().top));
   const before = await places();
   await expect(rows(page).nth(0).locator('.scored b')).toHaveText([/^[1-9][\d.]* %/, /^\d+ ms/, /^[1-9][\d.]* %/, /^5.* s/]);
   await expect(rows(page).nth(2).locator('.scored').last()).toContainText(/none\s*in \d+ runs/);
@@ -146,7 +146,7 @@ test('a link of the first version opens, and its designs can be put in one world
   await expect(lags).toHaveText([/^(?!40 ms)\d+ ms/, /^40 ms/]);
   await page.getByRole('button', { name: 'Make them the same' }).click();
   await expect(lags).toHaveText([/^40 ms/, /^40 ms/]);
-  await expect(page.locator('.other-worlds')).toHaveCount(0);
+  await expect(page.locator('.finding .caveat')).toHaveCount(0);
 });
 
 test('runs are made until there are enough, and can be stopped', { tag: '@firefox' }, async ({ page, axe }) => {

@@ -26,6 +26,9 @@ use crate::platform::files;
 use crate::workers::pool::with_lab;
 use runs::{Work, use_runs};
 
+/// The row that the panel changes.
+const EDITED_ROW: &str = ".design-row[aria-current]";
+
 /// The way in which the controls of this page change the lab.
 #[derive(Clone)]
 struct LabHandle {
@@ -70,6 +73,12 @@ pub fn Designs(props: &AppProps) -> Html {
     use_lines(app);
     let work = use_runs(&handle.redraw);
     let address = use_address(app, *work == Work::Going);
+    // On a phone, the panel leaves room for few rows.
+    let edited = app.store().panel.map(|_| with_lab(|lab| lab.current()));
+    use_effect_with(edited, |_| {
+        let row = platform::document().and_then(|it| it.query_selector(EDITED_ROW).ok()?);
+        row.iter().for_each(platform::bring_into_sight);
+    });
     // What a change in the panel has done besides. That a new run begins goes without saying here.
     let notice = app.store().notice.clone();
     let notice = notice.filter(|notice| notice != NEW_RUN && app.store().panel.is_some());
@@ -78,7 +87,7 @@ pub fn Designs(props: &AppProps) -> Html {
         Callback::from(move |_: MouseEvent| {
             handle.attempt(Lab::add);
             if !with_lab(|lab| lab.has_room()) {
-                platform::focus_on(".designs .unfolds");
+                platform::focus_on(".designs .opener");
             }
         })
     };
@@ -89,7 +98,7 @@ pub fn Designs(props: &AppProps) -> Html {
         let unfolds = |name: &'static str, fold: fn(&mut Unfolded) -> &mut bool| {
             let is_open = *fold(&mut { lab.unfolded });
             let onclick = handle.does(move |lab| *fold(&mut lab.unfolded) = !is_open);
-            html! { <button type="button" class="unfolds" aria-expanded={is_open.to_string()} {onclick}>{ name }</button> }
+            html! { <button type="button" class="opener" aria-expanded={is_open.to_string()} {onclick}>{ name }</button> }
         };
         html! {
             <section class="designs" aria-label="Compare">
@@ -97,7 +106,13 @@ pub fn Designs(props: &AppProps) -> Html {
                 <div class="comparison">
                     <div class="finding">
                         <h2>{ &board.headline }</h2>
-                        if lab.has_other_worlds() { { world::differences(lab, &handle) } } else { <p>{ &board.price }</p> }
+                        if lab.has_other_worlds() {
+                            { world::differences(lab, &handle) }
+                        } else if lab.is_fault_late() {
+                            <p class="caveat">{ "The fault comes late in this story: nobody reads or writes after it." }</p>
+                        } else {
+                            <p>{ &board.price }</p>
+                        }
                     </div>
                     { rows::table(lab, &board, &presets, &menu, &handle) }
                     <div class="below">

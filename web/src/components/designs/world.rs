@@ -33,7 +33,7 @@ pub fn differences(lab: &Lab, handle: &LabHandle) -> Html {
         handle.change(Lab::share_world);
     });
     html! {
-        <p class="other-worlds">
+        <p class="caveat">
             <span>{ "Their networks, clients or events differ." }</span>
             if lab.can_share_world() { <button type="button" {onclick}>{ "Make them the same" }</button> }
         </p>
