@@ -142,17 +142,15 @@ fn clients(scenario: &Scenario, survey: &Survey) -> Vec<String> {
 fn run(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
     let mut words = vec![duration(scenario.limits.time.0)];
     let crash = scenario.script.iter().find_map(|entry| match entry.does {
-        Intervention::Crash { within_us: 0, .. } => Some(("at", entry.at)),
-        Intervention::Crash { .. } => Some(("after", entry.at)),
+        Intervention::Crash { within_us: 0, .. } => Some(("at", entry)),
+        Intervention::Crash { .. } => Some(("after", entry)),
         _ => None,
     });
-    if let Some((when, at)) = crash {
-        words.push(format!("crash {when} {}", duration(at.0)));
-        words.extend(
-            premises
-                .silence_us
-                .map(|[us, _]| format!("failover after {}", duration(us))),
-        );
+    if let Some((when, entry)) = crash {
+        words.push(format!("crash {when} {}", duration(entry.at.0)));
+        // Some systems notice a crash sooner than silence.
+        let failover_us = premises.silence_us.and(scenario.patience_us(entry));
+        words.extend(failover_us.map(|us| format!("failover after {}", duration(us))));
     }
     let when = |is_it: fn(&Intervention) -> bool| {
         let entry = scenario.script.iter().find(|entry| is_it(&entry.does))?;

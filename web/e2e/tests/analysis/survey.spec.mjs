@@ -78,7 +78,7 @@ test('“Compare” opens with real systems, one number in each cell and few wor
   const charts = page.locator('.designs').getByRole('figure');
   await expect(charts.locator('figcaption b')).toHaveText(['Stale reads', 'Latency', 'Writes lost', 'Time without service']);
   await expect(charts.first().getByRole('img').first()).toHaveAccessibleName(/, [1-9][\d.]* % of reads miss the write \(/);
-  await expect(page.getByRole('row', { name: /^Each run/ })).toContainText('crash at 5 s');
+  await expect(page.getByRole('row', { name: /^Each run/ })).toContainText('crash at 5 s, failover after 5 s');
   expect(await page.locator('html, .designs').evaluateAll((all) => all.filter((it) => it.scrollWidth > it.clientWidth).length)).toBe(0);
   await axe();
 });

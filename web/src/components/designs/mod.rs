@@ -24,7 +24,7 @@ use crate::app::stories::write_address;
 use crate::platform;
 use crate::platform::files;
 use crate::workers::pool::with_lab;
-use runs::{Work, use_runs};
+use runs::{RunsState, use_runs};
 
 /// The row that the panel changes.
 const EDITED_ROW: &str = ".design-row[aria-current]";
@@ -72,7 +72,7 @@ pub fn Designs(props: &AppProps) -> Html {
     let menu = use_state_eq(|| None);
     use_lines(app);
     let work = use_runs(&handle.redraw);
-    let address = use_address(app, *work == Work::Going);
+    let address = use_address(app, *work == RunsState::Going);
     // On a phone, the panel leaves room for few rows.
     let edited = app.store().panel.map(|_| with_lab(|lab| lab.current()));
     use_effect_with(edited, |_| {

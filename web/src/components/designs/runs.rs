@@ -9,7 +9,7 @@ use crate::workers::pool::{WorkerPool, with_lab};
 
 /// The state of the work.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Work {
+pub enum RunsState {
     /// Workers are making runs.
     Going,
     /// The visitor has stopped them.
@@ -22,10 +22,10 @@ pub enum Work {
 
 /// Has workers make the runs while the work goes on. It goes on again after each change of a design.
 #[hook]
-pub fn use_runs(redraw: &UseForceUpdateHandle) -> UseStateHandle<Work> {
-    let work = use_state_eq(|| Work::Going);
+pub fn use_runs(redraw: &UseForceUpdateHandle) -> UseStateHandle<RunsState> {
+    let work = use_state_eq(|| RunsState::Going);
     let pool = use_mut_ref(|| None::<Rc<WorkerPool>>);
-    let is_going = *work == Work::Going;
+    let is_going = *work == RunsState::Going;
     // This can't be left to the effect. Yew draws new results first, and on a slow machine there always are some.
     if !is_going {
         pool.take();
@@ -38,7 +38,7 @@ pub fn use_runs(redraw: &UseForceUpdateHandle) -> UseStateHandle<Work> {
             }
             let (made, of) = with_lab(|lab| lab.progress());
             if made == of {
-                return work.set(Work::Done);
+                return work.set(RunsState::Done);
             }
             if let Some(pool) = &*pool.borrow() {
                 return pool.wake();
@@ -47,56 +47,58 @@ pub fn use_runs(redraw: &UseForceUpdateHandle) -> UseStateHandle<Work> {
             let tell = Callback::from(move |goes_on| {
                 let (made, of) = with_lab(|lab| lab.progress());
                 match goes_on {
-                    false if made < of => state.set(Work::Failed),
-                    false => state.set(Work::Done),
+                    false if made < of => state.set(RunsState::Failed),
+                    false => state.set(RunsState::Done),
                     true => {}
                 }
                 redraw.force_update();
             });
             match WorkerPool::hire(tell) {
                 Some(hired) => _ = pool.replace(Some(hired)),
-                None => work.set(Work::Failed),
+                None => work.set(RunsState::Failed),
             }
         });
     }
     let newest = with_lab(|lab| lab.lines().iter().map(|line| line.id).max());
     let state = work.setter();
-    use_effect_with(newest, move |_| state.set(Work::Going));
+    use_effect_with(newest, move |_| state.set(RunsState::Going));
     work
 }
 
 /// How many runs are made, and the button that stops them or makes more.
-pub fn controls(lab: &Lab, work: &UseStateHandle<Work>) -> Html {
+pub fn controls(lab: &Lab, work: &UseStateHandle<RunsState>) -> Html {
     let toggle = {
         let work = work.clone();
         Callback::from(move |_: MouseEvent| {
-            if *work == Work::Done {
+            if *work == RunsState::Done {
                 with_lab(|lab| lab.run_all());
             }
             work.set(match *work {
-                Work::Going => Work::Stopped,
-                _ => Work::Going,
+                RunsState::Going => RunsState::Stopped,
+                _ => RunsState::Going,
             });
         })
     };
     let go = match **work {
-        Work::Going => Some("Stop"),
-        Work::Done => lab.has_more().then_some("More runs"),
+        RunsState::Going => Some("Stop"),
+        RunsState::Done => lab.has_more().then_some("More runs"),
         _ => Some("Go on"),
     };
     let (made, of) = lab.progress();
-    let runs = lab.status(**work == Work::Going);
+    let runs = lab.status(**work == RunsState::Going);
     let status = match **work {
-        Work::Failed => format!("{runs}. Then a part of the program did not answer. Try again."),
+        RunsState::Failed => {
+            format!("{runs}. Then a part of the program did not answer. Try again.")
+        }
         _ => runs,
     };
     html! {
         <div class="runs-made">
-            if **work != Work::Done {
+            if **work != RunsState::Done {
                 <progress max={of.to_string()} value={made.to_string()} aria-label="Runs made"></progress>
             }
             // While it counts, the number changes faster than anybody can hear it.
-            <span role={(**work != Work::Going).then_some("status")}>{ status }</span>
+            <span role={(**work != RunsState::Going).then_some("status")}>{ status }</span>
             if let Some(go) = go { <button type="button" onclick={toggle}>{ go }</button> }
         </div>
     }
