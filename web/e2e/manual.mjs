@@ -31,9 +31,9 @@ const PICTURES = {
     return page;
   },
   async survey(page) {
-    await page.goto('./#everyone-reads-and-writes?often=designs');
+    await page.goto('./#compare');
     await page.getByRole('status').getByText('4000 runs').waitFor({ timeout: 120_000 });
-    return page.locator('.cost-charts');
+    return page.locator('.scoreboard');
   },
   async history(page) {
     await page.goto('./#history');
