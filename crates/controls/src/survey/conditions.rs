@@ -11,7 +11,7 @@ use replication::scenario::{Does, ProtocolKind, Scenario};
 use scene::quantity::{decimal, duration};
 use serde_json::{Value as Json, json};
 
-use super::{Lab, Line, has_lag, is_same};
+use super::{Lab, Line, has_lag, is_same, without_words};
 use crate::editing::presets::kind_named;
 use crate::editing::reshape::{LAG, Reshape, of_kind};
 
@@ -178,6 +178,7 @@ impl Lab {
 
     /// Changes the world of each line for which `change` returns new settings. That is no part of a line's name.
     fn change_all(&mut self, change: &dyn Fn(&Scenario) -> Option<Arc<Scenario>>) {
+        let change = |design: &Scenario| change(design).map(without_words);
         for place in 0..self.lines.len() {
             let line = &mut self.lines[place];
             if let Some(origin) = change(&line.origin.1) {

@@ -7,7 +7,7 @@ use replication::scenario::presets::{Preset, presets};
 use replication::scenario::{ClientPlan, Does, Scenario};
 use serde_json::Value as Json;
 
-use super::{LINES_MAX, Lab, Line, first_runs, is_same};
+use super::{LINES_MAX, Lab, Line, first_runs, is_same, without_words};
 use crate::editing::presets::{holds, on_its_kind};
 use crate::store::PageState;
 
@@ -190,7 +190,7 @@ impl Lab {
     /// A real system in the world of the other lines.
     fn line_of(&mut self, preset: &Preset) -> Result<Line, String> {
         let settings = on_its_kind(preset, &self.base_for(preset));
-        let settings = Arc::new(settings.map_err(|error| error.to_string())?);
+        let settings = without_words(Arc::new(settings.map_err(|error| error.to_string())?));
         Ok(self.line(&settings, &preset.name, first_runs()))
     }
 }

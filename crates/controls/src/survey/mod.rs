@@ -24,6 +24,8 @@ use replication::scenario::{ProtocolKind, Scenario};
 use replication::survey::{Asked, SeedSet, Survey, Surveyor};
 use scene::quantity::count as counted;
 
+use crate::edits::untold;
+
 pub use conditions::WorldDial;
 pub use control_names::control_name;
 pub use faults::WorldFault;
@@ -329,6 +331,11 @@ fn is_same(one: &Scenario, other: &Scenario) -> bool {
         })
     };
     has_all_of(one, other) && has_all_of(other, one)
+}
+
+/// A changed story no longer goes as it is told.
+fn without_words(changed: Arc<Scenario>) -> Arc<Scenario> {
+    untold(&changed).map_or(changed, Arc::new)
 }
 
 fn has_lag(scenario: &Scenario) -> bool {

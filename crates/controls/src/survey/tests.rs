@@ -236,6 +236,16 @@ fn a_fault_is_late_if_nobody_reads_or_writes_after_it() {
 }
 
 #[test]
+fn a_design_that_is_changed_here_no_longer_tells_its_story() {
+    let mut lab = alone(&story());
+    lab.add().unwrap();
+    let told = |lab: &Lab| [0, 1].map(|place| lab.lines[place].scenario.is_narrated());
+    assert_eq!(told(&lab), [true, false]);
+    lab.turn(WorldDial::Lag, 5);
+    assert_eq!(told(&lab), [false, false]);
+}
+
+#[test]
 fn a_client_keeps_its_share_of_the_writes() {
     let mut lab = alone(&with(&busy(), "/clients/0/random/writes_per_s", 0.into()));
     lab.turn(WorldDial::Writes, 5);
