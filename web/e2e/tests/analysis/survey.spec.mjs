@@ -146,7 +146,7 @@ test('a link of the first version opens, and its designs can be put in one world
   await expect(lags).toHaveText([/^(?!40 ms)\d+ ms/, /^40 ms/]);
   await page.getByRole('button', { name: 'Make them the same' }).click();
   await expect(lags).toHaveText([/^40 ms/, /^40 ms/]);
-  await expect(page.locator('.finding .caveat')).toHaveCount(0);
+  await expect(page.locator('.finding')).not.toContainText('differ');
 });
 
 test('runs are made until there are enough, and can be stopped', { tag: '@firefox' }, async ({ page, axe }) => {
