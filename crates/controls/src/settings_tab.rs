@@ -1,6 +1,6 @@
 //! The panel's tab “Settings”: every knob that is not in sight already.
 
-use replication::scenario::Scenario;
+use replication::scenario::{ProtocolKind, Scenario};
 
 use crate::knobs::{self, Board, Knob, KnobGroup, TOLD_IN_SIGHT, with_locks};
 use crate::store::PageState;
@@ -27,9 +27,10 @@ pub fn in_toolbar(board: &Board) -> Vec<Knob> {
 /// The groups of the tab, none of them empty. A line is marked if it has another value than in `first`.
 pub fn groups(store: &PageState, board: &Board, first: &Scenario) -> Vec<KnobGroup> {
     let told = in_toolbar(board);
+    let has_leader = board.scenario.structure.kind != ProtocolKind::Leaderless;
     let is_in_sight = |id: &str| match (store.shows_survey, store.is_playground()) {
-        // All designs share the lag and the traffic, which stand above them.
-        (true, _) => id == "lag" || id.starts_with("writes_per_s"),
+        // The lag and the traffic stand above the designs. That lag does not apply without a leader.
+        (true, _) => id == "lag" && has_leader || id.starts_with("writes_per_s"),
         (false, true) => IN_THE_PLAYGROUND.contains(&id),
         (false, false) => told.iter().any(|knob| knob.id() == Some(id)),
     };

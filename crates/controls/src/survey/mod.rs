@@ -310,14 +310,6 @@ impl Line {
     pub fn is_as_long(&self, other: &Line) -> bool {
         self.scenario.limits.time == other.scenario.limits.time
     }
-
-    /// How often these runs break a promise, in words, and the seed of one that does. `None` if none does.
-    pub fn breaks(&self, promise: Promise) -> Option<(String, u64)> {
-        let mut promises = self.survey.promises.iter();
-        let stats = promises.find(|stats| stats.promise == promise)?;
-        let broken = scene::survey::share(&stats.runs);
-        Some((broken.value, broken.seed?))
-    }
 }
 
 /// Whether a survey finds the same for both scenarios, and they have the same title.

@@ -112,17 +112,6 @@ fn what_was_given_up_is_run_later_unless_its_settings_are_gone() {
 }
 
 #[test]
-fn a_line_knows_a_run_that_breaks_a_promise() {
-    let mut lab = alone(&story());
-    work(&mut lab, 3);
-    let line = &lab.lines()[0];
-    let (share, seed) = line.breaks(Promise::ReadYourWrites).expect("it is broken");
-    assert!(share.ends_with(" %"), "{share}");
-    assert!(line.survey.seeds.contains(seed));
-    assert_eq!(line.breaks(Promise::OneLeaderAtATime), None);
-}
-
-#[test]
 fn the_real_systems_pay_different_prices_for_a_crash() {
     let lab = systems();
     assert_eq!(lab.progress(), (0, 4 * FIRST_RUNS));

@@ -167,7 +167,7 @@ pub const LIMITS: &[(&str, &[Omission])] = &[
                 what: "Failover inside a region with many leaders",
                 left_out: "A region’s followers are never promoted. While its leader is down, the region takes no writes of its own, and its followers get no writes from other regions.",
                 matters: "Real regions have their own failover, which can lose or fork that region’s writes.",
-                instead: "Once a region’s leader does not answer a client, that client reads and writes in other regions. “How often?” counts a write as lost if only a region without its leader has it.",
+                instead: "Once a region’s leader does not answer a client, that client reads and writes in other regions. “Compare” counts a write as lost if only a region without its leader has it.",
             },
             Omission {
                 what: "The rest of leaderless systems",

@@ -46,7 +46,7 @@ async function change(page, place, name) {
  * @param {Page} page
  * @param {string} policy
  */
-const readFrom = (page, policy) => page.locator(`#reads input[value=${policy}]`).check({ force: true });
+const readFrom = (page, policy) => page.locator('#reads').selectOption(policy);
 
 /**
  * How many sheets of paper the page fills.

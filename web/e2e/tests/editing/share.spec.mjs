@@ -267,11 +267,11 @@ test('beside the results of many runs, the saved story does what these runs did'
   const story = 'The story, to open again (JSON)';
   const script = async () => JSON.parse((await save(page, story)).content.toString()).script ?? [];
   await page.goto('./#everyone-reads-and-writes?often=');
-  const crash = page.getByLabel('In each run, a replica crashes');
+  const crash = page.getByRole('radio', { name: 'The leader crashes' });
   await crash.check();
   const [last] = (await script()).slice(-1);
   expect(last.crash).toBe('leader');
   await page.keyboard.press('Escape');
-  await crash.uncheck();
+  await page.getByRole('radio', { name: 'Nothing fails' }).check();
   expect((await script()).filter((entry) => entry.crash)).toEqual([]);
 });
