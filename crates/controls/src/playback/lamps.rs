@@ -91,7 +91,8 @@ impl EarlierBreaks {
         (always.into_iter().chain(own).collect(), more.len())
     }
 
-    fn lamp(&self, run: &dyn Run, promise: PromiseId) -> Lamp {
+    /// The lamp of a promise at the cursor, whether it is shown or not.
+    pub fn lamp(&self, run: &dyn Run, promise: PromiseId) -> Lamp {
         let (place, verdict) = (promise.number(), run.verdict_of(promise));
         Lamp {
             promise,
