@@ -118,11 +118,11 @@ export async function playFast(page) {
 }
 
 /**
- * Searches for changes that would have kept the promise on the card, and waits for all answers.
+ * Opens the tab “Fixes”, and waits for all answers.
  * @param {Page} page
  */
 export async function search(page) {
-  await page.getByRole('button', { name: 'What would fix it?' }).click();
+  await openTab(page, 'Fixes');
   await expect(page.locator('.fixes [role=status]')).toContainText('every time', { timeout: 60_000 });
 }
 

@@ -31,6 +31,7 @@ pub mod survey;
 pub mod timeline;
 
 pub use charts::{ChartData, charts, trilemma};
+pub use diagram::why::{Walkthrough, walkthrough};
 pub use diagram::{Diagram, space_time};
 pub use export::svg::svg;
 pub use messages::underway::{Underway, underway};
@@ -40,9 +41,9 @@ pub use narration::captions::{
     Caption, PromiseRow, caption, promise_rows, state_caption, verdict_words,
 };
 pub use narration::compare::{Course, OutcomeRow, RunSummary, course, outcome_rows};
-pub use narration::fixes::{BeforeAfter, FixRow, fix_rows, shown_fixes};
+pub use narration::fixes::{BeforeAfter, FixRow, fix_rows};
 pub use narration::reading_time::reading_ms;
-pub use narration::text_alternative::text_alternative;
+pub use narration::text_alternative::{text_alternative, true_values};
 pub use phrases::events::{event_words, foremost_event, log_words};
 pub use phrases::promises::plain_words;
 pub use phrases::settings::{
@@ -61,6 +62,5 @@ pub use query::index::SceneIndex;
 pub use query::trip::Trip;
 pub use records::is_quiet;
 pub use stage::backups::{BackupRow, BackupStrip, backup_strip};
-pub use stage::screens::{Screen, what_they_see};
 pub use stage::{Stage, draws_proxy, stage};
 pub use timeline::{length_us, markers, next_event, previous_event, turns_so_far};

@@ -53,8 +53,9 @@ use crate::components::player::lecture::lecture;
 use crate::components::player::luck::Luck;
 use crate::components::player::timeline::Timeline;
 use crate::components::player::tools::PlayerTools;
-use crate::components::results::promises::Promises;
-use crate::components::results::{FixesTab, Why};
+use crate::components::results::fixes::FixesTab;
+use crate::components::results::paper::on_paper;
+use crate::components::results::why::Why;
 use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::narration;
 use crate::components::stage::{Buttons, text_alternative};
@@ -354,9 +355,7 @@ fn draw(app: &AppContext, view: &LateView) -> Html {
         LateView::Prose(text, after) => {
             html! { <Prose text={text.clone()} after={after.clone()}/> }
         }
-        LateView::Promises => html! {
-            <div class="on-paper"><Promises {app} part={Part::Promises}/></div>
-        },
+        LateView::Promises => in_turn(&app, Part::Promises, on_paper),
         LateView::Inspector => html! { <Inspector {app}/> },
         LateView::TermCard => html! { <TermCard/> },
         LateView::TextAlternative => in_turn(&app, Part::Told, text_alternative),

@@ -11,7 +11,6 @@ use controls::searches::fixes::{Job, Work, WorkProgress};
 use controls::worker_api::RunSpec;
 use gloo_timers::callback::Timeout;
 use replication::fixes::{self, Given};
-use replication::promise::PromiseId;
 use replication::scenario::Scenario;
 use yew::prelude::*;
 
@@ -93,16 +92,6 @@ impl<W: Work + 'static> FixWorker<W> {
         self.0.tell();
     }
 
-    /// Stops at once. The results stay.
-    pub fn stop(&self) {
-        let mut job = self.0.job.take();
-        if let Some(job) = &mut job {
-            job.end(WorkProgress::Stopped);
-        }
-        self.put(job);
-        self.0.tell();
-    }
-
     /// Removes the results.
     pub fn forget(&self) {
         self.put(None);
@@ -122,20 +111,6 @@ impl<W: Work + 'static> FixWorker<W> {
         self.0.worker.take();
         self.0.piece.take();
         self.0.job.replace(job);
-    }
-}
-
-impl FixWorker {
-    /// Calls `look` with the results for a promise in this run.
-    pub fn with<T>(
-        &self,
-        scenario: &Arc<Scenario>,
-        seed: u64,
-        promise: PromiseId,
-        look: impl FnOnce(&Job) -> T,
-    ) -> Option<T> {
-        let is_it = |job: &Job| job.is_about(scenario, seed) && job.work().promise_id() == promise;
-        self.look(|job| is_it(job).then(|| look(job)))?
     }
 }
 

@@ -11,5 +11,6 @@ pub mod paint_plan;
 pub mod render_scheduler;
 pub mod speed;
 pub mod stops;
+pub mod verdicts;
 pub mod violations;
 pub mod watched;

@@ -1,7 +1,7 @@
 //! Finds violations: by number, by moment, or by how much they tell.
 
 use replication::primitives::time::SimTime;
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::AnyViolation;
 use replication::run::Run;
 
 /// The moment of a violation.
@@ -27,27 +27,38 @@ pub fn most_telling(run: &dyn Run, at: SimTime) -> Option<usize> {
     })
 }
 
-/// The violation to describe at the cursor: the highlighted one, or else the newest of a promise that the run is about.
+/// The violation to describe at the cursor: the highlighted one, or else the newest. Promises that the run is about come
+/// first.
 pub fn told(run: &dyn Run, lit: Option<usize>) -> Option<usize> {
     let so_far = violations_until(run, run.now());
     lit.filter(|number| *number < so_far).or_else(|| {
         let is_told = |number: &usize| scene::is_about(run, run.all_violations()[*number].promise);
-        let newest = (0..so_far).rev().find(is_told)?;
+        let newest = (0..so_far).rev().find(is_told).or(so_far.checked_sub(1))?;
         most_telling(run, moment_of(run, newest))
     })
 }
 
-/// The other promises that were broken at the same moment as a violation, up to the cursor. Each comes with its first
-/// violation at that moment.
-pub fn others_at(run: &dyn Run, told: usize) -> Vec<(usize, PromiseId)> {
-    let (at, so_far) = (moment_of(run, told), violations_until(run, run.now()));
-    let promise_of = |number: &usize| run.all_violations()[*number].promise;
-    let same = |promise| {
-        let mut there = (0..so_far).skip_while(|number| moment_of(run, *number) < at);
-        let first = there.find(|number| promise_of(number) == promise)?;
-        (moment_of(run, first) == at && promise != promise_of(&told)).then_some((first, promise))
+/// The same, or else the first violation that is still to come, as far as the run is known.
+pub fn told_or_coming(run: &dyn Run, lit: Option<usize>) -> Option<usize> {
+    let is_about = |number: &usize| scene::is_about(run, run.all_violations()[*number].promise);
+    let told = told(run, lit);
+    let coming = || {
+        let first = (0..run.all_violations().len()).find(is_about)?;
+        most_telling(run, moment_of(run, first))
     };
-    PromiseId::all().filter_map(same).collect()
+    let own = told.filter(|number| lit == Some(*number) || is_about(number));
+    let any = (!run.all_violations().is_empty()).then_some(0);
+    own.or_else(coming).or(told).or(any)
+}
+
+/// The violations of the same promise before and after this one, as far as the run is known.
+pub fn cases_beside(run: &dyn Run, number: usize) -> (Option<usize>, Option<usize>) {
+    let all = run.all_violations();
+    let is_same = |other: &usize| all[*other].promise == all[number].promise;
+    (
+        (0..number).rev().find(is_same),
+        (number + 1..all.len()).find(is_same),
+    )
 }
 
 /// The next moment after `now` at which a promise is broken, as far as the run is known.
@@ -65,6 +76,7 @@ pub fn previous_violation(run: &dyn Run, now: SimTime) -> Option<SimTime> {
 
 #[cfg(test)]
 mod tests {
+    use replication::promise::PromiseId;
     use replication::run;
     use scene::{first_of, own_violation};
 
@@ -91,6 +103,30 @@ mod tests {
         back.reverse();
         assert_eq!(there, back);
         assert!(!there.is_empty());
+    }
+
+    #[test]
+    fn before_anything_breaks_the_first_violation_is_coming() {
+        let mut run = whole_run();
+        run.seek(SimTime::ZERO);
+        let run = run.as_ref();
+        assert_eq!(told(run, None), None);
+        let coming = told_or_coming(run, None).expect("the story breaks a promise");
+        assert_eq!(Some(coming), first_of(run, PromiseId::ReadYourWrites));
+    }
+
+    #[test]
+    fn every_case_of_a_promise_is_reached_from_its_first() {
+        let scenario = shipped::one("baseball");
+        let mut run = run::open(scenario.clone(), scenario.seed);
+        run.seek(SimTime(u64::MAX));
+        let (run, promise) = (run.as_ref(), PromiseId::Linearizable);
+        let later = |number: &usize| cases_beside(run, *number).1;
+        let cases: Vec<usize> = std::iter::successors(first_of(run, promise), later).collect();
+        assert!(cases.len() > 1);
+        assert_eq!(cases.len() as u32, run.verdict_of(promise).violations);
+        assert_eq!(cases_beside(run, cases[0]).0, None);
+        assert_eq!(cases_beside(run, cases[1]).0, Some(cases[0]));
     }
 
     #[test]

@@ -63,8 +63,6 @@ pub enum WorkProgress {
     Going,
     /// It is complete.
     Done,
-    /// The visitor stopped it.
-    Stopped,
     /// It failed.
     Failed,
 }
@@ -87,6 +85,11 @@ impl<W: Work> Job<W> {
     /// Whether the work is about this scenario and this seed.
     pub fn is_about(&self, scenario: &Arc<Scenario>, seed: u64) -> bool {
         Arc::ptr_eq(&self.scenario, scenario) && self.seed == seed
+    }
+
+    /// The scenario and the seed that the work is about.
+    pub fn subject(&self) -> (&Arc<Scenario>, u64) {
+        (&self.scenario, self.seed)
     }
 
     /// The state of the work.
@@ -195,7 +198,6 @@ impl Job {
         match self.progress {
             _ if of == 0 => "Theory offers no other setting for this promise here.".to_owned(),
             WorkProgress::Going => so_far,
-            WorkProgress::Stopped => format!("Cancelled: {so_far}."),
             WorkProgress::Failed => format!("The search failed because of a bug: {so_far}."),
             WorkProgress::Done if (before.tried as usize) < SEEDS => format!(
                 "This run is large, so only {} other runs were tried. That is too few to rule out luck.",
@@ -265,12 +267,12 @@ mod tests {
     }
 
     #[test]
-    fn a_search_that_was_stopped_has_nothing_left_to_run() {
+    fn a_search_that_has_failed_has_nothing_left_to_run() {
         let mut job = job();
-        job.end(WorkProgress::Stopped);
         job.end(WorkProgress::Failed);
-        assert_eq!(job.progress(), WorkProgress::Stopped);
-        assert!(job.status().starts_with("Cancelled: 0 of "));
+        job.end(WorkProgress::Done);
+        assert_eq!(job.progress(), WorkProgress::Failed);
+        assert!(job.status().contains("because of a bug: 0 of "));
         assert!(job.task().is_none() && !job.go_on(10.0, &|| 0.0));
     }
 }

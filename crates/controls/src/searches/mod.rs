@@ -2,6 +2,7 @@
 
 pub mod exercise;
 pub mod explore;
+pub mod fix_list;
 pub mod fixes;
 pub mod offers;
 pub mod results;

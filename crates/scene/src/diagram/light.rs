@@ -134,7 +134,7 @@ fn proof(now: &Moment<'_>, diagram: &Diagram, axis: &Axis, number: usize) -> Lig
 }
 
 /// Where a record happened.
-fn place(now: &Moment<'_>, record: &Record) -> Option<Place> {
+pub(super) fn place(now: &Moment<'_>, record: &Record) -> Option<Place> {
     match record.kind {
         Kind::Sent { from, .. } => Some(from),
         Kind::Delivered | Kind::Undelivered => Some(now.message(record.cause?)?.1.to),

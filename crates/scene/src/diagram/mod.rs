@@ -22,6 +22,7 @@ mod lines;
 mod parts;
 mod plan;
 mod things;
+pub mod why;
 
 pub use axis::{Axis, Fold, Window, around_cursor, busy, run_us};
 pub use drawn::{evidence, joined};

@@ -24,6 +24,8 @@ pub struct FixRow {
     pub why: String,
     /// How the promise fared: "The promise is kept in 1,000 of 1,000 runs".
     pub verdict: String,
+    /// Its cost if it keeps the promise, or else why it does not, in one short line.
+    pub gist: String,
     /// "Not available in SQL Server"; empty unless the scenario's real system lacks the change.
     pub not_in: String,
     /// How to make the change in that system: "In PostgreSQL: synchronous_commit = remote_apply". If the scenario may be
@@ -52,38 +54,6 @@ pub struct BeforeAfter {
     pub now: String,
     /// Its value in the run with the change.
     pub then: String,
-}
-
-/// How many of the changes that keep the promise are shown at first.
-const SHOWN_MAX: usize = 3;
-
-/// Which rows a list shows, by the numbers of their changes, and in which order. `None` stands for the rows that are
-/// folded away. `held` is what the list shows already, if somebody is in it: these rows stay where they are, although the
-/// results would put them elsewhere.
-pub fn shown_fixes(rows: &[FixRow], unfolded: bool, held: &[Option<usize>]) -> Vec<Option<usize>> {
-    let helping = rows.iter().filter(|row| row.finding <= Finding::Unproven);
-    let helping = helping.count();
-    let folded = !unfolded && helping > SHOWN_MAX + 1;
-    let mut now = Vec::new();
-    for (place, row) in rows.iter().enumerate() {
-        if !folded || place < SHOWN_MAX || place >= helping {
-            now.push(Some(row.number));
-        }
-        if folded && place + 1 == helping {
-            now.push(None);
-        }
-    }
-    let is_there = |item: &&Option<usize>| match item {
-        Some(number) => rows.iter().any(|row| row.number == *number),
-        None => folded,
-    };
-    let mut shown: Vec<Option<usize>> = held.iter().filter(is_there).copied().collect();
-    now.retain(|item| !shown.contains(item));
-    shown.append(&mut now);
-    if shown.len() > rows.len() {
-        shown.retain(Option::is_some);
-    }
-    shown
 }
 
 /// A row for each change that has been tried, in the order of the search.
@@ -117,6 +87,18 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
     let mut how: Vec<String> = in_system.iter().map(ToString::to_string).collect();
     how.dedup();
     how.retain(|_| not_in.is_none());
+    let (breaks, price) = (
+        breaks(&tried.breaks, &comparison.now_broken),
+        price(now, then),
+    );
+    let gist = match (finding, search.other_timing(tried.number)) {
+        (Finding::Holds, _) => price.clone(),
+        (Finding::HoldsBut, _) => format!("{breaks}."),
+        (Finding::Luck, Some((timing, _))) => format!("Broken if {timing}."),
+        (Finding::Luck, None) => format!("Broken in {}.", tried.seeds.share(tried.seeds.broken)),
+        (Finding::Broken, _) => "Still broken in this run.".to_owned(),
+        (Finding::Unproven | Finding::Untested, _) => format!("{verdict}."),
+    };
     Some(FixRow {
         number: tried.number,
         finding,
@@ -124,12 +106,13 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
         name: tried.fix.name.clone(),
         why: tried.fix.why.clone(),
         verdict,
+        gist,
         not_in: not_in.map_or_else(String::new, |system| format!("Not available in {system}")),
         how,
-        breaks: breaks(&tried.breaks, &comparison.now_broken),
+        breaks,
         also_keeps: titles(&comparison.also_kept),
         still: standing.first.clone(),
-        price: price(now, then),
+        price,
         measured: measured(now, then),
         truth: comparison.truth,
     })
@@ -326,6 +309,8 @@ mod tests {
         let luck = rows.iter().position(|row| row.mark == "~").unwrap();
         let said = "Luck: kept in this run, broken in ";
         assert!(rows[luck].verdict.starts_with(said), "{:?}", rows[luck]);
+        let share = &rows[luck].verdict[said.len()..];
+        assert_eq!(rows[luck].gist, format!("Broken in {share}."));
         assert!(rows[..luck].iter().all(|row| row.finding < Finding::Luck));
         assert!(rows[..luck].iter().any(|row| row.mark == "✓"));
     }
@@ -395,41 +380,5 @@ mod tests {
             (p50.name, p50.now.as_str(), p50.then.as_str()),
             ("a usual write", "25 ms", "61 ms")
         );
-    }
-
-    fn found(number: usize, finding: Finding) -> FixRow {
-        FixRow {
-            number,
-            finding,
-            mark: "",
-            name: String::new(),
-            why: String::new(),
-            verdict: String::new(),
-            not_in: String::new(),
-            how: Vec::new(),
-            breaks: String::new(),
-            also_keeps: String::new(),
-            still: None,
-            price: String::new(),
-            measured: Vec::new(),
-            truth: Vec::new(),
-        }
-    }
-
-    #[test]
-    fn rows_stay_where_they_are_while_somebody_is_in_the_list() {
-        let before = [found(4, Finding::Holds), found(1, Finding::Broken)];
-        let held = shown_fixes(&before, false, &[]);
-        assert_eq!(held, [Some(4), Some(1)]);
-        // Better ones come, which would even fold #4 away.
-        let better = (5..9).map(|number| found(number, Finding::Holds));
-        let after: Vec<FixRow> = better.chain(before).collect();
-        let sorted = [Some(5), Some(6), Some(7), None, Some(1)];
-        assert_eq!(shown_fixes(&after, false, &[]), sorted);
-        let shown = [Some(4), Some(1), Some(5), Some(6), Some(7), None];
-        assert_eq!(shown_fixes(&after, false, &held), shown);
-        // Once all rows are there, nothing is folded.
-        let all = [Some(4), Some(1), Some(5), Some(6), Some(7), Some(8)];
-        assert_eq!(shown_fixes(&after, true, &shown), all);
     }
 }

@@ -24,20 +24,29 @@ pub fn text_alternative(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
         format!("{} {doing}{aside}.", now.names.client(client.id))
     }));
     lines.extend(now.real_nodes().iter().map(|node| node_line(&now, node)));
-    for key in (0..now.structure.keys).map(KeyId) {
-        if let Some(truth) = truth(&now, key) {
-            let (name, value) = (now.names.key(key), truth.value(&now));
-            lines.push(format!(
-                "The value of {name} should be {value}: {}.",
-                truth.note
-            ));
-        }
-    }
+    lines.extend(true_values(run, index));
     lines.extend(link_lines(&now));
     let backups = crate::stage::backups::words(&now);
     lines.extend(backups);
     lines.extend(flying(&now));
     lines
+}
+
+/// What each key should hold at the cursor, and how many copies have that.
+pub fn true_values(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
+    let now = Moment::of(run, index);
+    let line = |key: KeyId| {
+        let truth = truth(&now, key)?;
+        let (name, value) = (now.names.key(key), truth.value(&now));
+        Some(format!(
+            "The value of {name} should be {value}: {}.",
+            truth.note
+        ))
+    };
+    (0..now.structure.keys)
+        .map(KeyId)
+        .filter_map(line)
+        .collect()
 }
 
 /// Which links are cut, and which are slow.

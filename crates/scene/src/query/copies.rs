@@ -18,7 +18,6 @@ const RECENT_WRITES_MAX: usize = 64;
 /// A write without an answer that replicas show instead of the last acknowledged one.
 pub(crate) struct Surfaced {
     pub write: WriteId,
-    pub version: Version,
     /// How many disks have it.
     pub on: usize,
     /// Whether a client has seen it, and no leader will discard it.
@@ -110,7 +109,6 @@ impl Moment<'_> {
         };
         Some(Surfaced {
             write,
-            version,
             on: self.on_disks(key, version),
             seen: self.clients().iter().any(sees) && !self.is_left_behind(key, version),
         })

@@ -207,13 +207,6 @@ impl<'a> Moment<'a> {
         })
     }
 
-    /// Whether a client has ever read a key, even if there was nothing to see.
-    pub fn has_looked(&self, client: ClientId, key: KeyId) -> bool {
-        self.index
-            .first_look(client, key)
-            .is_some_and(|seq| seq.index() < self.happened)
-    }
-
     /// Since when a replica has been down.
     pub fn down_since_us(&self, node: NodeId) -> Option<u64> {
         let turns = self.index.turns();

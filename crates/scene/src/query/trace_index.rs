@@ -41,7 +41,6 @@ pub(crate) struct TraceIndex {
     /// When a replica stored a write. The number is how often its disk had been lost or replaced before.
     stored: Ordered<(WriteId, NodeId, u8), Seq>,
     wiped: Vec<(Seq, NodeId)>,
-    looks: Ordered<(ClientId, KeyId), Seq>,
     spread: Vec<(Seq, WriteId)>,
     is_spread: Vec<bool>,
     firsts: Vec<(NarrationEvent, Seq)>,
@@ -227,11 +226,6 @@ impl TraceIndex {
         same.map(|(_, again, _)| *again)
     }
 
-    /// When a client first read a key.
-    pub(crate) fn first_look(&self, client: ClientId, key: KeyId) -> Option<Seq> {
-        self.looks.get((client, key)).copied()
-    }
-
     /// When an entry first appeared.
     pub(crate) fn appended(&self, partition: PartitionId, position: Position) -> Option<&Appended> {
         self.appended.get(usize::from(partition.0))?.get(position)
@@ -332,15 +326,9 @@ impl TraceIndex {
                 }
             }
             Kind::Saw {
-                op,
-                key,
-                from,
-                held,
-            } => {
-                self.looks.or_insert((op.client, key), record.seq);
-                self.learned(from, held);
+                from: node, held, ..
             }
-            Kind::Served { node, held, .. } => self.learned(node, held),
+            | Kind::Served { node, held, .. } => self.learned(node, held),
             Kind::Lost { .. } | Kind::Undelivered => self.losses.push(record.seq),
             Kind::Dropped | Kind::Delayed { .. } => {
                 if record.kind == Kind::Dropped {

@@ -1,6 +1,6 @@
 //! The true value of a key: what a client was promised or has been shown, and how many replicas have it.
 
-use replication::primitives::ids::{ClientId, Held, KeyId, Value, Version, WriteId, covers};
+use replication::primitives::ids::{ClientId, KeyId, Value, WriteId};
 use replication::trace::Outcome;
 
 use crate::quantity::{count, listed};
@@ -13,8 +13,6 @@ pub(crate) struct Truth {
     pub writes: Vec<WriteId>,
     /// What the key should hold, if all acknowledged writes merge.
     pub merged: Option<Value>,
-    /// The version, if it was never acknowledged but a client has seen it.
-    pub only_seen: Option<Version>,
     /// Which write it is, how it came about, and how many replicas have it.
     pub note: String,
 }
@@ -28,12 +26,6 @@ impl Truth {
         let value = |write: &WriteId| now.value_of(*write).unwrap_or_else(|| "?".to_owned());
         let values: Vec<String> = self.writes.iter().map(value).collect();
         listed(&values)
-    }
-
-    /// Whether these values are older than one that was seen but never acknowledged.
-    pub fn was_seen_after(&self, mut held: impl Iterator<Item = Held>) -> bool {
-        self.only_seen
-            .is_some_and(|seen| !held.any(|held| covers(held.version, Some(seen))))
     }
 }
 
@@ -53,7 +45,6 @@ pub(crate) fn truth(now: &Moment<'_>, key: KeyId) -> Option<Truth> {
         return Some(Truth {
             writes,
             merged: front.merged,
-            only_seen: None,
             note,
         });
     }
@@ -65,7 +56,6 @@ pub(crate) fn truth(now: &Moment<'_>, key: KeyId) -> Option<Truth> {
         return Some(Truth {
             writes: vec![surfaced.write],
             merged: None,
-            only_seen: Some(surfaced.version),
             note: format!("{number}, never “done”, but seen, on {on} of {copies}"),
         });
     }
@@ -73,7 +63,6 @@ pub(crate) fn truth(now: &Moment<'_>, key: KeyId) -> Option<Truth> {
         note: note(now, key, &front.acked, &copies),
         writes,
         merged: None,
-        only_seen: None,
     })
 }
 

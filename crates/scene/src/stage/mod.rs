@@ -16,7 +16,6 @@ mod picture;
 mod quorums;
 mod replicas;
 mod screen;
-pub mod screens;
 mod signs;
 mod spoken;
 mod waits;

@@ -14,7 +14,7 @@ use scene::timeline::MarkerKind;
 use scene::{
     ack_words, caption, discarded_writes, event_words, foremost_event, is_quiet, log_words,
     next_event, previous_event, promise_rows, quorum_words, reads_words, state_caption,
-    text_alternative, verdict_words, what_they_see,
+    text_alternative, true_values, verdict_words,
 };
 
 fn check(actual: impl AsRef<str>, expect: Expect) {
@@ -249,10 +249,10 @@ fn a_write_without_an_answer_that_stands_is_told_beside_the_last_that_was_acknow
     let note = |name: &str, at_ms: u64| {
         let found = shipped().into_iter().find(|(file, _)| file.contains(name));
         let watched = Watched::of(found.expect("a shipped story").1).at_ms(at_ms);
-        let screens = what_they_see(watched.run(), &watched.index);
-        let row = &screens[0].rows[0];
+        let truth = true_values(watched.run(), &watched.index).remove(0);
+        let (_, truth) = truth.split_once(" should be ").expect("a true value");
         let said = state_caption(watched.run(), &watched.index, None).text;
-        format!("{}: {}\n{said}", row.truth, row.truth_note)
+        format!("{}\n{said}", truth.trim_end_matches('.'))
     };
     check(
         note("sync-one-dead-follower", 60_000),
@@ -296,18 +296,18 @@ fn a_write_that_was_sent_again_names_the_one_that_the_replicas_have() {
         .find(|(file, _)| file.contains("the-lost-done"));
     let mut watched = Watched::of(found.expect("a shipped story").1);
     let mut said = String::new();
-    for ms in [1_500, 3_000] {
+    for ms in [1_500, 2_000] {
         watched.seek_ms(ms);
-        let screens = what_they_see(watched.run(), &watched.index);
-        let (ask, row) = (&screens[1].asks[0], &screens[1].rows[0]);
-        said += &format!("{} {}; {}\n", ask.what, ask.fate, row.truth_note);
+        let client = &text_alternative(watched.run(), &watched.index)[2];
+        let truth = &true_values(watched.run(), &watched.index)[1];
+        said += &format!("{client} {truth}\n");
     }
     check(
         said,
         expect![[r#"
-        −$60 #4 waits for “done”; #4, “done”, on 3 of 3 copies
-        −$60 #6 (same as #4) heard “done”; #4, “done”, on 3 of 3 copies
-    "#]],
+            Bob waits for “done” for #4. The value of Bob’s account should be 40: #4, “done”, on 3 of 3 copies.
+            Bob has written #6 (same as #4). The value of Bob’s account should be 40: #4, “done”, on 3 of 3 copies.
+        "#]],
     );
 }
 
@@ -392,9 +392,6 @@ fn there_is_always_a_caption() {
                 is_state || is_broken || !caption.text.is_empty(),
                 "{name} at {ms} ms"
             );
-            for screen in what_they_see(watched.run(), &watched.index) {
-                assert!(!screen.rows.is_empty(), "{name}: {}", screen.name);
-            }
             assert_eq!(
                 promise_rows(watched.run(), &watched.index).len(),
                 watched.run().scenario().promises().count()
@@ -631,20 +628,14 @@ fn at_its_end_a_run_says_what_became_of_its_promises() {
 }
 
 #[test]
-fn promises_and_screens_at_the_end_of_a_failover() {
+fn promises_and_true_values_at_the_end_of_a_failover() {
     let watched = Watched::new(FAILOVER).at_ms(9_000);
     let mut said = String::new();
     for row in promise_rows(watched.run(), &watched.index) {
         said += &format!("{} {}: {}\n", row.mark, row.title, row.note);
     }
-    for screen in what_they_see(watched.run(), &watched.index) {
-        for row in screen.rows {
-            let sees = row.sees.unwrap_or_else(|| "–".to_owned());
-            said += &format!(
-                "{}’s {}: {sees}; in truth {} ({})\n",
-                screen.name, row.key, row.truth, row.truth_note
-            );
-        }
+    for line in true_values(watched.run(), &watched.index) {
+        said += &format!("{line}\n");
     }
     check(
         said,
@@ -661,7 +652,7 @@ fn promises_and_screens_at_the_end_of_a_failover() {
             – Conflicting writes survive: not tested yet
             ✓ One leader at a time: kept so far · 2 checked
             ✓ Convergence: kept so far · 1 checked
-            Alice’s order: –; in truth paid (#2 was “done”, but it is lost: no disk has it)
+            The value of order should be paid: #2 was “done”, but it is lost: no disk has it.
         "#]],
     );
 }

@@ -1,18 +1,16 @@
-// "What would fix it?": a worker tries each change that theory proposes, in this run and then with other seeds. A click
-// runs one.
+// The tab “Fixes”: a worker tries each change that theory proposes, in this run and then with other seeds. A click runs one.
+import { census } from '../../census.mjs';
 import { test, expect } from '../../fixtures.mjs';
-import { drawFrames, load, now_us, open, playFast, scrub, search, storyTitle, unfoldKnobs } from '../../helpers.mjs';
-
-const READ_YOUR_WRITES = /Read your writes/;
+import { load, now_us, open, openTab, playFast, scrub, search, storyTitle, tabTo } from '../../helpers.mjs';
 
 /** The workers that make runs. Another worker draws the moving messages. */
 const searching = (page) => page.workers().filter((worker) => worker.url().endsWith('/worker.js'));
 
-/** The visible text of the rows. */
-const rowsOf = (page) => page.locator('.fix').allInnerTexts();
+/** The text of all rows. */
+const rowsOf = (page) => page.locator('.fix details').allTextContents();
 
-/** The verdict on a promise, in the words of its row. */
-const standing = (page, title) => page.locator('.promise', { hasText: title }).locator('.state').innerText();
+/** The row of the fix with this name. */
+const fix = (page, name) => page.locator('.fix', { has: page.getByText(name, { exact: true }) });
 
 test.describe('where the promise of the opening story is broken', () => {
   test.beforeEach(async ({ page }) => {
@@ -21,18 +19,23 @@ test.describe('where the promise of the opening story is broken', () => {
   });
 
   test('every change is tried on the same run: some keep the promise, some do not', { tag: '@phone' }, async ({ page, axe }) => {
+    await page.getByRole('button', { name: 'Other fixes' }).click();
+    await expect(page.locator('.fixes h2')).toHaveText('What keeps Read your writes?');
     await search(page);
+    expect((await census(page)).words.length).toBeLessThanOrEqual(190);
     const kept = page.locator('.fix.kept');
     const broken = page.locator('.fix.broken');
-    await expect(kept.filter({ hasText: 'Read from the leader' }).first()).toContainText('The promise is kept in 1,000 of 1,000 runs');
-    await expect(kept.first()).toContainText('L has more work.');
+    await expect(fix(page, 'Read from the leader')).toContainText('The promise is kept in 1,000 of 1,000 runs');
+    await expect(kept.first().locator('summary')).toContainText('L has more work.');
     await expect(broken.first()).toContainText(/Still broken in this run: \d+ of \d+ checks failed/);
     // A majority has her payment, but the copy that answers may not show it. So this helps in this run and not in
     // others.
-    await expect(page.locator('.fix.luck', { hasText: 'Wait for a majority' })).toContainText(/Luck: kept in this run, broken in \d+ of 1,000 runs/);
+    await expect(fix(page, 'Wait for a majority')).toContainText(/Luck: kept in this run, broken in \d+ of 1,000 runs/);
+    await expect(fix(page, 'Wait for a majority')).toHaveClass(/luck/);
     await axe();
 
-    await broken.first().getByRole('button', { expanded: false }).click();
+    await page.getByText(/^\d+ more$/).click();
+    await broken.first().locator('summary').click();
     await expect(broken.first().locator('.again')).toContainText('Alice');
     await expect(broken.first().getByRole('row', { name: /a slow write/ })).toContainText('ms');
     await axe();
@@ -41,95 +44,100 @@ test.describe('where the promise of the opening story is broken', () => {
 
   test('one click runs it like this, and the promise is kept to the end', async ({ page, axe }) => {
     const at_us = await now_us(page);
-    const before = await page.locator('.violation-card').getByRole('heading').first().innerText();
     await search(page);
     const rows = await rowsOf(page);
-    const row = page.locator('.fix', { hasText: 'Read from the leader' }).first();
-    await row.getByRole('button', { name: /Run it like this/ }).click();
+    await fix(page, 'Read from the leader').getByRole('button', { name: /^Try/ }).click();
 
     // It is the same read, but the leader answers it a little sooner.
     expect(await now_us(page)).toBe(1_187_520);
     await expect(page.locator('.stage [data-place=c0]')).toContainText(/sees.*\$40/);
     await expect(page.locator('.notice-words', { hasText: /With one change: “Read from the leader”/ })).toBeVisible();
     await expect(storyTitle(page)).toHaveText('The double transfer · Read from the leader');
-    await expect(page.locator('.play')).toBeFocused();
     await axe();
     await scrub(page, 1);
-    expect(await standing(page, READ_YOUR_WRITES)).toMatch(/^kept · \d+ checked$/);
+    const why = await openTab(page, 'Why');
+    await expect(why.locator('.promise', { hasText: 'Read your writes' }).locator('.state')).toHaveText(/^kept · \d+ checked$/);
 
     // This is the same moment of the run before, with the results that were found there.
     await page.getByRole('button', { name: /^Undo/ }).click();
     expect(await now_us(page)).toBe(at_us);
-    await expect(page.locator('.violation-card').getByRole('heading').first()).toHaveText(before);
+    await expect(page.locator('.violation h2')).toHaveText('Read your writes');
+    await openTab(page, 'Fixes');
     expect(await rowsOf(page)).toEqual(rows);
   });
 
+  test('the list stays, and a fix takes the place of the one before', async ({ page }) => {
+    const at_us = await now_us(page);
+    await search(page);
+    const rows = await rowsOf(page);
+    for (const name of ['Read from the leader', 'Wait for a majority', 'Carry a session token']) {
+      await fix(page, name).getByRole('button', { name: /^Try/ }).click();
+      await expect(storyTitle(page)).toHaveText(`The double transfer · ${name}`);
+      await expect(page.locator('.fix.applied .name')).toHaveText(name);
+      expect(await rowsOf(page)).toEqual(rows);
+    }
+    await page.getByRole('button', { name: /^Trying/ }).click();
+    await expect(storyTitle(page)).toHaveText('The double transfer');
+    await expect(page.locator('.fix.applied')).toHaveCount(0);
+    expect(await now_us(page)).toBe(at_us);
+
+    await fix(page, 'Read from the leader').getByRole('button', { name: /^Try/ }).click();
+    await fix(page, 'Read from the leader').locator('summary').click();
+    await page.getByRole('button', { name: 'See both side by side: Read from the leader' }).click();
+    await expect(page.locator('.pair .screen.harmed')).toHaveCount(1);
+  });
+
   test('it works by keyboard, and the focus is never lost', { tag: '@rare' }, async ({ page }) => {
-    await page.getByRole('button', { name: 'What would fix it?' }).focus();
+    await search(page);
+    await tabTo(page, '.fix summary');
     await page.keyboard.press('Enter');
-    await expect(page.getByRole('status').filter({ hasText: 'every time' })).toBeVisible();
-    await expect(page.getByRole('button', { name: 'Close' })).toBeFocused();
-    await page.keyboard.press('Tab');
-    const name = page.locator('.fix').first().getByRole('button').first();
-    await expect(name).toBeFocused();
-    await page.keyboard.press('Enter');
-    await expect(name).toHaveAttribute('aria-expanded', 'true');
-    await page.keyboard.press('Tab');
+    await expect(page.locator('.fix .more').first()).toBeVisible();
+    await tabTo(page, '.fix .try');
     await page.keyboard.press('Enter');
     await expect(page.locator('.notice-words', { hasText: /With one change:/ })).toBeVisible();
-    await expect(page.locator('.play')).toBeFocused();
+    await expect(page.getByRole('button', { name: /^Trying/ })).toBeFocused();
   });
 
-  test('a row that has the focus stays in its place while others are tried', { tag: '@rare' }, async ({ page }) => {
-    await page.getByRole('button', { name: 'What would fix it?' }).click();
-    const first = page.locator('.fix').first().locator('.name');
-    // In one step, because the rows may still move until one has the focus.
-    const name = await first.evaluate((row) => {
-      const inFront = /** @type {HTMLElement} */ (row.ownerDocument.querySelector('.fix .name'));
-      inFront.focus();
-      return inFront.textContent ?? '';
-    });
-    await expect(page.getByRole('status').filter({ hasText: 'every time' })).toBeVisible();
-    await expect(first).toHaveText(name);
+  test('a row stays in its place while others are tried', { tag: '@rare' }, async ({ page }) => {
+    await openTab(page, 'Fixes');
+    const first = page.locator('.fix .try').first();
+    await first.focus();
+    const [name, box] = [await first.getAttribute('aria-label'), await first.boundingBox()];
+    await expect(page.getByRole('status').filter({ hasText: 'every time' })).toBeAttached();
+    await expect(first).toHaveAttribute('aria-label', name);
     await expect(first).toBeFocused();
+    expect(await first.boundingBox()).toEqual(box);
   });
 
-  test('another run makes what was found worthless, and it is gone', { tag: '@rare' }, async ({ page }) => {
+  test('in another run, the list is gone', { tag: '@rare' }, async ({ page }) => {
     await search(page);
-    const seed = page.getByRole('textbox', { name: /^Seed/ });
-    const first = await seed.inputValue();
-    for (const value of [String(Number(first) + 1), first]) {
-      await seed.fill(value);
-      await seed.press('Enter');
-      await scrub(page, 1);
-      await expect(page.locator('.fix')).toHaveCount(0);
-    }
-    await expect(page.getByRole('button', { name: 'What would fix it?' })).toBeVisible();
-  });
-
-  test('other promises that broke at the same moment are a click away', async ({ page }) => {
-    const at_us = await now_us(page);
-    const card = page.locator('.violation-card');
-    await expect(card).toContainText(READ_YOUR_WRITES);
-    await card.locator('.also').getByRole('button', { name: 'Linearizable' }).click();
-    expect(await now_us(page)).toBe(at_us);
-    await expect(card.locator('.time').first()).toContainText('Linearizable');
-    await card.locator('.also').getByRole('button', { name: READ_YOUR_WRITES }).click();
-    await expect(card.locator('.time').first()).toContainText(READ_YOUR_WRITES);
+    await page.getByRole('combobox', { name: 'Reads go to' }).selectOption({ label: 'Leader' });
+    await page.getByRole('slider', { name: 'Replication lag' }).press('ArrowRight');
+    await expect(page.locator('.fixes')).toHaveText('No promise breaks in this run.');
   });
 });
 
-test('promises that the run does not test are one line, which opens', async ({ page, axe }) => {
-  await open(page);
-  const line = page.locator('.untested summary');
-  await expect(line).toContainText('not tested here: ');
-  await expect(line).toContainText('Bounded staleness');
-  const promises = page.locator('.promises > li');
-  const [tested, all] = [await promises.filter({ visible: true }).count(), await promises.count()];
-  expect(tested).toBeLessThan(all);
-  await line.click();
-  await expect(promises.filter({ visible: true })).toHaveCount(all);
-  await axe();
+test('the playground keeps the list in its next round', async ({ page }) => {
+  await page.goto('./');
+  await search(page);
+  await page.locator('.fix .try').first().click();
+  const list = await page.locator('.fix').first().elementHandle();
+  await scrub(page, 1);
+  // After the end of a round, the clock begins again.
+  await expect.poll(async () => {
+    if ((await page.locator('.play').innerText()) !== 'Pause') await page.locator('.play').click();
+    return now_us(page);
+  }).toBeLessThan(8_000_000);
+  await expect(page.locator('.fix').first()).toHaveClass(/applied/);
+  expect(await list.evaluate((row) => row.isConnected), 'it is the same list').toBe(true);
+});
+
+test('an exercise gives its answer away only on request', async ({ page }) => {
+  await page.goto('./#exercise-balance?at=broken&panel=fixes');
+  await expect(page.locator('.fixes')).toContainText('gives the answer');
+  expect(searching(page)).toHaveLength(0);
+  await page.getByRole('button', { name: 'Look for a fix' }).click();
+  await expect(page.locator('.fix').first()).toBeVisible();
 });
 
 /** A long run of readers and writers, in which a promise is soon broken. */
@@ -145,33 +153,24 @@ const LONG = {
   limits: { time_ms: 300_000 },
 };
 
-test('a search goes on beside the page, and is cancelled at once', async ({ page }) => {
+test('a search goes on beside the page, and stops when the tab is closed', async ({ page }) => {
   await open(page);
   await load(page, LONG);
   await playFast(page);
-  await page.getByRole('button', { name: 'What would fix it?' }).click();
-  const status = page.locator('.fixes [role=status]');
+  await openTab(page, 'Fixes');
   await expect(page.locator('.fixes .tried')).toHaveText(/^[1-9]\d* of \d+ tried/);
   await expect.poll(() => searching(page).length).toBe(1);
-  await page.getByRole('button', { name: 'Cancel' }).click();
-
-  await expect(status).toHaveText(/^Cancelled: \d+ of \d+ tried .*\.$/);
+  await page.getByRole('button', { name: 'Close the panel' }).click();
   await expect.poll(() => searching(page).length).toBe(0);
-  const after = await status.innerText();
-  await drawFrames(page);
-  expect(await status.innerText(), 'nothing goes on').toBe(after);
-  await page.getByRole('button', { name: 'Close' }).click();
-  await expect(page.getByRole('button', { name: 'What would fix it?' })).toBeFocused();
 });
 
 test('a search in a run that was left is given up', { tag: '@rare' }, async ({ page }) => {
   await open(page);
   await load(page, LONG);
   await playFast(page);
-  await page.getByRole('button', { name: 'What would fix it?' }).click();
+  await openTab(page, 'Fixes');
   await expect.poll(() => searching(page).length).toBe(1);
-  await unfoldKnobs(page);
-  await page.getByRole('slider', { name: 'Jitter' }).fill('0');
+  await load(page, { ...LONG, title: 'Nothing breaks', reads: { policy: 'leader' }, limits: { time_ms: 1000 } });
   await expect.poll(() => searching(page).length).toBe(0);
 });
 
@@ -195,10 +194,10 @@ test('where there are no workers, the page finds the same by itself', { tag: '@r
   // The search leaves the page time to draw, and stops at once.
   await load(alone, LONG);
   await playFast(alone);
-  await alone.getByRole('button', { name: 'What would fix it?' }).click();
+  await openTab(alone, 'Fixes');
   await expect(alone.locator('.fixes .tried')).toHaveText(/^[1-9]\d* of \d+ tried/);
-  await alone.getByRole('button', { name: 'Cancel' }).click();
-  await expect(alone.locator('.fixes [role=status]')).toHaveText(/^Cancelled/);
+  await alone.getByRole('button', { name: 'Close the panel' }).click();
+  await expect(alone.locator('.fixes')).toHaveCount(0);
   await context.close();
 });
 
@@ -211,9 +210,8 @@ test('with a preset, a fix names the real setting, or says that the system has n
   });
   await playFast(page);
   await search(page);
-  await page.getByRole('button', { name: /more that help/ }).click();
-  const fix = (name) => page.locator('.fix', { hasText: name }).first();
-  await expect(fix('Wait until every follower shows it').locator('.how')).toContainText('In PostgreSQL: synchronous_commit = remote_apply');
-  await expect(fix('Read from a leader that a majority confirms')).toContainText('Not available in PostgreSQL');
+  await page.getByText(/more that help/).click();
+  await expect(fix(page, 'Wait until every follower shows it').locator('summary .how')).toContainText('In PostgreSQL: synchronous_commit = remote_apply');
+  await expect(fix(page, 'Read from a leader that a majority confirms').locator('summary')).toContainText('Not available in PostgreSQL');
   await axe();
 });

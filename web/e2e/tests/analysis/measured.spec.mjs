@@ -1,13 +1,9 @@
-// What each person sees next to the truth, and the measurements so far.
+// The true values, and the measurements so far.
 import { test, expect } from '../../fixtures.mjs';
-import { open, playFast, scrub, settled } from '../../helpers.mjs';
+import { open, openTab, playFast, scrub, settled } from '../../helpers.mjs';
 
 async function unfoldCharts(page) {
-  await expect(page.locator('#measured')).toBeAttached();
-  const fold = page.locator('.fold[aria-controls=measured]');
-  if (await fold.isVisible()) await fold.click();
-  const charts = page.getByRole('button', { name: 'Charts' });
-  if (await charts.getAttribute('aria-expanded') === 'false') await charts.click();
+  await (await openTab(page, 'Why')).getByText('Measured so far').click();
   await expect(page.locator('[data-chart]').first()).toBeVisible();
 }
 
@@ -17,28 +13,13 @@ async function numbers(page, chart) {
     Object.fromEntries(rows.map((row) => [row.querySelector('th').textContent, row.querySelector('.value').textContent])));
 }
 
-test('a screen shows what was read, old beside the truth, and what was told of the write', async ({ page, axe }) => {
+test('the true value follows the cursor', async ({ page }) => {
   await open(page);
-  const alice = page.locator('.screen', { hasText: 'Alice’s screen' });
-  await expect(alice).toContainText('has not looked yet');
+  const why = await openTab(page, 'Why');
+  await why.getByText('True values').click();
+  await expect(why.getByText('No write is “done” yet.')).toBeVisible();
   await playFast(page);
-  await expect(alice).toHaveClass(/stale/);
-  await expect(alice.locator('.money')).toHaveText('$100');
-  await expect(alice.locator('.note')).toContainText('old');
-  await expect(alice.locator('.asks')).toContainText('−$60');
-  await expect(alice.locator('.asks')).toContainText('heard “done”');
-  const truth = page.locator('.screen.truth');
-  await expect(truth.locator('.money')).toHaveText('$40');
-  await expect(truth.locator('.note')).toContainText(/“done”, on \d of 3 copies/);
-  await axe('.results');
-});
-
-test('a thread says who wrote what', { tag: '@rare' }, async ({ page }) => {
-  await page.goto('./#answer-before-question');
-  await expect(page.locator('[data-stage-ready]')).toBeVisible();
-  await playFast(page);
-  await scrub(page, 1);
-  await expect(page.locator('.screen.truth .message')).toHaveText([/^Alice/, /^Bob/]);
+  await expect(why.getByText(/^The value of balance should be 40: .*“done”, on \d of 3 copies/)).toBeVisible();
 });
 
 test('the charts count what has happened up to the cursor, and no more', async ({ page, axe }) => {

@@ -13,7 +13,8 @@ use controls::knobs::KnobChange;
 pub use controls::playback::render_scheduler::Part;
 use controls::playback::speed::Speed;
 use controls::playback::violations::{moment_of, most_telling, told};
-use controls::searches::fixes::Job;
+use controls::searches::fix_list::InForce;
+use controls::searches::fixes::{Job, WorkProgress};
 use replication::fixes::{self, Fix};
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, Promise, PromiseId};
@@ -113,11 +114,6 @@ pub fn use_app(open: impl FnOnce() -> PageState) -> AppContext {
                 search.forget();
             }
         });
-    }
-    {
-        let search = (*search).clone();
-        let (scenario, seed) = (Arc::clone(&store.scenario), store.seed);
-        use_effect(move || search.keep_to(&scenario, seed));
     }
     {
         let player = (*player).clone();
@@ -517,7 +513,6 @@ impl AppContext {
 
     /// Starts the search for changes that would keep a promise in this run, as soon as its code is loaded.
     pub fn search(&self, promise: PromiseId) {
-        self.pause();
         let this = self.clone();
         late::with(Later::Trials, move |part| (part.find_fixes)(&this, promise));
     }
@@ -525,6 +520,10 @@ impl AppContext {
     /// The same, for the part that has the code.
     pub fn find_fixes(&self, promise: PromiseId) {
         let store = &self.store;
+        // The visitor may have closed the tab while the code was loading.
+        if store.panel != Some(PanelTab::Fixes) {
+            return;
+        }
         let mut system = fixes::RealSystem::of(&store.scenario);
         if let Some(place) = self.last_preset().get() {
             system = system.preferring(&presets()[place].id);
@@ -540,26 +539,43 @@ impl AppContext {
         self.search.preset()
     }
 
-    /// Whether there is a search for this run, or its results.
-    pub fn is_searching(&self) -> bool {
-        let is_about = |job: &Job| job.is_about(&self.store.scenario, self.store.seed);
-        self.search.look(is_about).unwrap_or_default()
+    /// Gives up the search, unless it is complete.
+    pub fn give_up_search(&self) {
+        if self.found(|job| job.progress() != WorkProgress::Done) == Some(true) {
+            self.search.forget();
+        }
     }
 
-    /// Stops the search. The results stay.
-    pub fn stop_search(&self) {
-        self.search.stop();
+    /// Calls `look` with the last search for fixes, if there is one. It may be about another run.
+    pub fn found<T>(&self, look: impl FnOnce(&Job) -> T) -> Option<T> {
+        self.search.look(look)
     }
 
-    /// Removes the results of the search.
-    pub fn forget_search(&self) {
-        self.search.forget();
+    /// Runs the run of the search with the fix of this number, or without any. The picture keeps its event.
+    pub fn try_fix(&self, number: Option<usize>) {
+        let (store, now) = (self.store(), self.player.now());
+        let edited = self.found(|job| match number {
+            Some(number) => Some(job.trying(store, now, number)),
+            None => job.taking_back(store, now),
+        });
+        if let Some(edited) = edited.flatten() {
+            self.edit_holding(edited, None);
+            // A story goes back to its first run, at the moment at which it was left.
+            if number.is_none() && !self.store.is_playground() {
+                self.light_here();
+            }
+        }
     }
 
-    /// Calls `look` with the results for a promise in this run. Returns `None` if there was no search for it.
-    pub fn found<T>(&self, promise: PromiseId, look: impl FnOnce(&Job) -> T) -> Option<T> {
-        let store = &self.store;
-        self.search.with(&store.scenario, store.seed, promise, look)
+    /// Shows the run of the search beside the same run with the fix of this number.
+    pub fn compare_fix(&self, number: usize) {
+        let found = self.found(|job| (job.in_force(&self.store), job.work().fix(number).clone()));
+        if let Some((in_force, fix)) = found {
+            if in_force != Some(InForce::NoFix) {
+                self.try_fix(None);
+            }
+            self.compare_changed(&fix);
+        }
     }
 
     /// The same run with one change, at the same event: the same seed, and the same interventions.

@@ -39,15 +39,14 @@ pub fn Offer(props: &AppProps) -> Html {
             move || drop(search)
         });
     }
-    let Some((about, fix, _)) = found.as_ref().filter(|(of, ..)| Some(*of) == about) else {
+    let Some((_, fix, _)) = found.as_ref().filter(|(of, ..)| Some(*of) == about) else {
         return html! { <div class="offer"></div> };
     };
-    let promise = about.2;
     html! {
         <div class="offer">
             if let Some(fix) = fix { { try_it(app, fix) } }
             if !stories::is_small() {
-                <button type="button" onclick={app.does(move |app| { app.search(promise); app.show_panel(Some(PanelTab::Fixes)); })}>
+                <button type="button" onclick={app.does(|app: &AppContext| { app.pause(); app.show_panel(Some(PanelTab::Fixes)); })}>
                     { if fix.is_some() { "Other fixes" } else { "Look for a fix" } }
                 </button>
             }

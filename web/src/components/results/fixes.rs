@@ -1,198 +1,195 @@
-//! "What would fix it?": the changes that theory proposes, and the effect of each on this run and on others.
+//! The tab “Fixes”: the changes that keep a broken promise, and those that only sound right.
 
-use controls::searches::fixes::WorkProgress;
+use std::sync::Arc;
+
+use controls::playback::violations::told_or_coming;
+use controls::searches::fix_list::{FixGroup, InForce};
+use controls::searches::fixes::{Job, WorkProgress};
 use replication::fixes::Finding;
 use replication::promise::PromiseId;
 use scene::FixRow;
-use web_sys::Element;
 use yew::prelude::*;
 
-use crate::app::context::AppContext;
+use crate::app::context::{AppContext, Turning, use_turns};
+use crate::components::results::why::folded;
 use crate::platform;
 
-/// The question.
-#[derive(PartialEq, Properties)]
-pub struct Props {
-    /// The context.
-    pub app: AppContext,
-    /// The promise that was broken.
-    pub promise: PromiseId,
-}
-
-/// A button that starts the search, then its progress, then a row for each change.
+/// The tab. It searches while it is open.
 #[component]
-pub fn Fixes(props: &Props) -> Html {
-    let (app, promise) = (&props.app, props.promise);
-    let opened = use_state_eq(|| None::<usize>);
-    let unfolded = use_state_eq(|| false);
-    let button = use_node_ref();
-    let list = use_node_ref();
-    let shown = use_mut_ref(Vec::new);
-    let next = use_mut_ref(|| None::<usize>);
-    let pressed = use_mut_ref(|| false);
-    let found = app.found(promise, |found| {
-        let rows = scene::fix_rows(found.work());
-        (found.progress(), found.status(), found.steps(), rows)
+pub fn FixesTab(props: &Turning) -> Html {
+    let app = &use_turns(&props.app, props.part);
+    let store = app.store();
+    // While the scenario is kept here, no other one can have its address.
+    let run = (Arc::as_ptr(&store.scenario), store.seed);
+    let search = app.found(|job| (Arc::as_ptr(job.subject().0), job.work().promise_id()));
+    let in_force = use_memo((run, search), |_| {
+        let in_force = app.found(|job| job.in_force(store)).flatten();
+        (in_force, Arc::clone(&store.scenario))
     });
+    let listed = in_force.0.zip(search.map(|(_, promise)| promise));
+    let is_new = use_mut_ref(|| true).replace(false);
+    let wanted = wanted(app, listed, is_new);
+    // In an exercise, a fix is the answer. So the visitor has to ask for it.
+    let is_exercise = store.scenario.goal.is_some();
     {
-        // One button replaces the other. If the visitor has pressed the old one, the new one gets the focus.
-        let (button, pressed) = (button.clone(), pressed.clone());
-        use_effect_with(found.is_some(), move |_| {
-            if pressed.take() {
-                platform::focus(button.cast::<Element>());
-            }
-        });
-    }
-    {
-        // The button that unfolds the rest disappears. The first row that it has shown gets the focus.
-        let (list, next) = (list.clone(), next.clone());
-        use_effect_with(*unfolded, move |_| {
-            if let Some(place) = next.take() {
-                let name = format!("li:nth-child({}) .name", place + 1);
-                let list = list.cast::<Element>();
-                platform::focus(list.and_then(|list| list.query_selector(&name).ok().flatten()));
-            }
-        });
-    }
-    let does = |verb: Box<dyn Fn(&AppContext)>| {
-        let (app, pressed) = (app.clone(), pressed.clone());
-        Callback::from(move |_: MouseEvent| {
-            *pressed.borrow_mut() = true;
-            verb(&app);
-        })
-    };
-    let Some((progress, status, (done, of), rows)) = found else {
-        let (opened, unfolded) = (opened.setter(), unfolded.setter());
-        let onclick = does(Box::new(move |app| {
-            opened.set(None);
-            unfolded.set(false);
-            app.search(promise);
-        }));
-        return html! { <button key="ask" type="button" ref={button} {onclick}>{ "What would fix it?" }</button> };
-    };
-    let (word, onclick) = match progress {
-        WorkProgress::Going => ("Cancel", app.does(AppContext::stop_search)),
-        _ => ("Close", does(Box::new(AppContext::forget_search))),
-    };
-    // While the visitor is in the list, nothing in it moves.
-    let is_inside = platform::focused()
-        .zip(list.cast::<Element>())
-        .is_some_and(|(focused, list)| list.contains(Some(&focused)));
-    let held = shown.take();
-    let items = scene::shown_fixes(&rows, *unfolded, if is_inside { &held } else { &[] });
-    shown.replace(items.clone());
-    let folded = (rows.len() + 1).saturating_sub(items.len());
-    let unfold = {
-        let (unfolded, shown, next) = (unfolded.setter(), shown.clone(), next.clone());
-        Callback::from(move |_: MouseEvent| {
-            *next.borrow_mut() = shown.take().iter().position(Option::is_none);
-            unfolded.set(true);
-        })
-    };
-    let row = |row: &FixRow| {
-        let number = row.number;
-        let open = *opened == Some(number);
-        let toggle = {
-            let opened = opened.setter();
-            Callback::from(move |_: MouseEvent| opened.set((!open).then_some(number)))
-        };
-        let beside = {
-            app.does(move |app| {
-                if let Some(fix) = app.found(promise, |found| found.work().fix(number).clone()) {
-                    app.compare_changed(&fix);
+        let app = app.clone();
+        let wanted = wanted.filter(|_| !is_exercise && !app.player().is_sliding());
+        use_effect_with(
+            (run, wanted, listed.is_some()),
+            move |(_, wanted, is_listed)| {
+                if !is_listed {
+                    app.give_up_search();
                 }
-            })
-        };
-        view(row, open, toggle, run_it(app, promise, number), beside)
+                if let Some(promise) = wanted {
+                    app.search(*promise);
+                }
+            },
+        );
+    }
+    {
+        let app = app.clone();
+        use_effect_with((), move |()| move || app.give_up_search());
+    }
+    let content = match (wanted, listed) {
+        (Some(promise), _) => html! {
+            <>
+                { question(promise) }
+                if is_exercise {
+                    <p>{ "This gives the answer to the exercise away." }</p>
+                    <button type="button" onclick={app.does(move |app| { platform::focus_on(".inspector-body"); app.search(promise); })}>{ "Look for a fix" }</button>
+                }
+            </>
+        },
+        (None, Some((in_force, promise))) => {
+            let list = app.found(|job| list(app, job, in_force));
+            html! { <>{ question(promise) }{ list.unwrap_or_default() }</> }
+        }
+        (None, None) if app.player().is_known() => {
+            html! { <h2>{ "No promise breaks in this run." }</h2> }
+        }
+        (None, None) => html! { <h2>{ "No promise is broken so far." }</h2> },
     };
-    let item = |item: Option<usize>| match item {
-        Some(number) => rows.iter().find(|row| row.number == number).map(row),
-        None => Some(html! {
-            <li key="more"><button type="button" class="link" onclick={&unfold}>{ format!("{folded} more that help") }</button></li>
-        }),
+    html! { <div class="fixes">{ content }</div> }
+}
+
+/// The promise for which a search has to begin, if there is one. `listed` is the list that is about this run.
+fn wanted(
+    app: &AppContext,
+    listed: Option<(InForce, PromiseId)>,
+    is_new: bool,
+) -> Option<PromiseId> {
+    let (store, lit) = (app.store(), app.focus());
+    let promise = app.with(|run, _| Some(run.all_violations()[told_or_coming(run, lit)?].promise));
+    let Some((in_force, listed)) = listed else {
+        return promise;
     };
+    // Only the visitor replaces a list. What time or a fix has lit does not.
+    let is_chosen = match in_force {
+        InForce::NoFix => !store.is_going() && store.held.is_none() && (lit.is_some() || is_new),
+        InForce::Fix(_) => !store.is_going() && store.held.is_none() && store.focus.is_some(),
+    };
+    promise.filter(|promise| is_chosen && *promise != listed)
+}
+
+fn question(promise: PromiseId) -> Html {
+    html! { <h2>{ format!("What keeps {}?", promise.title()) }</h2> }
+}
+
+/// The rows, and how far the search is.
+fn list(app: &AppContext, job: &Job, in_force: InForce) -> Html {
+    let [holding, failing] = job.groups();
+    let (status, (done, of)) = (job.status(), job.steps());
+    let is_going = job.progress() == WorkProgress::Going;
+    let holds = holding
+        .rows
+        .iter()
+        .any(|row| row.finding <= Finding::HoldsBut);
+    let is_plain = is_going || holds && job.progress() == WorkProgress::Done;
     html! {
-        <div key="fixes" class={classes!("fixes", (progress == WorkProgress::Going).then_some("going"))}>
-            <div class="fixes-head">
-                <h4>{ "What would fix it?" }</h4>
-                <button type="button" ref={button} {onclick}>{ word }</button>
-            </div>
+        <>
             // Screen readers only hear the end. Before that, the number changes faster than it can be read out.
-            <p role="status" aria-live="polite">
-                if progress != WorkProgress::Going { { &status } }
-            </p>
-            if progress == WorkProgress::Going {
-                <p class="tried">{ &status }</p>
+            <p role="status" class={is_plain.then_some("unseen")}>if !is_going { { &status } }</p>
+            { group(app, &holding, in_force, |count| format!("{count} more that help")) }
+            if is_going {
                 <progress max={of.to_string()} value={done.to_string()} aria-label="Changes tried"></progress>
+                <p class="tried">{ &status }</p>
             }
-            if !rows.is_empty() {
-                <ul ref={list}>
-                    { for items.into_iter().filter_map(item) }
-                </ul>
+            if !failing.rows.is_empty() {
+                <h3>{ "Sounds right, and is not" }</h3>
+                { group(app, &failing, in_force, |count| format!("{count} more")) }
             }
-        </div>
+            if is_plain && !is_going { { folded("How we tested", html! { <p>{ &status }</p> }) } }
+        </>
     }
 }
 
-/// Opens the run with one of the changes.
-fn run_it(app: &AppContext, promise: PromiseId, number: usize) -> Callback<MouseEvent> {
-    let app = app.clone();
-    Callback::from(move |event: MouseEvent| {
-        if let Some(fix) = app.found(promise, |found| found.work().fix(number).clone()) {
-            // The row disappears with its run. The next step is to play the new run, so the player gets the focus.
-            let figure = platform::around(&event, "[data-figure]");
-            app.run_with(&fix);
-            platform::focus_on_player(figure);
-        }
-    })
+/// The first rows of a group, and the others under a line that unfolds.
+fn group(app: &AppContext, group: &FixGroup, in_force: InForce, more: fn(usize) -> String) -> Html {
+    let (first, rest) = group.rows.split_at(group.shown);
+    let rows = |rows: &[FixRow]| {
+        let row = |row: &FixRow| fix(app, row, in_force == InForce::Fix(row.number));
+        html! { <ul>{ for rows.iter().map(row) }</ul> }
+    };
+    html! {
+        <>
+            { rows(first) }
+            if !rest.is_empty() { { folded(more(rest.len()), rows(rest)) } }
+        </>
+    }
 }
 
-fn view(
-    row: &FixRow,
-    open: bool,
-    toggle: Callback<MouseEvent>,
-    run: Callback<MouseEvent>,
-    beside: Callback<MouseEvent>,
-) -> Html {
+fn fix(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
+    let number = row.number;
     let class = match row.finding {
-        Finding::Holds => "fix kept",
-        Finding::HoldsBut => "fix kept but",
-        Finding::Unproven => "fix",
-        Finding::Luck => "fix luck but",
-        Finding::Broken => "fix broken",
-        Finding::Untested => "fix untested",
+        Finding::Holds => "kept",
+        Finding::HoldsBut => "kept but",
+        Finding::Unproven => "unproven",
+        Finding::Luck => "luck",
+        Finding::Broken => "broken",
+        Finding::Untested => "untested",
     };
-    let helps = row.finding <= Finding::Unproven;
+    let sign = match row.finding {
+        Finding::Luck => "✗",
+        _ => row.mark,
+    };
+    let (word, title) = match is_applied {
+        true => ("Trying", Some("Take it back")),
+        false => ("Try", None),
+    };
+    let onclick = app.does(move |app| app.try_fix((!is_applied).then_some(number)));
     html! {
-        <li key={row.number} {class}>
-            <span class="sign" aria-hidden="true">{ row.mark }</span>
-            <button type="button" class="name" aria-expanded={if open { "true" } else { "false" }} onclick={toggle}>{ &row.name }</button>
-            <span class="verdict">{ &row.verdict }</span>
-            if helps || open {
-                <button type="button" class="link run" aria-label={format!("Run it like this: {}", row.name)} onclick={run}>{ "Run it like this" }</button>
-            }
-            if !row.not_in.is_empty() { <span class="breaks">{ &row.not_in }</span> }
-            for how in &row.how { <span class="how">{ how }</span> }
-            if !row.breaks.is_empty() { <span class="breaks">{ &row.breaks }</span> }
-            if helps { <span class="costs">{ &row.price }</span> }
-            // A change that does not keep the promise may still change the data at the end. The visitor may want just
-            // that.
-            if let ([truth], false) = (row.truth.as_slice(), helps) { <span class="costs">{ truth }</span> }
-            if open { { more(row, beside) } }
+        <li key={number} class={classes!("fix", class, is_applied.then_some("applied"))}>
+            <span class="sign" aria-hidden="true">{ sign }</span>
+            <details>
+                <summary>
+                    <span class="name">{ &row.name }</span>
+                    <span class="gist">{ &row.gist }</span>
+                    if !row.not_in.is_empty() { <span class="lacks">{ &row.not_in }</span> }
+                    if let (Some(how), true) = (row.how.first(), row.finding <= Finding::Unproven) { <span class="how">{ how }</span> }
+                </summary>
+                { details(app, row) }
+            </details>
+            <button type="button" class={classes!("try", is_applied.then_some("primary"))} aria-label={format!("{word}: {}", row.name)} {title} {onclick}>{ word }</button>
         </li>
     }
 }
 
 /// What theory says, what happened, and all measurements.
-fn more(row: &FixRow, beside: Callback<MouseEvent>) -> Html {
+fn details(app: &AppContext, row: &FixRow) -> Html {
+    let (number, helps) = (row.number, row.finding <= Finding::Unproven);
+    let beside = app.does(move |app| app.compare_fix(number));
     html! {
         <div class="more">
             <p>{ &row.why }</p>
+            <p>{ format!("{}.", row.verdict) }</p>
             if let Some(still) = &row.still { <p class="again">{ still }</p> }
+            if !row.breaks.is_empty() && row.finding != Finding::HoldsBut { <p>{ format!("{}.", row.breaks) }</p> }
+            if helps && row.gist != row.price { <p>{ &row.price }</p> }
             if !row.also_keeps.is_empty() { <p>{ format!("Other promises are kept, too: {}.", row.also_keeps) }</p> }
             for truth in &row.truth { <p>{ truth }</p> }
+            for how in row.how.iter().skip(helps.into()) { <p class="how">{ how }</p> }
             <table>
-                <thead><tr><td></td><th scope="col">{ "now" }</th><th scope="col">{ "with it" }</th></tr></thead>
+                <thead><tr><td></td><th scope="col">{ "without it" }</th><th scope="col">{ "with it" }</th></tr></thead>
                 <tbody>
                     for pair in &row.measured {
                         <tr class={(pair.now != pair.then).then_some("other")}>

@@ -8,43 +8,27 @@ use yew::prelude::*;
 
 use crate::app::context::{Turning, use_turns};
 use crate::paint::number;
-use crate::platform;
 
-/// The charts are open at first on these screens.
-const ROOMY: &str = "(min-width: 760px)";
-
-/// A few bars, and the charts under a heading that folds them.
+/// A few bars, and the charts.
 #[component]
 pub fn Measured(props: &Turning) -> Html {
     let app = &use_turns(&props.app, props.part);
     let tally = use_mut_ref(ChartData::default);
-    let open = use_state(|| platform::matches_media(ROOMY));
-    let onclick = {
-        let open = open.clone();
-        Callback::from(move |_: MouseEvent| open.set(!*open))
-    };
     let (stopped, measures, charts) = app.with(|run, index| {
         let mut tally = tally.borrow_mut();
         tally.update(run);
         let measures = scene::trilemma(run, index, &tally);
         let measures: Vec<Measure> = measures.into_iter().chain(recovery(run, &tally)).collect();
-        let charts = open.then(|| scene::charts(run, &tally));
-        (stopped_early(run), measures, charts)
+        (stopped_early(run), measures, scene::charts(run, &tally))
     });
     html! {
-        <section class="measured" aria-labelledby="measured-title">
-            <h2 id="measured-title">{ "Measured so far" }</h2>
+        <div class="measured">
             if let Some(stopped) = stopped {
                 <p class="stopped-early">{ stopped }{ " All numbers cover only that time." }</p>
             }
             <div class="trilemma">{ for measures.iter().map(measure) }</div>
-            <button type="button" class="quiet unfold" aria-expanded={if *open { "true" } else { "false" }} {onclick}>
-                { "Charts" }
-            </button>
-            if let Some(charts) = charts {
-                { for charts.iter().map(chart) }
-            }
-        </section>
+            { for charts.iter().map(chart) }
+        </div>
     }
 }
 

@@ -1,82 +1,146 @@
-//! The broken promise: who was told what, when, why the answer was old, and what would have helped.
+//! One violation: its promise, its diagram and its steps.
 
-use controls::playback::violations::{moment_of, others_at, violations_until};
-use replication::promise::{DETAILS_MAX, PromiseId};
-use replication::run::Run;
+use std::sync::Arc;
+
+use controls::playback::cached_run::Known;
+use controls::playback::violations::{cases_beside, moment_of};
+use replication::promise::{AnyViolation, DETAILS_MAX};
+use replication::scenario::Scenario;
+use scene::Walkthrough;
+use scene::diagram::why::Sketch;
 use scene::quantity::moment;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::components::dialogs::terms::Prose;
+use crate::components::results::why::folded;
+use crate::paint::{number, shapes};
+use crate::platform;
 
-/// How many violations the list shows.
-const LISTED_MAX: usize = 50;
+/// While time runs, a violation is told for at least this long, in milliseconds, unless time stops at another one.
+const READ_MS: f64 = 10_000.0;
 
-/// The newest broken promise at the cursor, or the highlighted one, and a list of the others.
-pub fn violation_card(app: &AppContext) -> Html {
-    let Some(told) = app.told() else {
-        return Html::default();
-    };
-    let (violation, at) =
-        app.with(|run, _| (run.all_violations()[told].clone(), moment_of(run, told)));
-    let (also, so_far) =
-        app.with(|run, _| (others_at(run, told), violations_until(run, run.now())));
-    let all = PromiseId::all().map(|promise| app.with(|run, _| run.verdict_of(promise).violations));
-    let all: u32 = all.sum();
-    let show = |number: usize| app.does(move |app| app.show_violation(number));
-    let lit = app.focus() == Some(told);
-    let listed = so_far.min(LISTED_MAX);
+/// The violation that the tab tells. It outlasts its round of the playground.
+pub(super) struct ToldCase {
+    scenario: Arc<Scenario>,
+    seed: u64,
+    /// Its number in its run.
+    number: usize,
+    /// How much of the run was known. A late message may be in the rest.
+    known: Known,
+    since_ms: f64,
+    violation: AnyViolation,
+    walkthrough: Walkthrough,
+}
+
+impl ToldCase {
+    /// The violation to tell now, after `last`.
+    pub fn after(last: Option<ToldCase>, app: &AppContext) -> Option<ToldCase> {
+        let (store, told) = (app.store(), app.told());
+        let known = app.player().cached().known();
+        let stays = |last: &ToldCase| {
+            let is_read = store.is_going()
+                && app.focus().is_none()
+                && platform::now_ms() < last.since_ms + READ_MS;
+            match last.is_here(app) {
+                true if told == Some(last.number) => last.known == known || store.playing,
+                true => is_read && told > Some(last.number),
+                // The lamps still count the violations of earlier rounds.
+                false => {
+                    let is_counted = store.tally.back_to(last.violation.promise).is_some();
+                    store.is_playground() && is_counted && (is_read || told.is_none())
+                }
+            }
+        };
+        last.filter(stays).or_else(|| {
+            let number = told?;
+            Some(app.with(|run, index| {
+                let violation = run.all_violations()[number].clone();
+                ToldCase {
+                    scenario: Arc::clone(&store.scenario),
+                    seed: store.seed,
+                    number,
+                    known,
+                    since_ms: platform::now_ms(),
+                    walkthrough: scene::walkthrough(run, index, &violation),
+                    violation,
+                }
+            }))
+        })
+    }
+
+    /// Whether it is a violation of the current run.
+    fn is_here(&self, app: &AppContext) -> bool {
+        let store = app.store();
+        let is_it = |it: &AnyViolation| it.at == self.violation.at;
+        Arc::ptr_eq(&self.scenario, &store.scenario)
+            && self.seed == store.seed
+            && app.with(|run, _| run.all_violations().get(self.number).is_some_and(is_it))
+    }
+}
+
+/// The promise, the diagram and the steps.
+pub(super) fn violation(app: &AppContext, case: &ToldCase) -> Html {
+    let promise = case.violation.promise;
+    let Walkthrough { steps, sketch } = &case.walkthrough;
+    let (width, height) = (number(Sketch::WIDTH), number(sketch.height));
     html! {
-        <section class="violation-card" aria-labelledby="violation-title">
-            <h3 id="violation-title">{ &violation.title }</h3>
-                <p>{ app.with(|run, index| scene::plain_words(run, index, &violation)) }</p>
-                <details><summary>{ "Exactly what happened" }</summary><p>{ &violation.sentence }</p></details>
-            <p class="time"><Prose text={violation.promise.title()}/>{ " · " }<span class="at">{ format!("at {}", moment(at.0)) }</span></p>
-            if !also.is_empty() {
-                <p class="also">
-                    { "also: " }
-                    for (place, (number, promise)) in also.iter().enumerate() {
-                        if place > 0 { { ", " } }
-                        <button type="button" class="link" onclick={show(*number)}>{ promise.title() }</button>
-                    }
-                </p>
-            }
-            <div class="row">
-                if !lit { <button type="button" onclick={show(told)}>{ "Show me" }</button> }
+        <section class="violation" aria-labelledby="violation-title">
+            <h2 id="violation-title"><Prose text={promise.title()}/></h2>
+            <p>{ promise.meaning() }</p>
+            // The steps say the same.
+            <svg class="sketch" viewBox={format!("0 0 {width} {height}")} {width} {height} aria-hidden="true">
+                { shapes(&sketch.shapes()) }
+            </svg>
+            <ol>
+                for step in steps { <li class={step.is_harm.then_some("harm")}>{ &step.words }</li> }
+            </ol>
+            <div class="cases">
+                if case.is_here(app) { { cases(app, case.number) } } else { <p>{ "In an earlier round" }</p> }
             </div>
-            if so_far < all as usize {
-                <p>{ format!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>
-            }
-            if so_far > 1 {
-                <details class="all-so-far">
-                    <summary>{ format!("All {all} so far") }</summary>
-                    if listed < all as usize { <p>{ format!("The last {listed} that have a mark:") }</p> }
-                    <ol>{ for app.with(|run, _| list(run, so_far, listed, told, &show)) }</ol>
-                </details>
-            }
         </section>
     }
 }
 
-/// The last violations, newest first.
-fn list(
-    run: &dyn Run,
-    so_far: usize,
-    listed: usize,
-    told: usize,
-    show: &impl Fn(usize) -> Callback<MouseEvent>,
-) -> Vec<Html> {
-    let row = |number: usize| {
-        let violation = &run.all_violations()[number];
-        html! {
-            <li key={number}>
-                <button type="button" aria-current={(told == number).then_some("true")} onclick={show(number)}>
-                    <span class="time">{ moment(moment_of(run, number).0) }</span>
-                    // The promise is named too, because one missing write may break several promises.
-                    <span>{ format!("{} · {}", violation.title, violation.promise.title()) }</span>
-                </button>
-            </li>
-        }
+/// The ways to this violation, and to the ones before and after it that break the same promise.
+fn cases(app: &AppContext, number: usize) -> Html {
+    let (at, (earlier, later)) =
+        app.with(|run, _| (moment_of(run, number), cases_beside(run, number)));
+    let way = |to: Option<usize>, class: &'static str, name: &'static str, sign: &'static str| {
+        let Some(to) = to else {
+            return Html::default();
+        };
+        let onclick = app.does(move |app| {
+            // At the first or the last case, this button disappears.
+            let (earlier, later) = app.with(|run, _| cases_beside(run, to));
+            if (if to < number { earlier } else { later }).is_none() {
+                platform::focus_on(".cases .at");
+            }
+            app.show_violation(to);
+        });
+        html! { <button type="button" class={classes!("quiet", "icon", class)} aria-label={name} title={name} {onclick}>{ sign }</button> }
     };
-    (so_far - listed..so_far).rev().map(row).collect()
+    html! {
+        <>
+            { way(earlier, "earlier", "Earlier case", "‹") }
+            <button type="button" class="link at" title="Go to that moment" onclick={app.does(move |app| app.show_violation(number))}>{ format!("at {}", moment(at.0)) }</button>
+            { way(later, "later", "Later case", "›") }
+        </>
+    }
+}
+
+/// The violation with all times and numbers.
+pub(super) fn exactly(app: &AppContext, case: &ToldCase) -> Html {
+    let violation = &case.violation;
+    let count = app.with(|run, _| run.verdict_of(violation.promise).violations);
+    let content = html! {
+        <>
+            if case.is_here(app) { <p>{ app.with(|run, index| scene::plain_words(run, index, violation)) }</p> }
+            <p>{ &violation.sentence }</p>
+            if count > DETAILS_MAX {
+                <p>{ format!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>
+            }
+        </>
+    };
+    folded("Exactly what happened", content)
 }

@@ -3,11 +3,9 @@
 //! A page can have several stages, because each gets everything from its context.
 
 pub mod announce;
-pub mod backups;
 mod buttons;
 pub mod caption;
 pub mod legend;
-pub mod screens;
 
 use std::cell::RefCell;
 use std::rc::Rc;

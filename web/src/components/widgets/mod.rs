@@ -1,7 +1,6 @@
 //! Small controls that know nothing about replication.
 
 pub mod choice;
-pub mod fold;
 pub mod in_turn;
 pub mod slider;
 pub mod text_file;

@@ -1,0 +1,257 @@
+//! The list of fixes: which rows it shows, and how a visitor tries one after the other.
+//!
+//! A list is about the run that its search was made for. It stays while the visitor is in that run, in that run with one of
+//! the fixes, or in a later round of the playground with the same settings.
+
+use std::sync::Arc;
+
+use replication::fixes::Finding;
+use replication::primitives::time::SimTime;
+use replication::scenario::Scenario;
+use scene::{Branches, FixRow};
+
+use crate::edits::{self, Edited, untold};
+use crate::playground::is_round;
+use crate::searches::fixes::{Job, WorkProgress};
+use crate::store::PageState;
+
+/// How many fixes that keep the promise are shown at first.
+const HOLDING_SHOWN: usize = 3;
+/// How many of the others are.
+const FAILING_SHOWN: usize = 2;
+/// The fields that differ from one round of the playground to the next.
+const OF_A_ROUND: [&str; 2] = ["/seed", "/script"];
+
+/// How the visitor's run differs from that of a list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum InForce {
+    /// It does not.
+    NoFix,
+    /// By the fix with this number.
+    Fix(usize),
+}
+
+/// One of the two parts of the list.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FixGroup {
+    /// Its rows.
+    pub rows: Vec<FixRow>,
+    /// How many of them are shown at first.
+    pub shown: usize,
+}
+
+impl Job {
+    /// The fixes that keep the promise, and those that do not.
+    ///
+    /// While the search goes on, rows are only added at the end, so none moves under a finger. That is why the first rows
+    /// are in the order of the search, which is the order of theory. The others come when it is over, the cheapest first.
+    pub fn groups(&self) -> [FixGroup; 2] {
+        let mut rest = scene::fix_rows(self.work());
+        let mut holding: Vec<FixRow> = Vec::new();
+        let is_good = |row: &FixRow| row.finding == Finding::Holds && row.not_in.is_empty();
+        while holding.len() < HOLDING_SHOWN
+            && let Some(next) = (0..rest.len())
+                .filter(|place| is_good(&rest[*place]))
+                .filter(|place| !holding.iter().any(|row| is_alike(row, &rest[*place])))
+                .min_by_key(|place| rest[*place].number)
+        {
+            holding.push(rest.remove(next));
+        }
+        if self.progress() == WorkProgress::Going {
+            rest.clear();
+        }
+        let helping = rest.partition_point(|row| row.finding <= Finding::Unproven);
+        holding.extend(rest.drain(..helping));
+        [(holding, HOLDING_SHOWN), (rest, FAILING_SHOWN)].map(|(rows, shown)| FixGroup {
+            shown: shown.min(rows.len()),
+            rows,
+        })
+    }
+
+    /// How the visitor's run differs from that of the search; `None` if the list is not about it.
+    pub fn in_force(&self, store: &PageState) -> Option<InForce> {
+        if self.is_about(&store.scenario, store.seed) {
+            return Some(InForce::NoFix);
+        }
+        let plain = self.without_fix(store)?;
+        let settings = |scenario: &Scenario| {
+            let mut document = untold(scenario).ok()?.document;
+            document["title"].take();
+            Some(document)
+        };
+        let current = settings(&store.scenario).filter(|_| plain.seed == store.seed)?;
+        let is_current = |scenario: &Scenario| settings(scenario).as_ref() == Some(&current);
+        if is_current(&plain.scenario) {
+            return Some(InForce::NoFix);
+        }
+        let mut tried = self.work().tried().into_iter();
+        let applied = tried.find(|tried| {
+            let changed = tried.fix.applied_to(&plain.scenario);
+            changed.is_ok_and(|changed| is_current(&changed))
+        });
+        applied.map(|tried| InForce::Fix(tried.number))
+    }
+
+    /// The run with one of the fixes, in place of any other one.
+    ///
+    /// # Errors
+    /// If the fix does not fit the scenario.
+    pub fn trying(&self, store: &PageState, now: SimTime, number: usize) -> Edited {
+        let plain = self.without_fix(store);
+        edits::run_with(
+            plain.as_ref().unwrap_or(store),
+            now,
+            self.work().fix(number),
+        )
+    }
+
+    /// The run without any of the fixes. If the visitor has been in it, this goes back there.
+    pub fn taking_back(&self, store: &PageState, now: SimTime) -> Option<Edited> {
+        let mut branches = store.branches.all().iter();
+        match branches.find(|branch| self.is_about(&branch.scenario, branch.seed)) {
+            Some(own) if !store.is_playground() => edits::go_to(store, now, own.id).map(Ok),
+            _ => {
+                let plain = Scenario::clone(&self.without_fix(store)?.scenario);
+                Some(edits::adjust(store, now, Ok(plain)))
+            }
+        }
+    }
+
+    /// The store as it would be in the run of the search. In the playground, that is the current round with the settings of
+    /// the search.
+    fn without_fix(&self, store: &PageState) -> Option<PageState> {
+        let (own, seed) = self.subject();
+        let mut plain = store.clone();
+        plain.branches = match is_round(own) && is_round(&store.scenario) {
+            true => {
+                let current =
+                    |field| Some((field, store.scenario.document.pointer(field)?.clone()));
+                let round = own.with_all(OF_A_ROUND.into_iter().filter_map(current));
+                Branches::of(Arc::new(round.ok()?), store.seed)
+            }
+            false => Branches::of(Arc::clone(own), seed),
+        };
+        Some(plain)
+    }
+}
+
+/// Whether two fixes begin with the same verb, or have the same cost. The first rows should offer a real choice.
+fn is_alike(one: &FixRow, other: &FixRow) -> bool {
+    one.gist == other.gist || one.name.split(' ').next() == other.name.split(' ').next()
+}
+
+#[cfg(test)]
+mod tests {
+    use replication::fixes::FixSearch;
+    use replication::promise::Promise;
+    use replication::run;
+
+    use super::*;
+    use crate::playground::{next_round, opening};
+    use crate::store::Intent;
+    use crate::tests::shipped;
+
+    const NOW: SimTime = SimTime::ZERO;
+
+    /// A store, and a search in its run that has not begun.
+    fn open(scenario: Arc<Scenario>) -> (PageState, Job) {
+        let search = FixSearch::new(&scenario, scenario.seed, Promise::ReadYourWrites);
+        let job = Job::new(&scenario, scenario.seed, search);
+        let seed = scenario.seed;
+        (PageState::open(scenario, seed, "".into()), job)
+    }
+
+    fn advance(job: &mut Job) -> bool {
+        let given = job.task().map(|task| task.run());
+        given.is_some_and(|given| job.hear(given))
+    }
+
+    /// The same, once each change has been tried in this run.
+    fn tried(scenario: Arc<Scenario>) -> (PageState, Job) {
+        let (store, mut job) = open(scenario);
+        while job.work().tried_here() < job.work().of() {
+            advance(&mut job);
+        }
+        (store, job)
+    }
+
+    fn after(store: &PageState, edited: Edited) -> PageState {
+        store.after(edited.expect("the edit fits").action)
+    }
+
+    #[test]
+    fn while_results_come_in_rows_are_only_added_at_the_end() {
+        let (_, mut job) = open(shipped::one("double-transfer"));
+        let (mut before, mut changes) = (Vec::new(), 0);
+        while advance(&mut job) {
+            let groups = job.groups();
+            let shown = groups.iter().flat_map(|group| &group.rows[..group.shown]);
+            let shown: Vec<_> = shown.map(|row| (row.number, row.gist.clone())).collect();
+            assert!(shown.starts_with(&before), "{before:?}, then {shown:?}");
+            changes += usize::from(shown != before);
+            before = shown;
+        }
+        assert_eq!(changes, HOLDING_SHOWN + 1);
+        let [holding, failing] = job.groups();
+        assert!(holding.rows.iter().all(|it| it.finding == Finding::Holds));
+        assert!(failing.rows.iter().all(|it| it.finding >= Finding::Luck));
+        let first = holding.rows[..holding.shown].iter().map(|row| &row.name);
+        assert!(first.eq([
+            "Read from the leader",
+            "Carry a session token",
+            "Wait until every follower shows it"
+        ]));
+        let all = job.work().tried().len();
+        assert_eq!(holding.rows.len() + failing.rows.len(), all);
+    }
+
+    #[test]
+    fn a_fix_takes_the_place_of_the_one_before() {
+        let (story, job) = tried(shipped::one("double-transfer"));
+        let mut store = story.clone();
+        for number in 0..job.work().of() {
+            store = after(&store, job.trying(&store, NOW, number));
+            assert_eq!(job.in_force(&store), Some(InForce::Fix(number)));
+            let alone = after(&story, edits::run_with(&story, NOW, job.work().fix(number)));
+            assert_eq!(store.scenario.document, alone.scenario.document);
+        }
+        let back = after(&store, job.taking_back(&store, NOW).unwrap());
+        assert!(Arc::ptr_eq(&back.scenario, &story.scenario));
+    }
+
+    #[test]
+    fn the_list_is_not_about_another_seed_or_other_settings() {
+        let (store, job) = tried(shipped::one("double-transfer"));
+        let reseeded = after(&store, edits::reseed(&store, NOW, "77"));
+        assert_eq!(job.in_force(&reseeded), None);
+        let slower = store.scenario.with("/network/client_ms", 77.into());
+        let slower = after(&store, edits::adjust(&store, NOW, slower));
+        assert_eq!(job.in_force(&slower), None);
+    }
+
+    #[test]
+    fn the_list_outlasts_a_round_of_the_playground() {
+        let next = |store: &PageState| {
+            let mut run = run::open(Arc::clone(&store.scenario), store.seed);
+            run.seek(SimTime(u64::MAX));
+            let round = next_round(&store.scenario, run.as_ref()).unwrap();
+            store.after(Intent::Round {
+                seed: round.seed,
+                round: Arc::new(round),
+                tally: Default::default(),
+                notice: None,
+            })
+        };
+        let (first, job) = tried(Arc::new(opening()));
+        let second = next(&first);
+        assert_eq!(job.in_force(&second), Some(InForce::NoFix));
+        for number in 0..job.work().of() {
+            let fixed = after(&second, job.trying(&second, NOW, number));
+            assert_eq!(fixed.seed, second.seed);
+            let third = next(&fixed);
+            assert_eq!(job.in_force(&third), Some(InForce::Fix(number)));
+            let back = after(&third, job.taking_back(&third, NOW).unwrap());
+            assert_eq!(job.in_force(&back), Some(InForce::NoFix));
+        }
+    }
+}

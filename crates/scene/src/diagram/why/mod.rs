@@ -1,0 +1,49 @@
+//! How a promise was broken: a few numbered steps, and a small diagram of them.
+//!
+//! Both come from the violation's evidence and from the trace.
+
+mod evidence;
+mod sketch;
+mod steps;
+
+use replication::promise::AnyViolation;
+use replication::run::Run;
+
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
+use evidence::Exhibits;
+pub use sketch::{Sketch, SketchArrow, StepMark};
+
+/// How a promise was broken.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Walkthrough {
+    /// The steps, in order of time. The first has the number 1.
+    pub steps: Vec<WalkthroughStep>,
+    /// Their diagram.
+    pub sketch: Sketch,
+}
+
+/// One step towards a violation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WalkthroughStep {
+    /// What happens, in a sentence.
+    pub words: String,
+    /// Whether this is what breaks the promise.
+    pub is_harm: bool,
+}
+
+/// The steps of a violation, and their diagram.
+pub fn walkthrough(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> Walkthrough {
+    let now = Moment::of(run, index);
+    let exhibits = Exhibits::of(&now, violation);
+    let steps = steps::of(&exhibits);
+    let sketch = Sketch::of(&exhibits, &steps);
+    let told = |step: steps::PlacedStep| WalkthroughStep {
+        words: step.words,
+        is_harm: step.is_harm,
+    };
+    Walkthrough {
+        steps: steps.into_iter().map(told).collect(),
+        sketch,
+    }
+}

@@ -1,0 +1,213 @@
+//! The steps and the small diagram of each violation.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use expect_test::expect;
+use replication::primitives::time::SimTime;
+use replication::promise::{AnyViolation, PromiseId};
+use replication::scenario::Scenario;
+use replication::trace::Kind;
+use scene::diagram::why::Sketch;
+use scene::picture::geometry::Rect;
+use scene::{Walkthrough, walkthrough};
+
+use crate::common::{self, Watched, interactions, shipped};
+
+/// How many violations of one promise are looked at in each run.
+const CASES_MAX: usize = 12;
+
+/// The known figures, with their files' names.
+fn figures() -> Vec<(String, Scenario)> {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../figures");
+    let read = |file: fs::DirEntry| {
+        let text = fs::read_to_string(file.path()).unwrap();
+        let scenario = match text_form::is_text_form(&text) {
+            true => text_form::read(&text).unwrap().scenario,
+            false => Scenario::from_bytes(text.as_bytes()).unwrap(),
+        };
+        (file.file_name().into_string().unwrap(), scenario)
+    };
+    let files = fs::read_dir(folder).unwrap();
+    files.map(Result::unwrap).map(read).collect()
+}
+
+fn whole(scenario: Scenario) -> Watched {
+    let mut watched = Watched::of(scenario);
+    watched.run.seek(SimTime(u64::MAX));
+    watched.index.update(watched.run.as_ref());
+    watched
+}
+
+/// Calls `check` for the violations of all stories, figures and scripts, and of some busy systems.
+fn for_each(mut check: impl FnMut(&str, &Watched, &AnyViolation, &Walkthrough)) {
+    let busy = [false, true].map(|leaderless| common::busy(leaderless, 7, 4));
+    let written = [common::MANAGED, common::QUORUM, &busy[0], &busy[1]].map(|json| {
+        let scenario = Scenario::from_bytes(json.as_bytes()).unwrap();
+        (scenario.title.clone(), scenario)
+    });
+    // Some promises are only watched on request.
+    let mut watching = shipped();
+    watching.retain_mut(|(name, story)| {
+        let own: Vec<PromiseId> = PromiseId::all().filter(|it| it.story() == name).collect();
+        *story = story.with("/watch", serde_json::json!(own)).unwrap();
+        own.iter().any(|promise| promise.standard().is_none())
+    });
+    let all = [
+        shipped(),
+        watching,
+        figures(),
+        interactions(),
+        written.to_vec(),
+    ];
+    for (name, scenario) in all.into_iter().flatten() {
+        let watched = whole(scenario);
+        for promise in PromiseId::all() {
+            let cases = watched.run().all_violations().iter();
+            for violation in cases.filter(|it| it.promise == promise).take(CASES_MAX) {
+                let told = walkthrough(watched.run(), &watched.index, violation);
+                let name = format!("{name}, {promise:?} at {}", violation.at.0);
+                check(&name, &watched, violation, &told);
+            }
+        }
+    }
+}
+
+#[test]
+fn each_violation_has_steps_and_each_step_has_its_mark() {
+    let mut promises = BTreeSet::new();
+    for_each(|name, _, violation, told| {
+        promises.insert(violation.promise);
+        let harms = told.steps.iter().filter(|step| step.is_harm);
+        assert_eq!(harms.count(), 1, "{name}");
+        let marks = &told.sketch.marks;
+        let numbers: BTreeSet<usize> = marks.iter().map(|mark| mark.number).collect();
+        assert!(numbers.into_iter().eq(1..=told.steps.len()), "{name}");
+        assert!(marks.is_sorted_by_key(|mark| mark.at.x), "{name}");
+    });
+    assert_eq!(promises.len(), PromiseId::COUNT);
+}
+
+#[test]
+fn each_arrow_is_a_message_between_its_lanes() {
+    for_each(|name, watched, _, told| {
+        let (sketch, records) = (&told.sketch, watched.run().records());
+        let y = |place| sketch.lanes.iter().find(|it| it.place == place).unwrap().y;
+        for arrow in &sketch.arrows {
+            let Kind::Sent { from, to, .. } = records[arrow.seq.index()].kind else {
+                panic!("{name}: {arrow:?}");
+            };
+            assert_eq!(arrow.from.y, y(from), "{name}");
+            assert!(arrow.from.x <= arrow.to.x, "{name}");
+            assert!(
+                !arrow.arrives || (arrow.to.y - y(to)).abs() < 1e-9,
+                "{name}"
+            );
+            let mut fates = records.iter().filter(|it| it.cause == Some(arrow.seq));
+            let is_end = |kind| {
+                matches!(
+                    kind,
+                    Kind::Delivered | Kind::Undelivered | Kind::Lost { .. } | Kind::Dropped
+                )
+            };
+            if let Some(fate) = fates.find(|it| is_end(it.kind)) {
+                assert_eq!(arrow.arrives, fate.kind == Kind::Delivered, "{name}");
+            }
+        }
+    });
+}
+
+#[test]
+fn nothing_leaves_the_box_and_no_text_covers_another() {
+    for_each(|name, _, _, told| {
+        let sketch = &told.sketch;
+        let room = Rect::new(0.0, 0.0, Sketch::WIDTH, sketch.height);
+        let mut ends = sketch.arrows.iter().flat_map(|it| [it.from, it.to]);
+        assert!(ends.all(|end| room.grown(-4.0).contains(end)), "{name}");
+        let mut texts = sketch.shapes();
+        texts.retain(|shape| matches!(shape.form, scene::Form::Text(..)));
+        let texts: Vec<Rect> = texts.iter().filter_map(|it| it.bounds()).collect();
+        for (place, text) in texts.iter().enumerate() {
+            assert!(room.holds(*text), "{name}: {text:?}");
+            let covers = |other: &Rect| other.grown(-1.0).overlaps(text.grown(-1.0));
+            assert!(!texts[..place].iter().any(covers), "{name}: {text:?}");
+        }
+    });
+}
+
+/// The monitors know from the trace up to the violation how late a message will be. The steps know it from its arrival.
+#[test]
+fn a_message_is_as_late_as_the_monitor_says() {
+    let mut compared = 0;
+    for_each(|name, _, violation, told| {
+        for due in violation.sentence.split("would arrive ").skip(1) {
+            let late: Vec<&str> = due.split(' ').take(2).collect();
+            let late = format!("{} too late.", late.join(" "));
+            let says = told.steps.iter().any(|step| step.words.ends_with(&late));
+            assert!(says, "{name}: {}\n{:?}", violation.sentence, told.steps);
+            compared += 1;
+        }
+    });
+    assert!(compared > 100, "{compared}");
+}
+
+#[test]
+fn the_steps_of_some_stories() {
+    let mut said = String::new();
+    for (name, scenario) in shipped() {
+        let chosen = [
+            "answer-before-question",
+            "double-transfer",
+            "exercise-cart",
+            "exercise-crash",
+            "hint-expires",
+            "quorum-overlap",
+            "split-brain",
+        ];
+        if chosen.contains(&name.as_str()) {
+            let watched = whole(scenario);
+            let number = scene::own_violation(watched.run()).expect("it breaks a promise");
+            let violation = &watched.run().all_violations()[number];
+            said += &format!("{name}: {}\n", violation.promise.title());
+            for step in walkthrough(watched.run(), &watched.index, violation).steps {
+                said += &format!("{} {}\n", if step.is_harm { '!' } else { '-' }, step.words);
+            }
+        }
+    }
+    expect![[r#"
+        answer-before-question: Consistent prefix
+        - Bob sees “When do we leave?”, from L.
+        - Bob writes “At five.”.
+        - F2 answers Carol with question = nothing.
+        ! Carol sees “At five.”, from L.
+        - F2 gets “When do we leave?”, 111 ms too late.
+        double-transfer: Read your writes
+        - Alice hears “done” for $40.
+        ! F2 answers Alice with $100.
+        - F2 gets $40, 67 ms too late.
+        exercise-cart: Conflicting writes survive
+        - Mia hears “done” for cart + milk.
+        - Ben hears “done” for cart + bread.
+        ! London keeps cart + bread, and drops cart + milk.
+        - Tokyo gets cart + milk, 525 ms too late.
+        exercise-crash: Acknowledged writes survive
+        - L stores “paid”.
+        - Alice hears “done” for “paid”.
+        - L crashes.
+        ! F2 becomes leader without “paid”.
+        hint-expires: Monotonic reads
+        - Postman sees “Oak Avenue”, from A.
+        - D drops “Oak Avenue”, which it kept for C.
+        ! C answers Postman with “Elm Street”.
+        quorum-overlap: Monotonic reads
+        - Bob sees $21, from A.
+        ! B and C answer Bob with $20.
+        - C gets $21, 8.7 ms too late.
+        - B gets $21, 230 ms too late.
+        split-brain: One leader at a time
+        - F2 becomes leader.
+        - F2 says “done” for “Bob”.
+        ! L, the old leader, says “done” for “Alice”.
+    "#]]
+    .assert_eq(&said);
+}

@@ -1,0 +1,126 @@
+//! The tab “Why”: one violation, all promises, and more about the run on request.
+
+use controls::playback::verdicts::Verdicts;
+use yew::prelude::*;
+
+use crate::app::context::{AppContext, Part, Turning, use_turns};
+use crate::components::results::measured::Measured;
+use crate::components::results::promises::promises;
+use crate::components::results::violation::{ToldCase, exactly, violation};
+use crate::platform;
+
+/// The controls that must not move, with a finger or a pointer on them. After a tap, a touch screen still reports hovering.
+const TOUCHED: &str = ".results .lists:active";
+const POINTED_AT: &str = ".results .lists:hover";
+
+/// The tab.
+#[component]
+pub fn Why(props: &Turning) -> Html {
+    let app = &use_turns(&props.app, props.part);
+    let shown = use_mut_ref(|| (None::<ToldCase>, Verdicts::default()));
+    // The measurements take time, so they are made only while they are unfolded.
+    let measures = use_state_eq(|| false);
+    let ontoggle = {
+        let measures = measures.setter();
+        Callback::from(move |event: Event| {
+            let line = platform::around(&event, ".line");
+            measures.set(line.is_some_and(|line| line.has_attribute("open")));
+        })
+    };
+    let mut shown = shown.borrow_mut();
+    if !(app.store().is_going() && is_in_use()) {
+        let verdicts = app.with(|run, index| Verdicts::of(run, index, &app.store().tally));
+        *shown = (ToldCase::after(shown.0.take(), app), verdicts);
+    }
+    let (case, verdicts) = &*shown;
+    html! {
+        <div class="results" data-at-us={app.player().now().0.to_string()}>
+            if let Some(case) = case {
+                { violation(app, case) }
+            } else {
+                <h2>{ "No promise is broken so far." }</h2>
+            }
+            <div class="lists">
+                if let Some(case) = case { { exactly(app, case) } }
+                { promises(app, verdicts, case.is_none()) }
+                { true_values(app) }
+                { discarded(app) }
+                { backups(app) }
+                { summary(app) }
+                <details class="line" {ontoggle}>
+                    <summary>{ "Measured so far" }</summary>
+                    if *measures { <Measured app={props.app.clone()} part={Part::Measured}/> }
+                </details>
+            </div>
+        </div>
+    }
+}
+
+fn is_in_use() -> bool {
+    let selector = match platform::matches_media("(hover: hover)") {
+        true => POINTED_AT,
+        false => TOUCHED,
+    };
+    platform::document().is_some_and(|page| matches!(page.query_selector(selector), Ok(Some(_))))
+}
+
+/// A line that unfolds.
+pub(super) fn folded(name: impl Into<AttrValue>, content: Html) -> Html {
+    html! { <details class="line"><summary>{ name.into() }</summary>{ content }</details> }
+}
+
+/// What each key should hold.
+fn true_values(app: &AppContext) -> Html {
+    let mut lines = app.with(scene::true_values);
+    if lines.is_empty() {
+        lines.push("No write is “done” yet.".to_owned());
+    }
+    folded(
+        "True values",
+        html! { for line in lines { <p>{ line }</p> } },
+    )
+}
+
+/// The writes that a failover discarded, if there are any, with what their clients had been told.
+fn discarded(app: &AppContext) -> Html {
+    let writes = app.with(scene::discarded_writes);
+    if writes.is_empty() {
+        return Html::default();
+    }
+    let list = html! {
+        <ul class="discarded">
+            for write in writes {
+                <li key={write.number} class={write.told.then_some("told")}>{ write.words }</li>
+            }
+        </ul>
+    };
+    folded("Thrown away", list)
+}
+
+/// The backups that are kept, if there are any.
+fn backups(app: &AppContext) -> Html {
+    let Some(strip) = app.with(scene::backup_strip) else {
+        return Html::default();
+    };
+    let content = html! {
+        <>
+            <ul class="backups">
+                for row in strip.rows {
+                    <li key={row.at_us} class={(!row.worked).then_some("failed")}>{ row.mark }{ " " }{ row.at }</li>
+                }
+            </ul>
+            <p>{ strip.words }</p>
+        </>
+    };
+    folded("Backups", content)
+}
+
+/// What the story is about. A changed run has no story, so this is the story of the first run.
+fn summary(app: &AppContext) -> Html {
+    let story = &app.store().branches.first().scenario.story;
+    let whose = match app.store().scenario.story.is_empty() {
+        true => "The original story",
+        false => "This story",
+    };
+    html! { if !story.is_empty() { { folded(whose, html! { <p>{ story }</p> }) } } }
+}
