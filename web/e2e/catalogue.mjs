@@ -13,7 +13,7 @@ const SOURCES = {
   'crates/text/src': 'phrase.rs',
   'web/src': 'app/drafts.rs app/flow.rs app/language.rs app/late.rs app/progress.rs app/stories.rs pages/mod.rs pages/watch.rs',
   'web/src/components':
-    'diagram dialogs/actions.rs dialogs/menu.rs dialogs/requests.rs figure.rs knobs/draw.rs knobs/mod.rs panels/exercise.rs panels/lamps.rs panels/offer.rs panels/places.rs panels/toolbar.rs panels/topbar.rs player results/promises.rs results/violation.rs stage',
+    'diagram dialogs/actions.rs dialogs/menu.rs dialogs/requests.rs figure.rs knobs/draw.rs knobs/mod.rs panels/exercise.rs panels/lamps.rs panels/offer.rs panels/places.rs panels/toolbar.rs panels/topbar.rs player results/fixes.rs results/paper.rs results/promises.rs results/violation.rs results/why.rs stage',
 };
 /** The declarations of fields. Only their knobs are shown. */
 const FIELDS = 'crates/replication/src/scenario/fields';
