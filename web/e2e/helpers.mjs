@@ -10,7 +10,9 @@ import { expect } from '@playwright/test';
  * @param {'Settings' | 'Why' | 'Fixes' | 'How often'} name
  */
 export async function openTab(page, name) {
-  if (!(await page.locator('.inspector').count())) await page.getByRole('button', { name: 'More settings' }).click();
+  // Until the program has started, a button of the same name stands in for this one.
+  const opener = page.getByRole('button', { name: 'More settings' }).and(page.locator('[aria-expanded]'));
+  if (!(await page.locator('.inspector').count())) await opener.click();
   await page.getByRole('tab', { name }).click();
   const content = page.getByRole('tabpanel', { name });
   await expect(content).not.toBeEmpty();

@@ -7,6 +7,7 @@
 
 pub mod editing;
 pub mod edits;
+pub mod fix_list;
 pub mod judged;
 pub mod knobs;
 pub mod links;

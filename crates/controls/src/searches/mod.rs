@@ -2,7 +2,6 @@
 
 pub mod exercise;
 pub mod explore;
-pub mod fix_list;
 pub mod fixes;
 pub mod offers;
 pub mod results;

@@ -21,15 +21,15 @@ const CASES_MAX: usize = 12;
 fn figures() -> Vec<(String, Scenario)> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../figures");
     let read = |file: fs::DirEntry| {
-        let text = fs::read_to_string(file.path()).unwrap();
+        let text = fs::read_to_string(file.path()).expect("a text");
         let scenario = match text_form::is_text_form(&text) {
-            true => text_form::read(&text).unwrap().scenario,
-            false => Scenario::from_bytes(text.as_bytes()).unwrap(),
+            true => text_form::read(&text).expect("a figure").scenario,
+            false => Scenario::from_bytes(text.as_bytes()).expect("a scenario"),
         };
-        (file.file_name().into_string().unwrap(), scenario)
+        (file.file_name().into_string().expect("a name"), scenario)
     };
-    let files = fs::read_dir(folder).unwrap();
-    files.map(Result::unwrap).map(read).collect()
+    let files = fs::read_dir(folder).expect("the folder of figures");
+    files.map(|file| file.expect("a file")).map(read).collect()
 }
 
 fn whole(scenario: Scenario) -> Watched {
@@ -43,14 +43,14 @@ fn whole(scenario: Scenario) -> Watched {
 fn for_each(mut check: impl FnMut(&str, &Watched, &AnyViolation, &Walkthrough)) {
     let busy = [false, true].map(|leaderless| common::busy(leaderless, 7, 4));
     let written = [common::MANAGED, common::QUORUM, &busy[0], &busy[1]].map(|json| {
-        let scenario = Scenario::from_bytes(json.as_bytes()).unwrap();
+        let scenario = Scenario::from_bytes(json.as_bytes()).expect("a scenario");
         (scenario.title.clone(), scenario)
     });
     // Some promises are only watched on request.
     let mut watching = shipped();
     watching.retain_mut(|(name, story)| {
         let own: Vec<PromiseId> = PromiseId::all().filter(|it| it.story() == name).collect();
-        *story = story.with("/watch", serde_json::json!(own)).unwrap();
+        *story = story.with("/watch", serde_json::json!(own)).expect("valid");
         own.iter().any(|promise| promise.standard().is_none())
     });
     let all = [

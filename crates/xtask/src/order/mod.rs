@@ -69,7 +69,7 @@ const ORDERS: &[Order] = &[
             &["store"],
             &["texts", "searches"],
             &["edits", "writing"],
-            &["links"],
+            &["links", "fix_list"],
             &["survey", "storage", "puzzles"],
         ],
     },

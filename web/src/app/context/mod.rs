@@ -9,11 +9,11 @@ mod writing;
 use std::sync::Arc;
 
 use controls::edits::{self, Edit, Edited};
+use controls::fix_list::InForce;
 use controls::knobs::KnobChange;
 pub use controls::playback::render_scheduler::Part;
 use controls::playback::speed::Speed;
 use controls::playback::violations::{moment_of, most_telling, told};
-use controls::searches::fix_list::InForce;
 use controls::searches::fixes::{Job, WorkProgress};
 use replication::fixes::{self, Fix};
 use replication::primitives::time::SimTime;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use controls::fix_list::{FixGroup, InForce};
 use controls::playback::violations::told_or_coming;
-use controls::searches::fix_list::{FixGroup, InForce};
 use controls::searches::fixes::{Job, WorkProgress};
 use replication::fixes::Finding;
 use replication::promise::PromiseId;

@@ -19,6 +19,9 @@ use crate::store::PageState;
 const HOLDING_SHOWN: usize = 3;
 /// How many of the others are.
 const FAILING_SHOWN: usize = 2;
+/// How many words the rows may have that are shown at first: those that keep the promise, and all together. Each group shows
+/// at least one row.
+const WORDS_SHOWN: [usize; 2] = [38, 58];
 /// The fields that differ from one round of the playground to the next.
 const OF_A_ROUND: [&str; 2] = ["/seed", "/script"];
 
@@ -38,6 +41,15 @@ pub struct FixGroup {
     pub rows: Vec<FixRow>,
     /// How many of them are shown at first.
     pub shown: usize,
+}
+
+impl FixGroup {
+    fn of(rows: Vec<FixRow>, rows_max: usize, words_max: usize) -> FixGroup {
+        let fits = |count: &usize| rows[..*count].iter().map(words).sum::<usize>() <= words_max;
+        let most = rows_max.min(rows.len());
+        let shown = (1..=most).rfind(fits).unwrap_or(most.min(1));
+        FixGroup { rows, shown }
+    }
 }
 
 impl Job {
@@ -62,10 +74,10 @@ impl Job {
         }
         let helping = rest.partition_point(|row| row.finding <= Finding::Unproven);
         holding.extend(rest.drain(..helping));
-        [(holding, HOLDING_SHOWN), (rest, FAILING_SHOWN)].map(|(rows, shown)| FixGroup {
-            shown: shown.min(rows.len()),
-            rows,
-        })
+        let holding = FixGroup::of(holding, HOLDING_SHOWN, WORDS_SHOWN[0]);
+        let used: usize = holding.rows[..holding.shown].iter().map(words).sum();
+        let failing = FixGroup::of(rest, FAILING_SHOWN, WORDS_SHOWN[1].saturating_sub(used));
+        [holding, failing]
     }
 
     /// How the visitor's run differs from that of the search; `None` if the list is not about it.
@@ -133,6 +145,12 @@ impl Job {
         };
         Some(plain)
     }
+}
+
+/// How many words a row has while it is folded, with its button.
+fn words(row: &FixRow) -> usize {
+    let lines = [&row.name, &row.gist].into_iter().chain(row.how.first());
+    1 + lines.flat_map(|line| line.split(' ')).count()
 }
 
 /// Whether two fixes begin with the same verb, or have the same cost. The first rows should offer a real choice.
