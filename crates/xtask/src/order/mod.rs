@@ -69,7 +69,7 @@ const ORDERS: &[Order] = &[
             &["store"],
             &["texts", "searches", "settings_tab"],
             &["edits", "writing"],
-            &["links"],
+            &["links", "fix_list"],
             &["survey", "storage", "puzzles"],
             &["slider_map"],
         ],
