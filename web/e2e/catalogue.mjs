@@ -22,7 +22,7 @@ const LITERAL = /\/\/.*|r#"[\s\S]*?"#|"(?:[^"\\]|\\[\s\S])*"|'(?:[^'\\]|\\.)'/g;
 /** What stands before a literal that only developers or the manual get. */
 const UNSHOWN = /(expect\(|panic!\(|unreachable!\(|reason = |means: |tested_by: |source: Some\(|name: |(also|details): &\[[^\]]*|\(\s*"\w+",\s*)\s*$/;
 /** A path of SVG, a media query, and what only the console gets. */
-const CODE = /^(m -?\d|\(min-|what is found is|a part of the program)/;
+const CODE = /^(m -?\d|\(min-|what is found is|below a dialog|Page (Up|Down)$|a part of the program)/;
 /** Classes, selectors and paths have none of this. */
 const PROSE = /[’“…]|^[A-Z][a-z]+ |(^| )(a|an|the|is|are|was|has|not|no|of|for|to|from|and|it|its|by|in|at|with) /;
 

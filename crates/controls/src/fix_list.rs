@@ -5,11 +5,12 @@
 
 use std::sync::Arc;
 
-use replication::fixes::Finding;
+use replication::fixes::{Finding, RealSystem};
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use scene::{Branches, FixRow};
 
+use crate::editing::presets::best_known;
 use crate::edits::{self, Edited, untold};
 use crate::playground::is_round;
 use crate::searches::fixes::{Job, WorkProgress};
@@ -58,7 +59,7 @@ impl Job {
     /// While the search goes on, rows are only added at the end, so none moves under a finger. That is why the first rows
     /// are in the order of the search, which is the order of theory. The others come when it is over, the cheapest first.
     pub fn groups(&self) -> [FixGroup; 2] {
-        let mut rest = scene::fix_rows(self.work());
+        let mut rest = self.rows();
         let mut holding: Vec<FixRow> = Vec::new();
         let is_good = |row: &FixRow| row.finding == Finding::Holds && row.not_in.is_empty();
         while holding.len() < HOLDING_SHOWN
@@ -78,6 +79,21 @@ impl Job {
         let used: usize = holding.rows[..holding.shown].iter().map(words).sum();
         let failing = FixGroup::of(rest, FAILING_SHOWN, WORDS_SHOWN[1].saturating_sub(used));
         [holding, failing]
+    }
+
+    /// All rows. If the run is like no real system, a row says how a well-known one has its fix.
+    fn rows(&self) -> Vec<FixRow> {
+        let mut rows = scene::fix_rows(self.work());
+        let (scenario, _) = self.subject();
+        if !self.work().has_real_system() {
+            let example = RealSystem::named(scenario, best_known(scenario.structure.kind).1);
+            for row in &mut rows {
+                let said = example.says_of(self.work().fix(row.number)).into_iter();
+                let said = said.filter(|it| it.how.is_some());
+                row.how = said.map(|it| it.to_string()).collect();
+            }
+        }
+        rows
     }
 
     /// How the visitor's run differs from that of the search; `None` if the list is not about it.
@@ -195,6 +211,16 @@ mod tests {
 
     fn after(store: &PageState, edited: Edited) -> PageState {
         store.after(edited.expect("the edit fits").action)
+    }
+
+    #[test]
+    fn in_the_playground_a_fix_has_the_setting_of_postgresql() {
+        let rows = tried(Arc::new(opening())).1.rows();
+        let row = rows.iter().find(|row| row.name == "Read from the leader");
+        assert_eq!(
+            row.unwrap().how,
+            ["In PostgreSQL: target_session_attrs=primary"]
+        );
     }
 
     #[test]

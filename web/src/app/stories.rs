@@ -224,13 +224,6 @@ pub fn write_address(app: &AppContext) {
     late::with(Later::Pages, move |pages| (pages.follow)(&app));
 }
 
-/// Leaves a story for the playground, at once. The browser's Back leads to the story again.
-pub fn turn_to_playground(app: &AppContext) {
-    platform::set_fragment(catalogue::PLAYGROUND);
-    app.load(playground::OPENING);
-    arrive(app);
-}
-
 /// Opens what was opened last, as it was then.
 pub fn open_again(app: &AppContext) {
     platform::replace_fragment(&OPENED.with_borrow(String::clone));

@@ -56,6 +56,15 @@ pub fn on_its_kind(preset: &Preset, scenario: &Scenario) -> Result<Scenario, Sce
     Ok(preset.applied_to(&scenario)?.with_time_for_failover())
 }
 
+/// The system that serves as an example if the settings are those of none: its name, and its preset.
+pub fn best_known(kind: ProtocolKind) -> (&'static str, &'static str) {
+    match kind {
+        ProtocolKind::SingleLeader => ("PostgreSQL", "postgresql"),
+        ProtocolKind::MultiLeader => ("Galera", "galera"),
+        ProtocolKind::Leaderless => ("Cassandra", "cassandra"),
+    }
+}
+
 /// The kind of replication of this name in files.
 pub fn kind_named(kind: &str) -> ProtocolKind {
     match kind {

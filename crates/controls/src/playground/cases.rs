@@ -10,7 +10,7 @@ use replication::trace::Kind;
 use scene::first_of;
 use serde_json::{Value as Json, json};
 
-use super::{Mode, Setup, is_round, opening};
+use super::{Mode, Setup, opening};
 use crate::playback::violations::{moment_of, most_telling};
 
 /// The people of a case for consistent prefix, which needs two keys: a question and its answer.
@@ -30,11 +30,10 @@ pub struct BrokenRound {
 
 /// A round in which this promise breaks. `None` if none was found, which can only be for a promise without a lamp.
 ///
-/// It has the settings of `scenario`, if that is a round and they allow it. Otherwise it has the mode and the sliders
+/// It has the settings of `round`, if they allow it. Otherwise it has the mode and the sliders
 /// alone, then the usual lag too, and in the end it waits for fewer copies.
-pub fn case(scenario: &Scenario, promise: PromiseId) -> Option<BrokenRound> {
+pub fn case(round: &Scenario, promise: PromiseId) -> Option<BrokenRound> {
     let first = opening();
-    let round = if is_round(scenario) { scenario } else { &first };
     let (own, usual) = (Setup::of(round), Setup::of(&first));
     let casts = casts(&first, promise);
     let is_cast = round.document["shown_as"] == casts[0]["shown_as"];
@@ -66,7 +65,7 @@ pub fn case(scenario: &Scenario, promise: PromiseId) -> Option<BrokenRound> {
         is_new.then(|| breaking(it, promise))?
     })?;
     Some(BrokenRound {
-        notice: difference(scenario, &found),
+        notice: difference(round, &found),
         round: found,
     })
 }
@@ -74,9 +73,7 @@ pub fn case(scenario: &Scenario, promise: PromiseId) -> Option<BrokenRound> {
 /// Says why the case is not what the visitor had. `None` if it has their settings.
 fn difference(before: &Scenario, case: &Scenario) -> Option<String> {
     let (own, new) = (Setup::of(before), Setup::of(case));
-    if !is_round(before) {
-        Some("It did not break in the story. This is the playground.".to_owned())
-    } else if own.mode != new.mode {
+    if own.mode != new.mode {
         let (own, new) = (own.mode.name(), new.mode.name());
         Some(format!("It did not break with {own}. This is {new}."))
     } else {

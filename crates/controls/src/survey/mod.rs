@@ -18,7 +18,6 @@ use std::mem::discriminant;
 use std::ops::Range;
 use std::sync::Arc;
 
-use replication::promise::Promise;
 use replication::scenario::presets::Preset;
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::survey::{Asked, SeedSet, Survey, Surveyor};

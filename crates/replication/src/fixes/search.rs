@@ -655,6 +655,11 @@ impl FixSearch {
         self.system.lacking(self.fix(number))
     }
 
+    /// Whether the scenario has the settings of a real system.
+    pub fn has_real_system(&self) -> bool {
+        !self.system.is_unknown()
+    }
+
     /// What the change with this number is in the scenario's real system.
     pub fn in_system(&self, number: usize) -> Vec<InSystem> {
         self.system.says_of(self.fix(number))

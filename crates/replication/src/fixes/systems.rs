@@ -81,6 +81,11 @@ impl RealSystem {
         Self::with_presets(scenario, &[preset])
     }
 
+    /// Whether the settings are those of no real system.
+    pub(super) fn is_unknown(&self) -> bool {
+        self.entries.is_empty()
+    }
+
     /// The preset that a scenario's file names, if it does.
     pub fn preset_in(file: &[u8]) -> Option<String> {
         let text = text_of(file)?;

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { census } from '../../census.mjs';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, drawFrames, now_us, open, openEditor, typed } from '../../helpers.mjs';
+import { choose, drawFrames, now_us, open, openEditor, typed, unfoldAll } from '../../helpers.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
 
@@ -270,4 +270,46 @@ test('the page counts the same as the command line', async ({ page }) => {
     return JSON.stringify(survey, (_, value) => (typeof value === 'bigint' ? Number(value) : (value ?? null)));
   }, read('survey-scenario.json'));
   expect(JSON.parse(counted)).toEqual(JSON.parse(read('survey.json')).surveys[0].counts);
+});
+
+test('another system beside a story keeps the story’s crash', { tag: '@rare' }, async ({ page }) => {
+  await ask(page, 'leader-crash-async');
+  await page.getByRole('button', { name: 'Add a design' }).click();
+  await rows(page).nth(1).getByRole('combobox').selectOption('cassandra-quorum');
+  await page.getByRole('button', { name: 'What this assumes' }).click();
+  await expect(page.getByRole('row', { name: /^Each run/ }).getByRole('cell')).toContainText(['crash', 'crash']);
+  await expect(page.locator('.designs')).not.toContainText('their script is not that of the first');
+});
+
+test('four designs in two regions, with a crash, fit on one page of paper until all numbers are asked for', { tag: '@rare' }, async ({ page }) => {
+  await ask(page, 'everyone-reads-and-writes');
+  await rows(page).first().getByRole('combobox').selectOption('postgresql');
+  await change(page, 0, 'Settings');
+  await unfoldAll(page);
+  for (const [slider, comes] of [['lag-spikes', 'lag-spikes-together'], ['regions', 'region-0']]) {
+    await page.locator(`#${slider}`).press('ArrowRight');
+    await expect(page.locator(`#${comes}`)).toBeVisible();
+  }
+  await page.getByRole('button', { name: 'Close the panel' }).click();
+  await page.getByRole('radio', { name: 'The leader crashes' }).check();
+  for (const [place, preset] of ['postgresql-on', 'cassandra-quorum', 'cassandra-local-quorum'].entries()) {
+    await page.getByRole('button', { name: 'Add a design' }).click();
+    await rows(page).nth(place + 1).getByRole('combobox').selectOption(preset);
+  }
+  await page.getByRole('button', { name: 'What this assumes' }).click();
+  await expect(page.getByRole('cell', { name: '…' })).toHaveCount(0, { timeout: 20_000 });
+  await stop(page);
+  await expect(page.getByRole('row', { name: /^Replicas/ })).toContainText('2 in us-east, 1 in eu-west');
+  expect(await sheets(page)).toBe(1);
+  const details = page.getByRole('row', { name: /, 99th percentile/ });
+  await expect(details).toHaveCount(0);
+  await page.getByLabel('Show all numbers and settings').check();
+  await expect(details).toHaveCount(8);
+});
+
+test('“Compare” opens from two runs side by side', { tag: '@rare' }, async ({ page }) => {
+  await open(page);
+  await choose(page, 'Side by side');
+  await choose(page, 'Compare');
+  await expect(rows(page)).toHaveCount(4);
 });

@@ -15,8 +15,7 @@ use replication::scenario::{Scenario, ScenarioError};
 use yew::Callback;
 
 use super::AppContext;
-use crate::app::store::Intent;
-use crate::app::stories;
+use crate::app::store::{Intent, PanelTab};
 
 /// A run with more records takes too long to be made again for each move of a slider.
 const LIVE_RECORDS_MAX: usize = 20_000;
@@ -121,19 +120,20 @@ impl AppContext {
         }
     }
 
-    /// Goes to a moment at which a promise breaks: in this run, in an earlier round, or else in a round that is set up for
-    /// it.
+    /// Goes to a moment at which a promise breaks: in this run, in an earlier round, or else in a round of the playground that
+    /// is set up for it.
     pub fn show_promise(&self, promise: PromiseId) {
         self.pause();
         if let Some(number) = self.with(|run, _| violation_of(run, promise)) {
             return self.show_violation(number);
         }
+        if !self.store.is_playground() {
+            // The story stays open, and the panel says what the promise means.
+            return self.show_panel(Some(PanelTab::Why));
+        }
         if let Some((round, seed, tally)) = self.store.tally.back_to(promise) {
             self.enter_round(seed, round, tally, None);
         } else if let Some(case) = playground::case(&self.store.scenario, promise) {
-            if !self.store.is_playground() {
-                stories::turn_to_playground(self);
-            }
             let tally = match case.notice {
                 Some(_) => EarlierBreaks::default(),
                 None => self.with(|run, _| self.store.tally.with(&self.store.scenario, run)),

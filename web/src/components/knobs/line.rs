@@ -1,7 +1,7 @@
 //! A line of the tab “Settings”, and a group of such lines.
 
+use controls::editing::presets::best_known;
 use controls::knobs::{Knob, KnobLine, NoteKind};
-use replication::scenario::ProtocolKind;
 use yew::prelude::*;
 
 use super::draw::{control, label};
@@ -102,7 +102,7 @@ pub fn line(app: &AppContext, line: KnobLine, system: Option<&str>) -> Html {
     let names = line.real_names();
     // With several that fit, the last one is the more exact: Patroni's, and not PostgreSQL's.
     let kind = app.store().scenario.structure.kind;
-    let wanted = system.unwrap_or(best_known(kind));
+    let wanted = system.unwrap_or(best_known(kind).0);
     let real_name = names.iter().rfind(|(of, _)| wanted.contains(of));
     let real_name = real_name.map(|(of, name)| match system {
         Some(_) => AttrValue::Static(name),
@@ -119,15 +119,6 @@ pub fn line(app: &AppContext, line: KnobLine, system: Option<&str>) -> Html {
         <SettingLine key={id.clone()} id={id.clone()} label={label(&line.knob)} {name} {real_name} is_changed={line.is_changed} {about}>
             { control(app, line.knob, described_by) }
         </SettingLine>
-    }
-}
-
-/// The system whose names are shown as long as the settings follow none.
-fn best_known(kind: ProtocolKind) -> &'static str {
-    match kind {
-        ProtocolKind::SingleLeader => "PostgreSQL",
-        ProtocolKind::MultiLeader => "Galera",
-        ProtocolKind::Leaderless => "Cassandra",
     }
 }
 

@@ -135,8 +135,10 @@ fn SettingsTab(props: &Props) -> Html {
         }
         groups.retain(|group| !group.lines.is_empty());
     }
-    let is_preset = || finds(&query, &["Like a real system", "preset"])
-        || presets.iter().any(|it| finds(&query, &[&it.name]));
+    let is_preset = || {
+        finds(&query, &["Like a real system", "preset"])
+            || presets.iter().any(|it| finds(&query, &[&it.name]))
+    };
     // In “Compare”, each row has the list of presets, and the runs have all seeds.
     let has_presets = !store.shows_survey && is_preset();
     let has_seed = !store.shows_survey && finds(&query, &["Chance", "Seed"]);

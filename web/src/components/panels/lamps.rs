@@ -37,7 +37,7 @@ pub fn lamps(app: &AppContext) -> Html {
                 type="button"
                 class={classes!("lamp", class, (lit == Some(promise)).then_some("lit"))}
                 title={format!("{}\n{does}", promise.meaning())}
-                onclick={app.does(move |app| show(app, promise))}
+                onclick={app.does(move |app| app.show_promise(promise))}
             >
                 <i aria-hidden="true">{ sign }</i>
                 <span>{ promise.title() }</span>
@@ -54,15 +54,6 @@ pub fn lamps(app: &AppContext) -> Html {
                 <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={app.does(|app: &AppContext| app.show_panel(Some(PanelTab::Why)))}>{ format!("+{more}") }</button>
             }
         </div>
-    }
-}
-
-/// Goes to where a promise breaks. A story in which it does not break stays open, and the panel says what it means.
-fn show(app: &AppContext, promise: PromiseId) {
-    let breaks = app.with(|run, _| violation_of(run, promise)).is_some();
-    match breaks || app.store().is_playground() {
-        true => app.show_promise(promise),
-        false => app.show_panel(Some(PanelTab::Why)),
     }
 }
 
