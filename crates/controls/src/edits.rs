@@ -11,7 +11,7 @@ use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
 use serde_json::{Map, Value as Json, json};
 
 use crate::editing::reshape::{delays_words, with_delays_of, with_replicas_of, with_script_of};
-use crate::knobs::KnobChange;
+use crate::knobs::{KnobChange, UNNAMED, change_name};
 use crate::playground::{is_round, start_of};
 use crate::store::{Beside, HeldEvent, Intent, NewRun, PageState, Rival};
 use crate::texts::bidi::as_written;
@@ -46,7 +46,14 @@ pub fn change(store: &PageState, now: SimTime, change: &KnobChange) -> Edited {
     match change {
         KnobChange::Set(changes) if now > SimTime::ZERO && !is_over(store, now) => {
             let set: Map<String, Json> = changes.iter().cloned().collect();
-            act(store, now, &[json!({ "set": set })])
+            let mut edit = act(store, now, &[json!({ "set": set })])?;
+            if let Intent::Replace { new, .. } = &mut edit.action
+                && let Some(when) = new.name.strip_prefix(UNNAMED)
+                && let Ok(whole) = with_all(&store.scenario, changes)
+            {
+                new.name = change_name(&store.scenario, &whole, (0, 0)) + when;
+            }
+            Ok(edit)
         }
         KnobChange::Set(changes) => {
             let scenario =
@@ -146,7 +153,7 @@ pub fn holding(store: &PageState, edit: Edit, held: HeldEvent) -> Edit {
     };
     let is_dragged_on = store.is_dragged_on(held.slider.as_deref());
     if let Some(before) = store.branches.parent().filter(|_| is_dragged_on) {
-        new.name = scene::change_words(&before.scenario, &new.scenario, (before.seed, new.seed));
+        new.name = change_name(&before.scenario, &new.scenario, (before.seed, new.seed));
     }
     let notice = notice.map(|words| words.replace(NEW_RUN, "").trim().to_owned());
     Edit {
@@ -309,7 +316,7 @@ fn from_start(
 ) -> Edited {
     let scenario = scenario.map_err(text)?;
     let new = NewRun {
-        name: scene::change_words(&store.scenario, &scenario, (store.seed, seed)),
+        name: change_name(&store.scenario, &scenario, (store.seed, seed)),
         scenario: Arc::new(scenario),
         seed,
     };

@@ -146,6 +146,7 @@ mod tests {
             ids(found.map(|line| &line.knob))
         };
         assert_eq!(found("LOST  messages"), ["loss"]);
+        assert_eq!(found("loss"), ["loss"]);
         assert_eq!(found("sticky"), ["reads"]);
         assert_eq!(found("wal_sender"), ["failure-timeout"]);
         assert_eq!(found("no such thing at all"), [""; 0]);

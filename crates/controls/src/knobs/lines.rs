@@ -31,9 +31,14 @@ impl KnobLine {
         self.knob.id().map_or(&[], real_names::of)
     }
 
-    /// All that a search may find it by, in English: its name, its options, its explanation and its real names.
+    /// All that a search may find it by, in English: its id, its name, its options, its explanation and its real names.
     pub fn texts(&self) -> Vec<&str> {
-        let mut texts = Vec::from_iter(self.knob.reading().map(|(_, name, _)| name));
+        let mut texts = Vec::from_iter(
+            self.knob
+                .reading()
+                .into_iter()
+                .flat_map(|(id, name, _)| [id, name]),
+        );
         match &self.knob {
             Knob::List(list) => texts.extend(list.entries.iter().map(|entry| &*entry.words)),
             Knob::PastedLag => texts.push("PostgreSQL pg_stat_replication lag"),

@@ -4,6 +4,7 @@
 
 mod backups;
 mod chain;
+mod change_name;
 mod copies;
 mod done;
 mod entrance;
@@ -22,6 +23,7 @@ mod stream;
 
 use replication::scenario::ProtocolKind;
 
+pub use change_name::{UNNAMED, change_name};
 pub use lines::{KnobGroup, KnobLine, groups};
 pub use locked::{open_presets, with_locks};
 pub use parts::{

@@ -12,6 +12,8 @@ use replication::scenario::{Promotion, ProtocolKind, ReadPolicy, Scenario, Token
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use crate::playground::is_round;
+
 /// The most states of one search: a phone has room for that.
 const STATES: u32 = 3_000_000;
 /// A search that nobody has asked for stops after about this many states.
@@ -192,6 +194,9 @@ pub(super) fn with_requests(
         "backups",
     ] {
         fields.remove(field);
+    }
+    if is_round(scenario) {
+        fields.insert("title".to_owned(), "An example from the search".into());
     }
     let keys = &scenario.names.keys;
     let key = &keys[0];

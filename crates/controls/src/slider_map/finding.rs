@@ -67,7 +67,7 @@ impl FieldFinding {
         });
         let kept = kept
             .min()
-            .map(|runs| format!("✓ In none of {}", count(runs, "run", "runs")));
+            .map(|runs| format!("✓ means none of {}", count(runs, "run", "runs")));
         let is_untested = all
             .iter()
             .any(|it| matches!(it, Self::Untested | Self::Refused));

@@ -189,5 +189,5 @@ fn a_share_is_never_rounded_to_none_or_to_all() {
 fn a_tick_claims_the_runs_of_the_field_that_has_the_fewest() {
     let kept = |runs| FieldFinding::Kept { runs };
     let legend = FieldFinding::legend(&[kept(40), FieldFinding::Untested, kept(10)]);
-    assert_eq!(legend, "✓ In none of 10 runs · – Not tested");
+    assert_eq!(legend, "✓ means none of 10 runs · – Not tested");
 }

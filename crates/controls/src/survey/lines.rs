@@ -65,7 +65,7 @@ impl Lab {
         let (name, before) = &line.origin;
         line.name = match is_same(before, settings) {
             true => name.clone(),
-            false => with_change(name, scene::change_words(before, settings, (0, 0))),
+            false => with_change(name, crate::knobs::change_name(before, settings, (0, 0))),
         };
         self.start_again(self.current, settings);
     }

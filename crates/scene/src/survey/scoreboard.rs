@@ -115,9 +115,12 @@ fn price(rows: &[ScoreRow], surveys: &[&Survey], names: &[&str]) -> Option<Strin
     };
     let ((clean, slow), (other, fast)) = (fastest(true)?, fastest(false)?);
     let [takes, not] = [clean, other].map(|at| &rows[at].scores[1].value);
-    let name = names[clean];
+    let name = match rows.iter().filter(|row| row.is_clean()).count() {
+        1 => format!("“{}”", names[clean]),
+        _ => format!("Even the fastest of them, “{}”,", names[clean]),
+    };
     (slow.low > fast.high && takes != not)
-        .then(|| format!("“{name}” pays for it: a write takes {takes}, not {not}."))
+        .then(|| format!("{name} pays for it: a write takes {takes}, not {not}."))
 }
 
 /// The higher of the shares before and after a fault. A share of whole runs would depend on how long they are.
@@ -144,7 +147,11 @@ fn write(survey: &Survey) -> Score {
 
 fn lost(survey: &Survey) -> Score {
     match (survey.lost_writes.some.hits, survey.dropped.hits) {
-        (0, 1..) => share(&survey.dropped, "of writes, in conflicts"),
+        // The other bars of this question are shares of runs.
+        (0, 1..) => Score {
+            bar: 0.0,
+            ..share(&survey.dropped, "of writes, in conflicts")
+        },
         (_, 0) => share(&survey.lost_writes.some, "of runs"),
         _ => share(&survey.lost_writes.some, "of runs, plus conflicts"),
     }

@@ -111,7 +111,7 @@ test.describe('where the promise of the opening story is broken', () => {
 
   test('in another run, the list is gone', { tag: '@rare' }, async ({ page }) => {
     await search(page);
-    await page.getByRole('combobox', { name: 'Reads go to' }).selectOption({ label: 'Leader' });
+    await page.getByRole('radio', { name: 'Leader' }).check();
     await page.getByRole('slider', { name: 'Replication lag' }).press('ArrowRight');
     await expect(page.locator('.fixes')).toHaveText('No promise breaks in this run.');
   });

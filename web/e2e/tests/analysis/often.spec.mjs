@@ -20,7 +20,7 @@ test('a tap on the map moves the sliders, and only other settings renew it', { t
   await page.goto('./#playground?panel=often');
   await filled(page);
   await expect(field(page, 'W 1 (Async), lag 320 ms')).toHaveAttribute('aria-current', 'true');
-  await expect(page.locator('.how-often > .signs')).toHaveText(/^✓ In none of \d+ runs?$/);
+  await expect(page.locator('.how-often > .signs')).toHaveText(/^✓ means none of \d+ runs?$/);
   await axe();
   await expect.poll(() => made(page)).toBe(15_000);
   await field(page, 'W 3 (Sync), lag 20 ms').click();
@@ -88,4 +88,18 @@ test('if the search finds nothing, a cross opens a run of the map', { tag: '@rar
   await expect(search).toContainText(/In the map, it is broken in \d+ of \d+ runs/);
   await search.getByRole('button', { name: 'One leader at a time: Yes. Show a run of the map' }).click();
   await expect(page.locator('.lamp.lit', { hasText: 'One leader at a time' })).toBeVisible();
+});
+
+test('an example leaves the map as it is, and Back returns to the playground', async ({ page }) => {
+  await page.goto('./#playground?panel=often');
+  await page.getByRole('radio', { name: 'Sync', exact: true }).check();
+  await page.getByRole('button', { name: 'Read your writes: Yes. Show the shortest run' }).click();
+  await expect(page.locator('[data-run-title="An example from the search"] .lamp.lit')).toBeVisible();
+  await page.getByRole('button', { name: 'Why?' }).click();
+  await expect(page.locator('.violation')).toContainText('does not show it yet');
+  await expect(page).toHaveURL(/panel=why/);
+  await page.goBack();
+  await expect(field(page, 'W 3 (Sync), lag 320 ms')).toHaveAccessibleName(/broken in none/);
+  await page.goBack();
+  await expect(page.getByRole('radio', { name: 'Sync', exact: true })).toBeChecked();
 });

@@ -207,6 +207,7 @@ test('a picture for an exam does not show what went wrong', async ({ page }) => 
     { address: 'leader-crash-async?at=broken', picture: 'Picture of the stage (SVG)', answer: harm },
   ]) {
     await page.goto(`./#${address}`);
+    await openDiagram(page);
     await expect(page.locator('.lanes .bracket').first()).toBeAttached();
     const marked = (await save(page, picture)).content.toString();
     const choice = page.getByLabel('For an exam');

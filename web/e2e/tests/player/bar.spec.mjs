@@ -72,8 +72,8 @@ test('Back closes Help and Share, and the run stays; Close leaves no step behind
     await choose(page, name);
     await expect(dialog).toBeVisible();
     // The address follows the run while the dialog is open.
-    const at_us = await now_us(page);
-    await expect(page).toHaveURL(new RegExp(`at=${at_us / 1000}&`));
+    await expect(page.locator('.play')).not.toHaveText('Pause');
+    await expect(async () => expect(page.url()).toContain(`at=${(await now_us(page)) / 1000}&`)).toPass();
     const address = page.url();
     await page.goBack();
     await expect(dialog).toHaveCount(0);

@@ -37,7 +37,7 @@ for (const story of ['playground', 'double-transfer']) {
     await expect(page.locator('.lamp.lit')).toBeVisible();
     for (const name of /** @type {const} */ (['Settings', 'Why', 'Fixes', 'How often'])) {
       const tab = await openTab(page, name);
-      await expect(tab.locator('progress, [aria-busy=true]')).toHaveCount(0, { timeout: 120_000 });
+      await expect(tab.locator('progress:not(.done)')).toHaveCount(0, { timeout: 120_000 });
       const { stage_percent, words } = await census(page);
       expect(stage_percent, name).toBeGreaterThanOrEqual(45);
       expect(words.length, name).toBeLessThanOrEqual(190);

@@ -101,7 +101,7 @@ pub fn Designs(props: &AppProps) -> Html {
             html! { <button type="button" class="opener" aria-expanded={is_open.to_string()} {onclick}>{ name }</button> }
         };
         html! {
-            <section class="designs" aria-label="Compare">
+            <section class="designs" aria-label="Compare" lang="en" translate="no">
                 { world::controls(lab, &handle) }
                 <div class="comparison">
                     <div class="finding">

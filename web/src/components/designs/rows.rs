@@ -130,7 +130,7 @@ fn evidence(line: &Line) -> String {
         Some(None) => "from its documentation".to_owned(),
         Some(Some(server)) => {
             let version = server.rsplit(' ').next().unwrap_or(server);
-            format!("measured against {version}")
+            format!("measured with version {version}")
         }
     }
 }

@@ -155,7 +155,7 @@ fn SettingsTab(props: &Props) -> Html {
         <div class="settings">
             <input type="search" aria-label="Find a setting" placeholder="Find a setting: timeout, acks…" autocomplete="off" {oninput}/>
             <p class="lead" role="status">
-                { if groups.is_empty() && !(has_presets || has_seed || has_verbs) { "No setting here has these words." } else { lead(props.standing) } }
+                { if groups.is_empty() && !(has_presets || has_seed || has_verbs) { "Not found here. Is it in the toolbar?" } else { lead(props.standing) } }
             </p>
             if has_presets { <Presets app={app.clone()} presets={presets.clone()}/> }
             // With another key, the groups begin anew: all are open during a search.

@@ -96,7 +96,7 @@ pub fn Presets(props: &PresetsProps) -> Html {
         }
     };
     html! {
-        <SettingLine id="preset" name={NAME} {label} {about}>
+        <SettingLine id="preset" name={NAME} real_name={chosen.map(|it| AttrValue::from(it.name.clone()))} {label} {about}>
             <select ref={field} id="preset" aria-describedby={about_id("preset")} {onchange}>
                 <option value="" selected={chosen.is_none()} disabled={chosen.is_some()}>{ "None" }</option>
                 { for open.chunk_by(|one, next| one.system == next.system).map(group) }

@@ -135,7 +135,7 @@ pub(super) fn Ever(props: &Props) -> Html {
         <section class="ever" aria-label="Can it ever break?">
             <h3>{ "Can it ever break?" }</h3>
             <div class="row">{ for cases.iter().map(button) }</div>
-            <p class="signs">{ "✗ Yes · ✓ No, within bounds · ? Search longer" }</p>
+            <p class="signs">{ "✗ Yes: tap to watch · ✓ No, within bounds · ? Search longer" }</p>
             <details ref={fold.clone()}>
                 <summary>{ "What was searched" }</summary>
                 <p>{ "Many runs can miss what is rare. A search tries every order of events instead: two people write and read once or twice, and one replica may crash. A tick says nothing about more than that." }</p>

@@ -6,7 +6,6 @@ mod map_work;
 mod possible;
 
 use std::cell::RefCell;
-use std::rc::Rc;
 use std::sync::Arc;
 
 use controls::slider_map::{FieldFinding, has_same_runs};
@@ -15,11 +14,23 @@ use replication::scenario::Scenario;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
+use crate::app::stories;
 use crate::platform;
 use explore::Ever;
 use grid::Grid;
 use map_work::{use_map, with_map};
 use possible::Possible;
+
+thread_local! {
+    /// The run that the tab has opened last, and the settings for which it is an example.
+    static EXAMPLE: RefCell<Option<[Arc<Scenario>; 2]>> = const { RefCell::new(None) };
+}
+
+/// The settings for which the visitor's run is an example, if it is one.
+fn behind_example(app: &AppContext) -> Option<Arc<Scenario>> {
+    let [example, settings] = EXAMPLE.with_borrow(Clone::clone)?;
+    has_same_runs(&example, &app.store().scenario).then_some(settings)
+}
 
 /// The settings that the tab is about: those of the visitor's run. They stay from round to round, and while the visitor
 /// looks at a run that the tab has opened.
@@ -27,8 +38,6 @@ use possible::Possible;
 struct Subject {
     app: AppContext,
     scenario: Arc<Scenario>,
-    /// The run that the tab has opened last.
-    example: Rc<RefCell<Option<Arc<Scenario>>>>,
 }
 
 impl PartialEq for Subject {
@@ -38,10 +47,19 @@ impl PartialEq for Subject {
 }
 
 impl Subject {
-    /// Opens a run that serves as an example.
+    /// Opens a run that serves as an example. The browser's button “Back” leads to the visitor's own run.
     fn show(&self, scenario: &Arc<Scenario>, seed: u64) {
-        self.example.replace(Some(Arc::clone(scenario)));
+        if !self.shows_example() && !platform::is_framed() {
+            stories::write_address(&self.app);
+            stories::push_place();
+        }
+        EXAMPLE.set(Some([scenario, &self.scenario].map(Arc::clone)));
         self.app.show_seed(scenario, seed, None);
+    }
+
+    /// Whether the run on the stage has other settings or people than those that the tab is about.
+    fn shows_example(&self) -> bool {
+        !has_same_runs(&self.scenario, &self.app.store().scenario)
     }
 }
 
@@ -78,7 +96,7 @@ pub fn Often(props: &AppProps) -> Html {
     });
     let legend = FieldFinding::legend(&findings);
     html! {
-        <div class="how-often">
+        <div class="how-often" lang="en" translate="no">
             <h2>{ "How many runs break it?" }</h2>
             <select aria-label="Promise" {onchange}>
                 for (place, it) in Promise::ALL.into_iter().enumerate() {
@@ -86,7 +104,7 @@ pub fn Often(props: &AppProps) -> Html {
                     <option key={format!("{place}{}", it == *promise)} value={place.to_string()} selected={it == *promise}>{ it.title() }</option>
                 }
             </select>
-            <p>{ "Tap a field to go there." }</p>
+            <p>{ if subject.shows_example() { "This is an example. Tap a field to go back." } else { "Tap a field to go there." } }</p>
             <Grid app={app.clone()} {findings}/>
             <progress class={(made == of).then_some("done")} max={of.to_string()} value={made.to_string()} aria-label="Runs made"></progress>
             <p class="signs">{ legend }</p>
@@ -106,16 +124,14 @@ pub fn Often(props: &AppProps) -> Html {
 
 #[hook]
 fn use_subject(app: &AppContext) -> Subject {
-    let now = &app.store().scenario;
+    let now = behind_example(app).unwrap_or_else(|| Arc::clone(&app.store().scenario));
     let subject = use_mut_ref(|| Subject {
         app: app.clone(),
-        scenario: Arc::clone(now),
-        example: Rc::default(),
+        scenario: Arc::clone(&now),
     });
     let mut subject = subject.borrow_mut();
-    let is_example = (subject.example.borrow().as_ref()).is_some_and(|it| has_same_runs(it, now));
-    if !is_example && !has_same_runs(&subject.scenario, now) {
-        subject.scenario = Arc::clone(now);
+    if !has_same_runs(&subject.scenario, &now) {
+        subject.scenario = now;
     }
     subject.clone()
 }

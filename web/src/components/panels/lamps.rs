@@ -1,7 +1,6 @@
 //! A lamp for each of the playground's or the story's promises, and for others once they break.
 
 use controls::playback::lamps::{ALWAYS, Lamp, violation_of};
-use replication::promise::PromiseId;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;

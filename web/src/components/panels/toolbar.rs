@@ -1,5 +1,6 @@
 //! The controls that are always in sight: the playground's modes and sliders, or the settings that a story is about.
 
+use controls::knobs::change_name;
 use controls::playground::{self, Mode, Parameter, Setup};
 use yew::prelude::*;
 
@@ -95,7 +96,7 @@ pub fn Extras(props: &AppProps) -> Html {
     let Some(plain) = playground::without_extras(round) else {
         return Html::default();
     };
-    let words = scene::change_words(&plain, round, (0, 0));
+    let words = change_name(&plain, round, (0, 0));
     let onclick = {
         let app = app.clone();
         Callback::from(move |event: MouseEvent| {

@@ -166,6 +166,23 @@ fn a_story_shows_a_knob_for_each_setting_that_it_is_about() {
     assert_eq!(missing, BTreeSet::new());
 }
 
+#[test]
+fn a_run_is_named_after_the_knob_that_has_made_it() {
+    let story = shipped::one("double-transfer");
+    let store = crate::store::PageState::open(story.clone(), story.seed, "".into());
+    let change = KnobChange::set("/protocol/failure_timeout_ms", 5000);
+    let name = |at_us| {
+        let edit = crate::edits::change(
+            &store,
+            replication::primitives::time::SimTime(at_us),
+            &change,
+        );
+        store.after(edit.unwrap().action).name.clone()
+    };
+    assert_eq!(name(0), "Leader considered down after: 5 s");
+    assert_eq!(name(299_999), "Leader considered down after: 5 s at 300 ms");
+}
+
 /// The manual and the table of fixes have the sources.
 #[test]
 fn each_real_name_belongs_to_a_knob_and_is_documented() {
