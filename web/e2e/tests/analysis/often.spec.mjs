@@ -95,8 +95,8 @@ test('an example leaves the map as it is, and Back returns to the playground', a
   await page.getByRole('radio', { name: 'Sync', exact: true }).check();
   await page.getByRole('button', { name: 'Read your writes: Yes. Show the shortest run' }).click();
   await expect(page.locator('[data-run-title="An example from the search"] .lamp.lit')).toBeVisible();
-  await page.getByRole('button', { name: 'Why?' }).click();
-  await expect(page.locator('.violation')).toContainText('does not show it yet');
+  await page.getByRole('tab', { name: 'Why' }).click();
+  await expect(page.locator('section.violation')).toContainText('does not show it yet');
   await expect(page).toHaveURL(/panel=why/);
   await page.goBack();
   await expect(field(page, 'W 3 (Sync), lag 320 ms')).toHaveAccessibleName(/broken in none/);

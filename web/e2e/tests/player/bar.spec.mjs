@@ -74,6 +74,7 @@ test('Back closes Help and Share, and the run stays; Close leaves no step behind
     // The address follows the run while the dialog is open.
     await expect(page.locator('.play')).not.toHaveText('Pause');
     await expect(async () => expect(page.url()).toContain(`at=${(await now_us(page)) / 1000}&`)).toPass();
+    const at_us = await now_us(page);
     const address = page.url();
     await page.goBack();
     await expect(dialog).toHaveCount(0);

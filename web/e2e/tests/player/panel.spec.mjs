@@ -31,7 +31,7 @@ test('each tab has an address and is a step for Back, which keeps the settings',
   await expect(page.locator('.inspector')).toHaveCount(0);
 });
 
-for (const story of ['playground', 'double-transfer']) {
+for (const story of ['playground', 'double-transfer', 'exercise-cart']) {
   test(`beside each tab, the stage of ${story} has 45 % of the window, among at most 190 words`, async ({ page }) => {
     await page.goto(`./#${story}?at=broken`);
     await expect(page.locator('.lamp.lit')).toBeVisible();
@@ -49,4 +49,10 @@ test('“More settings” shows settings at once, under the whole stage', { tag:
   await page.goto('./');
   await page.getByRole('region', { name: 'Main settings' }).getByRole('button', { name: 'More settings' }).click();
   for (const part of ['.stage', '.play', '#preset', '#reads']) await expect(page.locator(part)).toBeInViewport({ ratio: 0.99 });
+});
+
+test('a broken promise offers Why', { tag: '@phone' }, async ({ page }) => {
+  await page.goto('./#double-transfer?at=broken');
+  await page.getByRole('button', { name: 'Why?' }).click();
+  await expect(page.locator('.violation li').first()).toBeInViewport();
 });

@@ -29,7 +29,7 @@ use line::{Group, line};
 use presets::{Presets, followed};
 use seed::Seed;
 
-/// So many groups are open at first.
+/// So many groups are open at first, unless the story is about a setting in the tab.
 const OPEN_GROUPS: usize = 2;
 
 /// All that the tab depends on, so that time that passes does not draw it again.
@@ -143,11 +143,17 @@ fn SettingsTab(props: &Props) -> Html {
     let has_presets = !store.shows_survey && is_preset();
     let has_seed = !store.shows_survey && finds(&query, &["Chance", "Seed"]);
     let has_verbs = !store.shows_survey && finds(&query, &["Break something", "Crash"]);
+    let mut all = groups.iter().flat_map(|group| &group.lines);
+    let usual = if all.any(|line| line.knob.is_told()) {
+        0
+    } else {
+        OPEN_GROUPS
+    };
     let group = |(place, KnobGroup { name, lines }): (usize, KnobGroup)| {
         let has = |is: fn(&KnobLine) -> bool| lines.iter().any(is);
         let is_changed = has(|line| line.is_changed);
         let is_open =
-            is_searching || place < OPEN_GROUPS || is_changed || has(|line| line.knob.is_told());
+            is_searching || place < usual || is_changed || has(|line| line.knob.is_told());
         // Each line has a key. So one that comes or goes does not take the focus from another.
         html! { <Group key={name} {name} {is_open} {is_changed}>{ for lines.into_iter().map(|it| line(app, it, system)) }</Group> }
     };

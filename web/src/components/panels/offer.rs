@@ -45,10 +45,9 @@ pub fn Offer(props: &AppProps) -> Html {
     html! {
         <div class="offer">
             if let Some(fix) = fix { { try_it(app, fix) } }
-            if !stories::is_small() && store.panel != Some(PanelTab::Why) {
-                <button type="button" onclick={app.does(|app: &AppContext| app.show_panel(Some(PanelTab::Why)))}>{ "Why?" }</button>
-            }
-            if !stories::is_small() {
+            // An open panel has tabs for these.
+            if !stories::is_small() && store.panel.is_none() {
+                <button type="button" onclick={app.does(|app: &AppContext| { app.pause(); app.show_panel(Some(PanelTab::Why)); })}>{ "Why?" }</button>
                 <button type="button" onclick={app.does(|app: &AppContext| { app.pause(); app.show_panel(Some(PanelTab::Fixes)); })}>
                     { if fix.is_some() { "Other fixes" } else { "Look for a fix" } }
                 </button>

@@ -39,7 +39,7 @@ impl Below {
         let (height, narrow, most) = match self.has_goal {
             // With what it says about the settings that were tried.
             true => (690, 1210 + rows, 950 + rows),
-            false => (480, 988 + rows, 675 + rows),
+            false => (480, 1005 + rows, 650 + rows),
         };
         (height, format!("{narrow}px - 92cqw"), most)
     }
@@ -178,7 +178,7 @@ mod tests {
         assert_eq!(
             shared.frame,
             format!(
-                "<div style=\"{AROUND}\"><iframe src=\"https://example.org/sim/index.html#double-transfer?{parts}&amp;view=figure&amp;theme=light&amp;made=1.0000000a\" title=\"{title}\" loading=\"lazy\" height=\"480\" style=\"width: 100%; height: 807px; block-size: clamp(480px, 1120px - 92cqw, 807px); border: 0\" {EXTERNAL}>{fallback}</iframe></div>"
+                "<div style=\"{AROUND}\"><iframe src=\"https://example.org/sim/index.html#double-transfer?{parts}&amp;view=figure&amp;theme=light&amp;made=1.0000000a\" title=\"{title}\" loading=\"lazy\" height=\"480\" style=\"width: 100%; height: 782px; block-size: clamp(480px, 1137px - 92cqw, 782px); border: 0\" {EXTERNAL}>{fallback}</iframe></div>"
             )
         );
         assert_eq!(
