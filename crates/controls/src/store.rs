@@ -378,7 +378,11 @@ impl PageState {
             }
             Intent::Pace(speed) => store.speed = speed,
             Intent::Flow(flows) => store.flows = flows,
-            Intent::Panel(tab) => store.panel = tab,
+            Intent::Panel(tab) => {
+                // The lecture view has no room for it.
+                store.lecture &= tab.is_none();
+                store.panel = tab;
+            }
             Intent::Focus(focus) => {
                 store.focus = focus;
                 store.stopped = None;

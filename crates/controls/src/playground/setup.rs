@@ -345,7 +345,9 @@ pub fn without_extras(round: &Scenario) -> Option<Scenario> {
     document["script"] = json!([]);
     remove(&mut document, "backups");
     let plain = setup.alone_in(document).ok()?;
-    let is_same = plain.settings == round.settings && plain.structure == round.structure;
+    let is_same = plain.settings == round.settings
+        && plain.structure == round.structure
+        && plain.first_options() == round.first_options();
     (!is_same).then(|| with_script_of(round, plain))
 }
 

@@ -307,3 +307,10 @@ fn without_a_leader_n_counts_the_copies_and_other_nodes_stay() {
     let structure = more.applied_to(&round).unwrap().structure;
     assert_eq!((structure.copies, structure.nodes), (4, 6));
 }
+
+#[test]
+fn an_option_is_an_extra_too() {
+    let round = opening().with("/protocol/announce_commits", json!(true));
+    let plain = without_extras(&round.unwrap()).expect("it has an extra");
+    assert_eq!(plain.first_options(), opening().first_options());
+}
