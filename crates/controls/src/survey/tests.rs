@@ -1,6 +1,7 @@
 //! Tests of a lab as a whole.
 
 use replication::primitives::time::SimTime;
+use replication::promise::Promise;
 use replication::scenario::limits::RUN_MS;
 use replication::scenario::presets::presets;
 use scene::survey::scoreboard;
