@@ -22,7 +22,7 @@ const HOLDING_SHOWN: usize = 3;
 const FAILING_SHOWN: usize = 2;
 /// How many words the rows may have that are shown at first: those that keep the promise, and all together. Each group shows
 /// at least one row.
-const WORDS_SHOWN: [usize; 2] = [38, 58];
+const WORDS_SHOWN: [usize; 2] = [58, 76];
 /// The fields that differ from one round of the playground to the next.
 const OF_A_ROUND: [&str; 2] = ["/seed", "/script"];
 
