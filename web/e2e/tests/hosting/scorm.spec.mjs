@@ -237,6 +237,8 @@ test('the lessons report their score, and the platform keeps the progress', { ta
     });
   }
   expect(await result()).toBe('completed unknown 100 1');
+  // A figure may still want to load, and the platform is about to close.
+  await page.goto('about:blank');
 });
 
 test('if a file is missing, Share names it and saves nothing', { tag: '@rare' }, async ({ page, complaints }) => {

@@ -60,8 +60,10 @@ pub fn use_runs(redraw: &UseForceUpdateHandle) -> UseStateHandle<RunsState> {
         });
     }
     let newest = with_lab(|lab| lab.lines().iter().map(|line| line.id).max());
-    let state = work.setter();
-    use_effect_with(newest, move |_| state.set(RunsState::Going));
+    // Nor can this: a late effect would undo the visitor's Stop.
+    if use_mut_ref(|| newest).replace(newest) != newest {
+        work.set(RunsState::Going);
+    }
     work
 }
 
