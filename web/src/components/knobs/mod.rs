@@ -69,9 +69,15 @@ pub fn told_knobs(app: &AppContext) -> Html {
         }
     });
     let more = knobs.split_off(knobs.len().min(TOLD_IN_SIGHT));
+    // So many may show all their options. With more, the toolbar would need a second row.
+    let spread = match knobs.len() {
+        _ if is_small => 0,
+        TOLD_IN_SIGHT => 1,
+        all => all,
+    };
     html! {
         <>
-            for knob in knobs { { in_sight(app, knob, !is_small) } }
+            for (place, knob) in knobs.into_iter().enumerate() { { in_sight(app, knob, place < spread) } }
             if !more.is_empty() {
                 <details>
                     <summary>{ "More settings" }</summary>
