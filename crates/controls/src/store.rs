@@ -61,7 +61,7 @@ pub struct PageState {
     pub notice: Option<String>,
     /// All runs of this story that the visitor has been in, the current one among them.
     pub branches: Branches,
-    /// What a link compares with this story in “How often?”.
+    /// What a link compares with this story in “Compare”.
     pub compared: Vec<Arc<Scenario>>,
     /// What is compared with this run, if anything is.
     pub beside: Option<Beside>,

@@ -6,9 +6,9 @@ use replication::scenario::fields::{self, Field};
 use replication::scenario::{ProtocolKind, Scenario};
 use serde_json::json;
 
-use super::has_same_runs;
 use crate::edits::untold;
 use crate::playground::{Mode, Parameter, Setup, is_round};
+use crate::survey::has_same_runs;
 
 /// The lags of the columns, in milliseconds. The lag that the visitor has takes the place of the nearest one.
 const LAGS_MS: [u32; 5] = [5, 20, 80, 320, 1000];

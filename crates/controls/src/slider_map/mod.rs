@@ -23,8 +23,6 @@ const RUNS: u64 = 1_000;
 const FIRST_RUNS: u64 = 10;
 /// How long a batch may take. If a slider begins to move, the workers are idle after this time.
 const BATCH_MS: f64 = 60.0;
-/// These parts of a scenario change no run of a survey.
-const WITHOUT_EFFECT: [&str; 4] = ["seed", "story", "narration", "expect"];
 
 /// The fields, and where the visitor is among them.
 #[derive(Debug)]
@@ -190,17 +188,4 @@ impl MapField {
             },
         }
     }
-}
-
-/// Whether two scenarios have the same runs under the same seeds, such as two rounds of the playground.
-pub fn has_same_runs(one: &Scenario, other: &Scenario) -> bool {
-    let is_within = |one: &Scenario, other: &Scenario| {
-        let mut parts = one.document.as_object().into_iter().flatten();
-        parts.all(|(name, value)| {
-            WITHOUT_EFFECT.contains(&name.as_str())
-                || value.as_array().is_some_and(Vec::is_empty)
-                || other.document[name] == *value
-        })
-    };
-    is_within(one, other) && is_within(other, one)
 }

@@ -7,6 +7,7 @@ use replication::survey::{Asked, Surveyor};
 
 use super::*;
 use crate::playground::{Mode, Parameter, Setup, opening};
+use crate::survey::has_same_runs;
 use crate::tests::shipped;
 
 const PROMISE: Promise = Promise::ReadYourWrites;

@@ -11,7 +11,7 @@ use replication::scenario::{Does, ProtocolKind, Scenario};
 use scene::quantity::{decimal, duration};
 use serde_json::{Value as Json, json};
 
-use super::{Lab, Line, has_lag, is_same, without_words};
+use super::{Lab, Line, has_lag, has_same_runs, without_words};
 use crate::editing::presets::kind_named;
 use crate::editing::reshape::{LAG, Reshape, of_kind};
 
@@ -250,5 +250,7 @@ fn under(design: &Scenario, other: &Scenario) -> Option<Arc<Scenario>> {
         document["limits"]["time_ms"] = (other.limits.time.0 / 1000).into();
     }
     let new = (document != design.document).then(|| Scenario::from_document(document))?;
-    new.ok().filter(|new| !is_same(new, design)).map(Arc::new)
+    new.ok()
+        .filter(|new| !has_same_runs(new, design))
+        .map(Arc::new)
 }

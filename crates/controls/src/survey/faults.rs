@@ -9,7 +9,7 @@ use replication::scenario::{
 };
 use serde_json::{Value as Json, json};
 
-use super::{Lab, Line, is_same};
+use super::{Lab, Line, has_same_runs};
 
 /// What fails half-way through each run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -135,7 +135,10 @@ impl Lab {
     /// the fault that this lab has added.
     pub(super) fn without_fault(&self, shown: &Scenario) -> Option<Arc<Scenario>> {
         let lines = self.lines.iter().filter(|line| !added(line).is_empty());
-        if let Some(line) = lines.clone().find(|line| is_same(&line.scenario, shown)) {
+        if let Some(line) = lines
+            .clone()
+            .find(|line| has_same_runs(&line.scenario, shown))
+        {
             return Some(Arc::clone(&line.settings));
         }
         let mut script = script_of(shown).to_vec();

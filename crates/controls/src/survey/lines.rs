@@ -7,7 +7,7 @@ use replication::scenario::presets::{Preset, presets};
 use replication::scenario::{ClientPlan, Does, Scenario};
 use serde_json::Value as Json;
 
-use super::{LINES_MAX, Lab, Line, first_runs, is_same, without_words};
+use super::{LINES_MAX, Lab, Line, first_runs, has_same_runs, without_words};
 use crate::editing::presets::{holds, on_its_kind};
 use crate::store::PageState;
 
@@ -20,7 +20,7 @@ impl Lab {
     pub fn arrive(&mut self, run: &Arc<Scenario>, name: &str) {
         let settings = self.without_fault(run).unwrap_or_else(|| Arc::clone(run));
         self.in_store = Some(Arc::clone(run));
-        let is_it = |line: &Line| is_same(&line.settings, &settings);
+        let is_it = |line: &Line| has_same_runs(&line.settings, &settings);
         if self.lines.get(self.current).is_some_and(is_it) {
             return;
         }
@@ -46,7 +46,7 @@ impl Lab {
     /// If the panel has changed the settings in the store, the current line gets them, and a name that says so.
     pub fn follow(&mut self, settings: &Arc<Scenario>) {
         let known = self.in_store.replace(Arc::clone(settings));
-        if known.is_none_or(|known| is_same(&known, settings)) {
+        if known.is_none_or(|known| has_same_runs(&known, settings)) {
             return;
         }
         let line = &mut self.lines[self.current];
@@ -63,7 +63,7 @@ impl Lab {
             line.origin = (name, Arc::clone(settings));
         }
         let (name, before) = &line.origin;
-        line.name = match is_same(before, settings) {
+        line.name = match has_same_runs(before, settings) {
             true => name.clone(),
             false => with_change(name, crate::knobs::change_name(before, settings, (0, 0))),
         };
@@ -74,7 +74,7 @@ impl Lab {
     pub fn for_store(&mut self) -> Option<Arc<Scenario>> {
         let settings = &self.lines.get(self.current)?.settings;
         let known = self.in_store.replace(Arc::clone(settings))?;
-        (!is_same(&known, settings)).then(|| Arc::clone(settings))
+        (!has_same_runs(&known, settings)).then(|| Arc::clone(settings))
     }
 
     /// Makes a line the current one.

@@ -311,8 +311,8 @@ impl Line {
     }
 }
 
-/// Whether a survey finds the same for both scenarios, and they have the same title.
-fn is_same(one: &Scenario, other: &Scenario) -> bool {
+/// Whether a survey finds the same for both scenarios, and they have the same title. Two rounds of the playground do.
+pub fn has_same_runs(one: &Scenario, other: &Scenario) -> bool {
     let has_all_of = |other: &Scenario, one: &Scenario| {
         let mut fields = one.document.as_object().into_iter().flatten();
         fields.all(|(name, value)| {

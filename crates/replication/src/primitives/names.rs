@@ -146,6 +146,21 @@ pub enum MessageKind {
 }
 
 impl MessageKind {
+    /// Whether messages of this kind bring data to a replica.
+    #[doc(hidden)]
+    pub fn brings_data(self) -> bool {
+        matches!(
+            self,
+            Self::Append
+                | Self::Snapshot
+                | Self::Store
+                | Self::Repair
+                | Self::Handoff
+                | Self::Differ
+                | Self::Replicate
+        )
+    }
+
     /// All kinds, by their names in scenarios.
     pub const NAMED: [(&str, MessageKind); 38] = [
         ("write", MessageKind::Write),

@@ -123,7 +123,7 @@ pub fn use_app(open: impl FnOnce() -> PageState) -> AppContext {
             store.until,
             store.played,
         );
-        // A figure keeps the speed that its author saw.
+        // A figure plays at exactly the speed that it shows.
         let hurries = !stories::is_small();
         use_effect_with(pace, move |(speed, until, _)| {
             let rest_ms = player.rest_ms().filter(|_| hurries);

@@ -8,7 +8,8 @@ mod possible;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use controls::slider_map::{FieldFinding, has_same_runs};
+use controls::slider_map::FieldFinding;
+use controls::survey::has_same_runs;
 use replication::promise::{Promise, single_runs_only};
 use replication::scenario::Scenario;
 use yew::prelude::*;

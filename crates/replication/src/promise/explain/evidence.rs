@@ -519,7 +519,7 @@ impl Index {
                 message,
                 carries,
                 ..
-            } if is_of_data(message) => {
+            } if message.brings_data() => {
                 self.push(node, carries.partition.unwrap_or(PartitionId(0)), seq);
             }
             Kind::Undelivered | Kind::Lost { cut: true } => {
@@ -530,7 +530,7 @@ impl Index {
                     carries,
                     ..
                 }) = sent.map(|sent| sent.kind)
-                    && is_of_data(message)
+                    && message.brings_data()
                 {
                     self.push(node, carries.partition.unwrap_or(PartitionId(0)), seq);
                 }
@@ -632,20 +632,6 @@ impl Index {
     fn replica(&self, node: NodeId, partition: PartitionId) -> usize {
         usize::from(node.0) * self.partitions + usize::from(partition.0)
     }
-}
-
-/// Whether messages of this kind bring data to a replica.
-fn is_of_data(message: MessageKind) -> bool {
-    matches!(
-        message,
-        MessageKind::Append
-            | MessageKind::Snapshot
-            | MessageKind::Store
-            | MessageKind::Repair
-            | MessageKind::Handoff
-            | MessageKind::Differ
-            | MessageKind::Replicate
-    )
 }
 
 /// Evidence in order, with each record only once.

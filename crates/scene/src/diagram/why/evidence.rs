@@ -3,7 +3,7 @@
 use replication::primitives::ids::{Change, KeyId, NodeId, Place, Value, WriteId};
 use replication::promise::{AnyViolation, PromiseId};
 use replication::scenario::ShownAs;
-use replication::trace::{Action, Kind, MessageKind, Record, Seq};
+use replication::trace::{Action, Kind, Record, Seq};
 
 use crate::query::focus::Focus;
 use crate::query::moment::Moment;
@@ -143,7 +143,9 @@ impl<'a> Exhibits<'a> {
         let earlier = self.writes.iter().filter(|(begins, ..)| *begins < sent);
         let mut earlier = self.missed.into_iter().chain(earlier.rev().map(|it| it.1));
         let named = earlier.clone().find(|it| self.brings(&message, *it));
-        named.or(earlier.next()).filter(|_| has_data(&message))
+        named
+            .or(earlier.next())
+            .filter(|_| message.kind.brings_data())
     }
 
     /// Whether a message is known to bring a write to a replica.
@@ -155,7 +157,7 @@ impl<'a> Exhibits<'a> {
             let mut entries = (from.index..=upto.index).filter_map(entry);
             entries.find(|entry| entry.write == Some(write))
         };
-        has_data(message) && (carries.write == Some(write) || is_entry().is_some())
+        message.kind.brings_data() && (carries.write == Some(write) || is_entry().is_some())
     }
 
     /// The first message that brings a write to a replica, unless the replica gets it in another way.
@@ -237,18 +239,4 @@ impl<'a> Exhibits<'a> {
             false => format!("{} = {words}", now.names.key(key)),
         }
     }
-}
-
-/// Whether a message brings writes to a replica.
-fn has_data(message: &Message) -> bool {
-    matches!(
-        message.kind,
-        MessageKind::Append
-            | MessageKind::Snapshot
-            | MessageKind::Store
-            | MessageKind::Repair
-            | MessageKind::Handoff
-            | MessageKind::Differ
-            | MessageKind::Replicate
-    )
 }
