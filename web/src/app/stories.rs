@@ -167,7 +167,10 @@ fn has_part(meant: &str) -> bool {
 /// Opens or leaves the lecture view, as the address says. A lecture goes on with another story.
 pub fn follow_lecture(app: &AppContext) {
     let name = |address: String| address.split('?').next().map(str::to_owned);
-    let is_other_story = name(shown()) != name(platform::fragment());
+    // After a reload, the visitor may go back before the story has loaded.
+    let last = Some(shown()).filter(|shown| !shown.is_empty());
+    let last = last.unwrap_or_else(|| OPENED.with_borrow(String::clone));
+    let is_other_story = name(last) != name(platform::fragment());
     let is_wanted = has_part("view=lecture") || app.store().lecture && is_other_story;
     if is_wanted != app.store().lecture {
         app.show_lecture(is_wanted);

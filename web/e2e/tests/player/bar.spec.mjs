@@ -62,6 +62,21 @@ test('the lecture view and two runs side by side have an address, and Back leave
   }
 });
 
+test('Back leaves the lecture view after a reload, even before its story has loaded', async ({ page }) => {
+  await open(page);
+  await choose(page, 'Lecture');
+  await expect(page).toHaveURL(/view=lecture/);
+  let wentBack = () => {};
+  const isBack = new Promise((resolve) => { wentBack = () => resolve(null); });
+  await page.route('**/scenarios/double-transfer.json', (route) => isBack.then(() => route.continue()));
+  await page.reload();
+  await expect(page.locator('.lecture-bar')).toBeAttached();
+  await page.goBack();
+  await expect(page.locator('.lecture-bar')).toHaveCount(0);
+  wentBack();
+  await expect(storyTitle(page)).toHaveText('The double transfer');
+});
+
 test('Back closes Help and Share, and the run stays; Close leaves no step behind', { tag: '@firefox' }, async ({ page }) => {
   const dialog = page.getByRole('dialog');
   await page.goto('./manual.html');
