@@ -152,8 +152,10 @@ impl Styler {
         }
         let mut values = inherited.clone();
         values.retain(|name, _| !OWN.contains(name));
-        for (name, value) in declared {
-            if let Some(value) = computed(&value, &values, self.theme) {
+        // A variable may use another one that comes later, so they are computed twice.
+        let variables = declared.iter().filter(|(name, _)| name.starts_with("--"));
+        for (name, value) in variables.chain(&declared) {
+            if let Some(value) = computed(value, &values, self.theme) {
                 values.insert(name, value);
             }
         }
@@ -214,7 +216,8 @@ mod tests {
 
     #[test]
     fn every_rule_of_the_page_can_be_read() {
-        let colours = ["--hue", "--tone", "--plight"].map(|name| (name, "#000".to_owned()));
+        let colours =
+            ["--hue", "--hue-text", "--tone", "--plight"].map(|name| (name, "#000".to_owned()));
         let mut styler = Styler::new(Theme::Dark);
         let root = Document::parse("<svg/>").unwrap();
         let (_, variables) = styler.values(root.root_element(), "", &PropertyValues::from(colours));
@@ -239,8 +242,14 @@ mod tests {
     #[test]
     fn a_shape_gets_its_colour_from_its_group_and_the_theme() {
         let disc = "<g class='v1'><path class='disc'/></g>";
-        assert!(styled(Theme::Light, disc).contains(r##"fill="#0c7f7e" stroke="#ffffff""##));
-        assert!(styled(Theme::Dark, disc).contains(r##"fill="#1bd1d0" stroke="#0e1116""##));
+        assert!(styled(Theme::Light, disc).contains(r##"fill="#14969b" stroke="#ffffff""##));
+        assert!(styled(Theme::Dark, disc).contains(r##"fill="#6fe9e6" stroke="#0e1116""##));
+    }
+
+    #[test]
+    fn the_value_on_a_light_message_has_dark_ink() {
+        let chip = "<g class='k-replicate v1'><text>x</text></g>";
+        assert!(styled(Theme::Light, chip).contains(r##"fill="#10141a""##));
     }
 
     #[test]

@@ -23,7 +23,7 @@ pub use setup::{Mode, Parameter, Setup, without_extras};
 
 /// The first round, as a scenario's text.
 ///
-/// Alice writes nine times, and writes have eight colours. So a round ends in the colour in which the next one begins.
+/// Alice writes nine times, and writes have four colours. So a round ends in the colour in which the next one begins.
 pub const OPENING: &str = include_str!("opening.json");
 
 /// Where the visitor joins a round. Before that, a first write has given all copies their value.

@@ -4,7 +4,7 @@
 use std::fs;
 use std::sync::Arc;
 
-use replication::primitives::ids::{Held, Value};
+use replication::primitives::ids::{Held, Value, WriteId};
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::{Scenario, ShownAs};
@@ -124,7 +124,8 @@ fn a_value_has_the_colour_of_its_place_in_the_list_wherever_a_knob_stands() {
                 // With other settings a write may be refused.
                 if first.is_some() || variant == 0 {
                     let hue = first.map(|(_, hue)| *hue);
-                    assert_eq!(hue, Some(Hue(place)), "{title}, {variant}: {value}");
+                    let listed = Hue::of(WriteId(place));
+                    assert_eq!(hue, Some(listed), "{title}, {variant}: {value}");
                 }
             }
         }

@@ -1,6 +1,6 @@
 //! A row of copies, and the people who ask them.
 
-use super::{Centre, ColourName, Illustration, Line, Pill, WIDTH};
+use super::{Centre, ColourName, Illustration, Line, Pill, WIDTH, ink_on};
 
 /// How far a copy reaches above and below its middle.
 pub const REACH: i32 = 24;
@@ -48,7 +48,7 @@ impl CopyRow {
         );
         let (fill, edge, ink) = match is_down {
             true => ("sunken", "wire", "ink-2"),
-            false => (hue, "panel", "write-ink"),
+            false => (hue, "panel", ink_on(hue)),
         };
         picture.shape(
             &format!("M{left} {top}v{side}{there}v-{side}{back}{there}"),

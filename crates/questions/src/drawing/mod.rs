@@ -22,6 +22,14 @@ pub const HUES: [ColourName; 3] = ["write-1", "write-2", "write-3"];
 /// The colour of a value that nobody wrote.
 pub const INITIAL: ColourName = "empty";
 
+/// The ink that can be read on a colour.
+fn ink_on(colour: ColourName) -> ColourName {
+    match colour {
+        "write-1" | "write-3" => "light-write-ink",
+        _ => "write-ink",
+    }
+}
+
 /// The middle of something, from the left and from the top.
 pub type Centre = (i32, i32);
 
@@ -172,7 +180,7 @@ impl Illustration {
         words: &str,
     ) {
         let (fill, ink, line) = match pill {
-            Pill::Filled => (hue, "write-ink", Line::Solid),
+            Pill::Filled => (hue, ink_on(hue), Line::Solid),
             Pill::Hollow => ("panel", "ink", Line::Solid),
             Pill::Dashed => ("panel", "ink", Line::Dashed),
         };

@@ -50,14 +50,14 @@ pub struct Hue(pub u8);
 
 impl Hue {
     /// How many there are.
-    pub const COUNT: u32 = 8;
+    pub const COUNT: u32 = 4;
 
     /// Its class in style sheets.
     pub fn class(self) -> &'static str {
-        ["v0", "v1", "v2", "v3", "v4", "v5", "v6", "v7"][usize::from(self.0 % 8)]
+        ["v0", "v1", "v2", "v3"][usize::from(self.0 % 4)]
     }
 
-    /// The colour of a write. Writes with neighbouring numbers have different colours.
+    /// The colour of a write. Of two writes with neighbouring numbers, one is dark and one is light.
     pub fn of(write: WriteId) -> Hue {
         Hue((write.0 % Hue::COUNT) as u8)
     }

@@ -175,11 +175,11 @@ pub(super) fn draw(
         }
         if let Some(write) = write.filter(|_| state != CellState::Missing) {
             let ink = if state == CellState::Filled {
-                "number on-hue"
+                format!("number on-hue {}", hue_class(Some(write)))
             } else {
-                "number"
+                "number".to_owned()
             };
-            pen.note(ink, at, TextAnchor::Middle, &write.0.to_string());
+            pen.note(&ink, at, TextAnchor::Middle, &write.0.to_string());
         }
     }
 }

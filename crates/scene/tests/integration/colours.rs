@@ -2,10 +2,43 @@
 
 use std::collections::BTreeMap;
 
+use scene::Hue;
+
 const COLOURS: &str = include_str!("../../../../web/styles/tokens.css");
 const THEMES: [&str; 2] = ["by day", "by night"];
-const WRITES: [&str; 8] = [
-    "write-0", "write-1", "write-2", "write-3", "write-4", "write-5", "write-6", "write-7",
+const WRITES: [&str; Hue::COUNT as usize] = ["write-0", "write-1", "write-2", "write-3"];
+/// The ink on each of them, and its shade for text.
+const INKS: [&str; 4] = [
+    "write-ink",
+    "light-write-ink",
+    "write-ink",
+    "light-write-ink",
+];
+const SHADES: [&str; 4] = ["write-0", "write-1-text", "write-2", "write-3-text"];
+
+/// What becomes of linear red, green and blue, for one kind of colour vision.
+type Vision = [[f64; 3]; 3];
+
+const FULL: Vision = [[1.0, 0.0, 0.0], [0.0, 1.0, 0.0], [0.0, 0.0, 1.0]];
+/// The last two are from Machado, Oliveira and Fernandes (2009), at full severity.
+const VISIONS: [(&str, Vision); 3] = [
+    ("full colour vision", FULL),
+    (
+        "deuteranopia",
+        [
+            [0.367_322, 0.860_646, -0.227_968],
+            [0.280_085, 0.672_501, 0.047_413],
+            [-0.011_820, 0.042_940, 0.968_881],
+        ],
+    ),
+    (
+        "protanopia",
+        [
+            [0.152_286, 1.052_583, -0.204_868],
+            [0.114_503, 0.786_281, 0.099_216],
+            [-0.003_882, -0.048_116, 1.051_998],
+        ],
+    ),
 ];
 
 /// Red, green and blue, each from 0 to 255.
@@ -46,8 +79,9 @@ fn contrast(one: Colour, other: Colour) -> f64 {
 }
 
 /// Oklab, by Björn Ottosson: lightness and two axes in which equal distances look equal.
-fn oklab(colour: Colour) -> [f64; 3] {
+fn oklab(colour: Colour, vision: Vision) -> [f64; 3] {
     let [r, g, b] = colour.map(linear);
+    let [r, g, b] = vision.map(|by| (by[0] * r + by[1] * g + by[2] * b).clamp(0.0, 1.0));
     let l = (0.412_221_5 * r + 0.536_332_5 * g + 0.051_446 * b).cbrt();
     let m = (0.211_903_5 * r + 0.680_699_5 * g + 0.107_397 * b).cbrt();
     let s = (0.088_302_5 * r + 0.281_718_8 * g + 0.629_978_7 * b).cbrt();
@@ -58,8 +92,8 @@ fn oklab(colour: Colour) -> [f64; 3] {
     ]
 }
 
-fn apart(one: Colour, other: Colour) -> f64 {
-    let (one, other) = (oklab(one), oklab(other));
+fn apart(one: Colour, other: Colour, vision: Vision) -> f64 {
+    let (one, other) = (oklab(one, vision), oklab(other, vision));
     let squares = one.iter().zip(other).map(|(a, b)| (a - b) * (a - b));
     squares.sum::<f64>().sqrt()
 }
@@ -67,7 +101,7 @@ fn apart(one: Colour, other: Colour) -> f64 {
 /// The distance between two hues, in degrees.
 fn hues_apart(one: Colour, other: Colour) -> f64 {
     let hue = |colour: Colour| {
-        let [_, a, b] = oklab(colour);
+        let [_, a, b] = oklab(colour, FULL);
         b.atan2(a).to_degrees()
     };
     let by = (hue(one) - hue(other)).rem_euclid(360.0);
@@ -103,8 +137,11 @@ fn text_can_be_read_wherever_it_is_written() {
         let everywhere = texts
             .iter()
             .flat_map(|text| surfaces.iter().map(|surface| (*text, *surface)));
-        let on_writes = WRITES.iter().map(|write| ("write-ink", *write));
-        for (text, ground) in everywhere.chain(grounded).chain(on_writes) {
+        let on_writes = INKS.into_iter().zip(WRITES);
+        let in_shades = SHADES
+            .into_iter()
+            .flat_map(|shade| [(shade, "bg"), (shade, "panel")]);
+        for (text, ground) in everywhere.chain(grounded).chain(on_writes).chain(in_shades) {
             let found = contrast(colour(text), colour(ground));
             assert!(found >= 4.5, "{text} on {ground} {theme}: {found:.2}");
         }
@@ -145,7 +182,7 @@ fn no_write_looks_like_a_violation_a_leader_or_a_follower() {
                 ("ok", 0.0, 0.05),
             ] {
                 let (one, other) = (colour(write), colour(meaning));
-                let (hues, all) = (hues_apart(one, other), apart(one, other));
+                let (hues, all) = (hues_apart(one, other), apart(one, other, FULL));
                 assert!(
                     hues >= hue_least,
                     "{write}, {meaning} {theme}: {hues:.0} degrees"
@@ -157,16 +194,34 @@ fn no_write_looks_like_a_violation_a_leader_or_a_follower() {
 }
 
 #[test]
-fn writes_can_be_told_apart_the_neighbours_at_once() {
+fn with_any_colour_vision_no_write_looks_like_harm_or_a_kept_promise() {
     in_each_theme(|theme, colour| {
-        for (i, write) in WRITES.iter().enumerate() {
-            for other in &WRITES[..i] {
-                let found = apart(colour(write), colour(other));
-                assert!(found >= 0.1, "{write} and {other} {theme}: {found:.3}");
+        for (who, vision) in VISIONS {
+            for (write, meaning) in WRITES.iter().flat_map(|it| [(it, "bad"), (it, "ok")]) {
+                let found = apart(colour(write), colour(meaning), vision);
+                assert!(
+                    found >= 0.1,
+                    "{write}, {meaning} {theme}, {who}: {found:.3}"
+                );
             }
-            let next = WRITES[(i + 1) % WRITES.len()];
-            let found = apart(colour(write), colour(next));
-            assert!(found >= 0.15, "{write} and {next} {theme}: {found:.3}");
+        }
+    });
+}
+
+#[test]
+fn with_any_colour_vision_writes_differ_and_neighbours_differ_in_lightness() {
+    in_each_theme(|theme, colour| {
+        for (who, vision) in VISIONS {
+            for (i, write) in WRITES.iter().enumerate() {
+                for other in &WRITES[..i] {
+                    let found = apart(colour(write), colour(other), vision);
+                    assert!(found >= 0.1, "{write}, {other} {theme}, {who}: {found:.3}");
+                }
+                let next = WRITES[(i + 1) % WRITES.len()];
+                let [one, other] = [write, next].map(|it| oklab(colour(it), vision)[0]);
+                let found = (one - other).abs();
+                assert!(found >= 0.15, "{write}, {next} {theme}, {who}: {found:.3}");
+            }
         }
     });
 }

@@ -28,8 +28,8 @@ const FIRST_MESSAGES: [ChipShape; 4] = [
 pub fn first_signs() -> Html {
     let cylinder = html! {
         <>
-            <path class="disc v7" d="M-15 -8v16a15 4 0 0 0 30 0v-16z"/>
-            <ellipse class="lid v7" cy="-8" rx="15" ry="4"/>
+            <path class="disc v2" d="M-15 -8v16a15 4 0 0 0 30 0v-16z"/>
+            <ellipse class="lid v2" cy="-8" rx="15" ry="4"/>
         </>
     };
     html! {
@@ -91,7 +91,7 @@ fn signs() -> [(&'static str, &'static str, Html); 7] {
         (
             "Solid outline",
             "The copies that acknowledged the last write (the write quorum, W).",
-            outline("quorum write v7"),
+            outline("quorum write v2"),
         ),
         (
             "Dashed outline",
@@ -111,7 +111,7 @@ fn signs() -> [(&'static str, &'static str, Html); 7] {
         (
             "Value with a line through it",
             "A write that is lost here, or has lost a conflict.",
-            html! { <>{ outline("pill hollow v7") }<path class="struck" d="M-22 3l44-6"/></> },
+            html! { <>{ outline("pill hollow v2") }<path class="struck" d="M-22 3l44-6"/></> },
         ),
         (
             "Arrow on a wire",
@@ -140,7 +140,7 @@ fn message(row: &LegendRow) -> Html {
 fn cell(state: CellState, looks: &'static str, words: &'static str) -> Html {
     let place = Rect::around(Point::default(), 17.0, 17.0);
     let Rect { x, y, w, h } = state.shape(place);
-    let class = format!("cell {} v7", state.class());
+    let class = format!("cell {} v2", state.class());
     let picture = html! {
         <>
             <rect {class} x={number(x)} y={number(y)} width={number(w)} height={number(h)} rx={number((0.24 * w).min(0.4 * h))}/>

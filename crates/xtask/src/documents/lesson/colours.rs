@@ -13,7 +13,7 @@ use pulldown_cmark::{Event, Tag, TagEnd};
 use super::figure::FigureLink;
 
 /// How many colours writes have: `scene::Hue::COUNT`.
-const HUES: usize = 8;
+const HUES: usize = 4;
 
 /// Gives the marked words their classes. A section without a figure stays as it is.
 ///
