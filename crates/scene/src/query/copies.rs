@@ -3,7 +3,7 @@
 
 use replication::primitives::ids::{Held, KeyId, NodeId, Value, Version, WriteId, covers};
 use replication::run::{ClientView, NodeView};
-use replication::trace::Outcome;
+use replication::trace::{Kind, Outcome};
 
 use crate::query::leaders::entry_at;
 use crate::query::moment::Moment;
@@ -154,6 +154,21 @@ impl Moment<'_> {
     pub fn is_abandoned(&self, acked: &Acked) -> bool {
         let key = self.index.write(acked.write).map(|facts| facts.key);
         key.is_some_and(|key| self.is_left_behind(key, acked.version))
+    }
+
+    /// What a node has of a key. Of a deletion that it has forgotten, it has nothing.
+    pub fn kept(&self, node: &NodeView, key: KeyId) -> impl Iterator<Item = Held> {
+        let all = Moment::all_held(&node.held, &node.siblings, key);
+        all.map(|held| match self.has_forgotten(node.id, held) {
+            true => Held::default(),
+            false => held,
+        })
+    }
+
+    /// Whether this is a deletion whose tombstone the node has dropped. The node's view still has it.
+    pub fn has_forgotten(&self, node: NodeId, held: Held) -> bool {
+        let is_it = |kind: &Kind| matches!(*kind, Kind::TombstoneGone { node: at, write, .. } if (at, Some(write)) == (node, held.write));
+        held.value == Value::Absent && held.write.is_some() && self.last_turn(is_it).is_some()
     }
 
     /// The same for a version of a key.

@@ -1,7 +1,7 @@
 //! Whom an operation has asked, and whom it has heard from, up to the cursor.
 
 use replication::primitives::ids::{KeyId, NodeId, OpId, Place, Places, WriteId};
-use replication::trace::{Action, Kind, MessageKind, Outcome, Seq};
+use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 
 use crate::query::moment::Moment;
 
@@ -15,6 +15,8 @@ pub(super) struct Exchange {
     pub invoked: Seq,
     pub action: Action,
     pub ended: Option<Outcome>,
+    /// The number of records before its end, or up to the cursor.
+    end: usize,
     /// The nodes to which the client sent it.
     pub asked: Places,
     /// Without a leader: the copies whose answers counted.
@@ -38,6 +40,7 @@ impl Exchange {
             invoked,
             action,
             ended: ended.map(|(_, outcome)| outcome),
+            end,
             asked: Places::default(),
             heard: Places::default(),
             need: None,
@@ -60,8 +63,7 @@ impl Exchange {
                 )
             }
         };
-        let records = now.run.records().get(invoked.index()..end)?;
-        for record in records.iter().take(RECORDS_MAX) {
+        for record in it.records(now) {
             let own = |node: NodeId| Some(Place::Node(node)).filter(|at| it.asked.contains(*at));
             let from = match record.kind {
                 Kind::Sent {
@@ -117,6 +119,19 @@ impl Exchange {
         let waiting = waiting.find(|waiting| waiting.op == op);
         it.need = it.need.or(waiting.map(|waiting| waiting.need));
         Some(it)
+    }
+
+    /// All that has happened while it was under way.
+    pub fn records<'a>(&self, now: &Moment<'a>) -> &'a [Record] {
+        let from = self.invoked.index();
+        let records = (now.run.records()).get(from..self.end.min(from + RECORDS_MAX));
+        records.unwrap_or_default()
+    }
+
+    /// Whether time has gone on since it ended.
+    pub fn is_past(&self, now: &Moment<'_>) -> bool {
+        let end = now.run.records().get(self.end);
+        self.ended.is_some() && end.is_some_and(|end| end.at < now.run.now())
     }
 
     /// How many copies it has heard from.

@@ -7,6 +7,7 @@ mod arrows;
 pub(crate) mod backups;
 mod buttons;
 mod cells;
+mod changed;
 mod cuts;
 mod exchange;
 pub(crate) mod notes;
@@ -22,7 +23,7 @@ mod waits;
 mod wires;
 
 use replication::primitives::late::Late;
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::AnyViolation;
 use replication::run::Run;
 
 use crate::layout::{Cast, Layout};
@@ -31,6 +32,7 @@ use crate::picture::label::{Face, TextAnchor};
 use crate::query::focus::Focus;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
+use changed::Changes;
 use exchange::Exchange;
 use pen::{Pen, Style};
 use quorums::Quorums;
@@ -42,7 +44,7 @@ pub use cells::CellState;
 pub use picture::{Actor, Group, Stage, Wire};
 
 /// Draws the mechanisms of a run onto the nodes and the people, the ground and the signs.
-type Mechanisms = fn(&Context<'_>, [&mut [Actor]; 2], &[Wire], &mut Pen<'_>, &mut Signs<'_>);
+type Mechanisms = fn(&Context<'_>, [&mut [Actor]; 2], &mut [Wire], &mut Pen<'_>, &mut Signs<'_>);
 
 static MECHANISMS: Late<Mechanisms> = Late::new();
 
@@ -50,6 +52,7 @@ static MECHANISMS: Late<Mechanisms> = Late::new();
 pub fn arrive() {
     wires::OF_CHAIN.set(notes::chain::wires);
     MECHANISMS.set(|context, [nodes, people], wires, ground, signs| {
+        changed::draw_tags(context, nodes, wires, signs);
         quorums::draw(context, nodes, ground, signs);
         notes::outline_in_sync_set(context.now, nodes, ground);
         arrows::draw(context, wires, signs);
@@ -98,6 +101,7 @@ struct Context<'a> {
     /// The last operation of each client.
     last: Vec<Option<Exchange>>,
     quorums: Quorums,
+    changes: Changes,
 }
 
 fn drawn(
@@ -125,19 +129,19 @@ fn drawn(
         };
         Exchange::of(now, invoked, None)
     });
-    let context = &Context {
+    let mut context = Context {
         now,
         layout: &layout,
-        quorums: Quorums::of(
-            now,
-            &focus,
-            violation.is_some_and(|it| it.promise == PromiseId::MonotonicReads),
-        ),
+        quorums: Quorums::of(now, &focus),
         focus,
         violation,
         is_exam,
         last: last.collect(),
+        changes: Changes::default(),
     };
+    context.changes = Changes::of(&context);
+    context.quorums.forget(&context.changes);
+    let context = &context;
     let m = &layout.metrics;
     let shown = now.nodes().iter().take(layout.nodes.len());
     let mut nodes: Vec<Actor> = shown.map(|node| replicas::node(context, node)).collect();
@@ -158,12 +162,12 @@ fn drawn(
         let w = signs.pen.text(style, line, TextAnchor::Start, name);
         signs.reserve(Rect { w, ..line });
     }
-    let wires = wires::wires(context);
+    let mut wires = wires::wires(context);
     if let Some(draw) = MECHANISMS.get(arrive) {
         draw(
             context,
             [&mut nodes, &mut people],
-            &wires,
+            &mut wires,
             &mut grounds,
             &mut signs,
         );

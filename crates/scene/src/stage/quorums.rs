@@ -2,9 +2,10 @@
 //! around those that the last read heard from, and a light on the copies that are in both.
 
 use replication::primitives::ids::{NodeId, Place};
-use replication::trace::{Action, Seq};
+use replication::trace::{Action, Kind, Seq};
 
 use super::Context;
+use super::changed::Changes;
 use super::exchange::Exchange;
 use super::pen::{Pen, Style};
 use super::picture::Actor;
@@ -23,15 +24,20 @@ const OPS_BACK_MAX: usize = 200;
 pub(super) struct Quorums {
     pub write: Option<Exchange>,
     pub read: Option<Exchange>,
+    /// The last write, even if its quorum is no longer drawn.
+    pub last_write: Option<Exchange>,
 }
 
 impl Quorums {
-    /// The last write and the last read. If a read is in focus, that read and the last write that was done before it. A read
-    /// that `went_back` has missed a write that need not be done.
-    pub fn of(now: &Moment<'_>, focus: &Focus, went_back: bool) -> Quorums {
+    /// The last write and the last read. If a read is in focus, that read and the last write that was done before it. If it
+    /// goes back behind another read, that write need not be done.
+    pub fn of(now: &Moment<'_>, focus: &Focus) -> Quorums {
         if !now.is_leaderless() {
             return Quorums::default();
         }
+        let mut evidence = focus.evidence.iter().filter_map(|seq| now.record(*seq));
+        let went_back =
+            evidence.any(|it| matches!(it.kind, Kind::Saw { op, .. } if Some(op) != focus.op));
         let wrong = focus.op.and_then(|op| now.index.op(op));
         let wrong = wrong.filter(|facts| facts.invoked.index() < now.happened);
         let wrong = wrong.map(|facts| facts.invoked);
@@ -60,11 +66,21 @@ impl Quorums {
         let read = wrong
             .or(read)
             .and_then(|invoked| Exchange::of(now, invoked, key));
-        Quorums { write, read }
+        Quorums {
+            write,
+            read,
+            last_write: write,
+        }
+    }
+
+    /// Leaves out a quorum whose copies have changed since.
+    pub fn forget(&mut self, changes: &Changes) {
+        self.write.take_if(|it| changes.is_gone(it));
+        self.read.take_if(|it| changes.is_gone(it));
     }
 
     /// Whether the read asks for the key of the write. Only then does an overlap mean anything.
-    fn share_a_key(&self) -> bool {
+    pub fn share_a_key(&self) -> bool {
         match (
             self.write.map(|it| it.action),
             self.read.map(|it| it.action),
@@ -206,7 +222,9 @@ pub(super) fn draw(
         }
     }
     let is_in_both = |node: &usize| {
-        has(&quorums.write, *node) && has(&quorums.read, *node) && quorums.share_a_key()
+        // If the write came after the answer, the read has not met it.
+        let is_late = (context.changes.since_read).contains(Place::Node(NodeId(*node as u8)));
+        has(&quorums.write, *node) && has(&quorums.read, *node) && quorums.share_a_key() && !is_late
     };
     for (count, node) in (0..boxes.len()).filter(is_in_both).enumerate() {
         let lit = padded(boxes[node], 0.16, 1.2).within(layout.stage.grown(-2.0));

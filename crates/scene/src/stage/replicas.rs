@@ -24,7 +24,9 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     let (body, name) = (stand.body, now.names.node(node.id));
     let is_copy = node.id.0 < now.structure.nodes;
     let (leads, is_deposed) = (now.is_leader(node.id), now.is_deposed(node));
-    let is_bad = !context.is_exam && context.focus.nodes.contains(&node.id);
+    let is_bad = !context.is_exam
+        && context.focus.nodes.contains(&node.id)
+        && !context.changes.blames_tag(node.id);
     let is_paused = node.up && node.paused;
 
     let mut pen = Pen::new(m);
@@ -117,7 +119,7 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
                 parts.push((format!("+{} more", keys.len() - row), None, false));
             }
             Some(key) => {
-                for held in Moment::all_held(&node.held, &node.siblings, *key) {
+                for held in now.kept(node, *key) {
                     let is_lost = held.version.is_some_and(|it| now.is_left_behind(*key, it));
                     let text = words(now, *key, held, m.small, body.w - m.gap);
                     parts.push((text, held.write, is_lost && !context.is_exam));

@@ -28,7 +28,7 @@ const PICTURED: [PromiseId; 3] = [
 const KEYS_MAX: usize = 6;
 
 /// A value in words, with the write that gives it its colour.
-type Shown = (String, Option<WriteId>);
+pub(super) type Shown = (String, Option<WriteId>);
 
 /// The violation that an operation has suffered: the one in focus, or else the most telling one.
 pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a AnyViolation> {
@@ -264,7 +264,8 @@ impl Harm {
     }
 }
 
-fn shown(now: &Moment<'_>, key: KeyId, held: Held) -> Shown {
+/// What a key holds, in words.
+pub(super) fn shown(now: &Moment<'_>, key: KeyId, held: Held) -> Shown {
     let text = match held.value {
         Value::Absent if now.structure.keys > 1 => format!("no {}", now.names.key(key)),
         value => now.shown(key, value),

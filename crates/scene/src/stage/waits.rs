@@ -66,7 +66,7 @@ impl Wait {
         let usual = context.now.run.settings().w;
         let own = context.last[usize::from(client.0)];
         let under_way = own.filter(|it| it.write().is_some() && it.ended.is_none());
-        match under_way.or(context.quorums.write) {
+        match under_way.or(context.quorums.last_write) {
             _ if !context.now.is_leaderless() => None,
             Some(write) => (write.op.client == client)
                 .then(|| Wait::new(write.have(), write.need.unwrap_or(usual), "")),

@@ -37,8 +37,8 @@ enum Use {
     Harm,
 }
 
-/// The wires that matter now: the standing ones, those of each person's last operation, and wherever a message is on
-/// its way.
+/// The wires that matter now: the standing ones, those of each person's last operation until its copies change, and
+/// wherever a message is on its way.
 pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
     let Context {
         now, layout, focus, ..
@@ -69,7 +69,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
         }
     }
     let last = context.last.iter().chain([&context.quorums.write]);
-    for it in last.flatten() {
+    for it in last.flatten().filter(|it| !context.changes.is_gone(it)) {
         let why = match it.write() {
             None if screen::harm(context, it).is_some() => Use::Harm,
             // Only the read whose quorum is outlined keeps its paths.

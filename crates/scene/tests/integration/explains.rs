@@ -12,13 +12,17 @@ const DESK: (f64, f64) = (1440.0, 590.0);
 
 /// Alice writes $100 and then $40, and Bob reads. `fields` are the protocol, and whatever else the scenario needs.
 fn bank(fields: &str) -> Watched {
+    bank_read_at(2050, fields)
+}
+
+fn bank_read_at(read_ms: u64, fields: &str) -> Watched {
     Watched::new(&format!(
         r#"{{ "version": 1, "title": "Bank", "story": "Alice pays.", "seed": 6, {fields},
         "network": {{ "replication_lag_ms": 320, "jitter": 4, "client_ms": 25 }},
         "shown_as": {{ "balance": "money" }},
         "clients": [
           {{ "name": "Alice", "does": [{{ "wait_ms": 10, "write": {{ "balance": 100 }} }}, {{ "wait_ms": 1500, "write": {{ "balance": 40 }} }}] }},
-          {{ "name": "Bob", "does": [{{ "wait_ms": 2050, "read": ["balance"] }}] }}
+          {{ "name": "Bob", "does": [{{ "wait_ms": {read_ms}, "read": ["balance"] }}] }}
         ] }}"#
     ))
 }
@@ -29,10 +33,14 @@ fn led(mode: &str, nodes: usize) -> Watched {
     ))
 }
 
-fn leaderless(nodes: usize, (w, r): (usize, usize), script: &str) -> Watched {
-    bank(&format!(
+fn leaderless(nodes: usize, quorums: (usize, usize), script: &str) -> Watched {
+    bank(&quorum_fields(nodes, quorums, script))
+}
+
+fn quorum_fields(nodes: usize, (w, r): (usize, usize), script: &str) -> String {
+    format!(
         r#""protocol": {{ "kind": "leaderless", "nodes": {nodes}, "copies": {nodes}, "w": {w}, "r": {r}, "coordinator": "proxy", "reads_sent_to": "all" }}, "script": [{script}]"#
-    ))
+    )
 }
 
 fn look(watched: &Watched, (width, height): (f64, f64)) -> Stage {
@@ -115,7 +123,8 @@ fn outlined<'a>(stage: &'a Stage, classes: &str) -> Vec<&'a str> {
 fn quorums_hold_as_many_copies_as_they_need_and_their_overlap_is_lit() {
     let mut apart = 0;
     for (w, r) in (1..=5).flat_map(|w| (1..=5).map(move |r| (w, r))) {
-        let watched = leaderless(5, (w, r), "").at_ms(9000);
+        // Bob reads when all copies have the write, so none changes afterwards.
+        let watched = bank_read_at(6000, &quorum_fields(5, (w, r), "")).at_ms(9000);
         for size in [DESK, (390.0, 400.0)] {
             let stage = look(&watched, size);
             let (wrote, read) = (

@@ -154,18 +154,25 @@ fn after_a_failover_the_crown_moves_and_what_the_old_leader_has_alone_is_hatched
 
 #[test]
 fn the_violation_in_focus_shows_its_victim_and_its_cause() {
-    let watched = Watched::new(STALE_READ).at_ms(4000);
-    let run = watched.run();
-    let violation = run.all_violations().first().expect("a stale read");
-    let stage = stage(run, &watched.index, 820.0, 500.0, Some(violation));
-    let bad = stage.nodes.iter().filter(|node| has(&node.class, "bad"));
-    assert_eq!(bad.count(), 1);
-    assert!(has(&stage.people[0].class, "bad"));
-    let wires = stage
-        .wires
-        .iter()
-        .filter(|wire| has(&wire.line.class, "bad"));
-    assert_eq!(wires.count(), 1);
+    let mut watched = Watched::new(STALE_READ).at_ms(4000);
+    let first = watched.run().all_violations().first().cloned();
+    let violation = first.expect("a stale read");
+    let at = watched.run().records()[violation.at.index()].at;
+    // The rings, the red wires, and what tags say of copies.
+    let marks = |watched: &Watched, focus| {
+        let stage = stage(watched.run(), &watched.index, 820.0, 500.0, focus);
+        assert!(has(&stage.people[0].class, "bad"));
+        let rings = stage.nodes.iter().filter(|node| has(&node.class, "bad"));
+        let wires = stage.wires.iter().filter(|it| has(&it.line.class, "bad"));
+        let was = texts(&stage.signs, "noted").concat();
+        (rings.count(), wires.count(), was)
+    };
+    // By now, the copy has the write.
+    assert_eq!(marks(&watched, Some(&violation)), (0, 1, "100".to_owned()));
+    assert_eq!(marks(&watched, None), (0, 0, String::new()));
+    watched.run.seek(at);
+    assert_eq!(marks(&watched, Some(&violation)), (1, 1, String::new()));
+    assert_eq!(marks(&watched, None), (0, 1, String::new()));
 }
 
 #[test]

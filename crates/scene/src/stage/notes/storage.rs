@@ -216,7 +216,7 @@ fn tombstone(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .held
         .iter()
         .filter(|held| now.is_leaderless() && held.value == Value::Absent);
-    let of = deleted.find_map(|held| held.write)?;
+    let of = deleted.find_map(|held| held.write.filter(|_| !now.has_forgotten(node.id, *held)))?;
     let note = Note::new("tombstone", Tone::Muted, &["tombstone"]).icon(Icon::Tombstone);
     let is_it = |record: &&Record| matches!(record.kind, Kind::Stored { node: at, write, newest: true, .. } if (at, write) == (node.id, of));
     let timer = now

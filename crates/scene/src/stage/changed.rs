@@ -1,0 +1,229 @@
+//! The copies that have changed since an operation was there.
+//!
+//! Wires and outlines belong to an operation, and values to the cursor. So the marks of an operation go when one of its
+//! copies changes. Only at the end of the operation, and while its violation is in focus, they stay. Then a tag at the
+//! copy says what it was.
+
+use replication::primitives::ids::{Held, KeyId, NodeId, OpId, Place, Places, WriteId};
+use replication::scenario::Conflicts;
+use replication::trace::Kind;
+
+use super::exchange::Exchange;
+use super::pen::Style;
+use super::picture::{Actor, Wire};
+use super::signs::Signs;
+use super::{Context, screen};
+use crate::picture::geometry::{Point, Rect};
+use crate::picture::label::{Face, TextAnchor, width};
+use crate::query::moment::Moment;
+use crate::query::values::hue_class;
+
+/// What a copy has answered for a key.
+type Answer = (NodeId, KeyId, Held);
+
+/// What the changes of the copies mean for the marks on the stage.
+#[derive(Default)]
+pub(super) struct Changes {
+    /// The operations whose marks are no longer drawn.
+    gone: Vec<OpId>,
+    /// The copies that have changed since they answered the read whose quorum is drawn.
+    pub since_read: Places,
+    /// The copies that get a tag: what each was, and whether it is to blame for that.
+    tags: Vec<(NodeId, screen::Shown, bool)>,
+}
+
+impl Changes {
+    /// Holds the operations that have marks against the copies as they are now.
+    pub fn of(context: &Context<'_>) -> Changes {
+        let Context { now, quorums, .. } = context;
+        let mut changes = Changes::default();
+        let in_focus = context.focus.op.and_then(|op| now.index.op(op));
+        let in_focus = in_focus.and_then(|facts| Exchange::of(now, facts.invoked, None));
+        let all = [&quorums.read, &in_focus].into_iter().chain(&context.last);
+        let mut seen = Vec::new();
+        for read in all.flatten().filter(|it| it.write().is_none()) {
+            if !seen.contains(&read.op) {
+                seen.push(read.op);
+                changes.look_at_read(context, read);
+            }
+        }
+        if let Some(write) = quorums.write.filter(|it| it.ended.is_some()) {
+            changes.look_at_write(context, &write);
+        }
+        if context.is_exam {
+            changes.tags.clear();
+        }
+        changes
+    }
+
+    /// Whether the marks of an operation are no longer drawn.
+    pub fn is_gone(&self, it: &Exchange) -> bool {
+        self.gone.contains(&it.op)
+    }
+
+    /// Whether a copy is to blame for a value that only its tag still shows.
+    pub fn blames_tag(&self, node: NodeId) -> bool {
+        let mut tags = self.tags.iter();
+        tags.any(|(of, _, is_bad)| *of == node && *is_bad)
+    }
+
+    fn look_at_read(&mut self, context: &Context<'_>, read: &Exchange) {
+        let now = context.now;
+        let is_in_focus = context.focus.op == Some(read.op);
+        let is_cause = |node: &NodeId| is_in_focus && context.focus.nodes.contains(node);
+        let mut answers = answers(now, read);
+        answers.retain(|(node, ..)| {
+            !now.is_leaderless() || read.heard.contains(Place::Node(*node)) || is_cause(node)
+        });
+        let (mut all, mut changed) = (Places::default(), Places::default());
+        let mut firsts = Vec::new();
+        for (node, key, held) in &answers {
+            all.insert(Place::Node(*node));
+            if !changed.contains(Place::Node(*node)) && !still_shows(now, *node, *key, &answers) {
+                changed.insert(Place::Node(*node));
+                firsts.push((*node, *key, *held));
+            }
+        }
+        if context.quorums.read.is_some_and(|it| it.op == read.op) {
+            self.since_read = changed;
+        }
+        let is_harmed = screen::harm(context, read).is_some();
+        if changed.is_empty() || read.ended.is_none() && !is_harmed {
+            return;
+        }
+        if !is_in_focus && read.is_past(now) {
+            return self.gone.push(read.op);
+        }
+        // As long as a copy still shows what a right answer said, the picture needs no tag.
+        if is_harmed || changed == all {
+            for (node, key, held) in firsts {
+                let is_bad = is_harmed && (!is_in_focus || is_cause(&node));
+                self.tag(node, screen::shown(now, key, held), is_bad);
+            }
+        }
+    }
+
+    fn look_at_write(&mut self, context: &Context<'_>, it: &Exchange) {
+        let now = context.now;
+        let Some(write) = it.write() else { return };
+        let read = context.quorums.read.filter(|read| !self.is_gone(read));
+        let explains = context.quorums.share_a_key()
+            && read.is_some_and(|read| screen::harm(context, &read).is_some());
+        for node in now.replicas().map(|node| node.id) {
+            if it.heard.contains(Place::Node(node)) && has_lost(now, it, node, write) {
+                match explains {
+                    true => self.tag(node, (now.written(write), Some(write)), false),
+                    false => return self.gone.push(it.op),
+                }
+            }
+        }
+    }
+
+    fn tag(&mut self, node: NodeId, was: screen::Shown, is_bad: bool) {
+        if self.tags.iter().all(|(of, ..)| *of != node) {
+            self.tags.push((node, was, is_bad));
+        }
+    }
+}
+
+/// What the copies have answered to a read. Of a copy that was asked again, only the last answer counts.
+fn answers(now: &Moment<'_>, read: &Exchange) -> Vec<Answer> {
+    let mut answers: Vec<Answer> = Vec::new();
+    let mut before = None;
+    for record in read.records(now) {
+        let answer = match record.kind {
+            Kind::Served {
+                node,
+                op,
+                key,
+                held,
+            } if op == read.op => Some((node, key, held)),
+            _ => None,
+        };
+        let whose = answer.map(|(node, key, _)| (node, key));
+        // Siblings follow each other.
+        if whose.is_some() && whose != before {
+            answers.retain(|(node, key, _)| Some((*node, *key)) != whose);
+        }
+        answers.extend(answer);
+        before = whose;
+    }
+    answers
+}
+
+/// Whether a copy shows for a key what it has answered, and no more.
+fn still_shows(now: &Moment<'_>, node: NodeId, key: KeyId, answers: &[Answer]) -> bool {
+    let view = &now.nodes()[usize::from(node.0)];
+    let its = answers.iter().filter(|it| (it.0, it.1) == (node, key));
+    let then = its.map(|(.., held)| (held.write, held.value));
+    if !now.copies(key).contains(&node) {
+        let hint = view.hints.iter().rfind(|hint| hint.key == key);
+        return (then.clone()).any(|(write, _)| write == hint.map(|hint| hint.write));
+    }
+    let mut shown = now.kept(view, key);
+    let mut count = 0;
+    shown.all(|held| {
+        count += 1;
+        then.clone().any(|it| it == (held.write, held.value))
+    }) && count == then.count()
+}
+
+/// Whether a copy has shown a write that it has acknowledged, and no longer does.
+fn has_lost(now: &Moment<'_>, it: &Exchange, node: NodeId, write: WriteId) -> bool {
+    let view = &now.nodes()[usize::from(node.0)];
+    let Some(key) = now.index.write(write).map(|facts| facts.key) else {
+        return false;
+    };
+    if !now.copies(key).contains(&node) {
+        return view.hints.iter().all(|hint| hint.write != write);
+    }
+    let is_merged = now.structure.conflicts == Conflicts::Merge
+        && now.index.was_stored(write, node, now.happened);
+    let is_taken = |kind: Kind| matches!(kind, Kind::Stored { node: at, write: its, newest: true, .. } if (at, its) == (node, write));
+    !is_merged
+        && now.kept(view, key).all(|held| held.write != Some(write))
+        && it.records(now).iter().any(|record| is_taken(record.kind))
+}
+
+/// Draws the tags. They make marks true, so they come before all other signs. If there is no room for one, the wires to its
+/// copy become plain.
+pub(super) fn draw_tags(
+    context: &Context<'_>,
+    nodes: &[Actor],
+    wires: &mut [Wire],
+    signs: &mut Signs<'_>,
+) {
+    const WORD: &str = "was";
+    let m = &context.layout.metrics;
+    for (node, (text, write), is_bad) in &context.changes.tags {
+        let Some(body) = nodes.get(usize::from(node.0)).map(|node| node.rect) else {
+            continue;
+        };
+        let word_w = signs.pen.tag_w(WORD);
+        let value_w = (width(text, Face::Title, m.small) + m.small).min(9.0 * m.small);
+        let (w, h) = (word_w + value_w + 3.0, m.line + 4.0);
+        let beside = Point::new(body.x - 0.5 * w - m.gap, body.y + 0.5 * h);
+        let Some(at) = signs.take_near(Rect::around(beside, w, h)) else {
+            let its = |wire: &&mut Wire| [wire.from, wire.to].contains(&Place::Node(*node));
+            for wire in wires.iter_mut().filter(its) {
+                wire.line.class = wire
+                    .line
+                    .class
+                    .replace(" read", "")
+                    .replace(" bad", "")
+                    .into();
+            }
+            continue;
+        };
+        let (pen, hue) = (&mut signs.pen, hue_class(*write));
+        let tone = if *is_bad { "t-bad" } else { "t-muted" };
+        pen.rect(&format!("tag-body was {tone}"), at, 0.5 * h);
+        let word = Rect { w: word_w, ..at };
+        pen.note(&format!("tag {tone}"), word, TextAnchor::Middle, WORD);
+        let pill = Rect::new(word.right(), at.y + 3.0, value_w, h - 6.0);
+        pen.rect(&format!("pill {hue}"), pill, 0.5 * pill.h);
+        let class = format!("noted on-hue {hue}");
+        let style = Style(Face::Title, m.small, &class);
+        pen.text(style, pill, TextAnchor::Middle, text);
+    }
+}
