@@ -7,7 +7,7 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 /** The files and folders whose texts the playground, the stage or a figure shows, by the folder that they are in. */
 const SOURCES = {
-  'crates/scene/src': 'diagram messages narration/branches narration/captions.rs narration/fixes.rs narration/retold.rs narration/state.rs narration/text_alternative.rs phrases query stage timeline',
+  'crates/scene/src': 'diagram messages narration/branches narration/captions.rs narration/fixes.rs narration/news.rs narration/retold.rs narration/state.rs narration/text_alternative.rs phrases query stage timeline',
   'crates/controls/src': 'editing/commands.rs editing/requests.rs edits.rs knobs playback/marks.rs playground searches/exercise.rs searches/offers.rs settings_tab.rs store.rs texts/announcements.rs texts/help.rs texts/words.rs',
   'crates/replication/src': 'promise fixes/one_read.rs fixes/pairs.rs fixes/timing.rs fixes/verdict.rs',
   'crates/text/src': 'phrase.rs',

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use replication::primitives::ids::Place;
 use replication::primitives::time::SimTime;
+use replication::promise::PromiseId;
 use replication::scenario::Scenario;
 use replication::trace::Seq;
 use scene::{Branch, Branches};
@@ -157,6 +158,8 @@ pub enum Open {
     Link(Place, Place),
     /// What one can do to a message on the wire, by the record of its sending.
     Message(Seq),
+    /// The question of a lamp: whether the mode may change, so that its promise can break.
+    Lamp(PromiseId),
     /// What the keys do.
     Keys,
     /// What leads to the run from elsewhere.

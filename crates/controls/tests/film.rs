@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use controls::playback::lamps::ALWAYS;
 use controls::playback::violations::most_telling;
+use controls::playback::watched::Watched;
 use controls::playground::{self, Mode, Parameter, START, Setup};
 use replication::run;
 use replication::scenario::Scenario;
@@ -97,11 +98,13 @@ fn toolbar(setup: Setup) -> String {
 /// The captions at the start and at the end of the recording, and the lamps.
 fn heading(round: &Arc<Scenario>, film: &Film) -> String {
     let mut out = "<div class=\"heading\">\n<div class=\"caption\">\n".to_owned();
-    let mut run = run::open(Arc::clone(round), round.seed);
+    let watched = Watched::of(run::open(Arc::clone(round), round.seed));
     for (at, from_s, hidden) in [(START, 0.0, ""), (film.end, film.length_s, " hidden")] {
-        run.seek(at);
-        let lit = most_telling(run.as_ref(), at).map(|number| &run.all_violations()[number]);
-        let scene::Caption { headline, text } = playground::caption(run.as_ref(), lit);
+        watched.seek(at);
+        let scene::Caption { headline, text } = watched.with(|run, _| {
+            let lit = most_telling(run, at).map(|number| &run.all_violations()[number]);
+            playground::caption(&watched, lit)
+        });
         let _ = writeln!(
             out,
             "<div class=\"words\" data-from-s=\"{from_s:.2}\"{hidden}><h2>{headline}</h2><p>{text}</p></div>"

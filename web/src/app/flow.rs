@@ -1,6 +1,7 @@
 //! Lets time go on by itself after it has stopped. The playground always does that, unless the visitor has paused it. A
 //! told story stops at each new sentence, and visitors can choose that it continues after enough time to read it.
 
+use controls::playground;
 use gloo_timers::callback::Interval;
 use yew::prelude::*;
 
@@ -10,7 +11,7 @@ use crate::platform;
 
 /// How long the playground stays at a broken promise, in milliseconds.
 const AT_VIOLATION_MS: u32 = 5_000;
-/// How long it stays after the last move of a slider.
+/// How long it stays after the last move of a slider, unless there is more to read.
 const AT_CHANGE_MS: u32 = 1_500;
 /// What keeps it waiting: a slider that is held, and a fix that the visitor is about to try.
 const IN_USE: &str = "input:active, .offer button:hover, .offer button:focus";
@@ -30,30 +31,43 @@ pub fn Flow(props: &AppProps) -> Html {
     Html::default()
 }
 
-/// Plays after a while, or at once if a round of the playground is over.
+/// Plays after a while. If a round of the playground is over and there is nothing to read, the next one begins at once.
 fn wait(app: AppContext) -> Option<Interval> {
-    let wait_ms = match (app.store().resumes, app.focus()) {
-        (true, _) if app.player().over().is_some() => {
-            app.next_round();
-            if app.player().over().is_none() {
-                app.play_on();
-            }
-            return None;
-        }
+    let store = app.store();
+    let is_over = store.resumes && app.player().over().is_some();
+    let unread_ms = || playground::unread_ms(app.player()) as u32;
+    let wait_ms = match (store.resumes, app.focus()) {
+        (true, _) if is_over => unread_ms(),
         (true, Some(_)) => AT_VIOLATION_MS,
-        (true, None) => AT_CHANGE_MS,
+        (true, None) if store.stopped == Some(Stopped::Told) => unread_ms(),
+        (true, None) => AT_CHANGE_MS.max(unread_ms()),
         (false, _) => {
             let caption = app.with_lit(scene::caption);
             scene::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32
         }
     };
+    if wait_ms == 0 && store.resumes {
+        go_on(&app);
+        return None;
+    }
     Some(Interval::new(wait_ms, move || {
         let in_use = platform::document().and_then(|page| page.query_selector(IN_USE).ok()?);
         // If the player is not visible, nobody has looked.
         if app.player().is_seen() && in_use.is_none() && !app.player().is_sliding() {
-            app.play_on();
+            go_on(&app);
         }
     }))
+}
+
+/// Starts time again. In the playground, that may be in the next round.
+fn go_on(app: &AppContext) {
+    if app.store().resumes && app.player().over().is_some() {
+        app.next_round();
+        if app.player().over().is_some() {
+            return;
+        }
+    }
+    app.play_on();
 }
 
 /// A box to choose whether the story waits for its reader.

@@ -58,7 +58,7 @@ use crate::components::results::fixes::FixesTab;
 use crate::components::results::paper::on_paper;
 use crate::components::results::why::Why;
 use crate::components::stage::announce::Announce;
-use crate::components::stage::caption::narration;
+use crate::components::stage::caption::{narration, untold};
 use crate::components::stage::{Buttons, text_alternative};
 use crate::components::title::Title;
 use crate::components::translator::Translator;
@@ -111,7 +111,7 @@ pub enum LateView {
     Luck,
     /// A menu on the stage: what it belongs to, the place of that, and the size of the stage.
     Menu(Whose, Rect, (f64, f64)),
-    /// The caption of a story.
+    /// The caption above the stage.
     Narration,
     /// Why the run has stopped, and what the last change did.
     Notices,
@@ -562,6 +562,7 @@ pub fn Late(props: &Props) -> Html {
         (State::Here(part), view) => (part.draw)(&props.app, view),
         (_, LateView::Prose(text, _)) => html! { { text } },
         (_, LateView::Lamps) => unlit(),
+        (_, LateView::Narration) => untold(&props.app),
         // The place is reserved, so that the stage does not move when the diagram appears.
         (_, LateView::Diagram) => html! { <div class="diagram"></div> },
         _ => Html::default(),

@@ -15,6 +15,7 @@ use controls::playback::clock::Clock;
 pub use controls::playback::clock::Pace;
 use controls::playback::render_scheduler::{Drawer, Part, Turns};
 use controls::playback::speed::Speed;
+use controls::playback::stage_changes::next_change;
 use controls::playback::watched::Watched;
 use controls::texts::bidi::for_screen;
 use gloo_render::{AnimationFrame, request_animation_frame};
@@ -539,10 +540,38 @@ impl Inner {
             .watched
             .with_pacing(|pacing| this.clock.borrow_mut().go_on(pacing, cursor, now_ms));
         let Some(to) = to else { return };
-        if this.advance(to) {
-            Inner::paint_and_draw(&this);
-            Inner::beat(&this);
+        let has_changed = this.next_change().is_some_and(|at| at <= to);
+        match this.advance(to) {
+            true if has_changed => Inner::draw_change(&this),
+            true => {
+                Inner::paint_and_draw(&this);
+                Inner::beat(&this);
+            }
+            false => {}
         }
+    }
+
+    /// Draws a change of the stage in the next frame, as a turn. The messages and the cursor go on only after that.
+    fn draw_change(this: &Rc<Self>) {
+        this.count(true);
+        this.turns.pass(0);
+        this.clock.borrow_mut().show(platform::now_ms());
+        let weak = Rc::downgrade(this);
+        let frame = request_animation_frame(move |_| {
+            Inner::on_draw(&weak, true);
+            let Some(this) = weak.upgrade() else { return };
+            let drawn = Timeout::new(0, move || {
+                let Some(this) = weak.upgrade() else { return };
+                this.paint(Some(this.pace()));
+                Inner::beat(&this);
+            });
+            this.beat.replace(Some(Box::new(drawn)));
+        });
+        this.beat.replace(Some(Box::new(frame)));
+    }
+
+    fn next_change(&self) -> Option<SimTime> {
+        next_change(&self.watched, &self.clock.borrow())
     }
 
     /// The next move if the visitor prefers reduced motion: straight to the next event.
@@ -574,10 +603,11 @@ impl Inner {
         stopped.is_none()
     }
 
-    /// The cursor, and the next moment after it at which time stops by itself.
+    /// The cursor, and the next moment after it at which time stops by itself or the stage changes.
     fn ahead(&self) -> (SimTime, Option<SimTime>) {
         let now = self.watched.now();
-        (now, self.watched.next_stop(now).map(|(at, _)| at))
+        let stop = self.watched.next_stop(now).map(|(at, _)| at);
+        (now, stop.into_iter().chain(self.next_change()).min())
     }
 
     /// How the cursor moves from now on. Its start is in milliseconds since 1970, because workers have another time
@@ -604,18 +634,18 @@ impl Inner {
         let on_the_wire = this.watched.with(|run, _| run.in_flight().len());
         if this.turns.pass(on_the_wire) && this.drawing.borrow().is_none() {
             let weak = Rc::downgrade(this);
-            let drawing = request_animation_frame(move |_| Inner::on_draw(&weak));
+            let drawing = request_animation_frame(move |_| Inner::on_draw(&weak, false));
             this.drawing.replace(Some(drawing));
         }
     }
 
     /// Draws the parts whose turn it is, here and in the run beside this one, and measures how long that takes.
-    fn on_draw(weak: &Weak<Self>) {
+    fn on_draw(weak: &Weak<Self>, has_changed: bool) {
         let Some(this) = weak.upgrade() else { return };
         this.drawing.take();
         let from_ms = platform::now_ms();
         let turns = this.turns.take();
-        this.each(|of| of.turns.draw(&turns));
+        this.each(|of| of.turns.draw(&turns, has_changed));
         // The timeout fires after Yew and the browser have finished drawing.
         let weak = weak.clone();
         let drawn = Timeout::new(0, move || {

@@ -8,12 +8,16 @@ use std::sync::Arc;
 use replication::fixes::{Attempt, SEEDS, Sample};
 use replication::primitives::late::Late;
 use replication::primitives::time::SimTime;
-use replication::promise::{PromiseId, State};
+use replication::promise::{AnyViolation, PromiseId, State};
 use replication::run::{End, Run};
 use replication::scenario::Scenario;
 use scene::narration::retold::ChangedBy;
 use scene::timeline::Marker;
 use scene::{RunSummary, SceneIndex};
+
+use crate::editing::anchor::Anchor;
+use crate::playback::violations::most_telling;
+use crate::playground::{before_next_leader, is_round};
 
 /// Rewrites the narration of a changed story so that it says what is different: [`scene::narration::retold::retell`], once that
 /// code is loaded.
@@ -51,6 +55,8 @@ pub struct CachedRun {
     markers: RefCell<Option<(Known, Rc<[Marker]>)>>,
     /// The run before the change, if this one is a changed story.
     before: Option<Before>,
+    /// In the playground: the round before the change, with its cursor at the violation that the visitor saw.
+    harmed: Option<Box<CachedRun>>,
 }
 
 /// The run before a change.
@@ -74,12 +80,25 @@ impl CachedRun {
             outcome: None,
             markers: RefCell::default(),
             before: None,
+            harmed: None,
         }
     }
 
     /// Replaces the run. If the new one is a changed story, its narration says what is different now.
     pub fn replace(&mut self, run: Box<dyn Run>) {
-        let last = mem::replace(self, CachedRun::of(run));
+        let mut last = mem::replace(self, CachedRun::of(run));
+        let (old, new) = (last.run.as_ref(), self.run.as_ref());
+        if is_round(old.scenario()) && is_round(new.scenario()) && old.seed() == new.seed() {
+            // After several changes at one event, the round is compared with the last one that did harm there.
+            self.harmed = match most_telling(old, old.now()) {
+                Some(_) => {
+                    last.harmed = None;
+                    Some(Box::new(last))
+                }
+                _ => last.harmed,
+            };
+            return;
+        }
         let first = match &last.before {
             // After several changes, the story is compared with the one before all of them.
             Some(Before {
@@ -92,6 +111,15 @@ impl CachedRun {
         let is_told = scene::is_told(last.run.as_ref(), &last.index);
         let before = first.or_else(|| is_told.then(|| Rc::new(RefCell::new(last))));
         self.tell_after(before, ChangedBy::Reader);
+    }
+
+    /// The round of the playground before a change, and the violation at which the visitor made it. `None` unless the cursor
+    /// is at the same event.
+    pub fn changed_at(&self) -> Option<(&CachedRun, &AnyViolation)> {
+        let (harmed, run) = (self.harmed.as_deref()?, self.run.as_ref());
+        let before = harmed.run.as_ref();
+        let violation = &before.all_violations()[most_telling(before, before.now())?];
+        (Anchor::of(before).find(run) == Some(run.now())).then_some((harmed, violation))
     }
 
     /// Compares this run with the story that a link has changed, so that the narration says what is different.
@@ -221,8 +249,12 @@ impl CachedRun {
         breaks.find(|at| *at > after)
     }
 
-    /// The next moment at which the story says something new, as far as the run is known.
+    /// The next moment at which the story says something new, as far as the run is known. In the playground, it is
+    /// the last moment before a new leader: what has led there must be read first.
     pub fn next_told(&self, after: SimTime) -> Option<SimTime> {
+        if is_round(self.run.scenario()) {
+            return before_next_leader(self.run.as_ref(), after);
+        }
         let told = scene::told_lines(self.run.as_ref(), &self.index);
         told.into_iter()
             .map(|(at, _)| at)
@@ -384,7 +416,7 @@ mod tests {
             said,
             [
                 "What is different now: reads go to the leader.",
-                "Now Alice sees 40. Before your change, it was 100.",
+                "Now Alice sees $40. Before your change, it was $100.",
                 "Your change has helped. This run keeps “Read your writes” and 2 other promises. We ran this story 1000 more times with other delays, and the result was the same.",
             ]
         );
@@ -516,7 +548,7 @@ mod tests {
             scene::all_lines(cached.run.as_ref(), &cached.index),
             [
                 "What is different here: reads go to the leader.",
-                "Alice sees 40.",
+                "Alice sees $40.",
                 "This run keeps “Read your writes” and 2 other promises.",
             ]
         );

@@ -103,6 +103,14 @@ impl Clock {
         pacing.screen_ms(cursor) + self.rest_ms
     }
 
+    /// Where the cursor is this many milliseconds after it was at a moment.
+    pub fn later(&self, pacing: &Pacing, at: SimTime, real_ms: f64) -> SimTime {
+        let factor = self.speed.map_or(0.0, Speed::factor);
+        pacing
+            .moment(pacing.screen_ms(at) + real_ms * factor)
+            .max(at)
+    }
+
     /// This moment, or the one at which time must stop, if that comes first.
     pub fn limited(&self, to: SimTime) -> SimTime {
         self.until.map_or(to, |until| to.min(until))

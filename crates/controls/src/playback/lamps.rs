@@ -5,6 +5,7 @@ use std::sync::Arc;
 use replication::promise::{PromiseId, State};
 use replication::run::Run;
 use replication::scenario::Scenario;
+use replication::trace::Kind;
 
 use crate::playback::violations::{moment_of, most_telling, violations_until};
 
@@ -140,6 +141,23 @@ pub fn standing(story: &Scenario) -> Vec<PromiseId> {
     });
     own.truncate(ALWAYS.len());
     if own.is_empty() { ALWAYS.into() } else { own }
+}
+
+/// The most telling violation that somebody's screen shows at the cursor. A wrong read stays there until that person does
+/// something else.
+pub fn harm_on_screen(run: &dyn Run) -> Option<usize> {
+    let (records, all) = (&run.records()[..run.happened()], run.all_violations());
+    let is_shown = |number: &usize| {
+        let since = records.get(all[*number].at.index()..).unwrap_or_default();
+        let Some(Kind::Saw { op: read, .. }) = since.first().map(|record| record.kind) else {
+            return false;
+        };
+        let mut since = since.iter();
+        !since.any(|it| matches!(it.kind, Kind::Invoked { op, .. } if op.client == read.client))
+    };
+    let so_far = violations_until(run, run.now());
+    let shown = (so_far.saturating_sub(RECENT)..so_far).filter(is_shown);
+    shown.min_by_key(|number| all[*number].promise)
 }
 
 /// The violation that a click on a lamp goes to: the last one up to the cursor, or else the next one.

@@ -10,6 +10,7 @@ pub mod marks;
 pub mod paint_plan;
 pub mod render_scheduler;
 pub mod speed;
+pub mod stage_changes;
 pub mod stops;
 pub mod verdicts;
 pub mod violations;

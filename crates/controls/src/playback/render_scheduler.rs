@@ -2,7 +2,8 @@
 //!
 //! Not all parts are drawn at each turn. On a slow machine, drawing may still take long, and sometimes there are more
 //! messages than anyone can follow. Then several turns are drawn together. The page changes less often, and can react
-//! to taps and keys in between. Moving messages don't wait for this, because a worker draws them.
+//! to taps and keys in between. Moving messages wait only for a [change of the stage](super::stage_changes), which is drawn
+//! at once.
 
 use std::cell::{Cell, RefCell};
 use std::ops::Range;
@@ -116,11 +117,11 @@ impl Turns {
         self.drawn.get()..self.passed.get()
     }
 
-    /// Draws every part that is due at one of these turns.
-    pub fn draw(&self, turns: &Range<u32>) {
+    /// Draws every part that is due at one of these turns. If the stage has changed, its sentence is due too.
+    pub fn draw(&self, turns: &Range<u32>, has_changed: bool) {
         let drawers = self.drawers.borrow().clone();
         for drawer in drawers.iter().filter_map(Weak::upgrade) {
-            if drawer.has(turns) {
+            if drawer.has(turns) || has_changed && drawer.part == Part::Said {
                 (drawer.draw)();
             }
         }
@@ -161,12 +162,14 @@ mod tests {
         let counted = calls.clone();
         let drawer = turns.on(Part::Said, Box::new(move || counted.set(counted.get() + 1)));
         for turn in 0..4 {
-            turns.draw(&(turn..turn + 1));
+            turns.draw(&(turn..turn + 1), false);
         }
         assert_eq!(calls.get(), 2);
+        turns.draw(&(1..2), true);
+        assert_eq!(calls.get(), 3);
         drop(drawer);
-        turns.draw(&(0..4));
-        assert_eq!(calls.get(), 2);
+        turns.draw(&(0..4), false);
+        assert_eq!(calls.get(), 3);
     }
 
     /// How many turns pass before they are drawn.

@@ -1,41 +1,94 @@
-//! The sentence above the playground. It gives the rule of the mode, until a promise breaks.
+//! The sentence above the playground. It gives the rule of the mode, until the narrator of the stories has something to say.
 
-use replication::primitives::ids::{Change, Value};
+use replication::primitives::ids::{Change, NodeId, Value, WriteId};
 use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
-use replication::trace::{Action, Kind};
+use replication::trace::{Action, Kind, Record, Seq};
 use scene::Caption;
+use scene::narration::news::{self, News};
+use scene::narration::retold;
 
 use super::{Mode, START, Setup};
+use crate::playback::watched::Watched;
 
-/// For how long after the start of a round its first payment is the subject.
-const PAYMENT_US: u64 = 1_300_000;
-
-/// What to say at the cursor. `lit` is the violation that is highlighted.
-pub fn caption(run: &dyn Run, lit: Option<&AnyViolation>) -> Caption {
-    let (headline, text) = match lit {
-        Some(violation) => broken(run, violation),
-        None => calm(run),
-    };
-    Caption { headline, text }
+/// What to say at the cursor: what a change has done, else who is harmed, else what has happened to copies and links, else
+/// the rule. `lit` is the violation that is highlighted.
+pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
+    if let Some(answer) = answer(watched, lit) {
+        return answer;
+    }
+    let news = news_of(watched).map(|news| news.caption);
+    watched.with(|run, index| match (lit, news) {
+        (Some(violation), news) => {
+            let text = match violation.promise {
+                PromiseId::NoSilentOverwrite => news::conflict_words(run, index),
+                _ => why_old(run, violation),
+            };
+            let text = text.or(news.map(|news| news.headline));
+            Caption {
+                headline: harm(run, violation),
+                text: text.unwrap_or_default(),
+            }
+        }
+        // Such a headline may have suspended the rule.
+        (None, Some(news)) if !news.text.is_empty() || news.headline.contains("“done”") => news,
+        (None, Some(news)) => Caption {
+            text: short_rule(Setup::of(run.scenario())),
+            ..news
+        },
+        (None, None) => calm(run),
+    })
 }
 
-/// The rule of the mode. Each round begins with what Alice is about to do.
-fn calm(run: &dyn Run) -> (String, String) {
-    let (round, setup) = (run.scenario(), Setup::of(run.scenario()));
-    let (headline, text) = rule(setup);
-    if run.now() > START.after_us(PAYMENT_US) || round.structure.keys > 1 {
-        return (headline, text);
+/// What the visitor's change has done to the harm that they saw, while the picture holds that event.
+pub fn answer(watched: &Watched, lit: Option<&AnyViolation>) -> Option<Caption> {
+    let cached = watched.cached();
+    let (before, violation) = cached.changed_at()?;
+    let (run, before) = (cached.run.as_ref(), (before.run.as_ref(), &before.index));
+    let mut answer = retold::answer((run, &cached.index), before, violation, lit)?;
+    let setup = Setup::of(run.scenario());
+    if setup.mode == Mode::Leaderless {
+        answer.text = format!("{} {}", answer.text, short_rule(setup));
     }
-    let rule = match setup.mode {
-        Mode::Leaderless => text,
-        _ => headline,
-    };
-    ("Alice pays $60, and checks her balance.".to_owned(), rule)
+    Some(answer)
+}
+
+/// How much longer the caption has to stay until it could be read, in milliseconds.
+pub fn unread_ms(watched: &Watched) -> f64 {
+    match answer(watched, None) {
+        Some(Caption { headline, text }) => scene::reading_ms(&format!("{headline} {text}")),
+        None => news_of(watched).map_or(0.0, |news| news.unread_ms),
+    }
+}
+
+fn news_of(watched: &Watched) -> Option<News> {
+    watched.with_pacing(|pacing| watched.with(|run, index| news::news(run, index, pacing, START)))
+}
+
+/// The rule of the mode. Until the first read is answered, the subject is what Alice does. The page's first part has only this.
+pub fn calm(run: &dyn Run) -> Caption {
+    let (round, setup) = (run.scenario(), Setup::of(run.scenario()));
+    let mut so_far = run.records()[..run.happened()].iter();
+    if so_far.any(|it| matches!(it.kind, Kind::Saw { .. })) || round.structure.keys > 1 {
+        return rule(setup);
+    }
+    Caption {
+        headline: "Alice pays $60, and checks her balance.".to_owned(),
+        text: short_rule(setup),
+    }
+}
+
+/// The rule in one sentence, which also holds while a copy is down.
+fn short_rule(setup: Setup) -> String {
+    match setup.mode {
+        Mode::Leaderless => rule(setup).text,
+        Mode::MultiLeader => "A leader says “done” without waiting for the other.".to_owned(),
+        _ => rule(setup).headline,
+    }
 }
 
 /// When a write is "done" in this mode.
-fn rule(Setup { mode, n, w, r, .. }: Setup) -> (String, String) {
+fn rule(Setup { mode, n, w, r, .. }: Setup) -> Caption {
     let (headline, text) = match mode {
         Mode::Async => (
             "“Done” waits for nobody.",
@@ -71,17 +124,21 @@ fn rule(Setup { mode, n, w, r, .. }: Setup) -> (String, String) {
                 false => ("No leader: a read can miss a write.", "not "),
             };
             let text = format!("W + R = {} is {not}more than N = {n}.", w + r);
-            return (headline.to_owned(), text);
+            let headline = headline.to_owned();
+            return Caption { headline, text };
         }
     };
-    (headline.to_owned(), text.to_owned())
+    Caption {
+        headline: headline.to_owned(),
+        text: text.to_owned(),
+    }
 }
 
-/// Who is harmed, and why.
-fn broken(run: &dyn Run, violation: &AnyViolation) -> (String, String) {
+/// Who is harmed.
+fn harm(run: &dyn Run, violation: &AnyViolation) -> String {
     let (records, names) = (run.records(), &run.scenario().names);
-    let Kind::Saw { op, from, held, .. } = records[violation.at.index()].kind else {
-        return (format!("{}.", violation.title), String::new());
+    let Kind::Saw { op, held, .. } = records[violation.at.index()].kind else {
+        return format!("{}.", violation.title);
     };
     let who = names.client(op.client);
     let mut evidence = violation.evidence.iter();
@@ -92,20 +149,73 @@ fn broken(run: &dyn Run, violation: &AnyViolation) -> (String, String) {
         ),
         _ => false,
     });
-    let headline = match violation.promise {
+    match violation.promise {
         PromiseId::ReadYourWrites if is_payment => format!("{who}’s payment is missing."),
         PromiseId::MonotonicReads => format!("For {who}, time runs backwards."),
         PromiseId::ConsistentPrefix => format!("{who} sees only the answer."),
         PromiseId::Linearizable => format!("{who} sees an old value."),
         _ => format!("{}.", violation.title),
+    }
+}
+
+/// Why a read got an old value, in words that fit what the copies show at the cursor. `None` if no read did.
+fn why_old(run: &dyn Run, violation: &AnyViolation) -> Option<String> {
+    let answers: Vec<(Seq, NodeId)> = scene::stale_answers(run, violation).collect();
+    let &(served, copy) = answers.first()?;
+    let missed = missed_write(run, violation, served)?;
+    let so_far = &run.records()[..run.happened()];
+    let stored = |copy: NodeId| {
+        let is_it = |record: &&Record| match record.kind {
+            Kind::Appended { node, write, .. } => (node, write) == (copy, Some(missed)),
+            Kind::Stored { node, write, .. } => (node, write) == (copy, missed),
+            _ => false,
+        };
+        so_far.iter().find(is_it).map(|record| record.seq)
     };
-    // A read of two keys may go to two copies.
-    let behind = scene::stale_answers(run, violation)
-        .next()
-        .map_or(from, |(_, node)| node);
-    let text = match Setup::of(run.scenario()).mode {
-        Mode::Leaderless => "No copy that answered had the write.".to_owned(),
-        _ => format!("{} did not have the write yet.", names.node(behind)),
+    if is_lost(run, missed) {
+        return Some("The write was “done”, but then it was lost.".to_owned());
+    }
+    if answers.iter().any(|(_, other)| *other != copy) {
+        let say = match answers.iter().any(|(_, copy)| stored(*copy).is_some()) {
+            true => "The copies answered before they got the write.",
+            false => "No copy that answered had the write.",
+        };
+        return Some(say.to_owned());
+    }
+    let name = run.scenario().names.node(copy);
+    Some(match stored(copy) {
+        None => format!("{name} did not have the write yet."),
+        Some(stored) if stored > served => format!("{name} answered before it got the write."),
+        Some(_) => format!("{name} had the write, but did not show it yet."),
+    })
+}
+
+/// The newest write in the evidence that the answer with this record should have had.
+fn missed_write(run: &dyn Run, violation: &AnyViolation, served: Seq) -> Option<WriteId> {
+    let kind = |seq: &Seq| run.records()[seq.index()].kind;
+    let Kind::Served {
+        key: read, held, ..
+    } = kind(&served)
+    else {
+        return None;
     };
-    (headline, text)
+    let writes = violation.evidence.iter().filter_map(|seq| match kind(seq) {
+        Kind::Invoked {
+            action: Action::Write { write, key, .. },
+            ..
+        } if key == read => Some(write),
+        Kind::Saw { key, held, .. } if key == read => held.write,
+        _ => None,
+    });
+    writes.filter(|write| Some(*write) != held.write).max()
+}
+
+/// Whether a write was acknowledged, and was lost before the cursor.
+fn is_lost(run: &dyn Run, write: WriteId) -> bool {
+    let losses = run.all_violations().iter();
+    let losses = losses
+        .filter(|it| it.promise == PromiseId::NoAckedWriteLost && it.at.index() < run.happened());
+    losses.flat_map(|it| &it.evidence).any(|seq| {
+        matches!(run.records()[seq.index()].kind, Kind::Acknowledged { write: it, .. } if it == write)
+    })
 }

@@ -8,11 +8,17 @@ use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::Kind;
 use scene::first_of;
+use scene::quantity::listed;
 use serde_json::{Value as Json, json};
 
-use super::{Mode, Setup, opening};
+use super::{Mode, Parameter, Setup, opening, without_extras};
 use crate::playback::violations::{moment_of, most_telling};
 
+/// The mode in which each promise that has a lamp can break.
+pub const WEAKEST: Mode = Mode::Async;
+
+/// With this many copies, each of two regions has a follower.
+const ROOMY: u32 = 4;
 /// The people of a case for consistent prefix, which needs two keys: a question and its answer.
 const CHAT: &str = include_str!("chat.json");
 /// How many seeds are tried for each setup.
@@ -28,31 +34,53 @@ pub struct BrokenRound {
     pub notice: Option<String>,
 }
 
-/// A round in which this promise breaks. `None` if none was found, which can only be for a promise without a lamp.
+/// A round in the visitor's mode in which this promise breaks. `None` if none was found.
 ///
-/// It has the settings of `round`, if they allow it. Otherwise it has the mode and the sliders
-/// alone, then the usual lag too, and in the end it waits for fewer copies.
+/// It has the settings of `round`, if they allow it. Otherwise it has the mode and the sliders alone, then the usual lag
+/// too, and in the end more copies, of which it waits for as few as the mode allows.
 pub fn case(round: &Scenario, promise: PromiseId) -> Option<BrokenRound> {
-    let first = opening();
-    let (own, usual) = (Setup::of(round), Setup::of(&first));
-    let casts = casts(&first, promise);
-    let is_cast = round.document["shown_as"] == casts[0]["shown_as"];
-    let as_it_is = is_cast.then(|| round.with("/script", json!([])).ok());
-    let lagging = Setup {
+    let own = Setup::of(round);
+    let lagging = lagging(own);
+    let weakest = |setup: Setup| match own.mode {
+        Mode::SemiSync => Setup { w: 2, ..setup },
+        Mode::Leaderless => Setup {
+            w: 1,
+            r: 1,
+            ..setup
+        },
+        _ => setup,
+    };
+    let roomy = lagging.turned(Parameter::Copies, own.n.max(ROOMY));
+    let setups = [own, lagging, weakest(lagging), weakest(roomy)];
+    first_case(round, promise, true, &setups)
+}
+
+/// The same in the mode [`WEAKEST`]. `None` only for a promise without a lamp.
+pub fn case_in_weakest_mode(round: &Scenario, promise: PromiseId) -> Option<BrokenRound> {
+    let own = Setup::of(round).in_mode(WEAKEST);
+    first_case(round, promise, false, &[own, lagging(own)])
+}
+
+/// A setup with the usual lag, and at least the usual copies.
+fn lagging(own: Setup) -> Setup {
+    let usual = Setup::of(&opening());
+    Setup {
         lag_ms: usual.lag_ms,
-        n: own.n.max(usual.n),
-        ..own
-    };
-    let weakest = |mode| Setup {
-        mode,
-        w: 1,
-        r: 1,
-        ..lagging
-    };
-    let leaderless = (own.mode == Mode::Leaderless).then(|| weakest(Mode::Leaderless));
-    let setups = [own, lagging].into_iter().chain(leaderless);
-    let setups = setups.chain([weakest(Mode::Async)]);
-    let plain = setups.flat_map(|setup| {
+        ..own.turned(Parameter::Copies, own.n.max(usual.n))
+    }
+}
+
+/// The first round that breaks a promise: `round` itself if it may be that, or else one with one of these setups.
+fn first_case(
+    round: &Scenario,
+    promise: PromiseId,
+    may_be_itself: bool,
+    setups: &[Setup],
+) -> Option<BrokenRound> {
+    let casts = casts(&opening(), promise);
+    let is_cast = may_be_itself && round.document["shown_as"] == casts[0]["shown_as"];
+    let as_it_is = is_cast.then(|| round.with("/script", json!([])).ok());
+    let plain = setups.iter().flat_map(|setup| {
         let casts = casts.iter();
         casts.filter_map(move |cast| setup.alone_in(cast.clone()).ok())
     });
@@ -70,16 +98,28 @@ pub fn case(round: &Scenario, promise: PromiseId) -> Option<BrokenRound> {
     })
 }
 
-/// Says why the case is not what the visitor had. `None` if it has their settings.
+/// Says what has changed for a case. `None` if it has the visitor's settings.
 fn difference(before: &Scenario, case: &Scenario) -> Option<String> {
     let (own, new) = (Setup::of(before), Setup::of(case));
-    if own.mode != new.mode {
-        let (own, new) = (own.mode.name(), new.mode.name());
-        Some(format!("It did not break with {own}. This is {new}."))
-    } else {
-        let is_same = own == new && before.settings.reads == case.settings.reads;
-        (!is_same).then(|| "It did not break with your settings. These are others.".to_owned())
-    }
+    let Setup {
+        n, w, r, lag_ms, ..
+    } = new;
+    let is_same_mode = own.mode == new.mode;
+    let has_lost_extras = without_extras(before).is_some() && without_extras(case).is_none();
+    let changes = [
+        (
+            !is_same_mode,
+            format!("the mode is now {}", new.mode.name()),
+        ),
+        (own.n != n, format!("N is now {n}")),
+        (own.w != w && is_same_mode, format!("W is now {w}")),
+        (own.r != r && is_same_mode, format!("R is now {r}")),
+        (own.lag_ms != lag_ms, format!("the lag is now {lag_ms} ms")),
+        (has_lost_extras, "your other settings are undone".to_owned()),
+    ];
+    let changes = changes.into_iter();
+    let changes: Vec<String> = changes.filter_map(|(is, say)| is.then_some(say)).collect();
+    (!changes.is_empty()).then(|| format!("To break it, {}.", listed(&changes)))
 }
 
 /// The first round with people who can break this promise: one document for each timing that is worth a try.

@@ -15,10 +15,10 @@ mod tests;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 
-pub use caption::caption;
-pub use cases::{BrokenRound, case};
+pub use caption::{answer, calm, caption, unread_ms};
+pub use cases::{BrokenRound, WEAKEST, case, case_in_weakest_mode};
 pub use opening::opening;
-pub use rounds::{has_room, next_round};
+pub use rounds::{before_next_leader, has_room, next_round};
 pub use setup::{Mode, Parameter, Setup, without_extras};
 
 /// The first round, as a scenario's text.

@@ -14,6 +14,9 @@ const LAGS_MS: [u32; 19] = [
 const COPIES: (u32, u32) = (2, 12);
 /// The regions of many leaders. The first person lives in the first one, and the others in the second.
 const REGIONS: [&str; 2] = ["Oslo", "Lima"];
+/// Bob's steps with many leaders. He writes at about the same time as Alice, and his last write comes just before hers. He
+/// writes eight times, so a round still ends in the colour in which the next one begins.
+const SECOND_WRITER: &str = include_str!("second-writer.json");
 /// The field of `protocol` that comes and goes with [`Mode::Majority`].
 const RAFT_ELECTION: &str = "raft_election";
 
@@ -277,6 +280,16 @@ impl Setup {
             // In a single log, no key could overtake another.
             _ if keys > 1 => document["protocol"]["partitions"] = json!(keys),
             _ => {}
+        }
+        let reads = &first["clients"][1]["does"];
+        let writes: Json = serde_json::from_str(SECOND_WRITER).expect("the steps are JSON");
+        // Steps that the visitor has changed stay as they are.
+        let steps = document.pointer_mut("/clients/1/does");
+        if let Some(steps) = steps.filter(|steps| [reads, &writes].contains(&&**steps)) {
+            *steps = match self.mode {
+                Mode::MultiLeader => writes,
+                _ => reads.clone(),
+            };
         }
         let people = document["clients"].as_array_mut().into_iter().flatten();
         for (number, person) in people.enumerate() {

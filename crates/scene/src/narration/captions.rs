@@ -247,7 +247,7 @@ const ABBREVIATIONS: [&str; 13] = [
 ];
 
 /// The first sentence, and the rest.
-fn first_sentence(text: &str) -> (&str, &str) {
+pub(super) fn first_sentence(text: &str) -> (&str, &str) {
     let mut end = None;
     let mut ended = false;
     for (i, c) in text.char_indices() {

@@ -4,6 +4,7 @@ pub mod branches;
 pub mod captions;
 pub mod compare;
 pub(crate) mod fixes;
+pub mod news;
 pub(crate) mod reading_time;
 pub mod retold;
 pub(crate) mod state;

@@ -2,16 +2,17 @@
 //! it says what differs.
 
 use replication::fixes::Sample;
-use replication::primitives::ids::ClientId;
+use replication::primitives::ids::{ClientId, Value};
 use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::scenario::NarrationEvent;
 use replication::trace::{Action, Kind, Outcome};
 
 use crate::narration::branches::change_words;
+use crate::narration::captions::{Caption, first_sentence};
 use crate::quantity::{duration, listed};
 use crate::query::beats::{
-    NarrationLine, first_breaks, is_about, numbered, set_off, step_lines, told_breaks,
+    NarrationLine, first_breaks, first_of, is_about, numbered, set_off, step_lines, told_breaks,
 };
 use crate::query::index::{Line, SceneIndex};
 use crate::query::moment::Moment;
@@ -46,6 +47,31 @@ pub fn retell(
     let kept = step_lines(&before, its).filter(|line| line.after <= same && is_with_a_record(line));
     lines.extend(kept.map(|line| (line.after, line.say.to_owned())));
     index.tell(lines, same);
+}
+
+/// What a change has done to one violation of the run before it. `None` if it has not helped. `lit` is what is broken at the
+/// same event now.
+pub fn answer(
+    (run, index): (&dyn Run, &SceneIndex),
+    (before, its): (&dyn Run, &SceneIndex),
+    violation: &AnyViolation,
+    lit: Option<&AnyViolation>,
+) -> Option<Caption> {
+    let (now, before) = (Moment::of(run, index), Moment::of(before, its));
+    let is_kept = run.ended().is_some() && first_of(run, violation.promise).is_none();
+    let say = match seen(&now, &before, violation, ChangedBy::Reader) {
+        Some((_, say)) => say,
+        None if is_kept => {
+            let broken = lit.map(|lit| this_run("still breaks", &[lit.promise]));
+            helped(run, &[violation.promise], None) + &broken.unwrap_or_default()
+        }
+        None => return None,
+    };
+    let (headline, text) = first_sentence(say.trim_end());
+    Some(Caption {
+        headline: headline.to_owned(),
+        text: text.to_owned(),
+    })
 }
 
 /// The promises that the run before a change breaks, and the run after it does not.
@@ -144,14 +170,18 @@ fn seen(
         } if (of, what) == (op, key) => Some(held),
         _ => None,
     });
+    let shown = |of: &Moment<'_>, value| match value {
+        Value::Number(_) => of.shown(key, value),
+        _ => of.quoted(value),
+    };
     let say = match (found, by) {
         (Some(found), ChangedBy::Reader) if found.value != held.value => format!(
             "Now {who} sees {}. Before your change, it was {}.",
-            now.quoted(found.value),
-            before.quoted(held.value)
+            shown(now, found.value),
+            shown(before, held.value)
         ),
         (Some(_), ChangedBy::Reader) => format!("This time, what {who} sees is right."),
-        (Some(found), ChangedBy::Link) => format!("{who} sees {}.", now.quoted(found.value)),
+        (Some(found), ChangedBy::Link) => format!("{who} sees {}.", shown(now, found.value)),
         (None, _) if outcome == Outcome::Answered => return None,
         (None, _) => format!("{who} gets no answer."),
     };

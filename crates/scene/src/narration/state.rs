@@ -2,6 +2,7 @@
 
 use replication::primitives::ids::{Held, KeyId, NodeId, Place, Places, WriteId};
 use replication::run::{NodeView, Role};
+use replication::scenario::Promotion;
 use replication::trace::{Kept, Kind, Outcome};
 
 use crate::phrases::events::words;
@@ -149,7 +150,7 @@ fn told_done(now: &Moment<'_>, write: WriteId) -> String {
 }
 
 /// Who is cut off from whom.
-fn cut_words(now: &Moment<'_>) -> Option<String> {
+pub(super) fn cut_words(now: &Moment<'_>) -> Option<String> {
     let (from, to, both) = cuts(&now.run.links()).first().copied()?;
     if !both {
         let (one, other) = (places(now, from, to), places(now, to, from));
@@ -322,7 +323,7 @@ fn diverged_words(now: &Moment<'_>) -> Option<String> {
     })
 }
 
-fn leadership_words(now: &Moment<'_>) -> Option<String> {
+pub(super) fn leadership_words(now: &Moment<'_>) -> Option<String> {
     if !now.has_logs() || now.has_many_leaders() {
         return None;
     }
@@ -372,7 +373,12 @@ fn leadership_words(now: &Moment<'_>) -> Option<String> {
         .find(|node| node.up && node.role == Role::Candidate);
     let has_noticed =
         |node: &NodeView| node.up && !node.paused && notices_crash(now, last.node, node.id);
+    let up = now.replicas().filter(|node| node.up).count();
+    let can_elect = 2 * up > usize::from(now.structure.nodes);
     let next = match asks {
+        _ if now.structure.promotion == Promotion::Majority && !can_elect => {
+            "An election needs a majority, and too few copies are up.".to_owned()
+        }
         Some(node) => {
             let epoch = node.logs.first().map_or(0, |log| log.epoch);
             format!(

@@ -42,7 +42,7 @@ test('whoever changes a setting stays at the same read, and hears what is differ
   await expect(headline).toHaveText('Her payment is missing.');
   await page.locator('.toolbar').getByRole('radio', { name: 'Leader' }).check();
   await expect(headline).toBeInViewport();
-  await expect(page.locator('.caption')).toHaveText('Now Alice sees 40.Before your change, it was 100.');
+  await expect(page.locator('.caption')).toHaveText('Now Alice sees $40.Before your change, it was $100.');
   await axe();
   await play.click();
   await expect(play).toHaveText('Play again');
@@ -101,6 +101,6 @@ test('with the panel open, too, a change at a broken promise applies from the st
   await expect(page.locator('.lamp.lit')).toBeVisible();
   await openTab(page, 'Settings');
   await page.locator('.toolbar').getByRole('radio', { name: 'Leader' }).check();
-  await expect(page.locator('.caption h2')).toHaveText('Now Alice sees 40.');
+  await expect(page.locator('.caption h2')).toHaveText('Now Alice sees $40.');
   await expect(page).toHaveURL(/#double-transfer\?set=\/reads\/policy:leader&at=/);
 });

@@ -131,6 +131,34 @@ test('one button fixes the same read, and one takes the fix back', { tag: '@phon
   await expect(page.getByRole('tabpanel', { name: 'Fixes' }).locator('.fix').first()).toBeInViewport();
 });
 
+test('the fix is still offered when time has gone on, and the caption says what it has changed', async ({ page }) => {
+  await pauseAtPayment(page);
+  await page.locator('body').press('ArrowRight');
+  await expect(page.locator('.lamp.lit')).toHaveCount(0);
+  await page.getByRole('button', { name: 'Try: Read from the leader' }).click();
+  await expect(page.locator('.caption')).toHaveText('Now Alice sees $40.Before your change, it was $100.');
+  await expect(page.locator('.figure > [role=status]')).toContainText('Now Alice sees $40.');
+});
+
+test('a lamp asks before it changes the mode', { tag: ['@desk', '@phone'] }, async ({ page, axe }) => {
+  await pauseAtPayment(page);
+  await mode(page, 'Sync').check();
+  await expect(alice(page)).toContainText(/sees.*\$40/);
+  const question = page.getByRole('alertdialog', { name: /did not break with Sync/ });
+  await lamp(page, 'Read your writes').press('Enter');
+  await expect(question.getByRole('button', { name: 'Switch to Async' })).toBeFocused();
+  await expect(question).toBeInViewport({ ratio: 1 });
+  await axe();
+  await page.keyboard.press('Escape');
+  await expect(question).toHaveCount(0);
+  await expect(lamp(page, 'Read your writes')).toBeFocused();
+  await expect(mode(page, 'Sync')).toBeChecked();
+  await page.keyboard.press('Enter');
+  await question.getByRole('button', { name: 'Switch to Async' }).click();
+  await expect(page.locator('.caption')).toHaveText('To break it, the mode is now Async.Alice’s payment is missing.');
+  await expect(page.locator('.lamp.lit')).toBeFocused();
+});
+
 test('its address opens the same settings at the same moment', async ({ page, context }) => {
   await pauseAtPayment(page);
   await mode(page, 'Leaderless').check();

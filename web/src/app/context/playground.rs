@@ -5,9 +5,9 @@ use std::sync::Arc;
 use controls::editing::anchor::Anchor;
 use controls::edits::{self, Edit, Edited};
 use controls::playback::lamps::{EarlierBreaks, violation_of};
-use controls::playback::violations::most_telling;
+use controls::playback::violations::{moment_of, most_telling};
 use controls::playback::watched::Watched;
-use controls::playground::{self, Mode, Parameter, START, Setup};
+use controls::playground::{self, BrokenRound, Mode, Parameter, START, Setup};
 use controls::store::HeldEvent;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
@@ -15,7 +15,7 @@ use replication::scenario::{Scenario, ScenarioError};
 use yew::Callback;
 
 use super::AppContext;
-use crate::app::store::{Intent, PanelTab};
+use crate::app::store::{Intent, Open, PanelTab, Stopped};
 
 /// A run with more records takes too long to be made again for each move of a slider.
 const LIVE_RECORDS_MAX: usize = 20_000;
@@ -121,7 +121,7 @@ impl AppContext {
     }
 
     /// Goes to a moment at which a promise breaks: in this run, in an earlier round, or else in a round of the playground that
-    /// is set up for it.
+    /// is set up for it. If that needs another mode, the lamp asks first.
     pub fn show_promise(&self, promise: PromiseId) {
         self.pause();
         if let Some(number) = self.with(|run, _| violation_of(run, promise)) {
@@ -133,14 +133,37 @@ impl AppContext {
         }
         if let Some((round, seed, tally)) = self.store.tally.back_to(promise) {
             self.enter_round(seed, round, tally, None);
-        } else if let Some(case) = playground::case(&self.store.scenario, promise) {
-            let tally = match case.notice {
-                Some(_) => EarlierBreaks::default(),
-                None => self.with(|run, _| self.store.tally.with(&self.store.scenario, run)),
-            };
-            self.enter_round(case.round.seed, Arc::new(case.round), tally, case.notice);
+            return self.first_violation_of(promise);
         }
+        match playground::case(&self.store.scenario, promise) {
+            Some(case) => self.enter_case(case, promise),
+            None => self.show(Open::Lamp(promise)),
+        }
+    }
+
+    /// Goes to a round in another mode, in which a promise breaks.
+    pub fn show_promise_in_weakest_mode(&self, promise: PromiseId) {
+        match playground::case_in_weakest_mode(&self.store.scenario, promise) {
+            Some(case) => self.enter_case(case, promise),
+            None => self.close(),
+        }
+    }
+
+    fn enter_case(&self, case: BrokenRound, promise: PromiseId) {
+        let tally = match case.notice {
+            Some(_) => EarlierBreaks::default(),
+            None => self.with(|run, _| self.store.tally.with(&self.store.scenario, run)),
+        };
+        self.enter_round(case.round.seed, Arc::new(case.round), tally, case.notice);
         self.first_violation_of(promise);
+    }
+
+    /// Goes back to a violation that is still on somebody's screen. If the playground was going, it will go on by itself.
+    pub fn return_to_violation(&self, number: usize) {
+        if self.focus() != Some(number) {
+            self.player.seek(self.with(|run, _| moment_of(run, number)));
+            self.store.dispatch(Intent::Stop(Stopped::Violation));
+        }
     }
 
     fn enter_round(

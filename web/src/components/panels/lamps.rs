@@ -1,11 +1,14 @@
 //! A lamp for each of the playground's or the story's promises, and for others once they break.
 
 use controls::playback::lamps::{ALWAYS, Lamp, violation_of};
+use controls::playground::{Setup, WEAKEST};
+use replication::promise::PromiseId;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::store::PanelTab;
+use crate::app::store::{Open, PanelTab};
 use crate::app::stories;
+use crate::platform;
 
 /// The lamps at the cursor. A click on one shows how its promise breaks.
 pub fn lamps(app: &AppContext) -> Html {
@@ -34,6 +37,7 @@ pub fn lamps(app: &AppContext) -> Html {
             <button
                 key={promise.name()}
                 type="button"
+                data-promise={promise.name()}
                 class={classes!("lamp", class, (lit == Some(promise)).then_some("lit"))}
                 title={format!("{}\n{does}", promise.meaning())}
                 onclick={app.does(move |app| app.show_promise(promise))}
@@ -47,11 +51,53 @@ pub fn lamps(app: &AppContext) -> Html {
         }
     };
     html! {
+        <>
         <div class="lamps" role="group" aria-label="Promises">
             <>{ for lamps.into_iter().map(view) }</>
             if more > 0 && !stories::is_small() {
                 <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={app.does(|app: &AppContext| app.show_panel(Some(PanelTab::Why)))}>{ format!("+{more}") }</button>
             }
+        </div>
+        if let Open::Lamp(promise) = store.open { <LampQuestion key={promise.name()} app={app.clone()} {promise}/> }
+        </>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct QuestionProps {
+    app: AppContext,
+    promise: PromiseId,
+}
+
+/// Asks whether the mode may change, so that a promise can break. It takes the focus, and gives it back to its lamp.
+#[component]
+fn LampQuestion(props: &QuestionProps) -> Html {
+    let (app, promise) = (&props.app, props.promise);
+    use_effect_with((), |()| platform::focus_on(".lamp-question button"));
+    let to_lamp = move || platform::focus_on(&format!(".lamp[data-promise={}]", promise.name()));
+    let switch = app.does(move |app| {
+        to_lamp();
+        app.show_promise_in_weakest_mode(promise);
+    });
+    let stay = app.does(move |app| {
+        to_lamp();
+        app.close();
+    });
+    // The page closes it then.
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
+            to_lamp();
+        }
+    });
+    let (title, own) = (
+        promise.title(),
+        Setup::of(&app.store().scenario).mode.name(),
+    );
+    html! {
+        <div class="lamp-question" role="alertdialog" aria-labelledby="lamp-question" {onkeydown}>
+            <p id="lamp-question">{ format!("“{title}” did not break with {own}. Try another mode?") }</p>
+            <button type="button" class="primary" onclick={switch}>{ format!("Switch to {}", WEAKEST.name()) }</button>
+            <button type="button" onclick={stay}>{ format!("Stay with {own}") }</button>
         </div>
     }
 }

@@ -3,11 +3,14 @@
 use std::sync::Arc;
 
 use controls::editing::best_fix::best_fix;
+use controls::playback::lamps::harm_on_screen;
 use gloo_timers::callback::Timeout;
 use replication::fixes::Fix;
+use replication::promise::PromiseId;
+use replication::scenario::Scenario;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps};
+use crate::app::context::{AppContext, AppProps, Part, use_turns};
 use crate::app::store::PanelTab;
 use crate::app::stories;
 use crate::platform;
@@ -15,40 +18,84 @@ use crate::platform;
 /// How long a violation has to stay before fixes are tried, in milliseconds. So a slider that passes by never waits.
 const REST_MS: u32 = 250;
 
-/// The buttons, while a violation is lit.
+/// The best fix for each promise that was asked for, in one run.
+struct BestFixes {
+    scenario: Arc<Scenario>,
+    /// The seed, and whether the run was known to its end.
+    run: (u64, bool),
+    fixes: Vec<(PromiseId, Option<Fix>)>,
+}
+
+/// The buttons, while a violation is lit. In the playground, they stay as long as somebody's screen shows the harm.
 #[component]
 pub fn Offer(props: &AppProps) -> Html {
-    let (app, store) = (&props.app, props.app.store());
-    let promise = app.with_lit(|_, _, lit| Some(lit?.promise));
+    let app = &use_turns(&props.app, Part::Said);
+    let store = app.store();
+    let lingers = store.is_playground() && !app.is_exam;
+    let harm = app.with(|run, _| {
+        let number = app
+            .focus()
+            .or_else(|| lingers.then(|| harm_on_screen(run))?)?;
+        Some((number, run.all_violations().get(number)?.promise))
+    });
     // In an exercise, the fix is the answer. And once all fixes are listed, one list is enough.
-    let promise =
-        promise.filter(|_| store.scenario.goal.is_none() && store.panel != Some(PanelTab::Fixes));
-    let about = promise.map(|promise| (Arc::as_ptr(&store.scenario), store.seed, promise));
-    let found = use_state(|| None);
-    {
-        let (app, found) = (app.clone(), found.setter());
-        use_effect_with((about, app.player().is_known()), move |&(about, _)| {
-            let search = about.map(|about| {
+    let harm =
+        harm.filter(|_| store.scenario.goal.is_none() && store.panel != Some(PanelTab::Fixes));
+    let run = (store.seed, app.player().is_known());
+    let (known, redraw) = (use_mut_ref(|| None::<BestFixes>), use_force_update());
+    known
+        .borrow_mut()
+        .take_if(|it| !Arc::ptr_eq(&it.scenario, &store.scenario) || it.run != run);
+    let found = harm.and_then(|(number, promise)| {
+        let known = known.borrow();
+        let (_, fix) = known
+            .as_ref()?
+            .fixes
+            .iter()
+            .find(|(of, _)| *of == promise)?;
+        Some((number, fix.clone()))
+    });
+    let wanted = harm.filter(|_| found.is_none()).map(|(_, promise)| promise);
+    use_effect_with((wanted, Arc::as_ptr(&store.scenario), run), {
+        let app = app.clone();
+        move |_| {
+            let search = wanted.map(|promise| {
+                let scenario = Arc::clone(&app.store().scenario);
                 Timeout::new(REST_MS, move || {
-                    let scenario = Arc::clone(&app.store().scenario);
-                    let fix = app.with(|run, _| best_fix(&scenario, run, about.2));
-                    // While the scenario is kept here, no other one can have its address.
-                    found.set(Some((about, fix, scenario)));
+                    let fix = app.with(|run, _| best_fix(&scenario, run, promise));
+                    let fixes = Vec::new();
+                    (known
+                        .borrow_mut()
+                        .get_or_insert(BestFixes {
+                            scenario,
+                            run,
+                            fixes,
+                        })
+                        .fixes)
+                        .push((promise, fix));
+                    redraw.force_update();
                 })
             });
             move || drop(search)
-        });
-    }
-    let Some((_, fix, _)) = found.as_ref().filter(|(of, ..)| Some(*of) == about) else {
+        }
+    });
+    let Some((number, fix)) = found else {
         return html! { <div class="offer"></div> };
+    };
+    let open = |tab| {
+        app.does(move |app: &AppContext| {
+            app.pause();
+            app.return_to_violation(number);
+            app.show_panel(Some(tab));
+        })
     };
     html! {
         <div class="offer">
-            if let Some(fix) = fix { { try_it(app, fix) } }
+            if let Some(fix) = &fix { { try_it(app, fix, number) } }
             // An open panel has tabs for these.
             if !stories::is_small() && store.panel.is_none() {
-                <button type="button" onclick={app.does(|app: &AppContext| { app.pause(); app.show_panel(Some(PanelTab::Why)); })}>{ "Why?" }</button>
-                <button type="button" onclick={app.does(|app: &AppContext| { app.pause(); app.show_panel(Some(PanelTab::Fixes)); })}>
+                <button type="button" onclick={open(PanelTab::Why)}>{ "Why?" }</button>
+                <button type="button" onclick={open(PanelTab::Fixes)}>
                     { if fix.is_some() { "Other fixes" } else { "Look for a fix" } }
                 </button>
             }
@@ -56,12 +103,14 @@ pub fn Offer(props: &AppProps) -> Html {
     }
 }
 
-fn try_it(app: &AppContext, fix: &Fix) -> Html {
+/// The button that runs the violation with this number again, with a fix.
+fn try_it(app: &AppContext, fix: &Fix, number: usize) -> Html {
     let words = format!("Try: {}", fix.name);
     let (app, why, fix) = (app.clone(), fix.why.clone(), fix.clone());
     let onclick = Callback::from(move |event: MouseEvent| {
         // This button disappears with the violation, so the player gets the focus.
         platform::focus_on_player(platform::around(&event, "[data-figure]"));
+        app.return_to_violation(number);
         app.run_with(&fix);
     });
     html! { <button type="button" class="best" title={why} {onclick}>{ words }</button> }

@@ -1,5 +1,6 @@
 //! Tells screen readers what happens; [`controls::texts::announcements`] chooses the words.
 
+use controls::playground;
 use controls::texts::announcements::{Announced, Situation, broken_beside};
 use yew::prelude::*;
 
@@ -22,7 +23,11 @@ pub fn Announce(props: &Turning) -> Html {
             now_ms: platform::now_ms(),
         };
         let beside = || app.player().with_beside(|run, _| broken_beside(run))?;
-        told.borrow_mut().words(&moment, beside)
+        let words = told.borrow_mut().words(&moment, beside);
+        match playground::answer(app.player(), lit) {
+            Some(answer) => format!("{words} {} {}", answer.headline, answer.text),
+            None => words,
+        }
     });
     html! { <div class="unseen" role="status" aria-live="polite">{ words }</div> }
 }

@@ -8,22 +8,35 @@ use crate::app::context::AppContext;
 use crate::app::late::{Late, LateView};
 use crate::platform;
 
-/// A headline, and one or two more sentences. The words of stories come with the second part of the program.
+/// A headline, and one or two more sentences. The narrator comes with the second part of the program.
 pub fn caption(app: &AppContext) -> Html {
-    if !app.store().is_playground() {
-        return html! { <Late app={app.clone()} view={LateView::Narration}/> };
-    }
-    let mut caption = app.with_lit(|run, _, lit| playground::caption(run, lit));
-    // The playground has no row for notices.
-    if let Some(notice) = &app.store().notice {
-        caption.text.clone_from(notice);
-    }
-    view(app, caption)
+    html! { <Late app={app.clone()} view={LateView::Narration}/> }
 }
 
-/// The caption of a story.
+/// The caption before the narrator is loaded. Nothing can go wrong until then.
+pub fn untold(app: &AppContext) -> Html {
+    match app.store().is_playground() {
+        true => view(app, app.with(|run, _| playground::calm(run))),
+        false => Html::default(),
+    }
+}
+
+/// The caption of a story or of the playground.
 pub fn narration(app: &AppContext) -> Html {
-    view(app, app.with_lit(scene::caption))
+    let store = app.store();
+    if !store.is_playground() {
+        return view(app, app.with_lit(scene::caption));
+    }
+    let mut caption = app.with_lit(|_, _, lit| playground::caption(app.player(), lit));
+    // The playground has no row for notices. If a lamp has set up this round, what it has changed comes first.
+    match store.notice.clone() {
+        Some(notice) if store.branches.count() == 1 => {
+            caption.text = std::mem::replace(&mut caption.headline, notice);
+        }
+        Some(notice) => caption.text = notice,
+        None => {}
+    }
+    view(app, caption)
 }
 
 fn view(app: &AppContext, caption: Caption) -> Html {

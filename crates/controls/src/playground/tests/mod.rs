@@ -5,13 +5,18 @@ use std::sync::Arc;
 use replication::primitives::ids::{NodeId, Value};
 use replication::promise::PromiseId;
 use replication::run::{self, Role, Run};
-use replication::trace::{Kind, MessageKind};
+use replication::trace::{Kind, MessageKind, fingerprint};
 use scene::first_of;
+use scene::timeline::Pacing;
 use serde_json::json;
 
+mod captions;
+
+use self::captions::{said, watch};
 use super::*;
 use crate::editing::anchor::Anchor;
 use crate::editing::best_fix::best_fix;
+use crate::links::address::{self, Address};
 use crate::playback::lamps::{ALWAYS, EarlierBreaks};
 use crate::playback::violations::moment_of;
 
@@ -55,7 +60,7 @@ fn the_first_round_opens_with_the_missing_payment() {
     let lit =
         &run.all_violations()[first_of(run.as_ref(), PromiseId::ReadYourWrites).expect("broken")];
     assert_eq!(lit.at, run.all_violations()[0].at);
-    let words = caption(run.as_ref(), Some(lit));
+    let words = said(&watch(&opening(), moment_of(run.as_ref(), 0)));
     assert_eq!(words.headline, "Alice’s payment is missing.");
 }
 
@@ -207,7 +212,11 @@ fn each_lamp_has_a_case_from_every_setup_and_a_fix_for_it() {
     let all = setups().flat_map(|setup| [setup, setup.turned(Parameter::Lag, 0)]);
     for setup in trials::sweep(all).chain([usual(), weakest]) {
         for promise in ALWAYS {
-            let case = case(&round(setup), promise).unwrap_or_else(|| panic!("{setup:?}"));
+            let own = case(&round(setup), promise);
+            let mode = own.as_ref().map_or(WEAKEST, |_| setup.mode);
+            let case = own.or_else(|| case_in_weakest_mode(&round(setup), promise));
+            let case = case.unwrap_or_else(|| panic!("{setup:?}"));
+            assert_eq!(Setup::of(&case.round).mode, mode);
             let run = whole(&case.round);
             assert!(first_of(run.as_ref(), promise).is_some());
             assert_eq!(case.notice.is_some(), Setup::of(&case.round) != setup);
@@ -224,7 +233,8 @@ fn each_lamp_has_a_case_from_every_setup_and_a_fix_for_it() {
 #[test]
 fn the_copy_that_the_caption_blames_still_lacks_the_question() {
     for mode in [Mode::Async, Mode::SemiSync, Mode::Sync] {
-        let chat = case(&round(usual().in_mode(mode)), PromiseId::ConsistentPrefix);
+        let (own, promise) = (round(usual().in_mode(mode)), PromiseId::ConsistentPrefix);
+        let chat = case(&own, promise).or_else(|| case_in_weakest_mode(&own, promise));
         let mut run = whole(&chat.expect("a case").round);
         let first = first_of(run.as_ref(), PromiseId::ConsistentPrefix).expect("it is broken");
         run.seek(moment_of(run.as_ref(), first));
@@ -232,7 +242,7 @@ fn the_copy_that_the_caption_blames_still_lacks_the_question() {
         let mut index = scene::SceneIndex::new();
         index.update(run.as_ref());
         let stage = scene::stage(run.as_ref(), &index, 1200.0, 600.0, Some(lit));
-        let text = caption(run.as_ref(), Some(lit)).text;
+        let text = said(&watch(run.scenario(), run.now())).text;
         let blamed = stage.nodes.iter().find(|node| text.starts_with(&node.name));
         let blamed = blamed.expect("the caption names a copy");
         assert!(blamed.class.contains("bad"), "{mode:?}: {text}");
@@ -313,4 +323,60 @@ fn an_option_is_an_extra_too() {
     let round = opening().with("/protocol/announce_commits", json!(true));
     let plain = without_extras(&round.unwrap()).expect("it has an extra");
     assert_eq!(plain.first_options(), opening().first_options());
+}
+
+#[test]
+fn a_lamp_keeps_the_mode_if_sliders_can_break_its_promise_and_says_which_have_moved() {
+    let notice = |setup, promise| case(&round(setup), promise).map(|case| case.notice);
+    let (own_write, back) = (PromiseId::ReadYourWrites, PromiseId::MonotonicReads);
+    let two = usual().turned(Parameter::Copies, 2);
+    let overlap = usual().in_mode(Mode::Leaderless);
+    for (setup, promise, changes) in [
+        (usual().in_mode(Mode::MultiLeader), back, "N is now 4"),
+        (overlap, own_write, "W is now 1 and R is now 1"),
+        (two.in_mode(Mode::SemiSync), own_write, "N is now 3"),
+    ] {
+        let words = format!("To break it, {changes}.");
+        assert_eq!(notice(setup, promise), Some(Some(words)));
+    }
+    let sync = usual().in_mode(Mode::Sync);
+    assert_eq!(notice(sync, own_write), None);
+    let switched = case_in_weakest_mode(&round(sync), own_write).expect("a case");
+    let words = "To break it, the mode is now Async.";
+    assert_eq!(switched.notice.as_deref(), Some(words));
+}
+
+#[test]
+fn with_many_leaders_no_moment_of_a_round_is_far_from_a_conflict() {
+    let mut round = round(usual().in_mode(Mode::MultiLeader));
+    let mut longest_ms = Vec::new();
+    for seed in opening().seed..opening().seed + 20 {
+        round.seed = seed;
+        let run = whole(&round);
+        let pacing = Pacing::of(run.as_ref());
+        let records = run.records().iter();
+        let conflicts = records.filter(|it| matches!(it.kind, Kind::Conflict { .. }));
+        let all = [START].into_iter().chain(conflicts.map(|it| it.at));
+        let all: Vec<f64> = all
+            .chain([run.now()])
+            .map(|at| pacing.screen_ms(at))
+            .collect();
+        longest_ms.push(all.windows(2).map(|it| it[1] - it[0]).fold(0.0, f64::max));
+    }
+    let this_round = longest_ms[0];
+    longest_ms.sort_by(f64::total_cmp);
+    assert!(this_round.max(longest_ms[10]) < 8_000.0, "{longest_ms:?}");
+    let back = usual().applied_to(&round).expect("every setup is valid");
+    assert_eq!(back.clients, opening().clients);
+}
+
+/// Each line has the fingerprint of a whole run, and its address from a time when Bob wrote in no mode.
+#[test]
+fn saved_links_open_the_same_runs() {
+    for line in include_str!("saved-links.txt").lines() {
+        let (saved, link) = line.split_once(' ').expect("a fingerprint and an address");
+        let address = Address::read(link).expect("an address");
+        let opened = address::open(&address, OPENING).expect("it opens");
+        assert_eq!(fingerprint(whole(&opened.scenario).records()), saved);
+    }
 }

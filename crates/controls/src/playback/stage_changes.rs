@@ -1,0 +1,112 @@
+//! When the stage changes next. Moving messages wait there until the stage has drawn the change, so that no effect is seen
+//! before its cause.
+
+use std::iter::successors;
+
+use replication::primitives::time::SimTime;
+use replication::trace::{Kind, Seq};
+use scene::timeline::hop_us;
+
+use super::clock::Clock;
+use super::watched::Watched;
+
+/// Changes within this many milliseconds are drawn together.
+const TOGETHER_MS: f64 = 30.0;
+/// With more changes than this in a second, nobody can tell what came first. Messages would wait all the time.
+const A_SECOND_MAX: usize = 10;
+
+/// The next moment after the cursor at which the stage changes. `None` if there is none, or if too many follow each other.
+pub fn next_change(watched: &Watched, clock: &Clock) -> Option<SimTime> {
+    let first = change_after(watched, watched.now())?;
+    let is_crowded = watched.with_pacing(|pacing| {
+        let next = |at: &SimTime| change_after(watched, clock.later(pacing, *at, TOGETHER_MS));
+        let too_many = successors(Some(first), next).nth(A_SECOND_MAX);
+        too_many.is_some_and(|at| at < clock.later(pacing, first, 1000.0))
+    });
+    (!is_crowded).then_some(first)
+}
+
+/// The next event worth telling, or an earlier arrival of a message: an answer may only fill a slot.
+fn change_after(watched: &Watched, at: SimTime) -> Option<SimTime> {
+    let event = watched.next_event(at)?;
+    watched.with(|run, _| {
+        let records = run.records();
+        let is_hop = |sent: Seq| hop_us(&records[sent.index()], run.scenario()).is_some();
+        let later = records[records.partition_point(|it| it.at <= at)..].iter();
+        let mut before = later.take_while(|it| it.at < event);
+        let arrival = before.find(|it| it.kind == Kind::Delivered && it.cause.is_some_and(is_hop));
+        Some(arrival.map_or(event, |arrival| arrival.at))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replication::run;
+    use replication::scenario::Scenario;
+    use serde_json::json;
+
+    use super::*;
+    use crate::playback::speed::Speed;
+    use crate::playground::{Mode, START, Setup, opening};
+
+    /// Plays as the page does if it wakes up late each time. Calls `each` with the moment up to which messages may move.
+    fn play(scenario: Scenario, late_ms: f64, mut each: impl FnMut(&Watched, SimTime)) {
+        let seed = scenario.seed;
+        let watched = Watched::of(run::open(Arc::new(scenario), seed));
+        watched.look_ahead(&|| 0.0);
+        watched.seek(START);
+        let (mut clock, mut now_ms) = (Clock::default(), 0.0);
+        clock.set(Some(Speed::USUAL), None, START, now_ms);
+        while watched.now() < START.after_us(4_000_000) {
+            let (cursor, change) = (watched.now(), next_change(&watched, &clock));
+            clock.turns(now_ms);
+            let pace = watched.with_pacing(|it| clock.pace(it, cursor, change, now_ms));
+            each(&watched, pace.until);
+            let wait_ms = watched.with_pacing(|it| clock.wait_ms(it, cursor, change, now_ms));
+            now_ms += f64::from(wait_ms) + late_ms;
+            let to = watched.with_pacing(|it| clock.go_on(it, cursor, now_ms));
+            watched.seek(to.expect("time runs"));
+        }
+    }
+
+    #[test]
+    fn no_message_moves_past_a_moment_at_which_a_copy_changes_or_a_slot_fills() {
+        let shown = |watched: &Watched| {
+            let nodes = watched.with(|run, _| run.nodes()).into_iter();
+            let slots = |node: &run::NodeView| node.waiting.iter().map(|it| it.have).sum::<u8>();
+            nodes.map(|it| (slots(&it), it.held)).collect::<Vec<_>>()
+        };
+        for (mode, late_ms) in Mode::ALL
+            .into_iter()
+            .flat_map(|it| [(it, 1.0), (it, 200.0)])
+        {
+            let round = Setup::of(&opening()).in_mode(mode).applied_to(&opening());
+            let mut waits = 0;
+            play(round.unwrap(), late_ms, |watched, until| {
+                let (cursor, drawn) = (watched.now(), shown(watched));
+                watched.seek(SimTime(until.0 - 1));
+                assert_eq!(shown(watched), drawn, "{mode:?} at {cursor:?}");
+                watched.seek(until);
+                waits += usize::from(shown(watched) != drawn);
+                watched.seek(cursor);
+            });
+            assert!(waits > 2, "{mode:?}");
+        }
+    }
+
+    #[test]
+    fn in_a_busy_run_messages_do_not_wait() {
+        let random = json!({ "writes_per_s": 100, "reads_per_s": 100, "keys": ["balance"] });
+        let busy = opening().with_all([
+            ("/clients", json!([{ "name": "Ann", "random": random }])),
+            ("/limits/time_ms", json!(10_000)),
+        ]);
+        let mut clock = Clock::default();
+        clock.set(Some(Speed::USUAL), None, START, 0.0);
+        play(busy.unwrap(), 1.0, |watched, _| {
+            assert_eq!(next_change(watched, &clock), None);
+        });
+    }
+}
