@@ -3,8 +3,8 @@
 //! Yew draws the things that do not move. The scene computes where the moving ones are. While time stands still, they
 //! are SVG like the rest: sharp at any size, and readable for other programs. While time runs, a worker draws them on a
 //! canvas. At each turn it gets all movements, and continues them by itself until the next turn or the next change of
-//! the stage. So they take almost none of the time of the page's thread.
-//! If there can be no worker, the SVG is moved in each frame.
+//! the stage. So they take almost none of the time of the page's thread. If there can be no worker, the SVG is moved in
+//! each frame.
 
 mod canvas;
 pub mod picture;

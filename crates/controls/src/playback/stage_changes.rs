@@ -12,16 +12,16 @@ use super::watched::Watched;
 
 /// Changes within this many milliseconds are drawn together.
 const TOGETHER_MS: f64 = 30.0;
-/// With more changes than this in a second, nobody can tell what came first. Messages would wait all the time.
-const A_SECOND_MAX: usize = 10;
+/// With more changes than this in so many milliseconds, nobody can tell what came first. Messages would wait all the time.
+const CROWD: (usize, f64) = (24, 2_000.0);
 
 /// The next moment after the cursor at which the stage changes. `None` if there is none, or if too many follow each other.
 pub fn next_change(watched: &Watched, clock: &Clock) -> Option<SimTime> {
     let first = change_after(watched, watched.now())?;
     let is_crowded = watched.with_pacing(|pacing| {
         let next = |at: &SimTime| change_after(watched, clock.later(pacing, *at, TOGETHER_MS));
-        let too_many = successors(Some(first), next).nth(A_SECOND_MAX);
-        too_many.is_some_and(|at| at < clock.later(pacing, first, 1000.0))
+        let too_many = successors(Some(first), next).nth(CROWD.0);
+        too_many.is_some_and(|at| at < clock.later(pacing, first, CROWD.1))
     });
     (!is_crowded).then_some(first)
 }
@@ -82,7 +82,11 @@ mod tests {
             .into_iter()
             .flat_map(|it| [(it, 1.0), (it, 200.0)])
         {
-            let round = Setup::of(&opening()).in_mode(mode).applied_to(&opening());
+            let mut round = Setup::of(&opening()).in_mode(mode).applied_to(&opening());
+            if mode == Mode::MultiLeader {
+                // Such a follower shows a write a millisecond after its record. No message follows from that.
+                round = round.and_then(|round| round.with("/protocol/apply_ms", json!(0)));
+            }
             let mut waits = 0;
             play(round.unwrap(), late_ms, |watched, until| {
                 let (cursor, drawn) = (watched.now(), shown(watched));

@@ -218,10 +218,7 @@ fn a_conflict_is_told_with_its_values_and_so_is_its_fix() {
     let first = first_of(run.as_ref(), promise).expect("a write is dropped");
     let Caption { headline, text } = said(&watch(&round, moment_of(run.as_ref(), first)));
     assert_eq!(headline, "Alice’s change was dropped, and nobody was told.");
-    assert_eq!(
-        text,
-        "A conflict: $50 wins over $40."
-    );
+    assert_eq!(text, "A conflict: $50 wins over $40.");
     let text = fixed(&round, promise).text;
     assert!(
         text.starts_with("This run keeps “Conflicting writes survive”."),
