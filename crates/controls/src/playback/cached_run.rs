@@ -8,16 +8,15 @@ use std::sync::Arc;
 use replication::fixes::{Attempt, SEEDS, Sample};
 use replication::primitives::late::Late;
 use replication::primitives::time::SimTime;
-use replication::promise::{AnyViolation, PromiseId, State};
+use replication::promise::{PromiseId, State};
 use replication::run::{End, Run};
 use replication::scenario::Scenario;
 use scene::narration::retold::ChangedBy;
 use scene::timeline::Marker;
 use scene::{RunSummary, SceneIndex};
 
-use crate::editing::anchor::Anchor;
+use crate::playback::round::{before_next_leader, is_round};
 use crate::playback::violations::most_telling;
-use crate::playground::{before_next_leader, is_round};
 
 /// Rewrites the narration of a changed story so that it says what is different: [`scene::narration::retold::retell`], once that
 /// code is loaded.
@@ -113,13 +112,9 @@ impl CachedRun {
         self.tell_after(before, ChangedBy::Reader);
     }
 
-    /// The round of the playground before a change, and the violation at which the visitor made it. `None` unless the cursor
-    /// is at the same event.
-    pub fn changed_at(&self) -> Option<(&CachedRun, &AnyViolation)> {
-        let (harmed, run) = (self.harmed.as_deref()?, self.run.as_ref());
-        let before = harmed.run.as_ref();
-        let violation = &before.all_violations()[most_telling(before, before.now())?];
-        (Anchor::of(before).find(run) == Some(run.now())).then_some((harmed, violation))
+    /// The round of the playground before a change, with its cursor at the violation at which the visitor made it.
+    pub fn harmed(&self) -> Option<&CachedRun> {
+        self.harmed.as_deref()
     }
 
     /// Compares this run with the story that a link has changed, so that the narration says what is different.

@@ -9,6 +9,7 @@ pub mod lamps;
 pub mod marks;
 pub mod paint_plan;
 pub mod render_scheduler;
+pub(crate) mod round;
 pub mod speed;
 pub mod stage_changes;
 pub mod stops;

@@ -78,6 +78,7 @@ mod tests {
             let slots = |node: &run::NodeView| node.waiting.iter().map(|it| it.have).sum::<u8>();
             nodes.map(|it| (slots(&it), it.held)).collect::<Vec<_>>()
         };
+        let mut waits = 0;
         for (mode, late_ms) in Mode::ALL
             .into_iter()
             .flat_map(|it| [(it, 1.0), (it, 200.0)])
@@ -87,7 +88,6 @@ mod tests {
                 // Such a follower shows a write a millisecond after its record. No message follows from that.
                 round = round.and_then(|round| round.with("/protocol/apply_ms", json!(0)));
             }
-            let mut waits = 0;
             play(round.unwrap(), late_ms, |watched, until| {
                 let (cursor, drawn) = (watched.now(), shown(watched));
                 watched.seek(SimTime(until.0 - 1));
@@ -96,8 +96,8 @@ mod tests {
                 waits += usize::from(shown(watched) != drawn);
                 watched.seek(cursor);
             });
-            assert!(waits > 2, "{mode:?}");
         }
+        assert!(waits > 20, "{waits}");
     }
 
     #[test]

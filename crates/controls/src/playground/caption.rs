@@ -9,6 +9,8 @@ use scene::narration::news::{self, News};
 use scene::narration::retold;
 
 use super::{Mode, START, Setup};
+use crate::editing::anchor::Anchor;
+use crate::playback::violations::most_telling;
 use crate::playback::watched::Watched;
 
 /// What to say at the cursor: what a change has done, else who is harmed, else what has happened to copies and links, else
@@ -43,9 +45,18 @@ pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
 /// What the visitor's change has done to the harm that they saw, while the picture holds that event.
 pub fn answer(watched: &Watched, lit: Option<&AnyViolation>) -> Option<Caption> {
     let cached = watched.cached();
-    let (before, violation) = cached.changed_at()?;
-    let (run, before) = (cached.run.as_ref(), (before.run.as_ref(), &before.index));
-    let mut answer = retold::answer((run, &cached.index), before, violation, lit)?;
+    let harmed = cached.harmed()?;
+    let (run, before) = (cached.run.as_ref(), harmed.run.as_ref());
+    if Anchor::of(before).find(run) != Some(run.now()) {
+        return None;
+    }
+    let violation = &before.all_violations()[most_telling(before, before.now())?];
+    let mut answer = retold::answer(
+        (run, &cached.index),
+        (before, &harmed.index),
+        violation,
+        lit,
+    )?;
     let setup = Setup::of(run.scenario());
     if setup.mode == Mode::Leaderless {
         answer.text = format!("{} {}", answer.text, short_rule(setup));

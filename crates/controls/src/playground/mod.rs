@@ -15,27 +15,18 @@ mod tests;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 
+use crate::playback::round::NAME;
+pub use crate::playback::round::{START, is_round};
 pub use caption::{answer, calm, caption, unread_ms};
 pub use cases::{BrokenRound, WEAKEST, case, case_in_weakest_mode};
 pub use opening::opening;
-pub use rounds::{before_next_leader, has_room, next_round};
+pub use rounds::{has_room, next_round};
 pub use setup::{Mode, Parameter, Setup, without_extras};
 
 /// The first round, as a scenario's text.
 ///
 /// Alice writes nine times, and writes have eight colours. So a round ends in the colour in which the next one begins.
 pub const OPENING: &str = include_str!("opening.json");
-
-/// Where the visitor joins a round. Before that, a first write has given all copies their value.
-pub const START: SimTime = SimTime(5_000_000);
-
-/// The title and the chapter of every round.
-const NAME: &str = "Playground";
-
-/// Whether a scenario is a round. Under another title it is a story, which ends.
-pub fn is_round(scenario: &Scenario) -> bool {
-    scenario.chapter == NAME && scenario.title.starts_with(NAME)
-}
 
 /// Where a scenario is worth watching from.
 pub fn start_of(scenario: &Scenario) -> SimTime {

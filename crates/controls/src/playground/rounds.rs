@@ -4,10 +4,9 @@ use replication::primitives::ids::Place;
 use replication::primitives::time::SimTime;
 use replication::run::{LinkView, NodeView, Role, Run};
 use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
-use replication::trace::Kind;
 use serde_json::{Value as Json, json};
 
-use super::{START, Setup, opening};
+use super::{Setup, opening};
 
 /// When a follower that has become leader takes over again in the next round: once it has the first write.
 const PROMOTED_MS: u64 = 2_500;
@@ -36,14 +35,6 @@ pub fn next_round(round: &Scenario, run: &dyn Run) -> Result<Scenario, ScenarioE
 /// Whether what the visitor does at a moment can play out before the round ends.
 pub fn has_room(round: &Scenario, now: SimTime) -> bool {
     now.after_us(ROOM_US) < round.limits.time
-}
-
-/// The last moment before the next change of leader that the visitor sees, if that moment is after `after`.
-pub fn before_next_leader(run: &dyn Run, after: SimTime) -> Option<SimTime> {
-    let (records, from) = (run.records(), after.max(START).after_us(1));
-    let mut later = records[records.partition_point(|it| it.at <= from)..].iter();
-    let promoted = later.find(|it| matches!(it.kind, Kind::Promoted { .. }))?;
-    Some(SimTime(promoted.at.0 - 1))
 }
 
 /// The entries of a script that bring about the faults at the cursor.
