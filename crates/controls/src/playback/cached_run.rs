@@ -15,6 +15,9 @@ use scene::narration::retold::ChangedBy;
 use scene::timeline::Marker;
 use scene::{RunSummary, SceneIndex};
 
+use crate::playback::round::{before_next_leader, is_round};
+use crate::playback::violations::most_telling;
+
 /// Rewrites the narration of a changed story so that it says what is different: [`scene::narration::retold::retell`], once that
 /// code is loaded.
 type Retell = fn(&mut SceneIndex, &dyn Run, (&dyn Run, &SceneIndex), ChangedBy, Option<&Sample>);
@@ -51,6 +54,8 @@ pub struct CachedRun {
     markers: RefCell<Option<(Known, Rc<[Marker]>)>>,
     /// The run before the change, if this one is a changed story.
     before: Option<Before>,
+    /// In the playground: the round before the change, with its cursor at the violation that the visitor saw.
+    harmed: Option<Box<CachedRun>>,
 }
 
 /// The run before a change.
@@ -74,12 +79,25 @@ impl CachedRun {
             outcome: None,
             markers: RefCell::default(),
             before: None,
+            harmed: None,
         }
     }
 
     /// Replaces the run. If the new one is a changed story, its narration says what is different now.
     pub fn replace(&mut self, run: Box<dyn Run>) {
-        let last = mem::replace(self, CachedRun::of(run));
+        let mut last = mem::replace(self, CachedRun::of(run));
+        let (old, new) = (last.run.as_ref(), self.run.as_ref());
+        if is_round(old.scenario()) && is_round(new.scenario()) && old.seed() == new.seed() {
+            // After several changes at one event, the round is compared with the last one that did harm there.
+            self.harmed = match most_telling(old, old.now()) {
+                Some(_) => {
+                    last.harmed = None;
+                    Some(Box::new(last))
+                }
+                _ => last.harmed,
+            };
+            return;
+        }
         let first = match &last.before {
             // After several changes, the story is compared with the one before all of them.
             Some(Before {
@@ -92,6 +110,11 @@ impl CachedRun {
         let is_told = scene::is_told(last.run.as_ref(), &last.index);
         let before = first.or_else(|| is_told.then(|| Rc::new(RefCell::new(last))));
         self.tell_after(before, ChangedBy::Reader);
+    }
+
+    /// The round of the playground before a change, with its cursor at the violation at which the visitor made it.
+    pub fn harmed(&self) -> Option<&CachedRun> {
+        self.harmed.as_deref()
     }
 
     /// Compares this run with the story that a link has changed, so that the narration says what is different.
@@ -221,8 +244,12 @@ impl CachedRun {
         breaks.find(|at| *at > after)
     }
 
-    /// The next moment at which the story says something new, as far as the run is known.
+    /// The next moment at which the story says something new, as far as the run is known. In the playground, it is
+    /// the last moment before a new leader: what has led there must be read first.
     pub fn next_told(&self, after: SimTime) -> Option<SimTime> {
+        if is_round(self.run.scenario()) {
+            return before_next_leader(self.run.as_ref(), after);
+        }
         let told = scene::told_lines(self.run.as_ref(), &self.index);
         told.into_iter()
             .map(|(at, _)| at)
@@ -384,7 +411,7 @@ mod tests {
             said,
             [
                 "What is different now: reads go to the leader.",
-                "Now Alice sees 40. Before your change, it was 100.",
+                "Now Alice sees $40. Before your change, it was $100.",
                 "Your change has helped. This run keeps “Read your writes” and 2 other promises. We ran this story 1000 more times with other delays, and the result was the same.",
             ]
         );
@@ -516,7 +543,7 @@ mod tests {
             scene::all_lines(cached.run.as_ref(), &cached.index),
             [
                 "What is different here: reads go to the leader.",
-                "Alice sees 40.",
+                "Alice sees $40.",
                 "This run keeps “Read your writes” and 2 other promises.",
             ]
         );
