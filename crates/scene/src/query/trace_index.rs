@@ -203,6 +203,18 @@ impl TraceIndex {
             .filter_map(|(_, op)| self.op(*op))
     }
 
+    /// A client's operations that began at `happened` or later, in order.
+    pub(crate) fn ops_from(
+        &self,
+        client: ClientId,
+        happened: usize,
+    ) -> impl Iterator<Item = &OpFacts> {
+        let begun = self.by_client.get(usize::from(client.0));
+        let begun = begun.map_or(&[][..], Vec::as_slice);
+        let count = begun.partition_point(|(seq, _)| seq.index() < happened);
+        begun[count..].iter().filter_map(|(_, op)| self.op(*op))
+    }
+
     pub(crate) fn write(&self, write: WriteId) -> Option<&WriteFacts> {
         self.writes.get(write.0 as usize)?.as_ref()
     }
