@@ -6,6 +6,7 @@ pub mod announce;
 mod buttons;
 pub mod caption;
 pub mod legend;
+pub mod sight;
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -24,9 +25,8 @@ use crate::app::store::Open;
 use crate::components::dialogs::menu::Whose;
 use crate::paint::{Painter, Surroundings, number, shapes};
 use crate::platform;
-use crate::platform::listeners::use_listener;
-use crate::platform::observers::use_size;
 pub use buttons::Buttons;
+use sight::use_sight;
 
 /// The stage at the context's cursor.
 #[component]
@@ -36,12 +36,7 @@ pub fn Stage(props: &Turning) -> Html {
     let layer = use_node_ref();
     let canvas = use_node_ref();
     let painter = use_mut_ref(|| None::<Painter>);
-    let player = app.player().clone();
-    let size = use_size(&area, move |seen| player.set_on_screen(seen));
-    let player = app.player().clone();
-    use_listener(platform::document, "visibilitychange", move |_| {
-        player.visibility_changed()
-    });
+    let size = use_sight(app, &area);
     {
         let (painter, player) = (painter.clone(), app.player().clone());
         let (layer, canvas) = (layer.clone(), canvas.clone());
@@ -59,21 +54,6 @@ pub fn Stage(props: &Turning) -> Html {
                 }
             })));
             move || player.set_paint(None)
-        });
-    }
-    {
-        // On a phone, the visitor may play, try a change or go to a moment from further down the page. Then the stage
-        // scrolls into view.
-        let area = area.clone();
-        use_effect_with(app.store().asked_to_see, move |asked| {
-            let Some(area) = area.cast::<Element>().filter(|_| *asked > 0) else {
-                return;
-            };
-            platform::bring_into_sight(&area);
-            // The caption scrolls into view too.
-            if let Some(caption) = area.previous_element_sibling() {
-                platform::bring_into_sight(&caption);
-            }
         });
     }
     let (focus, chosen) = (app.focus(), app.chosen());
