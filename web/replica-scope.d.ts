@@ -10,7 +10,7 @@ export interface ReplicaScopeEvents {
   'replica-cursor': CustomEvent<{ at_ms: number }>;
   /** A promise is broken. */
   'replica-broken': CustomEvent<{ promise: string; at_ms: number }>;
-  /** The answer to `picture()`: what the stage looks like, as SVG. */
+  /** The answer to `picture()`: what the stage or the diagram looks like, as SVG. */
   'replica-picture': CustomEvent<{ svg: string }>;
   /** Somebody has changed the run. */
   'replica-changed': CustomEvent<{ address: string; seed: number }>;
@@ -40,7 +40,7 @@ export interface ReplicaScope extends HTMLElement {
   play(): void;
   /** Stops it. */
   pause(): void;
-  /** Asks what the stage looks like now: `replica-picture` answers. */
+  /** Asks what the stage or the diagram looks like now: `replica-picture` answers. */
   picture(): void;
   /** Goes to a moment, in milliseconds, or to the next broken promise. */
   seek(at: number | 'broken'): void;
@@ -74,8 +74,10 @@ export interface ReplicaScopeAttributes {
   beside?: string;
   /** Another seed. */
   seed?: number | string;
-  /** Where the run stands at first: milliseconds, or `broken`. */
+  /** Where the run stands at first: milliseconds, `broken`, or `key` for the story's key moment. */
   at?: number | string;
+  /** `diagram` shows the space-time diagram in the stage's place. */
+  show?: 'stage' | 'diagram';
   /** The settings that the figure offers, with commas between them. */
   knobs?: string;
   /** The figure plays by itself as soon as it can be seen. */

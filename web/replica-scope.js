@@ -18,7 +18,7 @@
   const VERSION = 1;
 
   /** What an attribute is called in the figure's address, where it has another name. */
-  const PARTS = ['src', 'seed', 'at', 'knobs', 'play', 'theme', 'lang'];
+  const PARTS = ['src', 'seed', 'at', 'show', 'knobs', 'play', 'theme', 'lang'];
 
   /** The attributes that hold changes: of the run, and of a second one beside it. */
   const CHANGES = ['set', 'beside'];
@@ -435,7 +435,7 @@
       this.#ask({ type: 'pause' });
     }
 
-    /** Asks what the stage looks like now. The event `replica-picture` has the answer as SVG. */
+    /** Asks what the stage or the diagram looks like now. The event `replica-picture` has the answer as SVG. */
     picture() {
       this.#ask({ type: 'picture' });
     }

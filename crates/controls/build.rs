@@ -1,4 +1,4 @@
-//! Takes the puzzles and the histories from the library's index. They are part of the program, because a site may have
+//! Takes the puzzles, the histories and the key moments from the library's index. They are part of the program, because a site may have
 //! replaced its copy of the index.
 
 use std::path::Path;
@@ -24,11 +24,22 @@ fn main() {
         "examples.rs",
         format!("examples! {{ {} }}", String::from_iter(examples)),
     );
+    let chapters = all(&index["chapters"]).iter();
+    let stories = chapters.flat_map(|chapter| all(&chapter["stories"]));
+    let moments = Vec::from_iter(stories.filter_map(|story| {
+        let at_us = (story["at_ms"].as_f64()? * 1000.0).round() as u64;
+        Some((story["file"].as_str()?, at_us))
+    }));
+    write("key_moments.rs", format!("{moments:?}"));
+}
+
+/// The entries of a list.
+fn all(list: &Json) -> &[Json] {
+    list.as_array().expect("a list")
 }
 
 /// The name and the title of each entry whose file is in this folder.
 fn entries<'a>(index: &'a Json, folder: &'a str) -> impl Iterator<Item = (&'a str, &'a str)> {
-    let all = |list: &'a Json| list.as_array().expect("a list");
     let text = |json: &'a Json| json.as_str().expect("a text");
     let chapters = all(&index["chapters"]).iter();
     chapters

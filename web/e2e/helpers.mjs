@@ -151,8 +151,8 @@ export async function tabTo(page, selector, words = '') {
  * @param {Page} page
  */
 export async function stageInWords(page) {
-  await expect(page.locator('.stage .unseen').first()).toHaveAttribute('data-at-us', String(await now_us(page)));
-  return page.locator('.stage .unseen li').allTextContents();
+  await expect(page.locator('.stage > .unseen').first()).toHaveAttribute('data-at-us', String(await now_us(page)));
+  return page.locator('.stage > .unseen li').allTextContents();
 }
 
 /**

@@ -49,6 +49,8 @@ pub struct PageState {
     pub held: Option<HeldEvent>,
     /// The open tab of the panel beside the stage, if the panel is open.
     pub panel: Option<PanelTab>,
+    /// What shows the run.
+    pub picture: RunPicture,
     /// The violation that is lit on the stage, by its place among the run's.
     pub focus: Option<usize>,
     /// The one thing that is open over the page.
@@ -69,6 +71,16 @@ pub struct PageState {
     pub lecture: bool,
     /// Whether the page shows what many runs gave, in place of the one.
     pub shows_survey: bool,
+}
+
+/// The two pictures of a run. They take the same place.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum RunPicture {
+    /// The stage.
+    #[default]
+    Stage,
+    /// The space-time diagram.
+    Diagram,
 }
 
 /// A tab of the panel beside the stage.
@@ -196,6 +208,8 @@ pub enum Intent {
     Flow(bool),
     /// Opens a tab of the panel, or closes the panel.
     Panel(Option<PanelTab>),
+    /// Shows the stage, or the diagram.
+    Picture(RunPicture),
     /// Lights a violation, or none.
     Focus(Option<usize>),
     /// Leaves out of the pictures what went wrong, or shows it again.
@@ -271,6 +285,7 @@ impl PageState {
             tally: Rc::default(),
             held: None,
             panel: None,
+            picture: RunPicture::Stage,
             playing: false,
             played: 0,
             asked_to_see: 0,
@@ -383,6 +398,11 @@ impl PageState {
                 store.lecture &= tab.is_none();
                 store.panel = tab;
             }
+            Intent::Picture(picture) => {
+                // Menus belong to things on the stage.
+                store.open = Open::Nothing;
+                store.picture = picture;
+            }
             Intent::Focus(focus) => {
                 store.focus = focus;
                 store.stopped = None;
@@ -455,6 +475,7 @@ impl PageState {
             Intent::Load(scenario, written) => {
                 store.written = written;
                 store.compared.clear();
+                store.picture = RunPicture::Stage;
                 store.panel = None;
                 store.tally = Rc::default();
                 store.beside = None;
@@ -661,6 +682,17 @@ mod tests {
         let notice = store.notice.as_deref();
         let words = "50 runs are kept: to make room, “seed 1” was forgotten.";
         assert_eq!(notice, Some(words));
+    }
+
+    #[test]
+    fn the_diagram_does_not_stop_time_and_stays_until_another_story_opens() {
+        let store = open().after(Intent::Play(None));
+        let store = store.after(Intent::Picture(RunPicture::Diagram));
+        assert!(store.playing);
+        let store = store.after(replace(8, false));
+        assert_eq!(store.picture, RunPicture::Diagram);
+        let store = store.after(Intent::Load(shipped::one("split-brain"), "".into()));
+        assert_eq!(store.picture, RunPicture::Stage);
     }
 
     #[test]

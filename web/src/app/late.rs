@@ -40,6 +40,7 @@ use crate::components::dialogs::help::Keys;
 use crate::components::dialogs::menu::{Menu, Whose};
 use crate::components::dialogs::share::Share;
 use crate::components::dialogs::terms::{Prose, TermCard};
+use crate::components::figure::DiagramInPlace;
 use crate::components::host::Host;
 use crate::components::inspector::Inspector;
 use crate::components::knobs::{knobs, told_knobs};
@@ -89,6 +90,8 @@ pub enum LateView {
     Compare,
     /// The space-time diagram.
     Diagram,
+    /// The same in the stage's place.
+    DiagramInPlace,
     /// The goal of an exercise.
     Exercise,
     /// The playground's settings that no slider shows.
@@ -119,7 +122,7 @@ pub enum LateView {
     Offer,
     /// The results of many runs.
     Designs,
-    /// The player's tools, and the diagram below it.
+    /// The player's tools.
     PlayerTools,
     /// A page beside the run, and the address that leads back to the run.
     Page(Page, String),
@@ -353,6 +356,7 @@ fn draw(app: &AppContext, view: &LateView) -> Html {
                 if language::is_foreign(&app) { <Asked {app} view={LateView::Translator}/> }
             </>
         },
+        LateView::DiagramInPlace => html! { <DiagramInPlace {app}/> },
         LateView::Notices => notices(&app),
         LateView::PlayerTools => html! { <PlayerTools {app}/> },
         LateView::Timeline => html! { <Timeline {app}/> },
@@ -562,8 +566,6 @@ pub fn Late(props: &Props) -> Html {
         (State::Here(part), view) => (part.draw)(&props.app, view),
         (_, LateView::Prose(text, _)) => html! { { text } },
         (_, LateView::Lamps) => unlit(),
-        // The place is reserved, so that the stage does not move when the diagram appears.
-        (_, LateView::Diagram) => html! { <div class="diagram"></div> },
         _ => Html::default(),
     }
 }

@@ -132,7 +132,7 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
                 return stories::fail(&app, format!("This {what} can’t be opened. {why}"));
             }
         };
-        let at = match address.at {
+        let at = match opened.at {
             Some(LinkedMoment::Time(at)) => at,
             _ => playground::start_of(&opened.scenario),
         };
@@ -148,7 +148,9 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
         if let Some(beside) = &opened.beside {
             app.compare(beside.clone());
         }
-        match address.at {
+        app.show_picture(address.picture);
+        match opened.at {
+            Some(LinkedMoment::Key) => app.key_moment(),
             Some(LinkedMoment::Broken) => app.own_violation(),
             Some(LinkedMoment::Time(_)) => app.light_here(),
             None => {}
@@ -282,6 +284,7 @@ pub fn address(app: &AppContext, is_here: bool) -> Address {
         } else {
             Play::Click
         },
+        picture: app.store().picture,
         theme: old.theme,
         language: old.language,
         often: app

@@ -3,7 +3,7 @@
 use std::ops::Deref;
 use std::rc::Rc;
 
-pub use controls::store::{Beside, Intent, Open, PageState, PanelTab, Rival, Stopped};
+pub use controls::store::{Beside, Intent, Open, PageState, PanelTab, Rival, RunPicture, Stopped};
 use yew::Reducible;
 
 /// A store that Yew draws components from.

@@ -1,13 +1,15 @@
-//! A figure: caption, stage, player and space-time diagram. A page can have several, because no figure uses
+//! A figure: caption, stage or diagram, and player. A page can have several, because no figure uses
 //! global state.
 
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Part};
+use crate::app::context::{AppContext, AppProps, Part};
 use crate::app::late::{Late, LateView};
+use crate::app::store::RunPicture;
 use crate::components::player::transport;
 use crate::components::stage::Stage;
 use crate::components::stage::caption::caption;
+use crate::components::stage::sight::use_sight;
 use crate::components::widgets::in_turn::in_turn;
 use crate::platform;
 
@@ -16,7 +18,7 @@ use crate::platform;
 pub struct Props {
     /// The context.
     pub app: AppContext,
-    /// Whether it is small. Then it has no diagram, and on paper it shows the verdicts on the promises.
+    /// Whether it is small. Then a story has no lamps.
     #[prop_or_default]
     pub is_small: bool,
 }
@@ -34,7 +36,11 @@ pub fn Figure(props: &Props) -> Html {
                 if has_lamps { <Late app={app.clone()} view={LateView::Lamps}/> }
                 <Late app={app.clone()} view={LateView::Offer}/>
             </div>
-            <Stage app={app.clone()} part={Part::Stage}/>
+            if app.store().picture == RunPicture::Stage {
+                <Stage app={app.clone()} part={Part::Stage}/>
+            } else {
+                <Late app={app.clone()} view={LateView::DiagramInPlace}/>
+            }
             { in_turn(app, Part::Player, transport) }
             if !platform::is_framed() {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
@@ -42,5 +48,18 @@ pub fn Figure(props: &Props) -> Html {
             }
             <Late app={app.clone()} view={LateView::Announce}/>
         </section>
+    }
+}
+
+/// The diagram in the stage's place and size. Screen readers still get the stage in words.
+#[component]
+pub fn DiagramInPlace(props: &AppProps) -> Html {
+    let (app, area) = (&props.app, use_node_ref());
+    use_sight(app, &area);
+    html! {
+        <div class="stage with-diagram" ref={area}>
+            <Late app={app.clone()} view={LateView::Diagram}/>
+            <Late app={app.clone()} view={LateView::TextAlternative}/>
+        </div>
     }
 }

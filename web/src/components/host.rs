@@ -18,6 +18,7 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
 use crate::app::links;
+use crate::app::store::RunPicture;
 use crate::app::stories;
 use crate::components::panels::exercise::use_attempt;
 use crate::paint::picture;
@@ -113,8 +114,12 @@ fn grant(
         HostRequest::Pause => app.pause(),
         HostRequest::Picture => {
             let app = app.clone();
+            let parts = match app.store().picture {
+                RunPicture::Diagram if app.store().beside.is_none() => picture::DIAGRAM,
+                _ => picture::RUN,
+            };
             // By then the page shows what was asked for before.
-            let drawn = move || match picture::draw(&app, picture::RUN, true) {
+            let drawn = move || match picture::draw(&app, parts, true) {
                 Ok(svg) => say(&HostEvent::Picture { svg }),
                 Err(_) => say(&HostEvent::Error {
                     text: "there is no picture of this page".to_owned(),

@@ -223,7 +223,12 @@ fn use_following(app: &AppContext) {
     });
     // The playground keeps playing, so it never stands anywhere.
     let setup = store.is_playground().then(|| Setup::of(&store.scenario));
-    let view = (store.lecture, store.beside.is_some(), store.panel);
+    let view = (
+        store.lecture,
+        store.beside.is_some(),
+        store.panel,
+        store.picture,
+    );
     let last = use_mut_ref(|| (setup, view, None::<Timeout>));
     let app = app.clone();
     use_effect_with((setup, view), move |_| {

@@ -17,7 +17,7 @@ use crate::app::links;
 use crate::platform;
 
 /// What of the page is in a picture, as a selector: the stage, or those of two runs.
-pub const RUN: &str = ".stage";
+pub const RUN: &str = ".stage:not(.with-diagram)";
 /// The space-time diagram, where it is drawn.
 pub const DIAGRAM: &str = ".lanes:not(.as-text)";
 /// The name of each run that is compared.

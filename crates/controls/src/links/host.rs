@@ -27,7 +27,7 @@ pub enum HostRequest {
     Play,
     /// Stop time.
     Pause,
-    /// Send a picture of the stage.
+    /// Send a picture of the stage, or of the diagram in its place.
     Picture,
     /// Go to a moment.
     Seek(SimTime),

@@ -236,7 +236,7 @@ fn anchor(figure: &Figure) -> Anchor {
     run.seek(match figure.address.at {
         None => SimTime::ZERO,
         Some(LinkedMoment::Time(at)) => at,
-        Some(LinkedMoment::Broken) => {
+        Some(LinkedMoment::Broken | LinkedMoment::Key) => {
             let own = scene::own_violation(run.as_ref()).expect("a promise is broken");
             run.records()[run.all_violations()[own].at.index()].at
         }

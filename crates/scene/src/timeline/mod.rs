@@ -1,7 +1,9 @@
 //! The time line: its markers, its strip, its pacing, and stepping from event to event.
 
 mod alignment;
+mod operations;
 mod pacing;
+mod scale;
 mod strip;
 
 use std::mem::discriminant;
@@ -18,8 +20,10 @@ use crate::quantity::moment;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 pub use alignment::Alignment;
+pub use operations::label_width;
 pub use pacing::{Pacing, hop_us};
-pub use strip::{BARS_MAX, BarKind, Scale, Strip, StripBar, StripLane, Stripe};
+pub use scale::Scale;
+pub use strip::{BarKind, Strip, StripBar, StripLane, StripSource};
 
 /// A marker on the scrubber.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,59 +1,79 @@
-//! The strip of the time line: operations as bars, and what each copy holds as a stripe.
+//! The strip of the time line: the few operations around a moment, as labelled bars in a lane for each person.
 //!
-//! Its axis is screen time, so a short operation is a bar that can be seen. Places on it go from 0 to 1. It does not
-//! depend on the cursor.
+//! These operations are its *window*. The rest of the run is squeezed into a margin on each side, so the strip still
+//! leads everywhere. A strip stays the same for as long as it [holds](Strip::holds) the cursor.
 
-use replication::primitives::ids::{ClientId, NodeId, OpId, Value, WriteId};
+use std::ops::Range;
+
+use replication::primitives::ids::ClientId;
+use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::AnyViolation;
 use replication::run::Run;
-use replication::trace::{Action, Kind, Outcome, Record};
 
 use super::Pacing;
+use super::operations::{LaneOp, STRIP_TYPE, near};
+use super::scale::{Scale, ScaleDemands};
+use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
 use crate::query::index::SceneIndex;
-use crate::query::moment::Moment;
 
-/// A run with more records has no bars and no stripes. Each would be much thinner than a pixel.
-const RECORDS_MAX: usize = 100_000;
-/// The most ordinary bars in a lane, and the most that broke a promise. If there are more, close ones are left out.
-pub const BARS_MAX: usize = 80;
-/// A copy's stripe changes its colour at most this often.
-const CHANGES_MAX: f64 = 300.0;
-/// The most labels on a strip.
-const LABELS_MAX: usize = 8;
-/// The width of a character in a label, and the room around a label, in pixels.
-const CHARACTER_PX: f64 = 7.5;
-const PADDING_PX: f64 = 4.0;
+/// How many operations of a run the window shows, if there is room. A run with only one more is shown whole.
+const SHOWN: usize = 5;
+/// The most lanes.
+const LANES_MAX: usize = 4;
+/// The height that the marks need, and the least height of a lane, in pixels.
+const MARKS_HEIGHT: f64 = 16.0;
+const LANE_HEIGHT: f64 = 17.0;
+/// The least room between two bars of a lane, and after a name, in pixels.
+const GAP: f64 = 4.0;
+/// The share of the strip's width that a margin has, and the limits for that, in pixels.
+const MARGIN: (f64, f64, f64) = (0.07, 20.0, 80.0);
+/// The share of the strip's width that names may have.
+const NAMES_SHARE: f64 = 0.16;
+/// A bar may ask for half of the window, within these limits, in pixels.
+const BAR_WIDTH_MAX: (f64, f64) = (132.0, 220.0);
+/// What the lanes of two runs are called, and the same on a strip that is narrower than [`NARROW`] pixels.
+const RUNS: [(&str, &str); 2] = [("First", "1"), ("Second", "2")];
+const NARROW: f64 = 320.0;
 
-/// Where moments are on the time line.
-#[derive(Clone, Copy)]
-pub struct Scale<'a> {
-    pacing: &'a Pacing,
-    length_ms: f64,
-    /// The number of the run whose moments it places.
-    run: usize,
+/// What a strip is made from.
+pub struct StripSource<'a> {
+    /// A run, or two that share a cursor.
+    pub runs: &'a [(&'a dyn Run, &'a SceneIndex)],
+    /// Their pacing.
+    pub pacing: &'a Pacing,
+    /// The last place of the cursor.
+    pub end: SimTime,
+    /// Whether a violation marks its read.
+    pub is_shown: &'a dyn Fn(&dyn Run, &AnyViolation) -> bool,
 }
 
-/// The operations of a run, and what its copies hold.
+/// The operations around a moment. All places are in pixels.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Strip {
-    /// A lane for each person. If there are too many people, they share the last lane.
+    /// A lane for each person, or for each of two runs. If there are too many people, those who acted last get one.
     pub lanes: Vec<StripLane>,
-    /// For each copy, the versions that it holds one after the other. There is a gap while it is down or empty.
-    pub stripes: Vec<Vec<Stripe>>,
+    /// Where the window begins. The names are before it.
+    pub left: f64,
+    /// Where it ends.
+    pub right: f64,
+    /// Where moments are.
+    pub scale: Scale,
+    /// The places of the cursor for which it is good, in microseconds.
+    held_us: Range<u64>,
 }
 
-/// The operations of a person, or of several.
+/// The operations of a person, or of a run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StripLane {
-    /// "Alice", or "3 more".
+    /// "Alice", or "First".
     pub name: String,
-    /// The operations, in the order in which they began.
+    /// The operations, in order.
     pub bars: Vec<StripBar>,
 }
 
-/// An operation.
+/// An operation. It may reach into a margin.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StripBar {
     /// Where it begins.
@@ -64,8 +84,10 @@ pub struct StripBar {
     pub kind: BarKind,
     /// The colour of the write, or of the version that a read saw.
     pub hue: Option<Hue>,
-    /// The value: "$40". Empty if there is none, or no room for it.
+    /// "writes $40", in the page's language.
     pub label: String,
+    /// Where the middle of the label is.
+    pub middle: f64,
 }
 
 /// What a bar stands for.
@@ -81,43 +103,21 @@ pub enum BarKind {
     Failed,
 }
 
-/// A stretch in which a copy's newest write is the same.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Stripe {
-    /// Where it begins.
-    pub from: f64,
-    /// Where it ends.
-    pub until: f64,
-    /// The colour of the write.
-    pub hue: Hue,
-}
+/// A lane before its window is chosen: its name, and its operations near the cursor.
+type NearLane<'a> = (&'a str, Vec<LaneOp<'a>>);
 
-impl<'a> Scale<'a> {
-    /// The scale of a time line that ends at a moment.
-    pub fn new(pacing: &'a Pacing, end: SimTime) -> Self {
-        let length_ms = pacing.screen_ms(end).max(f64::MIN_POSITIVE);
-        Scale {
-            pacing,
-            length_ms,
-            run: 0,
-        }
-    }
+/// A window: it has everything between these places of the cursor, in microseconds.
+type WindowUs = (u64, u64);
 
-    /// The same scale, to place the moments of the second run.
-    #[must_use]
-    pub fn of_second(self) -> Self {
-        Scale { run: 1, ..self }
-    }
-
-    /// The place of a moment, from 0 to 1.
-    pub fn place(self, at: SimTime) -> f64 {
-        (self.pacing.screen_ms(self.pacing.cursor(self.run, at)) / self.length_ms).min(1.0)
-    }
-
-    /// The cursor at a place.
-    pub fn moment(self, place: f64) -> SimTime {
-        self.pacing.moment(place.clamp(0.0, 1.0) * self.length_ms)
-    }
+/// Everything that decides which window is chosen.
+struct WindowChoice<'a> {
+    source: &'a StripSource<'a>,
+    lanes: &'a [NearLane<'a>],
+    /// The window of the whole run.
+    whole: WindowUs,
+    /// The width of the strip, and of its two margins.
+    width: f64,
+    margins: (f64, f64),
 }
 
 impl BarKind {
@@ -133,183 +133,185 @@ impl BarKind {
 }
 
 impl Strip {
-    /// The strip of a run, as far as it is known. Only violations for which `is_shown` holds mark their read.
-    pub fn of(
-        run: &dyn Run,
-        index: &SceneIndex,
-        scale: Scale<'_>,
-        lanes_max: usize,
-        is_shown: &dyn Fn(&AnyViolation) -> bool,
-    ) -> Strip {
-        let now = Moment::of(run, index);
-        let known = &run.records()[..now.index.known()];
-        let records = if known.len() > RECORDS_MAX {
-            &[]
-        } else {
-            known
-        };
-        let people = run.scenario().clients.len();
-        let lane = |number: usize| StripLane {
-            name: match number + 1 == lanes_max && people > lanes_max {
-                true => format!("{} more", people - number),
-                false => now.names.client(ClientId(number as u8)).to_owned(),
+    /// The strip around a place of the cursor, for a size in pixels. If it is too low for a lane, it is only a scale.
+    pub fn around(source: &StripSource<'_>, cursor: SimTime, size: (f64, f64)) -> Strip {
+        let lanes_max = LANES_MAX.min(((size.1 - MARKS_HEIGHT) / LANE_HEIGHT) as usize);
+        let mut lanes = all_lanes(source, cursor, size.0 < NARROW);
+        let calm_us = keep_busiest(&mut lanes, lanes_max, cursor.0);
+        let named = |(name, _): &NearLane<'_>| width(name, Face::Plain, STRIP_TYPE) + 2.0 * GAP;
+        let names = lanes.iter().map(named).fold(0.0, f64::max);
+        let margin = (MARGIN.0 * size.0).clamp(MARGIN.1, MARGIN.2);
+        let ends = lanes.iter().filter_map(|(_, ops)| ops.last());
+        let choice = WindowChoice {
+            source,
+            lanes: &lanes,
+            whole: (
+                0,
+                ends.fold(source.end.0.max(1), |end, op| end.max(op.until_us)),
+            ),
+            width: size.0,
+            margins: match lanes.is_empty() {
+                true => (0.0, 0.0),
+                false => (names.min(NAMES_SHARE * size.0).max(margin), margin),
             },
-            bars: Vec::new(),
         };
-        let mut lanes: Vec<StripLane> = (0..people.min(lanes_max)).map(lane).collect();
-        let mut broken = vec![false; records.len()];
-        for violation in run.all_violations().iter().filter(|one| is_shown(one)) {
-            if let Some(Kind::Saw { op, .. } | Kind::Ended { op, .. }) =
-                records.get(violation.at.index()).map(|record| record.kind)
-                && let Some(facts) = now.index.op(op)
-            {
-                broken[facts.invoked.index()] = true;
-            }
-        }
-        for record in records {
-            if let Kind::Invoked { op, .. } = record.kind {
-                let lane = usize::from(op.client.0).min(lanes_max - 1);
-                let bar = bar(&now, scale, op, broken[record.seq.index()]);
-                lanes[lane].bars.extend(bar);
-            }
-        }
-        for lane in &mut lanes {
-            thin_out(&mut lane.bars);
-        }
+        let window = choice.around(cursor.0);
+        let first_us = window.0 + u64::from(window.0 > 0);
+        let after_us = Some(window.1).filter(|us| *us < choice.whole.1);
         Strip {
-            lanes,
-            stripes: stripes(&now, scale, records),
+            held_us: first_us.max(calm_us.start)..after_us.unwrap_or(u64::MAX).min(calm_us.end),
+            ..choice.strip(window)
         }
     }
 
-    /// Keeps only a few labels, which fit into their bars at this width. Reads that broke a promise come first. They
-    /// get a cross, even if the value does not fit.
-    pub fn fit_labels(&mut self, width_px: f64) {
-        let mut left = LABELS_MAX;
-        for broken in [true, false] {
-            let bars = self.lanes.iter_mut().flat_map(|lane| &mut lane.bars);
-            for bar in bars.filter(|bar| (bar.kind == BarKind::Broken) == broken) {
-                let room = ((bar.until - bar.from) * width_px - PADDING_PX) / CHARACTER_PX;
-                let cross = if broken { " ✗" } else { "" };
-                let whole = format!("{}{cross}", bar.label);
-                let fits = left > 0 && whole.chars().count() as f64 <= room;
-                left -= usize::from(fits && !bar.label.is_empty());
-                let label = if fits { &whole } else { cross };
-                label.trim_start().clone_into(&mut bar.label);
-            }
-        }
+    /// Whether the cursor is in the window, and nobody has acted who has no lane.
+    pub fn holds(&self, cursor: SimTime) -> bool {
+        self.held_us.contains(&cursor.0)
     }
 }
 
-fn bar(now: &Moment<'_>, scale: Scale<'_>, op: OpId, is_broken: bool) -> Option<StripBar> {
-    let facts = now.index.op(op)?;
-    let records = now.run.records();
-    let outcome = facts.ended.map(|(_, outcome)| outcome);
-    let kind = match outcome {
-        Some(Outcome::Written { .. }) => BarKind::Write,
-        Some(Outcome::Answered) if is_broken => BarKind::Broken,
-        Some(Outcome::Answered) => BarKind::Read,
-        _ => BarKind::Failed,
-    };
-    let shown = match facts.action {
-        Action::Write { write, key, .. } => {
-            let value = now.index.write(write).and_then(|facts| facts.value);
-            Some((key, value, Some(write)))
-        }
-        // What a read saw is recorded just before its end.
-        Action::Read { .. } => facts.ended.and_then(|(end, _)| {
-            let before = records[..end.index()].iter().rev();
-            let mut at_once = before.take_while(|record| record.at == records[end.index()].at);
-            at_once.find_map(|record| match record.kind {
-                Kind::Saw {
-                    op: of, key, held, ..
-                } if of == op => Some((key, Some(held.value), held.write)),
-                _ => None,
-            })
-        }),
-    };
-    let end = facts.ended.map(|(end, _)| &records[end.index()]);
-    Some(StripBar {
-        from: scale.place(records[facts.invoked.index()].at),
-        until: scale.place(end.or(records.last())?.at),
-        kind,
-        hue: shown.and_then(|(.., write)| write).map(Hue::of),
-        label: shown
-            .and_then(|(key, value, _)| {
-                Some(now.shown(key, value.filter(|it| *it != Value::Absent)?))
-            })
-            .unwrap_or_default(),
-    })
-}
-
-/// If a lane has too many bars, this leaves out those that begin close to the one before.
-fn thin_out(bars: &mut Vec<StripBar>) {
-    if bars.len() <= BARS_MAX {
-        return;
-    }
-    let mut free_from = [0.0; 2];
-    bars.retain(|bar| {
-        let free_from = &mut free_from[usize::from(bar.kind == BarKind::Broken)];
-        let stays = bar.from >= *free_from;
-        if stays {
-            *free_from = bar.from + 1.0 / (BARS_MAX - 1) as f64;
-        }
-        stays
-    });
-}
-
-fn stripes(now: &Moment<'_>, scale: Scale<'_>, records: &[Record]) -> Vec<Vec<Stripe>> {
-    let copies = usize::from(now.structure.nodes);
-    let mut stripes: Vec<Vec<Stripe>> = vec![Vec::new(); copies];
-    let mut newest: Vec<Option<WriteId>> = vec![None; copies];
-    for record in records {
-        let of = |node: NodeId| newest.get(usize::from(node.0)).copied().flatten();
-        let (node, write, is_up) = match record.kind {
-            Kind::Stored {
-                node,
-                write,
-                newest: true,
-                ..
-            } => (node, Some(write), true),
-            Kind::Applied {
-                node,
-                partition,
-                position,
-            }
-            | Kind::Installed {
-                node,
-                partition,
-                position,
-            } => {
-                let entry = now.index.appended(partition, position);
-                (node, entry.and_then(|entry| entry.write).or(of(node)), true)
-            }
-            Kind::Crashed { node, disk_lost } => (node, of(node).filter(|_| !disk_lost), false),
-            Kind::Restarted { node } => (node, of(node), true),
-            _ => continue,
+/// A lane for each person, or for each of two runs.
+fn all_lanes<'a>(source: &StripSource<'a>, cursor: SimTime, is_narrow: bool) -> Vec<NearLane<'a>> {
+    let people = |run: usize| 0..source.runs[run].0.scenario().clients.len();
+    // One more than the largest window has, because that one is its border.
+    let near = |whose| near(source, whose, cursor, SHOWN + 2);
+    if source.runs.len() > 1 {
+        let of_run = |(run, (long, short))| {
+            let name = if is_narrow { short } else { long };
+            (name, near((run, people(run))))
         };
-        // A proxy or a manager is no copy.
-        if let Some(stripes) = stripes.get_mut(usize::from(node.0)) {
-            newest[usize::from(node.0)] = write;
-            let hue = write.filter(|_| is_up).map(Hue::of);
-            change(stripes, scale.place(record.at), hue);
-        }
+        return RUNS.into_iter().enumerate().map(of_run).collect();
     }
-    stripes
+    let names = &source.runs[0].0.scenario().names;
+    let of_person = |it: usize| (names.client(ClientId(it as u8)), near((0, it..it + 1)));
+    people(0).map(of_person).collect()
 }
 
-/// Ends the last stripe of a copy at a place, and begins the next one there if it has a colour.
-fn change(stripes: &mut Vec<Stripe>, mut from: f64, hue: Option<Hue>) {
-    if let Some(last) = stripes.last_mut().filter(|last| last.until > from) {
-        last.until = from;
-        if from - last.from < 1.0 / CHANGES_MAX {
-            from = last.from;
-            stripes.pop();
+/// Keeps so many lanes: those in which something happened last, or else will happen first. Returns the time around the
+/// cursor in which nothing happens in the others.
+fn keep_busiest(lanes: &mut Vec<NearLane<'_>>, count: usize, cursor_us: u64) -> Range<u64> {
+    let calm = |(_, ops): &NearLane<'_>| {
+        let events = || ops.iter().flat_map(|op| [op.from_us, op.until_us]);
+        let last = events().rfind(|us| *us <= cursor_us);
+        last.unwrap_or(0)..events().find(|us| *us > cursor_us).unwrap_or(u64::MAX)
+    };
+    let mut calm_us = 0..u64::MAX;
+    if count == 0 {
+        lanes.clear();
+    }
+    while lanes.len() > count {
+        let all = lanes.iter().map(calm).enumerate();
+        if let Some((number, its)) = all.max_by_key(|(_, it)| (cursor_us - it.start, it.end)) {
+            calm_us = calm_us.start.max(its.start)..calm_us.end.min(its.end);
+            lanes.remove(number);
         }
     }
-    stripes.extend(hue.map(|hue| Stripe {
-        from,
-        until: 1.0,
-        hue,
-    }));
+    calm_us
+}
+
+/// The operations that are in a window, or partly so.
+fn within<'a, 'b>(ops: &'a [LaneOp<'b>], window: WindowUs) -> impl Iterator<Item = &'a LaneOp<'b>> {
+    let is_inside = move |op: &&LaneOp<'_>| op.until_us > window.0 && op.from_us < window.1;
+    ops.iter().filter(is_inside)
+}
+
+impl WindowChoice<'_> {
+    /// Begins with what goes on at the cursor, and adds earlier and later operations in turn while there is room.
+    fn around(&self, cursor_us: u64) -> WindowUs {
+        let ops = || self.lanes.iter().flat_map(|(_, ops)| ops);
+        let ends = ops().map(|op| op.until_us).filter(|us| *us < cursor_us);
+        let starts = ops().map(|op| op.from_us).filter(|us| *us > cursor_us);
+        // The borders that the window may have on each side. The nearest one is the last.
+        let mut borders: [Vec<u64>; 2] = [
+            ends.chain([self.whole.0]).collect(),
+            starts.chain([self.whole.1]).collect(),
+        ];
+        for side in &mut borders {
+            sort_by_key(side, |us| (0, u64::MAX - us.abs_diff(cursor_us)));
+            side.dedup();
+        }
+        let nearest = |side: &Vec<u64>| side[side.len() - 1];
+        let window = |borders: &[Vec<u64>; 2]| (nearest(&borders[0]), nearest(&borders[1]));
+        let mut has_grown = true;
+        while std::mem::take(&mut has_grown) {
+            for side in 0..2 {
+                if let [.., _, border] = borders[side][..] {
+                    borders[side].pop();
+                    match self.has_room(window(&borders)) {
+                        true => has_grown = true,
+                        false => borders[side].push(border),
+                    }
+                }
+            }
+        }
+        window(&borders)
+    }
+
+    fn has_room(&self, window: WindowUs) -> bool {
+        let counts = self
+            .lanes
+            .iter()
+            .map(|(_, ops)| within(ops, window).count());
+        let most = (SHOWN + usize::from(window == self.whole)) * self.source.runs.len();
+        let (left, right) = self.edges(window);
+        counts.sum::<usize>() <= most && self.demands(window).width() <= right - left
+    }
+
+    /// Where a window begins and ends. If nothing comes after it, it needs no margin there.
+    fn edges(&self, window: WindowUs) -> (f64, f64) {
+        let is_last = window.1 == self.whole.1;
+        let after = if is_last { 0.0 } else { self.margins.1 };
+        (self.margins.0, self.width - after)
+    }
+
+    fn bar_width_max(&self) -> f64 {
+        let half = 0.5 * (self.width - self.margins.0 - self.margins.1) - 2.0 * GAP;
+        half.clamp(BAR_WIDTH_MAX.0, BAR_WIDTH_MAX.1)
+    }
+
+    fn demands(&self, window: WindowUs) -> ScaleDemands {
+        let mut widths = vec![(window.0, window.1, 0.0)];
+        for (_, ops) in self.lanes {
+            let mut free_us = window.0;
+            for op in within(ops, window) {
+                let (from_us, until_us) = (op.from_us.max(window.0), op.until_us.min(window.1));
+                let width = op.look(self.source, self.bar_width_max()).width;
+                widths.extend([(free_us, from_us, GAP), (from_us, until_us, width)]);
+                free_us = until_us;
+            }
+            widths.push((free_us, window.1, GAP));
+        }
+        ScaleDemands::new(self.source.pacing, widths)
+    }
+
+    fn strip(&self, window: WindowUs) -> Strip {
+        let pacing = self.source.pacing;
+        let (left, right) = self.edges(window);
+        let end_ms = pacing.screen_ms(SimTime(self.whole.1));
+        let scale = (self.demands(window)).scale((left, right), self.width, end_ms);
+        let bar = |op: &LaneOp<'_>| {
+            let look = op.look(self.source, self.bar_width_max());
+            let [from, until] = [op.from_us, op.until_us].map(|us| scale.x(pacing, SimTime(us)));
+            let (first, last) = (from.max(left), until.min(right));
+            StripBar {
+                from,
+                until,
+                kind: look.kind,
+                hue: look.hue,
+                label: look.label(last - first),
+                middle: first.midpoint(last),
+            }
+        };
+        let lane = |(name, ops): &NearLane<'_>| StripLane {
+            name: fit(name, Face::Plain, STRIP_TYPE, left - GAP),
+            bars: within(ops, window).map(bar).collect(),
+        };
+        Strip {
+            lanes: self.lanes.iter().map(lane).collect(),
+            left,
+            right,
+            scale,
+            held_us: 0..0,
+        }
+    }
 }

@@ -8,7 +8,7 @@ use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind};
 use scene::SceneIndex;
-use scene::timeline::{Alignment, BARS_MAX, BarKind, Pacing, Scale, Strip, hop_us};
+use scene::timeline::{Alignment, BarKind, Pacing, Strip, StripSource, hop_us, label_width};
 
 const CROWDED: &str = "web/e2e/bench/crowded.json";
 const SEMI_SYNC: &str = "\"semi_sync\"";
@@ -169,70 +169,161 @@ fn aligned_runs_begin_together_even_if_one_person_begins_later() {
     }
 }
 
-fn strip(run: &dyn Run, shows_violations: bool) -> Strip {
-    let (pacing, mut index) = (Pacing::of(run), SceneIndex::new());
-    index.update(run);
-    let scale = Scale::new(&pacing, run.now());
-    Strip::of(run, &index, scale, 4, &|_| shows_violations)
+/// The size of the strip on a desk, beside the panel, in a figure and on a phone.
+const DESK: (f64, f64) = (1024.0, 100.0);
+const BESIDE_PANEL: (f64, f64) = (684.0, 100.0);
+const FIGURE: (f64, f64) = (496.0, 51.0);
+const PHONE: (f64, f64) = (274.0, 51.0);
+
+/// A whole run, with all that its strips need.
+struct Stripped {
+    run: Box<dyn Run>,
+    index: SceneIndex,
+    pacing: Pacing,
+    shows_violations: bool,
+}
+
+impl Stripped {
+    fn of(run: Box<dyn Run>) -> Self {
+        let (pacing, mut index) = (Pacing::of(run.as_ref()), SceneIndex::new());
+        index.update(run.as_ref());
+        Stripped {
+            run,
+            index,
+            pacing,
+            shows_violations: true,
+        }
+    }
+
+    fn around(&self, cursor: SimTime, size: (f64, f64)) -> Strip {
+        let source = StripSource {
+            runs: &[(self.run.as_ref(), &self.index)],
+            pacing: &self.pacing,
+            end: self.run.now(),
+            is_shown: &|_, _| self.shows_violations,
+        };
+        Strip::around(&source, cursor, size)
+    }
+
+    fn at_violation(&self, size: (f64, f64)) -> Strip {
+        let first = self.run.all_violations()[0].at;
+        self.around(self.run.records()[first.index()].at, size)
+    }
+
+    /// The moments at which an operation begins or ends, each with its person.
+    fn events(&self) -> impl Iterator<Item = (SimTime, &str)> {
+        let names = &self.run.scenario().names;
+        self.run.records().iter().filter_map(|it| match it.kind {
+            Kind::Invoked { op, .. } | Kind::Ended { op, .. } => {
+                Some((it.at, names.client(op.client)))
+            }
+            _ => None,
+        })
+    }
+}
+
+fn labels(strip: &Strip) -> Vec<&str> {
+    let bars = strip.lanes.iter().flat_map(|lane| &lane.bars);
+    bars.map(|bar| &*bar.label).collect()
 }
 
 #[test]
 fn the_read_that_broke_a_promise_has_a_cross_and_the_colour_of_the_old_write() {
-    let mut strip = strip(whole(OPENING, &[]).as_ref(), true);
-    strip.fit_labels(1000.0);
+    let strip = Stripped::of(whole(OPENING, &[])).at_violation(DESK);
+    let all = ["writes $100", "writes $40", "reads $100 ✗", "writes −$20"];
+    assert_eq!(labels(&strip), all);
     let bars = &strip.lanes[0].bars;
-    let labels: Vec<&str> = bars.iter().map(|bar| &*bar.label).collect();
-    assert_eq!(labels, ["$100", "$40", "$100 ✗", "−$20"]);
     assert_eq!((bars[2].kind, bars[2].hue), (BarKind::Broken, bars[0].hue));
 }
 
 #[test]
 fn a_violation_that_is_not_shown_leaves_its_read_ordinary() {
-    let strip = strip(whole(OPENING, &[]).as_ref(), false);
-    assert_eq!(strip.lanes[0].bars[2].kind, BarKind::Read);
+    let mut run = Stripped::of(whole(OPENING, &[]));
+    run.shows_violations = false;
+    let read = &run.at_violation(DESK).lanes[0].bars[2];
+    assert_eq!((read.kind, &*read.label), (BarKind::Read, "reads $100"));
 }
 
 #[test]
-fn a_narrow_strip_keeps_only_the_cross() {
-    let mut strip = strip(whole(OPENING, &[]).as_ref(), true);
-    strip.fit_labels(100.0);
-    let labels = strip.lanes[0].bars.iter().map(|bar| &*bar.label);
-    assert_eq!(labels.collect::<String>(), "✗");
+fn a_phone_shows_the_read_with_the_write_before_it() {
+    let strip = Stripped::of(whole(OPENING, &[])).at_violation(PHONE);
+    assert_eq!(labels(&strip), ["writes $40", "reads $100 ✗"]);
 }
 
 #[test]
-fn a_follower_gets_the_colour_of_a_write_later_than_the_leader() {
-    let strip = strip(whole(OPENING, &[]).as_ref(), true);
-    let (leader, follower) = (strip.stripes[0][1], strip.stripes[2][1]);
-    assert_eq!(Some(leader.hue), strip.lanes[0].bars[1].hue);
-    assert_eq!(follower.hue, leader.hue);
-    assert!(leader.from < follower.from);
-}
-
-#[test]
-fn many_people_share_the_last_lane_and_bars_and_labels_are_limited() {
-    let mut strip = strip(
-        whole(CROWDED, &[("/limits/time_ms", "6000")]).as_ref(),
-        false,
+fn a_strip_without_room_for_lanes_is_the_whole_run() {
+    let run = Stripped::of(whole(OPENING, &[]));
+    let strip = run.at_violation((400.0, 24.0));
+    assert_eq!(
+        (strip.lanes.len(), strip.left, strip.right),
+        (0, 0.0, 400.0)
     );
-    strip.fit_labels(100_000.0);
-    let names: Vec<&str> = strip.lanes.iter().map(|lane| &*lane.name).collect();
-    assert_eq!(names, ["a", "b", "d", "2 more"]);
-    assert!(strip.lanes.iter().all(|lane| lane.bars.len() <= BARS_MAX));
-    let bars = strip.lanes.iter().flat_map(|lane| &lane.bars);
-    assert_eq!(bars.filter(|bar| !bar.label.is_empty()).count(), 8);
+    assert!(strip.holds(SimTime::ZERO) && strip.holds(run.run.now()));
 }
 
 #[test]
-fn in_every_story_bars_and_stripes_lie_on_the_strip() {
-    for run in shipped() {
-        let strip = strip(run.as_ref(), true);
-        let bars = strip.lanes.iter().flat_map(|lane| &lane.bars);
-        let stripes = strip.stripes.iter().flatten();
-        let bars = bars.map(|bar| (bar.from, bar.until));
-        for (from, until) in bars.chain(stripes.map(|of| (of.from, of.until))) {
-            let is_inside = 0.0 <= from && from <= until && until <= 1.0;
-            assert!(is_inside, "{}", run.scenario().title);
+fn of_many_people_the_one_who_has_just_acted_has_a_lane() {
+    let run = Stripped::of(whole(CROWDED, &[("/limits/time_ms", "1000")]));
+    let mut strip = Strip::default();
+    for (at, person) in run.events().filter(|(at, _)| at.0 > 0) {
+        if !strip.holds(at) {
+            strip = run.around(at, DESK);
+        }
+        assert_eq!(strip.lanes.len(), 4);
+        assert!(strip.lanes.iter().any(|lane| lane.name == person), "{at:?}");
+    }
+}
+
+#[test]
+fn in_every_story_the_strip_has_a_few_labelled_bars_and_leads_everywhere() {
+    // For each size: how many operations it shows at least, and on average.
+    let sizes = [
+        (DESK, 4, 4.9),
+        (BESIDE_PANEL, 2, 4.0),
+        (FIGURE, 1, 3.0),
+        (PHONE, 1, 1.5),
+    ];
+    let mut counts = sizes.map(|_| Vec::new());
+    for run in shipped().map(Stripped::of) {
+        let (title, end) = (&run.run.scenario().title, run.run.now());
+        let events: Vec<SimTime> = run.events().map(|(at, _)| at).collect();
+        let some = events.iter().copied().step_by(1 + events.len() / 40 * 2);
+        let between = (0..=10).map(|tenths| SimTime(end.0 * tenths / 10));
+        for cursor in some.chain(between) {
+            for ((size, least, _), counts) in sizes.iter().zip(&mut counts) {
+                let what = format!("{title} at {cursor:?} in {size:?}");
+                let strip = run.around(cursor, *size);
+                can_be_read(&strip, &what);
+                let x = strip.scale.x(&run.pacing, cursor);
+                let is_in_window = strip.left - 0.01 <= x && x <= strip.right + 0.01;
+                assert!(strip.holds(cursor) && is_in_window, "{what}");
+                let [first, last] = [0.0, size.0].map(|x| strip.scale.moment(&run.pacing, x));
+                assert!(first == SimTime::ZERO && last >= end, "{what}");
+                let (count, all) = (labels(&strip).len(), events.len().div_ceil(2));
+                assert!((all.min(*least)..=6).contains(&count), "{what}: {count}");
+                counts.extend((all >= 5).then_some(count));
+            }
+        }
+    }
+    for ((size, _, usual), counts) in sizes.iter().zip(counts) {
+        let mean = counts.iter().sum::<usize>() as f64 / counts.len() as f64;
+        println!("{size:?}: {mean:.2} operations in {} strips", counts.len());
+        assert!(mean >= *usual, "{size:?}: {mean}");
+    }
+}
+
+/// Checks that each bar has a label that fits into it and into the window, and that no two bars touch.
+fn can_be_read(strip: &Strip, what: &str) {
+    for lane in &strip.lanes {
+        assert!(!lane.name.is_empty(), "{what}");
+        for bar in &lane.bars {
+            let half = 0.5 * label_width(&bar.label);
+            let (from, until) = (bar.from.max(strip.left), bar.until.min(strip.right));
+            let fits = from < bar.middle - half && bar.middle + half < until;
+            assert!(fits && bar.label.chars().count() > 5, "{what}: {bar:?}");
+        }
+        for pair in lane.bars.windows(2) {
+            assert!(pair[0].until + 3.0 < pair[1].from, "{what}: {pair:?}");
         }
     }
 }

@@ -18,10 +18,11 @@ for (const [address, heading] of [
 test('nothing keeps people out where a promise was broken, with everything unfolded', { tag: '@dark' }, async ({ page, axe }) => {
   await open(page);
   await unfoldAll(page);
-  const diagram = page.getByRole('button', { name: 'Diagram', exact: true });
-  await diagram.click();
   await playFast(page);
   await axe();
+  await page.getByRole('button', { name: 'Diagram', exact: true }).click();
+  await expect(page.locator('.lanes .lane').first()).toBeAttached();
+  await axe('.stage');
 });
 
 test('nothing keeps people out of what can be opened', { tag: ['@phone', '@dark'] }, async ({ page, axe }) => {

@@ -44,10 +44,9 @@ async function alone(page, picture, type, scale = 1) {
   await page.locator('img').evaluate((/** @type {HTMLImageElement} */ image) => image.decode());
 }
 
-/** Opens the diagram below the run, unless it is open. */
+/** Shows the diagram in the stage's place. */
 async function openDiagram(page) {
-  const button = page.getByRole('button', { name: 'Diagram', exact: true });
-  if ((await button.getAttribute('aria-expanded')) === 'false') await button.click();
+  await page.getByRole('button', { name: 'Diagram', exact: true }).click();
   await expect(page.locator('.lanes .scene')).toBeVisible();
 }
 
@@ -119,8 +118,7 @@ test('a PNG from the command looks like the stage of the page', { tag: '@rare' }
   const viewer = await context.newPage();
   for (const [story, at, theme] of [['double-transfer', 'broken', 'light'], ['quorum-no-overlap', 'broken', 'dark'], ['split-brain', '2500', 'light']]) {
     await page.goto(`./#${story}?at=${at}&theme=${theme}`);
-    await openDiagram(page);
-    await expect(page.locator('.lanes .bracket').first()).toBeAttached();
+    await expect(page.locator('.marks .violation').first()).toBeAttached();
     const stage = page.locator('.stage');
     await expect(stage.locator('.chips .chip').first()).toBeAttached();
     await expect(async () => {
@@ -167,7 +165,7 @@ test('the moving picture is that of the command, and its code loads only when it
   expect(await difference(viewer, [ours, its].map(({ last }) => Buffer.from(last)))).toBeLessThan(0.01);
 });
 
-test('two runs, and the diagram below a run, are pictures too', { tag: '@rare' }, async ({ page }) => {
+test('two runs, and the diagram, are pictures too', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#leader-crash-async?beside=/protocol/ack:(mode:quorum)&at=1000');
   await expect(page.locator('.compare [data-stage-ready]')).toHaveCount(2);
   const both = (await save(page, 'Picture of the stage (SVG)', true)).content.toString();
@@ -186,14 +184,15 @@ test('a picture is well-formed, whatever characters the names have', { tag: '@ra
   await page.goto('./#double-transfer');
   await load(page, story);
   await expect(page.locator('.stage')).toContainText('<&');
-  await openDiagram(page);
   for (const picture of ['Picture of the stage (SVG)', 'Space-time diagram (SVG)']) {
+    if (picture.includes('diagram')) await openDiagram(page);
     const { content } = await save(page, picture, true);
     expect(content.toString()).toContain('A\\u{1b}\\u{ffff}&lt;&amp;');
     // A browser decodes no picture that is not well-formed.
     const viewer = await page.context().newPage();
     await alone(viewer, content, 'svg+xml');
     await viewer.close();
+    await page.getByRole('button', { name: 'Close' }).click();
   }
 });
 
@@ -203,17 +202,16 @@ test('a picture for an exam does not show what went wrong', async ({ page }) => 
   const harm = /"rgb\(253, 233, 226\)"/;
   for (const { address, picture, answer } of [
     { address: 'double-transfer?at=broken', picture: 'Picture of the stage (SVG)', answer: red },
-    { address: 'double-transfer?at=3000', picture: 'Space-time diagram (SVG)', answer: red },
+    { address: 'double-transfer?at=3000&show=diagram', picture: 'Space-time diagram (SVG)', answer: red },
     { address: 'leader-crash-async?at=broken', picture: 'Picture of the stage (SVG)', answer: harm },
   ]) {
     await page.goto(`./#${address}`);
-    await openDiagram(page);
-    await expect(page.locator('.lanes .bracket').first()).toBeAttached();
+    await expect(page.locator(picture.includes('diagram') ? '.lanes .bracket' : '.lamp.lit').first()).toBeAttached();
     const marked = (await save(page, picture)).content.toString();
     const choice = page.getByLabel('For an exam');
     const wires = await page.locator('.stage .wire').count();
     await choice.check();
-    await expect(page.locator('.stage :is(.bad, .hatch, .f-value.t-warn)')).toHaveCount(0);
+    await expect(page.locator('.stage > .scene :is(.bad, .hatch, .f-value.t-warn), .op-broken')).toHaveCount(0);
     await expect(page.locator('.stage .wire')).toHaveCount(wires);
     const exam = (await save(page, picture)).content.toString();
     expect([marked, exam].map((svg) => answer.test(svg)), address).toEqual([true, false]);

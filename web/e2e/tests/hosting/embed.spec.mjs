@@ -77,6 +77,24 @@ test('a figure fits its page, plays there, and says what happens', async ({ page
   await host.close();
 });
 
+test('a figure shows the diagram at the key moment, and says what is wrong with another value', async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope story="leader-crash-quorum" show="diagram" at="key"></replica-scope>');
+  await page.goto(host.url);
+  const figure = page.frameLocator('iframe');
+  const time = figure.locator('[data-now-us]');
+  await expect(figure.locator('.lanes .lane').first()).toBeAttached();
+  // This story breaks nothing, so the library names its key moment.
+  await expect(time).toHaveAttribute('data-now-us', '3400000');
+  await ask(page, 'setAttribute', 'story', 'double-transfer');
+  await expect(time).toHaveAttribute('data-now-us', '1189956');
+  await ask(page, 'setAttribute', 'set', '/reads/policy:leader');
+  await expect(figure.locator('.play')).toHaveText('Play again');
+  await ask(page, 'setAttribute', 'show', 'chart');
+  await expect(figure.getByRole('alert')).toContainText('show=chart: allowed are stage, diagram');
+  await host.close();
+});
+
 test('a figure takes neither the focus nor the scroll position, whatever it shows', async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const shown = ['double-transfer?beside=/reads/policy:leader&view=figure', 'double-transfer?at=broken&view=figure', 'glossary'];

@@ -53,10 +53,11 @@ test('the modes, the sliders, the lamps and the stage are there without a click 
 test('the first screen is mostly stage, with few words and no small ones', async ({ page }) => {
   await pauseAtPayment(page);
   await expect(page.getByRole('button', { name: 'Other fixes' })).toBeVisible();
-  const { stage_percent, words, sizes } = await census(page);
+  const { stage_percent, words, labels, sizes } = await census(page);
   expect(stage_percent).toBeGreaterThanOrEqual(55);
   expect(words).toContain('payment');
   expect(words.length, words.join(' ')).toBeLessThanOrEqual(90);
+  expect(labels).toEqual(['writes $100', 'writes $40', 'reads $100 ✗', 'reads $40', 'writes $90']);
   expect(sizes[0]).toBeGreaterThanOrEqual(12);
 });
 

@@ -1,10 +1,10 @@
-// The player's time line: operations as bars, a scrubber, and the tools behind one button.
+// The player's time line: operations as bars, a scrubber, the tools behind one button, and the switch to the diagram.
 import { test, expect } from '../../fixtures.mjs';
-import { now_us, open } from '../../helpers.mjs';
+import { choose, now_us, open, stageInWords } from '../../helpers.mjs';
 
 test.beforeEach(async ({ page }) => {
   await open(page);
-  await expect(page.locator('.op-broken')).toHaveCount(1);
+  await expect(page.locator('.marks .violation')).toHaveCount(1);
 });
 
 test('the player is one low strip, with nothing greyed out', { tag: ['@desk', '@phone'] }, async ({ page, isMobile, axe }) => {
@@ -16,6 +16,7 @@ test('the player is one low strip, with nothing greyed out', { tag: ['@desk', '@
 });
 
 test('a read of a few milliseconds is a bar, and a drag over it moves the cursor through it', async ({ page }) => {
+  await expect(page.locator('.op-broken')).toHaveText('reads $100 ✗');
   const bar = await page.locator('.op-broken rect').boundingBox();
   expect(bar.width).toBeGreaterThan(15);
   const y = bar.y + bar.height / 2;
@@ -28,6 +29,24 @@ test('a read of a few milliseconds is a bar, and a drag over it moves the cursor
   await expect.poll(() => now_us(page)).toBeGreaterThan(from_us);
   const until_us = await now_us(page);
   expect(until_us - from_us).toBeLessThan(100_000);
+});
+
+test('the window stands still under a finger, and then goes to the cursor', { tag: '@firefox' }, async ({ page }) => {
+  await page.goto('./#everyone-reads-and-writes');
+  await expect(page.locator('.track')).toHaveCount(4);
+  await expect(page.locator('.making')).toHaveCount(0);
+  const bars = () => page.locator('.track g g').evaluateAll((all) => all.map((bar) => bar.innerHTML));
+  const { x, y, width, height } = await page.locator('.strip').boundingBox();
+  await page.mouse.move(x + 0.5 * width, y + 0.6 * height);
+  await page.mouse.down();
+  await expect.poll(() => now_us(page)).toBeGreaterThan(0);
+  const first = await bars();
+  await page.mouse.move(x + width + 5, y + 0.6 * height);
+  await expect(page.locator('.play')).toHaveText('Play again');
+  expect(await bars()).toEqual(first);
+  await page.mouse.up();
+  await expect.poll(bars).not.toEqual(first);
+  expect(await bars()).toHaveLength(5);
 });
 
 test('the speed button opens the tools, and Escape closes them', async ({ page, axe }) => {
@@ -43,9 +62,35 @@ test('the speed button opens the tools, and Escape closes them', async ({ page, 
   await expect(opener).toBeFocused();
 });
 
-test('the time line opens into the diagram', { tag: ['@desk', '@phone'] }, async ({ page, isMobile }) => {
+test('the diagram takes the stage’s place, and its address and Share follow', { tag: ['@desk', '@phone'] }, async ({ page, isMobile, axe }) => {
+  const opener = page.getByRole('button', { name: /speed and steps/ });
+  const show = async (/** @type {string} */ name) => {
+    if (isMobile) await opener.click();
+    const button = page.getByRole('button', { name, exact: true });
+    await button.click();
+    await expect(isMobile ? opener : button).toBeFocused();
+  };
   await expect(page.locator('.lanes')).toHaveCount(0);
-  if (isMobile) await page.getByRole('button', { name: /speed and steps/ }).click();
-  await page.getByRole('button', { name: 'Diagram', exact: true }).click();
+  await expect(page.locator('.lamp').first()).toBeVisible();
+  const words = await stageInWords(page);
+  const steps = await page.evaluate(() => history.length);
+  const place = await page.locator('.stage').boundingBox();
+  await show('Diagram');
   await expect(page.locator('.lanes .lane').first()).toBeAttached();
+  await expect(page.locator('[data-stage-ready]')).toHaveCount(0);
+  expect(await page.locator('.diagram').boundingBox()).toEqual(place);
+  expect(await stageInWords(page)).toEqual(words);
+  await axe();
+
+  await expect(page).toHaveURL(/show=diagram/);
+  expect(await page.evaluate(() => history.length)).toBe(steps);
+  await page.reload();
+  await expect(page.locator('.lanes .lane').first()).toBeAttached();
+  await choose(page, 'Share');
+  await expect(page.locator('#share-element')).toHaveValue(/ show="diagram"/);
+  await expect(page.locator('#share-file')).toHaveValue('Space-time diagram (SVG)');
+  await page.getByRole('button', { name: 'Close' }).click();
+  await show('Stage');
+  await expect(page.locator('[data-stage-ready]')).toBeVisible();
+  await expect(page).not.toHaveURL(/show=/);
 });

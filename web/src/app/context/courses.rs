@@ -50,6 +50,17 @@ impl AppContext {
         self.first_violation_of(promise);
     }
 
+    /// Goes to the violation that the story is told for, or to the end if there is none.
+    pub fn key_moment(&self) {
+        let app = self.clone();
+        let found = Callback::from(move |_| match app.with(|run, _| own_violation(run)) {
+            Some(number) => app.show_violation(number),
+            None => app.wait_at(SimTime(app.player.length_us())),
+        });
+        // Only the whole run shows which violation that is.
+        self.player.wait_for(|_| None, found);
+    }
+
     /// Goes to the last moment before the cursor at which a promise was broken, and pauses there.
     pub fn previous_violation(&self) {
         self.show_moment(self.player.violation_behind());

@@ -28,7 +28,7 @@ use yew::prelude::*;
 use crate::app::late::{self, Later};
 use crate::app::player::{Player, PlayerEvents};
 use crate::app::recording;
-use crate::app::store::{Intent, Open, PageState, PanelTab, SharedState, Stopped};
+use crate::app::store::{Intent, Open, PageState, PanelTab, RunPicture, SharedState, Stopped};
 use crate::app::stories;
 use crate::workers::fixes::FixWorker;
 pub use playground::ToolbarRequest;
@@ -297,6 +297,11 @@ impl AppContext {
     /// Opens a tab of the panel, or closes the panel.
     pub fn show_panel(&self, tab: Option<PanelTab>) {
         self.store.dispatch(Intent::Panel(tab));
+    }
+
+    /// Shows the run on the stage, or as a diagram.
+    pub fn show_picture(&self, picture: RunPicture) {
+        self.store.dispatch(Intent::Picture(picture));
     }
 
     /// Plays although nobody has pressed Play. It begins with a pause, so that the first sentence can be read.

@@ -5,18 +5,35 @@
 
 use controls::playback::marks::{self, Mark, MarkShape};
 use replication::primitives::time::SimTime;
-use scene::timeline::Scale;
+use scene::timeline::Strip;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::app::store::PanelTab;
 use crate::paint::number;
 
-/// The marks of a context's run, and of the one beside it.
-pub fn marks(app: &AppContext, scale: Scale<'_>) -> Html {
+/// The least distance between two marks in a margin of the strip, in pixels.
+const APART: f64 = 10.0;
+
+/// The marks of a context's run, and of the one beside it. The strip's margins only have room for the important ones.
+pub fn marks(app: &AppContext, strip: &Strip) -> Html {
     let mut marks = marks::marks(app.player(), &app.store().branches, shows_all(app));
     marks.retain(|mark| !app.is_exam || mark.shape != MarkShape::Broken);
-    html! { <svg class="marks">{ for marks.iter().map(|each| mark(each, scale, app)) }</svg> }
+    let mut last_x = f64::MIN;
+    let drawn = app.player().with_pacing(|pacing| {
+        let drawn = marks.iter().filter_map(|each| {
+            let x = strip.scale.x(pacing, SimTime(each.at_us));
+            if !(strip.left..=strip.right).contains(&x) && each.shape != MarkShape::Parting {
+                if each.shape != MarkShape::Broken || (x - last_x).abs() < APART {
+                    return None;
+                }
+                last_x = x;
+            }
+            Some(mark(each, x, app))
+        });
+        drawn.collect::<Html>()
+    });
+    html! { <svg class="marks">{ drawn }</svg> }
 }
 
 /// Whether broken promises that the story is not about are shown too.
@@ -24,16 +41,11 @@ pub fn shows_all(app: &AppContext) -> bool {
     app.store().panel == Some(PanelTab::Why)
 }
 
-/// A place on the time line, from 0 to 1, as a length for SVG.
-pub fn percent(place: f64) -> String {
-    format!("{}%", number(place * 100.0))
-}
-
-fn mark(mark: &Mark, scale: Scale<'_>, app: &AppContext) -> Html {
+fn mark(mark: &Mark, x: f64, app: &AppContext) -> Html {
     let (class, d) = mark.shape.drawn();
     let at = SimTime(mark.at_us);
     html! {
-        <svg x={percent(scale.place(at))} y={mark.below.then_some("100%")} overflow="visible">
+        <svg x={number(x)} y={mark.below.then_some("100%")} overflow="visible">
             <g class={mark.below.then_some("below")} onclick={app.does(move |app| app.wait_at(at))}>
                 <title>{ &mark.words }</title>
                 <path class="hit" d={mark.shape.hit()}/>

@@ -1,4 +1,4 @@
-//! The player's other controls: speed, steps and the diagram. One button opens them.
+//! The player's other controls: the switch between stage and diagram, and a button that opens speed and steps.
 
 use controls::playback::speed::Speed;
 use replication::primitives::time::SimTime;
@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::{idle, shows_tools};
 use crate::app::context::{AppContext, AppProps};
 use crate::app::flow::waits;
-use crate::app::late::{Late, LateView};
+use crate::app::store::RunPicture;
 use crate::app::stories;
 use crate::platform;
 
@@ -19,29 +19,24 @@ pub fn PlayerTools(props: &AppProps) -> Html {
     let store = app.store();
     let is_open = use_state_eq(|| false);
     let opener = use_node_ref();
-    let chosen = use_state_eq(|| false);
-
-    let is_single = store.beside.is_none() && !stories::is_small();
-    let has_diagram = is_single && *chosen;
-    let to_diagram = is_single.then(|| {
-        let (chosen, is_open) = (chosen.setter(), is_open.setter());
-        let onclick = Callback::from(move |_: MouseEvent| {
-            chosen.set(!has_diagram);
+    let is_single = store.beside.is_none();
+    let close = {
+        let (is_open, opener) = (is_open.clone(), opener.clone());
+        Callback::from(move |()| {
             is_open.set(false);
-        });
-        html! { <button type="button" class="to-diagram" aria-expanded={has_diagram.to_string()} {onclick}>{ "Diagram" }</button> }
-    });
+            platform::focus(opener.cast::<Element>());
+        })
+    };
     let toggle = {
         let is_open = is_open.clone();
         Callback::from(move |_: MouseEvent| is_open.set(!*is_open))
     };
     let onkeydown = {
-        let (is_open, opener) = (is_open.clone(), opener.clone());
+        let (is_open, close) = (*is_open, close.clone());
         Callback::from(move |event: KeyboardEvent| {
-            if *is_open && event.key() == "Escape" {
+            if is_open && event.key() == "Escape" {
                 event.stop_propagation();
-                is_open.set(false);
-                platform::focus(opener.cast::<Element>());
+                close.emit(());
             }
         })
     };
@@ -62,16 +57,34 @@ pub fn PlayerTools(props: &AppProps) -> Html {
             }
             if shows_tools(app) || *is_open {
                 <div class="player-tools" {onkeydown}>
+                    // A player with one row has no room for it beside the time line.
+                    if is_single { { switch(app, close) } }
                     { steps(app) }
-                    // A phone has no room for it beside the time line.
-                    { to_diagram.clone() }
                     { speed_slider(app) }
-                    if is_single && app.with(scene::is_told) { { waits(app) } }
+                    if is_single && !stories::is_small() && app.with(scene::is_told) { { waits(app) } }
                 </div>
             }
-            { to_diagram }
-            if has_diagram { <Late app={app.clone()} view={LateView::Diagram}/> }
+            if is_single { { switch(app, Callback::noop()) } }
         </>
+    }
+}
+
+/// The switch between stage and diagram. It calls `then` after each choice.
+fn switch(app: &AppContext, then: Callback<()>) -> Html {
+    let side = |subject: RunPicture, name: &'static str| {
+        let then = then.clone();
+        let onclick = app.does(move |app| {
+            app.show_picture(subject);
+            then.emit(());
+        });
+        let is_chosen = app.store().picture == subject;
+        html! { <button type="button" aria-pressed={is_chosen.to_string()} {onclick}>{ name }</button> }
+    };
+    html! {
+        <div class="switch" role="group" aria-label="Picture">
+            { side(RunPicture::Stage, "Stage") }
+            { side(RunPicture::Diagram, "Diagram") }
+        </div>
     }
 }
 

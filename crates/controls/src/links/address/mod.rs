@@ -14,7 +14,7 @@ use std::fmt::{self, Write};
 use replication::primitives::time::SimTime;
 use replication::scenario::limits::INTEGER_MAX;
 
-use crate::store::PanelTab;
+use crate::store::{PanelTab, RunPicture};
 pub use changes::Patch;
 pub(crate) use packed::{pack, unpack};
 pub(crate) use run::seeded;
@@ -41,6 +41,8 @@ pub struct Address {
     pub at: Option<LinkedMoment>,
     /// How much of the page there is.
     pub view: ViewMode,
+    /// What shows the run.
+    pub picture: RunPicture,
     /// The open tab of the panel, if the panel is open.
     pub panel: Option<PanelTab>,
     /// The knobs of a figure, as JSON pointers, if they are not the story's own.
@@ -75,6 +77,9 @@ pub enum LinkedMoment {
     Time(SimTime),
     /// Where the first promise is broken, or at the start if none is.
     Broken,
+    /// At the story's key moment, which its picture in the gallery shows. If the library names none for this run, that is
+    /// where its own promise is broken, or else its end.
+    Key,
 }
 
 /// How much of the page there is.
@@ -167,6 +172,7 @@ impl Address {
             }
             "at" => self.at = Some(moment(value)?),
             "view" => self.view = one_of(value, &VIEWS)?,
+            "show" => self.picture = one_of(value, &PICTURES)?,
             "panel" => self.panel = Some(one_of(value, &TABS)?),
             "play" => self.play = one_of(value, &PLAYS)?,
             "theme" => {
@@ -193,15 +199,21 @@ impl Address {
     }
 }
 
-const PARTS: [&str; 14] = [
-    "src", "story", "set", "seed", "beside", "at", "view", "panel", "knobs", "play", "theme",
-    "lang", "made", "often",
+const PARTS: [&str; 15] = [
+    "src", "story", "set", "seed", "beside", "at", "view", "show", "panel", "knobs", "play",
+    "theme", "lang", "made", "often",
 ];
 const VIEWS: [(&str, ViewMode); 3] = [
     ("page", ViewMode::Page),
     ("figure", ViewMode::Figure),
     ("lecture", ViewMode::Lecture),
 ];
+const PICTURES: [(&str, RunPicture); 2] = [
+    ("stage", RunPicture::Stage),
+    ("diagram", RunPicture::Diagram),
+];
+const MOMENTS: [(&str, LinkedMoment); 2] =
+    [("broken", LinkedMoment::Broken), ("key", LinkedMoment::Key)];
 const TABS: [(&str, PanelTab); 4] = [
     ("settings", PanelTab::Settings),
     ("why", PanelTab::Why),
@@ -234,17 +246,17 @@ fn add(changes: &mut Vec<Patch>, value: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// A time in milliseconds, or the first broken promise.
+/// A time in milliseconds, or the name of a moment.
 fn moment(value: &str) -> Result<LinkedMoment, String> {
-    if value == "broken" {
-        return Ok(LinkedMoment::Broken);
+    if let Ok(named) = one_of(value, &MOMENTS) {
+        return Ok(named);
     }
     let (whole, part) = value.split_once('.').unwrap_or((value, ""));
     let is_short = whole.len() <= 10 && part.len() <= 3;
     let digits = format!("{whole}{part:0<3}");
     let is_number = !whole.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
     let us = digits.parse().ok().filter(|_| is_short && is_number);
-    let us = us.ok_or("a time in milliseconds is allowed, or the word broken")?;
+    let us = us.ok_or("a time in milliseconds is allowed, or the word broken or key")?;
     Ok(LinkedMoment::Time(SimTime(us)))
 }
 
@@ -292,11 +304,14 @@ impl fmt::Display for Address {
         }
         match self.at {
             Some(LinkedMoment::Time(at)) => parts.push(("at", in_ms(at))),
-            Some(LinkedMoment::Broken) => parts.push(("at", "broken".to_owned())),
+            Some(named) => parts.push(("at", name_of(&named, &MOMENTS).to_owned())),
             None => {}
         }
         if self.view != ViewMode::default() {
             parts.push(("view", name_of(&self.view, &VIEWS).to_owned()));
+        }
+        if self.picture != RunPicture::default() {
+            parts.push(("show", name_of(&self.picture, &PICTURES).to_owned()));
         }
         if let Some(tab) = &self.panel {
             parts.push(("panel", name_of(tab, &TABS).to_owned()));

@@ -25,6 +25,8 @@ const TOLD: [&str; 4] = ["title", "story", "narration", "expect"];
 /// How many records before the moment of a link speak for the run. Each has its number and its time, so that they differ, too,
 /// if something differed before them.
 const RECORDS: usize = 500;
+/// The key moments that the library names, by story, in microseconds.
+const KEY_MOMENTS: &[(&str, u64)] = &include!(concat!(env!("OUT_DIR"), "/key_moments.rs"));
 
 /// The runs that an address names.
 pub struct Opened {
@@ -36,6 +38,8 @@ pub struct Opened {
     pub beside: Option<Beside>,
     /// The story, if it has a narration and the run does not, because the address changes it.
     pub told: Option<Arc<Scenario>>,
+    /// Where it stands at first. A key moment that the library names is a time here.
+    pub at: Option<LinkedMoment>,
 }
 
 /// Opens the run that an address names. `text` is that of its story.
@@ -88,7 +92,14 @@ pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
         _ => scene::change_words(&story, &scenario, (0, 0)),
     };
     let is_untold = !scenario.is_narrated() && story.is_narrated();
+    let listed = match (&address.story, address.at) {
+        (StorySource::Named(file), Some(LinkedMoment::Key)) if name == Branches::STORY => {
+            KEY_MOMENTS.iter().find(|(story, _)| story == file)
+        }
+        _ => None,
+    };
     Ok(Opened {
+        at: listed.map_or(address.at, |(_, us)| Some(LinkedMoment::Time(SimTime(*us)))),
         scenario: Arc::new(scenario),
         name,
         beside,

@@ -202,6 +202,15 @@ mod tests {
     }
 
     #[test]
+    fn a_frame_and_an_element_show_the_diagram() {
+        let address = Address::read("a?at=key&show=diagram").unwrap();
+        let shared = shared(&address, "https://example.org/", "A", Below::default());
+        let parts = "#a?at=key&amp;view=figure&amp;show=diagram\"";
+        assert!(shared.frame.contains(parts));
+        assert!(shared.element.contains(" at=\"key\" show=\"diagram\" "));
+    }
+
+    #[test]
     fn a_frame_and_an_element_show_both_runs() {
         let address = Address::read("a?beside=/reads/policy:any&beside=/seed:7").unwrap();
         let shared = shared(&address, "https://example.org/", "A", Below::default());

@@ -16,7 +16,7 @@ use crate::tests::shipped;
 
 #[test]
 fn every_part_is_read_and_written() {
-    let written = "double-transfer?set=/reads/policy:leader&set=/shown_as/a%3Ab:money&seed=7&beside=/protocol/nodes:5&at=1252.5&view=figure&knobs=/reads/policy&play=seen&theme=light&made=1.00c0ffee";
+    let written = "double-transfer?set=/reads/policy:leader&set=/shown_as/a%3Ab:money&seed=7&beside=/protocol/nodes:5&at=1252.5&view=figure&show=diagram&knobs=/reads/policy&play=seen&theme=light&made=1.00c0ffee";
     let address = Address::read(written).unwrap();
     assert_eq!(
         address.changes[1],
@@ -25,6 +25,27 @@ fn every_part_is_read_and_written() {
     assert_eq!(address.at, Some(LinkedMoment::Time(SimTime(1_252_500))));
     assert_eq!((address.view, address.play), (ViewMode::Figure, Play::Seen));
     assert_eq!(address.to_string(), written);
+}
+
+#[test]
+fn the_library_names_the_key_moment_only_of_a_story_as_it_is() {
+    let text = shipped::one("leader-crash-quorum").to_text();
+    let at = |link: &str| {
+        let address = Address::read(link).unwrap();
+        assert_eq!(address.to_string(), link);
+        open(&address, &text).unwrap().at
+    };
+    let listed = Some(LinkedMoment::Time(SimTime(3_400_000)));
+    assert_eq!(at("leader-crash-quorum?at=key"), listed);
+    assert_eq!(at("leader-crash-quorum?at=key&knobs=/protocol/ack"), listed);
+    assert_eq!(at("leader-crash-quorum"), None);
+    for other in [
+        "leader-crash-quorum?seed=99&at=key",
+        "leader-crash-quorum?set=/protocol/nodes:5&at=key",
+        "?src=leader-crash-quorum&at=key",
+    ] {
+        assert_eq!(at(other), Some(LinkedMoment::Key), "{other}");
+    }
 }
 
 /// Links that people have. They have to go on working.
@@ -62,8 +83,9 @@ fn a_damaged_link_names_the_part_its_value_and_what_is_allowed() {
         ),
         (
             "a?at=soon",
-            "at=soon: a time in milliseconds is allowed, or the word broken",
+            "at=soon: a time in milliseconds is allowed, or the word broken or key",
         ),
+        ("a?show=chart", "show=chart: allowed are stage, diagram"),
         (
             "a?view=small",
             "view=small: allowed are page, figure, lecture",
@@ -95,7 +117,7 @@ fn a_damaged_link_names_the_part_its_value_and_what_is_allowed() {
         ),
         (
             "a?t=5",
-            "t=5: a link has only these parts: src, story, set, seed, beside, at, view, panel, knobs, play, theme, lang, made, often",
+            "t=5: a link has only these parts: src, story, set, seed, beside, at, view, show, panel, knobs, play, theme, lang, made, often",
         ),
     ] {
         assert_eq!(Address::read(link), Err(why.to_owned()), "{link}");

@@ -1,0 +1,209 @@
+//! The operations near the cursor, and what the strip says about each: "writes $40", "reads $100 ✗".
+
+use std::cell::OnceCell;
+use std::ops::Range;
+
+use replication::primitives::ids::{Change, ClientId, Held, KeyId, Value, WriteId};
+use replication::primitives::ordered::sort_by_key;
+use replication::primitives::time::SimTime;
+use replication::trace::{Action, Kind, Outcome, Record};
+
+use super::strip::{BarKind, StripSource};
+use crate::picture::label::{Face, fit, width};
+use crate::picture::tone::Hue;
+use crate::query::moment::Moment;
+use crate::query::trace_index::OpFacts;
+
+/// The size of the strip's type, in pixels.
+pub(super) const STRIP_TYPE: f64 = 12.0;
+/// The room around a label in its bar, on both sides together.
+const PADDING: f64 = 8.0;
+/// What follows the label of a read that broke a promise.
+const CROSS: &str = " ✗";
+
+/// An operation in a lane.
+pub(super) struct LaneOp<'a> {
+    /// The number of its run.
+    run: usize,
+    facts: &'a OpFacts,
+    /// The place of the cursor at its start, in microseconds.
+    pub from_us: u64,
+    /// The same at its end. It is later than the start, and earlier than the start of the next one in the lane.
+    pub until_us: u64,
+    /// Most operations are not shown, and need no words.
+    look: OnceCell<BarLook>,
+}
+
+/// What an operation looks like.
+pub(super) struct BarLook {
+    pub kind: BarKind,
+    pub hue: Option<Hue>,
+    words: String,
+    /// What follows the words, even if they are cut short.
+    sign: &'static str,
+    /// How wide its bar has to be, in pixels.
+    pub width: f64,
+}
+
+/// The operations of these people in a run, in order: for each person, up to `count` on each side of the cursor. If two
+/// overlap, the first one ends where the second one begins.
+pub(super) fn near<'a>(
+    source: &StripSource<'a>,
+    (number, people): (usize, Range<usize>),
+    cursor: SimTime,
+    count: usize,
+) -> Vec<LaneOp<'a>> {
+    let (run, index) = source.runs[number];
+    let records = &run.records()[..index.trace.known()];
+    let place_us = |record: &Record| source.pacing.cursor(number, record.at).0;
+    let here = records.partition_point(|record| place_us(record) <= cursor.0);
+    let of_person = |person: usize| {
+        let client = ClientId(person as u8);
+        let earlier = index.trace.ops_back(client, here).take(count);
+        earlier.chain(index.trace.ops_from(client, here).take(count))
+    };
+    let placed = |facts: &'a OpFacts| {
+        let end = facts.ended.map(|(end, _)| end.index());
+        LaneOp {
+            run: number,
+            facts,
+            from_us: place_us(&records[facts.invoked.index()]),
+            until_us: place_us(&records[end.unwrap_or(records.len() - 1)]),
+            look: OnceCell::new(),
+        }
+    };
+    let mut all: Vec<&OpFacts> = people.flat_map(of_person).collect();
+    sort_by_key(&mut all, |facts| (0, facts.invoked.0.into()));
+    let mut ops: Vec<LaneOp<'a>> = Vec::new();
+    for mut op in all.into_iter().map(placed) {
+        if let Some(last) = ops.last_mut() {
+            last.until_us = last.until_us.min(op.from_us.max(last.from_us + 1));
+            op.from_us = op.from_us.max(last.until_us + 1);
+        }
+        op.until_us = op.until_us.max(op.from_us + 1);
+        ops.push(op);
+    }
+    ops
+}
+
+impl LaneOp<'_> {
+    /// What it looks like, if no bar may ask for more than `width_max` pixels.
+    pub fn look(&self, source: &StripSource<'_>, width_max: f64) -> &BarLook {
+        self.look.get_or_init(|| self.find_look(source, width_max))
+    }
+
+    fn find_look(&self, source: &StripSource<'_>, width_max: f64) -> BarLook {
+        let (run, index) = source.runs[self.run];
+        let now = Moment::of(run, index);
+        let outcome = self.facts.ended.map(|(_, outcome)| outcome);
+        let seen = self.seen(&now);
+        let (kind, sign) = match (outcome, self.facts.action) {
+            (Some(Outcome::Written { .. }), _) => (BarKind::Write, ""),
+            (Some(Outcome::Answered), _) if self.is_broken(source) => (BarKind::Broken, CROSS),
+            (Some(Outcome::Answered), _) => (BarKind::Read, ""),
+            (Some(Outcome::Unknown) | None, Action::Write { .. }) => (BarKind::Failed, " ?"),
+            _ => (BarKind::Failed, ""),
+        };
+        let words = |names_keys: bool| match (outcome, self.facts.action) {
+            (Some(Outcome::Refused), _) => "refused".to_owned(),
+            (Some(Outcome::PositionLost), _) => "position lost".to_owned(),
+            (_, Action::Write { write, key, change }) => {
+                writes(&now, write, change, names_keys.then_some(key))
+            }
+            (Some(Outcome::Answered), _) => reads(&now, &seen, names_keys),
+            _ => "no answer".to_owned(),
+        };
+        let needs = |words: &str| label_width(words) + label_width(sign) + PADDING;
+        let with_keys = (now.names.keys.len() > 1).then(|| words(true));
+        let words = with_keys
+            .filter(|words| needs(words) <= width_max)
+            .unwrap_or_else(|| words(false));
+        let write = match self.facts.action {
+            Action::Write { write, .. } => Some(write),
+            Action::Read { .. } => seen.iter().filter_map(|(_, held)| held.write).max(),
+        };
+        BarLook {
+            kind,
+            hue: write.map(Hue::of),
+            width: needs(&words).min(width_max),
+            words,
+            sign,
+        }
+    }
+
+    /// What a read has seen. That is recorded just before its end.
+    fn seen(&self, now: &Moment<'_>) -> Vec<(KeyId, Held)> {
+        let records = now.run.records();
+        let Some((end, Outcome::Answered)) = self.facts.ended else {
+            return Vec::new();
+        };
+        let at = records[end.index()].at;
+        let at_once = &records[records.partition_point(|record| record.at < at)..end.index()];
+        let saw = |record: &Record| match record.kind {
+            Kind::Saw { key, held, .. } if self.owns(now, record) => Some((key, held)),
+            _ => None,
+        };
+        at_once.iter().filter_map(saw).collect()
+    }
+
+    /// Whether its answer has broken a promise that is shown.
+    fn is_broken(&self, source: &StripSource<'_>) -> bool {
+        let (run, index) = source.runs[self.run];
+        let (now, records, all) = (Moment::of(run, index), run.records(), run.all_violations());
+        let Some(at) = self.facts.ended.map(|(end, _)| records[end.index()].at) else {
+            return false;
+        };
+        let first = all.partition_point(|violation| records[violation.at.index()].at < at);
+        let later = all[first..].iter().map(|it| (it, &records[it.at.index()]));
+        later
+            .take_while(|(_, record)| record.at == at)
+            .any(|(it, record)| self.owns(&now, record) && (source.is_shown)(run, it))
+    }
+
+    /// Whether a record is a part of its answer.
+    fn owns(&self, now: &Moment<'_>, record: &Record) -> bool {
+        let (Kind::Saw { op, .. } | Kind::Ended { op, .. }) = record.kind else {
+            return false;
+        };
+        (now.index.op(op)).is_some_and(|facts| facts.invoked == self.facts.invoked)
+    }
+}
+
+impl BarLook {
+    /// Its label, for a bar of this width.
+    pub fn label(&self, bar_width: f64) -> String {
+        // Rounding must not cut a label that has the width that it asked for.
+        let room = bar_width + 0.01 - PADDING - label_width(self.sign);
+        fit(&self.words, Face::Title, STRIP_TYPE, room) + self.sign
+    }
+}
+
+/// The width of a label on the strip, in pixels.
+pub fn label_width(words: &str) -> f64 {
+    width(words, Face::Title, STRIP_TYPE)
+}
+
+/// "writes $40", or with a key "writes balance = $40".
+fn writes(now: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId>) -> String {
+    match (change, key.map(|key| now.names.key(key))) {
+        (Change::Set(Value::Absent), None) => "deletes".to_owned(),
+        (Change::Set(Value::Absent), Some(key)) => format!("deletes {key}"),
+        (Change::Insert(item), _) => format!("adds {}", now.item(item)),
+        (Change::Remove(item), _) => format!("removes {}", now.item(item)),
+        (Change::Set(_), Some(key)) => format!("writes {key} = {}", now.written(write)),
+        _ => format!("writes {}", now.written(write)),
+    }
+}
+
+/// "reads $100", or with keys "reads x = 1, y = 0".
+fn reads(now: &Moment<'_>, seen: &[(KeyId, Held)], names_keys: bool) -> String {
+    let value = |(key, held): &(KeyId, Held)| match names_keys {
+        true => format!("{} = {}", now.names.key(*key), now.shown(*key, held.value)),
+        false if held.value == Value::Absent => "nothing".to_owned(),
+        false => now.shown(*key, held.value),
+    };
+    let values: Vec<String> = seen.iter().map(value).collect();
+    // A single value may be a list with commas.
+    let between = if names_keys { ", " } else { " / " };
+    format!("reads {}", values.join(between))
+}
