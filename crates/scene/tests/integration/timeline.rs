@@ -278,10 +278,10 @@ fn of_many_people_the_one_who_has_just_acted_has_a_lane() {
 fn in_every_story_the_strip_has_a_few_labelled_bars_and_leads_everywhere() {
     // For each size: how many operations it shows at least, and on average.
     let sizes = [
-        (DESK, 4, 4.9),
-        (BESIDE_PANEL, 2, 4.0),
-        (FIGURE, 1, 3.0),
-        (PHONE, 1, 1.5),
+        (DESK, 4, 5.0),
+        (BESIDE_PANEL, 2, 4.5),
+        (FIGURE, 1, 3.8),
+        (PHONE, 1, 2.0),
     ];
     let mut counts = sizes.map(|_| Vec::new());
     for run in shipped().map(Stripped::of) {
@@ -307,7 +307,6 @@ fn in_every_story_the_strip_has_a_few_labelled_bars_and_leads_everywhere() {
     }
     for ((size, _, usual), counts) in sizes.iter().zip(counts) {
         let mean = counts.iter().sum::<usize>() as f64 / counts.len() as f64;
-        println!("{size:?}: {mean:.2} operations in {} strips", counts.len());
         assert!(mean >= *usual, "{size:?}: {mean}");
     }
 }

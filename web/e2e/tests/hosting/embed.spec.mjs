@@ -70,6 +70,9 @@ test('a figure fits its page, plays there, and says what happens', async ({ page
   await ask(page, 'seek', 4000);
   await expect.poll(async () => (await heard(page, 'ended')).at(-1)?.verdicts.read_your_writes).toBe('kept');
   await ask(page, 'seek', 0);
+  // At the usual speed, the story could be over before a slow machine has seen it play.
+  await figure.locator('.to-tools').click();
+  await figure.getByRole('slider', { name: 'Speed' }).fill('0');
   await ask(page, 'play');
   await expect(figure.getByRole('button', { name: 'Pause' })).toBeVisible();
   await ask(page, 'pause');

@@ -17,6 +17,7 @@ test('a story stops at each new sentence until its reader goes on, and its last 
   await expect(page.locator('[data-stage-ready]')).toBeVisible();
   const [headline, play] = [page.locator('.caption h2'), page.locator('.transport .play')];
   await expect(headline).toHaveText('All writes go to L, the leader.');
+  await setSpeed(page, 9);
   await play.click();
   await expect(play).toHaveText('Next');
   await expect(headline).toHaveText('L crashes, and only its disk has Alice’s payment.');

@@ -35,6 +35,14 @@ async function pauseAtPayment(/** @type {Page} */ page) {
   await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
 }
 
+/** Opens the playground at that payment, without playing up to it. */
+async function openAtPayment(/** @type {Page} */ page) {
+  await page.goto('./#playground?at=broken');
+  await expect(page.locator('.still')).toHaveCount(0);
+  await expect(page.locator('.lamp.lit')).toBeVisible();
+  await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
+}
+
 test('the modes, the sliders, the lamps and the stage are there without a click or scrolling', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, isMobile, axe }) => {
   if (!isMobile) await page.setViewportSize({ width: 1366, height: 768 });
   await pauseAtPayment(page);
@@ -57,7 +65,7 @@ test('the first screen is mostly stage, with few words and no small ones', async
   expect(stage_percent).toBeGreaterThanOrEqual(55);
   expect(words).toContain('payment');
   expect(words.length, words.join(' ')).toBeLessThanOrEqual(90);
-  expect(labels).toEqual(['writes $100', 'writes $40', 'reads $100 ✗', 'reads $40', 'writes $90']);
+  expect(labels).toEqual(['writes $100', 'writes $40', 'reads $100 ✗', 'writes $90', 'reads $40']);
   expect(sizes[0]).toBeGreaterThanOrEqual(12);
 });
 
@@ -91,7 +99,7 @@ test('a switch of the mode keeps the people, the lag and N, and keeps playing', 
 });
 
 test('under the finger, less lag turns Alice’s $100 into $40', { tag: '@smoke' }, async ({ page }) => {
-  await pauseAtPayment(page);
+  await openAtPayment(page);
   await expect(alice(page)).toContainText(/wrote.*\$40.*saw.*\$100/);
   const { x, y, width, height } = await slider(page, 'Lag').boundingBox();
   const [lagging, quick] = [x + 0.64 * width, x + 2];
@@ -107,7 +115,7 @@ test('under the finger, less lag turns Alice’s $100 into $40', { tag: '@smoke'
 });
 
 test('when a slider rests, the time line and the words for screen readers follow it', async ({ page }) => {
-  await pauseAtPayment(page);
+  await openAtPayment(page);
   await expect(page.locator('.track .op-broken')).not.toHaveCount(0);
   await slider(page, 'Write W').fill('3');
   await expect(page.locator('.track .op-broken')).toHaveCount(0);
@@ -123,7 +131,7 @@ test('in a story, the lamp of a promise that it keeps opens Why, and the story s
 });
 
 test('one button fixes the same read, and one takes the fix back', { tag: '@phone' }, async ({ page }) => {
-  await pauseAtPayment(page);
+  await openAtPayment(page);
   await page.getByRole('button', { name: 'Try: Read from the leader' }).click();
   await expect(alice(page)).toContainText(/sees.*\$40/);
   await page.getByRole('button', { name: /^Take back: / }).click();
@@ -158,7 +166,7 @@ test('an address with parts but without a name still opens the double transfer',
 });
 
 test('the keyboard reaches modes, sliders, lamps and the buttons on the stage', { tag: '@firefox' }, async ({ page }) => {
-  await pauseAtPayment(page);
+  await openAtPayment(page);
   await page.getByRole('button', { name: 'Menu' }).focus();
   await tabTo(page, '.modes input');
   await page.keyboard.press('ArrowRight');
@@ -190,7 +198,7 @@ test.describe('where motion is reduced', () => {
 });
 
 test('when a slider adds shapes to a machine, its name is not drawn again', async ({ page }) => {
-  await pauseAtPayment(page);
+  await openAtPayment(page);
   const names = await page.locator('.stage .actor text.name').elementHandles();
   const shown = () => Promise.all(names.map((name) => name.evaluate((it) => it.isConnected && it.textContent)));
   const before = await shown();
@@ -203,7 +211,8 @@ test('when a slider adds shapes to a machine, its name is not drawn again', asyn
 });
 
 test('in a pause, the canvas is cleared although a slider keeps moving', async ({ page }) => {
-  await arrive(page);
+  await openAtPayment(page);
+  await page.locator('.play').click();
   const isCleared = await slider(page, 'Lag').evaluate(async (/** @type {HTMLInputElement} */ lag) => {
     const frame = () => new Promise((done) => requestAnimationFrame(done));
     const post = Worker.prototype.postMessage;

@@ -21,7 +21,7 @@ test('pauses by itself where the promise is broken, and says who was told what',
   await axe();
 
   // This speed is slow enough that the run is not over before the next check.
-  await setSpeed(page, 3);
+  await setSpeed(page, 0);
   await page.getByRole('button', { name: 'Go on' }).click();
   await expect(page.locator('.play')).toHaveText('Pause');
 });
