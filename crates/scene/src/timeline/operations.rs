@@ -41,7 +41,7 @@ pub(super) struct BarLook {
     words: String,
     /// What follows the words, even if they are cut short.
     sign: &'static str,
-    /// How wide its bar has to be, in pixels.
+    /// How wide a bar has to be for the whole label, in pixels.
     pub width: f64,
 }
 
@@ -87,7 +87,7 @@ pub(super) fn near<'a>(
 }
 
 impl LaneOp<'_> {
-    /// What it looks like, if no bar may ask for more than `width_max` pixels.
+    /// What it looks like. It names its keys only if it then fits into `width_max` pixels.
     pub fn look(&self, source: &StripSource<'_>, width_max: f64) -> &BarLook {
         self.look.get_or_init(|| self.find_look(source, width_max))
     }
@@ -125,7 +125,7 @@ impl LaneOp<'_> {
         BarLook {
             kind,
             hue: write.map(Hue::of),
-            width: needs(&words).min(width_max),
+            width: needs(&words),
             words,
             sign,
         }

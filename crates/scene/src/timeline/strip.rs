@@ -254,7 +254,8 @@ impl WindowChoice<'_> {
             .map(|(_, ops)| within(ops, window).count());
         let most = (SHOWN + usize::from(window == self.whole)) * self.source.runs.len();
         let (left, right) = self.edges(window);
-        counts.sum::<usize>() <= most && self.demands(window).width() <= right - left
+        counts.sum::<usize>() <= most
+            && self.demands(window, self.bar_width_max()).width() <= right - left
     }
 
     /// Where a window begins and ends. If nothing comes after it, it needs no margin there.
@@ -269,13 +270,17 @@ impl WindowChoice<'_> {
         half.clamp(BAR_WIDTH_MAX.0, BAR_WIDTH_MAX.1)
     }
 
-    fn demands(&self, window: WindowUs) -> ScaleDemands {
+    /// What a window needs, if labels are cut short at this width.
+    fn demands(&self, window: WindowUs, width_max: f64) -> ScaleDemands {
         let mut widths = vec![(window.0, window.1, 0.0)];
         for (_, ops) in self.lanes {
             let mut free_us = window.0;
             for op in within(ops, window) {
                 let (from_us, until_us) = (op.from_us.max(window.0), op.until_us.min(window.1));
-                let width = op.look(self.source, self.bar_width_max()).width;
+                let width = op
+                    .look(self.source, self.bar_width_max())
+                    .width
+                    .min(width_max);
                 widths.extend([(free_us, from_us, GAP), (from_us, until_us, width)]);
                 free_us = until_us;
             }
@@ -288,7 +293,11 @@ impl WindowChoice<'_> {
         let pacing = self.source.pacing;
         let (left, right) = self.edges(window);
         let end_ms = pacing.screen_ms(SimTime(self.whole.1));
-        let scale = (self.demands(window)).scale((left, right), self.width, end_ms);
+        // Long labels get the room that is left.
+        let wider = [2.0, 1.5, 1.2].map(|factor| factor * self.bar_width_max());
+        let fits = |width_max: &f64| self.demands(window, *width_max).width() <= right - left;
+        let width_max = wider.into_iter().find(fits).unwrap_or(self.bar_width_max());
+        let scale = (self.demands(window, width_max)).scale((left, right), self.width, end_ms);
         let bar = |op: &LaneOp<'_>| {
             let look = op.look(self.source, self.bar_width_max());
             let [from, until] = [op.from_us, op.until_us].map(|us| scale.x(pacing, SimTime(us)));
