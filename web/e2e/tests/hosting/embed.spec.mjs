@@ -70,10 +70,31 @@ test('a figure fits its page, plays there, and says what happens', async ({ page
   await ask(page, 'seek', 4000);
   await expect.poll(async () => (await heard(page, 'ended')).at(-1)?.verdicts.read_your_writes).toBe('kept');
   await ask(page, 'seek', 0);
+  // At the usual speed, the story could be over before a slow machine has seen it play.
+  await figure.locator('.to-tools').click();
+  await figure.getByRole('slider', { name: 'Speed' }).fill('0');
   await ask(page, 'play');
   await expect(figure.getByRole('button', { name: 'Pause' })).toBeVisible();
   await ask(page, 'pause');
   await expect(play).toBeVisible();
+  await host.close();
+});
+
+test('a figure shows the diagram at the key moment, and says what is wrong with another value', async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope story="leader-crash-quorum" show="diagram" at="key"></replica-scope>');
+  await page.goto(host.url);
+  const figure = page.frameLocator('iframe');
+  const time = figure.locator('[data-now-us]');
+  await expect(figure.locator('.lanes .lane').first()).toBeAttached();
+  // This story breaks nothing, so the library names its key moment.
+  await expect(time).toHaveAttribute('data-now-us', '3400000');
+  await ask(page, 'setAttribute', 'story', 'double-transfer');
+  await expect(time).toHaveAttribute('data-now-us', '1189956');
+  await ask(page, 'setAttribute', 'set', '/reads/policy:leader');
+  await expect(figure.locator('.play')).toHaveText('Play again');
+  await ask(page, 'setAttribute', 'show', 'chart');
+  await expect(figure.getByRole('alert')).toContainText('show=chart: allowed are stage, diagram');
   await host.close();
 });
 
