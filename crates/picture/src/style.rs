@@ -244,13 +244,11 @@ mod tests {
     }
 
     #[test]
-    fn a_rule_can_hide_a_shape_and_can_ask_for_a_class_to_be_absent() {
+    fn a_rule_can_ask_for_a_class_to_be_absent() {
         let is_faint = |class| {
             let cell = format!("<g class='down'><rect class='{class}'/></g>");
             styled(Theme::Light, &cell).contains(" opacity=")
         };
         assert!(is_faint("cell") && !is_faint("cell c-discarded"));
-        let bracket = "<g class='exam'><g class='bracket'><rect/></g></g>";
-        assert_eq!(styled(Theme::Light, bracket), "<g>\n</g>\n");
     }
 }

@@ -222,7 +222,6 @@ fn rest() -> Result<Offered, Failure> {
     controls::texts::bidi::arrive();
     scene::phrases::events::arrive();
     scene::stage::arrive();
-    scene::diagram::arrive();
     Ok(Offered {
         draw,
         act: watch::act_more,

@@ -3,10 +3,14 @@
 //! Programs for slides and print know neither style sheets nor variables. So each shape gets the look that the browser
 //! gives it, as attributes. `web/picture.js` reads these, too.
 
+use std::cell::Cell;
+
 use controls::links::address::Theme;
+use replication::primitives::time::SimTime;
 use scene::Face;
-use scene::export::frames::{Frames, PictureStyle};
-use scene::export::shots::{longest_span, motion};
+use scene::diagram::DiagramView;
+use scene::export::frames::{Frames, PictureStyle, SLIDE, Subject};
+use scene::export::shots::{longest_span, motion, rest};
 use scene::export::still::Still;
 use scene::export::wrap::wrap;
 use wasm_bindgen::{JsCast, JsValue};
@@ -20,6 +24,12 @@ use crate::platform;
 pub const RUN: &str = ".stage";
 /// The space-time diagram, where it is drawn.
 pub const DIAGRAM: &str = ".lanes:not(.as-text)";
+
+thread_local! {
+    /// What the diagram on the page shows.
+    pub static SHOWN_DIAGRAM: Cell<DiagramView> = Cell::default();
+}
+
 /// The name of each run that is compared.
 const NAMES: &str = ".side .field option:checked";
 /// All that is said of the parts: these names, the verdict on each, and the sentences.
@@ -76,6 +86,9 @@ const LETTERS: f64 = 13.0;
 pub fn draw(app: &AppContext, parts: &str, has_words: bool) -> Result<String, JsValue> {
     let title = &app.store().scenario.title;
     let is_dark = is_dark(app);
+    if parts == DIAGRAM {
+        return platform::on_paper(is_dark, || slide(app, has_words));
+    }
     let drawn = || platform::on_paper(is_dark, || draw_as_seen(title, parts, has_words));
     app.player().at_rest(drawn)
 }
@@ -102,6 +115,56 @@ pub fn frames(app: &AppContext, has_words: bool) -> String {
         all += &format!("{}\n{}\n", shot.ms, frames.svg(shot.at).replace('\n', ""));
     }
     all
+}
+
+/// The diagram as the command draws it for a slide, whatever its size on the page is.
+fn slide(app: &AppContext, has_words: bool) -> Result<String, JsValue> {
+    let (mut still, now) = (app.with(Still::again), app.player().now());
+    let view = SHOWN_DIAGRAM.get();
+    still.seek(SimTime(view.window.to_us));
+    let look = PictureStyle {
+        subject: Subject::Diagram(view),
+        size: Some(SLIDE),
+        has_words,
+        is_exam: app.is_exam,
+    };
+    let shot = rest(&mut still, now, false);
+    let mut frames = Frames::new(still, &[shot], look);
+    let document = platform::document().ok_or(JsValue::NULL)?;
+    // Shapes have looks only while they are on the page.
+    let holder = document.create_element("div")?;
+    holder.set_inner_html(&frames.svg(now));
+    document
+        .body()
+        .ok_or(JsValue::NULL)?
+        .append_child(&holder)?;
+    let drawn = holder.first_element_child().ok_or(JsValue::NULL);
+    let picture = drawn.and_then(|drawn| copy(&drawn, &document.create_element("div")?));
+    holder.remove();
+    let (width, height) = frames.size();
+    let title = if app.is_exam {
+        ""
+    } else {
+        &app.store().scenario.title
+    };
+    finished(
+        &picture?.ok_or(JsValue::NULL)?,
+        (width.into(), height.into()),
+        title,
+    )
+}
+
+/// A picture of this size as text.
+fn finished(
+    picture: &Element,
+    (width, height): (f64, f64),
+    title: &str,
+) -> Result<String, JsValue> {
+    picture.set_attribute("viewBox", &format!("0 0 {width} {height}"))?;
+    picture.set_attribute("role", "img")?;
+    picture.set_attribute("aria-label", title)?;
+    let xml = XmlSerializer::new()?.serialize_to_string(picture)?;
+    Ok(scene::export::svg::well_formed(&xml))
 }
 
 fn draw_as_seen(title: &str, parts: &str, has_words: bool) -> Result<String, JsValue> {
@@ -160,12 +223,7 @@ fn draw_as_seen(title: &str, parts: &str, has_words: bool) -> Result<String, JsV
         ground.set_attribute(name, &length.to_string())?;
         picture.set_attribute(name, &length.to_string())?;
     }
-    let [(_, width), (_, height)] = size;
-    picture.set_attribute("viewBox", &format!("0 0 {width} {height}"))?;
-    picture.set_attribute("role", "img")?;
-    picture.set_attribute("aria-label", title)?;
-    let xml = XmlSerializer::new()?.serialize_to_string(&picture)?;
-    Ok(scene::export::svg::well_formed(&xml))
+    finished(&picture, (width, bottom + MARGIN), title)
 }
 
 /// Writes in lines below a place, and says how far down they go.

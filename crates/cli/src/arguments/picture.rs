@@ -41,6 +41,9 @@ pub struct PictureArguments {
     /// Draw the space-time diagram instead of the stage
     #[arg(long, overrides_with = "diagram")]
     pub diagram: bool,
+    /// In the diagram, space events by their time and not by their order
+    #[arg(long, overrides_with = "true_time", requires = "diagram")]
+    pub true_time: bool,
     /// For an exam: don't mark what went wrong, and leave out the title and the caption
     #[arg(long, overrides_with = "exam")]
     pub exam: bool,

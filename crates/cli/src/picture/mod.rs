@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use ::picture::{FrameTiming, Renderer};
 use replication::fixes::differs;
 use replication::scenario::Scenario;
+use scene::diagram::DiagramView;
 use scene::export::frames::{Frames, PictureStyle, Subject};
 use scene::export::shots::{STEPS_MAX, Shot};
 use scene::export::still::Still;
@@ -47,9 +48,13 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
     };
     let moments = Moments::of(&mut still, story, key);
     let plan = moments.plan(&mut still, arguments)?;
+    still.seek(plan.shots[0].at);
     let look = PictureStyle {
         subject: match arguments.diagram {
-            true => Subject::Diagram(plan.span),
+            true => Subject::Diagram(DiagramView {
+                is_true_time: arguments.true_time,
+                ..still.diagram_view(plan.span)
+            }),
             false => Subject::Stage,
         },
         size: arguments.size,

@@ -84,7 +84,12 @@ impl Moments {
             span = longest;
             motion(still, span, has_words)
         } else {
-            let at = at.unwrap_or(if arguments.has_span() { last } else { self.key });
+            // A diagram shows the story's violation, which is not always its key moment.
+            let key = self
+                .broken
+                .filter(|_| arguments.diagram)
+                .unwrap_or(self.key);
+            let at = at.unwrap_or(if arguments.has_span() { last } else { key });
             vec![rest(still, at, has_words)]
         };
         let has_span = arguments.steps || is_moving || arguments.has_span();

@@ -1,166 +1,109 @@
-//! Which part of the run the diagram shows: the one that the visitor has zoomed and dragged to, or the one around the
-//! cursor.
+//! Which part of the run the diagram shows: the one that the visitor has zoomed and dragged to, or the one that is worth
+//! seeing at the cursor.
 
 use replication::run::Run;
 use scene::SceneIndex;
-use scene::diagram::{Axis, Window, around_cursor, busy, run_us};
+use scene::diagram::{DiagramView, Window};
 
 /// How far a step to the side goes, as a share of the width.
 const SIDEWAYS: f64 = 0.25;
+/// The shortest window that a visitor can zoom to, in microseconds.
+const LENGTH_US_MIN: u64 = 2_000;
 
 /// The part of a run that the visitor wants to see.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Stretch {
-    /// Where it begins; `None` if it follows the cursor.
-    from_us: Option<u64>,
-    /// How long it is; `None` for a length in which not too much happens.
-    length_us: Option<u64>,
-    /// Whether quiet stretches are folded.
-    pub is_folded: bool,
+    /// `None` if it follows the cursor.
+    pub window: Option<Window>,
+    /// Whether distances are times.
+    pub is_true_time: bool,
 }
 
 /// A change of the stretch that is shown.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum RangeChange {
-    /// Makes the stretch this many times as long, and keeps the moment at a share of the width where it is. Without a
-    /// share, a stretch that follows the cursor still follows it, and any other one keeps its middle.
-    Zoom(f64, Option<f64>),
+    /// Makes the stretch this many times as long, around a share of the width.
+    Zoom(f64, f64),
     /// Moves to the right, by this many widths.
     Pan(f64),
-    /// Puts a moment at a share of the width.
-    Hold(u64, f64),
     /// Shows the whole run.
     Whole,
     /// Follows the cursor.
     Follow,
-    /// Unfolds quiet stretches, or folds them again.
-    Fold,
+    /// Spaces events by their time, or by their order again.
+    TrueTime,
 }
 
 impl RangeChange {
     /// Half as long.
-    pub const CLOSER: RangeChange = RangeChange::Zoom(0.5, None);
+    pub const CLOSER: RangeChange = RangeChange::Zoom(0.5, 0.5);
     /// Twice as long.
-    pub const FURTHER: RangeChange = RangeChange::Zoom(2.0, None);
+    pub const FURTHER: RangeChange = RangeChange::Zoom(2.0, 0.5);
     /// A step to the left.
     pub const EARLIER: RangeChange = RangeChange::Pan(-SIDEWAYS);
     /// A step to the right.
     pub const LATER: RangeChange = RangeChange::Pan(SIDEWAYS);
 }
 
-/// The run that is shown.
-pub struct ShownRun<'a> {
-    /// The run, at its cursor.
-    pub run: &'a dyn Run,
-    /// The index of its trace.
-    pub index: &'a SceneIndex,
-    /// Whether time runs.
-    pub playing: bool,
-}
-
-impl Default for Stretch {
-    fn default() -> Self {
-        Stretch {
-            from_us: None,
-            length_us: None,
-            is_folded: true,
-        }
-    }
-}
-
 impl Stretch {
-    /// The whole run, however long it becomes.
-    pub const WHOLE: Stretch = Stretch {
-        from_us: Some(0),
-        length_us: Some(u64::MAX),
-        is_folded: true,
-    };
-
-    /// Whether it follows the cursor.
-    pub fn follows(self) -> bool {
-        self.from_us.is_none()
-    }
-
-    /// Its start and end. A stretch that follows the cursor stays where it was `before` as long as the cursor is in it.
-    /// It also shows some of what happened before the cursor.
-    pub fn window(self, shown: &ShownRun<'_>, before: Option<Window>) -> Window {
-        let (now_us, run_us) = (shown.run.now().0, run_us(shown.run));
-        let window = match (self.from_us, self.length_us) {
-            (Some(from_us), Some(length_us)) => {
-                return Window::of_length(from_us, length_us, run_us);
-            }
-            (_, Some(length_us)) => Window::following(now_us, length_us, run_us),
-            _ => around_cursor(shown.run, shown.index),
+    /// What a diagram of this width shows. `focus` is the highlighted violation, and `before` is the last view of this run.
+    pub fn view(
+        self,
+        (run, index): (&dyn Run, &SceneIndex),
+        width: f64,
+        focus: Option<usize>,
+        before: Option<DiagramView>,
+    ) -> DiagramView {
+        let shown = before
+            .filter(|it| it.is_evidence)
+            .and_then(|it| it.violation);
+        let view = match self.window {
+            Some(window) => DiagramView::of(run, index, window, focus),
+            None => DiagramView::at_cursor(run, index, width, focus, shown),
         };
-        let stays = |before: &Window| {
-            let led_there = before.from_us + before.length_us() / 8;
-            before.length_us() == window.length_us()
-                && before.holds(now_us)
-                && (before.from_us == 0 || now_us >= led_there)
-                && before.to_us <= run_us
-        };
-        before.filter(stays).unwrap_or(window)
-    }
-
-    /// Where moments are in the diagram.
-    pub fn axis(self, shown: &ShownRun<'_>, window: Window) -> Axis {
-        let run = shown.run;
-        let known_us = run.records().last().map_or(0, |record| record.at.0);
-        // While time runs, nothing is folded that is not fully known yet. Otherwise lines would jump.
-        let settled = !shown.playing || run.ended().is_some() || known_us >= window.to_us;
-        match self.is_folded && settled {
-            true => Axis::folded(window, &busy(run, shown.index, window)),
-            false => Axis::even(window),
+        DiagramView {
+            is_true_time: self.is_true_time,
+            ..view
         }
     }
 
-    /// The stretch after a step. `seen` says where moments are now.
+    /// The stretch after a step from what is `seen` now.
     #[must_use]
-    pub fn after(self, step: RangeChange, shown: &ShownRun<'_>, seen: &Axis) -> Self {
-        let length_us = seen.window().length_us();
-        let all_us = run_us(shown.run);
-        match step {
-            RangeChange::Zoom(by, share) => {
-                let most_us = all_us.max(Window::LENGTH_US_MIN);
-                let length_us = (length_us as f64 * by) as u64;
-                let length_us = length_us.clamp(Window::LENGTH_US_MIN, most_us);
-                if share.is_none() && self.follows() {
-                    return Stretch {
-                        length_us: Some(length_us),
-                        ..self
-                    };
-                }
-                let share = share.unwrap_or(0.5);
-                self.held(shown, (seen.us(share), share), length_us)
+    pub fn after(
+        self,
+        step: RangeChange,
+        (run, index): (&dyn Run, &SceneIndex),
+        seen: DiagramView,
+    ) -> Self {
+        let (whole, was) = (
+            seen.whole_axis(run, index),
+            self.window.unwrap_or(seen.window),
+        );
+        let from = whole.share(was.from_us);
+        let length = whole.share(was.to_us) - from;
+        let (from, length) = match step {
+            RangeChange::Zoom(by, _) if by < 1.0 && was.length_us() <= LENGTH_US_MIN => {
+                return self;
             }
-            RangeChange::Pan(by) if by > 0.0 => self.held(shown, (seen.us(by), 0.0), length_us),
-            RangeChange::Pan(by) => self.held(shown, (seen.us(1.0 + by), 1.0), length_us),
-            RangeChange::Hold(moment_us, share) => self.held(shown, (moment_us, share), length_us),
-            RangeChange::Whole => Stretch {
-                from_us: Some(0),
-                length_us: Some(all_us),
-                ..self
-            },
-            RangeChange::Follow => Stretch {
-                is_folded: self.is_folded,
-                ..Stretch::default()
-            },
-            RangeChange::Fold => Stretch {
-                is_folded: !self.is_folded,
-                ..self
-            },
-        }
-    }
-
-    /// A stretch of this length that has a moment at a share of the width.
-    fn held(self, shown: &ShownRun<'_>, hold: (u64, f64), length_us: u64) -> Self {
-        let axis = |window| self.axis(shown, window);
-        let window = Window::keeping(hold, length_us, run_us(shown.run), axis);
-        Stretch {
-            from_us: Some(window.from_us),
-            length_us: Some(window.length_us()),
-            ..self
-        }
+            RangeChange::Zoom(by, share) => (from + share * length * (1.0 - by), length * by),
+            RangeChange::Pan(by) => (from + by * length, length),
+            RangeChange::Whole => (0.0, 1.0),
+            RangeChange::Follow => {
+                return Stretch {
+                    window: None,
+                    ..self
+                };
+            }
+            RangeChange::TrueTime => {
+                return Stretch {
+                    is_true_time: !self.is_true_time,
+                    ..self
+                };
+            }
+        };
+        let from = from.min(1.0 - length).max(0.0);
+        let window = Some(Window::new(whole.us(from), whole.us(from + length)));
+        Stretch { window, ..self }
     }
 }
 
@@ -182,47 +125,40 @@ mod tests {
         cached
     }
 
-    fn shown(cached: &CachedRun) -> ShownRun<'_> {
-        ShownRun {
-            run: cached.run.as_ref(),
-            index: &cached.index,
-            playing: false,
-        }
+    /// The stretch after some steps.
+    fn after(cached: &CachedRun, steps: &[RangeChange]) -> Stretch {
+        let shown = (cached.run.as_ref(), &cached.index);
+        steps.iter().fold(Stretch::default(), |stretch, step| {
+            stretch.after(*step, shown, stretch.view(shown, 900.0, None, None))
+        })
     }
 
     #[test]
-    fn zooming_keeps_a_moment_where_it_is() {
+    fn zooming_in_true_time_keeps_a_moment_where_it_is() {
         let cached = cached();
-        let shown = shown(&cached);
-        let whole = Stretch::default().after(
+        let steps = [
+            RangeChange::TrueTime,
             RangeChange::Whole,
-            &shown,
-            &Axis::even(Window::of_length(0, 1, 1)),
-        );
-        let whole = whole.after(
-            RangeChange::Fold,
-            &shown,
-            &Axis::even(Window::of_length(0, 1, 1)),
-        );
-        let seen = whole.axis(&shown, whole.window(&shown, None));
-        assert_eq!(seen.window().length_us(), run_us(shown.run));
-        let closer = whole.after(RangeChange::Zoom(0.5, Some(0.4)), &shown, &seen);
-        let closer = closer.axis(&shown, closer.window(&shown, None));
-        assert_eq!(closer.window().length_us(), run_us(shown.run) / 2);
-        assert!(closer.us(0.4).abs_diff(seen.us(0.4)) < 10);
+            RangeChange::Zoom(0.5, 0.4),
+        ];
+        let whole_us = after(&cached, &steps[..2]).window.unwrap().length_us();
+        let closer = after(&cached, &steps).window.unwrap();
+        assert!(closer.length_us().abs_diff(whole_us / 2) < 10);
+        assert!((closer.from_us + closer.length_us() * 2 / 5).abs_diff(whole_us * 2 / 5) < 10);
     }
 
     #[test]
     fn a_stretch_follows_the_cursor_until_one_moves_it() {
         let cached = cached();
-        let shown = shown(&cached);
-        let stretch = Stretch::default();
-        let window = stretch.window(&shown, None);
-        assert!(window.holds(shown.run.now().0));
-        let seen = stretch.axis(&shown, window);
-        assert!(stretch.after(RangeChange::CLOSER, &shown, &seen).follows());
-        let moved = stretch.after(RangeChange::EARLIER, &shown, &seen);
-        assert!(!moved.follows());
-        assert!(moved.after(RangeChange::Follow, &shown, &seen).follows());
+        let view = Stretch::default().view((cached.run.as_ref(), &cached.index), 900.0, None, None);
+        assert!(view.window.holds(cached.run.now().0));
+        let steps = [
+            RangeChange::CLOSER,
+            RangeChange::EARLIER,
+            RangeChange::Follow,
+        ];
+        let [closer, earlier] = [1, 2].map(|count| after(&cached, &steps[..count]).window.unwrap());
+        assert!(earlier.from_us < closer.from_us && earlier.to_us < closer.to_us);
+        assert_eq!(after(&cached, &steps), Stretch::default());
     }
 }

@@ -1,211 +1,141 @@
-//! Words along the lanes: what clients do and get, the vector of each write, or the vector clock of each event.
+//! Finds room for words. A label never touches another one. Of its free spots, it takes the one that fewest lines cross.
 
-use replication::primitives::ids::{Change, Place, WriteId};
-use replication::trace::{Action, Kind, Outcome, Record};
-
-use text::phrase::cut;
-
-use super::drawn::WORD_SIZE;
-use super::parts::Diagram;
-use super::plan::Plan;
+use super::parts::{DiagramText, Slant};
 use crate::picture::geometry::{Point, Rect};
-use crate::picture::label::{Face, width};
-use crate::query::clocks::Clocks;
-use crate::query::moment::Moment;
-use crate::records::{Message, is_chatter};
+use crate::picture::label::{Face, TextAnchor, width};
+use crate::picture::shape::{Form, Shape};
 
-/// The most records that are looked at.
-const RECORDS_MAX: usize = 30_000;
+/// A line through a label is as bad as going this many spots down its list.
+const CROSSING: usize = 12;
 
-/// The most labels that look for a place.
-const LABELS_MAX: usize = 300;
-
-/// How far a text stays away from the dot of an answer.
-const RING: f64 = 4.0;
-
-/// With more operations in the window, their words would hide the lines.
-const OPERATIONS_MAX: usize = 12;
-
-/// The most characters of an operation's words.
-const WORDS_MAX: usize = 24;
-
-/// The most characters of a value that stands before its vector. A longer one has its number there.
-const VALUE_MAX: usize = 8;
-
-/// When and where something happened, and its text.
-type Label = (u64, Place, String, Side);
-
-/// On which side of its moment a text stands, if there is room.
-#[derive(Clone, Copy, PartialEq)]
-enum Side {
-    Before,
-    After,
+/// The room in a diagram, and the words that have got some.
+pub(super) struct LabelRoom<'a> {
+    pub whole: Rect,
+    /// The size of the type, in pixels.
+    pub em: f64,
+    pub lines: &'a [Slant],
+    /// What no label may touch.
+    pub taken: Vec<Rect>,
+    pub texts: Vec<DiagramText>,
 }
 
-/// The texts that have room, each with the point where it begins.
-pub(super) fn labels(now: &Moment<'_>, plan: &Plan<'_>, diagram: &Diagram) -> Vec<(Point, String)> {
-    let (records, window) = (now.run.records(), plan.axis.window());
-    let records = &records[..records.partition_point(|record| record.at.0 <= window.to_us)];
-    let first = records.partition_point(|record| record.at.0 < window.from_us);
-    let mut labels = if now.run.scenario().shows_clocks() {
-        of_events(now, plan, records, first)
-    } else if now.has_version_vectors() || now.run.scenario().delivers_causally() {
-        of_writes(now, &records[first..])
-    } else {
-        Vec::new()
-    };
-    labels.extend(of_operations(now, &records[first..]));
-    if labels.is_empty() {
-        return Vec::new();
+/// Words that look for room.
+#[derive(Clone, Copy)]
+pub(super) struct WantedLabel<'a> {
+    pub words: &'a str,
+    /// The classes of its look. The first is its face.
+    pub class: &'a str,
+    /// From when on it is true, in microseconds.
+    pub at_us: u64,
+    /// How many lines may cross it.
+    pub crossings_max: usize,
+}
+
+impl LabelRoom<'_> {
+    /// The width and the height of a label.
+    pub fn size(&self, label: WantedLabel<'_>) -> (f64, f64) {
+        let is_bold = label.class.starts_with(Face::Title.class());
+        let face = if is_bold { Face::Title } else { Face::Plain };
+        (width(label.words, face, self.em), self.em)
     }
-    let numbers = diagram.lines.iter().flat_map(|line| line.ends());
-    let texts = diagram.names().into_iter().chain(numbers);
-    let mut taken: Vec<Rect> = texts.filter_map(|shape| shape.bounds()).collect();
-    let place = |(at_us, place, text, side): Label| {
-        let at = plan.point(at_us, place)?;
-        let w = width(&text, Face::Plain, WORD_SIZE);
-        let (right, left) = ((at.x + 3.0).min(plan.plot.right() - w), at.x - 3.0 - w);
-        let (above, below) = (at.y - 3.0 - WORD_SIZE, at.y + 3.0);
-        let (first, second) = match side {
-            Side::Before => (left - RING, right + RING),
-            Side::After => (right, left),
-        };
-        let corners = [
-            (first, above),
-            (first, below),
-            (second, above),
-            (second, below),
-        ];
-        let mut rects = corners
-            .into_iter()
-            .map(|(x, y)| Rect::new(x, y, w, WORD_SIZE));
-        let rect = rects.find(|rect| {
-            rect.x >= plan.plot.x
-                && rect.right() <= plan.plot.right() + 0.5
-                && taken.iter().all(|other| !other.grown(1.0).overlaps(*rect))
-        })?;
-        taken.push(rect);
-        Some((Point::new(rect.x, rect.bottom() - 2.0), text))
-    };
-    labels.into_iter().filter_map(place).collect()
-}
 
-/// What each client asks for and what it gets, if there are few operations.
-fn of_operations(now: &Moment<'_>, records: &[Record]) -> Vec<Label> {
-    let (mut labels, mut seen, mut begun) = (Vec::new(), Vec::new(), 0);
-    for record in records.iter().take(RECORDS_MAX) {
-        let (op, text) = match record.kind {
-            Kind::Invoked { op, action } => {
-                begun += 1;
-                if begun > OPERATIONS_MAX {
-                    return Vec::new();
-                }
-                (op, request(now, action))
-            }
-            Kind::Saw { op, key, held, .. } => {
-                seen.push((op, now.shown(key, held.value)));
-                continue;
-            }
-            Kind::Ended { op, outcome } => match outcome {
-                Outcome::Answered => {
-                    let values = seen.iter().filter(|(of, _)| *of == op);
-                    let values: Vec<&str> = values.map(|(_, value)| value.as_str()).collect();
-                    (op, values.join(", "))
-                }
-                Outcome::Written { .. } => (op, "done".to_owned()),
-                Outcome::Unknown => (op, "no answer".to_owned()),
-                Outcome::Refused | Outcome::PositionLost => (op, "refused".to_owned()),
-            },
-            _ => continue,
+    /// Writes a label around a centre, whatever is there.
+    pub fn write(&mut self, label: WantedLabel<'_>, centre: Point, anchor: TextAnchor) -> Rect {
+        let (w, h) = self.size(label);
+        let rect = Rect::around(centre, w, h);
+        let x = match anchor {
+            TextAnchor::Start => rect.x,
+            TextAnchor::Middle => centre.x,
+            TextAnchor::End => rect.right(),
         };
-        // The cursor often stands at an answer, and what lies after the cursor is faint.
-        let is_answer = matches!(record.kind, Kind::Ended { .. });
-        let side = if is_answer { Side::Before } else { Side::After };
-        labels.push((
-            record.at.0,
-            Place::Client(op.client),
-            cut(&text, WORDS_MAX),
-            side,
-        ));
+        let at = Point::new(x, rect.y + 0.8 * h);
+        let form = Form::Text(at, anchor, self.em, label.words.to_owned());
+        let (at_us, shape) = (label.at_us, Shape::new(label.class.to_owned(), form));
+        self.texts.push(DiagramText { at_us, shape });
+        self.taken.push(rect);
+        rect
     }
-    labels
-}
 
-/// "x = 1", "x + 5" or "read x".
-fn request(now: &Moment<'_>, action: Action) -> String {
-    match action {
-        Action::Write { write, key, change } => {
-            let sign = if matches!(change, Change::Set(_) | Change::Call(_)) {
-                " ="
-            } else {
-                ""
+    /// Puts a label at the best of some spots, which are in order of preference. A spot is a point at the middle of the
+    /// label's height, and the part of the label that is there.
+    pub fn put(&mut self, label: WantedLabel<'_>, spots: &[(Point, TextAnchor)]) -> Option<Rect> {
+        let (w, h) = self.size(label);
+        let rated = spots.iter().enumerate().filter_map(|(rank, (at, anchor))| {
+            let left = match anchor {
+                TextAnchor::Start => at.x,
+                TextAnchor::Middle => at.x - w / 2.0,
+                TextAnchor::End => at.x - w,
             };
-            format!("{}{sign} {}", now.names.key(key), now.requested(write))
+            let left = left.min(self.whole.right() - w - 0.1).max(self.whole.x);
+            let rect = Rect::new(left, at.y - h / 2.0, w, h);
+            // Words side by side need a wider gap than words above each other.
+            let padded = rect.inset(-0.2 * h, -0.5);
+            let is_free =
+                self.whole.holds(rect) && !self.taken.iter().any(|it| it.overlaps(padded));
+            let crossings = is_free.then(|| {
+                self.lines
+                    .iter()
+                    .filter(|it| it.crosses(rect.grown(1.5)))
+                    .count()
+            })?;
+            (crossings <= label.crossings_max).then_some((
+                crossings * CROSSING + rank,
+                rect,
+                *anchor,
+            ))
+        });
+        let (_, rect, anchor) = rated.min_by_key(|(cost, ..)| *cost).filter(|_| w > 0.0)?;
+        Some(self.write(label, rect.centre(), anchor))
+    }
+
+    /// The spots around a point of a lane that is `half` pixels thick on each side. Those on `side` come first: 1 is
+    /// below, and −1 is above.
+    pub fn around(&self, at: Point, half: f64, side: f64) -> Vec<(Point, TextAnchor)> {
+        let mut spots = Vec::new();
+        for (row, aside) in [(0.0, 0.3), (0.0, 1.2), (1.15, 0.3)] {
+            for (dx, anchor) in [
+                (1.0, TextAnchor::Start),
+                (0.0, TextAnchor::Middle),
+                (-1.0, TextAnchor::End),
+            ] {
+                for side in [side, -side] {
+                    let dy = side * (half + (0.7 + row) * self.em);
+                    spots.push((at.moved(dx * aside * self.em, dy), anchor));
+                }
+            }
         }
-        Action::Read { keys } => {
-            let keys: Vec<&str> = keys.iter().map(|key| now.names.key(key)).collect();
-            format!("read {}", keys.join(", "))
-        }
+        spots
+    }
+
+    /// The spots beside a line, from near its beginning on.
+    pub fn along(&self, line: &Slant) -> Vec<(Point, TextAnchor)> {
+        let (dx, dy) = (line.to.x - line.from.x, line.to.y - line.from.y);
+        // A flat line needs more distance to stay clear of a label's corners.
+        let aside = 0.35 * self.em + (0.65 * self.em * dx / dy.abs().max(1.0)).min(3.0 * self.em);
+        let spots = [0.5, 0.3, 0.7, 0.15, 0.85].into_iter().flat_map(|part| {
+            let at = line.from.moved(part * dx, part * dy);
+            [
+                (at.moved(aside, 0.0), TextAnchor::Start),
+                (at.moved(-aside, 0.0), TextAnchor::End),
+            ]
+        });
+        spots.collect()
     }
 }
 
-/// Each write where it is stored first, and where it waits.
-fn of_writes(now: &Moment<'_>, records: &[Record]) -> Vec<Label> {
-    let mut named: Vec<WriteId> = Vec::new();
-    let name = |write| {
-        let value = Some(now.written(write)).filter(|it| it.chars().count() <= VALUE_MAX);
-        value.unwrap_or_else(|| now.number(write))
-    };
-    let label = |record: &Record| {
-        let (node, text) = match record.kind {
-            Kind::Delivered => {
-                let held = now.held_back_by(record)?;
-                let text = format!("{} waits for {}", name(held.write), name(held.awaited?));
-                (held.node, text)
-            }
-            Kind::Stored { write, .. } if !named.contains(&write) => {
-                named.push(write);
-                let (node, write, vector) = now.stored_vector(record)?;
-                (node, format!("{} {vector}", name(write)))
-            }
-            _ => return None,
-        };
-        Some((record.at.0, Place::Node(node), text, Side::After))
-    };
-    let records = records.iter().take(RECORDS_MAX);
-    records.filter_map(label).take(LABELS_MAX).collect()
-}
-
-/// Each sending and each arrival of a message that is drawn, from the record `first` on: "(1,2,0)".
-fn of_events(now: &Moment<'_>, plan: &Plan<'_>, records: &[Record], first: usize) -> Vec<Label> {
-    let (mut clocks, mut labels) = (Clocks::new(plan.lanes.len()), Vec::new());
-    let asks = now.asks_for_lag();
-    let drawn = |record: &Record| Message::of(record).filter(|it| !is_chatter(it.kind, asks));
-    for record in records.iter().take(RECORDS_MAX) {
-        // Only a message that is drawn brings knowledge from another lane.
-        let sending = record.cause.filter(|_| record.kind == Kind::Delivered);
-        let place = match sending {
-            Some(sending) => drawn(&records[sending.index()]).map(|message| message.to),
-            None => drawn(record).map(|message| message.from),
-        };
-        let lane = plan.lanes.iter().position(|lane| Some(lane.place) == place);
-        let event = Record {
-            cause: sending,
-            ..*record
-        };
-        let clock = clocks.next(&event, lane);
-        if let Some(place) = place.filter(|_| record.seq.index() >= first) {
-            let counts: Vec<String> = clock.iter().map(u32::to_string).collect();
-            labels.push((
-                record.at.0,
-                place,
-                format!("({})", counts.join(",")),
-                Side::After,
-            ));
+impl Slant {
+    /// Whether it passes through a rectangle.
+    pub fn crosses(&self, rect: Rect) -> bool {
+        let (from, to) = (self.from, self.to);
+        let (top, bottom) = (
+            from.y.min(to.y).max(rect.y),
+            from.y.max(to.y).min(rect.bottom()),
+        );
+        if top >= bottom {
+            return false;
         }
-        if labels.len() == LABELS_MAX {
-            break;
-        }
+        let [a, b] =
+            [top, bottom].map(|y| from.x + (to.x - from.x) * (y - from.y) / (to.y - from.y));
+        a.min(b) < rect.right() && rect.x < a.max(b)
     }
-    labels
 }

@@ -1,95 +1,155 @@
-//! The positions of lanes, moments and words.
+//! The positions of lanes and moments, and the size of the type.
+//!
+//! Events are spaced by their order. Each message, bar and label asks for some room between two moments, and the gaps
+//! between those moments grow until it has that. Lengths without a unit are multiples of the type size.
 
-use replication::primitives::ids::Place;
-use replication::scenario::Intervention;
+use replication::primitives::ids::{Place, RegionId};
+use replication::primitives::ordered::sort_by_key;
 
-use super::axis::{Axis, Fold};
-use super::parts::{Break, Lane};
+use super::axis::{Axis, Window};
+use super::bands::BandKind;
+use super::contents::DiagramContents;
+use super::parts::Lane;
 use crate::picture::geometry::{Point, Rect};
-use crate::picture::label;
-use crate::picture::label::Face;
-use crate::quantity::duration;
+use crate::picture::label::{Face, width};
 use crate::query::moment::Moment;
 
-/// The names' font size.
-pub const NAME_SIZE: f64 = 12.0;
-
-/// The most rows of brackets. A violation that does not fit is only on the scrubber.
-const BRACKET_ROWS: usize = 2;
-/// The height of such a row.
-pub(super) const BRACKET_ROW: f64 = 19.0;
-/// The height of the strip for the network's problems.
-const STRIP: f64 = 13.0;
-/// The smallest distance between two times.
-const TICK_APART: f64 = 56.0;
+/// The smallest and the largest type, in pixels.
+const TYPE_SIZES: (f64, f64) = (12.0, 17.0);
+/// The gap between two moments that nothing else keeps apart.
+const GAP: f64 = 0.3;
+/// The width of a message.
+const SLANT: f64 = 2.4;
+/// If the width does not do, gaps and messages shrink by these factors, and bars get this one of their wordings.
+const SQUEEZES: [(f64, usize); 4] = [(1.0, 1), (0.6, 1), (0.6, 2), (0.3, 2)];
+/// The room above the first lane and below the last one.
+const MARGIN: f64 = 2.5;
+/// The distance between two lanes: what their labels need, and the most.
+const LANES_APART: (f64, f64) = (3.4, 9.0);
+/// The width of a crown with its gap.
+pub(super) const CROWN: f64 = 1.5;
+/// How far the lanes reach beyond the last moment.
+const TAIL: f64 = 1.6;
 
 /// Where lanes and moments are.
-pub(super) struct Plan<'a> {
+pub(super) struct Plan {
+    pub size: (f64, f64),
+    /// The size of the type, in pixels.
+    pub em: f64,
+    /// Where the lanes begin, to the right of their names, and where they end.
+    pub ends: (f64, f64),
     pub plot: Rect,
+    pub axis: Axis,
+    /// Whether the axis has true time, which is then written below it.
+    pub has_times: bool,
     pub lanes: Vec<Lane>,
-    /// How many rows of brackets there are.
-    pub rows: usize,
-    /// The strip between the brackets and the lanes, if the network may lose messages.
-    pub strip: Option<Rect>,
-    pub axis: &'a Axis,
+    /// How far apart they are, in pixels.
+    pub step: f64,
+    /// Whether the same copies lead all the time. Then they have crowns beside their names.
+    pub has_fixed_leaders: bool,
 }
 
-impl<'a> Plan<'a> {
-    pub fn of(now: &Moment<'_>, width: f64, height: f64, axis: &'a Axis) -> Plan<'a> {
-        let clients = now.clients().iter().map(|client| Place::Client(client.id));
-        let nodes = now.real_nodes().iter().map(|node| Place::Node(node.id));
-        // The proxy is between the clients and the replicas.
-        let (proxies, replicas): (Vec<Place>, Vec<Place>) =
-            nodes.partition(|place| matches!((place, now.structure.proxy()), (Place::Node(node), Some(proxy)) if *node == proxy));
-        let places: Vec<Place> = clients.chain(proxies).chain(replicas).collect();
-        let names: Vec<&str> = places.iter().map(|place| now.place(*place)).collect();
+impl Plan {
+    /// The plan for a size in pixels. Without an axis, events are spaced by their order.
+    pub fn of(
+        now: &Moment<'_>,
+        contents: &DiagramContents,
+        size: (f64, f64),
+        axis: Option<Axis>,
+    ) -> Plan {
+        let (window, places) = (contents.window, Plan::places(now, contents));
+        let mut reigns = contents
+            .bands
+            .iter()
+            .filter(|it| matches!(it.kind, BandKind::Leads(_)));
+        let has_crowns = reigns.clone().next().is_some();
+        let has_fixed_leaders = !reigns.any(|reign| {
+            let is_rival = |it: &super::bands::Band| it.kind == reign.kind && it.seq != reign.seq;
+            reign.during.from_us > window.from_us || contents.bands.iter().any(is_rival)
+        });
+        let names = places.iter().map(|it| text_w(now.place(*it)));
+        let regions = places
+            .iter()
+            .filter_map(|it| region(now, *it))
+            .map(|(_, name)| text_w(name) / 1.1);
+        let crown = if has_crowns && has_fixed_leaders {
+            CROWN
+        } else {
+            0.0
+        };
+        let (smallest, largest) = TYPE_SIZES;
+        let most = size.0 / smallest;
+        let names = names.chain(regions).fold(0.0, f64::max).min(0.22 * most) + crown + 1.2;
+        let first_values = contents
+            .holdings
+            .chunk_by(|a, b| a.node == b.node)
+            .map(|its| text_w(&its[0].words));
+        let lead = first_values.fold(1.0, f64::max).min(0.07 * most);
+        let beside = names + lead + TAIL + 0.5;
 
-        let widest = names
-            .iter()
-            .map(|name| label::width(name, Face::Plain, NAME_SIZE));
-        let names_w = widest.fold(0.0, f64::max).min(0.22 * width) + 22.0;
-        // Brackets are above, and times below.
-        let rows = if height >= 200.0 { BRACKET_ROWS } else { 1 };
-        let above = (4.0 + BRACKET_ROW * rows as f64).min(0.25 * height);
-        let below = 20.0_f64.min(0.12 * height);
-        let strip_h = if may_lose(now) { STRIP } else { 0.0 };
-        let plot = Rect {
-            x: names_w,
-            y: above + strip_h,
-            w: (width - names_w - 8.0).max(1.0),
-            h: (height - above - strip_h - below).max(1.0),
+        let moments = moments(contents);
+        let mut gaps = Vec::new();
+        for (factor, wording) in SQUEEZES {
+            gaps = spread(contents, &moments, factor, wording);
+            if beside + gaps.iter().sum::<f64>() <= most {
+                break;
+            }
+        }
+        let has_times = axis.as_ref() == Some(&Axis::even(window)) && moments.len() > 2;
+        let foot = f64::from(u8::from(has_times) + u8::from(!contents.footnote.is_empty())) * 1.2;
+        let between = places.len().saturating_sub(1).max(1) as f64;
+        let by_width = size.0 / (beside + gaps.iter().sum::<f64>());
+        let by_height = size.1 / (between * LANES_APART.0 + 2.0 * MARGIN + foot);
+        let em = match contents.is_sketch {
+            true => smallest,
+            false => by_width.min(by_height).floor().clamp(smallest, largest),
         };
-        let strip = Rect {
-            y: above,
-            h: STRIP,
-            ..plot
-        };
-        let step = plot.h / places.len().max(1) as f64;
-        let lanes = places
-            .iter()
-            .zip(&names)
-            .enumerate()
-            .map(|(i, (place, name))| Lane {
-                place: *place,
-                name: label::fit(name, Face::Plain, NAME_SIZE, names_w - 18.0),
-                y: plot.y + (i as f64 + 0.5) * step,
-            });
+        let high = size.1 - foot * em;
+        let margin = (MARGIN * em).min(0.75 * high / (between + 1.0)).max(em);
+        let step = ((high - 2.0 * margin) / between)
+            .min(LANES_APART.1 * em)
+            .max(1.0);
+        let top = (high - step * between) / 2.0;
+        let lanes = places.into_iter().enumerate();
+        let lanes = lanes.map(|(row, place)| Lane {
+            place,
+            y: top + row as f64 * step,
+        });
+        let wide = (size.0 - beside * em).max(1.0);
         Plan {
-            plot,
+            size,
+            em,
+            ends: (names * em, size.0 - 0.5 * em),
+            plot: Rect::new(
+                (names + lead) * em,
+                top - margin,
+                wide,
+                step * between + 2.0 * margin,
+            ),
+            axis: axis.unwrap_or_else(|| Axis::spaced(&moments, &gaps)),
+            has_times,
             lanes: lanes.collect(),
-            rows,
-            strip: (strip_h > 0.0).then_some(strip),
-            axis,
+            step,
+            has_fixed_leaders,
         }
     }
 
-    /// How far apart the lanes are.
-    pub fn step(&self) -> f64 {
-        self.plot.h / self.lanes.len().max(1) as f64
+    /// The places that have a lane, from the top down. Vector clocks count for all places, so then all have one.
+    pub fn places(now: &Moment<'_>, contents: &DiagramContents) -> Vec<Place> {
+        let mut places = all_places(now);
+        if contents.is_sketch || !now.run.scenario().shows_clocks() {
+            places.retain(|place| contents.places.contains(place));
+        }
+        places
     }
 
+    /// The position of a moment. One outside the window is at an end of the lanes.
     pub fn x(&self, us: u64) -> f64 {
-        self.plot.x + self.axis.share(us) * self.plot.w
+        match self.axis.window() {
+            window if us < window.from_us => self.ends.0,
+            window if us > window.to_us => self.ends.1,
+            _ => self.plot.x + self.axis.share(us) * self.plot.w,
+        }
     }
 
     pub fn y(&self, place: Place) -> Option<f64> {
@@ -101,96 +161,175 @@ impl<'a> Plan<'a> {
         self.y(place).map(|y| Point::new(self.x(us), y))
     }
 
-    /// The part of a line within the window.
-    pub fn clipped(&self, from: Point, to: Point) -> (Point, Point) {
-        let width = (to.x - from.x).max(1e-9);
-        let part = |x: f64| ((x - from.x) / width).clamp(0.0, 1.0);
-        let (first, last) = (part(self.plot.x), part(self.plot.right()));
-        (between(from, to, first), between(from, to, last))
+    /// Half the height of a bar, in pixels.
+    pub fn half_bar(&self) -> f64 {
+        (0.9 * self.em).min(0.24 * self.step).max(0.6 * self.em)
     }
 
-    /// The rectangle of a period with this vertical position and height, as far as it is in the window.
-    pub fn stretch(&self, from_us: u64, to_us: u64, (y, h): (f64, f64)) -> Option<Rect> {
-        let window = self.axis.window();
-        let (from_us, to_us) = (from_us.max(window.from_us), to_us.min(window.to_us));
-        (from_us < to_us).then(|| {
-            let x = self.x(from_us);
-            let w = self.x(to_us) - x;
-            Rect { x, y, w, h }
-        })
+    /// The rectangle of a period on a lane, which reaches `half` pixels above and below it.
+    pub fn stretch(&self, place: Place, during: Window, half: f64) -> Option<Rect> {
+        let from = self.point(during.from_us, place)?;
+        Some(Rect::new(
+            from.x,
+            from.y - half,
+            self.x(during.to_us) - from.x,
+            2.0 * half,
+        ))
     }
+}
 
-    /// The room for words from `x` on, up to `right` or the next fold.
-    pub fn room(&self, x: f64, right: f64) -> f64 {
-        let folds = self.axis.folds().filter_map(|fold| {
-            let (from, to) = (fold.from * self.plot.w, fold.to * self.plot.w);
-            (self.plot.x + to > x).then_some(self.plot.x + from)
-        });
-        folds.fold(right, f64::min) - x
-    }
-
-    /// Round times, about a hundred pixels apart.
-    pub fn ticks(&self) -> Vec<(f64, String)> {
-        let wanted = 100.0 / (self.axis.per_us() * self.plot.w);
-        let step = (0..12)
-            .flat_map(|power| [1, 2, 5].map(|first| first * 10_u64.pow(power)))
-            .find(|step| *step as f64 >= wanted)
-            .unwrap_or(u64::MAX);
-        let words = |us: u64| match step {
-            1_000_000.. => format!("{} s", us / 1_000_000),
-            100_000.. => format!("{}.{} s", us / 1_000_000, us / 100_000 % 10),
-            10_000.. => format!("{}.{:02} s", us / 1_000_000, us / 10_000 % 100),
-            1_000.. => format!("{}.{:03} s", us / 1_000_000, us / 1_000 % 1_000),
-            _ => duration(us),
-        };
-        let end = self.plot.right() - 14.0;
-        let mut ticks: Vec<(f64, String)> = Vec::new();
-        for stretch in self.axis.plain() {
-            for us in (stretch.from_us.div_ceil(step)..=stretch.to_us / step).map(|i| i * step) {
-                let x = self.x(us);
-                let free = ticks.last().is_none_or(|(last, _)| x - last >= TICK_APART);
-                if free && x <= end {
-                    ticks.push((x, words(us)));
-                }
-            }
-        }
-        ticks
-    }
-
-    /// The folded periods.
-    pub fn breaks(&self) -> Vec<Break> {
-        let Rect { x, y, w, h } = self.plot;
-        let each = |fold: Fold| {
-            let rect = Rect {
-                x: x + fold.from * w,
-                y,
-                w: (fold.to - fold.from) * w,
-                h,
+/// All places from the top down. The copies are in the middle, and the people on both sides of them, so that few arrows
+/// cross a person's lane. People who hand work to each other stay together.
+pub(super) fn all_places(now: &Moment<'_>) -> Vec<Place> {
+    let (scenario, structure) = (now.run.scenario(), now.structure);
+    let clients = now.clients().iter().map(|client| Place::Client(client.id));
+    let mut places: Vec<Place> = clients
+        .chain(scenario.real_nodes().map(Place::Node))
+        .collect();
+    let stay_together = scenario.shows_clocks() || !scenario.handovers().is_empty();
+    let home = |place| region_of(now, place).map_or(0, |region| u64::from(region.0));
+    let people = || places.iter().filter(|it| matches!(it, Place::Client(_)));
+    let first_home = people().map(|it| home(*it)).min();
+    let has_one_home = people().map(|it| home(*it)).max() == first_home;
+    let above = (scenario.clients.len() / 2).max(1);
+    sort_by_key(&mut places, |place| match *place {
+        Place::Client(client) => {
+            let is_above = match has_one_home {
+                true => usize::from(client.0) < above,
+                false => Some(home(*place)) == first_home,
             };
-            let quiet = duration(fold.us);
-            let wordings = [format!("{quiet} of quiet"), quiet];
-            // The text is read upwards.
-            let room = if rect.w >= 13.0 { h - 8.0 } else { 0.0 };
-            let text = label::fit_any(&wordings, Face::Mono, 11.0, room);
-            let whole = wordings.contains(&text);
-            Break {
-                rect,
-                text: if whole { text } else { String::new() },
-            }
-        };
-        self.axis.folds().map(each).collect()
+            let side = if is_above || stay_together { 0 } else { 3 };
+            (side, home(*place) << 8 | u64::from(client.0))
+        }
+        Place::Node(node) if Some(node) == structure.proxy() => (1, 0),
+        Place::Node(node) => (2, home(*place) << 8 | u64::from(node.0)),
+    });
+    places
+}
+
+fn region_of(now: &Moment<'_>, place: Place) -> Option<RegionId> {
+    match place {
+        Place::Client(client) => now
+            .structure
+            .region_by_client
+            .get(usize::from(client.0))
+            .copied(),
+        Place::Node(node) => now
+            .structure
+            .region_by_node
+            .get(usize::from(node.0))
+            .copied(),
     }
 }
 
-fn between(a: Point, b: Point, t: f64) -> Point {
-    Point::new(a.x + (b.x - a.x) * t, a.y + (b.y - a.y) * t)
+/// A place's region and its name, if regions say more than the names of the copies.
+pub(super) fn region<'a>(now: &Moment<'a>, place: Place) -> Option<(RegionId, &'a str)> {
+    let (regions, of) = (&now.names.regions, region_of(now, place)?);
+    let are_copies = regions.len() >= now.structure.nodes.into() && now.has_many_leaders()
+        || regions.iter().all(|name| now.names.nodes.contains(name));
+    let name = regions.get(usize::from(of.0))?;
+    (regions.len() > 1 && !are_copies).then_some((of, name))
 }
 
-/// Whether the network loses messages at some time of the run.
-fn may_lose(now: &Moment<'_>) -> bool {
-    let scenario = now.run.scenario();
-    let later = scenario.script.iter().any(|scripted| {
-        matches!(&scripted.does, Intervention::Set(settings) if settings.network.loss_ppm > 0)
-    });
-    later || scenario.settings.network.loss_ppm > 0
+/// The width of bold words.
+fn text_w(words: &str) -> f64 {
+    width(words, Face::Title, 1.0)
+}
+
+/// The moments at which something begins or ends, with the ends of the window, in order.
+fn moments(contents: &DiagramContents) -> Vec<u64> {
+    let window = contents.window;
+    let periods = (contents.passages.iter().map(|it| it.during))
+        .chain(contents.bars.iter().map(|it| it.during))
+        .chain(contents.bands.iter().map(|it| it.during))
+        .chain([window]);
+    let mut all: Vec<u64> = periods.flat_map(|it| [it.from_us, it.to_us]).collect();
+    all.extend(contents.holdings.iter().map(|it| it.from_us));
+    all.extend(contents.remarks.iter().map(|it| it.at_us));
+    all.retain(|us| window.holds(*us));
+    sort_by_key(&mut all, |us| (*us, 0));
+    all.dedup();
+    all
+}
+
+/// The gap after each moment.
+fn spread(contents: &DiagramContents, moments: &[u64], factor: f64, wording: usize) -> Vec<f64> {
+    let mut needs: Vec<(usize, usize, f64)> = Vec::new();
+    let mut need = |from_us: u64, to_us: u64, room: f64| {
+        let column = |us| moments.partition_point(|it| *it < contents.window.nearest(us));
+        needs.push((column(from_us), column(to_us), room));
+    };
+    for passage in &contents.passages {
+        let words = if passage.is_one_of_many {
+            text_w(&passage.words).min(4.0) + 1.0
+        } else {
+            0.0
+        };
+        need(
+            passage.during.from_us,
+            passage.during.to_us,
+            factor * SLANT.max(words),
+        );
+    }
+    for (place, bar) in contents.bars.iter().enumerate() {
+        need(
+            bar.during.from_us,
+            bar.during.to_us,
+            text_w(&bar.wordings[wording]) + 0.9,
+        );
+        let next = contents.bars[place + 1..]
+            .iter()
+            .find(|it| it.op.client == bar.op.client);
+        need(
+            bar.during.to_us,
+            next.map_or(0, |it| it.during.from_us),
+            factor,
+        );
+    }
+    let labelled: Vec<_> = contents
+        .holdings
+        .iter()
+        .filter(|it| !it.words.is_empty())
+        .collect();
+    for pair in labelled
+        .windows(2)
+        .filter(|pair| pair[0].node == pair[1].node)
+    {
+        if pair[0].from_us > contents.window.from_us {
+            need(
+                pair[0].from_us,
+                pair[1].from_us,
+                factor * (text_w(&pair[0].words) + 0.6),
+            );
+        }
+    }
+    for band in &contents.bands {
+        need(
+            band.during.from_us,
+            band.during.to_us,
+            factor * (text_w(&band.words) + 0.6),
+        );
+    }
+    for (place, remark) in contents.remarks.iter().enumerate() {
+        let next = contents.remarks[place + 1..]
+            .iter()
+            .find(|it| it.place == remark.place);
+        need(
+            remark.at_us,
+            next.map_or(0, |it| it.at_us),
+            factor * text_w(&remark.words) + 0.4,
+        );
+    }
+    if let Some((_, late, _)) = contents.lateness {
+        need(late.from_us, late.to_us, factor * 2.0 * SLANT);
+    }
+    needs.retain(|(from, to, _)| from < to);
+    // Short needs come first. Then a long one often has its room already.
+    sort_by_key(&mut needs, |(from, to, _)| ((to - from) as u64, 0));
+    let mut gaps = vec![factor * GAP; moments.len() - 1];
+    for (from, to, room) in needs {
+        let growth = (room / gaps[from..to].iter().sum::<f64>()).max(1.0);
+        gaps[from..to].iter_mut().for_each(|gap| *gap *= growth);
+    }
+    gaps
 }

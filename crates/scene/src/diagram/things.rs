@@ -4,8 +4,8 @@ use replication::primitives::ordered::sort_by_key;
 use replication::run::Run;
 use replication::trace::{Kind, Seq};
 
-use super::lines::around;
-use super::parts::{Bracket, Diagram};
+use super::parts::Diagram;
+use super::why::Delivery;
 use crate::phrases::events::{what, words};
 use crate::picture::geometry::Point;
 use crate::quantity::{duration, moment, uncapitalised};
@@ -39,8 +39,8 @@ pub struct PointerTarget {
 }
 
 impl Diagram {
-    /// Everything that can be pointed at, in order of time; at most [`THINGS_MAX`].
-    pub fn things(&self) -> Vec<PointerTarget> {
+    /// Everything that can be pointed at, in order of time; at most [`THINGS_MAX`] around a moment.
+    pub fn things(&self, now_us: u64) -> Vec<PointerTarget> {
         let lines = self.lines.iter().map(|line| PointerTarget {
             what: DiagramItem::Message(line.seq),
             at_us: line.during.from_us,
@@ -49,61 +49,34 @@ impl Diagram {
                 (line.from.y + line.to.y) / 2.0,
             ),
         });
-        let dots = self.dots.iter().map(|dot| PointerTarget {
-            what: DiagramItem::Event(dot.seq),
-            at_us: dot.at_us,
-            at: dot.at,
-        });
-        let bands = self.bands.iter().filter_map(|band| {
-            Some(PointerTarget {
-                what: DiagramItem::Event(band.seq?),
-                at_us: band.at_us,
-                at: Point::new(band.rect.x, band.rect.centre().y),
-            })
-        });
-        let brackets = self.brackets.iter().map(|bracket| PointerTarget {
-            what: DiagramItem::Violation(bracket.number),
-            at_us: bracket.at_us,
-            at: bracket.chip.centre(),
-        });
-        let mut things: Vec<PointerTarget> =
-            lines.chain(dots).chain(bands).chain(brackets).collect();
+        let others = self.areas.iter().map(|(thing, _)| *thing);
+        let mut things: Vec<PointerTarget> = lines.chain(others).collect();
         sort_by_key(&mut things, |thing| {
             let (kind, number) = thing.what.order();
             (thing.at_us, u64::from(kind) << 56 | number as u64)
         });
         // One cut marks several lanes, but it is one thing.
         things.dedup_by_key(|thing| thing.what);
-        let cursor = things.partition_point(|thing| thing.at_us <= self.now_us);
-        let (first, end) = around(cursor, 0, things.len(), THINGS_MAX);
-        things[first..end].to_vec()
+        let cursor = things.partition_point(|thing| thing.at_us <= now_us);
+        things.truncate((cursor + THINGS_MAX / 4).max(THINGS_MAX));
+        things.split_off(things.len().saturating_sub(THINGS_MAX))
     }
 
-    /// The thing at a point, or the nearest one within `reach` pixels.
+    /// The thing at a point: the name of a broken promise, the nearest message within `reach` pixels, or anything else.
     pub fn nearest(&self, at: Point, reach: f64) -> Option<DiagramItem> {
-        let bracket = |bracket: &&Bracket| bracket.chip.grown(reach.min(4.0)).contains(at);
-        if let Some(bracket) = self.brackets.iter().find(bracket) {
-            return Some(DiagramItem::Violation(bracket.number));
+        let area = self.areas.iter().rfind(|(_, area)| area.contains(at));
+        let area = area.map(|(thing, _)| thing.what);
+        let lines = self
+            .lines
+            .iter()
+            .map(|line| (distance(at, line.from, line.to), line.seq));
+        let near = lines.filter(|(away, _)| *away <= reach);
+        match near.min_by(|(one, _), (other, _)| one.total_cmp(other)) {
+            Some((_, seq)) if !matches!(area, Some(DiagramItem::Violation(_))) => {
+                Some(DiagramItem::Message(seq))
+            }
+            _ => area,
         }
-        let plot = self.plot.grown(reach);
-        let dots = self.dots.iter().map(|dot| {
-            let away = (dot.at.distance(at) - dot.radius).max(0.0);
-            // A dot is preferred to a line, because it is smaller.
-            (0.5 * away, away, DiagramItem::Event(dot.seq))
-        });
-        let lines = self.lines.iter().map(|line| {
-            let away = distance(at, line.from, line.to);
-            (away, away, DiagramItem::Message(line.seq))
-        });
-        let nearest = dots
-            .chain(lines)
-            .filter(|(_, away, _)| *away <= reach && plot.contains(at))
-            .min_by(|(one, ..), (other, ..)| one.total_cmp(other));
-        nearest.map(|(_, _, what)| what).or_else(|| {
-            let mut bands = self.bands.iter().rev();
-            let band = bands.find(|band| band.rect.contains(at))?;
-            Some(DiagramItem::Event(band.seq?))
-        })
     }
 }
 
@@ -173,21 +146,13 @@ fn sending(now: &Moment<'_>, seq: Seq) -> Option<String> {
     let what = uncapitalised(&what(now, &message));
     let trip = Trip::of(now, record, &message);
     let ends_us = trip.ends_us;
-    // Losses are in order, and the loss of a message comes after its sending.
-    let losses = now.index.losses();
-    let later = losses.partition_point(|loss| *loss < seq);
-    let fate = losses[later..]
-        .iter()
-        .filter_map(|loss| now.record(*loss))
-        .take_while(|loss| loss.at.0 <= ends_us)
-        .find(|loss| loss.cause == Some(seq));
     let held_up = match trip.holds.is_empty() {
         true => "",
         false => "is held up, and ",
     };
-    let fate = match fate.map(|loss| loss.kind) {
-        Some(Kind::Lost { cut: true }) => "it is lost: the link is cut".to_owned(),
-        Some(Kind::Undelivered) => format!("it finds {to} down at {}", moment(ends_us)),
+    let fate = match now.delivery(record, &message).0 {
+        Delivery::LinkIsCut => "it is lost: the link is cut".to_owned(),
+        Delivery::ReceiverIsDown => format!("it finds {to} down at {}", moment(ends_us)),
         _ => match trip.end {
             TripEnd::Dropped => format!("it is dropped at {}", moment(ends_us)),
             TripEnd::Lost => "it is lost on the way".to_owned(),

@@ -12,21 +12,28 @@ use super::shots::Shot;
 use super::still::Still;
 use super::svg::Drawing;
 use super::wrap::wrap;
-use crate::diagram::{Axis, DiagramItem, Window, around_cursor, busy, light, space_time};
+use crate::diagram::{Diagram, DiagramView, space_time};
 use crate::messages::{flights, marks};
-use crate::narration::captions::caption;
+use crate::narration::captions::{Caption, caption};
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::{Face, Label};
 use crate::picture::shape::{Form, Shape};
 use crate::picture::tone::Tone;
+use crate::query::beats::{told_lines, told_steps};
 use crate::stage::for_exam;
 
 /// The usual width of a picture, in pixels.
 const WIDTH: u32 = 800;
 /// The usual height of the stage.
 const STAGE_HEIGHT: u32 = 440;
-/// The usual height of the diagram: for its axis and its brackets, and for each lane.
-const DIAGRAM_HEIGHT: (u32, u32) = (70, 40);
+/// The usual height of the diagram: for its margins, and for each lane.
+const DIAGRAM_HEIGHT: (u32, u32) = (30, 64);
+/// The size of a slide. A larger picture of a diagram is laid out for this size and then enlarged, so its type grows.
+pub const SLIDE: (u32, u32) = (960, 540);
+/// The title of a text that has none.
+const UNTITLED: &str = "A figure";
+/// How many of its author's last lines a diagram has.
+const SAID_MAX: usize = 3;
 /// The least height of the stage or the diagram.
 pub const DRAWN_HEIGHT_MIN: u32 = 180;
 /// The room around the words.
@@ -44,8 +51,8 @@ pub enum Subject {
     /// The stage.
     #[default]
     Stage,
-    /// The space-time diagram of a span, or else of the time around the moment.
-    Diagram(Option<Window>),
+    /// A space-time diagram. In a series of pictures, it grows from one to the next.
+    Diagram(DiagramView),
 }
 
 /// How pictures look.
@@ -65,19 +72,36 @@ pub struct PictureStyle {
 pub struct Frames {
     still: Still,
     look: PictureStyle,
+    /// By how much a picture is enlarged. All lengths here are those before that.
+    zoom: f64,
     width: u32,
     /// The heights of the title, of the stage or the diagram, and of the longest caption.
     rows: [u32; 3],
+    /// The diagram, which is the same in all pictures.
+    diagram: Option<Diagram>,
+    /// Whether there are several pictures.
+    is_series: bool,
 }
 
 impl Frames {
     /// Finds the size that all these shots fit into.
     pub fn new(still: Still, shots: &[Shot], mut look: PictureStyle) -> Frames {
         look.has_words &= !look.is_exam;
+        let zoom = match (look.subject, look.size) {
+            (Subject::Diagram(_), Some((width, height))) => {
+                let by = |length: u32, usual: u32| f64::from(length) / f64::from(usual);
+                by(width, SLIDE.0).min(by(height, SLIDE.1)).max(1.0)
+            }
+            _ => 1.0,
+        };
+        let shrunk = |length: u32| (f64::from(length) / zoom) as u32;
         let mut frames = Frames {
             still,
             look,
-            width: look.size.map_or(WIDTH, |(width, _)| width),
+            zoom,
+            diagram: None,
+            is_series: shots.len() > 1,
+            width: look.size.map_or(WIDTH, |(width, _)| shrunk(width)),
             rows: [0; 3],
         };
         let (mut above, mut below) = (0, 0);
@@ -88,24 +112,39 @@ impl Frames {
                 below = below.max(frames.caption(0, &mut Vec::new()) + MARGIN);
             }
         }
-        let drawn = match (look.size, look.subject) {
-            (Some((_, height)), _) => height.saturating_sub(above + below),
-            (None, Subject::Stage) => STAGE_HEIGHT,
-            (None, Subject::Diagram(_)) => {
-                let (run, index) = (frames.still.run(), &frames.still.index);
-                let axis = Axis::even(Window::new(0, 1));
-                let any_size = (WIDTH.into(), STAGE_HEIGHT.into());
-                let lanes = space_time(run, index, any_size, &axis, None).lanes.len();
-                DIAGRAM_HEIGHT.0 + DIAGRAM_HEIGHT.1 * lanes as u32
-            }
+        let diagram = |height: u32| {
+            let Subject::Diagram(view) = look.subject else {
+                return None;
+            };
+            let view = DiagramView {
+                is_exam: look.is_exam,
+                ..view
+            };
+            let size = (frames.width.into(), height.into());
+            Some(space_time(
+                frames.still.run(),
+                &frames.still.index,
+                size,
+                view,
+                None,
+            ))
         };
-        frames.rows = [above, drawn.max(DRAWN_HEIGHT_MIN), below];
+        let drawn = match look.size {
+            Some((_, height)) => shrunk(height).saturating_sub(above + below),
+            None => diagram(STAGE_HEIGHT).map_or(STAGE_HEIGHT, |diagram| {
+                DIAGRAM_HEIGHT.0 + DIAGRAM_HEIGHT.1 * diagram.lanes.len() as u32
+            }),
+        };
+        let drawn = drawn.max(DRAWN_HEIGHT_MIN);
+        (frames.diagram, frames.rows) = (diagram(drawn), [above, drawn, below]);
         frames
     }
 
     /// The width and the height of each picture. It is higher than the look says if that leaves no room for the words.
     pub fn size(&self) -> (u32, u32) {
-        (self.width, self.rows.iter().sum())
+        let needed = (f64::from(self.rows.iter().sum::<u32>()) * self.zoom) as u32;
+        let (width, height) = self.look.size.unwrap_or((self.width, 0));
+        (width, height.max(needed))
     }
 
     /// The picture of a moment, as SVG with classes.
@@ -114,12 +153,9 @@ impl Frames {
         let (width, height) = self.size();
         let mut out = Drawing {
             text: format!(
-                "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"scene\" width=\"{width}\" height=\"{height}\">\n<g>\n"
+                "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"scene\" width=\"{width}\" height=\"{height}\">\n<g{}>\n",
+                self.transform(0)
             ),
-        };
-        let class = match self.look.subject {
-            Subject::Stage => "picture-ground",
-            Subject::Diagram(_) => "picture-ground of-diagram",
         };
         let (w, h) = (width.into(), height.into());
         let whole = Rect {
@@ -128,16 +164,16 @@ impl Frames {
             w,
             h,
         };
-        let mut ground = vec![Shape::new(class, Form::Rect(whole, 0.0))];
+        let mut ground = vec![Shape::new("picture-ground", Form::Rect(whole, 0.0))];
         if self.look.has_words {
             self.title(&mut ground);
             self.caption(self.rows[0] + self.rows[1], &mut ground);
         }
         out.shapes(&ground);
         self.next_layer(&mut out);
-        match self.look.subject {
-            Subject::Stage => self.stage(&mut out),
-            Subject::Diagram(span) => self.diagram(span, &mut out),
+        match &self.diagram {
+            Some(diagram) => self.diagram(diagram, &mut out),
+            None => self.stage(&mut out),
         }
         out.text += "</g>\n";
         if !self.look.is_exam {
@@ -149,11 +185,14 @@ impl Frames {
 
     fn next_layer(&self, out: &mut Drawing) {
         let class = if self.look.is_exam { "exam" } else { "" };
-        let _ = writeln!(
-            out.text,
-            "</g>\n<g class=\"{class}\" transform=\"translate(0 {})\">",
-            self.rows[0]
-        );
+        let transform = self.transform(self.rows[0]);
+        let _ = writeln!(out.text, "</g>\n<g class=\"{class}\"{transform}>");
+    }
+
+    /// The attribute that enlarges a layer and moves it down.
+    fn transform(&self, down: u32) -> String {
+        let (whole, rest) = (self.zoom as u32, (self.zoom.fract() * 1000.0) as u32);
+        format!(" transform=\"scale({whole}.{rest:03}) translate(0 {down})\"")
     }
 
     fn stage(&self, out: &mut Drawing) {
@@ -169,35 +208,68 @@ impl Frames {
         out.messages(&stage, &flights, &marks(run, index, &stage), run.now().0);
     }
 
-    fn diagram(&self, span: Option<Window>, out: &mut Drawing) {
-        let (run, index) = (self.still.run(), &self.still.index);
-        let size = (self.width.into(), self.rows[1].into());
-        let window = span.unwrap_or_else(|| around_cursor(run, index));
-        let axis = Axis::folded(window, &busy(run, index, window));
-        let focus = self.still.focus.filter(|_| !self.look.is_exam);
-        let diagram = space_time(run, index, size, &axis, focus.and(self.still.violation()));
-        let lit =
-            focus.map(|number| light(run, index, &diagram, &axis, DiagramItem::Violation(number)));
-        out.diagram(&diagram, lit.as_ref());
+    /// A single picture has all of the diagram. In a series, what has not happened yet is covered.
+    fn diagram(&self, diagram: &Diagram, out: &mut Drawing) {
+        out.shapes(&diagram.shapes());
         self.next_layer(out);
-        out.over_diagram(&diagram, lit.as_ref());
+        let now_us = self.still.run().now().0;
+        if !self.is_series || now_us >= diagram.axis.window().to_us {
+            return out.group("lane-words", "", &diagram.words(u64::MAX));
+        }
+        let rest = Rect::new(diagram.x(now_us) + 3.0, 0.0, diagram.width, diagram.height);
+        out.shapes(&[Shape::new("picture-ground", Form::Rect(rest, 0.0))]);
+        out.group("lane-words", "", &diagram.words(now_us));
     }
 
     /// Adds the title, and returns how far down it goes.
     fn title(&self, shapes: &mut Vec<Shape>) -> u32 {
-        self.write(
-            &self.still.run().scenario().title,
-            TITLE,
-            MARGIN / 2,
-            shapes,
-        ) + MARGIN / 4
+        match self.still.run().scenario().title.as_str() {
+            UNTITLED => MARGIN / 2,
+            title => self.write(title, TITLE, MARGIN / 2, shapes) + MARGIN / 4,
+        }
     }
 
     /// Adds the caption below a height, and returns how far down it goes.
     fn caption(&self, top: u32, shapes: &mut Vec<Shape>) -> u32 {
-        let said = caption(self.still.run(), &self.still.index, self.still.violation());
+        let said = match self.look.subject {
+            Subject::Diagram(view) if !self.is_series => self.about(view),
+            _ => caption(self.still.run(), &self.still.index, self.still.violation()),
+        };
         let top = self.write(&said.headline, HEADLINE, top + MARGIN / 2, shapes);
         self.write(&said.text, TEXT, top, shapes)
+    }
+
+    /// The words under a whole diagram: what the author says at its steps, or else about its violation or at its end.
+    /// Only if the author says nothing, the violation speaks for itself.
+    fn about(&self, view: DiagramView) -> Caption {
+        let (run, index) = (self.still.run(), &self.still.index);
+        let violation = view.violation.and_then(|it| run.all_violations().get(it));
+        let mut said = told_steps(run, index);
+        // A line after the last step is said when all is over.
+        said.retain(|(at, _)| {
+            view.window.holds(at.0)
+                || view.window.from_us == 0 && run.ended().is_some_and(|(_, end)| *at >= end)
+        });
+        let said: Vec<&str> = said.iter().map(|(_, say)| *say).collect();
+        let narrated = || {
+            let mut lines = told_lines(run, index).into_iter();
+            let line = match violation.map(|it| run.records()[it.at.index()].at) {
+                Some(broken) => lines.rfind(|(at, _)| *at == broken),
+                None => lines
+                    .filter(|(at, _)| view.window.holds(at.0))
+                    .max_by_key(|(at, _)| *at),
+            };
+            let title = violation.map(|it| format!("{}.", it.title));
+            line.map(|(_, say)| say.to_owned()).or(title)
+        };
+        let headline = match said.is_empty() {
+            true => narrated().unwrap_or_default(),
+            false => said[said.len().saturating_sub(SAID_MAX)..].join(" "),
+        };
+        Caption {
+            headline,
+            text: String::new(),
+        }
     }
 
     fn write(

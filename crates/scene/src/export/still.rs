@@ -7,7 +7,9 @@ use replication::promise::AnyViolation;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 
+use super::frames::SLIDE;
 use super::svg::svg;
+use crate::diagram::{DiagramView, Window};
 use crate::messages::{Flight, flights, marks};
 use crate::narration::retold::{ChangedBy, retell};
 use crate::query::beats::{first_of, own_promises, own_violation, told_breaks};
@@ -19,7 +21,7 @@ pub struct Still {
     run: Box<dyn Run>,
     pub(super) index: SceneIndex,
     /// The number of the violation that is highlighted.
-    pub(super) focus: Option<usize>,
+    focus: Option<usize>,
 }
 
 /// [`Still::again`] makes a run in pieces of this length, in microseconds, until it has this many records.
@@ -99,6 +101,15 @@ impl Still {
     /// The violation that is highlighted.
     pub fn violation(&self) -> Option<&AnyViolation> {
         self.run.all_violations().get(self.focus?)
+    }
+
+    /// What a saved diagram shows of a span, or else of the time around the cursor.
+    pub fn diagram_view(&self, span: Option<Window>) -> DiagramView {
+        let (run, index) = (self.run(), &self.index);
+        match span {
+            Some(span) => DiagramView::of(run, index, span, None),
+            None => DiagramView::at_cursor(run, index, SLIDE.0.into(), None, None),
+        }
     }
 
     /// The stage, for a size in pixels.

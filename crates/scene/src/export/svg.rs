@@ -2,10 +2,9 @@
 
 use std::fmt::Write;
 
-use replication::trace::Seq;
 use text::escape;
 
-use crate::diagram::{Diagram, Light, Slant, evidence, joined};
+use crate::diagram::Diagram;
 use crate::messages::{Flight, LossMark, position};
 use crate::picture::geometry::tenths;
 use crate::picture::glyphs;
@@ -23,8 +22,8 @@ pub fn svg(stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) -
 /// The space-time diagram.
 pub fn diagram(diagram: &Diagram) -> String {
     let mut out = Drawing::of(diagram.width, diagram.height);
-    out.diagram(diagram, None);
-    out.over_diagram(diagram, None);
+    out.shapes(&diagram.shapes());
+    out.group("lane-words", "", &diagram.words(u64::MAX));
     out.finish()
 }
 
@@ -61,7 +60,7 @@ impl Drawing {
         text::escape::lines(&self.text).into_owned() + "</svg>\n"
     }
 
-    fn group(&mut self, class: &str, title: &str, shapes: &[Shape]) {
+    pub fn group(&mut self, class: &str, title: &str, shapes: &[Shape]) {
         if shapes.is_empty() {
             return;
         }
@@ -99,36 +98,6 @@ impl Drawing {
         }
     }
 
-    /// The part of a diagram that stays the same while the cursor moves. If something is lit, the rest is dimmed.
-    pub fn diagram(&mut self, diagram: &Diagram, lit: Option<&Light>) {
-        self.shapes(&diagram.ground());
-        for each in &diagram.breaks {
-            self.group("break", "", &each.shapes());
-        }
-        match lit {
-            Some(lit) => self.group(
-                "things dimmed",
-                "",
-                &things(diagram, &|seq| !lit.is_on(seq)),
-            ),
-            None => self.shapes(&things(diagram, &|_| true)),
-        }
-        self.shapes(&diagram.names());
-    }
-
-    /// The rest of a diagram: the veil over the future, what is lit, broken promises and the cursor.
-    pub fn over_diagram(&mut self, diagram: &Diagram, lit: Option<&Light>) {
-        self.shapes(diagram.future().as_slice());
-        if let Some(lit) = lit {
-            self.shapes(&things(diagram, &|seq| lit.is_on(seq)));
-            self.group("evidence", "", &evidence(&lit.evidence));
-        }
-        for bracket in &diagram.brackets {
-            self.group("bracket", "", &bracket.shapes());
-        }
-        self.shapes(&diagram.cursor());
-    }
-
     pub fn shapes(&mut self, shapes: &[Shape]) {
         for shape in shapes {
             let (head, words) = shape.head();
@@ -138,16 +107,6 @@ impl Drawing {
             };
         }
     }
-}
-
-/// Some of a diagram's messages and events.
-fn things(diagram: &Diagram, is_meant: &dyn Fn(Seq) -> bool) -> Vec<Shape> {
-    let lines = || diagram.lines.iter().filter(|line| is_meant(line.seq));
-    let mut all = joined(lines());
-    all.extend(lines().flat_map(Slant::ends));
-    let dots = diagram.dots.iter().filter(|dot| is_meant(dot.seq));
-    all.extend(dots.map(|dot| dot.shape(false)));
-    all
 }
 
 #[cfg(test)]

@@ -1,25 +1,257 @@
 //! The space-time diagram: what is in it, what can be found in it, and what it says.
 
-use crate::common::{FAILOVER, MANAGED, STALE_READ, Watched, busy, shipped};
-use replication::trace::{Kind, MessageKind, Record};
-use scene::diagram::{
-    Axis, DiagramItem, FaultInterval, LINES_MAX, THINGS_MAX, Window, around_cursor,
-    busy as busy_moments, light, run_us, told,
-};
-use scene::picture::geometry::Point;
-use scene::{Diagram, space_time};
+use replication::primitives::ids::Place;
+use replication::primitives::time::SimTime;
+use replication::scenario::Scenario;
+use replication::trace::{Kind, MessageKind};
+use scene::diagram::{DiagramItem, DiagramView, LINES_MAX, THINGS_MAX, Window, light, told};
+use scene::export::frames::{Frames, PictureStyle, Subject};
+use scene::export::shots::rest;
+use scene::export::still::Still;
+use scene::picture::geometry::{Point, Rect};
+use scene::picture::label::{Face, Label, TextAnchor};
+use scene::{Diagram, Form, Hue, own_violation, space_time};
 
-fn diagram(watched: &Watched, axis: &Axis) -> Diagram {
-    space_time(watched.run(), &watched.index, (840.0, 300.0), axis, None)
+use crate::common::reading::{having, texts};
+use crate::common::{FAILOVER, MANAGED, STALE_READ, Watched, busy, shipped};
+use crate::why::{figures, whole};
+
+const SIZE: (f64, f64) = (960.0, 440.0);
+
+const QUORUMS: &str = "leaderless A, B, C, D, E  w 3  r 3
+start x = old
+Ann writes x = new reaching A, B, C
+x = new never reaches D, E
+Bob reads x from C, D, E gets new
+say C is in both quorums.";
+
+fn diagram(watched: &Watched, window: Window) -> Diagram {
+    let view = DiagramView {
+        window,
+        ..DiagramView::default()
+    };
+    space_time(watched.run(), &watched.index, SIZE, view, None)
 }
 
-/// An axis with its quiet periods folded.
-fn folded(watched: &Watched, window: Window) -> Axis {
-    Axis::folded(window, &busy_moments(watched.run(), &watched.index, window))
+/// The diagram that a run has if nobody chooses a part of it.
+fn usual(watched: &Watched) -> (DiagramView, Diagram) {
+    let view = DiagramView::at_cursor(watched.run(), &watched.index, SIZE.0, None, None);
+    (
+        view,
+        space_time(watched.run(), &watched.index, SIZE, view, None),
+    )
+}
+
+fn written(text: &str) -> Scenario {
+    text_form::read(text).expect("a figure").scenario
+}
+
+/// The saved diagram at 1920×1080.
+fn slide(scenario: Scenario) -> String {
+    let mut still = Still::of(scenario, Some(SimTime(u64::MAX)));
+    let look = PictureStyle {
+        subject: Subject::Diagram(still.diagram_view(None)),
+        size: Some((1920, 1080)),
+        has_words: true,
+        is_exam: false,
+    };
+    let end = still.run().now();
+    let shot = rest(&mut still, end, false);
+    let mut frames = Frames::new(still, &[shot], look);
+    assert_eq!(frames.size(), (1920, 1080));
+    frames.svg(end)
+}
+
+/// The texts of a saved picture, each with its rectangle and its size in pixels.
+fn labels(svg: &str) -> Vec<(&str, Rect, f64)> {
+    let after = |line: &str, start: &str| {
+        let rest = line.split_once(start)?.1;
+        rest.split(['"', ')']).next()?.parse::<f64>().ok()
+    };
+    let (mut zoom, mut down, mut all) = (1.0, 0.0, Vec::new());
+    for line in svg.lines() {
+        zoom = after(line, "scale(").unwrap_or(zoom);
+        down = after(line, "translate(0 ").unwrap_or(down);
+        if let Some(size) = after(line, "font-size=\"") {
+            let words = line.split(['>', '<']).nth(2).expect("a text");
+            let [x, y] = [" x=\"", " y=\""].map(|name| after(line, name).unwrap_or_default());
+            let face = if line.contains("f-title") {
+                Face::Title
+            } else {
+                Face::Plain
+            };
+            let anchors = [TextAnchor::Middle, TextAnchor::End].into_iter();
+            let mut anchors = anchors.filter(|it| line.contains(&format!("\"{}\"", it.name())));
+            let plain = words.replace("&#39;", "'").replace("&gt;", ">");
+            let label = Label::new(
+                Point::new(zoom * x, zoom * (y + down)),
+                plain,
+                face,
+                zoom * size,
+            );
+            all.push((
+                words,
+                label.anchored(anchors.next().unwrap_or_default()).bounds(),
+                zoom * size,
+            ));
+        }
+    }
+    all
 }
 
 #[test]
-fn everything_keeps_within_the_plot_and_its_limit() {
+fn on_a_slide_each_known_figure_has_large_labels_that_do_not_touch() {
+    for (name, scenario) in figures() {
+        let says: Vec<String> = scenario
+            .step_lines()
+            .iter()
+            .map(|it| it.say.to_owned())
+            .collect();
+        let svg = slide(scenario);
+        let labels = labels(&svg);
+        assert!(labels.len() > 8 && !svg.contains("cursor"), "{name}");
+        for (place, (words, rect, size)) in labels.iter().enumerate() {
+            assert!(*size >= 24.0, "{name}: {words}");
+            assert!(
+                Rect::new(0.0, 0.0, 1920.0, 1080.0).holds(*rect),
+                "{name}: {words}"
+            );
+            let touched = labels[..place].iter().find(|other| other.1.overlaps(*rect));
+            assert_eq!(touched, None, "{name}: {words}");
+        }
+        let said = says.last().and_then(|say| say.split(' ').next_back());
+        assert!(
+            said.is_none_or(|word| svg.contains(&format!("{word}</text>"))),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn a_text_without_a_title_has_no_heading_and_its_author_s_words() {
+    let svg = slide(written(QUORUMS));
+    assert!(svg.contains(">C is in both quorums.</text>") && !svg.contains("A figure</text>"));
+}
+
+#[test]
+fn each_copy_s_answer_has_its_value_and_a_lost_message_ends_beside_its_lane() {
+    let watched = whole(written(QUORUMS));
+    let (_, diagram) = usual(&watched);
+    let words = diagram.words(u64::MAX);
+    assert_eq!(
+        texts(&words, "operation"),
+        ["read: x = new", "write x = new"]
+    );
+    let answered_us = diagram.lines.last().expect("an answer").during.from_us;
+    let answers = diagram
+        .texts
+        .iter()
+        .filter(|text| text.at_us == answered_us);
+    let answers: Vec<_> = answers.map(|text| text.shape.clone()).collect();
+    assert_eq!(texts(&answers, "in-hue"), ["new", "old", "old"]);
+    let lost: Vec<_> = diagram.lines.iter().filter(|line| line.lost).collect();
+    assert_eq!(lost.len(), 2);
+    for (line, lane) in lost.iter().zip(&diagram.lanes[4..]) {
+        assert!((5.0..20.0).contains(&(lane.y - line.to.y)), "{line:?}");
+    }
+}
+
+#[test]
+fn a_wait_takes_no_room_unless_time_is_true() {
+    let watched = whole(written(
+        "leaderless A, B\nAnn writes x = 1\nwait 3 seconds\nAnn reads x",
+    ));
+    let narrowest = |is_true_time| {
+        let view = DiagramView {
+            is_true_time,
+            ..usual(&watched).0
+        };
+        let lines = space_time(watched.run(), &watched.index, SIZE, view, None).lines;
+        lines
+            .iter()
+            .map(|it| it.to.x - it.from.x)
+            .fold(f64::MAX, f64::min)
+    };
+    assert!(narrowest(false) > 60.0 && narrowest(true) < 10.0);
+}
+
+#[test]
+fn a_story_s_diagram_has_the_evidence_of_its_own_promise_and_names_only_that() {
+    let mut stories = 0;
+    for (name, scenario) in shipped().into_iter().chain(figures()) {
+        let watched = whole(scenario);
+        let (run, (view, diagram)) = (watched.run(), usual(&watched));
+        let Some(number) = own_violation(run) else {
+            continue;
+        };
+        let violation = &run.all_violations()[number];
+        assert_eq!(view.violation, Some(number), "{name}");
+        let is_inside =
+            |seq: &replication::trace::Seq| view.window.holds(run.records()[seq.index()].at.0);
+        assert!(violation.evidence.iter().all(is_inside), "{name}");
+        let title = format!("{} ✗", violation.promise.title());
+        assert_eq!(
+            texts(&diagram.words(u64::MAX), "bracket"),
+            [title],
+            "{name}"
+        );
+        if let Kind::Saw { .. } = run.records()[violation.at.index()].kind {
+            assert!(!having(&diagram.bars, "suffers").is_empty(), "{name}");
+        }
+        stories += 1;
+    }
+    assert!(stories > 30, "only {stories} stories");
+}
+
+/// The lanes come from what copies store and apply. The answers come from what they look up.
+#[test]
+fn a_copy_answers_with_what_its_lane_shows() {
+    let (mut answers, mut wrong) = (0, Vec::new());
+    for (name, scenario) in shipped().into_iter().chain(figures()) {
+        let has_one_value =
+            scenario.structure.keys == 1 && !scenario.document.to_string().contains("merge");
+        let watched = whole(scenario);
+        let records = watched.run().records();
+        let served = records
+            .iter()
+            .filter(|it| matches!(it.kind, Kind::Served { .. }));
+        for record in served.filter(|_| has_one_value).take(12) {
+            let diagram = diagram(&watched, Window::new(record.at.0, record.at.0));
+            let Kind::Served { node, .. } = record.kind else {
+                unreachable!("it is a look-up")
+            };
+            let lane = diagram
+                .lanes
+                .iter()
+                .find(|it| it.place == Place::Node(node))
+                .expect("a lane");
+            let end = scene::picture::geometry::path(" #H#", &[lane.y, SIZE.0]);
+            let is_on_lane = |form: &Form| matches!(form, Form::Path(d) if d.contains(end.split_inclusive('H').next().unwrap()));
+            // With siblings, the lane has the colour of one of them.
+            let at_once = records.iter().filter(|it| it.at == record.at);
+            let mut hues = at_once.filter_map(|it| match it.kind {
+                Kind::Served { node: of, held, .. } if of == node => {
+                    Some(held.write.map_or("v-none", |it| Hue::of(it).class()))
+                }
+                _ => None,
+            });
+            let is_shown = |hue| {
+                having(&diagram.ground, &format!("holding {hue}"))
+                    .iter()
+                    .any(|it| is_on_lane(&it.form))
+            };
+            if !hues.any(is_shown) {
+                wrong.push((name.clone(), record.at.0));
+            }
+            answers += 1;
+        }
+    }
+    assert_eq!(wrong, []);
+    assert!(answers > 200, "only {answers} answers");
+}
+
+#[test]
+fn everything_keeps_within_the_picture_and_its_limit() {
     for leaderless in [false, true] {
         let watched = Watched::new(&busy(leaderless, 6, 6)).at_ms(4_000);
         for (from, to) in [
@@ -28,25 +260,21 @@ fn everything_keeps_within_the_plot_and_its_limit() {
             (3_900_000, 9_000_000),
             (5, 5),
         ] {
-            let axis = Axis::even(Window::new(from, to));
-            let run = watched.run();
-            let diagram = space_time(run, &watched.index, (700.0, 240.0), &axis, None);
-            assert_eq!(diagram.lanes.len(), 12 + usize::from(leaderless));
+            let diagram = diagram(&watched, Window::new(from, to));
             assert!(diagram.lines.len() <= LINES_MAX);
-            assert!(diagram.things().len() <= THINGS_MAX);
-            let plot = diagram.plot.grown(0.01);
+            assert!(diagram.things(from).len() <= THINGS_MAX);
+            let whole = Rect::new(0.0, 0.0, SIZE.0, SIZE.1);
             for line in &diagram.lines {
-                assert!(plot.contains(line.from), "{line:?}");
-                assert!(plot.contains(line.to), "{line:?}");
+                assert!(
+                    whole.contains(line.from) && whole.contains(line.to),
+                    "{line:?}"
+                );
             }
-            for band in &diagram.bands {
-                // A problem of the whole network is shown above the lanes.
-                let above = band.fault == FaultInterval::Lossy;
-                assert_eq!(band.rect.bottom() <= diagram.plot.y, above, "{band:?}");
-                assert!(plot.x <= band.rect.x && band.rect.right() <= plot.right());
-            }
-            for reign in &diagram.reigns {
-                assert!(plot.x <= reign.from_x && reign.to_x <= plot.right());
+            for shape in diagram.shapes().iter().chain(&diagram.words(u64::MAX)) {
+                assert!(
+                    shape.bounds().is_none_or(|it| whole.grown(0.1).holds(it)),
+                    "{shape:?}"
+                );
             }
         }
     }
@@ -55,58 +283,42 @@ fn everything_keeps_within_the_plot_and_its_limit() {
 #[test]
 fn a_cut_a_pause_and_a_crash_are_bands_that_say_what_they_are() {
     let watched = Watched::new(MANAGED).at_ms(3000);
-    let axis = Axis::even(Window::new(800_000, 3_000_000));
-    let diagram = diagram(&watched, &axis);
-    for (fault, label) in [
-        (FaultInterval::CutOff, "cut off"),
-        (FaultInterval::Paused, "paused"),
-        (FaultInterval::Down, "down"),
+    let diagram = diagram(&watched, Window::new(800_000, 3_000_000));
+    let words = diagram.words(u64::MAX);
+    for (class, label) in [
+        ("cut-band", "cut off"),
+        ("slow-band", "paused"),
+        ("down-band", "down"),
     ] {
-        let band = diagram.bands.iter().find(|band| band.fault == fault);
-        let band = band.unwrap_or_else(|| panic!("no band for {label}"));
-        assert!([label, ""].contains(&band.label.1.as_str()), "{band:?}");
+        assert!(!having(&diagram.ground, class).is_empty(), "{label}");
+        assert!(texts(&words, class).contains(&label), "{label}");
     }
-    assert!(diagram.bands.iter().any(|band| !band.label.1.is_empty()));
 }
 
 #[test]
-fn loss_is_a_strip_over_all_lanes_while_it_lasts() {
-    let lossy = STALE_READ.replacen(
-        r#""clients""#,
-        r#""script": [ { "at_ms": 500, "set": { "/network/loss_percent": 5 } }, { "at_ms": 900, "set": { "/network/loss_percent": 0 } } ], "clients""#,
-        1,
-    );
-    let watched = Watched::new(&lossy).at_ms(1500);
-    let diagram = diagram(&watched, &Axis::even(Window::new(0, 1_000_000)));
-    let [band] = &diagram.bands[..] else {
-        panic!("{:?}", diagram.bands);
-    };
-    assert_eq!((band.fault, band.at_us), (FaultInterval::Lossy, 500_000));
-    assert_eq!(band.label.1, "5 % of all messages are lost");
-    assert!((band.rect.right() - (diagram.plot.x + 0.9 * diagram.plot.w)).abs() < 0.1);
-    assert!(band.rect.bottom() <= diagram.plot.y);
-}
-
-#[test]
-fn the_lanes_say_who_led_when() {
+fn the_lanes_say_who_led_when_and_name_epochs_only_if_they_change() {
     let watched = Watched::new(FAILOVER).at_ms(5000);
-    let diagram = diagram(&watched, &Axis::even(Window::new(0, 5_000_000)));
-    let labels: Vec<&str> = diagram
-        .reigns
-        .iter()
-        .map(|reign| reign.label.as_str())
-        .collect();
-    assert!(labels.contains(&"epoch 1"), "{labels:?}");
-    assert!(labels.contains(&"epoch 2"), "{labels:?}");
-    let lanes: Vec<f64> = diagram.reigns.iter().map(|reign| reign.y).collect();
-    assert!(lanes.iter().any(|y| *y != lanes[0]));
+    let words = diagram(&watched, Window::new(0, 5_000_000)).words(u64::MAX);
+    assert_eq!(
+        texts(&words, "leads-band"),
+        ["leader, epoch 1", "leader, epoch 2"]
+    );
+    let calm = diagram(&watched, Window::new(0, 100_000));
+    assert_eq!(texts(&calm.words(u64::MAX), "leads-band"), [""; 0]);
+    assert_eq!(having(&calm.ground, "crown").len(), 1);
 }
 
 #[test]
 fn a_line_is_found_under_the_pointer_and_nothing_is_found_away_from_all() {
     let watched = Watched::new(STALE_READ).at_ms(1275);
-    let diagram = diagram(&watched, &Axis::even(Window::new(800_000, 1_800_000)));
-    for thing in diagram.things() {
+    let view = DiagramView::of(
+        watched.run(),
+        &watched.index,
+        Window::new(800_000, 1_800_000),
+        None,
+    );
+    let diagram = space_time(watched.run(), &watched.index, SIZE, view, None);
+    for thing in diagram.things(0) {
         let found = diagram.nearest(thing.at, 6.0);
         assert!(found.is_some(), "{thing:?}");
         if matches!(thing.what, DiagramItem::Violation(_)) {
@@ -152,7 +364,7 @@ fn a_message_is_told_with_who_what_and_when() {
 fn what_was_lost_is_told_as_lost() {
     let watched = Watched::new(MANAGED).at_ms(3000);
     let run = watched.run();
-    let diagram = diagram(&watched, &Axis::even(Window::new(0, 3_000_000)));
+    let diagram = diagram(&watched, Window::new(0, 3_000_000));
     let lost = diagram.lines.iter().filter(|line| line.lost);
     let said: Vec<String> = lost
         .map(|line| told(run, &watched.index, DiagramItem::Message(line.seq)))
@@ -167,9 +379,8 @@ fn what_was_lost_is_told_as_lost() {
 fn what_led_to_a_message_and_what_came_of_it_is_lit() {
     let watched = Watched::new(STALE_READ).at_ms(1275);
     let (run, index) = (watched.run(), &watched.index);
-    let axis = Axis::even(Window::new(0, 1_800_000));
-    let diagram = diagram(&watched, &axis);
-    // The client's request, the leader's message about it and the follower's acknowledgement are one chain.
+    let diagram = diagram(&watched, Window::new(0, 1_800_000));
+    // The client's request and the leader's message about it are one chain.
     let kind = |line: &scene::diagram::Slant| match run.records()[line.seq.index()].kind {
         Kind::Sent { message, .. } => message,
         _ => unreachable!("lines are sendings"),
@@ -177,22 +388,16 @@ fn what_led_to_a_message_and_what_came_of_it_is_lit() {
     let append = diagram
         .lines
         .iter()
-        .find(|line| kind(line) == MessageKind::Append && line.write.is_some())
+        .find(|line| kind(line) == MessageKind::Append && line.colour.starts_with('v'))
         .expect("the leader sends its log");
-    let lit = light(
-        run,
-        index,
-        &diagram,
-        &axis,
-        DiagramItem::Message(append.seq),
-    );
+    let lit = light(run, index, DiagramItem::Message(append.seq), 1_800_000);
     let lit_kinds: Vec<MessageKind> = diagram
         .lines
         .iter()
-        .filter(|line| lit.is_on(line.seq))
+        .filter(|line| lit.contains(&line.seq))
         .map(kind)
         .collect();
-    for wanted in [MessageKind::Write, MessageKind::Append, MessageKind::Ack] {
+    for wanted in [MessageKind::Write, MessageKind::Append] {
         assert!(
             lit_kinds.contains(&wanted),
             "{wanted:?} is not in {lit_kinds:?}"
@@ -202,130 +407,15 @@ fn what_led_to_a_message_and_what_came_of_it_is_lit() {
 }
 
 #[test]
-fn a_violation_lights_its_evidence_and_joins_it() {
-    let (mut joined, mut requests) = (0, 0);
-    for (name, scenario) in shipped() {
-        let mut watched = Watched::of(scenario);
-        watched.seek_ms(60_000);
-        let run = watched.run();
-        let Some(violation) = run.all_violations().first() else {
-            continue;
-        };
-        let axis = folded(&watched, Window::new(0, run_us(run)));
-        let diagram = diagram(&watched, &axis);
-        let lit = light(
-            run,
-            &watched.index,
-            &diagram,
-            &axis,
-            DiagramItem::Violation(0),
-        );
-        for seq in &violation.evidence {
-            assert!(lit.is_on(*seq), "{name}: {seq:?}");
-            // This includes the request to write, which shows the number of the write.
-            let Kind::Invoked { op, .. } = run.records()[seq.index()].kind else {
-                continue;
-            };
-            let asks = |record: &Record| matches!(record.kind, Kind::Sent { message: MessageKind::Write, carries, .. } if carries.op == Some(op));
-            let mut sent = diagram
-                .lines
-                .iter()
-                .filter(|line| asks(&run.records()[line.seq.index()]));
-            if let Some(first) = sent.next() {
-                assert!(lit.is_on(first.seq), "{name}: {op:?}");
-                requests += 1;
-            }
-        }
-        assert!(
-            lit.evidence.is_sorted_by(|one, next| one.x <= next.x),
-            "{name}"
-        );
-        joined += usize::from(lit.evidence.len() > 1);
-    }
-    assert!(joined > 20, "only {joined} violations are joined");
-    assert!(requests > 10, "only {requests} requests to write are lit");
-}
-
-#[test]
-fn the_folded_diagram_of_every_story_keeps_its_order_and_its_room() {
-    let mut folds = 0;
-    for (name, scenario) in shipped() {
-        let mut watched = Watched::of(scenario);
-        watched.seek_ms(60_000);
-        let run = watched.run();
-        for window in [
-            Window::new(0, run_us(run)),
-            around_cursor(run, &watched.index),
-        ] {
-            let axis = folded(&watched, window);
-            folds += axis.folds().count();
-            let diagram = diagram(&watched, &axis);
-            // Nothing begins or ends in a quiet period.
-            for each in &diagram.breaks {
-                let inside = |x: f64| each.rect.x < x && x < each.rect.right();
-                for line in &diagram.lines {
-                    let begins = window.holds(line.during.from_us) && inside(line.from.x);
-                    let ends = window.holds(line.during.to_us) && inside(line.to.x);
-                    assert!(!begins && !ends, "{name}: {line:?} in {each:?}");
-                }
-                assert!(diagram.dots.iter().all(|dot| !inside(dot.at.x)), "{name}");
-            }
-            let ticks: Vec<f64> = diagram.ticks.iter().map(|(x, _)| *x).collect();
-            assert!(
-                ticks.is_sorted_by(|one, next| next - one > 40.0),
-                "{name}: {ticks:?}"
-            );
-        }
-    }
-    assert!(folds > 10, "only {folds} folds");
-}
-
-#[test]
-fn a_run_that_has_ended_is_quiet_up_to_its_end_and_no_other_is() {
-    let mut watched = Watched::new(STALE_READ).at_ms(1_000);
-    let whole = Window::new(0, run_us(watched.run()));
-    let known = busy_moments(watched.run(), &watched.index, whole);
-    assert_eq!(known.last(), Some(&1_000_000));
-    watched.seek_ms(60_000);
-    let whole = Window::new(0, run_us(watched.run()));
-    let known = busy_moments(watched.run(), &watched.index, whole);
-    assert_eq!(known.last(), Some(&whole.to_us));
-}
-
-#[test]
-fn no_label_runs_into_a_fold() {
-    let mut labels = 0;
-    for (name, scenario) in shipped() {
-        let mut watched = Watched::of(scenario);
-        watched.seek_ms(60_000);
-        let axis = folded(&watched, Window::new(0, run_us(watched.run())));
-        let diagram = diagram(&watched, &axis);
-        let bands = diagram.bands.iter().filter(|band| !band.label.1.is_empty());
-        let bands = bands.filter(|band| band.fault != FaultInterval::Lossy);
-        for band in bands {
-            labels += 1;
-            // No letter of this size is narrower than this.
-            let end = band.label.0.x + 2.5 * band.label.1.chars().count() as f64;
-            let covers =
-                |at: scene::picture::geometry::Rect| band.label.0.x < at.right() && at.x < end;
-            assert!(
-                !diagram.breaks.iter().any(|each| covers(each.rect)),
-                "{name}: {band:?}"
-            );
-        }
-    }
-    assert!(labels > 10, "only {labels} labels");
-}
-
-#[test]
 fn a_hand_over_is_a_line_between_two_clients_and_says_so() {
     let mut stories = shipped().into_iter();
     let story = stories.find(|(name, _)| name == "job-before-its-row");
     let watched = Watched::of(story.expect("a story").1).at_ms(2000);
-    let diagram = diagram(&watched, &Axis::even(Window::new(0, 2_000_000)));
+    let diagram = diagram(&watched, Window::new(0, 2_000_000));
     let lanes = (diagram.lanes[0].y, diagram.lanes[1].y);
     let mut lines = diagram.lines.iter();
-    let line = lines.find(|line| (line.from.y, line.to.y) == lanes);
+    let line =
+        lines.find(|line| lanes.0 < line.from.y && line.from.y < line.to.y && line.to.y < lanes.1);
     let line = line.expect("a line from Web to Worker");
     assert_eq!(line.during.to_us - line.during.from_us, 300_000);
     let said = told(

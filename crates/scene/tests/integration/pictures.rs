@@ -6,7 +6,7 @@ use crate::common::{
     CERTIFIED, FAILOVER, MANAGED, QUORUM, SENTINELS, SLOPPY, STALE_READ, TWO_LEADERS, Watched,
 };
 use expect_test::{ExpectFile, expect_file};
-use scene::diagram::{Axis, Window};
+use scene::diagram::{DiagramView, Window};
 use scene::{flights, marks, space_time, stage, svg};
 
 fn picture(json: &str, ms: u64, (width, height): (f64, f64), expect: ExpectFile) {
@@ -140,8 +140,7 @@ fn three_managers_that_ask_one_another() {
 fn a_diagram() {
     let watched = Watched::new(STALE_READ).at_ms(1275);
     let run = watched.run();
-    let focus = run.all_violations().last();
-    let axis = Axis::even(Window::new(800_000, 1_800_000));
-    let diagram = space_time(run, &watched.index, (840.0, 250.0), &axis, focus);
+    let view = DiagramView::of(run, &watched.index, Window::new(800_000, 1_800_000), None);
+    let diagram = space_time(run, &watched.index, (840.0, 320.0), view, None);
     expect_file!["../snapshots/diagram.svg"].assert_eq(&scene::export::svg::diagram(&diagram));
 }

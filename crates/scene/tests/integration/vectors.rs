@@ -1,8 +1,9 @@
 //! Version vectors and vector clocks: on the stage, in the diagram and in the log.
 
-use scene::diagram::{Axis, Window};
+use scene::diagram::{DiagramView, Window};
 use scene::{log_words, space_time, stage};
 
+use crate::common::reading::texts;
 use crate::common::{Watched, shipped};
 
 /// Figure 3 of the paper about Dynamo. Each writer asks the node of its own region.
@@ -23,9 +24,13 @@ fn log(watched: &Watched) -> String {
 }
 
 fn in_diagram(watched: &Watched, to_ms: u64) -> Vec<String> {
-    let axis = Axis::folded(Window::new(0, 1000 * to_ms), &[]);
-    let diagram = space_time(watched.run(), &watched.index, (1200.0, 400.0), &axis, None);
-    let texts = diagram.labels.into_iter().map(|(_, text)| text);
+    let view = DiagramView {
+        window: Window::new(0, 1000 * to_ms),
+        ..DiagramView::default()
+    };
+    let words =
+        space_time(watched.run(), &watched.index, (1440.0, 560.0), view, None).words(u64::MAX);
+    let texts = texts(&words, "f-plain").into_iter().map(str::to_owned);
     texts
         .filter(|text| text.contains(['[', '(']) || text.contains("waits"))
         .collect()
@@ -54,7 +59,8 @@ fn dynamo_s_figure_has_its_vectors() {
         "D4 [A 2, C 1]",
         "D5 [A 3, B 1, C 1]",
     ];
-    assert_eq!(in_diagram(&watched, 1500), figure);
+    // The lane beside each vector has its value.
+    assert_eq!(in_diagram(&watched, 1500), figure.map(|it| &it[3..]));
     let log = log(&watched);
     assert!(figure.iter().all(|version| log.contains(version)), "{log}");
     assert!(said_of(&watched, 0).contains("#5 is [A 3, B 1, C 1]"));

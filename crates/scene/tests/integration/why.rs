@@ -8,17 +8,17 @@ use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, PromiseId};
 use replication::scenario::Scenario;
 use replication::trace::Kind;
-use scene::diagram::why::Sketch;
 use scene::picture::geometry::Rect;
 use scene::{Walkthrough, walkthrough};
 
+use crate::common::reading::texts;
 use crate::common::{self, Watched, interactions, shipped};
 
 /// How many violations of one promise are looked at in each run.
 const CASES_MAX: usize = 12;
 
 /// The known figures, with their files' names.
-fn figures() -> Vec<(String, Scenario)> {
+pub fn figures() -> Vec<(String, Scenario)> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../figures");
     let read = |file: fs::DirEntry| {
         let text = fs::read_to_string(file.path()).expect("a text");
@@ -32,7 +32,8 @@ fn figures() -> Vec<(String, Scenario)> {
     files.map(|file| file.expect("a file")).map(read).collect()
 }
 
-fn whole(scenario: Scenario) -> Watched {
+/// A run that is known to its end.
+pub fn whole(scenario: Scenario) -> Watched {
     let mut watched = Watched::of(scenario);
     watched.run.seek(SimTime(u64::MAX));
     watched.index.update(watched.run.as_ref());
@@ -80,10 +81,17 @@ fn each_violation_has_steps_and_each_step_has_its_mark() {
         promises.insert(violation.promise);
         let harms = told.steps.iter().filter(|step| step.is_harm);
         assert_eq!(harms.count(), 1, "{name}");
-        let marks = &told.sketch.marks;
-        let numbers: BTreeSet<usize> = marks.iter().map(|mark| mark.number).collect();
-        assert!(numbers.into_iter().eq(1..=told.steps.len()), "{name}");
-        assert!(marks.is_sorted_by_key(|mark| mark.at.x), "{name}");
+        let words = told.sketch.words(u64::MAX);
+        let mut numbers = texts(&words, "ordinal");
+        numbers.dedup();
+        let wanted = (1..=told.steps.len()).map(|number| number.to_string());
+        assert!(wanted.eq(numbers), "{name}");
+        let marks = told
+            .sketch
+            .texts
+            .iter()
+            .filter(|it| it.shape.class.contains("ordinal"));
+        assert!(marks.is_sorted_by_key(|mark| mark.at_us), "{name}");
     });
     assert_eq!(promises.len(), PromiseId::COUNT);
 }
@@ -93,14 +101,24 @@ fn each_arrow_is_a_message_between_its_lanes() {
     for_each(|name, watched, _, told| {
         let (sketch, records) = (&told.sketch, watched.run().records());
         let y = |place| sketch.lanes.iter().find(|it| it.place == place).unwrap().y;
-        for arrow in &sketch.arrows {
-            let Kind::Sent { from, to, .. } = records[arrow.seq.index()].kind else {
-                panic!("{name}: {arrow:?}");
+        for arrow in &sketch.lines {
+            let (from, to) = match records[arrow.seq.index()].kind {
+                Kind::Sent { from, to, .. } => (from, to),
+                Kind::Invoked { op, .. } if watched.run().scenario().handover(op).is_some() => {
+                    continue;
+                }
+                _ => panic!("{name}: {arrow:?}"),
             };
-            assert_eq!(arrow.from.y, y(from), "{name}");
+            // It begins and ends at the edge of a lane or of a bar.
+            let is_at = |end: f64, place| (end - y(place)).abs() <= 11.0;
+            let window = sketch.axis.window();
+            assert!(
+                is_at(arrow.from.y, from) || !window.holds(arrow.during.from_us),
+                "{name}"
+            );
             assert!(arrow.from.x <= arrow.to.x, "{name}");
             assert!(
-                !arrow.arrives || (arrow.to.y - y(to)).abs() < 1e-9,
+                arrow.lost || is_at(arrow.to.y, to) || !window.holds(arrow.during.to_us),
                 "{name}"
             );
             let mut fates = records.iter().filter(|it| it.cause == Some(arrow.seq));
@@ -111,7 +129,7 @@ fn each_arrow_is_a_message_between_its_lanes() {
                 )
             };
             if let Some(fate) = fates.find(|it| is_end(it.kind)) {
-                assert_eq!(arrow.arrives, fate.kind == Kind::Delivered, "{name}");
+                assert_eq!(!arrow.lost, fate.kind == Kind::Delivered, "{name}");
             }
         }
     });
@@ -121,11 +139,10 @@ fn each_arrow_is_a_message_between_its_lanes() {
 fn nothing_leaves_the_box_and_no_text_covers_another() {
     for_each(|name, _, _, told| {
         let sketch = &told.sketch;
-        let room = Rect::new(0.0, 0.0, Sketch::WIDTH, sketch.height);
-        let mut ends = sketch.arrows.iter().flat_map(|it| [it.from, it.to]);
+        let room = Rect::new(0.0, 0.0, sketch.width, sketch.height);
+        let mut ends = sketch.lines.iter().flat_map(|it| [it.from, it.to]);
         assert!(ends.all(|end| room.grown(-4.0).contains(end)), "{name}");
-        let mut texts = sketch.shapes();
-        texts.retain(|shape| matches!(shape.form, scene::Form::Text(..)));
+        let texts = sketch.words(u64::MAX);
         let texts: Vec<Rect> = texts.iter().filter_map(|it| it.bounds()).collect();
         for (place, text) in texts.iter().enumerate() {
             assert!(room.holds(*text), "{name}: {text:?}");

@@ -139,7 +139,7 @@ impl Arrivals {
 
     /// The messages that end in the visible stretch, and where.
     fn all(&self) -> Vec<(Seq, Point)> {
-        let window = self.sight.seen.axis.window();
+        let window = self.sight.seen.picture.axis.window();
         let lines = self.sight.seen.picture.lines.iter();
         let lines = lines.filter(|line| window.holds(line.during.to_us) && self.is_sent(line.seq));
         lines.map(|line| (line.seq, line.to)).collect()
@@ -186,7 +186,7 @@ impl Arrivals {
         if let Some(layer) = area.and_then(|area| area.query_selector(".arrivals").ok()?) {
             let _ = layer.set_pointer_capture(event.pointer_id());
         }
-        let (last, axis) = (None, self.sight.seen.axis.clone());
+        let (last, axis) = (None, self.sight.seen.picture.axis.clone());
         self.held.replace(Some(DraggedArrival {
             sent,
             from,

@@ -2,86 +2,45 @@
 
 use std::rc::Rc;
 
-use scene::diagram::{Bracket, DiagramItem, Light, evidence, joined};
-use scene::{Diagram as Picture, Shape};
+use replication::trace::Seq;
+use scene::diagram::{DiagramItem, Slant, joined};
 use yew::prelude::*;
 
 use super::Seen;
 use crate::paint::shapes;
 
-/// The whole drawing. `lit` is what the visitor points at, and everything that is highlighted with it.
-pub fn drawing(all: &Rc<Seen>, lit: Option<&(DiagramItem, Light)>) -> Html {
-    let picture = &all.picture;
-    let chosen = |what| lit.is_some_and(|(chosen, _)| *chosen == what);
-    html! {
-        <>
-            <Ground seen={all.clone()} lit={lit.cloned()}/>
-            // This covers the part after the cursor.
-            { shapes(picture.future().as_slice()) }
-            if let Some((_, light)) = lit {
-                { things(picture, lit, true) }
-                <g class="evidence">{ shapes(&evidence(&light.evidence)) }</g>
-            }
-            for each in picture.brackets.iter() { { bracket(each, chosen(DiagramItem::Violation(each.number))) } }
-            { shapes(&picture.cursor()) }
-        </>
-    }
-}
-
-/// The part of the drawing that stays the same while the cursor moves.
+/// A diagram, and what is highlighted in it.
 #[derive(Properties)]
-struct GroundProps {
-    seen: Rc<Seen>,
-    lit: Option<(DiagramItem, Light)>,
+pub struct DrawingProps {
+    /// The diagram.
+    pub seen: Rc<Seen>,
+    /// What the visitor points at, and the records that are highlighted with it, in order.
+    pub lit: Option<(DiagramItem, Vec<Seq>)>,
 }
 
-impl PartialEq for GroundProps {
+impl PartialEq for DrawingProps {
     fn eq(&self, other: &Self) -> bool {
-        let (one, two) = (&self.seen.picture, &other.seen.picture);
-        self.lit == other.lit && one.is_same_at_another_cursor(two)
+        Rc::ptr_eq(&self.seen, &other.seen) && self.lit == other.lit
     }
 }
 
+/// Everything but the cursor.
 #[component]
-fn Ground(props: &GroundProps) -> Html {
+pub fn DiagramShapes(props: &DrawingProps) -> Html {
     let picture = &props.seen.picture;
+    let (what, seqs) = props.lit.as_ref().map(|(what, seqs)| (*what, seqs)).unzip();
+    let is_lit = |line: &&Slant| seqs.is_some_and(|seqs| seqs.binary_search(&line.seq).is_ok());
+    let (lit, others): (Vec<&Slant>, Vec<&Slant>) = picture.lines.iter().partition(is_lit);
+    let is_chosen = |line: &Slant| what == Some(DiagramItem::Message(line.seq));
     html! {
         <>
-            { shapes(&picture.ground()) }
-            for each in picture.breaks.iter() { <g class="break">{ shapes(&each.shapes()) }</g> }
-            { things(picture, props.lit.as_ref(), false) }
-            { shapes(&picture.names()) }
+            { shapes(&picture.ground) }
+            <g class={classes!("things", (!lit.is_empty()).then_some("dimmed"))}>{ shapes(&joined(others.into_iter())) }</g>
+            <g class="things lit">
+                for line in lit { <g class={is_chosen(line).then_some("chosen")}>{ shapes(&line.shapes()) }</g> }
+            </g>
+            { shapes(&picture.bars) }
+            <g class="lane-words">{ shapes(&picture.words(u64::MAX)) }</g>
         </>
-    }
-}
-
-/// Messages and events: either the highlighted ones, or all others.
-fn things(picture: &Picture, lit: Option<&(DiagramItem, Light)>, are_lit: bool) -> Html {
-    let is_meant = |seq| lit.is_some_and(|(_, light)| light.is_on(seq)) == are_lit;
-    let chosen = |what| lit.is_some_and(|(chosen, _)| *chosen == what);
-    let class = match (are_lit, lit.is_some()) {
-        (true, _) => "things lit",
-        (false, true) => "things dimmed",
-        (false, false) => "things",
-    };
-    let lines = || picture.lines.iter().filter(|line| is_meant(line.seq));
-    let mut all: Vec<Shape> = match are_lit {
-        true => lines()
-            .map(|line| line.line(chosen(DiagramItem::Message(line.seq))))
-            .collect(),
-        false => joined(lines()),
-    };
-    all.extend(lines().flat_map(|line| line.ends()));
-    let dots = picture.dots.iter().filter(|dot| is_meant(dot.seq));
-    all.extend(dots.map(|dot| dot.shape(chosen(DiagramItem::Event(dot.seq)))));
-    html! { <g {class}>{ shapes(&all) }</g> }
-}
-
-/// A broken promise: a bracket over its evidence, with its name.
-fn bracket(bracket: &Bracket, chosen: bool) -> Html {
-    html! {
-        <g class={classes!("bracket", chosen.then_some("chosen"))} data-violation={bracket.number.to_string()}>
-            { shapes(&bracket.shapes()) }
-        </g>
     }
 }

@@ -21,10 +21,8 @@ const ZOOM_PER_PIXEL: f64 = 0.002;
 /// A pointer that is pressed.
 pub struct Drag {
     pointer: i32,
-    /// Where it was pressed.
+    /// Where it was pressed, or last moved the visible stretch.
     from_x: f64,
-    /// The moment under the pointer, which stays under it.
-    moment_us: u64,
     /// Whether it has moved too far for a click.
     pub moved: bool,
 }
@@ -61,13 +59,12 @@ pub fn pointing(
     pointed: &UseStateHandle<Pointed>,
 ) -> Pointing {
     let down = {
-        let (area, seen, dragged) = (area.clone(), sight.seen.clone(), dragged.clone());
+        let (area, dragged) = (area.clone(), dragged.clone());
         Callback::from(move |event: PointerEvent| {
             let at = point_of(&event, &area).filter(|_| event.button() == 0 && event.is_primary());
             *dragged.borrow_mut() = at.map(|at| Drag {
                 pointer: event.pointer_id(),
                 from_x: at.x,
-                moment_us: seen.moment_us(at.x),
                 moved: false,
             });
         })
@@ -93,7 +90,10 @@ pub fn pointing(
                         .map(|area| area.set_pointer_capture(drag.pointer));
                 }
                 if drag.moved {
-                    sight.go(RangeChange::Hold(drag.moment_us, sight.seen.share(at.x)));
+                    let from_x = std::mem::replace(&mut drag.from_x, at.x);
+                    sight.go(RangeChange::Pan(
+                        (from_x - at.x) / sight.seen.picture.plot.w,
+                    ));
                 }
                 return;
             }
@@ -151,7 +151,7 @@ fn wheeled(event: &WheelEvent, share: f64, sight: &Sight) -> Option<RangeChange>
     let (x, y) = (event.delta_x(), event.delta_y());
     if event.ctrl_key() || event.meta_key() {
         let by = 1.0 + ZOOM_PER_PIXEL * y.clamp(-200.0, 200.0);
-        return Some(RangeChange::Zoom(by, Some(share.clamp(0.0, 1.0))));
+        return Some(RangeChange::Zoom(by, share.clamp(0.0, 1.0)));
     }
     let sideways = match event.shift_key() && x == 0.0 {
         true => y,
@@ -181,7 +181,7 @@ pub fn keys(
         match event.key().as_str() {
             "ArrowDown" | "ArrowUp" => {
                 // The first key press starts at the cursor.
-                let now_us = sight.seen.picture.now_us;
+                let now_us = sight.app.with(|run, _| run.now().0);
                 let here = || lines.partition_point(|(thing, _)| thing.at_us < now_us);
                 let next = match event.key() == "ArrowDown" {
                     true => at.map_or_else(here, |place| place + 1),

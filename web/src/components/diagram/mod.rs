@@ -13,25 +13,26 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::playback::diagram_range::{RangeChange, ShownRun, Stretch};
+use controls::playback::diagram_range::{RangeChange, Stretch};
 use replication::primitives::time::SimTime;
-use scene::diagram::{Axis, DiagramItem, PointerTarget, Window, all_told, light, told};
+use scene::diagram::{
+    DiagramItem, DiagramView, PointerTarget, Window, all_told, light, run_us, told,
+};
 use scene::picture::geometry::Point;
 use scene::{Diagram as Picture, space_time};
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
-use crate::paint::number;
+use crate::paint::{number, picture::SHOWN_DIAGRAM, shapes};
 use crate::platform;
 use crate::platform::observers::use_size;
 use arrivals::{Arrivals, DraggedArrival, OnMove};
+use drawing::DiagramShapes;
 use hands::{Drag, point_of};
 use tip::Tip;
 use tools::tools;
 
-/// With more lanes than this, the diagram is higher.
-const LANES_LOW: usize = 8;
 /// How near to a thing a mouse has to be, in pixels.
 const REACH: f64 = 7.0;
 /// How near to a thing a finger has to be, in pixels.
@@ -47,9 +48,9 @@ pub fn Diagram(props: &Turning) -> Html {
     }
 }
 
-/// The visible part: where moments are in it, and the picture.
-struct Seen {
-    axis: Axis,
+/// The visible part, and its picture.
+pub struct Seen {
+    view: DiagramView,
     picture: Picture,
 }
 
@@ -64,21 +65,12 @@ pub struct Sight {
 impl Sight {
     /// Shows another stretch.
     fn go(&self, step: RangeChange) {
-        let axis = &self.seen.axis;
-        let next = with_shown(&self.app, |shown| self.stretch.after(step, shown, axis));
+        let (stretch, seen) = (*self.stretch, self.seen.view);
+        let next = self
+            .app
+            .with(|run, index| stretch.after(step, (run, index), seen));
         self.stretch.set(next);
     }
-}
-
-fn with_shown<T>(app: &AppContext, look: impl FnOnce(&ShownRun<'_>) -> T) -> T {
-    let playing = app.store().playing;
-    app.with(|run, index| {
-        look(&ShownRun {
-            run,
-            index,
-            playing,
-        })
-    })
 }
 
 /// The thing that the visitor points at, and where the tip about it appears.
@@ -95,7 +87,7 @@ fn Opened(props: &Turning) -> Html {
     let pointed = use_state_eq(|| Pointed::None);
     let active = use_state_eq(|| None::<DiagramItem>);
     let dragged = use_mut_ref(|| None::<Drag>);
-    let before = use_mut_ref(|| None::<Window>);
+    let before = use_mut_ref(|| None);
     let number_of = use_memo((), |()| next_number());
     {
         // In another run, the same number is that of another thing.
@@ -108,39 +100,51 @@ fn Opened(props: &Turning) -> Html {
     let on_move = use_context::<OnMove>();
     let held = use_mut_ref(|| None::<DraggedArrival>);
     let redraw = use_force_update();
-    let key = (app.clone(), *stretch, size, focus, held.borrow().is_some());
-    let seen = use_memo(key, |(app, stretch, size, focus, _)| {
-        let axis = with_shown(app, |shown| {
-            if let Some(held) = &*held.borrow() {
-                return held.axis.clone();
-            }
+    let store = app.store();
+    let of_run = (Arc::as_ptr(&store.scenario), store.seed);
+    let (view, known, now_us) = app.with(|run, index| {
+        let last = before
+            .take()
+            .filter(|(it, _)| *it == of_run)
+            .map(|(_, view)| view);
+        let mut stretch = *stretch;
+        if let Some(held) = &*held.borrow() {
+            stretch.window = Some(held.axis.window());
+        } else if on_move.is_some() && stretch.window.is_none() && arrivals::are_few(run) {
             // An author sees all of a short run, so that an arrival can go anywhere.
-            let is_short = || arrivals::are_few(shown.run);
-            let is_whole = on_move.is_some() && *stretch == Stretch::default() && is_short();
-            let stretch = if is_whole { &Stretch::WHOLE } else { stretch };
-            let window = stretch.window(shown, *before.borrow());
-            *before.borrow_mut() = stretch.follows().then_some(window);
-            stretch.axis(shown, window)
-        });
-        let picture = app.with(|run, index| {
-            let focus = focus.and_then(|number| run.all_violations().get(number));
-            space_time(run, index, *size, &axis, focus)
-        });
-        Seen { axis, picture }
+            stretch.window = Some(Window::new(0, run_us(run)));
+        }
+        let is_exam = app.is_exam;
+        let view = DiagramView {
+            is_exam,
+            ..stretch.view((run, index), size.0, focus, last)
+        };
+        before.replace(Some((of_run, view)));
+        (view, run.records().last().copied(), run.now().0)
     });
+    SHOWN_DIAGRAM.set(view);
+    // The picture does not depend on the cursor. It keeps its scenario alive, so that no other gets its address.
+    let key = (of_run, known, view, size, held.borrow().is_some());
+    let memo = use_memo(key, |_| {
+        let held = held.borrow();
+        let axis = held.as_ref().map(|held| &held.axis);
+        let picture = app.with(|run, index| space_time(run, index, size, view, axis));
+        (Rc::new(Seen { view, picture }), Arc::clone(&store.scenario))
+    });
+    let seen = memo.0.clone();
     let sight = Sight {
         app: app.clone(),
         stretch: stretch.clone(),
         seen: seen.clone(),
     };
-    let Seen { axis, picture } = &*seen;
+    let picture = &seen.picture;
 
     // The things in words. There is no list while time runs, because nobody could read that fast.
     let listed = !app.store().playing;
-    let key = (app.clone(), *stretch, listed, size);
+    let key = (app.clone(), view, listed, size);
     let lines = use_memo(key, |(app, _, listed, _)| {
         let things = match listed {
-            true => picture.things(),
+            true => picture.things(now_us),
             false => Vec::new(),
         };
         let words = app.with(|run, index| all_told(run, index, &things));
@@ -152,11 +156,8 @@ fn Opened(props: &Turning) -> Html {
         .position(|(thing, _)| Some(thing.what) == *active);
     let by_key = active_at.map(|place| (lines[place].0.what, lines[place].0.at));
     let about = pointed.or(by_key);
-    let lit_what = about
-        .map(|(what, _)| what)
-        .or(focus.map(DiagramItem::Violation));
-    let lit = lit_what.map(|what| {
-        let light = app.with(|run, index| light(run, index, picture, axis, what));
+    let lit = about.map(|(what, _)| {
+        let light = app.with(|run, index| light(run, index, what, view.window.to_us));
         (what, light)
     });
     let words = about.map(|(what, at)| {
@@ -241,14 +242,10 @@ fn Opened(props: &Turning) -> Html {
     }
     html! {
         <>
-            if let Some(arrivals) = &arrivals {
-                { arrivals.buttons() }
-            } else {
-                <p class="diagram-title">{ "Who sent what to whom, and when" }</p>
-            }
+            if let Some(arrivals) = &arrivals { { arrivals.buttons() } }
             { tools(&sight, &as_text) }
             <div
-                class={classes!("lanes", (picture.lanes.len() > LANES_LOW).then_some("many"), as_text.then_some("as-text"), app.is_exam.then_some("exam"))}
+                class={classes!("lanes", as_text.then_some("as-text"))}
                 ref={area}
                 tabindex="0"
                 role={if lines.is_empty() { "group" } else { "listbox" }}
@@ -264,14 +261,15 @@ fn Opened(props: &Turning) -> Html {
             >
                 if drawn {
                     <svg class="scene" width={number(size.0)} height={number(size.1)} aria-hidden="true">
-                        { drawing::drawing(&seen, lit.as_ref()) }
+                        <DiagramShapes seen={seen.clone()} {lit}/>
+                        { shapes(&picture.cursor(now_us)) }
                     </svg>
                     if let Some(arrivals) = &arrivals { { arrivals.handles(size) } }
                     if let Some((words, at)) = words.filter(|_| held.borrow().is_none()) { <Tip {words} {at} size={size}/> }
                 }
                 <ol class={if *as_text { "told" } else { "told unseen" }} role="presentation">
                     for (place, (thing, words)) in lines.iter().enumerate() {
-                        { option(option_id(place), thing, words, active_at == Some(place), thing.at_us > picture.now_us, as_text.then(|| go.clone())) }
+                        { option(option_id(place), thing, words, active_at == Some(place), thing.at_us > now_us, as_text.then(|| go.clone())) }
                     }
                 </ol>
                 if *as_text && !listed { <p class="why">{ "Pause to read what is here." }</p> }
@@ -289,7 +287,7 @@ impl Seen {
 
     /// The moment at a point.
     fn moment_us(&self, x: f64) -> u64 {
-        self.axis.us(self.share(x).clamp(0.0, 1.0))
+        self.picture.axis.us(self.share(x).clamp(0.0, 1.0))
     }
 
     /// How near to a thing a pointer has to be to count as on it.

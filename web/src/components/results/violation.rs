@@ -7,7 +7,6 @@ use controls::playback::violations::{cases_beside, moment_of};
 use replication::promise::{AnyViolation, DETAILS_MAX};
 use replication::scenario::Scenario;
 use scene::Walkthrough;
-use scene::diagram::why::Sketch;
 use scene::quantity::moment;
 use yew::prelude::*;
 
@@ -83,14 +82,15 @@ impl ToldCase {
 pub(super) fn violation(app: &AppContext, case: &ToldCase) -> Html {
     let promise = case.violation.promise;
     let Walkthrough { steps, sketch } = &case.walkthrough;
-    let (width, height) = (number(Sketch::WIDTH), number(sketch.height));
+    let (width, height) = (number(sketch.width), number(sketch.height));
     html! {
         <section class="violation" aria-labelledby="violation-title">
             <h2 id="violation-title"><Prose text={promise.title()}/></h2>
             <p>{ promise.meaning() }</p>
             // The steps say the same.
-            <svg class="sketch" viewBox={format!("0 0 {width} {height}")} {width} {height} aria-hidden="true">
+            <svg class="scene sketch" viewBox={format!("0 0 {width} {height}")} {width} {height} aria-hidden="true">
                 { shapes(&sketch.shapes()) }
+                <g class="lane-words">{ shapes(&sketch.words(u64::MAX)) }</g>
             </svg>
             <ol>
                 for step in steps { <li class={step.is_harm.then_some("harm")}>{ &step.words }</li> }

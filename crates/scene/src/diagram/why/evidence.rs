@@ -1,6 +1,6 @@
 //! Questions about the evidence of a violation: which write was missed, and which messages should have brought it.
 
-use replication::primitives::ids::{Change, KeyId, NodeId, Place, Value, WriteId};
+use replication::primitives::ids::{Change, KeyId, NodeId, OpId, Place, Value, WriteId};
 use replication::promise::{AnyViolation, PromiseId};
 use replication::scenario::ShownAs;
 use replication::trace::{Action, Kind, Record, Seq};
@@ -14,7 +14,7 @@ use crate::records::Message;
 const RECORDS_MAX: usize = 20_000;
 
 /// The evidence of a violation.
-pub(super) struct Exhibits<'a> {
+pub(in crate::diagram) struct Exhibits<'a> {
     pub now: &'a Moment<'a>,
     pub violation: &'a AnyViolation,
     pub focus: Focus,
@@ -28,7 +28,7 @@ pub(super) struct Exhibits<'a> {
 
 /// What becomes of a message.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Delivery {
+pub(in crate::diagram) enum Delivery {
     Arrives,
     Lost,
     LinkIsCut,
@@ -177,21 +177,24 @@ impl<'a> Exhibits<'a> {
         Message::of(first).map(|_| first.seq)
     }
 
-    /// What becomes of a message, and when, in microseconds.
-    pub fn delivery(&self, sending: &Record, message: &Message) -> (Delivery, u64) {
-        let trip = Trip::of(self.now, sending, message);
-        let losses = self.now.index.losses();
-        let later = &losses[losses.partition_point(|loss| *loss < sending.seq)..];
-        let loss = (later.iter().filter_map(|loss| self.now.record(*loss)))
-            .take_while(|loss| loss.at.0 <= trip.ends_us)
-            .find(|loss| loss.cause == Some(sending.seq));
-        let delivery = match (loss.map(|loss| loss.kind), trip.end) {
-            (Some(Kind::Lost { cut: true }), _) => Delivery::LinkIsCut,
-            (Some(Kind::Undelivered), _) => Delivery::ReceiverIsDown,
-            (_, TripEnd::Arrives) => Delivery::Arrives,
-            _ => Delivery::Lost,
-        };
-        (delivery, trip.ends_us)
+    /// The operations that the evidence mentions, and those of the writes that it has, in order.
+    pub fn ops(&self) -> Vec<OpId> {
+        let of_write = |write: Option<WriteId>| Some(self.now.index.write(write?)?.op);
+        let mut ops: Vec<OpId> = Vec::new();
+        for record in &self.records {
+            let op = match record.kind {
+                Kind::Invoked { op, .. }
+                | Kind::Saw { op, .. }
+                | Kind::Served { op, .. }
+                | Kind::Ended { op, .. }
+                | Kind::Acknowledged { op, .. } => Some(op),
+                Kind::Persisted { write, .. } => of_write(write),
+                Kind::Stored { write, .. } => of_write(Some(write)),
+                _ => None,
+            };
+            ops.extend(op.filter(|op| !ops.contains(op)));
+        }
+        ops
     }
 
     /// A write in words: "$40", "price = 12", "cart + milk". If another one reads the same, it has its number too.
@@ -238,5 +241,28 @@ impl<'a> Exhibits<'a> {
             true => words,
             false => format!("{} = {words}", now.names.key(key)),
         }
+    }
+}
+
+impl Moment<'_> {
+    /// What becomes of a message, and when, in microseconds.
+    pub(in crate::diagram) fn delivery(
+        &self,
+        sending: &Record,
+        message: &Message,
+    ) -> (Delivery, u64) {
+        let trip = Trip::of(self, sending, message);
+        let losses = self.index.losses();
+        let later = &losses[losses.partition_point(|loss| *loss < sending.seq)..];
+        let loss = (later.iter().filter_map(|loss| self.record(*loss)))
+            .take_while(|loss| loss.at.0 <= trip.ends_us)
+            .find(|loss| loss.cause == Some(sending.seq));
+        let delivery = match (loss.map(|loss| loss.kind), trip.end) {
+            (Some(Kind::Lost { cut: true }), _) => Delivery::LinkIsCut,
+            (Some(Kind::Undelivered), _) => Delivery::ReceiverIsDown,
+            (_, TripEnd::Arrives) => Delivery::Arrives,
+            _ => Delivery::Lost,
+        };
+        (delivery, trip.ends_us)
     }
 }

@@ -9,10 +9,11 @@ mod steps;
 use replication::promise::AnyViolation;
 use replication::run::Run;
 
+use super::Diagram;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
-use evidence::Exhibits;
-pub use sketch::{Sketch, SketchArrow, StepMark};
+pub(super) use evidence::{Delivery, Exhibits};
+pub(super) use sketch::cast;
 
 /// How a promise was broken.
 #[derive(Clone, Debug, PartialEq)]
@@ -20,7 +21,7 @@ pub struct Walkthrough {
     /// The steps, in order of time. The first has the number 1.
     pub steps: Vec<WalkthroughStep>,
     /// Their diagram.
-    pub sketch: Sketch,
+    pub sketch: Diagram,
 }
 
 /// One step towards a violation.
@@ -37,7 +38,7 @@ pub fn walkthrough(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) 
     let now = Moment::of(run, index);
     let exhibits = Exhibits::of(&now, violation);
     let steps = steps::of(&exhibits);
-    let sketch = Sketch::of(&exhibits, &steps);
+    let sketch = sketch::sketch(&exhibits, &steps);
     let told = |step: steps::PlacedStep| WalkthroughStep {
         words: step.words,
         is_harm: step.is_harm,

@@ -81,10 +81,7 @@ pub(super) fn of(exhibits: &Exhibits<'_>) -> Vec<PlacedStep> {
 /// Where a record happens. What happens to the whole cluster is shown at a replica that suffers from it.
 fn place_of(exhibits: &Exhibits<'_>, record: &Record) -> Place {
     let blamed = exhibits.focus.nodes.first().copied();
-    match record.kind {
-        Kind::HintKept { node, .. } | Kind::Recognised { node, .. } => Place::Node(node),
-        _ => place(exhibits.now, record).unwrap_or(Place::Node(blamed.unwrap_or(NodeId(0)))),
-    }
+    place(exhibits.now, record).unwrap_or(Place::Node(blamed.unwrap_or(NodeId(0))))
 }
 
 fn sentence(exhibits: &Exhibits<'_>, spots: &[StepSpot], happening: Happening) -> String {
@@ -305,7 +302,7 @@ fn end_of_message(
 ) -> Option<(StepSpot, Happening)> {
     let now = exhibits.now;
     let (sending, message) = now.message(sent)?;
-    let (delivery, at_us) = exhibits.delivery(sending, &message);
+    let (delivery, at_us) = now.delivery(sending, &message);
     let (write, to) = (exhibits.write_words(write), now.place(message.to));
     let mut lacking = exhibits.lacking();
     let needed = lacking.find(|(node, _)| Place::Node(*node) == message.to);

@@ -1,0 +1,554 @@
+//! What happens in a diagram, in words and times but without positions.
+
+use replication::primitives::ids::{Change, KeyId, KeySet, OpId, Place, Value};
+use replication::primitives::ordered::sort_by_key;
+use replication::promise::PromiseId;
+use replication::trace::{Action, Kept, Kind, MessageKind, Outcome, Record, Seq};
+use text::phrase::cut;
+
+use super::axis::Window;
+use super::bands::{Band, bands};
+use super::holdings::{Holding, holdings};
+use super::light::place;
+use super::vectors;
+use super::view::{DiagramView, is_figure, room_for_messages};
+use super::why::{Delivery, Exhibits, cast};
+use crate::quantity::moment;
+use crate::query::focus::Focus;
+use crate::query::moment::Moment;
+use crate::query::values::hue_class;
+use crate::records::Message;
+
+/// The most messages that a diagram draws, and the most operations. More could not be told apart.
+pub const LINES_MAX: usize = 400;
+/// How many messages before a window are looked at, because they may still be on their way.
+const EARLIER_MAX: usize = 200;
+/// The most characters of a value.
+pub(super) const VALUE_MAX: usize = 32;
+
+/// Everything in a diagram.
+#[derive(Default)]
+pub(super) struct DiagramContents {
+    pub window: Window,
+    /// The places that get a lane, in no order.
+    pub places: Vec<Place>,
+    pub passages: Vec<Passage>,
+    pub bars: Vec<OperationBar>,
+    /// By copy, and then in order of time.
+    pub holdings: Vec<Holding>,
+    pub bands: Vec<Band>,
+    /// In order of importance.
+    pub remarks: Vec<LaneRemark>,
+    /// The violation's number, and its remark.
+    pub harm: Option<(usize, LaneRemark)>,
+    /// The copy that got a write too late: from when it needed the write to when that arrived, and the words for it.
+    pub lateness: Option<(Place, Window, String)>,
+    /// What is left out, if anything is.
+    pub footnote: &'static str,
+    /// Whether numbered steps beside the diagram say what happens. Then it needs few words.
+    pub is_sketch: bool,
+}
+
+/// A message, or a hand-over between clients.
+pub(super) struct Passage {
+    /// The record of its sending. For a hand-over, the record in which its receiver begins.
+    pub seq: Seq,
+    pub from: Place,
+    pub to: Place,
+    pub during: Window,
+    pub arrives: bool,
+    /// The class of its colour.
+    pub colour: &'static str,
+    pub words: String,
+    /// Whether its words are a copy's answer that no bar repeats.
+    pub is_one_of_many: bool,
+}
+
+/// An operation.
+pub(super) struct OperationBar {
+    pub op: OpId,
+    /// Its last record.
+    pub seq: Seq,
+    pub during: Window,
+    /// The classes of its look.
+    pub class: String,
+    /// From the longest to the shortest.
+    pub wordings: [String; 3],
+}
+
+/// Words about a moment at a place.
+pub(super) struct LaneRemark {
+    pub place: Place,
+    pub at_us: u64,
+    pub words: String,
+    /// The classes of its look.
+    pub class: &'static str,
+}
+
+impl DiagramContents {
+    /// The contents of a view. If a violation has more messages around it than fit this width, only its own are drawn.
+    pub fn of(now: &Moment<'_>, view: DiagramView, width: f64) -> DiagramContents {
+        let violation = view
+            .violation
+            .and_then(|it| now.run.all_violations().get(it));
+        let exhibits = violation.map(|violation| Exhibits::of(now, violation));
+        let sent = messages(now, view.window, exhibits.as_ref());
+        let room = room_for_messages(width);
+        let is_crowded = view.is_evidence && sent.as_ref().is_none_or(|it| it.len() > room);
+        let mut contents = match &exhibits {
+            Some(exhibits) if is_crowded => DiagramContents {
+                footnote: "Other messages are left out.",
+                ..DiagramContents::of_evidence(exhibits, view.window)
+            },
+            _ => {
+                let replicas = now.structure.replicas().map(Place::Node).collect();
+                let footnote = sent
+                    .as_ref()
+                    .map_or("There are too many messages to draw.", |_| "");
+                let (sent, ops) = (sent.unwrap_or_default(), operations(now, view.window));
+                let mut contents = DiagramContents::with(now, view.window, replicas, &sent, &ops);
+                contents.footnote = footnote;
+                contents.remarks.extend(vectors::remarks(now, &contents));
+                contents.remarks.extend(drops(now, view.window));
+                contents
+            }
+        };
+        if let (Some(number), Some(exhibits), false) = (view.violation, &exhibits, view.is_exam) {
+            contents.mark_victims(now, exhibits.violation.promise);
+            contents.explain(exhibits, number);
+        }
+        contents
+    }
+
+    /// Only the places, operations and messages that a violation is about.
+    pub fn of_evidence(exhibits: &Exhibits<'_>, window: Window) -> DiagramContents {
+        let (now, ops) = (exhibits.now, exhibits.ops());
+        let (places, sent) = cast(exhibits);
+        let mut contents = DiagramContents::with(now, window, places, &sent, &ops);
+        // A message may carry several writes. It gets the colour of the one that is missed.
+        for (seq, write) in exhibits.carriers() {
+            let carriers = contents.passages.iter_mut().filter(|it| it.seq == seq);
+            carriers.for_each(|passage| passage.colour = hue_class(Some(write)));
+        }
+        contents
+    }
+
+    fn with(
+        now: &Moment<'_>,
+        window: Window,
+        places: Vec<Place>,
+        sent: &[Seq],
+        ops: &[OpId],
+    ) -> Self {
+        let mut keys = KeySet::default();
+        for facts in ops.iter().filter_map(|op| now.index.op(*op)) {
+            match facts.action {
+                Action::Write { key, .. } => keys.insert(key),
+                Action::Read { keys: read } => read.iter().for_each(|key| keys.insert(key)),
+            }
+        }
+        if keys.is_empty() {
+            (0..now.structure.keys).for_each(|key| keys.insert(KeyId(key)));
+        }
+        let mut all = DiagramContents {
+            window,
+            places,
+            ..DiagramContents::default()
+        };
+        for op in ops {
+            all.add_bar(now, *op, keys);
+        }
+        all.passages
+            .extend(sent.iter().filter_map(|seq| passage(now, *seq)));
+        all.passages
+            .extend(handovers(now, ops).filter(|it| it.during.meets(window)));
+        all.places
+            .extend(all.passages.iter().flat_map(|it| [it.from, it.to]));
+        for node in now
+            .structure
+            .replicas()
+            .filter(|it| all.places.contains(&Place::Node(*it)))
+        {
+            all.holdings.extend(holdings(now, node, keys, window));
+        }
+        all.bands = bands(now, window);
+        all
+    }
+
+    fn add_bar(&mut self, now: &Moment<'_>, op: OpId, keys: KeySet) {
+        let Some(facts) = now.index.op(op) else {
+            return;
+        };
+        let outcome = facts.ended.map(|(_, outcome)| outcome);
+        let end_us = facts.ended.map_or(u64::MAX, |(seq, _)| now.time_of(seq));
+        let (kind, write, wordings) = match facts.action {
+            Action::Write {
+                write,
+                key,
+                change: Change::Set(Value::Absent),
+            } => {
+                let words = format!("delete {}", now.names.key(key));
+                (
+                    "writes",
+                    Some(write),
+                    [words.clone(), words, "delete".to_owned()],
+                )
+            }
+            Action::Write { write, key, .. } => {
+                let value = cut(&now.requested(write), VALUE_MAX);
+                let (named, short) = (now.named(key, &value), now.with_key(key, &value, keys));
+                (
+                    "writes",
+                    Some(write),
+                    [format!("write {named}"), format!("write {short}"), short],
+                )
+            }
+            Action::Read { keys: read } => {
+                let (values, write) = values(now, seen(now, op), read);
+                let names: Vec<&str> = read.iter().map(|key| now.names.key(key)).collect();
+                let asks = format!("read {}", names.join(", "));
+                let wordings = match read.iter().next() {
+                    _ if values.is_empty() => [asks.clone(), asks, "read".to_owned()],
+                    Some(key) if names.len() == 1 => {
+                        let short = now.with_key(key, &values, keys);
+                        [
+                            format!("read: {}", now.named(key, &values)),
+                            format!("read: {short}"),
+                            short,
+                        ]
+                    }
+                    _ => [format!("read: {values}"), format!("read: {values}"), values],
+                };
+                ("reads", write, wordings)
+            }
+        };
+        let failure = match outcome {
+            Some(Outcome::Unknown) => Some("no answer"),
+            Some(Outcome::Refused | Outcome::PositionLost) => Some("refused"),
+            _ => None,
+        };
+        let place = Place::Client(op.client);
+        self.places.push(place);
+        self.remarks.extend(failure.map(|words| LaneRemark {
+            place,
+            at_us: end_us,
+            words: words.to_owned(),
+            class: "f-title t-warn",
+        }));
+        self.bars.push(OperationBar {
+            op,
+            seq: facts.ended.map_or(facts.invoked, |(seq, _)| seq),
+            during: Window::new(now.time_of(facts.invoked), end_us),
+            class: format!("{} {}", failure.map_or(kind, |_| "fails"), hue_class(write)),
+            wordings,
+        });
+    }
+
+    /// Marks each operation that suffers from a broken promise.
+    fn mark_victims(&mut self, now: &Moment<'_>, promise: PromiseId) {
+        for violation in now.run.all_violations() {
+            if violation.promise == promise && self.window.holds(now.time_of(violation.at)) {
+                self.mark_victim(now, &Focus::on(now.run, Some(violation)));
+            }
+        }
+    }
+
+    /// Marks the read that was wrong or the write that was lost, and returns its bar.
+    pub fn mark_victim(&mut self, now: &Moment<'_>, focus: &Focus) -> Option<&OperationBar> {
+        let lost = focus.lost.and_then(|write| now.index.write(write));
+        let victim = lost.map(|facts| facts.op).or(focus.op)?;
+        let bar = self.bars.iter_mut().find(|bar| bar.op == victim)?;
+        if bar.class != "suffers" {
+            bar.class = "suffers".to_owned();
+            bar.wordings.iter_mut().for_each(|words| *words += " ✗");
+        }
+        Some(bar)
+    }
+
+    /// Names the promise at its victim or else where it breaks, and says how late a write was.
+    fn explain(&mut self, exhibits: &Exhibits<'_>, number: usize) {
+        let (now, violation) = (exhibits.now, exhibits.violation);
+        let victim = self.mark_victim(now, &exhibits.focus);
+        let victim = victim.map(|bar| (Place::Client(bar.op.client), bar.during.to_us));
+        let (place, at_us) = victim.unwrap_or_else(|| {
+            let at = now.record(violation.at).and_then(|it| place(now, it));
+            let blamed = exhibits.focus.nodes.first().map(|node| Place::Node(*node));
+            (
+                at.or(blamed).unwrap_or(self.places[0]),
+                now.time_of(violation.at),
+            )
+        });
+        let words = format!("{} ✗", violation.promise.title());
+        self.harm = Some((
+            number,
+            LaneRemark {
+                place,
+                at_us,
+                words,
+                class: "f-title t-bad bracket",
+            },
+        ));
+        let carriers = exhibits.carriers();
+        let is_carrier =
+            |it: &&Passage| it.arrives && carriers.iter().any(|(seq, _)| *seq == it.seq);
+        self.lateness = self.passages.iter().filter(is_carrier).find_map(|passage| {
+            let (_, needed) = exhibits
+                .lacking()
+                .find(|it| Place::Node(it.0) == passage.to)?;
+            let late = Window::new(needed.at.0, passage.during.to_us);
+            let words = format!("{} too late", moment(late.length_us()));
+            let is_late = needed.at.0 < passage.during.to_us && self.window.holds(late.to_us);
+            is_late.then_some((passage.to, late, words))
+        });
+    }
+}
+
+/// The messages in a window that say something new; `None` if there are too many.
+fn messages(now: &Moment<'_>, window: Window, exhibits: Option<&Exhibits<'_>>) -> Option<Vec<Seq>> {
+    let sent = now.index.sent();
+    let begin = sent.partition_point(|seq| now.time_of(*seq) < window.from_us);
+    let end = sent.partition_point(|seq| now.time_of(*seq) < window.to_us);
+    if end - begin > LINES_MAX {
+        return None;
+    }
+    let carriers = exhibits.map(Exhibits::carriers).unwrap_or_default();
+    let has_all_receipts = is_figure(now);
+    let mut lost = Vec::new();
+    let counts = |seq: &Seq| {
+        let Some((sending, message)) = now.message(*seq) else {
+            return false;
+        };
+        let (delivery, ends_us) = now.delivery(sending, &message);
+        let write = now.write_carried(&message);
+        let attempt = (
+            message.from,
+            message.to,
+            message.kind,
+            message.carries.op,
+            write,
+        );
+        let is_lost = delivery != Delivery::Arrives;
+        let is_lost_again = is_lost && lost.contains(&attempt);
+        lost.extend(is_lost.then_some(attempt));
+        // Nobody waits for the receipt of a write whose client has its answer.
+        let ended = write.and_then(|it| now.index.op(now.index.write(it)?.op)?.ended);
+        let is_idle = matches!(message.kind, MessageKind::Ack | MessageKind::Replicated)
+            && ended.is_none_or(|(seq, _)| now.time_of(seq) < ends_us)
+            && (write.is_none() || ended.is_some() && !has_all_receipts);
+        let is_needed = now.run.scenario().shows_clocks() || carriers.iter().any(|it| it.0 == *seq);
+        ends_us > window.from_us && (is_needed || !is_lost_again && !is_idle)
+    };
+    let near = sent[begin.saturating_sub(EARLIER_MAX)..end].iter().copied();
+    let mut all: Vec<Seq> = near.filter(counts).collect();
+    all.drain(..all.len().saturating_sub(LINES_MAX));
+    Some(all)
+}
+
+/// The operations that last into a window, in order. Empty if there are too many.
+fn operations(now: &Moment<'_>, window: Window) -> Vec<OpId> {
+    let end = now
+        .run
+        .records()
+        .partition_point(|it| it.at.0 < window.to_us);
+    let mut begun: Vec<(Seq, OpId)> = Vec::new();
+    for client in now.clients() {
+        for facts in now.index.ops_back(client.id, end).take(LINES_MAX + 1) {
+            let lasts = facts
+                .ended
+                .is_none_or(|(seq, _)| now.time_of(seq) > window.from_us);
+            if let (true, Some(Kind::Invoked { op, .. })) =
+                (lasts, now.record(facts.invoked).map(|it| it.kind))
+            {
+                begun.push((facts.invoked, op));
+            }
+        }
+    }
+    if begun.len() > LINES_MAX {
+        return Vec::new();
+    }
+    sort_by_key(&mut begun, |(seq, _)| (seq.0.into(), 0));
+    begun.into_iter().map(|(_, op)| op).collect()
+}
+
+fn passage(now: &Moment<'_>, seq: Seq) -> Option<Passage> {
+    let (sending, message) = now.message(seq).filter(|(_, it)| it.from != it.to)?;
+    let (delivery, ends_us) = now.delivery(sending, &message);
+    let write = now.write_carried(&message);
+    let (mut colour, words) = look(&message);
+    let mut words = words.to_owned();
+    if let MessageKind::Answer | MessageKind::Fetched = message.kind {
+        let (values, write) = answer(now, sending, &message);
+        (colour, words) = (hue_class(write), values);
+    } else if colour.is_empty() {
+        colour = write.map_or("m-other", |_| hue_class(write));
+    }
+    Some(Passage {
+        seq,
+        from: message.from,
+        to: message.to,
+        during: Window::new(sending.at.0, ends_us),
+        arrives: delivery == Delivery::Arrives,
+        colour,
+        words,
+        is_one_of_many: message.kind == MessageKind::Fetched,
+    })
+}
+
+/// The class of a message's colour, and its words. Without a class, it has the colour of its write.
+fn look(message: &Message) -> (&'static str, &'static str) {
+    match message.kind {
+        MessageKind::Read | MessageKind::Fetch => ("m-asks", ""),
+        MessageKind::Done => ("m-done", "done"),
+        MessageKind::Ack if message.carries.upto.is_none() => ("m-other", ""),
+        MessageKind::Ack
+        | MessageKind::Stored
+        | MessageKind::Hinted
+        | MessageKind::HandedOff
+        | MessageKind::Repaired
+        | MessageKind::Replicated => ("m-other", "ok"),
+        MessageKind::VoteRequest => ("m-leads", "vote?"),
+        MessageKind::Vote => ("m-leads", "vote"),
+        MessageKind::Appoint => ("m-leads", "you lead"),
+        MessageKind::Inspect | MessageKind::Inspected => ("m-leads", ""),
+        MessageKind::Append if message.carries_no_op() => ("m-leads", "I lead"),
+        MessageKind::Ask => ("m-other", "who leads?"),
+        MessageKind::NotLeader => ("m-other", "not the leader"),
+        MessageKind::TooStale | MessageKind::PositionLost | MessageKind::Refused => {
+            ("m-other", "refused")
+        }
+        MessageKind::Compare => ("m-other", "compare"),
+        MessageKind::Repair | MessageKind::Differ => ("", "repair"),
+        MessageKind::Hint | MessageKind::Handoff => ("", "hint"),
+        MessageKind::Snapshot => ("", "snapshot"),
+        _ => ("", ""),
+    }
+}
+
+/// The values in an answer, and the newest write among them.
+fn answer(now: &Moment<'_>, sending: &Record, message: &Message) -> ValueWords {
+    let Some(op) = message.carries.op else {
+        return ValueWords::default();
+    };
+    let keys = match now.index.op(op).map(|facts| facts.action) {
+        Some(Action::Read { keys }) => keys,
+        _ => KeySet::default(),
+    };
+    // A coordinator passes on what others have looked up.
+    if now.is_leaderless() && message.kind == MessageKind::Answer {
+        return values(now, seen(now, op), keys);
+    }
+    let before = &now.run.records()[..sending.seq.index()];
+    let is_its = |it: &Record| it.at == sending.at && it.cause == sending.cause;
+    let first = before
+        .iter()
+        .rposition(|it| !is_its(it))
+        .map_or(0, |it| it + 1);
+    let served = before[first..].iter().filter(|record| {
+        matches!(record.kind, Kind::Served { node, op: of, key, .. }
+            if of == op && Place::Node(node) == message.from && message.carries.key.is_none_or(|it| it == key))
+    });
+    values(now, served.collect(), keys)
+}
+
+/// The records of what a read has seen.
+fn seen<'a>(now: &Moment<'a>, op: OpId) -> Vec<&'a Record> {
+    let span = now
+        .index
+        .op(op)
+        .and_then(|it| Some(it.invoked.index()..it.ended?.0.index()));
+    let during = now.run.records()[span.unwrap_or(0..0)].iter();
+    during
+        .filter(|it| matches!(it.kind, Kind::Saw { op: of, .. } if of == op))
+        .collect()
+}
+
+/// Some values in words, and the newest write among them.
+type ValueWords = (String, Option<replication::primitives::ids::WriteId>);
+
+/// The values that these records look up or see.
+fn values(now: &Moment<'_>, records: Vec<&Record>, keys: KeySet) -> ValueWords {
+    let (mut words, mut newest, mut last_key) = (String::new(), None, None);
+    for record in records {
+        let (Kind::Saw { key, held, .. } | Kind::Served { key, held, .. }) = record.kind else {
+            continue;
+        };
+        let value = cut(&now.shown(key, held.value), VALUE_MAX);
+        words += &match last_key.replace(key) {
+            Some(last) if last == key => format!(" | {value}"),
+            Some(_) => format!(", {}", now.with_key(key, &value, keys)),
+            None => now.with_key(key, &value, keys),
+        };
+        newest = newest.max(held.write);
+    }
+    (words, newest)
+}
+
+/// The hand-overs that these operations have waited for.
+fn handovers(now: &Moment<'_>, ops: &[OpId]) -> impl Iterator<Item = Passage> {
+    ops.iter().filter_map(move |op| {
+        let (handed, seq) = (now.handed_to(*op)?, now.index.op(*op)?.invoked);
+        Some(Passage {
+            seq,
+            from: Place::Client(handed.plan.from.client),
+            to: Place::Client(op.client),
+            during: Window::new(handed.left_us, now.time_of(seq)),
+            arrives: true,
+            colour: "m-other",
+            words: "hands over".to_owned(),
+            is_one_of_many: false,
+        })
+    })
+}
+
+/// What copies do with writes that their lanes don't show: they drop them, keep them for others, or stop.
+fn drops(now: &Moment<'_>, window: Window) -> Vec<LaneRemark> {
+    let records = now.run.records();
+    let first = records.partition_point(|it| it.at.0 < window.from_us);
+    let within = records[first..]
+        .iter()
+        .take_while(|it| it.at.0 <= window.to_us);
+    let value = |write| cut(&now.made_by(write), VALUE_MAX);
+    let remark = |record: &Record| {
+        let (node, words) = match record.kind {
+            Kind::Conflict {
+                node,
+                came: write,
+                kept: Kept::There,
+                ..
+            }
+            | Kind::HintGone {
+                node,
+                write,
+                expired: true,
+                ..
+            } => (node, format!("drops {}", value(write))),
+            Kind::Stored {
+                node,
+                write,
+                newest: false,
+                ..
+            } if now.is_leaderless() => (node, format!("drops {}", value(write))),
+            Kind::HintKept {
+                node, home, write, ..
+            } => (
+                node,
+                format!("keeps {} for {}", value(write), now.names.node(home)),
+            ),
+            Kind::Crashed {
+                node,
+                disk_lost: true,
+            } => (node, "disk lost".to_owned()),
+            Kind::Restored { node, .. } => (node, "restored".to_owned()),
+            Kind::LeaseLost { node, .. } => (node, "lease ends".to_owned()),
+            Kind::Stopped { node, .. } => (node, "stops".to_owned()),
+            _ => return None,
+        };
+        Some(LaneRemark {
+            place: Place::Node(node),
+            at_us: record.at.0,
+            words,
+            class: "f-plain",
+        })
+    };
+    within.filter_map(remark).take(LINES_MAX).collect()
+}

@@ -1,0 +1,194 @@
+//! Which part of a run a diagram shows, and which broken promise it marks.
+
+use replication::primitives::ids::Place;
+use replication::promise::{AnyViolation, PromiseId};
+use replication::run::Run;
+use replication::scenario::Does;
+use replication::trace::{Kind, Seq};
+
+use super::axis::{Axis, Window};
+use super::why::Exhibits;
+use crate::query::beats::{is_about, is_told, own_promises};
+use crate::query::index::SceneIndex;
+use crate::query::moment::Moment;
+
+/// The most messages of a run that is drawn whole, because its author has written each of its steps.
+const FIGURE_MESSAGES_MAX: usize = 120;
+/// The width that a message needs to be read with ease, in pixels.
+const MESSAGE_W: f64 = 24.0;
+/// How many records after the arrival of a late write are searched for the one in which its copy shows it.
+const SHOWN_WITHIN: usize = 200;
+
+/// What a diagram shows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct DiagramView {
+    /// The part of the run.
+    pub window: Window,
+    /// The number of the violation that is marked.
+    pub violation: Option<usize>,
+    /// Whether the window is the evidence of that violation. Then other messages may be left out.
+    pub is_evidence: bool,
+    /// Whether distances are times. If not, events are spaced by their order.
+    pub is_true_time: bool,
+    /// Whether nothing may show what went wrong.
+    pub is_exam: bool,
+}
+
+impl DiagramView {
+    /// What is worth seeing at the cursor, in a diagram of this width.
+    ///
+    /// A figure is drawn whole. Otherwise it is the evidence of a violation: the one in `focus`, the one that was shown
+    /// `before` while the cursor is in it, or the story's own. Otherwise it is all of a short run, or a part of a long one.
+    pub fn at_cursor(
+        run: &dyn Run,
+        index: &SceneIndex,
+        width: f64,
+        focus: Option<usize>,
+        before: Option<usize>,
+    ) -> DiagramView {
+        let now = Moment::of(run, index);
+        let whole = whole(&now);
+        if is_figure(&now) {
+            return DiagramView::of(run, index, whole, focus);
+        }
+        let evidence = |number: Option<usize>| {
+            Some(DiagramView {
+                window: evidence_span(&Exhibits::of(&now, run.all_violations().get(number?)?)),
+                violation: number,
+                is_evidence: true,
+                ..DiagramView::default()
+            })
+        };
+        let has_cursor = |view: &DiagramView| view.window.holds(now.now_us);
+        let is_at_an_end = now.now_us == 0 || run.ended().is_some_and(|(_, at)| at <= run.now());
+        let own = || evidence(most_telling(&now, index, Window::new(0, u64::MAX)));
+        let shown = evidence(focus)
+            .or_else(|| evidence(before).filter(has_cursor))
+            .or_else(|| own().filter(|view| is_at_an_end || has_cursor(view)));
+        shown.unwrap_or_else(|| DiagramView::of(run, index, page(&now, whole, width), None))
+    }
+
+    /// A window of a run. It marks the violation in `focus`, or else the most telling one that it has.
+    pub fn of(run: &dyn Run, index: &SceneIndex, window: Window, focus: Option<usize>) -> Self {
+        let now = Moment::of(run, index);
+        let is_here = |it: &AnyViolation| window.holds(now.time_of(it.at));
+        let focus = focus.filter(|it| run.all_violations().get(*it).is_some_and(is_here));
+        DiagramView {
+            window,
+            violation: focus.or_else(|| most_telling(&now, index, window)),
+            ..DiagramView::default()
+        }
+    }
+
+    /// The axis of the whole run, spaced like this view. On it, a step to the side is as long everywhere.
+    pub fn whole_axis(self, run: &dyn Run, index: &SceneIndex) -> Axis {
+        let now = Moment::of(run, index);
+        let whole = Window::new(0, whole(&now).to_us.max(self.window.to_us));
+        let mut moments = vec![0];
+        if !self.is_true_time {
+            moments.extend(now.index.loud().iter().map(|seq| now.time_of(*seq)));
+        }
+        moments.retain(|us| *us < whole.to_us);
+        moments.push(whole.to_us);
+        moments.dedup();
+        Axis::spaced(&moments, &vec![1.0; moments.len() - 1])
+    }
+}
+
+impl Moment<'_> {
+    /// When a record happened, in microseconds.
+    pub(super) fn time_of(&self, seq: Seq) -> u64 {
+        self.record(seq).map_or(0, |record| record.at.0)
+    }
+}
+
+/// How long a run is, or may become, in microseconds.
+pub fn run_us(run: &dyn Run) -> u64 {
+    run.ended()
+        .map_or(run.scenario().limits.time.0, |(_, at)| at.0)
+}
+
+/// How many messages can be read with ease in a diagram of this width.
+pub(super) fn room_for_messages(width: f64) -> usize {
+    ((width / MESSAGE_W) as usize).clamp(16, 40)
+}
+
+/// Whether a run is short and has no narration that leads through it. Then its author means each step.
+pub(super) fn is_figure(now: &Moment<'_>) -> bool {
+    let is_short = now.run.ended().is_some() && now.index.sent().len() <= FIGURE_MESSAGES_MAX;
+    let scenario = now.run.scenario();
+    is_short
+        && scenario.narration.is_empty()
+        && scenario
+            .clients
+            .iter()
+            .all(|it| matches!(it.does, Does::Steps(_)))
+}
+
+/// From the start to the last thing that is known to happen.
+fn whole(now: &Moment<'_>) -> Window {
+    let loud = now.index.loud().iter().filter_map(|seq| now.record(*seq));
+    let mut events = loud.filter(|it| !matches!(it.kind, Kind::Rested { .. }));
+    let last_us = events.next_back().map_or(0, |record| record.at.0);
+    let last_broken = now.run.all_violations().last();
+    let last_us = last_us.max(last_broken.map_or(0, |it| now.time_of(it.at)));
+    let unfinished_us = now.run.ended().map_or(now.now_us, |_| 0);
+    Window::new(0, last_us.max(unfinished_us))
+}
+
+/// All of a short run, or the part of a long one that has the cursor. That part stays while time runs through it. Then
+/// it moves by half its messages, so that recent events stay visible.
+fn page(now: &Moment<'_>, whole: Window, width: f64) -> Window {
+    let (sent, half) = (now.index.sent(), room_for_messages(width) / 2);
+    if sent.len() <= 3 * half {
+        return whole;
+    }
+    let cursor = sent.partition_point(|seq| now.time_of(*seq) <= now.now_us);
+    let first = ((cursor / half).saturating_sub(1) * half).min(sent.len() - 2 * half);
+    let from_us = first.checked_sub(1).map_or(0, |it| now.time_of(sent[it]));
+    let next = sent.get(first + 2 * half);
+    Window::new(from_us, next.map_or(whole.to_us, |seq| now.time_of(*seq)))
+}
+
+/// The first violation in a window of the story's own promise. If it has none, any other promise counts, unless the
+/// author has said what the run shows. Then a broken promise that nobody mentions is beside the point.
+fn most_telling(now: &Moment<'_>, index: &SceneIndex, window: Window) -> Option<usize> {
+    let (run, all) = (now.run, now.run.all_violations());
+    let first = |promise: PromiseId| {
+        let is_it = |it: &AnyViolation| it.promise == promise && window.holds(now.time_of(it.at));
+        all.iter().position(is_it)
+    };
+    let expects_kept = run.scenario().expected_kept().next().is_some();
+    let counts = |promise: &PromiseId| {
+        let is_beside = *promise == PromiseId::Linearizable && is_told(run, index);
+        is_about(run, *promise) && !expects_kept && !is_beside
+    };
+    let others = PromiseId::all().filter(counts);
+    own_promises(run.scenario()).chain(others).find_map(first)
+}
+
+/// The time that the evidence takes, with its operations, and until a copy shows the write that came too late.
+pub(super) fn evidence_span(exhibits: &Exhibits<'_>) -> Window {
+    let now = exhibits.now;
+    let mut moments: Vec<u64> = exhibits.records.iter().map(|it| it.at.0).collect();
+    for facts in exhibits.ops().into_iter().filter_map(|op| now.index.op(op)) {
+        moments.push(now.time_of(facts.invoked));
+        moments.extend(facts.ended.map(|(seq, _)| now.time_of(seq)));
+    }
+    for (sent, _) in exhibits.carriers() {
+        let Some((sending, message)) = now.message(sent) else {
+            continue;
+        };
+        let (_, ends_us) = now.delivery(sending, &message);
+        let records = now.run.records();
+        let later = records[records.partition_point(|it| it.at.0 < ends_us)..].iter();
+        let shown = later.take(SHOWN_WITHIN).find(|record| {
+            matches!(record.kind, Kind::Applied { node, .. } | Kind::Stored { node, .. }
+                if Place::Node(node) == message.to)
+        });
+        let shown = shown.filter(|_| !message.lost);
+        moments.extend([sending.at.0, shown.map_or(ends_us, |record| record.at.0)]);
+    }
+    let (first, last) = (moments.iter().min(), moments.iter().max());
+    Window::new(*first.unwrap_or(&0), *last.unwrap_or(&0))
+}
