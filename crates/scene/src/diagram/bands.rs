@@ -9,6 +9,9 @@ use crate::phrases::places::skew;
 use crate::quantity::duration;
 use crate::query::moment::Moment;
 
+/// The most places that the words of a cut name.
+const NAMED_MAX: usize = 3;
+
 /// A period during which something is so at a place.
 pub(super) struct Band {
     /// The record that began it.
@@ -54,7 +57,9 @@ pub(super) fn bands(now: &Moment<'_>, window: Window) -> Vec<Band> {
     }
     let mut all = faults.over;
     all.extend(faults.open);
-    all.retain(|band| band.during.meets(window) && band.during.to_us > window.from_us);
+    all.retain(|band| {
+        band.during.meets(window) && band.during.to_us > window.from_us.max(band.during.from_us)
+    });
     sort_by_key(&mut all, |band| (band.seq.0.into(), 0));
     all
 }
@@ -127,6 +132,34 @@ impl FaultIntervals {
                 self.heal(BandKind::Slow, from, to, at_us);
             }
             _ => {}
+        }
+        if let Kind::Cut { .. } | Kind::Healed { .. } = kind {
+            self.name_cuts(now, (seq, at_us));
+        }
+    }
+
+    /// Says from whom each place is cut off, if those are few. If that changes, a new period begins.
+    fn name_cuts(&mut self, now: &Moment<'_>, since: (Seq, u64)) {
+        let cuts = self.open.iter().filter(|it| it.kind == BandKind::CutOff);
+        for (place, before) in cuts
+            .map(|it| (it.place, it.words.clone()))
+            .collect::<Vec<_>>()
+        {
+            let mut others = Places::default();
+            let links = self
+                .links
+                .iter()
+                .filter(|(is, of, _)| (*is, *of) == (BandKind::CutOff, place));
+            links.for_each(|(.., other)| others.insert(*other));
+            let names: Vec<&str> = others.iter().map(|it| now.place(it)).collect();
+            let words = match names.len() {
+                ..=NAMED_MAX => format!("cut off from {}", names.join(", ")),
+                _ => "cut off".to_owned(),
+            };
+            if words != before {
+                self.end(BandKind::CutOff, place, since.1);
+                self.begin(BandKind::CutOff, place, since, words);
+            }
         }
     }
 

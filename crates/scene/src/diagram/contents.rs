@@ -1,17 +1,17 @@
 //! What happens in a diagram, in words and times but without positions.
 
-use replication::primitives::ids::{Change, KeyId, KeySet, OpId, Place, Value};
+use replication::primitives::ids::{Change, KeyId, KeySet, OpId, Place, Value, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::promise::PromiseId;
-use replication::trace::{Action, Kept, Kind, MessageKind, Outcome, Record, Seq};
+use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 use text::phrase::cut;
 
 use super::axis::Window;
 use super::bands::{Band, bands};
-use super::holdings::{Holding, holdings};
+use super::holdings::{Holding, MadeValues, holdings};
 use super::light::place;
 use super::vectors;
-use super::view::{DiagramView, is_figure, room_for_messages};
+use super::view::{DiagramView, room_for_messages};
 use super::why::{Delivery, Exhibits, cast};
 use crate::quantity::moment;
 use crate::query::focus::Focus;
@@ -49,6 +49,17 @@ pub(super) struct DiagramContents {
     pub is_sketch: bool,
 }
 
+/// How much a diagram of a violation has.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum DiagramDetail {
+    /// All that happens during its evidence.
+    All,
+    /// The operations of its evidence, with their messages.
+    Operations,
+    /// Of those messages, only the ones that prove it.
+    Evidence,
+}
+
 /// A message, or a hand-over between clients.
 pub(super) struct Passage {
     /// The record of its sending. For a hand-over, the record in which its receiver begins.
@@ -60,7 +71,7 @@ pub(super) struct Passage {
     /// The class of its colour.
     pub colour: &'static str,
     pub words: String,
-    /// Whether its words are a copy's answer that no bar repeats.
+    /// Whether it is one of several copies' answers to a read.
     pub is_one_of_many: bool,
 }
 
@@ -86,33 +97,55 @@ pub(super) struct LaneRemark {
 }
 
 impl DiagramContents {
-    /// The contents of a view. If a violation has more messages around it than fit this width, only its own are drawn.
-    pub fn of(now: &Moment<'_>, view: DiagramView, width: f64) -> DiagramContents {
+    /// The contents of a view, for a width in pixels.
+    pub fn of(
+        now: &Moment<'_>,
+        view: DiagramView,
+        width: f64,
+        detail: DiagramDetail,
+    ) -> DiagramContents {
         let violation = view
             .violation
             .and_then(|it| now.run.all_violations().get(it));
         let exhibits = violation.map(|violation| Exhibits::of(now, violation));
-        let sent = messages(now, view.window, exhibits.as_ref());
+        let sent = messages(now, view, exhibits.as_ref());
         let room = room_for_messages(width);
-        let is_crowded = view.is_evidence && sent.as_ref().is_none_or(|it| it.len() > room);
+        let is_crowded =
+            detail != DiagramDetail::All || sent.as_ref().is_none_or(|it| it.len() > room);
         let mut contents = match &exhibits {
-            Some(exhibits) if is_crowded => DiagramContents {
-                footnote: "Other messages are left out.",
-                ..DiagramContents::of_evidence(exhibits, view.window)
-            },
+            Some(exhibits) if is_crowded && view.is_evidence => {
+                let ops = exhibits.ops();
+                let is_of_ops = |seq: &Seq| {
+                    let message = now.message(*seq).map(|(_, message)| message);
+                    let of_write = |it: Message| Some(now.index.write(now.write_carried(&it)?)?.op);
+                    let op = message.and_then(|it| it.carries.op.or_else(|| of_write(it)));
+                    op.is_some_and(|op| ops.contains(&op))
+                };
+                let mut more: Vec<Seq> = sent.into_iter().flatten().filter(is_of_ops).collect();
+                if more.len() > room || detail == DiagramDetail::Evidence {
+                    more.clear();
+                }
+                DiagramContents {
+                    footnote: "Other messages are left out.",
+                    ..DiagramContents::of_evidence(exhibits, view.window, more)
+                }
+            }
             _ => {
                 let replicas = now.structure.replicas().map(Place::Node).collect();
-                let footnote = sent
-                    .as_ref()
-                    .map_or("There are too many messages to draw.", |_| "");
+                let is_empty = sent.is_none();
                 let (sent, ops) = (sent.unwrap_or_default(), operations(now, view.window));
                 let mut contents = DiagramContents::with(now, view.window, replicas, &sent, &ops);
-                contents.footnote = footnote;
+                if is_empty {
+                    contents.footnote = "There are too many messages to draw.";
+                }
                 contents.remarks.extend(vectors::remarks(now, &contents));
-                contents.remarks.extend(drops(now, view.window));
                 contents
             }
         };
+        if contents.holdings.iter().any(|it| it.hidden_by.is_some()) && contents.footnote.is_empty()
+        {
+            contents.footnote = "Stripes: the copy has the write, but does not show it yet.";
+        }
         if let (Some(number), Some(exhibits), false) = (view.violation, &exhibits, view.is_exam) {
             contents.mark_victims(now, exhibits.violation.promise);
             contents.explain(exhibits, number);
@@ -120,11 +153,18 @@ impl DiagramContents {
         contents
     }
 
-    /// Only the places, operations and messages that a violation is about.
-    pub fn of_evidence(exhibits: &Exhibits<'_>, window: Window) -> DiagramContents {
+    /// Only the places, operations and messages that a violation is about, and `more` messages.
+    pub fn of_evidence(
+        exhibits: &Exhibits<'_>,
+        window: Window,
+        mut more: Vec<Seq>,
+    ) -> DiagramContents {
         let (now, ops) = (exhibits.now, exhibits.ops());
         let (places, sent) = cast(exhibits);
-        let mut contents = DiagramContents::with(now, window, places, &sent, &ops);
+        more.extend(sent);
+        sort_by_key(&mut more, |seq| (seq.0.into(), 0));
+        more.dedup();
+        let mut contents = DiagramContents::with(now, window, places, &more, &ops);
         // A message may carry several writes. It gets the colour of the one that is missed.
         for (seq, write) in exhibits.carriers() {
             let carriers = contents.passages.iter_mut().filter(|it| it.seq == seq);
@@ -140,13 +180,14 @@ impl DiagramContents {
         sent: &[Seq],
         ops: &[OpId],
     ) -> Self {
-        let mut keys = KeySet::default();
+        let (mut keys, mut written) = (KeySet::default(), KeySet::default());
         for facts in ops.iter().filter_map(|op| now.index.op(*op)) {
             match facts.action {
-                Action::Write { key, .. } => keys.insert(key),
+                Action::Write { key, .. } => written.insert(key),
                 Action::Read { keys: read } => read.iter().for_each(|key| keys.insert(key)),
             }
         }
+        written.iter().for_each(|key| keys.insert(key));
         if keys.is_empty() {
             (0..now.structure.keys).for_each(|key| keys.insert(KeyId(key)));
         }
@@ -164,13 +205,20 @@ impl DiagramContents {
             .extend(handovers(now, ops).filter(|it| it.during.meets(window)));
         all.places
             .extend(all.passages.iter().flat_map(|it| [it.from, it.to]));
+        let made = MadeValues::until(now, window.to_us);
+        // Of many keys, the lanes have only those that the operations write.
+        let is_many = keys.iter().count() > 2 && !written.is_empty();
+        let held = if is_many { written } else { keys };
         for node in now
             .structure
             .replicas()
             .filter(|it| all.places.contains(&Place::Node(*it)))
         {
-            all.holdings.extend(holdings(now, node, keys, window));
+            all.holdings
+                .extend(holdings(now, node, (held, keys), window, &made));
         }
+        all.remarks.extend(drops(now, window, &made));
+        all.remarks.retain(|it| all.places.contains(&it.place));
         all.bands = bands(now, window);
         all
     }
@@ -194,14 +242,16 @@ impl DiagramContents {
                     [words.clone(), words, "delete".to_owned()],
                 )
             }
-            Action::Write { write, key, .. } => {
-                let value = cut(&now.requested(write), VALUE_MAX);
+            Action::Write { write, key, change } => {
+                let value = cut(&now.asked_by(write), VALUE_MAX);
                 let (named, short) = (now.named(key, &value), now.with_key(key, &value, keys));
-                (
-                    "writes",
-                    Some(write),
-                    [format!("write {named}"), format!("write {short}"), short],
-                )
+                let wordings = match change {
+                    Change::Set(_) | Change::Call(_) => {
+                        [format!("write {named}"), format!("write {short}"), value]
+                    }
+                    _ => [named.clone(), named, value],
+                };
+                ("writes", Some(write), wordings)
             }
             Action::Read { keys: read } => {
                 let (values, write) = values(now, seen(now, op), read);
@@ -214,7 +264,7 @@ impl DiagramContents {
                         [
                             format!("read: {}", now.named(key, &values)),
                             format!("read: {short}"),
-                            short,
+                            values,
                         ]
                     }
                     _ => [format!("read: {values}"), format!("read: {values}"), values],
@@ -304,15 +354,20 @@ impl DiagramContents {
 }
 
 /// The messages in a window that say something new; `None` if there are too many.
-fn messages(now: &Moment<'_>, window: Window, exhibits: Option<&Exhibits<'_>>) -> Option<Vec<Seq>> {
-    let sent = now.index.sent();
+fn messages(
+    now: &Moment<'_>,
+    view: DiagramView,
+    exhibits: Option<&Exhibits<'_>>,
+) -> Option<Vec<Seq>> {
+    let (sent, window) = (now.index.sent(), view.window);
     let begin = sent.partition_point(|seq| now.time_of(*seq) < window.from_us);
     let end = sent.partition_point(|seq| now.time_of(*seq) < window.to_us);
     if end - begin > LINES_MAX {
         return None;
     }
     let carriers = exhibits.map(Exhibits::carriers).unwrap_or_default();
-    let has_all_receipts = is_figure(now);
+    // Vector clocks count each message.
+    let has_all = view.has_all_messages || now.run.scenario().shows_clocks();
     let mut lost = Vec::new();
     let counts = |seq: &Seq| {
         let Some((sending, message)) = now.message(*seq) else {
@@ -330,12 +385,20 @@ fn messages(now: &Moment<'_>, window: Window, exhibits: Option<&Exhibits<'_>>) -
         let is_lost = delivery != Delivery::Arrives;
         let is_lost_again = is_lost && lost.contains(&attempt);
         lost.extend(is_lost.then_some(attempt));
-        // Nobody waits for the receipt of a write whose client has its answer.
-        let ended = write.and_then(|it| now.index.op(now.index.write(it)?.op)?.ended);
-        let is_idle = matches!(message.kind, MessageKind::Ack | MessageKind::Replicated)
-            && ended.is_none_or(|(seq, _)| now.time_of(seq) < ends_us)
-            && (write.is_none() || ended.is_some() && !has_all_receipts);
-        let is_needed = now.run.scenario().shows_clocks() || carriers.iter().any(|it| it.0 == *seq);
+        let is_idle = match message.kind {
+            // Nobody waits for the receipt of a write whose client has its answer.
+            MessageKind::Ack
+            | MessageKind::Replicated
+            | MessageKind::Stored
+            | MessageKind::Repaired => {
+                let op = write.and_then(|it| now.index.op(now.index.write(it)?.op));
+                op.is_none_or(|op| op.ended.is_some_and(|(seq, _)| now.time_of(seq) < ends_us))
+            }
+            MessageKind::Ask | MessageKind::Told => true,
+            MessageKind::Inspect => is_lost,
+            _ => view.is_evidence && ends_us > window.to_us,
+        };
+        let is_needed = has_all || carriers.iter().any(|it| it.0 == *seq);
         ends_us > window.from_us && (is_needed || !is_lost_again && !is_idle)
     };
     let near = sent[begin.saturating_sub(EARLIER_MAX)..end].iter().copied();
@@ -374,7 +437,7 @@ fn passage(now: &Moment<'_>, seq: Seq) -> Option<Passage> {
     let (sending, message) = now.message(seq).filter(|(_, it)| it.from != it.to)?;
     let (delivery, ends_us) = now.delivery(sending, &message);
     let write = now.write_carried(&message);
-    let (mut colour, words) = look(&message);
+    let (mut colour, words) = look(now, &message);
     let mut words = words.to_owned();
     if let MessageKind::Answer | MessageKind::Fetched = message.kind {
         let (values, write) = answer(now, sending, &message);
@@ -395,7 +458,7 @@ fn passage(now: &Moment<'_>, seq: Seq) -> Option<Passage> {
 }
 
 /// The class of a message's colour, and its words. Without a class, it has the colour of its write.
-fn look(message: &Message) -> (&'static str, &'static str) {
+fn look(now: &Moment<'_>, message: &Message) -> (&'static str, &'static str) {
     match message.kind {
         MessageKind::Read | MessageKind::Fetch => ("m-asks", ""),
         MessageKind::Done => ("m-done", "done"),
@@ -408,6 +471,7 @@ fn look(message: &Message) -> (&'static str, &'static str) {
         | MessageKind::Replicated => ("m-other", "ok"),
         MessageKind::VoteRequest => ("m-leads", "vote?"),
         MessageKind::Vote => ("m-leads", "vote"),
+        MessageKind::Appoint if now.run.scenario().is_chain() => ("m-leads", "new chain"),
         MessageKind::Appoint => ("m-leads", "you lead"),
         MessageKind::Inspect | MessageKind::Inspected => ("m-leads", ""),
         MessageKind::Append if message.carries_no_op() => ("m-leads", "I lead"),
@@ -463,7 +527,7 @@ fn seen<'a>(now: &Moment<'a>, op: OpId) -> Vec<&'a Record> {
 }
 
 /// Some values in words, and the newest write among them.
-type ValueWords = (String, Option<replication::primitives::ids::WriteId>);
+type ValueWords = (String, Option<WriteId>);
 
 /// The values that these records look up or see.
 fn values(now: &Moment<'_>, records: Vec<&Record>, keys: KeySet) -> ValueWords {
@@ -501,22 +565,16 @@ fn handovers(now: &Moment<'_>, ops: &[OpId]) -> impl Iterator<Item = Passage> {
 }
 
 /// What copies do with writes that their lanes don't show: they drop them, keep them for others, or stop.
-fn drops(now: &Moment<'_>, window: Window) -> Vec<LaneRemark> {
+fn drops(now: &Moment<'_>, window: Window, made: &MadeValues) -> Vec<LaneRemark> {
     let records = now.run.records();
     let first = records.partition_point(|it| it.at.0 < window.from_us);
     let within = records[first..]
         .iter()
         .take_while(|it| it.at.0 <= window.to_us);
-    let value = |write| cut(&now.made_by(write), VALUE_MAX);
+    let value = |write| cut(&made.words(now, write), VALUE_MAX);
     let remark = |record: &Record| {
         let (node, words) = match record.kind {
-            Kind::Conflict {
-                node,
-                came: write,
-                kept: Kept::There,
-                ..
-            }
-            | Kind::HintGone {
+            Kind::HintGone {
                 node,
                 write,
                 expired: true,
@@ -527,7 +585,9 @@ fn drops(now: &Moment<'_>, window: Window) -> Vec<LaneRemark> {
                 write,
                 newest: false,
                 ..
-            } if now.is_leaderless() => (node, format!("drops {}", value(write))),
+            } if !now.merges(write) && !now.has_version_vectors() => {
+                (node, format!("drops {}", value(write)))
+            }
             Kind::HintKept {
                 node, home, write, ..
             } => (

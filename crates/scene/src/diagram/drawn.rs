@@ -1,10 +1,10 @@
 //! Draws the contents of a diagram: first the shapes, and then the words, in order of their importance.
 
 use replication::primitives::ids::Place;
+use replication::primitives::ordered::sort_by_key;
 use replication::trace::{Kind, Record};
 use text::phrase::cut;
 
-use super::axis::Window;
 use super::bands::{Band, BandKind};
 use super::contents::{DiagramContents, LINES_MAX, LaneRemark, Passage, VALUE_MAX};
 use super::labels::{LabelRoom, WantedLabel};
@@ -14,7 +14,7 @@ use super::plan::{CROWN, Plan, region};
 use super::things::{DiagramItem, PointerTarget};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
-use crate::picture::label::{Face, TextAnchor, fit};
+use crate::picture::label::{Face, TextAnchor, fit, width};
 use crate::picture::shape::{Form, Shape};
 use crate::quantity::duration;
 use crate::query::moment::Moment;
@@ -143,7 +143,7 @@ fn wanted<'a>(words: &'a str, class: &'a str, at_us: u64) -> WantedLabel<'a> {
     }
 }
 
-impl Drafting<'_> {
+impl<'a> Drafting<'a> {
     /// The names of lanes and regions, and the crowns of leaders that stay.
     fn names(&mut self) {
         let (now, plan, em) = (self.now, self.plan, self.plan.em);
@@ -224,7 +224,7 @@ impl Drafting<'_> {
     }
 
     /// The bands that are drawn, with their rectangles.
-    fn bands(&self) -> Vec<(&Band, Rect)> {
+    fn bands(&self) -> Vec<(&'a Band, Rect)> {
         let plan = self.plan;
         let rects = self.contents.bands.iter().filter_map(|band| {
             let half = match band.kind {
@@ -234,13 +234,24 @@ impl Drafting<'_> {
             };
             Some((band, plan.stretch(band.place, band.during, half)?))
         });
-        rects.collect()
+        // The places on one side of a cut share a band, if they are neighbours.
+        let mut rects: Vec<(&Band, Rect)> = rects.collect();
+        sort_by_key(&mut rects, |(band, rect)| {
+            (band.seq.0.into(), rect.y as u64)
+        });
+        rects.dedup_by(|(band, rect), (above, its)| {
+            let is_same =
+                (band.seq, band.kind, band.during) == (above.seq, above.kind, above.during);
+            let is_joined = is_same && rect.y - its.bottom() < plan.step - rect.h + 1.0;
+            *its = if is_joined { its.joined(*rect) } else { *its };
+            is_joined
+        });
+        rects
     }
 
     fn periods(&mut self) {
-        let (mut shapes, mut areas) = (Vec::new(), Vec::new());
         for (band, rect) in self.bands() {
-            shapes.push(Shape::new(
+            self.ground.push(Shape::new(
                 format!("plight {}", band.kind.class()),
                 Form::Rect(rect, 4.0),
             ));
@@ -248,7 +259,7 @@ impl Drafting<'_> {
                 DiagramItem::Event(band.seq),
                 Point::new(rect.x, rect.centre().y),
             );
-            areas.push((
+            self.areas.push((
                 PointerTarget {
                     what,
                     at_us: band.during.from_us,
@@ -257,11 +268,9 @@ impl Drafting<'_> {
                 rect,
             ));
         }
-        self.ground.extend(shapes);
-        self.areas.extend(areas);
     }
 
-    /// The lanes. That of a copy has the colour of what it shows, with dashes of what it has but does not show yet.
+    /// The lanes. That of a copy has the colour of what it shows, with stripes of what it has but does not show yet.
     fn lanes(&mut self) {
         let (plan, (left, right)) = (self.plan, self.plan.ends);
         for lane in &plan.lanes {
@@ -282,15 +291,11 @@ impl Drafting<'_> {
                 let to = its
                     .get(place + 1)
                     .map_or(right, |next| plan.x(next.from_us));
-                let line = path("M# #H#", &[from, y, to]);
-                if holding.stored != holding.shown {
-                    parts.push(Shape::path(
-                        format!("holds unshown {}", hue_class(holding.stored)),
-                        line.clone(),
-                    ));
-                }
+                let (line, own) = (path("M# #H#", &[from, y, to]), hue_class(holding.write));
+                let stripes = holding.hidden_by.map(|_| format!("unshown {own}"));
+                parts.extend(stripes.map(|class| Shape::path(class, line.clone())));
                 parts.push(Shape::path(
-                    format!("holding {}", hue_class(holding.shown)),
+                    format!("holding {}", holding.hidden_by.unwrap_or(own)),
                     line,
                 ));
             }
@@ -325,46 +330,56 @@ impl Drafting<'_> {
                 ));
             }
         }
-        if contents.is_sketch {
-            for remark in &contents.remarks {
-                self.remark(remark, remark.at_us, usize::MAX);
-            }
+        let crossings_max = if contents.is_sketch {
+            usize::MAX
         } else {
-            for remark in &unlabelled {
-                self.remark(remark, remark.at_us, 2);
-            }
-            self.values();
-            self.messages(true);
+            CROSSINGS_MAX
+        };
+        for remark in unlabelled
+            .iter()
+            .filter(|_| !contents.is_sketch)
+            .chain(&contents.remarks)
+        {
+            self.remark(remark, remark.at_us, crossings_max);
         }
-        let bands = self.bands().into_iter();
-        let bands: Vec<_> = bands
-            .map(|(it, rect)| (it.words.clone(), it.kind, it.during.from_us, rect))
-            .collect();
-        for (words, kind, at_us, rect) in bands {
-            let mut spots = Vec::new();
-            let class = format!("f-plain plight {}", kind.class());
-            let label = wanted(&words, &class, at_us);
-            let free = (rect.w - self.room.size(label).0 - 0.6 * self.plan.em).max(0.0);
-            for part in [0.0, 0.1, 0.25, 0.5, 0.75, 1.0] {
-                let at = Point::new(rect.x + 0.3 * self.plan.em + part * free, rect.centre().y);
-                spots
-                    .extend([-1.0, 1.0].map(|side| {
-                        (at.moved(0.0, side * 1.05 * self.plan.em), TextAnchor::Start)
-                    }));
-            }
-            self.room.put(label, &spots);
+        if contents.is_sketch {
+            return self.period_words();
         }
-        if !contents.is_sketch {
-            for remark in &contents.remarks {
-                self.remark(remark, remark.at_us, CROSSINGS_MAX);
-            }
-            self.lateness();
-            self.messages(false);
-            self.events();
+        self.lateness();
+        self.values();
+        self.messages(true);
+        self.period_words();
+        self.messages(false);
+        self.events();
+    }
+
+    /// The words of each band, as near to its beginning as there is room.
+    fn period_words(&mut self) {
+        let em = self.plan.em;
+        for (band, rect) in self.bands() {
+            let class = format!("f-plain plight {}", band.kind.class());
+            let label = wanted(&band.words, &class, band.during.from_us);
+            let free = (rect.w - self.room.size(label).0 - 0.6 * em).max(0.0);
+            let rows = self
+                .plan
+                .lanes
+                .iter()
+                .filter(|it| (rect.y..rect.bottom()).contains(&it.y));
+            let rows: Vec<f64> = rows
+                .flat_map(|lane| [lane.y - 1.05 * em, lane.y + 1.05 * em])
+                .collect();
+            let spots = [0.0, 0.1, 0.25, 0.5, 0.75, 1.0]
+                .into_iter()
+                .flat_map(|part| {
+                    let x = rect.x + 0.3 * em + part * free;
+                    rows.iter()
+                        .map(move |y| (Point::new(x, *y), TextAnchor::Start))
+                });
+            self.room.put(label, &spots.collect::<Vec<_>>());
         }
     }
 
-    /// The bars with their words. Returns the words for which a bar is too short.
+    /// The bars with their words. Returns those of victims whose bars are too short for them.
     fn operations(&mut self) -> Vec<LaneRemark> {
         let (plan, mut unlabelled) = (self.plan, Vec::new());
         let mut drawn: Vec<Rect> = Vec::new();
@@ -379,27 +394,30 @@ impl Drafting<'_> {
                 w: covers.fold(rect.w, |w, it| w.min(it.x - rect.x)),
                 ..rect
             };
-            let body = Form::Rect(rect.inset(-2.0, 0.0), 0.35 * plan.em);
+            let body = Form::Rect(rect, 0.35 * plan.em);
             self.bars
                 .insert(0, Shape::new(format!("operation {}", bar.class), body));
             let (class, at_us) = (format!("f-title operation {}", bar.class), bar.during.to_us);
             let at_us = self.contents.window.nearest(at_us);
-            let labels = bar.wordings.iter().zip([1.5, 0.4, 0.0]);
-            let mut labels = labels.map(|(words, pad)| (wanted(words, &class, at_us), pad));
-            match labels.find(|(it, pad)| self.room.size(*it).0 + pad * plan.em <= free.w) {
-                Some((label, _)) if plan.step > plan.em => {
-                    drop(self.room.write(label, free.centre(), TextAnchor::Middle))
-                }
-                _ => unlabelled.push(LaneRemark {
+            let mut wordings = bar.wordings.iter().zip([1.5, 0.4, 0.2]);
+            let whole = wordings
+                .find(|(it, pad)| width(it, Face::Title, plan.em) + pad * plan.em <= free.w);
+            let shortened = || fit(&bar.wordings[2], Face::Title, plan.em, free.w - 4.0);
+            let words = whole.map_or_else(shortened, |(words, _)| words.clone());
+            if whole.is_none() && bar.class == "suffers" {
+                let words = bar.wordings[2].clone();
+                unlabelled.push(LaneRemark {
                     place,
-                    at_us: bar.during.from_us,
-                    words: bar.wordings[2].clone(),
-                    class: if bar.class == "suffers" {
-                        "f-title t-bad"
-                    } else {
-                        "f-title"
-                    },
-                }),
+                    at_us,
+                    words,
+                    class: "f-title t-bad",
+                });
+            } else if plan.step > plan.em && (whole.is_some() || words.chars().count() > 2) {
+                self.room.write(
+                    wanted(&words, &class, at_us),
+                    free.centre(),
+                    TextAnchor::Middle,
+                );
             }
             drawn.push(rect);
             let (what, at) = (DiagramItem::Event(bar.seq), rect.centre());
@@ -441,7 +459,8 @@ impl Drafting<'_> {
             .iter()
             .map(|it| (Place::Client(it.op.client), it.during.to_us));
         if ends.any(|end| end == (remark.place, remark.at_us)) {
-            spots.insert(0, (Point::new(at.x, spots[0].0.y), TextAnchor::End));
+            let over = [0, 1].map(|side| (Point::new(at.x, spots[side].0.y), TextAnchor::End));
+            spots = [&over[..], &spots].concat();
         }
         let label = WantedLabel {
             crossings_max,
@@ -477,7 +496,7 @@ impl Drafting<'_> {
                     );
                     spots.truncate(2);
                 }
-                let class = format!("f-title in-hue {}", hue_class(holding.stored));
+                let class = format!("f-title in-hue {}", hue_class(holding.write));
                 let words = cut(&holding.words, VALUE_MAX + 8);
                 self.room
                     .put(wanted(&words, &class, holding.from_us), &spots);
@@ -505,6 +524,16 @@ impl Drafting<'_> {
             } else if are_answers {
                 // Answers run side by side, so each value stands where its arrow begins.
                 let (em, towards) = (self.plan.em, (line.to.y - line.from.y).signum());
+                // If all copies agree, the bar has their value too.
+                let end = |it: &Passage| (it.to, it.is_one_of_many);
+                let mut bars = self.contents.bars.iter();
+                let read = bars.rfind(|it| it.during.holds(at_us)).map(|it| it.during);
+                let mut others = passages.iter().filter(|it| {
+                    end(it) == end(passage) && read.is_some_and(|read| read.meets(it.during))
+                });
+                if others.all(|it| it.words == passage.words) {
+                    label.crossings_max = 0;
+                }
                 let ahead = line.from.moved(0.0, towards * 0.75 * em);
                 let slope = (line.to.x - line.from.x) / (line.to.y - line.from.y).abs().max(1.0);
                 let behind = line
@@ -555,7 +584,7 @@ impl Drafting<'_> {
 
     /// The events at copies that have a sentence, so that they can be pointed at.
     fn events(&mut self) {
-        let (now, window): (_, Window) = (self.now, self.contents.window);
+        let (now, window) = (self.now, self.contents.window);
         let loud = now.index.loud();
         let within = &loud[loud.partition_point(|seq| now.time_of(*seq) < window.from_us)..];
         let records = within.iter().filter_map(|seq| now.record(*seq));

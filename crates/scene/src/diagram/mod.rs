@@ -23,6 +23,9 @@ mod vectors;
 mod view;
 pub mod why;
 
+use contents::{DiagramContents, DiagramDetail};
+use plan::Plan;
+
 pub use axis::{Axis, Window};
 pub use contents::LINES_MAX;
 pub use drawn::joined;
@@ -41,9 +44,18 @@ pub fn space_time(
     axis: Option<&Axis>,
 ) -> Diagram {
     let now = Moment::of(run, index);
-    let contents = contents::DiagramContents::of(&now, view, size.0);
     let even = view.is_true_time.then(|| Axis::even(view.window));
     let axis = axis.cloned().or(even);
-    let plan = plan::Plan::of(&now, &contents, size, axis);
+    let planned = |detail| {
+        let contents = DiagramContents::of(&now, view, size.0, detail);
+        (Plan::of(&now, &contents, size, axis.clone()), contents)
+    };
+    // If a violation has more around it than can be read, the rest is left out.
+    let fits = |(plan, _): &(Plan, DiagramContents)| !view.is_evidence || !plan.is_tight;
+    let fuller = [DiagramDetail::All, DiagramDetail::Operations]
+        .into_iter()
+        .map(planned)
+        .find(fits);
+    let (plan, contents) = fuller.unwrap_or_else(|| planned(DiagramDetail::Evidence));
     drawn::draw(&now, &contents, plan)
 }

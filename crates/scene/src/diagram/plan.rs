@@ -7,7 +7,7 @@ use replication::primitives::ids::{Place, RegionId};
 use replication::primitives::ordered::sort_by_key;
 
 use super::axis::{Axis, Window};
-use super::bands::BandKind;
+use super::bands::{Band, BandKind};
 use super::contents::DiagramContents;
 use super::parts::Lane;
 use crate::picture::geometry::{Point, Rect};
@@ -18,17 +18,19 @@ use crate::query::moment::Moment;
 const TYPE_SIZES: (f64, f64) = (12.0, 17.0);
 /// The gap between two moments that nothing else keeps apart.
 const GAP: f64 = 0.3;
+/// A step within a copy, such as writing to its disk, takes at most this long, in microseconds. It gets a narrow gap.
+const INSTANT_US: u64 = 2_000;
 /// The width of a message.
 const SLANT: f64 = 2.4;
 /// If the width does not do, gaps and messages shrink by these factors, and bars get this one of their wordings.
-const SQUEEZES: [(f64, usize); 4] = [(1.0, 1), (0.6, 1), (0.6, 2), (0.3, 2)];
+const SQUEEZES: [(f64, usize); 5] = [(1.0, 1), (0.6, 1), (0.6, 2), (0.3, 2), (0.1, 2)];
 /// The room above the first lane and below the last one.
 const MARGIN: f64 = 2.5;
 /// The distance between two lanes: what their labels need, and the most.
 const LANES_APART: (f64, f64) = (3.4, 9.0);
 /// The width of a crown with its gap.
 pub(super) const CROWN: f64 = 1.5;
-/// How far the lanes reach beyond the last moment.
+/// How far the lanes reach beyond the last moment, if no words need more.
 const TAIL: f64 = 1.6;
 
 /// Where lanes and moments are.
@@ -47,6 +49,8 @@ pub(super) struct Plan {
     pub step: f64,
     /// Whether the same copies lead all the time. Then they have crowns beside their names.
     pub has_fixed_leaders: bool,
+    /// Whether it is so crowded that the bars have only their shortest words.
+    pub is_tight: bool,
 }
 
 impl Plan {
@@ -64,7 +68,7 @@ impl Plan {
             .filter(|it| matches!(it.kind, BandKind::Leads(_)));
         let has_crowns = reigns.clone().next().is_some();
         let has_fixed_leaders = !reigns.any(|reign| {
-            let is_rival = |it: &super::bands::Band| it.kind == reign.kind && it.seq != reign.seq;
+            let is_rival = |it: &Band| it.kind == reign.kind && it.seq != reign.seq;
             reign.during.from_us > window.from_us || contents.bands.iter().any(is_rival)
         });
         let names = places.iter().map(|it| text_w(now.place(*it)));
@@ -85,12 +89,21 @@ impl Plan {
             .chunk_by(|a, b| a.node == b.node)
             .map(|its| text_w(&its[0].words));
         let lead = first_values.fold(1.0, f64::max).min(0.07 * most);
-        let beside = names + lead + TAIL + 0.5;
+        let last_values = contents.holdings.iter().map(|it| (it.from_us, &it.words));
+        let last_words = last_values.chain(
+            contents
+                .bands
+                .iter()
+                .map(|it| (it.during.from_us, &it.words)),
+        );
+        let last_words = last_words.filter(|(us, _)| us + INSTANT_US >= window.to_us);
+        let tail = last_words.fold(TAIL, |tail, (_, words)| tail.max(text_w(words) + 0.5));
+        let beside = names + lead + tail.min(0.1 * most) + 0.5;
 
         let moments = moments(contents);
-        let mut gaps = Vec::new();
+        let (mut gaps, mut is_tight) = (Vec::new(), false);
         for (factor, wording) in SQUEEZES {
-            gaps = spread(contents, &moments, factor, wording);
+            (gaps, is_tight) = (spread(contents, &moments, factor, wording), wording == 2);
             if beside + gaps.iter().sum::<f64>() <= most {
                 break;
             }
@@ -131,6 +144,7 @@ impl Plan {
             lanes: lanes.collect(),
             step,
             has_fixed_leaders,
+            is_tight,
         }
     }
 
@@ -179,18 +193,22 @@ impl Plan {
 }
 
 /// All places from the top down. The copies are in the middle, and the people on both sides of them, so that few arrows
-/// cross a person's lane. People who hand work to each other stay together.
+/// cross a person's lane. People who share a proxy or hand work to each other stay together.
 pub(super) fn all_places(now: &Moment<'_>) -> Vec<Place> {
     let (scenario, structure) = (now.run.scenario(), now.structure);
     let clients = now.clients().iter().map(|client| Place::Client(client.id));
     let mut places: Vec<Place> = clients
         .chain(scenario.real_nodes().map(Place::Node))
         .collect();
-    let stay_together = scenario.shows_clocks() || !scenario.handovers().is_empty();
     let home = |place| region_of(now, place).map_or(0, |region| u64::from(region.0));
     let people = || places.iter().filter(|it| matches!(it, Place::Client(_)));
     let first_home = people().map(|it| home(*it)).min();
     let has_one_home = people().map(|it| home(*it)).max() == first_home;
+    let has_proxy = structure
+        .proxy()
+        .is_some_and(|it| places.contains(&Place::Node(it)));
+    let hand_over = !scenario.handovers().is_empty() && region(now, places[0]).is_none();
+    let stay_together = scenario.shows_clocks() || has_proxy || hand_over;
     let above = (scenario.clients.len() / 2).max(1);
     sort_by_key(&mut places, |place| match *place {
         Place::Client(client) => {
@@ -326,7 +344,16 @@ fn spread(contents: &DiagramContents, moments: &[u64], factor: f64, wording: usi
     needs.retain(|(from, to, _)| from < to);
     // Short needs come first. Then a long one often has its room already.
     sort_by_key(&mut needs, |(from, to, _)| ((to - from) as u64, 0));
-    let mut gaps = vec![factor * GAP; moments.len() - 1];
+    let gap = |pair: &[u64]| {
+        factor
+            * GAP
+            * if pair[1] - pair[0] <= INSTANT_US {
+                0.2
+            } else {
+                1.0
+            }
+    };
+    let mut gaps: Vec<f64> = moments.windows(2).map(gap).collect();
     for (from, to, room) in needs {
         let growth = (room / gaps[from..to].iter().sum::<f64>()).max(1.0);
         gaps[from..to].iter_mut().for_each(|gap| *gap *= growth);

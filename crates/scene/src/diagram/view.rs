@@ -3,7 +3,7 @@
 use replication::primitives::ids::Place;
 use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
-use replication::scenario::Does;
+use replication::scenario::{Does, NarrationEvent};
 use replication::trace::{Kind, Seq};
 
 use super::axis::{Axis, Window};
@@ -30,6 +30,8 @@ pub struct DiagramView {
     pub is_evidence: bool,
     /// Whether distances are times. If not, events are spaced by their order.
     pub is_true_time: bool,
+    /// Whether it also has the messages that change nothing, such as receipts that nobody waits for.
+    pub has_all_messages: bool,
     /// Whether nothing may show what went wrong.
     pub is_exam: bool,
 }
@@ -80,6 +82,12 @@ impl DiagramView {
         }
     }
 
+    /// Whether it shows all that happens in a run.
+    pub fn is_whole(self, run: &dyn Run, index: &SceneIndex) -> bool {
+        let whole = whole(&Moment::of(run, index));
+        !self.is_evidence && self.window.from_us == 0 && self.window.to_us >= whole.to_us
+    }
+
     /// The axis of the whole run, spaced like this view. On it, a step to the side is as long everywhere.
     pub fn whole_axis(self, run: &dyn Run, index: &SceneIndex) -> Axis {
         let now = Moment::of(run, index);
@@ -114,11 +122,14 @@ pub(super) fn room_for_messages(width: f64) -> usize {
 }
 
 /// Whether a run is short and has no narration that leads through it. Then its author means each step.
-pub(super) fn is_figure(now: &Moment<'_>) -> bool {
+fn is_figure(now: &Moment<'_>) -> bool {
     let is_short = now.run.ended().is_some() && now.index.sent().len() <= FIGURE_MESSAGES_MAX;
     let scenario = now.run.scenario();
     is_short
-        && scenario.narration.is_empty()
+        && scenario
+            .narration
+            .iter()
+            .all(|line| matches!(line.on, NarrationEvent::Start | NarrationEvent::End))
         && scenario
             .clients
             .iter()

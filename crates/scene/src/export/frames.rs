@@ -6,6 +6,7 @@
 use std::fmt::Write;
 
 use replication::primitives::time::SimTime;
+use replication::scenario::NarrationEvent;
 use text::escape;
 
 use super::shots::Shot;
@@ -244,13 +245,18 @@ impl Frames {
     fn about(&self, view: DiagramView) -> Caption {
         let (run, index) = (self.still.run(), &self.still.index);
         let violation = view.violation.and_then(|it| run.all_violations().get(it));
-        let mut said = told_steps(run, index);
-        // A line after the last step is said when all is over.
-        said.retain(|(at, _)| {
-            view.window.holds(at.0)
-                || view.window.from_us == 0 && run.ended().is_some_and(|(_, end)| *at >= end)
-        });
-        let said: Vec<&str> = said.iter().map(|(_, say)| *say).collect();
+        let steps = told_steps(run, index).into_iter();
+        let is_whole = view.is_whole(run, index);
+        let steps = steps.filter(|(at, _)| is_whole || view.window.holds(at.0));
+        let last = run
+            .scenario()
+            .narration
+            .iter()
+            .filter(|it| is_whole && it.on == NarrationEvent::End);
+        let said: Vec<&str> = steps
+            .map(|(_, say)| say)
+            .chain(last.map(|it| it.say.as_str()))
+            .collect();
         let narrated = || {
             let mut lines = told_lines(run, index).into_iter();
             let line = match violation.map(|it| run.records()[it.at.index()].at) {

@@ -9,8 +9,7 @@ use scene::export::frames::{Frames, PictureStyle, Subject};
 use scene::export::shots::rest;
 use scene::export::still::Still;
 use scene::picture::geometry::{Point, Rect};
-use scene::picture::label::{Face, Label, TextAnchor};
-use scene::{Diagram, Form, Hue, own_violation, space_time};
+use scene::{Diagram, Form, Hue, Shape, own_violation, space_time};
 
 use crate::common::reading::{having, texts};
 use crate::common::{FAILOVER, MANAGED, STALE_READ, Watched, busy, shipped};
@@ -75,25 +74,23 @@ fn labels(svg: &str) -> Vec<(&str, Rect, f64)> {
         if let Some(size) = after(line, "font-size=\"") {
             let words = line.split(['>', '<']).nth(2).expect("a text");
             let [x, y] = [" x=\"", " y=\""].map(|name| after(line, name).unwrap_or_default());
-            let face = if line.contains("f-title") {
-                Face::Title
+            let class = if line.contains("f-title") {
+                "f-title"
             } else {
-                Face::Plain
+                "f-plain"
             };
-            let anchors = [TextAnchor::Middle, TextAnchor::End].into_iter();
-            let mut anchors = anchors.filter(|it| line.contains(&format!("\"{}\"", it.name())));
             let plain = words.replace("&#39;", "'").replace("&gt;", ">");
-            let label = Label::new(
-                Point::new(zoom * x, zoom * (y + down)),
-                plain,
-                face,
-                zoom * size,
-            );
-            all.push((
-                words,
-                label.anchored(anchors.next().unwrap_or_default()).bounds(),
-                zoom * size,
-            ));
+            let at = Point::new(zoom * x, zoom * (y + down));
+            let form = Form::Text(at, Default::default(), zoom * size, plain);
+            let mut rect = Shape::new(class, form).bounds().expect("a text");
+            for (anchor, part) in [("\"middle\"", 0.5), ("\"end\"", 1.0)] {
+                rect.x -= if line.contains(anchor) {
+                    part * rect.w
+                } else {
+                    0.0
+                };
+            }
+            all.push((words, rect, zoom * size));
         }
     }
     all
@@ -291,7 +288,10 @@ fn a_cut_a_pause_and_a_crash_are_bands_that_say_what_they_are() {
         ("down-band", "down"),
     ] {
         assert!(!having(&diagram.ground, class).is_empty(), "{label}");
-        assert!(texts(&words, class).contains(&label), "{label}");
+        assert!(
+            texts(&words, class).iter().any(|it| it.starts_with(label)),
+            "{label}"
+        );
     }
 }
 

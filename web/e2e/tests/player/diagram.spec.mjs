@@ -13,62 +13,66 @@ test.beforeEach(async ({ page }) => {
 
 const button = (page, name) => page.getByRole('group', { name: 'Diagram' }).getByRole('button', { name });
 
-// The places where a client's writes are sent, from left to right. A longer stretch shows more of them.
-const starts = (page) => page.locator('.slant-number').evaluateAll((numbers) =>
-  numbers.map((number) => [number.textContent, Math.round(number.getBoundingClientRect().right)]));
+// The operations, each with the place of its words. A longer stretch shows more of them.
+const starts = (page) => page.locator('.lanes text.operation').evaluateAll((words) =>
+  words.map((each) => [each.textContent, Math.round(each.getBoundingClientRect().right)]));
 
 test('buttons, keys and the wheel zoom and move what is seen, and the cursor stays', async ({ page, axe }) => {
   const at_us = await now_us(page);
+  const lanes = page.locator('.lanes');
+  await lanes.press('0');
+  await expect(button(page, 'Follow')).toHaveAttribute('aria-pressed', 'false');
   const whole = await starts(page);
   expect(whole.length).toBeGreaterThan(1);
   await button(page, 'Zoom in').click();
   await expect.poll(() => starts(page)).not.toEqual(whole);
   await button(page, 'Zoom out').click();
+  await button(page, 'Zoom out').click();
   await expect.poll(() => starts(page)).toEqual(whole);
 
-  const lanes = page.locator('.lanes');
   await lanes.focus();
   await page.keyboard.press('+');
   await expect.poll(() => starts(page)).not.toEqual(whole);
   const near = await starts(page);
   await page.keyboard.press('Shift+ArrowRight');
   await expect.poll(() => starts(page)).not.toEqual(near);
-  await expect(button(page, 'Follow')).toHaveAttribute('aria-pressed', 'false');
   await page.keyboard.press('0');
   await expect.poll(() => starts(page)).toEqual(whole);
   await button(page, 'Follow').click();
   await expect(button(page, 'Follow')).toHaveAttribute('aria-pressed', 'true');
 
+  const followed = await starts(page);
   await lanes.hover();
   await page.keyboard.down('Control');
   await page.mouse.wheel(0, -200);
   await page.keyboard.up('Control');
-  await expect.poll(() => starts(page)).not.toEqual(whole);
+  await expect.poll(() => starts(page)).not.toEqual(followed);
   expect(await now_us(page)).toBe(at_us);
   await axe();
 });
 
 test('dragging moves what is seen, and is no click', async ({ page }) => {
+  await button(page, 'True time').click();
   await button(page, 'Zoom in').click();
   await page.locator('.lanes').evaluate((lanes) => lanes.scrollIntoView({ block: 'end' }));
   const at_us = await now_us(page);
-  const before = await page.locator('.lanes .cursor-line').boundingBox();
+  const first = () => page.locator('.lanes .tick').first().evaluate((tick) => tick.getAttribute('d'));
+  const before = await first();
   const { x, y, width, height } = await page.locator('.lanes').boundingBox();
   await page.mouse.move(x + 0.5 * width, y + 0.9 * height);
   await page.mouse.down();
   await page.mouse.move(x + 0.5 * width - 40, y + 0.9 * height, { steps: 4 });
   await page.mouse.up();
-  await expect.poll(async () => before.x - (await page.locator('.lanes .cursor-line').boundingBox()).x).toBeGreaterThan(20);
+  await expect.poll(first).not.toBe(before);
   expect(await now_us(page)).toBe(at_us);
 });
 
-test('long quiet is folded, says how long it is, and unfolds', { tag: '@rare' }, async ({ page }) => {
-  await expect(page.locator('.break').first()).toContainText(/\d m?s/);
-  const apart = async () => (await starts(page)).map(([, x]) => x).reduce((one, other) => other - one);
-  const folded = await apart();
-  await button(page, 'Fold quiet').click();
-  await expect(page.locator('.break')).toHaveCount(0);
-  await expect.poll(apart).not.toBe(folded);
+test('events are spaced by their order, and true time is a choice', { tag: '@rare' }, async ({ page }) => {
+  const ordered = await starts(page);
+  await expect(page.locator('.lanes .tick')).toHaveCount(0);
+  await button(page, 'True time').click();
+  await expect(page.locator('.lanes .tick').first()).toBeAttached();
+  expect(await starts(page)).not.toEqual(ordered);
 });
 
 test('by keyboard one goes from message to message, in words, and to its moment', async ({ page, axe }) => {
@@ -76,12 +80,12 @@ test('by keyboard one goes from message to message, in words, and to its moment'
   // Like these words, the diagram follows once the cursor rests.
   await stageInWords(page);
   const lanes = page.locator('.lanes');
-  await lanes.focus();
+  await lanes.press('0');
   await page.keyboard.press('ArrowDown');
   const chosen = lanes.getByRole('option', { selected: true });
   await expect(chosen).toHaveText(/^0 ms: Alice sends L the request to write #1; it arrives .* later, at /);
   await expect(page.locator('.tip')).toHaveText(await chosen.textContent());
-  await expect(page.locator('.slant.chosen')).toHaveCount(1);
+  await expect(page.locator('.chosen > .slant')).toHaveCount(1);
   // The effects of the write are highlighted, and the rest is not.
   expect(await page.locator('.things.lit .slant').count()).toBeGreaterThan(2);
   expect(await page.locator('.things.dimmed .slant').count()).toBeGreaterThan(0);
@@ -101,16 +105,15 @@ test('by keyboard one goes from message to message, in words, and to its moment'
   await axe();
 });
 
-test('a bracket goes to its violation, whose evidence is joined and lit', async ({ page, axe }) => {
-  const chip = page.locator('.bracket rect').first();
+test('the name of a broken promise goes to its violation, whose evidence is lit', async ({ page, axe }) => {
+  const chip = page.locator('.lanes .bracket').first();
   await chip.scrollIntoViewIfNeeded();
   const { x, y, width, height } = await chip.boundingBox();
   await page.mouse.click(x + width / 2, y + height / 2);
   await expect(page.locator('.lamp.lit')).toBeVisible();
-  await expect(page.locator('.evidence circle').nth(1)).toBeAttached();
+  await expect(page.locator('.lanes rect.suffers')).toHaveCount(1);
   await expect(page.locator('.things.lit .slant').first()).toBeAttached();
-  const [broken, text] = await page.locator('.bracket').first().evaluate((bracket) => [bracket.dataset.violation, bracket.textContent]);
-  expect(broken).toBe('0');
+  const text = await chip.textContent();
   await expect(page.locator('.lamp.lit')).toContainText(text.replace(' ✗', ''));
   await axe();
 });

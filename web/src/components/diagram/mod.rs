@@ -117,6 +117,7 @@ fn Opened(props: &Turning) -> Html {
         let is_exam = app.is_exam;
         let view = DiagramView {
             is_exam,
+            has_all_messages: on_move.is_some(),
             ..stretch.view((run, index), size.0, focus, last)
         };
         before.replace(Some((of_run, view)));

@@ -26,7 +26,7 @@ const OF_AN_OP_MAX: usize = 12;
 /// The diagram of these steps.
 pub(super) fn sketch(exhibits: &Exhibits<'_>, steps: &[PlacedStep]) -> Diagram {
     let now = exhibits.now;
-    let mut contents = DiagramContents::of_evidence(exhibits, evidence_span(exhibits));
+    let mut contents = DiagramContents::of_evidence(exhibits, evidence_span(exhibits), Vec::new());
     contents.is_sketch = true;
     contents.mark_victim(now, &exhibits.focus);
     contents.remarks.clear();
