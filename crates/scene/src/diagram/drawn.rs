@@ -355,8 +355,15 @@ impl<'a> Drafting<'a> {
 
     /// The words of each band, as near to its beginning as there is room.
     fn period_words(&mut self) {
-        let em = self.plan.em;
-        for (band, rect) in self.bands() {
+        let (em, mut bands) = (self.plan.em, self.bands());
+        // A leader is known by its colour, so problems choose first.
+        sort_by_key(&mut bands, |(it, _)| {
+            (
+                matches!(it.kind, BandKind::Leads(_)).into(),
+                it.seq.0.into(),
+            )
+        });
+        for (band, rect) in bands {
             let class = format!("f-plain plight {}", band.kind.class());
             let label = wanted(&band.words, &class, band.during.from_us);
             let free = (rect.w - self.room.size(label).0 - 0.6 * em).max(0.0);
@@ -375,7 +382,12 @@ impl<'a> Drafting<'a> {
                     rows.iter()
                         .map(move |y| (Point::new(x, *y), TextAnchor::Start))
                 });
-            self.room.put(label, &spots.collect::<Vec<_>>());
+            let spots: Vec<_> = spots.collect();
+            // Words that are longer than their band, or that find no room, lose their details.
+            let words = band.words.split(" from ").next().unwrap_or_default();
+            if free == 0.0 && words != band.words || self.room.put(label, &spots).is_none() {
+                self.room.put(WantedLabel { words, ..label }, &spots);
+            }
         }
     }
 
@@ -563,10 +575,9 @@ impl<'a> Drafting<'a> {
     fn lateness(&mut self) -> Option<()> {
         let (place, late, words) = self.contents.lateness.as_ref()?;
         let (em, rect) = (self.plan.em, self.plan.stretch(*place, *late, 0.0)?);
-        let spots = [1.6, -1.6, 2.6, -2.6]
-            .map(|dy| (rect.centre().moved(0.0, dy * em), TextAnchor::Middle));
+        let spots = [1.6, -1.6].map(|dy| (rect.centre().moved(0.0, dy * em), TextAnchor::Middle));
         let label = WantedLabel {
-            crossings_max: 1,
+            crossings_max: 0,
             ..wanted(words, "f-title t-bad", late.to_us)
         };
         let at = self.room.put(label, &spots)?.centre();

@@ -34,6 +34,9 @@ pub use parts::{Diagram, DiagramText, Lane, Slant};
 pub use things::{DiagramItem, PointerTarget, THINGS_MAX, all_told, told};
 pub use view::{DiagramView, run_us};
 
+/// The least width and height, in pixels. A page knows its size only after it has drawn once.
+const SIZE_MIN: f64 = 120.0;
+
 /// The diagram of a view, for a size in pixels. It shows everything that is known of the run, even after the cursor.
 /// With `axis`, each moment stays where that has it.
 pub fn space_time(
@@ -44,6 +47,7 @@ pub fn space_time(
     axis: Option<&Axis>,
 ) -> Diagram {
     let now = Moment::of(run, index);
+    let size = (size.0.max(SIZE_MIN), size.1.max(SIZE_MIN));
     let even = view.is_true_time.then(|| Axis::even(view.window));
     let axis = axis.cloned().or(even);
     let planned = |detail| {

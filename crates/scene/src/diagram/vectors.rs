@@ -13,8 +13,8 @@ use crate::records::{Message, is_chatter};
 const RECORDS_MAX: usize = 30_000;
 /// With more messages than this, only the ends of operations have their clocks.
 const CLOCKED_MAX: usize = 14;
-/// The most characters of a value that stands before its vector.
-const VALUE_MAX: usize = 12;
+/// The most characters of a write that waits, or is waited for.
+const VALUE_MAX: usize = 20;
 
 /// The vectors that a scenario has or asks for.
 pub(super) fn remarks(now: &Moment<'_>, contents: &DiagramContents) -> Vec<LaneRemark> {

@@ -1,9 +1,9 @@
 //! Which part of a run a diagram shows, and which broken promise it marks.
 
-use replication::primitives::ids::Place;
+use replication::primitives::ids::{ClientId, Place};
 use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
-use replication::scenario::{Does, NarrationEvent};
+use replication::scenario::{Narration, NarrationEvent};
 use replication::trace::{Kind, Seq};
 
 use super::axis::{Axis, Window};
@@ -14,6 +14,8 @@ use crate::query::moment::Moment;
 
 /// The most messages of a run that is drawn whole, because its author has written each of its steps.
 const FIGURE_MESSAGES_MAX: usize = 120;
+/// The most operations of a run that is drawn whole.
+const OPERATIONS_MAX: usize = 12;
 /// The width that a message needs to be read with ease, in pixels.
 const MESSAGE_W: f64 = 24.0;
 /// How many records after the arrival of a late write are searched for the one in which its copy shows it.
@@ -123,17 +125,18 @@ pub(super) fn room_for_messages(width: f64) -> usize {
 
 /// Whether a run is short and has no narration that leads through it. Then its author means each step.
 fn is_figure(now: &Moment<'_>) -> bool {
-    let is_short = now.run.ended().is_some() && now.index.sent().len() <= FIGURE_MESSAGES_MAX;
-    let scenario = now.run.scenario();
-    is_short
-        && scenario
-            .narration
-            .iter()
-            .all(|line| matches!(line.on, NarrationEvent::Start | NarrationEvent::End))
-        && scenario
-            .clients
-            .iter()
-            .all(|it| matches!(it.does, Does::Steps(_)))
+    let is_frame =
+        |line: &Narration| matches!(line.on, NarrationEvent::Start | NarrationEvent::End);
+    now.run.ended().is_some()
+        && is_short(now, FIGURE_MESSAGES_MAX)
+        && now.run.scenario().narration.iter().all(is_frame)
+}
+
+/// Whether a run has at most this many messages, and few operations.
+fn is_short(now: &Moment<'_>, messages_max: usize) -> bool {
+    let clients = (0..now.run.scenario().clients.len()).map(|it| ClientId(it as u8));
+    let mut ops = clients.flat_map(|client| now.index.ops_back(client, usize::MAX));
+    now.index.sent().len() <= messages_max && ops.nth(OPERATIONS_MAX).is_none()
 }
 
 /// From the start to the last thing that is known to happen.
@@ -151,7 +154,7 @@ fn whole(now: &Moment<'_>) -> Window {
 /// it moves by half its messages, so that recent events stay visible.
 fn page(now: &Moment<'_>, whole: Window, width: f64) -> Window {
     let (sent, half) = (now.index.sent(), room_for_messages(width) / 2);
-    if sent.len() <= 3 * half {
+    if sent.len() <= 2 * half || is_short(now, 3 * half) {
         return whole;
     }
     let cursor = sent.partition_point(|seq| now.time_of(*seq) <= now.now_us);

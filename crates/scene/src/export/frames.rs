@@ -185,9 +185,8 @@ impl Frames {
     }
 
     fn next_layer(&self, out: &mut Drawing) {
-        let class = if self.look.is_exam { "exam" } else { "" };
         let transform = self.transform(self.rows[0]);
-        let _ = writeln!(out.text, "</g>\n<g class=\"{class}\"{transform}>");
+        let _ = writeln!(out.text, "</g>\n<g{transform}>");
     }
 
     /// The attribute that enlarges a layer and moves it down.

@@ -217,6 +217,13 @@ fn a_copy_answers_with_what_its_lane_shows() {
             let Kind::Served { node, .. } = record.kind else {
                 unreachable!("it is a look-up")
             };
+            // A substitute answers from a hint, which is not on its lane.
+            if records
+                .iter()
+                .any(|it| matches!(it.kind, Kind::HintKept { node: at, .. } if at == node))
+            {
+                continue;
+            }
             let lane = diagram
                 .lanes
                 .iter()

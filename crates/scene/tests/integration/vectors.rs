@@ -70,7 +70,7 @@ fn dynamo_s_figure_has_its_vectors() {
 fn a_write_that_waits_says_for_which_one() {
     let mut watched = Watched::of(story("the-answer-waits")).at_ms(1500);
     assert!(said_of(&watched, 2).contains("#2 waits for #1"));
-    assert!(in_diagram(&watched, 1500).contains(&"I do. waits for #1".to_owned()));
+    assert!(in_diagram(&watched, 1500).contains(&"I do. waits for Who takes Friday?".to_owned()));
     assert!(log(&watched).contains("Tokyo holds back #2 [New York 1, London 1]: it waits for #1."));
     watched.seek_ms(3000);
     assert!(said_of(&watched, 2).ends_with("its vector clock is [New York 1, London 1]"));
