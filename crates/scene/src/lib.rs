@@ -50,7 +50,7 @@ pub use phrases::settings::{
     ack_when_words, ack_words, leader_reads_words, quorum_words, reads_words, with_amount,
 };
 pub use picture::label::Face;
-pub use picture::shape::{Form, Shape, upright};
+pub use picture::shape::{Form, Shape};
 pub use picture::tone::{Hue, Tone};
 pub use query::beats::{
     all_lines, beats, beats_of_both, first_breaks, first_of, is_about, is_told, own_promises,

@@ -47,8 +47,5 @@ fn element(shape: &Shape, key: Key) -> Html {
         Form::Text(at, anchor, size, words) => html! {
             <text {key} {class} x={tenths(at.x)} y={tenths(at.y)} text-anchor={anchor.name()} font-size={tenths(*size)}>{ words.clone() }</text>
         },
-        Form::Upright(at, size, words) => html! {
-            <text {key} {class} transform={scene::upright(*at, *size)} text-anchor="middle" font-size={tenths(*size)}>{ words.clone() }</text>
-        },
     }
 }

@@ -143,7 +143,7 @@ fn told(shape: &Shape) -> Value {
             json!(["rect", [x, y, across, across, radius]])
         }
         Form::Path(d) | Form::Line(d, _) => json!(["path", d]),
-        Form::Text(at, _, size, words) | Form::Upright(at, size, words) => {
+        Form::Text(at, _, size, words) => {
             json!(["text", [words, size, at.y]])
         }
     }

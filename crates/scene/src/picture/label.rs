@@ -148,16 +148,6 @@ pub fn lines(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
     lines
 }
 
-/// The first of several texts that fits. The longest comes first. If none fits, the last one is shortened.
-pub fn fit_any(wordings: &[String], face: Face, size: f64, room: f64) -> String {
-    let whole = wordings.iter().find(|text| width(text, face, size) <= room);
-    match (whole, wordings.last()) {
-        (Some(text), _) => text.clone(),
-        (None, Some(last)) => fit(last, face, size, room),
-        (None, None) => String::new(),
-    }
-}
-
 impl Label {
     /// A label in plain ink that begins at `at`.
     pub fn new(at: Point, text: impl Into<String>, face: Face, size: f64) -> Label {

@@ -34,8 +34,6 @@ pub enum Form {
     Line(String, f64),
     /// Text of this size. The point is the middle or an end of its baseline.
     Text(Point, TextAnchor, f64, String),
-    /// Text of this size that is read upwards, around its middle.
-    Upright(Point, f64, String),
 }
 
 impl Shape {
@@ -109,12 +107,6 @@ impl Shape {
                 }
                 ("text", words.as_str())
             }
-            Form::Upright(at, size, words) => {
-                number("font-size", *size);
-                attributes.push(("text-anchor", TextAnchor::Middle.name().into()));
-                attributes.push(("transform", upright(*at, *size).into()));
-                ("text", words.as_str())
-            }
         };
         (name, attributes, words)
     }
@@ -141,10 +133,4 @@ impl Label {
         let form = Form::Text(self.at, self.anchor, self.size, self.text.clone());
         Shape::new(class, form)
     }
-}
-
-/// The transformation for text that is read upwards.
-pub fn upright(middle: Point, size: f64) -> String {
-    let [x, y, down] = [middle.x, middle.y, 0.35 * size].map(tenths);
-    format!("translate({x} {y})rotate(-90)translate(0 {down})")
 }

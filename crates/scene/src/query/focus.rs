@@ -4,7 +4,7 @@ use replication::primitives::ids::{ClientId, NodeId, OpId, Place, WriteId};
 use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::scenario::ProtocolKind;
-use replication::trace::{Action, Carries, Kind, Seq};
+use replication::trace::{Action, Kind, Seq};
 
 /// The selected violation, with everybody and everything that is part of it.
 #[derive(Clone, Debug, Default)]
@@ -105,11 +105,6 @@ impl Focus {
             }
         }
         focus
-    }
-
-    /// Whether a message is part of the violation.
-    pub fn has(&self, seq: Seq, carries: Carries) -> bool {
-        self.evidence.contains(&seq) || (self.op.is_some() && carries.op == self.op)
     }
 
     /// Whether a message is to blame: it is evidence, or the wrong read goes to or comes from its cause.
