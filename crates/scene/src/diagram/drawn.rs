@@ -189,7 +189,7 @@ impl<'a> Drafting<'a> {
         }
         // No other words stand among the names.
         self.room.whole.x = plan.ends.0;
-        self.room.whole.w -= plan.ends.0;
+        self.room.whole.w = plan.ends.1 - plan.ends.0;
     }
 
     /// Round times about a hundred pixels apart, and what is left out.

@@ -51,7 +51,11 @@ impl DiagramView {
         before: Option<usize>,
     ) -> DiagramView {
         let now = Moment::of(run, index);
-        let whole = whole(&now);
+        let mut whole = whole(&now);
+        // The quiet end of a run is left out, unless the cursor is in it.
+        if (whole.to_us + 1..run_us(run)).contains(&now.now_us) {
+            whole.to_us = run_us(run);
+        }
         if is_figure(&now) {
             return DiagramView::of(run, index, whole, focus);
         }
