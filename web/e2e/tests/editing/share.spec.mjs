@@ -177,7 +177,7 @@ test('two runs, and the diagram below a run, are pictures too', { tag: '@rare' }
   await openDiagram(page);
   const diagram = (await save(page, 'Space-time diagram (SVG)')).content.toString();
   // Dark only because the address says so.
-  expect([both, diagram].map((svg) => /<rect fill="([^"]+)"/.exec(svg)[1])).toEqual(['rgb(255, 255, 255)', 'rgb(22, 27, 34)']);
+  expect([both, diagram].map((svg) => /<rect[^>]* fill="([^"]+)"/.exec(svg)[1])).toEqual(['rgb(255, 255, 255)', 'rgb(14, 17, 22)']);
 });
 
 test('a picture is well-formed, whatever characters the names have', { tag: '@rare' }, async ({ page }) => {
