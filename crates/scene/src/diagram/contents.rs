@@ -218,7 +218,8 @@ impl DiagramContents {
                 .extend(holdings(now, node, (held, keys), window, &made));
         }
         all.remarks.extend(drops(now, window, &made));
-        all.remarks.retain(|it| all.places.contains(&it.place));
+        all.remarks
+            .retain(|it| all.places.contains(&it.place) && window.holds(it.at_us));
         all.bands = bands(now, window);
         all
     }

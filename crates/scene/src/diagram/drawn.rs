@@ -417,6 +417,13 @@ impl<'a> Drafting<'a> {
             let shortened = || fit(&bar.wordings[2], Face::Title, plan.em, free.w - 4.0);
             let words = whole.map_or_else(shortened, |(words, _)| words.clone());
             if whole.is_none() && bar.class == "suffers" {
+                if free.w > plan.em {
+                    self.room.write(
+                        wanted("✗", &class, at_us),
+                        free.centre(),
+                        TextAnchor::Middle,
+                    );
+                }
                 let words = bar.wordings[2].clone();
                 unlabelled.push(LaneRemark {
                     place,
