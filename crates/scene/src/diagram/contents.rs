@@ -13,6 +13,7 @@ use super::light::place;
 use super::vectors;
 use super::view::{DiagramView, room_for_messages};
 use super::why::{Delivery, Exhibits, cast};
+use crate::language::translated;
 use crate::quantity::moment;
 use crate::query::focus::Focus;
 use crate::query::moment::Moment;
@@ -84,7 +85,7 @@ pub(super) struct OperationBar {
     /// The classes of its look.
     pub class: String,
     /// From the longest to the shortest.
-    pub wordings: [String; 3],
+    pub wordings: [String; 4],
 }
 
 /// Words about a moment at a place.
@@ -231,44 +232,36 @@ impl DiagramContents {
         let outcome = facts.ended.map(|(_, outcome)| outcome);
         let end_us = facts.ended.map_or(u64::MAX, |(seq, _)| now.time_of(seq));
         let (kind, write, wordings) = match facts.action {
-            Action::Write {
-                write,
-                key,
-                change: Change::Set(Value::Absent),
-            } => {
-                let words = format!("delete {}", now.names.key(key));
-                (
-                    "writes",
-                    Some(write),
-                    [words.clone(), words, "delete".to_owned()],
-                )
-            }
             Action::Write { write, key, change } => {
                 let value = cut(&now.asked_by(write), VALUE_MAX);
                 let (named, short) = (now.named(key, &value), now.with_key(key, &value, keys));
                 let wordings = match change {
-                    Change::Set(_) | Change::Call(_) => {
-                        [format!("write {named}"), format!("write {short}"), value]
-                    }
-                    _ => [named.clone(), named, value],
+                    Change::Set(Value::Absent) => verb_only("delete", now.names.key(key)),
+                    Change::Set(_) | Change::Call(_) => [
+                        format!("write {named}"),
+                        format!("write {short}"),
+                        short,
+                        value,
+                    ],
+                    _ => [named.clone(), named, short, value],
                 };
                 ("writes", Some(write), wordings)
             }
             Action::Read { keys: read } => {
                 let (values, write) = values(now, seen(now, op), read);
                 let names: Vec<&str> = read.iter().map(|key| now.names.key(key)).collect();
-                let asks = format!("read {}", names.join(", "));
-                let wordings = match read.iter().next() {
-                    _ if values.is_empty() => [asks.clone(), asks, "read".to_owned()],
-                    Some(key) if names.len() == 1 => {
-                        let short = now.with_key(key, &values, keys);
-                        [
-                            format!("read: {}", now.named(key, &values)),
-                            format!("read: {short}"),
-                            values,
-                        ]
-                    }
-                    _ => [format!("read: {values}"), format!("read: {values}"), values],
+                let (named, short) = match read.iter().next().filter(|_| names.len() == 1) {
+                    Some(key) => (now.named(key, &values), now.with_key(key, &values, keys)),
+                    None => (values.clone(), values.clone()),
+                };
+                let wordings = match values.is_empty() {
+                    true => verb_only("read", &names.join(", ")),
+                    false => [
+                        format!("read: {named}"),
+                        format!("read: {short}"),
+                        short,
+                        values,
+                    ],
                 };
                 ("reads", write, wordings)
             }
@@ -329,7 +322,8 @@ impl DiagramContents {
                 now.time_of(violation.at),
             )
         });
-        let words = format!("{} ✗", violation.promise.title());
+        let title = violation.promise.title();
+        let words = format!("{} ✗", translated(title).as_deref().unwrap_or(title));
         self.harm = Some((
             number,
             LaneRemark {
@@ -352,6 +346,12 @@ impl DiagramContents {
             is_late.then_some((passage.to, late, words))
         });
     }
+}
+
+/// The wordings of an operation that has no value.
+fn verb_only(verb: &str, keys: &str) -> [String; 4] {
+    let whole = format!("{verb} {keys}");
+    [whole.clone(), whole.clone(), whole, verb.to_owned()]
 }
 
 /// The messages in a window that say something new; `None` if there are too many.

@@ -411,10 +411,10 @@ impl<'a> Drafting<'a> {
                 .insert(0, Shape::new(format!("operation {}", bar.class), body));
             let (class, at_us) = (format!("f-title operation {}", bar.class), bar.during.to_us);
             let at_us = self.contents.window.nearest(at_us);
-            let mut wordings = bar.wordings.iter().zip([1.5, 0.4, 0.2]);
+            let mut wordings = bar.wordings.iter().zip([1.5, 0.4, 0.3, 0.2]);
             let whole = wordings
                 .find(|(it, pad)| width(it, Face::Title, plan.em) + pad * plan.em <= free.w);
-            let shortened = || fit(&bar.wordings[2], Face::Title, plan.em, free.w - 4.0);
+            let shortened = || fit(&bar.wordings[3], Face::Title, plan.em, free.w - 4.0);
             let words = whole.map_or_else(shortened, |(words, _)| words.clone());
             if whole.is_none() && bar.class == "suffers" {
                 if free.w > plan.em {
@@ -424,7 +424,7 @@ impl<'a> Drafting<'a> {
                         TextAnchor::Middle,
                     );
                 }
-                let words = bar.wordings[2].clone();
+                let words = bar.wordings[3].clone();
                 unlabelled.push(LaneRemark {
                     place,
                     at_us,

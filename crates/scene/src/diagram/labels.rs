@@ -6,7 +6,7 @@ use crate::picture::label::{Face, TextAnchor, width};
 use crate::picture::shape::{Form, Shape};
 
 /// A line through a label is as bad as going this many spots down its list.
-const CROSSING: usize = 12;
+const CROSSING: usize = 20;
 
 /// The room in a diagram, and the words that have got some.
 pub(super) struct LabelRoom<'a> {

@@ -23,7 +23,7 @@ const INSTANT_US: u64 = 2_000;
 /// The width of a message.
 const SLANT: f64 = 2.4;
 /// If the width does not do, gaps and messages shrink by these factors, and bars get this one of their wordings.
-const SQUEEZES: [(f64, usize); 5] = [(1.0, 1), (0.6, 1), (0.6, 2), (0.3, 2), (0.1, 2)];
+const SQUEEZES: [(f64, usize); 6] = [(1.0, 1), (0.6, 1), (0.6, 2), (0.3, 2), (0.3, 3), (0.1, 3)];
 /// The room above the first lane and below the last one.
 const MARGIN: f64 = 2.5;
 /// The distance between two lanes: what their labels need, and the most.
@@ -49,7 +49,7 @@ pub(super) struct Plan {
     pub step: f64,
     /// Whether the same copies lead all the time. Then they have crowns beside their names.
     pub has_fixed_leaders: bool,
-    /// Whether it is so crowded that the bars have only their shortest words.
+    /// Whether it is so crowded that the bars have no verbs.
     pub is_tight: bool,
 }
 
@@ -103,7 +103,7 @@ impl Plan {
         let moments = moments(contents);
         let (mut gaps, mut is_tight) = (Vec::new(), false);
         for (factor, wording) in SQUEEZES {
-            (gaps, is_tight) = (spread(contents, &moments, factor, wording), wording == 2);
+            (gaps, is_tight) = (spread(contents, &moments, factor, wording), wording >= 2);
             if beside + gaps.iter().sum::<f64>() <= most {
                 break;
             }
