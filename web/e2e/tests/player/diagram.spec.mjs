@@ -56,14 +56,14 @@ test('dragging moves what is seen, and is no click', async ({ page }) => {
   await button(page, 'Zoom in').click();
   await page.locator('.lanes').evaluate((lanes) => lanes.scrollIntoView({ block: 'end' }));
   const at_us = await now_us(page);
-  const first = () => page.locator('.lanes .tick').first().evaluate((tick) => tick.getAttribute('d'));
-  const before = await first();
+  const harm = async () => (await page.locator('.lanes rect.suffers').boundingBox()).x;
+  const before = await harm();
   const { x, y, width, height } = await page.locator('.lanes').boundingBox();
   await page.mouse.move(x + 0.5 * width, y + 0.9 * height);
   await page.mouse.down();
   await page.mouse.move(x + 0.5 * width - 40, y + 0.9 * height, { steps: 4 });
   await page.mouse.up();
-  await expect.poll(first).not.toBe(before);
+  await expect.poll(async () => before - await harm()).toBeGreaterThan(20);
   expect(await now_us(page)).toBe(at_us);
 });
 

@@ -261,7 +261,7 @@ fn Opened(props: &Turning) -> Html {
                 onpointercancel={drawn.then_some(touch.cancel)}
             >
                 if drawn {
-                    <svg class="scene" width={number(size.0)} height={number(size.1)} aria-hidden="true">
+                    <svg class="scene" viewBox={format!("0 0 {} {}", number(size.0), number(size.1))} width={number(size.0)} height={number(size.1)} aria-hidden="true">
                         <DiagramShapes seen={seen.clone()} {lit}/>
                         { shapes(&picture.cursor(now_us)) }
                     </svg>
