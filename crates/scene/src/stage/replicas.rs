@@ -72,6 +72,8 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     if !waits_for.is_empty() {
         aria += &format!(", a write {waits_for}");
     }
+    // Of many leaders, none waits. That is not worth a line below the name.
+    let wait = wait.filter(|_| !now.has_many_leaders());
     let name_below = Some(name).filter(|_| is_copy);
     captions(&mut pen, stand, name_below, wait, &rows, context.is_exam);
     let looks = [
@@ -142,7 +144,18 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
             if *is_lost {
                 pen.path("hatch", glyphs::hatch(face.inset(0.0, 0.4 * ry)));
             }
-            pen.value(&format!("value on-hue {hue}"), face, text);
+            // Several rows look calm in one size of type.
+            let is_line = keys.len() > 1 && width(text, Face::Plain, m.small) <= face.w;
+            let h = if is_line {
+                face.h.min(1.11 * m.name)
+            } else {
+                face.h
+            };
+            pen.value(
+                &format!("value on-hue {hue}"),
+                Rect::around(face.centre(), face.w, h),
+                text,
+            );
         }
     }
     let numbers = [body.x, side.y, rx, ry, body.w, rx, ry, -body.w];
@@ -154,19 +167,25 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
 /// A value on a disc. If there are several keys, it has its key's name as far as there is room.
 fn words(now: &Moment<'_>, key: KeyId, held: Held, size: f64, room: f64) -> String {
     let shown = now.shown(key, held.value);
-    let named = match held.value {
+    let name = now.names.key(key);
+    let named = |name: &str| match held.value {
+        Value::Absent => format!("no {name}"),
+        _ => format!("{name}: {shown}"),
+    };
+    match held.value {
         Value::Absent if now.structure.keys == 1 && held.write.is_some() => {
             return "deleted".to_owned();
         }
         _ if now.structure.keys == 1 => return shown,
-        Value::Absent => format!("no {}", now.names.key(key)),
-        _ => format!("{}: {shown}", now.names.key(key)),
-    };
-    if width(&named, Face::Plain, size) <= room {
-        named
-    } else {
-        shown
+        _ => {}
     }
+    // One word of a long name will do, if no other key has it.
+    let others = || (0..now.structure.keys).filter(|other| *other != key.0);
+    let is_own = |word: &&str| others().all(|other| !now.names.key(KeyId(other)).contains(word));
+    let words = name.split([' ', '_', '’', '\'']).filter(is_own).take(1);
+    let mut texts = [name].into_iter().chain(words).map(named);
+    let fitting = texts.find(|text| width(text, Face::Plain, size) <= room);
+    fitting.unwrap_or_else(|| shown.clone())
 }
 
 /// The name, the slots of a promoted follower and the cells, line by line as far as there is room.
@@ -198,7 +217,19 @@ fn captions(
         Rect::new(room.x, y - h, room.w, h)
     };
     if let Some(name) = name {
-        pen.name(line(name_h), anchor, name);
+        // Below a copy, the name keeps clear of a red ring.
+        let (at, down) = (
+            line(name_h),
+            if stand.is_beside { 0.0 } else { 0.12 * m.name },
+        );
+        pen.name(
+            Rect {
+                y: at.y + down,
+                ..at
+            },
+            anchor,
+            name,
+        );
     }
     for row in &rows[..cell_lines as usize] {
         cells::draw(pen, line(m.line), anchor, row, is_exam);
