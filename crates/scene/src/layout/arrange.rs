@@ -3,7 +3,7 @@
 //! Each node gets a cell of the stage. All cylinders then get the size that fits into the smallest cell.
 
 use super::seats::{self, Edge};
-use super::{Cast, LINE_MAX, Layout, Seat, Sizes, Stand, is_low};
+use super::{Cast, LINE_MAX, Layout, Seat, Sizes, Stand, is_low, is_phone};
 use crate::picture::geometry::{Point, Rect};
 
 /// The most keys for which a cylinder gets taller.
@@ -20,8 +20,10 @@ pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect, is_wide: bool) -> (Lay
     };
     // On a low stage the people have to be small, but the copies need not be.
     let scale = m.scale.max(0.066 * m.small);
+    let is_crowd = cast.replicas > LINE_MAX && m.is_tight;
     let least_h = match m.is_compact {
         true => (1.45 * rows).max(2.5),
+        false if is_crowd => 1.3 * rows + 0.8,
         false => 1.3 * rows + 1.2,
     } * m.small;
     let mut plan = Plan {
@@ -36,7 +38,7 @@ pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect, is_wide: bool) -> (Lay
         size: Point::new(w * scale, ((68.0 + 16.0 * rows) * scale).max(least_h)),
         least: Point::new(
             (least_w * m.small).max(0.45 * w * m.scale),
-            least_h.max(46.0 * m.scale),
+            least_h.max(if is_crowd { 0.0 } else { 46.0 * m.scale }),
         ),
         is_wide,
         fits: true,
@@ -68,6 +70,24 @@ impl Plan {
         let people: Vec<usize> = (0..cast.clients).collect();
         let is_wide = self.is_wide;
         let mut area = stage.grown(-0.8 * m.gap);
+        let row_max = if cast.is_wordy && cast.is_leaderless {
+            4
+        } else {
+            LINE_MAX
+        };
+        if is_phone(stage.w) && cast.replicas > row_max && self.beside_a_column(area) {
+            return;
+        }
+        let is_plain =
+            !cast.is_leaderless && !cast.is_chain && cast.extras == 0 && cast.clients <= 2;
+        if is_plain
+            && is_low(stage)
+            && m.is_tight
+            && cast.replicas > LINE_MAX
+            && !self.holds_a_column(area, cast.replicas - 1)
+        {
+            return self.above_a_row(area);
+        }
         if is_wide {
             area = area.inset((0.06 * (stage.w - 800.0)).max(0.0), 0.0);
             self.seat(&mut area, Edge::Left, &people);
@@ -98,6 +118,8 @@ impl Plan {
             return self.grid(area, &nodes[..cast.replicas], false);
         }
         if first.is_empty() && !is_wide {
+            // On a low stage, all people are above the row, and their wires need the room.
+            area.y += if is_low(stage) { m.line } else { 0.0 };
             return self.grid(area.inset(m.gap, 2.0 * m.line), copies, false);
         }
         // Not `clamp`: see `docs/adr/0004-the-size-of-the-page.md`.
@@ -108,7 +130,8 @@ impl Plan {
             (true, false) => between(0.1 * stage.w, 6.0, 12.0),
             (false, _) => 5.5 * m.small,
         };
-        let columns = if copies.len() > LINE_MAX { 2.0 } else { 1.0 };
+        let is_one_column = copies.len() <= LINE_MAX || self.holds_a_column(area, copies.len());
+        let columns = if is_one_column { 1.0 } else { 2.0 };
         let far_w = (columns * (self.size.x + notes_w.max(self.name_w()))).min(0.56 * area.w);
         let far = Rect::new(area.right() - far_w, area.y, far_w, area.h);
         let air = if cast.is_leaderless { 0.6 * m.gap } else { 0.0 };
@@ -141,6 +164,72 @@ impl Plan {
         self.grid(middle, first, false);
     }
 
+    /// Whether so many copies fit one above the other.
+    fn holds_a_column(&self, area: Rect, count: usize) -> bool {
+        self.room(area.cell(1, count, 0), 0, true).h >= self.least.y
+    }
+
+    /// A crowd of copies on a narrow stage: one column of the whole height, so that no wire has to pass a copy. Returns
+    /// whether there is room for that.
+    fn beside_a_column(&mut self, mut area: Rect) -> bool {
+        let (cast, m) = (self.layout.cast, self.layout.metrics);
+        let copies: Vec<usize> = (usize::from(!cast.is_leaderless)..cast.replicas).collect();
+        let people: Vec<usize> = (0..cast.clients).collect();
+        if cast.extras > 0
+            || cast.clients > 2
+            || cast.is_chain
+            || (cast.is_wordy && !cast.is_leaderless)
+            || !self.holds_a_column(area, copies.len())
+        {
+            return false;
+        }
+        // The names of quorums are beside the column.
+        let names_w = if cast.is_leaderless {
+            4.4 * m.small
+        } else {
+            0.0
+        };
+        let w = if cast.is_wordy { 12.0 } else { 7.6 } * m.small + self.name_w();
+        let column = Rect::new(area.right() - w - names_w, area.y, w, area.h);
+        self.grid(column, &copies, true);
+        area.w = column.x - area.x;
+        if cast.is_leaderless {
+            for (client, edge) in people.into_iter().zip([Edge::Top, Edge::Bottom]) {
+                let seat = seats::tower(&m, area, edge);
+                self.fits &= seat.is_some() && area.w > 14.0 * m.small;
+                self.layout.people[client] = seat.unwrap_or_default();
+            }
+            return true;
+        }
+        area.w = area.w.min(18.0 * m.small);
+        let (upper, lower) = people.split_at(cast.clients.div_ceil(2));
+        self.seat(&mut area, Edge::Top, upper);
+        self.seat(&mut area, Edge::Bottom, lower);
+        area.w = 10.8 * m.small;
+        self.grid(area, &[0], false);
+        true
+    }
+
+    /// A crowd of followers on a low stage: one row, with the leader and the people above it.
+    fn above_a_row(&mut self, area: Rect) {
+        let cast = self.layout.cast;
+        let mut upper = Rect {
+            h: 0.5 * area.h,
+            ..area
+        };
+        for (client, edge) in (0..cast.clients).zip([Edge::Left, Edge::Right]) {
+            self.seat(&mut upper, edge, &[client]);
+        }
+        self.grid(upper, &[0], false);
+        let h = 0.32 * area.h;
+        let row = Rect {
+            y: area.bottom() - h,
+            h,
+            ..area
+        };
+        self.grid(row, &Vec::from_iter(1..cast.replicas), false);
+    }
+
     /// Regions around the middle of the stage, clockwise. Each has its people on the outside.
     fn in_regions(&mut self) {
         let (cast, m, stage) = (self.layout.cast, self.layout.metrics, self.layout.stage);
@@ -156,7 +245,12 @@ impl Plan {
                 _ if region <= rows => (1, region - 1),
                 _ => (0, 2 * rows - region),
             };
-            let cell = stage.cell(columns, rows, row * columns + column);
+            let mut cell = stage.cell(columns, rows, row * columns + column);
+            // The third of three has the whole lower half, which leaves longer wires.
+            let is_whole = (cast.regions, region) == (3, 2);
+            if is_whole {
+                (cell.x, cell.w) = (0.0, stage.w);
+            }
             let ground = cell.inset(air.x, air.y);
             self.layout.grounds.push(ground);
             let mut area = ground.grown(-0.5 * m.gap);
@@ -169,7 +263,8 @@ impl Plan {
             let people = its(&cast.region_by_client[..cast.clients]);
             let nodes = its(&cast.region_by_node[..cast.replicas + cast.extras]);
             let is_roomy = area.w > 540.0 && !cast.is_a_pair();
-            let is_beside = is_wide && (is_roomy || area.w > 1.9 * area.h);
+            let is_beside =
+                is_wide && (is_roomy || area.w > 1.9 * area.h) || (is_whole && people.len() == 1);
             let edge = match (is_beside, column, row) {
                 (true, 0, _) => Edge::Left,
                 (true, ..) => Edge::Right,
@@ -177,11 +272,40 @@ impl Plan {
                 (false, ..) => Edge::Bottom,
             };
             self.seat(&mut area, edge, &people);
-            if is_beside && !m.is_compact {
+            if is_beside && is_wide && !m.is_compact {
                 area = area.inset(0.1 * area.w, 0.0);
             }
-            let has_leader = nodes.first().is_some_and(|node| self.wait_h(*node) > 0.0);
-            if has_leader && nodes.len() > 1 && area.h > 19.0 * m.small {
+            // Without slots above it, a leader would stand right below its people.
+            if cast.has_many_leaders
+                && is_wide
+                && edge == Edge::Top
+                && !people.is_empty()
+                && cast.regions > 2
+            {
+                (area.y, area.h) = (area.y + m.line, area.h - m.line);
+            }
+            let has_leader =
+                cast.has_many_leaders || nodes.first().is_some_and(|node| self.wait_h(*node) > 0.0);
+            let is_tall = has_leader && area.h > 19.0 * m.small;
+            if is_tall && nodes.len() > 4 && !is_wide {
+                // So many followers don't fit into a row.
+                let (w, h) = (0.68 * area.w, 0.33 * area.h);
+                self.grid(
+                    Rect {
+                        w: 0.62 * area.w,
+                        h,
+                        ..area
+                    },
+                    &nodes[..1],
+                    false,
+                );
+                let column = Rect::new(area.right() - w, area.y + h, w, area.h - h);
+                self.grid(column, &nodes[1..], true);
+            } else if is_tall && cast.is_a_pair() && cast.is_wordy && !is_wide {
+                // Side by side, they would leave no room for a message. Their conflicts need the room below.
+                area.h *= 0.8;
+                self.grid(area.cell(1, 2, region), &nodes, false);
+            } else if is_tall && nodes.len() > 1 {
                 area.h *= 0.5;
                 self.grid(area, &nodes[..1], false);
                 area.y += area.h;
@@ -206,8 +330,10 @@ impl Plan {
         let Layout { metrics, cast, .. } = &self.layout;
         let region = cast.region_by_node[node];
         match cast.has_many_leaders {
-            // Many leaders wait for nobody. That is the first thing to leave out.
-            true if metrics.is_compact => 0.0,
+            // Many leaders wait for nobody. That is left out where it would be in the way of wires from above.
+            true if metrics.is_compact || !self.is_wide || cast.regions > 2 || cast.is_a_pair() => {
+                0.0
+            }
             true if !cast.region_by_node[..node].contains(&region) => metrics.line,
             false if node == 0 && !cast.is_leaderless && !cast.is_chain => {
                 metrics.line + 1.2 * metrics.slot
@@ -229,12 +355,17 @@ impl Plan {
     fn room(&self, cell: Rect, node: usize, is_beside: bool) -> Rect {
         let m = &self.layout.metrics;
         if is_beside {
+            let is_lettered = self.layout.cast.is_leaderless
+                && is_phone(self.layout.stage.w)
+                && self.layout.cast.extras == 0;
             let w = cell.w
                 - (0.4 * cell.w)
-                    .min(5.0 * m.small)
+                    .min(if is_lettered { 2.8 } else { 5.0 } * m.small)
                     .max(self.name_w().min(0.55 * cell.w));
             // The outlines of two quorums pass between neighbours.
-            let air = if self.layout.cast.is_leaderless {
+            let air = if self.layout.cast.is_leaderless
+                && (!m.is_tight || self.layout.cast.replicas <= LINE_MAX)
+            {
                 1.0
             } else {
                 0.6

@@ -26,6 +26,8 @@ pub struct Cast {
     pub is_chain: bool,
     /// How many keys there are.
     pub keys: usize,
+    /// How many rows of cells a copy can have.
+    pub cell_rows: usize,
     /// Whether values need more room than a short number.
     pub is_wordy: bool,
     /// How many regions there are.
@@ -58,6 +60,11 @@ impl Cast {
             has_many_leaders: structure.kind == ProtocolKind::MultiLeader,
             is_chain: scenario.is_chain(),
             keys: usize::from(structure.keys),
+            cell_rows: match structure.kind {
+                ProtocolKind::SingleLeader => usize::from(structure.partitions),
+                ProtocolKind::MultiLeader => usize::from(structure.keys > 1),
+                ProtocolKind::Leaderless => 0,
+            },
             is_wordy: has_siblings
                 || structure.keys > 1
                 || !names.items.is_empty()

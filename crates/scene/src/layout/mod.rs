@@ -5,6 +5,7 @@
 
 mod arrange;
 mod cast;
+mod parts;
 mod routes;
 mod seats;
 mod sizes;
@@ -99,7 +100,14 @@ impl Layout {
         };
         loop {
             let sizes = Sizes::at(level, stage.w, cast.replicas > LINE_MAX);
-            let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w);
+            // On a low stage, so many copies without a leader have room only in a row.
+            let is_row = is_low(stage)
+                && cast.is_leaderless
+                && cast.replicas > 6
+                && cast.extras == 0
+                && cast.regions <= 1
+                && stage.h < 36.0 * cast.replicas as f64 + 40.0;
+            let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w) && !is_row;
             // Before the type shrinks, a crowd on a low stage tries a row in place of a column.
             let has_row = is_wide && is_low(stage) && sizes.is_compact && cast.regions <= 1;
             for has_column in [is_wide, false].into_iter().take(1 + usize::from(has_row)) {

@@ -1,39 +1,47 @@
 //! The curve between two places, which their wire and their messages follow.
 
-use replication::primitives::ids::Place;
+use replication::primitives::ids::{NodeId, Place};
 
-use super::Layout;
+use super::{Layout, is_phone};
 use crate::picture::geometry::{Curve, Point, Rect, length};
 use crate::records::Message;
 
 /// At how many points a curve is checked for things in its way.
-const SAMPLES: u8 = 20;
+const SAMPLES: u8 = 40;
 
 /// How many numbers there are for nodes, and how many for all places.
 const NODES_MAX: usize = 16;
 const PLACES_MAX: usize = 28;
 
+/// What a pixel of a wire costs where it runs through a text or a body, and where only its messages would touch one.
+const THROUGH: f64 = 12.0;
+const PAST: f64 = 0.7;
+
 impl Layout {
     /// The curve from one place to another. The way back is the same curve. `None` if one of them is not drawn.
     pub fn route(&self, from: Place, to: Place) -> Option<Curve> {
-        // Wires fan out from clients, from the proxy, and from the first leader.
-        let rank = |place| match place {
+        if self.rank(from) > self.rank(to) {
+            return self.route(to, from).map(Curve::reversed);
+        }
+        let number = self.rank(from) * PLACES_MAX + self.rank(to);
+        self.routes
+            .borrow_mut()
+            .resize(PLACES_MAX * PLACES_MAX, None);
+        let known = *self.routes.borrow().get(number)?;
+        let route = known.or_else(|| self.clearest(from, to));
+        self.routes.borrow_mut()[number] = route;
+        route
+    }
+
+    /// Wires fan out from the place with the lower rank: from clients, from the proxy, and from the first leader.
+    pub(crate) fn rank(&self, place: Place) -> usize {
+        match place {
             Place::Client(client) => usize::from(client.0),
             Place::Node(node) => {
                 let node = usize::from(node.0) + NODES_MAX - self.cast.replicas;
                 PLACES_MAX - NODES_MAX + node % NODES_MAX
             }
-        };
-        if rank(from) > rank(to) {
-            return self.route(to, from).map(Curve::reversed);
         }
-        let mut routes = self.routes.borrow_mut();
-        routes.resize(PLACES_MAX * PLACES_MAX, None);
-        let known = routes.get_mut(rank(from) * PLACES_MAX + rank(to))?;
-        if known.is_none() {
-            *known = self.clearest(from, to);
-        }
-        *known
     }
 
     /// The places between which a message is drawn. A proxy that is not drawn is replaced by the client that it works
@@ -47,17 +55,23 @@ impl Layout {
         (from != to).then_some((from, to))
     }
 
-    /// The first of a few curves that passes nothing else, or the one that passes least.
+    /// The plainest of some curves that keeps clear of everything else, or else the one that passes least.
     fn clearest(&self, from: Place, to: Place) -> Option<Curve> {
         let (start, end) = (self.body(from)?, self.body(to)?);
         let (a, b) = (start.centre(), end.centre());
-        let middle = Point::new(0.5 * (a.x + b.x), 0.5 * (a.y + b.y));
+        let (dx, dy) = (b.x - a.x, b.y - a.y);
+        let part = |(x, y): (f64, f64)| a.moved(x * dx, y * dy);
+        let middle = part((0.5, 0.5));
         let is_beside = match to {
             Place::Node(node) => self.nodes[usize::from(node.0)].is_beside,
             Place::Client(_) => false,
         };
-        let (dx, dy) = (b.x - a.x, b.y - a.y);
         let fan = match is_beside {
+            // On a phone, the leader's wires leave room for those of the people above and below it.
+            true if self.is_trunk(from) => {
+                part((0.5, if self.cast.replicas > 4 { 0.27 } else { 0.45 }))
+            }
+            true if dx == 0.0 => middle,
             true => Point::new(middle.x.min(end.x - 0.5 * end.w), b.y),
             false
                 if self.grounds.is_empty() && self.cast.is_leaderless && self.cast.extras == 0 =>
@@ -66,65 +80,138 @@ impl Layout {
             }
             false => middle,
         };
-        let step = 70.0 * self.metrics.scale / length(dx, dy).max(1.0);
-        let aside = |by: f64| middle.moved(-dy * step * by, dx * step * by);
+        #[rustfmt::skip]
         let bends = [
-            fan,
-            Point::new(a.x, b.y),
-            middle,
-            Point::new(a.x, middle.y),
-            Point::new(b.x, a.y),
+            (0.5, 0.5), (0.5, 0.75), (0.5, 0.25), (0.25, 0.75), (0.75, 0.25), (0.0, 1.0), (0.0, 0.5), (1.0, 0.5),
+            (0.25, 1.0), (0.5, 0.0), (1.0, 0.0), (0.0, 0.8), (1.0, 0.2),
         ];
-        let detours = [1.0, -1.0, 2.0, -2.0, 3.2, -3.2, 4.6, -4.6].map(aside);
-        let obstacles = self.obstacles(start, end);
-        let mut best = (usize::MAX, None);
-        for bend in bends.into_iter().chain(detours) {
+        let step = 70.0 * self.metrics.scale / length(dx, dy).max(1.0);
+        let asides = [1.0, -1.0, 2.0, -2.0, 3.2, -3.2, 4.6, -4.6].into_iter();
+        let detours = asides.flat_map(|by: f64| {
+            [0.5, 0.9, 0.1].map(|t| part((t, t)).moved(-dy * step * by, dx * step * by))
+        });
+        let (obstacles, chip) = (self.obstacles(from, to), self.usual_chip());
+        let mut best = (f64::MAX, None);
+        for (tried, bend) in [fan]
+            .into_iter()
+            .chain(bends.map(part))
+            .chain(detours)
+            .enumerate()
+        {
+            let handicap = if tried == 0 { 0.0 } else { 20.0 + tried as f64 };
+            if handicap >= best.0 {
+                break;
+            }
             if start.contains(bend) || end.contains(bend) {
                 continue;
             }
-            let curve = Curve {
+            let whole = Curve {
                 from: self.edge(from, start, bend),
                 bend,
                 to: self.edge(to, end, bend),
             };
-            let is_hidden = |i: &u8| {
-                let at = curve.at(f64::from(*i) / f64::from(SAMPLES));
-                !self.stage.contains(at) || obstacles.iter().any(|rect| rect.contains(at))
-            };
-            let hidden = (1..SAMPLES).filter(is_hidden).count();
-            if hidden < best.0 {
-                best = (hidden, Some(curve));
-            }
-            if hidden == 0 {
-                break;
+            // A wire that meets the name of one of its ends stops there.
+            let [first, last] = [(from, whole), (to, whole.reversed())].map(|(place, curve)| {
+                let label = self.label(place).grown(2.0);
+                let mut parts = (0..SAMPLES)
+                    .rev()
+                    .map(|i| 0.48 * f64::from(i) / f64::from(SAMPLES));
+                let inside = parts.find(|t| label.contains(curve.at(*t)));
+                inside.map_or(0.0, |t| t + 0.48 / f64::from(SAMPLES))
+            });
+            let curve = whole.between(first, 1.0 - last);
+            let way = a.distance(bend) + bend.distance(b);
+            let cost = handicap
+                + if matches!(from, Place::Client(_)) {
+                    1.5
+                } else {
+                    0.2
+                } * first
+                    * way
+                + 0.2 * last * way
+                + 0.1 * (way - length(dx, dy));
+            // Between neighbours in a row, a wire arches until a message has room on it.
+            let is_cramped = dy == 0.0
+                && !self.cast.is_chain
+                && !self
+                    .grounds
+                    .iter()
+                    .any(|it| it.contains(a) != it.contains(b))
+                && end.gap(start) < 1.5 * chip.x;
+            let is_flat = (curve.at(0.5).y - a.y).abs() < 0.5 * start.h + chip.y;
+            let cost = cost + if is_cramped && is_flat { 200.0 } else { 0.0 };
+            let cost = cost + self.cost(curve, &obstacles, best.0 - cost);
+            if cost < best.0 {
+                best = (cost, Some(curve));
             }
         }
         best.1
     }
 
-    /// What a wire between these two bodies should not pass.
-    fn obstacles(&self, start: Rect, end: Rect) -> Vec<Rect> {
-        let m = &self.metrics;
-        let mut all = Vec::new();
-        for stand in &self.nodes {
-            let body = stand.body;
-            // The way from a person above a leader may pass its words, because a detour would be much longer.
-            if stand.wait.h > 0.0 && (self.grounds.is_empty() || body != end) {
-                let w = stand.wait.w.min(9.0 * m.small);
-                all.push(Rect::around(stand.wait.centre(), w, stand.wait.h));
+    /// How much a curve passes. It stops counting at `enough`.
+    fn cost(&self, curve: Curve, obstacles: &[(Rect, Rect)], enough: f64) -> f64 {
+        let hull = Rect::spanning(curve.from, curve.to).joined(Rect::around(curve.bend, 0.0, 0.0));
+        let near: Vec<_> = obstacles
+            .iter()
+            .filter(|(_, around)| around.overlaps(hull))
+            .collect();
+        let (mut cost, mut before) = (0.0, curve.from);
+        for i in 1..=SAMPLES {
+            let at = curve.at(f64::from(i) / f64::from(SAMPLES));
+            let mut price = if self.stage.contains(at) {
+                0.0
+            } else {
+                THROUGH
+            };
+            for (obstacle, _) in near.iter().filter(|(_, around)| around.contains(at)) {
+                price = price.max(if obstacle.contains(at) { THROUGH } else { PAST });
             }
-            if body != start && body != end {
-                let h = body.h + if stand.is_beside { 0.0 } else { m.name_h() };
-                all.push(Rect { h, ..body }.grown(0.7 * m.chip_r));
+            cost += price * at.distance(before);
+            before = at;
+            if cost >= enough {
+                break;
             }
         }
-        for seat in &self.people {
-            all.extend([seat.screen, seat.buttons, seat.name]);
-            if self.cast.is_leaderless && seat.wait.x >= seat.body.right() {
-                all.push(seat.wait);
+        cost
+    }
+
+    /// Whether a place is the only leader on a phone, where the people's wires arrive between its own.
+    fn is_trunk(&self, place: Place) -> bool {
+        let has_one = !self.cast.is_leaderless && !self.cast.is_chain && self.grounds.is_empty();
+        has_one && is_phone(self.stage.w) && place == Place::Node(NodeId(0))
+    }
+
+    /// What a wire between two places should not pass, each with the room in which a message would touch it.
+    fn obstacles(&self, from: Place, to: Place) -> Vec<(Rect, Rect)> {
+        let (m, chip) = (&self.metrics, self.usual_chip());
+        let mut all = Vec::new();
+        for place in self.places() {
+            // Messages begin and end clear of what belongs to their own ends.
+            let is_end = place == from || place == to;
+            let [body, label, others @ ..] = self.parts(place);
+            let own = [body, label].into_iter().filter(|_| !is_end);
+            for part in own.chain(others).filter(|part| part.h > 0.0) {
+                let around = if is_end {
+                    part
+                } else {
+                    part.inset(-0.7 * chip.x, -0.8 * chip.y)
+                };
+                all.push((part.grown(2.0), around.grown(2.0)));
             }
-            if seat.body != start {
-                all.push(seat.body);
+        }
+        for ground in &self.grounds {
+            let name = Rect::new(ground.x, ground.y, 8.0 * m.small, m.line + m.gap);
+            all.push((name, name));
+        }
+        if matches!(from, Place::Client(_)) && self.is_trunk(to) {
+            let outermost = [1, self.cast.replicas - 1].map(|node| Place::Node(NodeId(node as u8)));
+            let others = outermost.into_iter().filter(|other| *other != to);
+            for trunk in others.filter_map(|other| self.route(to, other)) {
+                all.extend(
+                    trunk
+                        .pieces(SAMPLES)
+                        .map(|it| (it.grown(2.0), it.grown(4.0))),
+                );
             }
         }
         all

@@ -67,12 +67,23 @@ pub(super) fn along(
         }
         let at = Rect::around(cell.centre(), card_w.min(cell.w - 0.5 * m.gap), card_h);
         if at.w < figure_w + 9.5 * m.small {
-            seats.push(stack(m, at, edge, cast.is_leaderless));
+            let mut seat = stack(m, at, edge, cast.is_leaderless);
+            // The wire of the first person has to pass the leader's slots, so it begins on the inner side.
+            if i % columns == 0 && columns > 1 && !cast.is_leaderless {
+                (seat.name.x, seat.body.x) = (at.x, at.right() - seat.body.w);
+            }
+            seats.push(seat);
             continue;
         }
-        let mut seat = card(m, at, figure_w, edge);
-        // Beside the inner column there are only wires, so many slots can reach out there.
-        if is_column && columns == 1 {
+        // Two people in a band face each other, so that their wires run down the middle.
+        let faces_left = edge == Edge::Right || (!is_column && columns == 2 && i % 2 == 1);
+        let mut seat = card(m, at, figure_w, (edge, faces_left), cast.is_leaderless);
+        let wait_h = m.line + m.slot;
+        if is_column && cast.replicas > LINE_MAX && cell.h >= card_h + 2.0 * wait_h {
+            // The wires of a crowd need all the room beside the figure.
+            seat.wait = Rect::new(at.x, at.y - wait_h - 0.5 * m.gap, at.w, wait_h);
+        } else if is_column && columns == 1 {
+            // Beside the inner column there are only wires, so many slots can reach out there.
             seat.wait.w += 90.0 * m.scale;
             seat.wait.x -= if edge == Edge::Right {
                 90.0 * m.scale
@@ -90,17 +101,25 @@ pub(super) fn along(
 }
 
 /// The screen above the buttons, and the figure beside both, on the side of the copies.
-fn card(m: &Sizes, at: Rect, figure_w: f64, edge: Edge) -> Seat {
+fn card(
+    m: &Sizes,
+    at: Rect,
+    figure_w: f64,
+    (edge, faces_left): (Edge, bool),
+    has_slots: bool,
+) -> Seat {
     let screen_w = at.w - figure_w - 0.5 * m.gap;
-    let (screen_x, figure_x) = match edge {
-        Edge::Right => (at.right() - screen_w, at.x),
-        _ => (at.x, at.right() - figure_w),
+    let (screen_x, figure_x) = match faces_left {
+        true => (at.right() - screen_w, at.x),
+        false => (at.x, at.right() - figure_w),
     };
     let across = 2.0 * m.person_r;
     let wait_h = at.h - across - m.name_h();
-    // Wires leave downwards from the upper band, so the name is above the circle there.
+    // In a band, the name and the slots are on the side of the circle from which no wire leaves.
     let [name_y, body_y, wait_y] = match edge {
+        Edge::Top if has_slots => [wait_h, wait_h + m.name_h(), 0.0],
         Edge::Top => [0.0, m.name_h(), m.name_h() + across],
+        Edge::Bottom => [across, 0.0, across + m.name_h()],
         _ => [wait_h + across, wait_h, 0.0],
     };
     let body_x = figure_x + 0.5 * figure_w - m.person_r;
@@ -111,6 +130,30 @@ fn card(m: &Sizes, at: Rect, figure_w: f64, edge: Edge) -> Seat {
         buttons: Rect::new(screen_x, at.bottom() - m.button_h, screen_w, m.button_h),
         wait: Rect::new(figure_x, at.y + wait_y, figure_w, wait_h),
     }
+}
+
+/// Everything one above the other in the upper or the lower half of a narrow area, with the figure towards its middle.
+/// `None` if there is no room for that.
+pub(super) fn tower(m: &Sizes, area: Rect, edge: Edge) -> Option<Seat> {
+    let (w, across, mut used) = (area.w.min(12.4 * m.small), 2.0 * m.person_r, 0.0);
+    let heights = [m.line + m.slot, m.screen_h, m.button_h, m.name_h(), across];
+    let [wait, screen, buttons, name, body] = heights.map(|h| {
+        let y = if edge == Edge::Top {
+            area.y + used
+        } else {
+            area.bottom() - used - h
+        };
+        used += h + 0.5 * m.gap;
+        Rect::new(area.x, y, w, h)
+    });
+    let body = Rect::around(body.centre(), across, across);
+    (2.0 * used < area.h).then_some(Seat {
+        body,
+        name,
+        screen,
+        buttons,
+        wait,
+    })
 }
 
 /// In a crowded band, the figure takes the place of the buttons. Its menu offers the same.

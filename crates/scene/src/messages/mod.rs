@@ -6,6 +6,7 @@
 mod chips;
 pub mod legend;
 pub(crate) mod underway;
+mod ways;
 
 use replication::primitives::ids::{Held, KeyId, Place, WriteId};
 use replication::primitives::ordered::sort_by_key;
@@ -15,8 +16,8 @@ use replication::run::Run;
 use replication::trace::{Kind, MessageKind, Record, Seq};
 
 use crate::layout::Layout;
-use crate::picture::geometry::{Point, Rect};
-use crate::picture::label::{Face, fit};
+use crate::picture::geometry::Point;
+use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
 use crate::query::focus::Focus;
 use crate::query::index::SceneIndex;
@@ -28,11 +29,11 @@ use chips::{half_size, tone};
 
 pub use chips::{ChipShape, Flight};
 
-/// The largest part of a wire that a chip leaves out at each end.
-const TRIMMED_MAX: f64 = 0.4;
-
 /// The widest text on a chip, as a multiple of its font size.
 const TEXT_MAX: f64 = 8.0;
+
+/// The same for a text that would only just not fit. It is better whole.
+const WHOLE_MAX: f64 = 10.0;
 
 /// A cross where a message was lost, for a short while of model time.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -166,7 +167,14 @@ pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<LossMark> 
             ),
             _ => (1.0, false),
         };
-        let way = flight(&moment, &stage.layout, &Focus::default(), sent.seq)?.curve;
+        let flight = flight(&moment, &stage.layout, &Focus::default(), sent.seq)?;
+        let r = 0.6 * stage.chip_radius;
+        let way = match record.kind {
+            Kind::Lost { .. } => stage.layout.route(flight.from, flight.to)?,
+            Kind::Dropped => flight.curve,
+            // All that a copy misses over one wire leaves one cross.
+            _ => ways::way(&stage.layout, &message, Point::new(r, r), 0.0)?,
+        };
         Some(LossMark {
             seq: record.seq,
             at: way.at(share),
@@ -208,24 +216,24 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
     let aria = aria(moment, shape, write, &text, &message);
     // On a long wire, a chip may be longer.
     let room = (wire.from.distance(wire.to) - 2.0 * m.chip_r).min(2.0 * TEXT_MAX * m.small);
-    let room = room.max(TEXT_MAX * m.small);
+    let is_whole = width(&text, Face::Title, m.small) <= WHOLE_MAX * m.small;
+    let room = room.max(if is_whole { WHOLE_MAX } else { TEXT_MAX } * m.small);
     let text = fit(&text, Face::Title, m.small, room);
     let (half_width, half_height) = half_size(shape, &text, m.chip_r, m.small);
-    // A chip begins and ends beside its places, so that it does not cover their values.
-    let (start, end) = (layout.body(from)?, layout.body(to)?);
-    let covers = |t: f64, body: Rect| body.inset(-half_width, -half_height).contains(wire.at(t));
-    let mut part = 0.0;
-    while part < TRIMMED_MAX && (covers(part, start) || covers(1.0 - part, end)) {
-        part += 0.01;
-    }
-    // Near the edge of the stage, a chip rides beside the middle of its wire, so that it is seen whole.
-    let whole = layout.stage.inset(half_width + 1.0, half_height + 1.0);
+    // Heartbeats are too small to cover anything.
+    let depth = if is_chatter(message.kind, moment.asks_for_lag()) {
+        0
+    } else {
+        3
+    };
+    let lane = ways::lane(moment, layout, (record, &message), depth);
+    let curve = ways::way(layout, &message, Point::new(half_width, half_height), lane)?;
     let bad = focus.blames(seq, message.carries.op, [from, to]);
     Some(Flight {
         seq,
         from,
         to,
-        curve: wire.between(part, 1.0 - part).within(whole),
+        curve,
         trip: Trip::of(moment, record, &message),
         shape,
         write,

@@ -89,6 +89,26 @@ impl Rect {
         }
     }
 
+    /// The smallest rectangle that holds two points.
+    pub fn spanning(one: Point, other: Point) -> Self {
+        Rect::around(one, 0.0, 0.0).joined(Rect::around(other, 0.0, 0.0))
+    }
+
+    /// The distance between the nearest points of two rectangles.
+    pub fn gap(self, other: Rect) -> f64 {
+        let dx = (self.x - other.right()).max(other.x - self.right());
+        let dy = (self.y - other.bottom()).max(other.y - self.bottom());
+        length(dx.max(0.0), dy.max(0.0))
+    }
+
+    /// Its point that is nearest to another point.
+    pub fn closest(self, to: Point) -> Point {
+        Point::new(
+            to.x.min(self.right()).max(self.x),
+            to.y.min(self.bottom()).max(self.y),
+        )
+    }
+
     /// Its centre.
     pub fn centre(self) -> Point {
         Point::new(self.x + self.w / 2.0, self.y + self.h / 2.0)
@@ -191,6 +211,12 @@ impl Curve {
             a * self.from.x + b * self.bend.x + c * self.to.x,
             a * self.from.y + b * self.bend.y + c * self.to.y,
         )
+    }
+
+    /// So many rectangles that cover it, one after the other.
+    pub fn pieces(self, count: u8) -> impl Iterator<Item = Rect> {
+        let at = move |i: u8| self.at(f64::from(i) / f64::from(count));
+        (0..count).map(move |i| Rect::spanning(at(i), at(i + 1)))
     }
 
     /// The same curve the other way round.

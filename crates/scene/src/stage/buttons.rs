@@ -1,6 +1,7 @@
 //! The buttons on the stage: one click lets a person write or read, crashes or restarts a node, cuts or heals a wire.
 //!
-//! They are no part of the picture, so a recording or a saved picture has none.
+//! They are no part of the picture, so a recording or a saved picture has none. The page shows those with an icon only
+//! when the visitor points, taps or tabs. So they take the room that texts leave, and cover none.
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
 
@@ -9,7 +10,7 @@ use super::picture::Stage;
 use crate::layout::TARGET;
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::label::{Face, TextAnchor};
-use crate::picture::shape::Shape;
+use crate::picture::shape::{Form, Shape};
 
 /// What a button does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,6 +43,9 @@ pub struct Button {
     /// What a screen reader says: "Crash F1".
     pub aria: String,
 }
+
+/// The radius of a button with an icon.
+const ICON_R: f64 = 9.5;
 
 /// Where along a wire its button is tried.
 const ALONG: [f64; 7] = [0.5, 0.62, 0.38, 0.74, 0.26, 0.84, 0.16];
@@ -87,14 +91,33 @@ impl Stage {
                 });
             }
         }
+        let shapes = self
+            .actors()
+            .flat_map(|actor| &actor.shapes)
+            .chain(&self.signs);
+        let is_text =
+            |it: &&Shape| matches!(it.form, Form::Text(..)) || it.class.starts_with("tag-body");
+        let mut texts: Vec<Rect> = shapes.filter(is_text).filter_map(Shape::bounds).collect();
+        // The cross of a cut stays in sight too.
+        let cuts = self.wires.iter().filter(|wire| wire.is_cut);
+        texts.extend(cuts.map(|wire| Rect::around(wire.curve.at(0.5), m.chip_r, m.chip_r)));
         for (i, node) in self.nodes.iter().enumerate() {
             let id = NodeId(i as u8);
             let (press, verb) = match node.up {
                 true => (Press::Crash(id), "Crash"),
                 false => (Press::Restart(id), "Restart"),
             };
-            let corner = Point::new(node.rect.right() - 4.0, node.rect.y + 2.0);
-            self.add_icon(&mut all, press, corner, format!("{verb} {}", node.name));
+            let (corner, body) = (self.layout.nodes[i].switch(), node.rect);
+            let left = Point::new(body.x - ICON_R, body.centre().y);
+            let aria = format!("{verb} {}", node.name);
+            let mut places = [
+                corner,
+                corner.moved(6.0, -6.0),
+                corner.moved(0.0, -8.0),
+                left,
+            ]
+            .into_iter();
+            _ = places.any(|at| self.add_icon(&mut all, &texts, press, at, &aria));
         }
         let name = |node: NodeId| &self.nodes[usize::from(node.0)].name;
         for wire in self.wires.iter().filter(|wire| wire.stands) {
@@ -131,15 +154,21 @@ impl Stage {
                     format!("Heal the links of {}", name(node)),
                 ),
             };
-            // The cross of a cut stays in sight.
-            let mut along = along.iter().filter(|t| !wire.is_cut || **t != 0.5);
-            _ = along.any(|t| self.add_icon(&mut all, press, wire.curve.at(1.0 - t), aria.clone()));
+            let mut places = along.iter().map(|t| wire.curve.at(1.0 - t));
+            _ = places.any(|at| self.add_icon(&mut all, &texts, press, at, &aria));
         }
         all
     }
 
     /// Adds a round button with an icon, if that place is free.
-    fn add_icon(&self, all: &mut Vec<Button>, press: Press, at: Point, aria: String) -> bool {
+    fn add_icon(
+        &self,
+        all: &mut Vec<Button>,
+        texts: &[Rect],
+        press: Press,
+        at: Point,
+        aria: &str,
+    ) -> bool {
         let stage = self.layout.stage.grown(-0.5 * TARGET);
         let at = Point::new(
             at.x.min(stage.right()).max(stage.x),
@@ -147,7 +176,9 @@ impl Stage {
         );
         let rect = Rect::around(at, TARGET, TARGET);
         let on_a_wire = matches!(press, Press::Cut(..) | Press::Heal(..));
+        let face = Rect::around(at, 2.0 * ICON_R, 2.0 * ICON_R);
         if all.iter().any(|other| other.rect.overlaps(rect))
+            || texts.iter().any(|text| text.overlaps(face))
             || (on_a_wire && self.actors().any(|actor| actor.rect.overlaps(rect)))
         {
             return false;
@@ -163,7 +194,7 @@ impl Stage {
             _ => ("button icon-only", POWER),
         };
         let mut pen = Pen::new(&self.layout.metrics);
-        pen.circle("face", at, 9.5);
+        pen.circle("face", at, ICON_R);
         pen.path("sign", path(icon, &[at.x, at.y, at.x, at.y]));
         let shapes = pen.shapes;
         all.push(Button {
@@ -171,7 +202,7 @@ impl Stage {
             class,
             rect,
             shapes,
-            aria,
+            aria: aria.to_owned(),
         });
         true
     }

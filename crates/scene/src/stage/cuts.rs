@@ -5,9 +5,9 @@ use replication::scenario::Topology;
 use replication::trace::Kind;
 
 use super::Context;
+use super::pen::slack;
 use super::picture::Wire;
-use super::signs::Signs;
-use crate::layout::TARGET;
+use super::signs::{Price, Signs, Urgency, Wish};
 use crate::phrases::places::cuts;
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
@@ -17,8 +17,8 @@ use crate::query::moment::Moment;
 /// A smaller distance between two regions is not worth a label, in microseconds.
 const FAR_US: u64 = 100;
 
-/// Where along a wire its tag is tried, the middle first.
-const TAG_AT: [f64; 7] = [0.5, 0.38, 0.62, 0.27, 0.73, 0.16, 0.84];
+/// Where along a wire its tag may stand.
+const TAG_AT: [f64; 9] = [0.3, 0.35, 0.4, 0.45, 0.5, 0.55, 0.6, 0.65, 0.7];
 
 /// The most distances that are written.
 const DISTANCES_MAX: usize = 3;
@@ -30,12 +30,12 @@ pub(super) fn draw_crosses(context: &Context<'_>, wires: &[Wire], signs: &mut Si
         let at = wire.curve.at(0.5);
         signs.pen.path("cut", glyphs::cross(at, 0.6 * m.chip_r));
         signs.reserve(Rect::around(at, 1.6 * m.chip_r, 1.6 * m.chip_r));
-        // The button that heals it is beside the cross.
-        signs.reserve(Rect::around(wire.curve.at(0.38), TARGET, TARGET));
     }
     for (from, to, both) in cuts(&now.run.links()) {
         if both && let Some(line) = frontier(context, from, to) {
-            signs.pen.path("frontier", line);
+            let ends = [line.x, line.y, line.right(), line.bottom()];
+            signs.pen.path("frontier", path("M# #L# #", &ends));
+            signs.avoid(line.grown(1.0), Price::Line);
         }
     }
 }
@@ -97,23 +97,30 @@ pub(super) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs
 
 /// Writes a tag beside a wire. Returns whether there was room.
 fn tag(signs: &mut Signs<'_>, wire: &Wire, tone: &str, text: &str) -> bool {
-    let m = signs.pen.m;
-    let (w, off) = (signs.pen.tag_w(text), m.line + 0.4 * m.chip_r);
-    for t in TAG_AT {
-        for (dx, dy) in [
-            (0.0, -off),
-            (0.0, off),
-            (0.5 * w + off, 0.0),
-            (-0.5 * w - off, 0.0),
-        ] {
-            let at = wire.curve.at(t).moved(dx, dy);
-            if signs.take(Rect::around(at, w, m.line)) {
-                signs.pen.tag(tone, at, text);
-                return true;
-            }
-        }
+    let wish = Wish {
+        at: &TAG_AT.map(|t| Rect::around(wire.curve.at(t), 0.0, 0.0)),
+        towards: wire.curve.at(0.5),
+        rivals: &[],
+        // A distance is the least urgent thing on the stage.
+        urgency: if tone == "t-muted" {
+            Urgency::Low
+        } else {
+            Urgency::Usual
+        },
+    };
+    let (w, h) = signs.pen.tag_size(text);
+    // The time of a cut runs.
+    let more = if wire.is_cut {
+        slack(text, signs.pen.m.small)
+    } else {
+        0.0
+    };
+    let spot = signs.take(&wish, &[(w + more, h)]);
+    if let Some(spot) = &spot {
+        signs.pen.tether(tone, spot);
+        signs.pen.tag(tone, spot.at, text);
     }
-    false
+    spot.is_some()
 }
 
 /// "cut for 0.9 s".
@@ -133,7 +140,7 @@ fn words(now: &Moment<'_>, these: Places, those: Places, both: bool) -> String {
 }
 
 /// The line between two neighbouring regions that are cut off from each other.
-fn frontier(context: &Context<'_>, these: Places, those: Places) -> Option<String> {
+fn frontier(context: &Context<'_>, these: Places, those: Places) -> Option<Rect> {
     let ground = |places: Places| {
         let regions = places
             .iter()
@@ -149,8 +156,18 @@ fn frontier(context: &Context<'_>, these: Places, those: Places) -> Option<Strin
         one.bottom().min(other.bottom()),
     );
     match (start.x > end.x, start.y > end.y) {
-        (true, false) => Some(path("M# #V#", &[0.5 * (start.x + end.x), start.y, end.y])),
-        (false, true) => Some(path("M# #H#", &[start.x, 0.5 * (start.y + end.y), end.x])),
+        (true, false) => Some(Rect::new(
+            0.5 * (start.x + end.x),
+            start.y,
+            0.0,
+            end.y - start.y,
+        )),
+        (false, true) => Some(Rect::new(
+            start.x,
+            0.5 * (start.y + end.y),
+            end.x - start.x,
+            0.0,
+        )),
         _ => None,
     }
 }

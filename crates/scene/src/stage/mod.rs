@@ -50,14 +50,16 @@ static MECHANISMS: Late<Mechanisms> = Late::new();
 pub fn arrive() {
     wires::OF_CHAIN.set(notes::chain::wires);
     MECHANISMS.set(|context, [nodes, people], wires, ground, signs| {
-        quorums::draw(context, nodes, ground, signs);
-        notes::outline_in_sync_set(context.now, nodes, ground);
+        // What has a fixed place comes first. The rest asks for room, the most urgent first.
+        signs.mind(wires);
+        notes::outline_in_sync_set(context.now, nodes, ground, signs);
         arrows::draw(context, wires, signs);
         notes::chain::draw_arrows(context.now, wires, signs);
         cuts::draw_crosses(context, wires, signs);
         let handovers = notes::handovers(context.now);
         notes::draw_handovers(context, &handovers, ground, signs);
-        notes::draw(context, [nodes, people], wires, &handovers, signs);
+        quorums::draw(context, nodes, ground, signs);
+        notes::draw(context, [nodes, people], &handovers, signs);
         cuts::draw_tags(context, wires, signs);
     });
 }

@@ -1,8 +1,9 @@
 //! Draws the small parts that everything on the stage is made of.
 
+use super::signs::Spot;
 use crate::layout::Sizes;
 use crate::picture::geometry::{Point, Rect};
-use crate::picture::label::{Face, TextAnchor, fit, lines, width};
+use crate::picture::label::{Face, TextAnchor, fit, lines, measure, width};
 use crate::picture::shape::{Form, Shape};
 
 /// Shapes that are being drawn, from the bottom up.
@@ -113,22 +114,40 @@ impl<'a> Pen<'a> {
         if is_stacked { (1, count) } else { (count, 1) }
     }
 
-    /// The width of a tag with this text.
-    pub fn tag_w(&self, text: &str) -> f64 {
-        width(text, Face::Plain, self.m.small) + 0.8 * self.m.small
-    }
-
     /// A text in an outline with round ends. `tone` is the class of its colour.
-    pub fn tag(&mut self, tone: &str, centre: Point, text: &str) {
-        let at = Rect::around(centre, self.tag_w(text), 0.92 * self.m.line);
+    pub fn tag(&mut self, tone: &str, at: Rect, text: &str) {
         self.rect(&format!("tag-body {tone}"), at, 0.5 * at.h);
         self.note(&format!("tag {tone}"), at, TextAnchor::Middle, text);
+    }
+
+    /// The size of such a tag.
+    pub fn tag_size(&self, text: &str) -> (f64, f64) {
+        let Sizes { small, line, .. } = *self.m;
+        (width(text, Face::Plain, small) + 0.8 * small, 0.92 * line)
+    }
+
+    /// The line from a sign to what it belongs to, if it needs one.
+    pub fn tether(&mut self, tone: &str, spot: &Spot) {
+        if let Some(d) = &spot.tether {
+            self.path(&format!("tether {tone}"), d.clone());
+        }
     }
 }
 
 /// The face, the size and the classes of a text.
 #[derive(Clone, Copy)]
 pub(super) struct Style<'a>(pub Face, pub f64, pub &'a str);
+
+/// How much wider a text can get while a time in it runs. With this much room, it need not move for each digit.
+pub(super) fn slack(text: &str, size: f64) -> f64 {
+    let words: Vec<&str> = text.split(' ').collect();
+    let lacks = |pair: &[&str]| {
+        let [widest, now] = ["000 ms", &pair.join(" ")].map(|it| measure(it, Face::Plain, size));
+        let more = widest - now;
+        matches!(pair[1], "s" | "ms").then_some(more.max(0.0))
+    };
+    words.windows(2).find_map(lacks).unwrap_or(0.0)
+}
 
 /// A class, followed by each of the others whose condition is true.
 pub(super) fn classes(class: &str, more: &[(bool, &str)]) -> String {

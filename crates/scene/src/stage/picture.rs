@@ -123,6 +123,14 @@ impl Stage {
 }
 
 impl Wire {
+    /// Whether it stays for longer than one message takes.
+    pub(super) fn lasts(&self) -> bool {
+        let is_used = ["write", "read"]
+            .iter()
+            .any(|it| self.line.class.contains(it));
+        self.stands || self.is_cut || is_used || matches!(self.to, Place::Client(_))
+    }
+
     /// Its key, which is the same in every frame: `n0-n1`.
     pub fn key(&self) -> String {
         format!("{}-{}", Stage::key(self.from), Stage::key(self.to))

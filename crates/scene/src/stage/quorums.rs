@@ -8,7 +8,7 @@ use super::Context;
 use super::exchange::Exchange;
 use super::pen::{Pen, Style};
 use super::picture::Actor;
-use super::signs::Signs;
+use super::signs::{Price, Signs, Urgency, Wish};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::focus::Focus;
@@ -75,6 +75,9 @@ impl Quorums {
     }
 }
 
+/// The most copies among which a bracket can be told from the outlines.
+const BRACKETED_MAX: usize = 7;
+
 /// Draws the outlines on the ground, and their names among the signs.
 pub(super) fn draw(
     context: &Context<'_>,
@@ -131,7 +134,12 @@ pub(super) fn draw(
     let has = |of: &Option<Exchange>, node: usize| {
         of.is_some_and(|it| it.heard.contains(Place::Node(NodeId(node as u8))))
     };
+    // Signs keep clear of every outline that there could be, so that they need not move for the next one.
+    for its in &boxes {
+        signs.avoid(padded(*its, 0.44, 1.9).grown(1.0), Price::Line);
+    }
     let settings = now.run.settings();
+    let mut names = Vec::new();
     for (it, is_read) in [(&quorums.write, false), (&quorums.read, true)] {
         let Some(exchange) = it else { continue };
         let (letter, usual, class, along, across) = match is_read {
@@ -163,9 +171,10 @@ pub(super) fn draw(
         };
         for run in &runs {
             ground.rect(&format!("quorum {class}"), *run, (0.4 + across) * m.gap);
+            signs.avoid(run.grown(1.0), Price::Line);
         }
-        // A bracket joins the parts of a set whose copies are not neighbours.
-        let is_joined = runs.len() > 1 && (is_column || is_row);
+        // A bracket joins two parts of a set whose copies are not neighbours. More of them would be a tangle.
+        let is_joined = runs.len() == 2 && (is_column || is_row) && nodes.len() <= BRACKETED_MAX;
         let whole = if is_joined {
             start.joined(*end)
         } else {
@@ -179,30 +188,44 @@ pub(super) fn draw(
         };
         let edge = if is_read { whole.bottom() } else { whole.y };
         if is_joined {
-            let (a, mut d) = (start.centre(), String::new());
-            for b in runs[1..].iter().map(|run| run.centre()) {
-                d += &match is_column {
-                    true => path("M# #h#V#h#", &[whole.right(), a.y, out, b.y, -out]),
-                    false => path("M# #v#H#v#", &[a.x, edge, out, b.x, -out]),
-                };
-            }
+            let (a, b) = (start.centre(), end.centre());
+            let (d, line) = match is_column {
+                true => (
+                    path("M# #h#V#h#", &[whole.right(), a.y, out, b.y, -out]),
+                    Rect::new(whole.right(), a.y, out, b.y - a.y),
+                ),
+                false => (
+                    path("M# #v#H#v#", &[a.x, edge, out, b.x, -out]),
+                    Rect::spanning(Point::new(a.x, edge), Point::new(b.x, edge + out)),
+                ),
+            };
             ground.path(&format!("bracket-of {class}"), d);
+            signs.avoid(line.grown(1.0), Price::Line);
         }
-        let name = format!("{letter} = {}", exchange.need.unwrap_or(usual));
-        let (w, h) = (width(&name, Face::Title, m.name) + 1.0, m.name_h());
-        // The name stands at a copy of the set. The middle of a bracket may be at another one.
-        let beside = all.right() + 3.9 * m.gap + 0.5 * w;
-        let centre = match is_column && beside + 0.5 * w <= layout.stage.w {
-            true => Point::new(beside, start.centre().y),
-            false if is_column => Point::new(all.x - 2.4 * m.gap - 0.5 * w, start.centre().y - h),
-            false => {
-                let away = if is_read { 0.5 * h } else { -0.5 * h };
-                Point::new(start.centre().x, edge + out + away)
-            }
+        let towards = match is_column {
+            true => Point::new(start.right(), start.centre().y),
+            false => Point::new(start.centre().x, edge),
         };
-        let style = Style(Face::Title, m.name, &format!("quorum-name {class}"));
-        if let Some(at) = signs.take_near(Rect::around(centre, w, h)) {
-            signs.pen.text(style, at, TextAnchor::Middle, &name);
+        let name = format!("{letter} = {}", exchange.need.unwrap_or(usual));
+        names.push((name, class, runs, towards));
+    }
+    for (name, class, runs, towards) in names {
+        let wish = Wish {
+            at: &runs,
+            towards,
+            rivals: &boxes,
+            urgency: Urgency::High,
+        };
+        let fonts = [m.name, m.small];
+        let sizes = fonts.map(|font| (width(&name, Face::Title, font) + 1.0, 1.1 * font));
+        if let Some(spot) = signs.take(&wish, &sizes) {
+            signs.pen.tether(&format!("of-quorum {class}"), &spot);
+            let style = Style(
+                Face::Title,
+                fonts[spot.form],
+                &format!("quorum-name {class}"),
+            );
+            signs.pen.text(style, spot.at, TextAnchor::Middle, &name);
         }
     }
     let is_in_both = |node: &usize| {
@@ -212,19 +235,20 @@ pub(super) fn draw(
         let lit = padded(boxes[node], 0.16, 1.2).within(layout.stage.grown(-2.0));
         ground.rect("overlap", lit.grown(-1.2), 1.5 * m.gap);
         // Beside a column, there is room to say what the light means.
-        let (words, beside) = ("in both", all.right() + 3.9 * m.gap);
-        let at = Rect::new(
-            beside,
-            lit.centre().y - 0.5 * m.line,
-            signs.pen.tag_w(words),
-            m.line,
-        );
+        let (words, towards) = ("in both", Point::new(lit.right(), lit.centre().y));
+        let wish = Wish {
+            at: &[lit],
+            towards,
+            rivals: &boxes,
+            urgency: Urgency::Low,
+        };
         if count == 0
             && is_column
-            && let Some(at) = signs.take_near(at)
+            && let Some(spot) = signs.take(&wish, &[signs.pen.tag_size(words)])
         {
-            signs.pen.rect("overlap-name", at, 0.5 * at.h);
-            signs.pen.note("t-ink", at, TextAnchor::Middle, words);
+            signs.pen.tether("t-muted", &spot);
+            signs.pen.rect("overlap-name", spot.at, 0.5 * spot.at.h);
+            signs.pen.note("t-ink", spot.at, TextAnchor::Middle, words);
         }
     }
 }

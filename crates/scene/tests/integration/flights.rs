@@ -332,8 +332,8 @@ fn a_chip_keeps_its_path_from_beginning_to_end() {
 }
 
 #[test]
-fn a_chip_rides_on_its_wire_and_its_trail_ends_at_it() {
-    let mut trails = 0;
+fn a_chip_rides_on_its_wire_or_next_to_it_and_its_trail_ends_at_it() {
+    let (mut trails, mut beside) = (0, 0);
     for (name, scenario) in shipped() {
         let mut watched = Watched::of(scenario);
         for ms in (0..3000).step_by(230) {
@@ -343,13 +343,18 @@ fn a_chip_rides_on_its_wire_and_its_trail_ends_at_it() {
                 let ends = (flight.from.min(flight.to), flight.from.max(flight.to));
                 let wire = stage.wires.iter().find(|wire| (wire.from, wire.to) == ends);
                 let wire = wire.unwrap_or_else(|| panic!("{name}: {} has no wire", flight.aria));
-                assert!(close(wire.curve.at(0.5), flight.curve.at(0.5)), "{name}");
+                let along = (0..=1000).map(|i| wire.curve.at(f64::from(i) / 1000.0));
+                let away = along.fold(f64::MAX, |least, at| {
+                    at.distance(flight.curve.at(0.5)).min(least)
+                });
+                assert!(away < 3.0 * stage.chip_radius + 1.0, "{name}");
+                beside += usize::from(away > 1.0);
                 assert!(flight.trail(0.0).is_empty() && !flight.trail(0.5).is_empty());
                 trails += 1;
             }
         }
     }
-    assert!(trails > 100, "{trails}");
+    assert!(trails > 100 && 3 * beside < trails, "{beside} of {trails}");
 }
 
 #[test]

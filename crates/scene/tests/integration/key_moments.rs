@@ -213,11 +213,9 @@ fn a_hand_over_travels_from_one_person_to_the_other() {
 #[test]
 fn a_restored_copy_is_not_said_to_have_been_down() {
     let stage = story_at("trap-restored-replica", 5200);
-    let has = |node: usize, class| !having(&stage.nodes[node].shapes, class).is_empty();
-    assert_eq!(
-        [has(1, "restore"), has(1, "missed"), has(2, "missed")],
-        [true, false, true]
-    );
+    let says = |node: usize| stage.nodes[node].aria.contains("while it was down");
+    assert!(!having(&stage.nodes[1].shapes, "restore").is_empty());
+    assert_eq!([says(1), says(2)], [false, true]);
 }
 
 #[test]

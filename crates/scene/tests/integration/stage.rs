@@ -3,7 +3,7 @@
 use crate::common::reading::{can_be_read, has, having, texts};
 use crate::common::{FAILOVER, QUORUM, STALE_READ, Watched, busy, interactions, shipped};
 use crate::common::{MANAGED, SLOPPY, TWO_LEADERS};
-use scene::picture::geometry::Rect;
+use scene::picture::geometry::{Point, Rect};
 use scene::stage::{Stage, for_exam};
 use scene::{SceneIndex, stage};
 
@@ -26,10 +26,11 @@ fn look(watched: &Watched, (width, height): (f64, f64)) -> Stage {
 }
 
 #[test]
-fn everything_written_can_be_read_in_every_shipped_scenario() {
+fn everything_written_can_be_read_in_every_shipped_scenario_at_odd_sizes() {
     for (name, scenario) in shipped() {
         let mut watched = Watched::of(scenario);
-        for ms in [0, 40, 300, 1100, 2700, 5400, 9900] {
+        // The usual sizes are seen at many more moments, in `crates/controls/tests/stills.rs`.
+        for ms in [0, 300, 2700, 9900] {
             watched.seek_ms(ms);
             for size in SIZES {
                 can_be_read(&look(&watched, size), &format!("{name} at {ms} ms"));
@@ -260,15 +261,23 @@ fn a_failover_manager_is_a_box_without_a_value() {
 }
 
 #[test]
-fn what_is_the_matter_with_a_replica_is_on_its_tags() {
+fn of_all_that_is_the_matter_one_thing_is_written_and_everything_is_said() {
     let mut watched = Watched::new(MANAGED);
     watched.seek_ms(1100);
     let stage = look(&watched, (1440.0, 590.0));
-    assert_eq!(
-        texts(&stage.nodes[1].shapes, "tag"),
-        ["0.900 s: clock 200 ms behind", "has it, and may answer"]
+    let written = |stage: &Stage| {
+        Vec::from_iter(stage.actors().map(|it| having(&it.shapes, "written").len()))
+    };
+    // The pause is the newest.
+    assert_eq!(written(&stage), [0, 0, 0, 1, 0, 0, 0, 0]);
+    assert_eq!(texts(&stage.nodes[3].shapes, "tag")[0], "paused for 100 ms");
+    assert!(
+        stage.nodes[1]
+            .aria
+            .contains("its clock is 200 ms behind, has it, and may answer")
     );
-    assert_eq!(having(&stage.nodes[0].shapes, "trimmed").len(), 1);
+    assert!(having(&stage.nodes[0].shapes, "trimmed").is_empty());
+    assert!(stage.nodes[0].aria.contains("its log begins after entry"));
     let paused = &stage.nodes[3];
     assert_eq!(having(&paused.shapes, "bars").len(), 1);
     assert!(paused.aria.contains("paused"));
@@ -276,6 +285,46 @@ fn what_is_the_matter_with_a_replica_is_on_its_tags() {
     let stage = look(&watched, (1440.0, 590.0));
     assert_eq!(texts(&stage.nodes[2].shapes, "tag")[0], "disk lost");
     assert!(texts(&stage.signs, "tag").contains(&"+300 ms"));
+}
+
+/// The written note: whose it is, what it is about, and where it stands.
+fn written_note(stage: &Stage) -> Option<(String, Point)> {
+    stage.actors().find_map(|actor| {
+        let card = *having(&actor.shapes, "written").first()?;
+        Some((
+            format!("{} {}", actor.name, card.class),
+            card.bounds()?.centre(),
+        ))
+    })
+}
+
+#[test]
+fn a_note_hardly_ever_leaves_its_subject_or_its_place_for_only_a_frame_or_two() {
+    let is_same = |one: &(String, Point), other: &(String, Point)| {
+        one.0 == other.0 && one.1.distance(other.1) < 10.0
+    };
+    let (mut seen, mut flickers) = (0, Vec::new());
+    for (name, scenario) in shipped() {
+        let mut watched = Watched::of(scenario);
+        let note_at = |ms| {
+            watched.seek_ms(ms);
+            written_note(&look(&watched, (390.0, 420.0)))
+        };
+        let frames: Vec<_> = (1000..3000).step_by(20).map(note_at).collect();
+        for frames in frames.windows(4) {
+            let [Some(first), Some(next), _, Some(last)] = frames else {
+                continue;
+            };
+            seen += 1;
+            if !is_same(first, next) && is_same(first, last) {
+                flickers.push(format!("{name}: {first:.0?}, {next:.0?}"));
+            }
+        }
+    }
+    assert!(
+        seen > 1000 && 1000 * flickers.len() <= seen,
+        "{seen}: {flickers:#?}"
+    );
 }
 
 #[test]

@@ -115,6 +115,7 @@ fn taken_over(now: &Moment<'_>, handed: &Handed) -> Note {
         false => format!("took over from {giver}"),
     };
     let note = Note::new("handover", Tone::Client, &[&long, &format!("from {giver}")]);
+    let note = note.since_us(handed.left_us);
     match handed.plan.carries_token {
         true => note.icon(Icon::Token).said(long + ", with the token"),
         false => note.said(long),
@@ -136,7 +137,7 @@ fn own_routing(now: &Moment<'_>, client: ClientId) -> Option<Note> {
     };
     let long = format!("this read: {whom}");
     let note = Note::new("routing", Tone::Client, &[&long, whom]);
-    Some(note.icon(Icon::Pin).said(&*long))
+    Some(note.icon(Icon::Pin).object().said(&*long))
 }
 
 /// Where a pool has sent its last write.
@@ -160,7 +161,7 @@ fn pool(now: &Moment<'_>, client: ClientId) -> Option<Note> {
     let short = format!("{still}on {}", now.names.node(node));
     let long = format!("pool {short}");
     let note = Note::new("pool", tone, &[&long, &short]);
-    Some(note.icon(Icon::Pin).said(&*long))
+    Some(note.icon(Icon::Pin).object().said(&*long))
 }
 
 /// A stale value that the client has stored, until a later write replaces it.
@@ -173,11 +174,13 @@ fn stale_refill(now: &Moment<'_>, client: ClientId) -> Option<Note> {
         _ => None,
     })?;
     let key = now.index.write(write)?.key;
-    let stays = now.index.newest_acked(key, now.happened)?.write == write;
+    let newest = now.index.newest_acked(key, now.happened)?;
+    let stays = newest.write == write;
     let long = format!("stale, and stays in {}", now.names.key(key));
     let note = Note::new("refill", Tone::Warn, &[&long, "stale, and stays", "stays"]);
     let note = note
         .icon(Icon::Again)
+        .since(now.record(newest.seq))
         .with(Piece::of(now, write, Fate::Kept));
     stays.then(|| {
         note.said(format!("has stored a value that is {long}"))

@@ -43,5 +43,9 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         _ if members.contains(&node.id) => return None,
         _ => (Tone::Warn, &["not in the chain", "out"], "not in the chain"),
     };
-    Some(Note::new("chain", tone, wordings).said(format!("it is {said}")))
+    Some(
+        Note::new("chain", tone, wordings)
+            .object()
+            .said(format!("it is {said}")),
+    )
 }

@@ -18,6 +18,7 @@ const PILE_MIN: usize = 4;
 
 /// The last meeting of two writes.
 struct Meeting {
+    at_us: u64,
     node: NodeId,
     key: KeyId,
     there: WriteId,
@@ -37,6 +38,7 @@ impl Meeting {
                 came,
                 kept,
             } => Some(Meeting {
+                at_us: record.at.0,
                 node,
                 key,
                 there,
@@ -57,6 +59,7 @@ impl Meeting {
                     .get(usize::from(key.0))?
                     .write?;
                 (there != came).then_some(Meeting {
+                    at_us: record.at.0,
                     node,
                     key,
                     there,
@@ -101,6 +104,7 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .filter(|it| is_same(it) && it.is_conflict == last.is_conflict)
         .last();
     let Meeting {
+        at_us,
         key,
         there,
         came,
@@ -201,6 +205,7 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             rows,
             ..Note::new("conflict", tone, &wordings)
         }
+        .since_us(at_us)
         .said(said)
         .verdict(),
     )

@@ -1,223 +1,69 @@
-//! Finds a free place for a note near its owner, and draws it there.
-
-use replication::primitives::ids::Place;
+//! The forms that a note can take, and how the one that has room is drawn.
 
 use super::icons::{Icon, arc};
 use super::{Fate, Note, Piece};
-use crate::layout::{Layout, TARGET};
-use crate::picture::geometry::{Point, Rect, length, path};
+use crate::picture::geometry::{Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::picture::shape::Shape;
 use crate::query::values::hue_class;
-use crate::stage::pen::{Pen, Style};
-use crate::stage::picture::{Actor, Wire};
-use crate::stage::signs::Signs;
+use crate::stage::pen::{Pen, Style, classes, slack};
+use crate::stage::signs::{Signs, Wish};
 
-/// How many steps a note may move away from its owner, in each direction.
-const STEPS: i32 = 14;
-
-/// At how many points a wire is checked.
-const SAMPLES: u8 = 24;
-
-/// The most hidden points of wires that count against a place.
-const HIDDEN_MAX: usize = 7;
-
-/// What the places of notes depend on.
-pub(super) struct Room<'a, 'b> {
-    layout: &'a Layout,
-    signs: &'a mut Signs<'b>,
-    /// For each actor, what a note may point at: its body, and a node with its name or a person's screen.
-    owners: Vec<[Rect; 2]>,
-    /// Points of the wires that should stay in sight.
-    wires: Vec<Point>,
-}
-
-impl<'a, 'b> Room<'a, 'b> {
-    pub fn of(
-        layout: &'a Layout,
-        actors: &[&mut Actor],
-        wires: &[Wire],
-        signs: &'a mut Signs<'b>,
-    ) -> Self {
-        let m = &layout.metrics;
-        let extent = |node: &&mut Actor| {
-            node.shapes
-                .iter()
-                .filter_map(Shape::bounds)
-                .fold(node.rect, Rect::joined)
-        };
-        let screens = layout.people.iter().map(|seat| seat.screen);
-        let seconds = actors[..layout.nodes.len()]
-            .iter()
-            .map(extent)
-            .chain(screens);
-        let owners = actors.iter().zip(seconds);
-        for stand in &layout.nodes {
-            // The crown and the button that crashes a node have no bounds of their own.
-            let body = stand.body;
-            signs.reserve(Rect::around(
-                Point::new(body.centre().x, body.y),
-                3.6 * m.gap,
-                2.8 * m.gap,
-            ));
-            signs.reserve(Rect::around(
-                Point::new(body.right() - 4.0, body.y + 2.0),
-                TARGET,
-                TARGET,
-            ));
-        }
-        // Other wires between copies come and go with each message, and the notes would jump.
-        let lasting = wires
-            .iter()
-            .filter(|wire| wire.stands || wire.is_cut || matches!(wire.to, Place::Client(_)));
-        let points = |wire: &Wire| {
-            let curve = wire.curve;
-            (0..=SAMPLES).map(move |i| curve.at(f64::from(i) / f64::from(SAMPLES)))
-        };
-        Room {
-            layout,
-            signs,
-            owners: owners.map(|(actor, second)| [actor.rect, second]).collect(),
-            wires: lasting.flat_map(points).collect(),
-        }
+/// The shapes of a note, in its largest form that has a good place. None if there is no room. Unless it
+/// `is_written` out, it is brief.
+pub(super) fn place(
+    note: &Note,
+    is_written: bool,
+    wish: &Wish<'_>,
+    signs: &mut Signs<'_>,
+) -> Vec<Shape> {
+    let mut pen = Pen::new(signs.pen.m);
+    let m = pen.m;
+    let fonts = &[m.name, m.small][usize::from(m.scale < 1.0 || !is_written)..];
+    let mut cards = Vec::new();
+    for lines in forms(note, is_written) {
+        cards.extend(fonts.iter().map(|size| Card::of(lines.clone(), *size)));
     }
-
-    /// The shapes of a note, in its largest form that has a good place. None if there is no room at all.
-    pub fn place(&mut self, owner: usize, note: &Note) -> Vec<Shape> {
-        let m = &self.layout.metrics;
-        let sizes = [m.name, m.small];
-        let sizes = &sizes[usize::from(m.scale < 1.0)..];
-        let mut best: Option<(f64, Rect, Card)> = None;
-        let cards = forms(note).into_iter().enumerate();
-        let cards = cards.flat_map(|(rank, lines)| {
-            sizes
-                .iter()
-                .map(move |size| (rank, Card::of(lines.clone(), *size)))
-        });
-        for (tried, (rank, card)) in cards.enumerate() {
-            // A shorter wording is worth a few steps, and smaller type about one.
-            let handicap = (3 * rank + tried) as f64 * m.line;
-            if best.as_ref().is_some_and(|(cost, ..)| *cost <= handicap) {
-                break;
-            }
-            if let Some((cost, at)) = self.nearest(owner, card.w, card.h)
-                && best
-                    .as_ref()
-                    .is_none_or(|(least, ..)| cost + handicap < *least)
-            {
-                best = Some((cost + handicap, at, card));
-            }
-        }
-        let Some((_, at, card)) = best else {
-            return Vec::new();
-        };
-        self.signs.reserve(at);
-        let mut pen = Pen::new(m);
-        let (tone, subject) = (note.tone.class(), note.subject);
-        let [body, second] = self.owners[owner];
-        let near = if gap(at, body) <= gap(at, second) {
-            body
-        } else {
-            second
-        };
-        if gap(at, near) > 0.3 * m.line {
-            let to = closest(near, at.centre());
-            let from = closest(at, to);
-            pen.path(
-                &format!("tether {tone}"),
-                path("M# #L# #", &[from.x, from.y, to.x, to.y]),
-            );
-        }
-        pen.rect(&format!("tag-body {tone} {subject}"), at, 0.6 * card.size);
-        card.draw(&mut pen, at, tone);
-        pen.shapes
+    let sizes: Vec<(f64, f64)> = cards.iter().map(|card| (card.w, card.h)).collect();
+    if let Some(spot) = signs.take(wish, &sizes) {
+        let (card, tone) = (&cards[spot.form], note.tone.class());
+        pen.tether(tone, &spot);
+        let class = format!("tag-body {tone} {}", note.subject);
+        let kind = [(is_written, "written"), (!is_written, "brief")];
+        pen.rect(&classes(&class, &kind), spot.at, 0.6 * card.size);
+        card.draw(&mut pen, spot.at, tone);
     }
-
-    /// The best free place of this size, with its cost in pixels.
-    fn nearest(&self, owner: usize, w: f64, h: f64) -> Option<(f64, Rect)> {
-        let m = &self.layout.metrics;
-        let stage = self.layout.stage.grown(-2.0);
-        let apart = |at: Rect, [body, second]: [Rect; 2]| gap(at, body).min(gap(at, second));
-        let middle = self.owners[owner][0].centre();
-        let step = Point::new((0.12 * w).max(m.line), (0.12 * h).max(0.5 * m.line));
-        let mut best: Option<(f64, Rect)> = None;
-        // Near places come first, so that most far ones need no test. Below and to the right are preferred.
-        let outwards = || (0..=2 * STEPS).map(|i| if i % 2 == 1 { i / 2 + 1 } else { -i / 2 });
-        let mut in_band: Vec<f64> = Vec::new();
-        for row in outwards() {
-            let top = middle.y + f64::from(row) * step.y - 0.5 * h;
-            let top = top.min(stage.bottom() - h).max(stage.y);
-            let band = Rect { y: top, h, ..stage };
-            if best.is_some_and(|(least, _)| least <= apart(band, self.owners[owner])) {
-                continue;
-            }
-            let reach = band.grown(m.chip_r);
-            in_band.clear();
-            for point in &self.wires {
-                if reach.contains(*point) {
-                    in_band.push(point.x);
-                }
-            }
-            for column in outwards() {
-                let left = middle.x + f64::from(column) * step.x - 0.5 * w;
-                let at = Rect::new(left.min(stage.right() - w).max(stage.x), top, w, h);
-                let own = apart(at, self.owners[owner]);
-                // In line with its owner, a note looks as if it belongs there.
-                let off = at.centre().moved(-middle.x, -middle.y);
-                let mut cost = own + 0.35 * off.x.abs().min(2.0 * off.y.abs());
-                let least = best.map_or(f64::MAX, |(least, _)| least);
-                if least <= cost {
-                    continue;
-                }
-                let hides = at.x - m.chip_r..=at.right() + m.chip_r;
-                let hidden = in_band
-                    .iter()
-                    .filter(|x| hides.contains(x))
-                    .take(HIDDEN_MAX);
-                cost += m.line * hidden.count() as f64;
-                if least <= cost || !self.signs.is_free(at.grown(1.5)) {
-                    continue;
-                }
-                let others = self.owners.iter().map(|other| apart(at, *other));
-                cost += 2.0 * (own - others.fold(own, f64::min));
-                if cost < least {
-                    best = Some((cost, at));
-                }
-            }
-        }
-        best
-    }
+    pen.shapes
 }
 
 /// The lines of a note, for each form that it can take, the fullest first.
-fn forms(note: &Note) -> Vec<Vec<Vec<Piece>>> {
+fn forms(note: &Note, is_written: bool) -> Vec<Vec<Vec<Piece>>> {
     let mut forms = note.forms.clone();
-    for words in &note.wordings {
+    let skipped = usize::from(!is_written && note.wordings.len() > 1);
+    let rows = if is_written { &note.rows[..] } else { &[] };
+    let is_wide = |piece: &Piece| matches!(piece, Piece::Value(..) | Piece::Bar(_));
+    for words in &note.wordings[skipped..] {
         let words = Piece::Words(words.clone());
         let head = [&note.pieces[..], std::slice::from_ref(&words)].concat();
-        forms.push([&[head][..], &note.rows].concat());
-        if note
-            .pieces
-            .iter()
-            .any(|piece| matches!(piece, Piece::Value(..) | Piece::Bar(_)))
-        {
-            forms.push([&[note.pieces.clone(), vec![words]][..], &note.rows].concat());
+        forms.push([&[head][..], rows].concat());
+        if note.pieces.iter().any(is_wide) {
+            forms.push([&[note.pieces.clone(), vec![words]][..], rows].concat());
         }
     }
-    // With less room, the rows stand alone. With least, only their values do.
-    if note.rows.len() > 1 {
-        forms.extend([note.rows.clone(), vec![note.rows.concat()]]);
-    }
-    let values = note
-        .rows
+    let values: Vec<Piece> = rows
         .iter()
         .flatten()
-        .filter(|piece| matches!(piece, Piece::Value(..)));
-    let values: Vec<Piece> = values.cloned().collect();
-    match note.wordings.last() {
-        _ if !values.is_empty() => forms.push(vec![values]),
-        Some(words) => forms.push(vec![vec![Piece::Words(words.clone())]]),
-        None => {}
+        .filter(|it| is_wide(it))
+        .cloned()
+        .collect();
+    // With less room, rows of values stand alone. With least, only their values do.
+    if !values.is_empty() {
+        forms.extend([rows.to_vec(), vec![rows.concat()], vec![values]]);
+    } else if is_written && !note.pieces.iter().any(is_wide) {
+        let words = note.wordings.iter().cloned().map(Piece::Words);
+        forms.extend(words.map(|words| vec![vec![words]]));
+    } else if matches!(note.pieces[..], [Piece::Bar(_)]) {
+        forms.push(vec![note.pieces.clone()]);
     }
     forms
 }
@@ -241,7 +87,18 @@ impl Card {
                 .map(|piece| piece.width(size) + Card::SPACE * size);
             each.sum::<f64>()
         };
-        let w = lines.iter().map(line_w).fold(0.0, f64::max) + 0.45 * size;
+        let runs = |piece: &Piece| {
+            matches!(
+                piece,
+                Piece::Ring(_) | Piece::Bar(_) | Piece::Icon(Icon::Clock)
+            )
+        };
+        let slack = |piece: &Piece| match piece {
+            Piece::Words(words) if lines.iter().flatten().any(runs) => slack(words, size),
+            _ => 0.0,
+        };
+        let steady_w = |line: &Vec<Piece>| line_w(line) + line.iter().map(slack).sum::<f64>();
+        let w = (lines.iter().map(steady_w).fold(0.0, f64::max) + 0.45 * size).round();
         let h = (lines.len() as f64 * Card::LINE + 0.15) * size;
         Card { lines, size, w, h }
     }
@@ -338,19 +195,4 @@ impl Piece {
             }
         }
     }
-}
-
-/// The distance between the nearest points of two rectangles.
-fn gap(one: Rect, other: Rect) -> f64 {
-    let dx = (one.x - other.right()).max(other.x - one.right());
-    let dy = (one.y - other.bottom()).max(other.y - one.bottom());
-    length(dx.max(0.0), dy.max(0.0))
-}
-
-/// The point of a rectangle that is nearest to another point.
-fn closest(rect: Rect, to: Point) -> Point {
-    Point::new(
-        to.x.min(rect.right()).max(rect.x),
-        to.y.min(rect.bottom()).max(rect.y),
-    )
 }

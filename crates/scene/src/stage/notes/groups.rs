@@ -14,6 +14,7 @@ use crate::quantity::listed;
 use crate::query::moment::Moment;
 use crate::stage::pen::Pen;
 use crate::stage::picture::Actor;
+use crate::stage::signs::{Price, Signs};
 
 /// The most partitions that are listed.
 const PARTITIONS_MAX: usize = 4;
@@ -26,19 +27,15 @@ pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
     }
     all.extend(refusal(now, node));
     if now.is_deposed(node) {
-        all.push(Note::new("deposed", Tone::Warn, &["old leader", "old"]));
+        all.push(Note::new("deposed", Tone::Warn, &["old leader"]).object());
     } else if node.role == Role::Candidate {
-        all.push(votes(now, node));
+        all.push(votes(now, node).object());
     } else if now.is_leader(node.id) {
         all.extend(promoted(now, node));
         all.extend(partitions(now, node));
         all.extend(home(now, node));
         if now.has_many_leaders() && node.logs.iter().any(|log| log.role == Role::Leader) {
-            all.push(Note::new(
-                "order",
-                Tone::Muted,
-                &["sets the order", "order"],
-            ));
+            all.push(Note::new("order", Tone::Muted, &["sets the order", "order"]).read_out());
         }
     }
     all
@@ -55,7 +52,8 @@ fn votes(now: &Moment<'_>, node: &NodeView) -> Note {
     let places =
         (0..=usize::from(now.structure.nodes / 2)).map(|place| Piece::Ballot(place < have));
     places.fold(
-        Note::new("votes", Tone::Leader, &["asks for votes", "votes"]),
+        Note::new("votes", Tone::Leader, &["asks for votes", "votes"])
+            .since(now.recent().find(|record| began(&record.kind))),
         Note::with,
     )
 }
@@ -83,7 +81,7 @@ fn refusal(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         "gives no vote",
         "no vote",
     ];
-    let note = Note::new("votes", Tone::Warn, &wordings);
+    let note = Note::new("votes", Tone::Warn, &wordings).since_us(at.0);
     let note = note.said(format!(
         "it gives {name} no vote, because its own log is newer"
     ));
@@ -128,13 +126,13 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             .said("it has restarted, and still leads");
         return now
             .since_last_write()
-            .any(|record| is_new(&record.kind))
-            .then_some(note);
+            .find(|record| is_new(&record.kind))
+            .map(|record| note.since(record));
     }
     if epoch < 2 || has_served || is_ordered || now.has_many_leaders() {
         return None;
     }
-    Some(match now.structure.promotion {
+    let note = match now.structure.promotion {
         Promotion::Reachable => {
             Note::new("votes", Tone::Leader, &["chosen by the manager", "chosen"])
         }
@@ -142,7 +140,11 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             let votes = (0..=now.structure.nodes / 2).map(|_| Piece::Ballot(true));
             votes.fold(Note::new("votes", Tone::Leader, &["elected"]), Note::with)
         }
-    })
+    };
+    Some(
+        note.read_out()
+            .since(now.last_turn(|kind| matches!(kind, Kind::Promoted { .. }))),
+    )
 }
 
 /// Which keys share a log. Each log is copied by itself.
@@ -172,12 +174,18 @@ fn partitions(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     Some(Note {
         rows,
         ..Note::new("partitions", Tone::Muted, &[&wordings[0], &wordings[1]])
+            .object()
+            .read_out()
     })
 }
 
 fn hub(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let is_star = now.has_many_leaders() && now.structure.topology == Topology::Star;
-    (is_star && node.id.0 == 0).then(|| Note::new("hub", Tone::Leader, &["hub of the star", "hub"]))
+    (is_star && node.id.0 == 0).then(|| {
+        Note::new("hub", Tone::Leader, &["hub of the star", "hub"])
+            .object()
+            .read_out()
+    })
 }
 
 fn home(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
@@ -190,7 +198,9 @@ fn home(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .filter(|(_, home)| now.has_many_leaders() && **home == region);
     let names: Vec<&str> = keys.map(|(key, _)| now.names.key(KeyId(key))).collect();
     let long = format!("home of {}", listed(&names));
-    let note = Note::new("home", Tone::Leader, &[&long, "home"]).icon(Icon::Home);
+    let note = Note::new("home", Tone::Leader, &[&long, "home"])
+        .icon(Icon::Home)
+        .object();
     (!names.is_empty()).then(|| note.said(format!("it is the {long}")))
 }
 
@@ -205,19 +215,16 @@ pub(in crate::stage) fn outline_in_sync_set(
     now: &Moment<'_>,
     nodes: &[Actor],
     ground: &mut Pen<'_>,
+    signs: &mut Signs<'_>,
 ) {
     let (members, m) = (in_sync_set(now).unwrap_or(0), ground.m);
     for (_, node) in (0..)
         .zip(nodes)
         .filter(|(number, _)| members & (1 << number) != 0)
     {
-        let names = node
-            .shapes
-            .iter()
-            .filter(|shape| shape.class.ends_with(" name"));
-        let extent = names
-            .filter_map(Shape::bounds)
-            .fold(node.rect, Rect::joined);
-        ground.rect("in-sync", extent.grown(0.8 * m.gap), 1.6 * m.gap);
+        let parts = node.shapes.iter().filter_map(Shape::bounds);
+        let outline = parts.fold(node.rect, Rect::joined).grown(0.8 * m.gap);
+        ground.rect("in-sync", outline, 1.6 * m.gap);
+        signs.avoid_outline(outline, Price::Line);
     }
 }

@@ -42,7 +42,7 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
     }) = crash.map(|record| record.kind)
     {
         let note = Note::new("crash", Tone::Bad, &["disk lost", "no disk"]);
-        notes.push(note.icon(Icon::Disk).said("its disk is lost"));
+        notes.push(note.icon(Icon::Disk).since(crash).said("its disk is lost"));
     }
     if node.up && node.logs.iter().any(|log| log.stopped) {
         let note = Note::new(
@@ -52,9 +52,13 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
         );
         notes.push(
             note.icon(Icon::Cross)
+                .since(moment.last_turn(|kind| matches!(kind, Kind::Stopped { .. })))
                 .said("it has stopped, since it can’t apply what it was sent"),
         );
     }
+    let lease = || {
+        moment.last_turn(|kind| matches!(kind, Kind::LeaseLost { node: of, .. } | Kind::Promoted { node: of, .. } if *of == node.id))
+    };
     match lease_over(moment, node) {
         Some(true) => {
             let note = Note::new(
@@ -64,6 +68,8 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
             );
             notes.push(
                 note.with(Piece::Ring(0.0))
+                    .object()
+                    .since(lease())
                     .said("its lease is over, and it answers nobody"),
             );
         }
@@ -71,6 +77,8 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
             let note = Note::new("lease", Tone::Warn, &["waits for old lease", "waits"]);
             notes.push(
                 note.icon(Icon::Clock)
+                    .object()
+                    .since(lease())
                     .said("it waits until older leases are over"),
             );
         }
@@ -88,7 +96,8 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
             &off,
         ];
         let note = Note::new("clock", Tone::Warn, &wordings).icon(Icon::Clock);
-        notes.push(note.said(format!("its clock is {by}")));
+        let set = moment.last_turn(|kind| matches!(kind, Kind::Skewed { .. }));
+        notes.push(note.object().since(set).said(format!("its clock is {by}")));
     }
     notes.extend(unsent(moment, node.id));
     notes.extend(hints(moment, node));
@@ -135,7 +144,11 @@ fn unsent(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
         listed(&to)
     );
     let long = format!("{} not sent", count(u64::from(writes), "write", "writes"));
-    Some(Note::new("unsent", Tone::Warn, &[&long, &format!("{writes} unsent")]).said(said))
+    Some(
+        Note::new("unsent", Tone::Warn, &[&long, &format!("{writes} unsent")])
+            .passing()
+            .said(said),
+    )
 }
 
 /// The hints that are parked at a node, with the time that is left until the first one expires.
@@ -163,13 +176,18 @@ fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .last_turn(|kind| *kind == kept)
         .zip(moment.run.settings().sloppy)
     {
-        note = note.with(ring(moment.since_us(kept.at.0), sloppy.hint_expires_us));
+        note = note
+            .since(kept)
+            .with(ring(moment.since_us(kept.at.0), sloppy.hint_expires_us));
     }
     // A node without a copy of its own shows the hint in its cylinder.
     if !keys_of(moment, node).is_empty() {
         note = note.with(Piece::of(moment, first.write, Fate::Awaited));
     }
-    Some(note.said(format!("it keeps {} for {homes}", listed(&numbers))))
+    Some(
+        note.object()
+            .said(format!("it keeps {} for {homes}", listed(&numbers))),
+    )
 }
 
 fn evicted(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
@@ -197,7 +215,11 @@ fn evicted(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
     } else {
         said
     };
-    Some(Note::new("avoided", Tone::Warn, &[&short[0], &short[1]]).said(said))
+    let note = Note::new("avoided", Tone::Warn, &[&short[0], &short[1]]);
+    Some(
+        note.since(moment.last_turn(|kind| matches!(kind, Kind::Evicted { .. })))
+            .said(said),
+    )
 }
 
 /// For PostgreSQL's standbys: whether a replica is on the list, and whether its leader believes that it is connected.
@@ -255,7 +277,11 @@ fn standby(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
         ),
         (false, false) => (Tone::Muted, "", "it is a standby of the list".to_owned()),
     };
-    Some(Note::new("standby", tone, &[&format!("{name}{state}"), &name]).said(said))
+    let note = Note::new("standby", tone, &[&format!("{name}{state}"), &name]).object();
+    Some(
+        note.since(moment.last_turn(|kind| matches!(kind, Kind::Standby { .. })))
+            .said(said),
+    )
 }
 
 /// Whether a replica is in the in-sync set, as its leader knows it.
@@ -278,7 +304,8 @@ fn in_sync(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
             "it is in the in-sync set",
         ),
     };
-    Some(Note::new("set", tone, &wordings).said(said))
+    let changed = moment.last_turn(|kind| matches!(kind, Kind::InSync { .. }));
+    Some(Note::new("set", tone, &wordings).since(changed).said(said))
 }
 
 fn is_upgraded(moment: &Moment<'_>, node: NodeId) -> bool {

@@ -1,7 +1,10 @@
 //! What decides a run, drawn as an object beside the copy or the person that it belongs to.
 //!
 //! Every mechanism is a [`Note`], made of the same few [`Piece`]s. Each module here reads one subject from the run,
-//! and `drawing` finds room for the notes.
+//! and `drawing` draws the notes.
+//!
+//! Only one note is written out: the newest that matters. A few more appear in brief if they are objects that decide,
+//! such as a timer, a queue or a token. Screen readers get all of them.
 
 mod applications;
 pub(super) mod chain;
@@ -17,11 +20,17 @@ mod storage;
 pub(crate) mod timers;
 mod vectors;
 
-use replication::primitives::ids::WriteId;
+use replication::primitives::ids::{Place, WriteId};
+use replication::primitives::ordered::sort_by_key;
+use replication::run::Role;
+use replication::scenario::ReadPolicy;
+use replication::trace::Record;
 
 use super::Context;
-use super::picture::{Actor, Wire};
-use super::signs::Signs;
+use super::picture::Actor;
+use super::signs::{Price, Signs, Urgency, Wish};
+use crate::picture::geometry::Rect;
+use crate::picture::shape::Shape;
 use crate::picture::tone::Tone;
 use crate::query::handovers::Handed;
 use crate::query::moment::Moment;
@@ -30,11 +39,14 @@ use icons::Icon;
 pub(super) use applications::{draw_handovers, handovers};
 pub(super) use groups::outline_in_sync_set;
 
-/// A stage has one note for so many square pixels. More would hide the copies on a phone.
-const AREA_PER_NOTE: f64 = 45_000.0;
+/// A stage has one object for so many square pixels. More would hide the copies on a phone.
+const AREA_PER_OBJECT: f64 = 50_000.0;
 
-/// The places for notes that vectors leave free. So a phone has only one or two of them.
-const KEPT_FROM_VECTORS: usize = 2;
+/// The most subjects whose objects are drawn at once.
+const SUBJECTS_MAX: usize = 2;
+
+/// The most pairs of places whose wires notes avoid although they are not there yet.
+const LIKELY_MAX: usize = 25;
 
 /// One mechanism at one copy or person.
 pub(crate) struct Note {
@@ -54,6 +66,20 @@ pub(crate) struct Note {
     pub said: String,
     /// Whether it would give away the answer to an exam's question.
     is_verdict: bool,
+    sort: Sort,
+    /// When its subject last changed, in microseconds. It is 0 for what has always been so, or changes all the time.
+    since_us: u64,
+}
+
+/// When a note is drawn.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Sort {
+    /// Only if it is the one that is written out.
+    Remark,
+    /// An object that decides. While another note is written out, it is drawn in brief.
+    Object,
+    /// An object that comes and goes with each write. It never takes the words from another note, which would flicker.
+    Passing,
 }
 
 /// A part of a line of a note.
@@ -100,6 +126,8 @@ impl Note {
             forms: Vec::new(),
             said: String::new(),
             is_verdict: false,
+            sort: Sort::Remark,
+            since_us: 0,
         }
     }
 
@@ -117,6 +145,54 @@ impl Note {
         Note { said, ..self }
     }
 
+    fn object(self) -> Note {
+        Note {
+            sort: Sort::Object,
+            ..self
+        }
+    }
+
+    fn passing(self) -> Note {
+        Note {
+            sort: Sort::Passing,
+            ..self
+        }
+    }
+
+    /// Screen readers get its words as they are.
+    fn read_out(self) -> Note {
+        let said = self.wordings[0].clone();
+        self.said(said)
+    }
+
+    fn since_us(self, since_us: u64) -> Note {
+        Note { since_us, ..self }
+    }
+
+    fn since<'a>(self, record: impl Into<Option<&'a Record>>) -> Note {
+        self.since_us(record.into().map_or(0, |record| record.at.0))
+    }
+
+    /// Its place in the order of notes, the lowest first: what explains the violation in focus, then the newest of
+    /// what is not a mere detail. Of two that are equally new, the graver one is first.
+    fn rank(&self, is_in_focus: bool) -> (u64, u64) {
+        let gravity = match self.tone {
+            Tone::Bad => 0,
+            Tone::Warn => 1,
+            Tone::Muted => 3,
+            _ => 2,
+        };
+        let class = match gravity {
+            _ if self.sort == Sort::Passing => 4,
+            0 | 1 if is_in_focus => gravity,
+            _ => gravity.max(2),
+        };
+        (
+            class,
+            (u64::MAX >> 2).saturating_sub(self.since_us) << 2 | gravity,
+        )
+    }
+
     fn verdict(self) -> Note {
         Note {
             is_verdict: true,
@@ -125,11 +201,11 @@ impl Note {
     }
 }
 
-/// Adds the notes to the nodes and the people. If room is short, everybody's most urgent note comes first.
+/// Adds the notes to the nodes and the people.
 pub(super) fn draw(
     context: &Context<'_>,
     [nodes, people]: [&mut [Actor]; 2],
-    wires: &[Wire],
+
     handovers: &[Handed],
     signs: &mut Signs<'_>,
 ) {
@@ -159,35 +235,98 @@ pub(super) fn draw(
         notes.extend(timers::of_client(context, client.id));
         notes
     });
-    let mut notes: Vec<Vec<Note>> = of_nodes.chain(of_people).collect();
+    let notes: Vec<Vec<Note>> = of_nodes.chain(of_people).collect();
     let mut actors: Vec<&mut Actor> = nodes.iter_mut().chain(people).collect();
-    for (actor, notes) in actors.iter_mut().zip(&mut notes) {
-        notes.retain(|note| !(context.is_exam && note.is_verdict));
-        for note in notes.iter().filter(|note| !note.said.is_empty()) {
-            actor.aria += &format!(", {}", note.said);
+    let mut all = Vec::new();
+    for (owner, (actor, notes)) in actors.iter_mut().zip(&notes).enumerate() {
+        let is_in_focus = match actor.place {
+            Place::Node(node) => context.focus.nodes.contains(&node),
+            Place::Client(client) => context.focus.clients.contains(&client),
+        };
+        for note in notes
+            .iter()
+            .filter(|note| !(context.is_exam && note.is_verdict))
+        {
+            if !note.said.is_empty() {
+                actor.aria += &format!(", {}", note.said);
+            }
+            all.push((note.rank(is_in_focus && !context.is_exam), owner, note));
         }
     }
-    let ranks = notes.iter().map(Vec::len).max().unwrap_or(0);
-    if ranks == 0 {
+    if all.is_empty() {
         return;
     }
-    let mut room = drawing::Room::of(context.layout, &actors, wires, signs);
-    let stage = context.layout.stage;
-    let mut left = (stage.w * stage.h / AREA_PER_NOTE) as usize + 1;
-    // Vectors are there all the time, so they take only the room that is left.
-    let turns = [false, true]
-        .into_iter()
-        .flat_map(|is_vector| (0..ranks).map(move |rank| (is_vector, rank)));
-    for (is_vector, rank) in turns {
-        let kept = if is_vector { KEPT_FROM_VECTORS } else { 0 };
-        for (owner, notes) in notes.iter().enumerate() {
-            if let Some(note) = notes
-                .get(rank)
-                .filter(|note| left > kept && (note.subject == "vector") == is_vector)
+    sort_by_key(&mut all, |(rank, ..)| *rank);
+    avoid_likely_wires(context, &actors, signs);
+    let bodies: Vec<Rect> = actors.iter().map(|actor| actor.rect).collect();
+    let parts: Vec<Vec<Rect>> = actors.iter().map(|actor| parts(actor)).collect();
+    let (rivals, stage) = (parts.concat(), context.layout.stage);
+    let objects_max = (stage.w * stage.h / AREA_PER_OBJECT) as usize;
+    let (mut is_written, mut owners, mut subjects) = (false, Vec::new(), Vec::new());
+    for (_, owner, note) in all {
+        let is_object = note.sort != Sort::Remark;
+        let is_wanted = is_object
+            && owners.len() < objects_max
+            && !owners.contains(&owner)
+            && (subjects.len() < SUBJECTS_MAX || subjects.contains(&note.subject));
+        if is_written && !is_wanted {
+            continue;
+        }
+        let wish = Wish {
+            at: &parts[owner],
+            towards: bodies[owner].centre(),
+            rivals: &rivals,
+            // What has always been there is not worth hiding a wire.
+            urgency: match is_written {
+                _ if is_object && note.since_us == 0 => Urgency::Usual,
+                true => Urgency::Raised,
+                false => Urgency::High,
+            },
+        };
+        let shapes = drawing::place(note, !is_written, &wish, signs);
+        if !shapes.is_empty() {
+            // A person has too little room for two notes. The second one would seem to belong to a copy.
+            owners.extend((is_written || owner >= context.layout.nodes.len()).then_some(owner));
+            subjects
+                .extend((is_object && !subjects.contains(&note.subject)).then_some(note.subject));
+            is_written = true;
+        }
+        actors[owner].shapes.extend(shapes);
+    }
+}
+
+/// What a note may point at: a body, and what is drawn next to it.
+fn parts(actor: &Actor) -> Vec<Rect> {
+    let all = actor.shapes.iter().filter_map(Shape::bounds);
+    let mut parts = vec![actor.rect];
+    for part in all {
+        if !parts.iter().any(|known| known.holds(part)) {
+            parts.push(part);
+        }
+    }
+    parts
+}
+
+/// A note should not have to move when somebody reads from another copy, or when copies ask each other for votes.
+fn avoid_likely_wires(context: &Context<'_>, actors: &[&mut Actor], signs: &mut Signs<'_>) {
+    let (now, layout) = (context.now, context.layout);
+    let (nodes, people) = actors.split_at(layout.nodes.len());
+    let copies = &nodes[..layout.cast.replicas];
+    let asks_any = !now.is_leaderless() && now.run.settings().reads != ReadPolicy::Leader;
+    let may_vote =
+        (now.has_logs() && now.has_fault()) || now.replicas().any(|it| it.role == Role::Candidate);
+    for (askers, is_likely) in [(people, asks_any), (copies, may_vote)] {
+        let is_likely = is_likely && askers.len() * copies.len() <= LIKELY_MAX;
+        for (asker, copy) in askers
+            .iter()
+            .filter(|_| is_likely)
+            .flat_map(|one| copies.iter().map(move |it| (one.place, it.place)))
+        {
+            if copy < asker
+                && now.structure.region_of(asker) == now.structure.region_of(copy)
+                && let Some(curve) = layout.route(asker, copy)
             {
-                let shapes = room.place(owner, note);
-                left -= usize::from(!shapes.is_empty());
-                actors[owner].shapes.extend(shapes);
+                signs.avoid_way(curve, Price::Likely);
             }
         }
     }

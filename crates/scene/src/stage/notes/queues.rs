@@ -34,7 +34,7 @@ fn queue(now: &Moment<'_>, note: Note, writes: &[WriteId], said: &str) -> Option
     let drawn = writes.iter().take(DRAWN_MAX);
     let drawn = drawn.map(|write| Piece::of(now, *write, Fate::Awaited));
     let said = format!("{} {said}", count(writes.len() as u64, "write", "writes"));
-    (!writes.is_empty()).then(|| drawn.fold(note, Note::with).said(said))
+    (!writes.is_empty()).then(|| drawn.fold(note, Note::with).passing().said(said))
 }
 
 /// The writes of a log that reads don't show yet, up to an index.
@@ -57,16 +57,19 @@ fn backlog(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         Backlog::ServedStale => (Tone::Bad, ["backlog: shows old data", "backlog"]),
         _ => return None,
     };
-    let inherited = now.turns().rev().find_map(|record| match record.kind {
+    let (inherited, promoted) = now.turns().rev().find_map(|record| match record.kind {
         Kind::Promoted {
             node: it,
             partition,
             last,
             ..
-        } if (it, partition) == (node.id, log.partition) => Some(last.index),
+        } if (it, partition) == (node.id, log.partition) => Some((last.index, record)),
         _ => None,
     })?;
-    let note = Note::new("backlog", tone, &wordings).icon(Icon::Log);
+    let note = Note::new("backlog", tone, &wordings)
+        .icon(Icon::Log)
+        .object()
+        .since(promoted);
     (log.applied < inherited).then(|| {
         let drawn = unshown(log, inherited).into_iter().take(DRAWN_MAX);
         let drawn = drawn.map(|write| Piece::of(now, write, Fate::Awaited));
@@ -129,5 +132,6 @@ fn confirming(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         &["asks the leader first", "asks first"],
     )
     .icon(Icon::Clock);
-    (last == Some(MessageKind::Inspect)).then(|| note.said("it confirms a read with the leader"))
+    (last == Some(MessageKind::Inspect))
+        .then(|| note.passing().said("it confirms a read with the leader"))
 }

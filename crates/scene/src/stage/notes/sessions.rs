@@ -27,7 +27,9 @@ pub(super) fn of_client(now: &Moment<'_>, client: &ClientView) -> Vec<Note> {
         if client.evicted != 0 {
             return Note::new("session", Tone::Client, &[]).said(said);
         }
-        let note = Note::new("session", Tone::Client, &texts).icon(Icon::Token);
+        let note = Note::new("session", Tone::Client, &texts)
+            .object()
+            .icon(Icon::Token);
         let value =
             token(now, client).and_then(|(write, _)| Some(Piece::of(now, write?, Fate::Kept)));
         value.into_iter().fold(note, Note::with).said(said)
@@ -64,6 +66,8 @@ pub(super) fn of_node(context: &Context<'_>, node: &NodeView) -> Option<Note> {
         };
         return Some(
             Note::new("token", tone, &wordings)
+                .read_out()
+                .object()
                 .icon(Icon::Token)
                 .icon(icon)
                 .verdict(),
@@ -84,6 +88,7 @@ pub(super) fn of_node(context: &Context<'_>, node: &NodeView) -> Option<Note> {
         format!("{} late", duration(late_us))
     };
     let mut note = Note::new("budget", tone, &[&words])
+        .object()
         .with(Piece::Bar(late_us as f64 / limit_us.max(1) as f64));
     if now.asks_for_lag() && late_us > limit_us {
         let report = now.last_heard(node.id, Place::Client(read.op.client), |it| {
@@ -140,6 +145,7 @@ fn budget(now: &Moment<'_>, client: ClientId) -> Option<Note> {
     let long = format!("{}: {limit}", path.name);
     Some(
         Note::new("budget", Tone::Client, &[&long, &limit])
+            .object()
             .icon(Icon::Clock)
             .said(format!("the answer {limit}")),
     )
@@ -182,6 +188,14 @@ fn sent_again(now: &Moment<'_>, client: ClientId) -> Option<Note> {
             .collect();
         let long = format!("no “done”, but it is on {}", listed(&names));
         let note = Note::new("unanswered", Tone::Warn, &[&long, "no “done”, but stored"]);
+        let is_it = |kind: Kind| matches!(kind, Kind::Stored { write: of, .. } if of == write);
+        let stored_us = now
+            .recent()
+            .find(|it| is_it(it.kind))
+            .map_or(0, |it| it.at.0);
+        let note = note
+            .read_out()
+            .since_us(outcome(now, facts)?.1.max(stored_us));
         return (!names.is_empty())
             .then(|| note.with(Piece::of(now, write, Fate::Awaited)).verdict());
     }
@@ -214,6 +228,8 @@ fn sent_again(now: &Moment<'_>, client: ClientId) -> Option<Note> {
     };
     let value = |write, fate| Piece::Value(now.requested(write), Some(write), fate);
     let note = Note::new("retry", tone, &wordings)
+        .object()
+        .since(now.record(facts.invoked))
         .with(value(first, fate(first)))
         .icon(Icon::Again);
     Some(note.with(value(write, second)).said(wordings[0]).verdict())
@@ -233,19 +249,33 @@ fn routing(now: &Moment<'_>, client: ClientId) -> Option<Note> {
             } else {
                 [&*over, "any copy again"]
             };
-            Some(Note::new("session", Tone::Client, &wordings).with(ring(passed_us, window_us)))
+            let note = Note::new("session", Tone::Client, &wordings).object();
+            Some(
+                note.since_us(now.now_us - passed_us)
+                    .with(ring(passed_us, window_us)),
+            )
         }
         ReadPolicy::Sticky if !now.is_leaderless() => {
-            let mut copies = now
+            let answers = now
                 .recent()
-                .filter_map(|record| answered_by(&record.kind, client));
-            let copy = copies.next()?;
+                .filter_map(|it| Some((answered_by(&it.kind, client)?, it)));
+            let mut answers = answers.peekable();
+            let (copy, _) = *answers.peek()?;
             let name = now.names.node(copy);
-            let long = match copies.find(|before| *before != copy) {
-                Some(before) => format!("had to move from {} to {name}", now.names.node(before)),
-                None => format!("always reads from {name}"),
+            let first = std::iter::from_fn(|| answers.next_if(|(of, _)| *of == copy)).last();
+            let (long, moved) = match answers.next() {
+                Some((before, _)) => (
+                    format!("had to move from {} to {name}", now.names.node(before)),
+                    first,
+                ),
+                None => (format!("always reads from {name}"), None),
             };
-            Some(Note::new("session", Tone::Client, &[&long, name]).icon(Icon::Pin))
+            let note = Note::new("session", Tone::Client, &[&long, name]).icon(Icon::Pin);
+            Some(
+                note.object()
+                    .read_out()
+                    .since(moved.map(|(_, record)| record)),
+            )
         }
         _ => None,
     }

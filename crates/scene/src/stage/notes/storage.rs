@@ -37,7 +37,7 @@ pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
 /// The last thing that happened to a node's data, other than an ordinary write.
 fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let lost = |write| Piece::of(now, write, Fate::Lost);
-    now.since_last_write().find_map(|record| match record.kind {
+    let note = |record: &Record| match record.kind {
         Kind::Restored { node: at, .. } if at == node.id && record.cause.is_some() => {
             let write = last_on_disk(now, at, record)?;
             let wordings = ["never reached the disk", "not on disk"];
@@ -88,6 +88,7 @@ fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             );
             Some(
                 note.with(Piece::Ring(0.0))
+                    .object()
                     .with(lost(write))
                     .said(format!("its hint for {home} has expired")),
             )
@@ -99,7 +100,9 @@ fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             ..
         } if at == node.id => repaired(now, record, write),
         _ => None,
-    })
+    };
+    now.since_last_write()
+        .find_map(|record| Some(note(record)?.since(record)))
 }
 
 /// The newest write that a node had persisted before a record.
@@ -153,7 +156,16 @@ fn lost_by_leader(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     };
     Some(
         Note::new("lost-write", Tone::Bad, &[words, "lost"])
+            .since(
+                now.last_turn(|kind| {
+                    matches!(kind, Kind::Promoted { .. } | Kind::Restarted { .. })
+                }),
+            )
             .with(Piece::of(now, write, Fate::Lost))
+            .said(format!(
+                "it lacks {}, which was acknowledged",
+                now.number(write)
+            ))
             .verdict(),
     )
 }
@@ -174,6 +186,7 @@ fn diverged(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     );
     Some(
         note.icon(Icon::Unequal)
+            .since_us(now.appended_us(node.id, write).unwrap_or(0))
             .said(format!("it has its own result of {call}"))
             .verdict(),
     )
@@ -205,7 +218,9 @@ fn on_its_way_in(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
                     )
                 }
             };
-        let note = Note::new("inside", Tone::Muted, &wordings).icon(icon);
+        let note = Note::new("inside", Tone::Muted, &wordings)
+            .passing()
+            .icon(icon);
         Some(note.with(Piece::of(now, write, Fate::Awaited)))
     })
 }
@@ -217,7 +232,9 @@ fn tombstone(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .iter()
         .filter(|held| now.is_leaderless() && held.value == Value::Absent);
     let of = deleted.find_map(|held| held.write)?;
-    let note = Note::new("tombstone", Tone::Muted, &["tombstone"]).icon(Icon::Tombstone);
+    let note = Note::new("tombstone", Tone::Muted, &["tombstone"])
+        .object()
+        .icon(Icon::Tombstone);
     let is_it = |record: &&Record| matches!(record.kind, Kind::Stored { node: at, write, newest: true, .. } if (at, write) == (node.id, of));
     let timer = now
         .run
@@ -234,10 +251,12 @@ fn tombstone(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 }
 
 fn forgotten(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let is_it = |record: &Record| matches!(record.kind, Kind::TombstoneGone { node: at, .. } if at == node.id);
-    now.since_last_write().any(is_it).then(|| {
+    let is_it = |record: &&Record| matches!(record.kind, Kind::TombstoneGone { node: at, .. } if at == node.id);
+    now.since_last_write().find(is_it).map(|gone| {
         let note = Note::new("tombstone", Tone::Warn, &["tombstone expired", "expired"]);
         note.with(Piece::Ring(0.0))
+            .object()
+            .since(gone)
             .icon(Icon::Tombstone)
             .said("it has forgotten a deletion")
     })
@@ -266,6 +285,8 @@ fn missed(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     );
     Some(
         note.with(Piece::of(now, acked.write, Fate::Awaited))
+            .since(now.record(acked.seq))
+            .read_out()
             .verdict(),
     )
 }
@@ -298,6 +319,6 @@ fn backups(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         });
     Some(Note {
         rows: vec![row.collect()],
-        ..Note::new("backups", tone, wordings)
+        ..Note::new("backups", tone, wordings).object()
     })
 }

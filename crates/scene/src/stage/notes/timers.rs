@@ -26,6 +26,14 @@ pub(super) fn ring(passed_us: u64, length_us: u64) -> Piece {
     Piece::Ring(length_us.saturating_sub(passed_us) as f64 / length_us.max(1) as f64)
 }
 
+impl Note {
+    /// With a ring for a timer that has been running for `passed_us`, and goes off in `left_us`.
+    fn running(self, now: &Moment<'_>, passed_us: u64, left_us: u64) -> Note {
+        let note = self.with(ring(passed_us, passed_us + left_us)).object();
+        note.since_us(now.now_us.saturating_sub(passed_us))
+    }
+}
+
 /// How long the run's first timer of a kind still runs at a place, in microseconds.
 fn left_us(now: &Moment<'_>, place: Place, is_it: impl Fn(TimerKind) -> bool) -> Option<u64> {
     let timers = now.run.timers().into_iter();
@@ -78,7 +86,12 @@ fn pause(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         "{verb} for {}",
         duration(until_us.saturating_sub(began.at.0))
     );
-    Some(Note::new("pause", Tone::Warn, &[&long, verb]).icon(Icon::Clock))
+    Some(
+        Note::new("pause", Tone::Warn, &[&long, verb])
+            .icon(Icon::Clock)
+            .object()
+            .since(began),
+    )
 }
 
 fn semi_sync(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
@@ -91,12 +104,17 @@ fn semi_sync(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if node.logs.iter().any(|log| log.fallen_back) {
         let wordings = ["timeout: fell back to async", "fell back to async", "async"];
         let note = Note::new("timeout", Tone::Warn, &wordings).with(Piece::Ring(0.0));
-        return Some(note.said("it has stopped waiting for followers"));
+        let fell = now.last_turn(|kind| matches!(kind, Kind::FellBack { .. }));
+        return Some(
+            note.object()
+                .since(fell)
+                .said("it has stopped waiting for followers"),
+        );
     }
     let left_us = left_us(now, Place::Node(node.id), |it| it == TimerKind::FallBack)?;
     let (waited_us, left) = (timeout_us.saturating_sub(left_us), duration(left_us));
     let wordings = [&*format!("stops waiting in {left}"), &left];
-    let note = Note::new("timeout", Tone::Warn, &wordings).with(ring(waited_us, timeout_us));
+    let note = Note::new("timeout", Tone::Warn, &wordings).running(now, waited_us, left_us);
     (now.has_fault() || 4 * waited_us > timeout_us).then_some(note)
 }
 
@@ -108,7 +126,11 @@ fn lease(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .find(|log| log.role == Role::Leader && log.serving)?;
     let left_us = left_us(now, Place::Node(node.id), |it| it == TimerKind::Lease)?;
     let passed_us = lease_us.saturating_sub(left_us);
-    Some(Note::new("lease", Tone::Leader, &["lease"]).with(ring(passed_us, lease_us)))
+    Some(
+        Note::new("lease", Tone::Leader, &["lease"])
+            .object()
+            .with(ring(passed_us, lease_us)),
+    )
 }
 
 /// The failure timeout of whoever would replace a silent leader.
@@ -135,10 +157,8 @@ fn silence(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let wordings = [
         &*format!("no word from {name} for {silent}"),
         &format!("silence: {silent}"),
-        &silent,
     ];
-    let note =
-        Note::new("timeout", Tone::Warn, &wordings).with(ring(silent_us, silent_us + left_us));
+    let note = Note::new("timeout", Tone::Warn, &wordings).running(now, silent_us, left_us);
     (silent_us > settings.heartbeat_us.min(NOTICEABLE_US))
         .then(|| note.said(format!("it hears nothing from {name}")))
 }
@@ -153,9 +173,8 @@ fn crash(now: &Moment<'_>, leader: NodeId, watcher: NodeId, left_us: u64) -> Opt
     let wordings = [
         &*format!("{name} crashed: failover in {left}"),
         &format!("failover in {left}"),
-        &left,
     ];
-    let note = Note::new("timeout", Tone::Warn, &wordings).with(ring(down_us, down_us + left_us));
+    let note = Note::new("timeout", Tone::Warn, &wordings).running(now, down_us, left_us);
     Some(note.said(format!("it has noticed that {name} crashed")))
 }
 
@@ -186,8 +205,11 @@ fn stepping_down(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             Tone::Warn,
             &["no majority: stepped down", "stepped down"],
         );
-        return has_stepped_down(now, last)
-            .then(|| note.with(Piece::Ring(0.0)).said("it has stepped down"));
+        return has_stepped_down(now, last).then(|| {
+            note.with(Piece::Ring(0.0))
+                .since(last)
+                .said("it has stepped down")
+        });
     }
     let heard = |other: &NodeView| now.last_heard(other.id, Place::Node(node.id), |_| true);
     let mut heard: Vec<u64> = others()
@@ -204,7 +226,7 @@ fn stepping_down(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         &[&format!("no majority for {silent}"), "no majority"],
     );
     Some(
-        note.with(ring(silent_us, silent_us + left_us))
+        note.running(now, silent_us, left_us)
             .said("it misses a majority"),
     )
 }
@@ -227,7 +249,11 @@ fn right_clock(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let stamps = now.has_many_leaders() && now.is_leader(node.id);
     let is_shown =
         stamps && node.skew_us == 0 && now.nodes().iter().any(|other| other.skew_us != 0);
-    is_shown.then(|| Note::new("clock", Tone::Muted, &[&clock(now.now_us)]).icon(Icon::Clock))
+    is_shown.then(|| {
+        Note::new("clock", Tone::Muted, &[&clock(now.now_us)])
+            .object()
+            .icon(Icon::Clock)
+    })
 }
 
 /// How long a fault has made a client wait.
@@ -245,7 +271,7 @@ pub(super) fn of_client(context: &Context<'_>, client: ClientId) -> Option<Note>
         Tone::Warn,
         &[&format!("has waited {waited}"), &waited],
     );
-    Some(note.with(ring(waited_us, waited_us + left_us)))
+    Some(note.running(now, waited_us, left_us))
 }
 
 #[cfg(test)]

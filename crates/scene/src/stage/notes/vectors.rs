@@ -1,6 +1,6 @@
 //! Vectors beside a copy: those of its values, or its own vector clock and the write that waits for it.
 
-use replication::primitives::ids::{Held, KeyId};
+use replication::primitives::ids::{Held, KeyId, Place};
 use replication::run::NodeView;
 
 use super::icons::Icon;
@@ -41,7 +41,12 @@ pub(super) fn held_back(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         ],
         ..Note::new("held-back", Tone::Warn, &[&short]).icon(Icon::Lock)
     };
-    Some(note.said(short))
+    let came = now.recent().find(|it| {
+        now.delivered(it).is_some_and(|(_, message)| {
+            message.to == Place::Node(node.id) && message.carries.write == node.waiting[0].write
+        })
+    });
+    Some(note.object().since(came).said(short))
 }
 
 /// The copy's vector clock, or else the version vectors of the key that was written last.
@@ -49,7 +54,7 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if now.has_many_leaders() && now.options().causal_delivery {
         let clock = now.vector(&now.clock_of(node.id)?);
         let note = Note::new("vector", Tone::Muted, &[&format!("has {clock}"), &clock]);
-        return Some(note.said(format!("its vector clock is {clock}")));
+        return Some(note.object().said(format!("its vector clock is {clock}")));
     }
     let keys = (0..).map(KeyId).zip(&node.held);
     let (key, _) = keys
@@ -80,5 +85,5 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         forms: vec![rows.collect(), bare.collect()],
         ..Note::new("vector", Tone::Muted, &[])
     };
-    Some(note.said(said))
+    Some(note.object().said(said))
 }

@@ -85,7 +85,7 @@ pub fn faults(stage: &Stage) -> Vec<String> {
         }
     }
     written.extend(stage.signs.iter().map(|shape| ("a sign", shape)));
-    let buttons = stage.buttons();
+    let (buttons, labels) = (stage.buttons(), labels(stage));
     for (i, button) in buttons.iter().enumerate() {
         let Rect { w, h, .. } = button.rect;
         let is_covered = buttons[..i]
@@ -96,6 +96,9 @@ pub fn faults(stage: &Stage) -> Vec<String> {
         }
         if !has(button.class, "icon-only") {
             bodies.push(("a button", button.rect));
+        } else if let Some(face) = button.shapes[0].bounds() {
+            let covered = labels.iter().filter(|(_, at)| at.overlaps(face));
+            found.extend(covered.map(|(words, _)| format!("{:?} covers {words:?}", button.aria)));
         }
     }
     let written = written
@@ -129,6 +132,15 @@ pub fn faults(stage: &Stage) -> Vec<String> {
         }
     }
     found
+}
+
+/// Everything that is written on a stage, with its place.
+pub fn labels(stage: &Stage) -> Vec<(&str, Rect)> {
+    let shapes = stage.actors().flat_map(|actor| &actor.shapes);
+    let shapes = shapes.chain(&stage.signs);
+    shapes
+        .filter_map(|shape| Some((text(shape)?, shape.bounds()?.grown(-0.5))))
+        .collect()
 }
 
 /// How many wires run behind a node that is neither of their ends, and how many there are.
