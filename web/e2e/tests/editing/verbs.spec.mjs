@@ -292,3 +292,24 @@ test('a button on the stage keeps the focus when it turns into its opposite', as
   await page.locator('.stage').getByRole('button', { name: 'Crash F1' }).press('Enter');
   await expect(page.locator('.stage').getByRole('button', { name: 'Restart F1' })).toBeFocused();
 });
+
+test('scissors and power buttons appear for a pointer, a key or a finger, whose first tap crashes nothing', { tag: ['@desk', '@phone'] }, async ({ page, hasTouch }) => {
+  const crash = page.locator('.stage').getByRole('button', { name: 'Crash F1' });
+  const icon = crash.locator('..');
+  await page.mouse.move(0, 0);
+  await expect(icon).toHaveCSS('opacity', '0');
+  if (hasTouch) {
+    await crash.tap();
+    await expect(icon).toHaveCSS('opacity', '1');
+    // If the first tap had crashed F1, this button would be gone.
+    await crash.tap();
+    await expect(page.locator('.stage').getByRole('button', { name: 'Restart F1' })).toBeAttached();
+    return;
+  }
+  await page.locator('.stage').hover();
+  await expect(icon).toHaveCSS('opacity', '1');
+  await page.mouse.move(0, 0);
+  await expect(icon).toHaveCSS('opacity', '0');
+  await page.locator('.stage').getByRole('button', { name: 'Let Ann read' }).press('Tab');
+  await expect(icon).toHaveCSS('opacity', '1');
+});

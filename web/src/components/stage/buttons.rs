@@ -1,12 +1,18 @@
 //! The buttons on the stage. Each does its deed with one click, and lets time run.
+//!
+//! Scissors and power buttons are hidden until the visitor points, tabs or taps. A finger can't point, so its first tap
+//! only shows them.
 
 use controls::editing::one_click;
 use scene::stage::Button;
+use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 use super::hit;
 use crate::app::context::AppContext;
 use crate::paint::shapes;
+use crate::platform;
+use crate::platform::listeners::use_listener;
 
 /// The buttons of a stage.
 #[derive(Properties)]
@@ -27,9 +33,26 @@ impl PartialEq for Props {
 /// The buttons of a stage.
 #[component]
 pub fn Buttons(props: &Props) -> Html {
+    let is_tapped = use_state_eq(|| false);
+    // Whether a finger has just come down on a button that it could not see.
+    let is_blind = use_mut_ref(|| false);
+    {
+        let (is_tapped, is_blind) = (is_tapped.clone(), is_blind.clone());
+        use_listener(platform::document, "pointerdown", move |event| {
+            let pointer = event.unchecked_ref::<PointerEvent>().pointer_type();
+            let taps = |what| {
+                matches!(&*pointer, "touch" | "pen") && platform::around(event, what).is_some()
+            };
+            is_blind.replace(!*is_tapped && taps(".icon-only"));
+            is_tapped.set(taps(".stage"));
+        });
+    }
     let button = |button: &Button| {
-        let (app, press) = (props.app.clone(), button.press);
+        let (app, press, is_blind) = (props.app.clone(), button.press, is_blind.clone());
         let pressed = Callback::from(move |()| {
+            if is_blind.take() {
+                return;
+            }
             let entry = app.with(|run, _| one_click::entry(run, press));
             app.act_all(&[entry]);
             app.close();
@@ -43,5 +66,7 @@ pub fn Buttons(props: &Props) -> Html {
             </g>
         }
     };
-    props.buttons.iter().map(button).collect()
+    html! {
+        <g class={is_tapped.then_some("tapped")}>{ for props.buttons.iter().map(button) }</g>
+    }
 }
