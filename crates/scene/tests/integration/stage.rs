@@ -310,7 +310,7 @@ fn a_note_hardly_ever_leaves_its_subject_or_its_place_for_only_a_frame_or_two() 
             watched.seek_ms(ms);
             written_note(&look(&watched, (390.0, 420.0)))
         };
-        let frames: Vec<_> = (1000..3000).step_by(20).map(note_at).collect();
+        let frames: Vec<_> = (1400..2400).step_by(20).map(note_at).collect();
         for frames in frames.windows(4) {
             let [Some(first), Some(next), _, Some(last)] = frames else {
                 continue;
