@@ -163,7 +163,7 @@ fn lost_by_leader(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             )
             .with(Piece::of(now, write, Fate::Lost))
             .said(format!(
-                "it lacks {}, which was acknowledged",
+                "it does not have {}, which was acknowledged",
                 now.number(write)
             ))
             .verdict(),
