@@ -11,7 +11,7 @@ use replication::trace::Kind;
 use super::exchange::Exchange;
 use super::pen::Style;
 use super::picture::{Actor, Wire};
-use super::signs::Signs;
+use super::signs::{Signs, Urgency, Wish};
 use super::{Context, screen};
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::{Face, TextAnchor, width};
@@ -185,7 +185,7 @@ fn has_lost(now: &Moment<'_>, it: &Exchange, node: NodeId, write: WriteId) -> bo
         && it.records(now).iter().any(|record| is_taken(record.kind))
 }
 
-/// Draws the tags. They make marks true, so they come before all other signs. If there is no room for one, the wires to its
+/// Draws the tags. They make marks true, so they come before the notes. If there is no room for one, the wires to its
 /// copy become plain.
 pub(super) fn draw_tags(
     context: &Context<'_>,
@@ -195,15 +195,21 @@ pub(super) fn draw_tags(
 ) {
     const WORD: &str = "was";
     let m = &context.layout.metrics;
+    let bodies = Vec::from_iter(nodes.iter().map(|node| node.rect));
     for (node, (text, write), is_bad) in &context.changes.tags {
-        let Some(body) = nodes.get(usize::from(node.0)).map(|node| node.rect) else {
+        let Some(body) = bodies.get(usize::from(node.0)).copied() else {
             continue;
         };
         let word_w = signs.pen.tag_w(WORD);
         let value_w = (width(text, Face::Title, m.small) + m.small).min(9.0 * m.small);
         let (w, h) = (word_w + value_w + 3.0, m.line + 4.0);
-        let beside = Point::new(body.x - 0.5 * w - m.gap, body.y + 0.5 * h);
-        let Some(at) = signs.take_near(Rect::around(beside, w, h)) else {
+        let wish = Wish {
+            at: &[body],
+            towards: Point::new(body.x, body.y),
+            rivals: &bodies,
+            urgency: Urgency::High,
+        };
+        let Some(spot) = signs.take(&wish, &[(w, h)]) else {
             let its = |wire: &&mut Wire| [wire.from, wire.to].contains(&Place::Node(*node));
             for wire in wires.iter_mut().filter(its) {
                 wire.line.class = wire
@@ -215,13 +221,14 @@ pub(super) fn draw_tags(
             }
             continue;
         };
-        let (pen, hue) = (&mut signs.pen, hue_class(*write));
+        let (pen, at, hue) = (&mut signs.pen, spot.at, hue_class(*write));
         let tone = if *is_bad { "t-bad" } else { "t-muted" };
+        pen.tether(tone, &spot);
         pen.rect(&format!("tag-body was {tone}"), at, 0.5 * h);
         let word = Rect { w: word_w, ..at };
         pen.note(&format!("tag {tone}"), word, TextAnchor::Middle, WORD);
         let pill = Rect::new(word.right(), at.y + 3.0, value_w, h - 6.0);
-        pen.rect(&format!("pill {hue}"), pill, 0.5 * pill.h);
+        pen.rect(&format!("pill was {hue}"), pill, 0.5 * pill.h);
         let class = format!("noted on-hue {hue}");
         let style = Style(Face::Title, m.small, &class);
         pen.text(style, pill, TextAnchor::Middle, text);

@@ -25,6 +25,9 @@ const ODD_WIRES_MAX: usize = 8;
 /// The most people who have a wire to every copy.
 const FANS_MAX: usize = 3;
 
+/// With more copies than this, only one person has.
+const FANNED_MAX: usize = 7;
+
 /// Why a wire is drawn. If there are several reasons, the last one of this list gives it its look.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Use {
@@ -218,7 +221,8 @@ fn standing(context: &Context<'_>) -> Vec<(Place, Place)> {
     }
     if moment.is_leaderless() && context.layout.cast.extras == 0 {
         // Everybody may ask every copy of the region. In a crowd, only the wires of the last operations are drawn.
-        let is_crowd = moment.clients().len() > FANS_MAX;
+        let is_crowd =
+            moment.clients().len() > FANS_MAX || structure.replicas().count() > FANNED_MAX;
         for client in moment
             .clients()
             .iter()
