@@ -22,7 +22,7 @@ pub fn unfounded(sight: &Sight<'_>) -> Vec<String> {
         let mut wires = stage.wires.iter().filter(|it| has(&it.line.class, "bad"));
         let is_wired = wires.any(|it| [it.from, it.to].contains(&Place::Node(node)));
         let has_tag = |hue: &str| {
-            let pills = having(&stage.signs, &format!("pill was {hue}")).into_iter();
+            let pills = having(&stage.signs, &format!("pill of-past {hue}")).into_iter();
             let mut places = pills.filter_map(Shape::bounds);
             places.any(|at| at.overlaps(copy.rect.grown(TAG_REACH)))
         };

@@ -200,7 +200,7 @@ pub(super) fn draw_tags(
         let Some(body) = bodies.get(usize::from(node.0)).copied() else {
             continue;
         };
-        let word_w = signs.pen.tag_w(WORD);
+        let word_w = signs.pen.tag_size(WORD).0;
         let value_w = (width(text, Face::Title, m.small) + m.small).min(9.0 * m.small);
         let (w, h) = (word_w + value_w + 3.0, m.line + 4.0);
         let wish = Wish {
@@ -224,11 +224,11 @@ pub(super) fn draw_tags(
         let (pen, at, hue) = (&mut signs.pen, spot.at, hue_class(*write));
         let tone = if *is_bad { "t-bad" } else { "t-muted" };
         pen.tether(tone, &spot);
-        pen.rect(&format!("tag-body was {tone}"), at, 0.5 * h);
+        pen.rect(&format!("tag-body of-past {tone}"), at, 0.5 * h);
         let word = Rect { w: word_w, ..at };
         pen.note(&format!("tag {tone}"), word, TextAnchor::Middle, WORD);
         let pill = Rect::new(word.right(), at.y + 3.0, value_w, h - 6.0);
-        pen.rect(&format!("pill was {hue}"), pill, 0.5 * pill.h);
+        pen.rect(&format!("pill of-past {hue}"), pill, 0.5 * pill.h);
         let class = format!("noted on-hue {hue}");
         let style = Style(Face::Title, m.small, &class);
         pen.text(style, pill, TextAnchor::Middle, text);
