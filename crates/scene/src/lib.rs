@@ -38,7 +38,7 @@ pub use messages::underway::{Underway, underway};
 pub use messages::{ChipShape, Flight, LossMark, Soon, flights, flights_of, marks, position, soon};
 pub use narration::branches::{Branch, Branches, change_words, protocol_words};
 pub use narration::captions::{
-    Caption, PromiseRow, caption, promise_rows, state_caption, verdict_words,
+    Caption, PromiseRow, caption, is_told_earlier, promise_rows, state_caption, verdict_words,
 };
 pub use narration::compare::{Course, OutcomeRow, RunSummary, course, outcome_rows};
 pub use narration::fixes::{BeforeAfter, FixRow, fix_rows};
@@ -53,8 +53,8 @@ pub use picture::label::Face;
 pub use picture::shape::{Form, Shape};
 pub use picture::tone::{Hue, Tone};
 pub use query::beats::{
-    all_lines, beats, beats_of_both, first_breaks, first_of, is_about, is_told, own_promises,
-    own_violation, told_breaks, told_lines, told_steps,
+    all_lines, beats, beats_of_both, first_breaks, first_of, is_about, is_pictured, is_told,
+    own_promises, own_violation, told_breaks, told_lines, told_steps,
 };
 pub use query::discards::{DiscardedWrite, discarded_writes};
 pub use query::focus::stale_answers;

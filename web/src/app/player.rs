@@ -556,9 +556,12 @@ impl Inner {
         this.count(true);
         this.turns.pass(0);
         this.clock.borrow_mut().show(platform::now_ms());
+        // It is drawn even if time stops before that frame.
+        let weak = Rc::downgrade(this);
+        let drawing = request_animation_frame(move |_| Inner::on_draw(&weak, true));
+        this.drawing.replace(Some(drawing));
         let weak = Rc::downgrade(this);
         let frame = request_animation_frame(move |_| {
-            Inner::on_draw(&weak, true);
             let Some(this) = weak.upgrade() else { return };
             let drawn = Timeout::new(0, move || {
                 let Some(this) = weak.upgrade() else { return };

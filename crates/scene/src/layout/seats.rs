@@ -70,7 +70,7 @@ pub(super) fn along(
             let mut seat = stack(m, at, edge, cast.is_leaderless);
             // The wire of the first person has to pass the leader's slots, so it begins on the inner side.
             if i % columns == 0 && columns > 1 && !cast.is_leaderless {
-                (seat.name.x, seat.body.x) = (at.x, at.right() - seat.body.w);
+                (seat.name.x, seat.body.x) = (at.x, at.right() - seat.body.w - 0.3 * m.gap);
             }
             seats.push(seat);
             continue;
@@ -163,7 +163,7 @@ fn stack(m: &Sizes, at: Rect, edge: Edge, has_slots: bool) -> Seat {
         Edge::Top => [at.y, at.bottom() - across],
         _ => [at.bottom() - m.screen_h, at.y],
     };
-    let (x, w) = (at.x + across + 0.3 * m.gap, at.w - across - 0.3 * m.gap);
+    let (x, w) = (at.x + across + 0.7 * m.gap, at.w - across - 0.7 * m.gap);
     let wait_w = if has_slots { 0.45 * w } else { 0.0 };
     Seat {
         body: Rect::new(at.x, body_y, across, across),
@@ -190,6 +190,6 @@ fn strip(m: &Sizes, cell: Rect, figure_w: f64, edge: Edge) -> Seat {
         name: Rect::new(right - figure_w, top + name_y, figure_w, m.name_h()),
         screen: Rect::new(right - figure_w - side_w, top, side_w, m.screen_h),
         buttons: Rect::new(right, top + wait_h, side_w, m.button_h),
-        wait: Rect::new(right, top, side_w, wait_h),
+        wait: Rect::new(right, top - 0.5 * m.gap, side_w, wait_h),
     }
 }

@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use replication::primitives::ids::KeyId;
 use replication::promise::{AnyViolation, PromiseId, State};
 use replication::run::Run;
+use replication::trace::Kind;
 
 use crate::narration::reading_time::reading_us;
 use crate::narration::state::state_words;
@@ -48,7 +49,7 @@ pub struct PromiseRow {
 pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
     let now = Moment::of(run, index);
     let scenario = run.scenario();
-    let line = narration(&now, index, focus);
+    let line = narration(&now, index, focus).map(|line| line.say);
     let told = line.unwrap_or(&scenario.story);
     if told.is_empty() {
         // Nobody tells this run: what is seen speaks for itself.
@@ -75,6 +76,27 @@ pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) 
         headline: stopped(headline),
         text,
     }
+}
+
+/// Whether the [`caption`] is about an earlier moment, and a copy, a link or a screen has changed since. A story's first
+/// line is about all that follows.
+pub fn is_told_earlier(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> bool {
+    let now = Moment::of(run, index);
+    let line = narration(&now, index, focus);
+    let Some(line) =
+        line.filter(|it| !it.say.is_empty() && it.at.0 > 0 && it.after <= now.happened)
+    else {
+        return false;
+    };
+    let loud = now.index.loud();
+    let so_far = loud[..loud.partition_point(|seq| seq.index() < now.happened)].iter();
+    let so_far = so_far.rev().filter_map(|seq| now.record(*seq));
+    so_far.take_while(|it| it.at > line.at).any(|it| {
+        !matches!(
+            it.kind,
+            Kind::Invoked { .. } | Kind::Sent { .. } | Kind::Delivered | Kind::Served { .. }
+        )
+    })
 }
 
 /// A sentence with its full stop.
@@ -187,7 +209,7 @@ fn narration<'a>(
     now: &Moment<'a>,
     index: &'a SceneIndex,
     focus: Option<&'a AnyViolation>,
-) -> Option<&'a str> {
+) -> Option<NarrationLine<'a>> {
     let moment_of = |violation: &AnyViolation| violation.at.index() + 1;
     let broken = last_broken(now)
         .map(|violation| NarrationLine::after(now, moment_of(violation), &violation.title));
@@ -201,18 +223,19 @@ fn narration<'a>(
     if let Some(violation) = focus
         && line.is_none_or(|line| line.after != moment_of(violation))
     {
-        return Some(&violation.title);
+        let after = moment_of(violation);
+        return Some(NarrationLine::after(now, after, &violation.title));
     }
-    let NarrationLine { after, say, .. } = broken
+    let line = broken
         .into_iter()
         .chain(line)
         .max_by_key(|line| line.after)?;
     // In a told story each line stays until the next one: what is said between them would contradict it.
     let is_told = has_own_lines(now.run, index);
     // At the end of a run that nobody tells, what was broken last matters more than what the copies have now.
-    match !is_told && !is_over && is_past(now, after, say) {
-        true => Some(""),
-        false => Some(say),
+    match !is_told && !is_over && is_past(now, line.after, line.say) {
+        true => Some(NarrationLine { say: "", ..line }),
+        false => Some(line),
     }
 }
 

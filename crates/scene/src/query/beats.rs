@@ -13,6 +13,13 @@ use crate::query::moment::Moment;
 /// Something this close to another moment is seen with it, so it gets no stop of its own. In microseconds.
 const NEAR_US: u64 = 200_000;
 
+/// The promises that have a picture of their own on a person's screen, the most telling first.
+pub(crate) const PICTURED: [PromiseId; 3] = [
+    PromiseId::ReadYourWrites,
+    PromiseId::MonotonicReads,
+    PromiseId::ConsistentPrefix,
+];
+
 /// The key moments of a run, as far as it is known: the start, each new line of the narration, the first violation of
 /// each promise that the story is about, and the end. If there is no narration, as after a visitor's change, the list
 /// also has each crash and restart, each cut and healed link, and each new leader.
@@ -198,6 +205,12 @@ pub fn is_about(run: &dyn Run, promise: PromiseId) -> bool {
     scenario.about.is_empty()
         || scenario.about.contains(&promise)
         || promise != Promise::Linearizable && !scenario.is_narrated()
+}
+
+/// Whether an operation that breaks this promise is red. A story does not blame a system for a stronger promise that it is not
+/// about.
+pub fn is_pictured(run: &dyn Run, promise: PromiseId) -> bool {
+    PICTURED.contains(&promise) || is_about(run, promise)
 }
 
 /// Each line, with the number of earlier lines that wait for the same event. So the second of them is said at the

@@ -139,7 +139,19 @@ fn recent_cells(moment: &Moment<'_>, node: &NodeView) -> Vec<Option<Cell>> {
         .collect()
 }
 
-/// Draws as many of the last cells of a row as fit into a line.
+/// The distance between two cells of a row, in type of this size.
+fn step(small: f64, row: &[Option<Cell>]) -> f64 {
+    let highest = row.iter().flatten().filter_map(|(_, write)| *write).max();
+    let digits = highest.map_or(1, |write| write.0.max(1).ilog10() + 1);
+    (0.95 + 0.65 * f64::from(digits)) * small
+}
+
+/// How many of the last cells of a row fit into a width.
+pub(super) fn fitting(small: f64, w: f64, row: &[Option<Cell>]) -> usize {
+    row.len().min(COLUMNS).min((w / step(small, row)) as usize)
+}
+
+/// Draws a row that fits into its line.
 pub(super) fn draw(
     pen: &mut Pen<'_>,
     line: Rect,
@@ -148,18 +160,15 @@ pub(super) fn draw(
     is_exam: bool,
 ) {
     let small = pen.m.small;
-    let highest = row.iter().flatten().filter_map(|(_, write)| *write).max();
-    let digits = highest.map_or(1, |write| write.0.max(1).ilog10() + 1);
-    let step = (0.95 + 0.65 * f64::from(digits)) * small;
-    let count = row.len().min(COLUMNS).min((line.w / step) as usize);
-    let spare = line.w - count as f64 * step;
+    let step = step(small, row);
+    let spare = line.w - row.len() as f64 * step;
     let left = line.x
         + if anchor == TextAnchor::Middle {
             0.5 * spare
         } else {
             0.0
         };
-    for (column, cell) in row[row.len() - count..].iter().enumerate() {
+    for (column, cell) in row.iter().enumerate() {
         let Some((state, write)) = *cell else {
             continue;
         };

@@ -106,7 +106,8 @@ impl Changes {
     fn look_at_write(&mut self, context: &Context<'_>, it: &Exchange) {
         let now = context.now;
         let Some(write) = it.write() else { return };
-        let read = context.quorums.read.filter(|read| !self.is_gone(read));
+        let is_held = |read: &Exchange| context.focus.op == Some(read.op) || !read.is_past(now);
+        let read = context.quorums.read.filter(is_held);
         let explains = context.quorums.share_a_key()
             && read.is_some_and(|read| screen::harm(context, &read).is_some());
         for node in now.replicas().map(|node| node.id) {

@@ -63,6 +63,10 @@ impl Exchange {
                 )
             }
         };
+        let keys_read = match action {
+            Action::Read { keys } => keys.iter().count(),
+            Action::Write { .. } => 0,
+        };
         for record in it.records(now) {
             let own = |node: NodeId| Some(Place::Node(node)).filter(|at| it.asked.contains(*at));
             let from = match record.kind {
@@ -78,7 +82,9 @@ impl Exchange {
                         it.asked
                             .insert(now.structure.proxy().map_or(to, Place::Node));
                     } else if now.is_leaderless()
-                        && matches!(message, MessageKind::Done | MessageKind::Answer)
+                        && (matches!(message, MessageKind::Done | MessageKind::Answer)
+                            // A read that writes back has had its answers, and now waits for something else.
+                            || message == MessageKind::Repair && keys_read == 1)
                     {
                         it.need = Some(it.have());
                         break;

@@ -222,7 +222,10 @@ pub(super) fn draw(
             true => Point::new(start.right(), start.centre().y),
             false => Point::new(start.centre().x, edge),
         };
-        let name = format!("{letter} = {}", exchange.need.unwrap_or(usual));
+        let name = match (exchange.have(), exchange.need.unwrap_or(usual)) {
+            (have, need) if have < need => format!("{letter}: {have} of {need}"),
+            (_, need) => format!("{letter} = {need}"),
+        };
         names.push((name, class, runs, towards));
     }
     for (name, class, runs, towards) in names {

@@ -68,6 +68,9 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         false => Vec::new(),
     };
     rows.retain(|row| !row.is_empty());
+    // All copies show the same columns, or one would seem to lack an entry.
+    let stands = layout.nodes.iter().take(layout.cast.replicas);
+    let narrowest = stands.fold(f64::MAX, |least, it| least.min(it.notes.w));
     let is_doomed = |(state, _): &&Cell| *state == CellState::Discarded;
     let discarded = rows.iter().flatten().flatten().filter(is_doomed).count();
     let mut aria = aria(now, node, discarded);
@@ -76,6 +79,9 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     }
     // Of many leaders, none waits. That is not worth a line below the name.
     let wait = wait.filter(|_| !now.has_many_leaders());
+    for row in &mut rows {
+        row.drain(..row.len() - cells::fitting(m.small, narrowest, row));
+    }
     let name_below = Some(name).filter(|_| is_copy);
     captions(&mut pen, stand, name_below, wait, &rows, context.is_exam);
     let looks = [

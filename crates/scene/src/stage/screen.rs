@@ -13,16 +13,9 @@ use super::pen::{Pen, Style};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
-use crate::query::beats::is_about;
+use crate::query::beats::{PICTURED, is_pictured};
 use crate::query::moment::Moment;
 use crate::query::values::hue_class;
-
-/// The promises that have a picture of their own, the most telling first.
-const PICTURED: [PromiseId; 3] = [
-    PromiseId::ReadYourWrites,
-    PromiseId::MonotonicReads,
-    PromiseId::ConsistentPrefix,
-];
 
 /// The most keys of a read that a screen shows.
 const KEYS_MAX: usize = 6;
@@ -56,9 +49,7 @@ pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a Any
         .take_while(|it| ended.is_none_or(|(ended, _)| it.at <= ended));
     let mut best: Option<&AnyViolation> = None;
     let rank = |it: &AnyViolation| (!PICTURED.contains(&it.promise), it.promise);
-    // A story does not blame a system for a promise that it is not about.
-    let is_told =
-        |it: &&AnyViolation| PICTURED.contains(&it.promise) || is_about(now.run, it.promise);
+    let is_told = |it: &&AnyViolation| is_pictured(now.run, it.promise);
     for violation in during.filter(is_its).filter(is_told) {
         best = best
             .filter(|best| rank(best) <= rank(violation))

@@ -48,7 +48,8 @@ test('those plain colours are the light ones of the two themes', async () => {
   const css = await readFile(new URL('../../../styles/tokens.css', import.meta.url), 'utf8');
   const [both, plain] = css.split('@supports not');
   const tokens = (text) => Object.fromEntries([...text.matchAll(/(--[\w-]+): ([^;]+);/g)].map(([, name, value]) => [name, value]));
-  const light = Object.entries(tokens(both))
+  const [ofRoot] = both.split('\n}');
+  const light = Object.entries(tokens(ofRoot))
     .filter(([, value]) => value.includes('light-dark('))
     .map(([name, value]) => [name, value.replace(/light-dark\(([^,]+),[^)]+\)/g, '$1')]);
   expect(light.length).toBeGreaterThan(25);

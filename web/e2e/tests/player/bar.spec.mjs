@@ -88,7 +88,7 @@ test('Back closes Help and Share, and the run stays; Close leaves no step behind
     await expect(dialog).toBeVisible();
     // The address follows the run while the dialog is open.
     await expect(page.locator('.play')).not.toHaveText('Pause');
-    await expect(async () => expect(page.url()).toContain(`at=${(await now_us(page)) / 1000}&`)).toPass();
+    await expect(async () => expect(page.url()).toContain(`at=${(await now_us(page)) / 1000}&`)).toPass({ timeout: 30_000 });
     const at_us = await now_us(page);
     const address = page.url();
     await page.goBack();

@@ -53,17 +53,18 @@ test('buttons, keys and the wheel zoom and move what is seen, and the cursor sta
 
 test('dragging moves what is seen, and is no click', async ({ page }) => {
   await button(page, 'True time').click();
+  await page.locator('.lanes').press('0');
   await button(page, 'Zoom in').click();
   await page.locator('.lanes').evaluate((lanes) => lanes.scrollIntoView({ block: 'end' }));
   const at_us = await now_us(page);
-  const harm = async () => (await page.locator('.lanes rect.suffers').boundingBox()).x;
-  const before = await harm();
+  const cursor = async () => (await page.locator('.lanes .cursor-line').boundingBox({ timeout: 10_000 })).x;
+  const before = await cursor();
   const { x, y, width, height } = await page.locator('.lanes').boundingBox();
   await page.mouse.move(x + 0.5 * width, y + 0.9 * height);
   await page.mouse.down();
   await page.mouse.move(x + 0.5 * width - 40, y + 0.9 * height, { steps: 4 });
   await page.mouse.up();
-  await expect.poll(async () => before - await harm()).toBeGreaterThan(20);
+  await expect.poll(async () => before - await cursor()).toBeGreaterThan(20);
   expect(await now_us(page)).toBe(at_us);
 });
 

@@ -105,7 +105,7 @@ pub fn Often(props: &AppProps) -> Html {
                     <option key={format!("{place}{}", it == *promise)} value={place.to_string()} selected={it == *promise}>{ it.title() }</option>
                 }
             </select>
-            <p>{ if subject.shows_example() { "This is an example. Tap a field to go back." } else { "Tap a field to go there." } }</p>
+            <p class="example">if subject.shows_example() { { "This is an example. Tap a field to go back." } }</p>
             <Grid app={app.clone()} {findings}/>
             <progress class={(made == of).then_some("done")} max={of.to_string()} value={made.to_string()} aria-label="Runs made"></progress>
             <p class="signs">{ legend }</p>

@@ -12,22 +12,26 @@ use crate::app::context::AppContext;
 use crate::app::store::PanelTab;
 use crate::paint::number;
 
-/// The least distance between two marks in a margin of the strip, in pixels.
-const APART: f64 = 10.0;
+/// The least distance between two marks of violations, in pixels.
+const APART: f64 = 13.0;
 
 /// The marks of a context's run, and of the one beside it. The strip's margins only have room for the important ones.
 pub fn marks(app: &AppContext, strip: &Strip) -> Html {
     let mut marks = marks::marks(app.player(), &app.store().branches, shows_all(app));
     marks.retain(|mark| !app.is_exam || mark.shape != MarkShape::Broken);
-    let mut last_x = f64::MIN;
+    let mut last = (f64::MIN, false);
     let drawn = app.player().with_pacing(|pacing| {
         let drawn = marks.iter().filter_map(|each| {
             let x = strip.scale.x(pacing, SimTime(each.at_us));
-            if !(strip.left..=strip.right).contains(&x) && each.shape != MarkShape::Parting {
-                if each.shape != MarkShape::Broken || (x - last_x).abs() < APART {
+            let is_in_window = (strip.left..=strip.right).contains(&x);
+            match each.shape {
+                MarkShape::Broken if (x - last.0).abs() < APART && last.1 == each.below => {
                     return None;
                 }
-                last_x = x;
+                MarkShape::Broken => last = (x, each.below),
+                MarkShape::Parting => {}
+                _ if !is_in_window => return None,
+                _ => {}
             }
             Some(mark(each, x, app))
         });

@@ -59,10 +59,11 @@ pub fn Timeline(props: &AppProps) -> Html {
             onpointerup={on_release.clone()}
             onpointercancel={on_release}
         >
+            // The line passes behind the bars, so that it crosses no label.
+            <svg class="playhead"><line x1={x.clone()} x2={x.clone()} y1="8" y2="100%"/></svg>
             <Tracks app={app.clone()} {strip}/>
             <svg class="playhead">
                 <rect x={number(future)} width={number((size.0 - future).max(0.0))} height="100%"/>
-                <line x1={x.clone()} x2={x.clone()} y1="8" y2="100%"/>
                 <circle cx={x} cy="100%" r="5"/>
             </svg>
         </div>
@@ -116,7 +117,7 @@ impl StripBasis {
         let (app, player) = (&self.app, self.app.player());
         let end = SimTime(player.length_us());
         let is_shown = |run: &dyn Run, violation: &AnyViolation| {
-            !app.is_exam && (shows_all(app) || scene::is_about(run, violation.promise))
+            !app.is_exam && (shows_all(app) || scene::is_pictured(run, violation.promise))
         };
         let strip = player.with_pacing(|pacing| {
             let of = |runs: &[(&dyn Run, &SceneIndex)]| {

@@ -16,7 +16,7 @@ pub fn caption(app: &AppContext) -> Html {
 /// The caption before the narrator is loaded. Nothing can go wrong until then.
 pub fn untold(app: &AppContext) -> Html {
     match app.store().is_playground() {
-        true => view(app, app.with(|run, _| playground::calm(run))),
+        true => view(app, app.with(|run, _| playground::calm(run)), false),
         false => Html::default(),
     }
 }
@@ -25,7 +25,8 @@ pub fn untold(app: &AppContext) -> Html {
 pub fn narration(app: &AppContext) -> Html {
     let store = app.store();
     if !store.is_playground() {
-        return view(app, app.with_lit(scene::caption));
+        let is_earlier = app.with_lit(scene::is_told_earlier);
+        return view(app, app.with_lit(scene::caption), is_earlier);
     }
     let mut caption = app.with_lit(|_, _, lit| playground::caption(app.player(), lit));
     // The playground has no row for notices. If a lamp has set up this round, what it has changed comes first.
@@ -36,14 +37,16 @@ pub fn narration(app: &AppContext) -> Html {
         Some(notice) => caption.text = notice,
         None => {}
     }
-    view(app, caption)
+    view(app, caption, false)
 }
 
-fn view(app: &AppContext, caption: Caption) -> Html {
+/// A sentence that `is_earlier` than the stage says so.
+fn view(app: &AppContext, caption: Caption, is_earlier: bool) -> Html {
     let headline = AttrValue::from(caption.headline);
     html! {
         <div class="caption" onclick={pauses_for_words(app)}>
             <div class="words">
+                if is_earlier { <span class="earlier">{ "Earlier" }</span> }
                 <h2><Late app={app.clone()} view={LateView::Prose(headline.clone(), AttrValue::default())}/></h2>
                 <p><Late app={app.clone()} view={LateView::Prose(caption.text.into(), headline)}/></p>
             </div>

@@ -123,7 +123,7 @@ impl Piece {
             Piece::Ballot(_) => 0.9 * size,
             Piece::Bar(_) => 5.0 * size,
             Piece::Words(words) => width(words, Face::Plain, size) + 0.1,
-            Piece::Value(text, ..) => width(text, Face::Title, size) + 0.7 * size,
+            Piece::Value(text, ..) => width(text, Face::Title, size) + size,
         }
     }
 
@@ -146,7 +146,8 @@ impl Piece {
                 let (hue, pill) = (hue_class(*write), at.inset(0.0, 0.12 * size));
                 let (body, ink) = match fate {
                     Fate::Kept => ("pill", "on-hue"),
-                    _ => ("pill hollow", "in-hue"),
+                    Fate::Awaited => ("pill hollow", "in-hue"),
+                    Fate::Lost => ("pill hollow gone", "in-hue"),
                 };
                 pen.rect(&format!("{body} {hue}"), pill, 0.4 * size);
                 let gone = if *fate == Fate::Lost { " gone" } else { "" };
