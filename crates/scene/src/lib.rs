@@ -38,7 +38,8 @@ pub use messages::underway::{Underway, underway};
 pub use messages::{ChipShape, Flight, LossMark, Soon, flights, flights_of, marks, position, soon};
 pub use narration::branches::{Branch, Branches, change_words, protocol_words};
 pub use narration::captions::{
-    Caption, PromiseRow, caption, is_told_earlier, promise_rows, state_caption, verdict_words,
+    Caption, PromiseRow, ToldMoment, caption, promise_rows, state_caption, told_moment,
+    verdict_words,
 };
 pub use narration::compare::{Course, OutcomeRow, RunSummary, course, outcome_rows};
 pub use narration::fixes::{BeforeAfter, FixRow, fix_rows};

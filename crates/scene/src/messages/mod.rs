@@ -58,8 +58,8 @@ pub const MARK_US: u64 = 150_000;
 /// The most messages that are shown at once. If there are more, heartbeats and the oldest ones are left out.
 pub const FLIGHTS_MAX: usize = 400;
 
-/// The messages on the wire at the run's cursor, the oldest first. Those that belong to the violation in focus come
-/// last, so they are on top.
+/// The messages on the wire at the run's cursor, the oldest first. Heartbeats come before all others, so that they
+/// cover nothing. Those that belong to the violation in focus come last.
 ///
 /// `stage` gives the positions. It may be some frames old, because nothing on it moves.
 pub fn flights(
@@ -133,7 +133,9 @@ fn flights_among(
     let flight = |seq: &Seq| flight(moment, &stage.layout, &focus, *seq);
     let mut flights: Vec<Flight> = seqs.iter().filter_map(flight).collect();
     sort_by_key(&mut flights, |flight| {
-        (flight.bad.into(), flight.seq.0.into())
+        let is_dot = matches!(flight.shape, ChipShape::Heartbeat | ChipShape::Pulse);
+        let layer = 2 * u64::from(flight.bad) + u64::from(!is_dot);
+        (layer, flight.seq.0.into())
     });
     flights
 }

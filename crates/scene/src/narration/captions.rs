@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use replication::primitives::ids::KeyId;
+use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, PromiseId, State};
 use replication::run::Run;
 use replication::trace::Kind;
@@ -78,24 +79,39 @@ pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) 
     }
 }
 
-/// Whether the [`caption`] is about an earlier moment, and a copy, a link or a screen has changed since. A story's first
-/// line is about all that follows.
-pub fn is_told_earlier(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> bool {
+/// What a [`caption`] is about, if that is not the moment on the stage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ToldMoment {
+    /// An earlier moment. A copy, a link or a screen has changed since.
+    Earlier,
+    /// The whole story, which has begun by now.
+    WholeStory,
+}
+
+/// `None` if the [`caption`] is about the moment at the cursor.
+pub fn told_moment(
+    run: &dyn Run,
+    index: &SceneIndex,
+    focus: Option<&AnyViolation>,
+) -> Option<ToldMoment> {
     let now = Moment::of(run, index);
-    let line = narration(&now, index, focus);
-    let Some(line) =
-        line.filter(|it| !it.say.is_empty() && it.at.0 > 0 && it.after <= now.happened)
-    else {
-        return false;
+    let (say, at) = match narration(&now, index, focus) {
+        Some(line) if line.after > now.happened => return None,
+        Some(line) => (line.say, line.at),
+        None => (&*run.scenario().story, SimTime::ZERO),
     };
     let loud = now.index.loud();
     let so_far = loud[..loud.partition_point(|seq| seq.index() < now.happened)].iter();
     let so_far = so_far.rev().filter_map(|seq| now.record(*seq));
-    so_far.take_while(|it| it.at > line.at).any(|it| {
+    let has_changed = so_far.take_while(|it| it.at > at).any(|it| {
         !matches!(
             it.kind,
             Kind::Invoked { .. } | Kind::Sent { .. } | Kind::Delivered | Kind::Served { .. }
         )
+    });
+    (has_changed && !say.is_empty()).then_some(match at {
+        SimTime::ZERO => ToldMoment::WholeStory,
+        _ => ToldMoment::Earlier,
     })
 }
 

@@ -1,7 +1,7 @@
 //! The copies that have changed since an operation was there.
 //!
 //! Wires and outlines belong to an operation, and values to the cursor. So the marks of an operation go when one of its
-//! copies changes. Only at the end of the operation, and while its violation is in focus, they stay. Then a tag at the
+//! copies changes or crashes. Only at the end of the operation, and while its violation is in focus, they stay. Then a tag at the
 //! copy says what it was.
 
 use replication::primitives::ids::{Held, KeyId, NodeId, OpId, Place, Places, WriteId};
@@ -88,11 +88,11 @@ impl Changes {
             self.since_read = changed;
         }
         let is_harmed = screen::harm(context, read).is_some();
-        if changed.is_empty() || read.ended.is_none() && !is_harmed {
-            return;
-        }
-        if !is_in_focus && read.is_past(now) {
+        if !is_in_focus && read.is_past(now) && (!changed.is_empty() || is_any_down(now, all)) {
             return self.gone.push(read.op);
+        }
+        if read.ended.is_none() && !is_harmed {
+            return;
         }
         // As long as a copy still shows what a right answer said, the picture needs no tag.
         if is_harmed || changed == all {
@@ -110,6 +110,9 @@ impl Changes {
         let read = context.quorums.read.filter(is_held);
         let explains = context.quorums.share_a_key()
             && read.is_some_and(|read| screen::harm(context, &read).is_some());
+        if !explains && it.is_past(now) && is_any_down(now, it.heard) {
+            return self.gone.push(it.op);
+        }
         for node in now.replicas().map(|node| node.id) {
             if it.heard.contains(Place::Node(node)) && has_lost(now, it, node, write) {
                 match explains {
@@ -125,6 +128,11 @@ impl Changes {
             self.tags.push((node, was, is_bad));
         }
     }
+}
+
+fn is_any_down(now: &Moment<'_>, copies: Places) -> bool {
+    let mut down = now.replicas().filter(|node| !node.up);
+    down.any(|node| copies.contains(Place::Node(node.id)))
 }
 
 /// What the copies have answered to a read. Of a copy that was asked again, only the last answer counts.

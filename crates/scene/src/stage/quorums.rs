@@ -266,8 +266,8 @@ pub(super) fn draw(
         if count == 0
             && is_column
             && let Some(spot) = signs.take(&wish, &[signs.pen.tag_size(words)])
+            && spot.tether.is_none()
         {
-            signs.pen.tether("t-muted", &spot);
             signs.pen.rect("overlap-name", spot.at, 0.5 * spot.at.h);
             signs.pen.note("t-ink", spot.at, TextAnchor::Middle, words);
         }

@@ -77,6 +77,8 @@ pub(super) struct Signs<'a> {
     pub pen: Pen<'a>,
     layout: &'a Layout,
     taken: Vec<(Rect, Price)>,
+    /// Curves that are not in `taken` yet. Most frames have no sign that would need them.
+    ways: Vec<(Curve, Price)>,
 }
 
 impl<'a> Signs<'a> {
@@ -86,6 +88,7 @@ impl<'a> Signs<'a> {
             pen: Pen::new(&layout.metrics),
             layout,
             taken: Vec::new(),
+            ways: Vec::new(),
         };
         for actor in actors.into_iter().flatten() {
             signs.reserve(actor.rect);
@@ -141,6 +144,10 @@ impl<'a> Signs<'a> {
 
     /// The same for a curve, and for the messages on it.
     pub fn avoid_way(&mut self, curve: Curve, price: Price) {
+        self.ways.push((curve, price));
+    }
+
+    fn avoid_pieces(&mut self, curve: Curve, price: Price) {
         let chip = self.layout.usual_chip();
         let count = (curve.from.distance(curve.to) / chip.y).min(PIECES_MAX) as u8 + 2;
         for piece in curve.pieces(count) {
@@ -165,6 +172,9 @@ impl<'a> Signs<'a> {
 
     /// Takes room for a sign that has these widths and heights to choose from, the best first.
     pub fn take(&mut self, wish: &Wish<'_>, sizes: &[(f64, f64)]) -> Option<Spot> {
+        for (curve, price) in std::mem::take(&mut self.ways) {
+            self.avoid_pieces(curve, price);
+        }
         let line = self.pen.m.line;
         let (mut least, mut best) = (f64::MAX, None);
         for (form, size) in sizes.iter().enumerate() {

@@ -6,7 +6,7 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use scene::picture::geometry::Rect;
 use scene::stage::{Actor, Stage, for_exam};
-use scene::{Form, draws_proxy, stage};
+use scene::{Form, ToldMoment, draws_proxy, stage, told_moment};
 
 const DESK: (f64, f64) = (1440.0, 590.0);
 
@@ -302,4 +302,40 @@ fn the_playground_has_few_words_in_few_sizes_that_can_be_read() {
             }
         }
     }
+}
+
+#[test]
+fn a_sentence_says_if_it_is_about_another_moment() {
+    let story = shipped().into_iter().find(|it| it.0 == "double-transfer");
+    let mut watched = Watched::of(story.expect("a story").1);
+    let mut about = |ms| {
+        watched.seek_ms(ms);
+        told_moment(watched.run(), &watched.index, None)
+    };
+    // The read is wrong at 1189.956 ms, and the follower has the write 40 ms later.
+    assert_eq!(
+        [0, 900, 1190, 1500].map(&mut about),
+        [
+            None,
+            Some(ToldMoment::WholeStory),
+            None,
+            Some(ToldMoment::Earlier)
+        ]
+    );
+}
+
+#[test]
+fn a_quorum_counts_while_it_fills_and_goes_when_one_of_its_copies_crashes() {
+    let names = |watched: &Watched| texts(&look(watched, DESK).signs, "quorum-name").join(", ");
+    let mut watched = leaderless(3, (3, 1), r#"{ "at_ms": 8000, "crash": "A" }"#);
+    let mut seen: Vec<String> = Vec::new();
+    for ms in (0..1500).step_by(5) {
+        watched.seek_ms(ms);
+        seen.push(names(&watched));
+    }
+    seen.dedup();
+    assert_eq!(seen[..4], ["", "W: 1 of 3", "W: 2 of 3", "W = 3"]);
+    assert!(names(&watched.at_ms(7999)).contains("W = 3"));
+    let crashed = leaderless(3, (3, 1), r#"{ "at_ms": 8000, "crash": "A" }"#).at_ms(8001);
+    assert!(!names(&crashed).contains('W'));
 }

@@ -1,7 +1,7 @@
 //! The sentence above the stage, which says what it shows.
 
 use controls::playground;
-use scene::Caption;
+use scene::{Caption, ToldMoment};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -16,7 +16,7 @@ pub fn caption(app: &AppContext) -> Html {
 /// The caption before the narrator is loaded. Nothing can go wrong until then.
 pub fn untold(app: &AppContext) -> Html {
     match app.store().is_playground() {
-        true => view(app, app.with(|run, _| playground::calm(run)), false),
+        true => view(app, app.with(|run, _| playground::calm(run)), None),
         false => Html::default(),
     }
 }
@@ -25,8 +25,8 @@ pub fn untold(app: &AppContext) -> Html {
 pub fn narration(app: &AppContext) -> Html {
     let store = app.store();
     if !store.is_playground() {
-        let is_earlier = app.with_lit(scene::is_told_earlier);
-        return view(app, app.with_lit(scene::caption), is_earlier);
+        let about = app.with_lit(scene::told_moment);
+        return view(app, app.with_lit(scene::caption), about);
     }
     let mut caption = app.with_lit(|_, _, lit| playground::caption(app.player(), lit));
     // The playground has no row for notices. If a lamp has set up this round, what it has changed comes first.
@@ -37,16 +37,17 @@ pub fn narration(app: &AppContext) -> Html {
         Some(notice) => caption.text = notice,
         None => {}
     }
-    view(app, caption, false)
+    view(app, caption, None)
 }
 
-/// A sentence that `is_earlier` than the stage says so.
-fn view(app: &AppContext, caption: Caption, is_earlier: bool) -> Html {
+/// A sentence that is `about` another moment than the stage says so.
+fn view(app: &AppContext, caption: Caption, about: Option<ToldMoment>) -> Html {
     let headline = AttrValue::from(caption.headline);
     html! {
         <div class="caption" onclick={pauses_for_words(app)}>
             <div class="words">
-                if is_earlier { <span class="earlier">{ "Earlier" }</span> }
+                if about == Some(ToldMoment::Earlier) { <span class="when earlier">{ "Earlier" }</span> }
+                if about == Some(ToldMoment::WholeStory) { <span class="when">{ "The story" }</span> }
                 <h2><Late app={app.clone()} view={LateView::Prose(headline.clone(), AttrValue::default())}/></h2>
                 <p><Late app={app.clone()} view={LateView::Prose(caption.text.into(), headline)}/></p>
             </div>
