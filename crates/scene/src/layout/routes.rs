@@ -177,8 +177,13 @@ impl Layout {
 
     /// Whether a place is the only leader on a phone, where the people's wires arrive between its own.
     fn is_trunk(&self, place: Place) -> bool {
+        self.only_leader() == Some(place) && is_phone(self.stage.w)
+    }
+
+    /// The first leader, if the wires of all followers fan out from it.
+    fn only_leader(&self) -> Option<Place> {
         let has_one = !self.cast.is_leaderless && !self.cast.is_chain && self.grounds.is_empty();
-        has_one && is_phone(self.stage.w) && place == Place::Node(NodeId(0))
+        has_one.then_some(Place::Node(NodeId(0)))
     }
 
     /// What a wire between two places should not pass, each with the room in which a message would touch it.
@@ -203,10 +208,12 @@ impl Layout {
             let name = Rect::new(ground.x, ground.y, 8.0 * m.small, m.line + m.gap);
             all.push((name, name));
         }
-        if matches!(from, Place::Client(_)) && self.is_trunk(to) {
+        // A person's wire crosses the leader's wires only if it has to. On a phone, one to a follower always has to.
+        let is_avoidable = |leader: &Place| (*leader == to) == is_phone(self.stage.w);
+        if let (Place::Client(_), Some(leader)) = (from, self.only_leader().filter(is_avoidable)) {
             let outermost = [1, self.cast.replicas - 1].map(|node| Place::Node(NodeId(node as u8)));
             let others = outermost.into_iter().filter(|other| *other != to);
-            for trunk in others.filter_map(|other| self.route(to, other)) {
+            for trunk in others.filter_map(|other| self.route(leader, other)) {
                 all.extend(
                     trunk
                         .pieces(SAMPLES)
