@@ -26,11 +26,10 @@ fn look(watched: &Watched, (width, height): (f64, f64)) -> Stage {
 }
 
 #[test]
-fn everything_written_can_be_read_in_every_shipped_scenario_at_odd_sizes() {
+fn everything_written_can_be_read_in_every_shipped_scenario() {
     for (name, scenario) in shipped() {
         let mut watched = Watched::of(scenario);
-        // The usual sizes are seen at many more moments, in `crates/controls/tests/stills.rs`.
-        for ms in [0, 300, 2700, 9900] {
+        for ms in [0, 40, 300, 1100, 2700, 5400, 9900] {
             watched.seek_ms(ms);
             for size in SIZES {
                 can_be_read(&look(&watched, size), &format!("{name} at {ms} ms"));
