@@ -188,19 +188,22 @@ impl TraceIndex {
         self.ops.get(usize::from(op.client.0))?.get(op.number)
     }
 
+    /// A client's operations that began before `happened`, and the others. Both are in order.
+    fn ops_around(&self, client: ClientId, happened: usize) -> [&[(Seq, OpId)]; 2] {
+        let begun = self.by_client.get(usize::from(client.0));
+        let begun = begun.map_or(&[][..], Vec::as_slice);
+        let count = begun.partition_point(|(seq, _)| seq.index() < happened);
+        begun.split_at(count).into()
+    }
+
     /// A client's operations that began before `happened`, the last first.
     pub(crate) fn ops_back(
         &self,
         client: ClientId,
         happened: usize,
     ) -> impl Iterator<Item = &OpFacts> {
-        let begun = self.by_client.get(usize::from(client.0));
-        let begun = begun.map_or(&[][..], Vec::as_slice);
-        let count = begun.partition_point(|(seq, _)| seq.index() < happened);
-        begun[..count]
-            .iter()
-            .rev()
-            .filter_map(|(_, op)| self.op(*op))
+        let [before, _] = self.ops_around(client, happened);
+        before.iter().rev().filter_map(|(_, op)| self.op(*op))
     }
 
     /// A client's operations that began at `happened` or later, in order.
@@ -209,10 +212,8 @@ impl TraceIndex {
         client: ClientId,
         happened: usize,
     ) -> impl Iterator<Item = &OpFacts> {
-        let begun = self.by_client.get(usize::from(client.0));
-        let begun = begun.map_or(&[][..], Vec::as_slice);
-        let count = begun.partition_point(|(seq, _)| seq.index() < happened);
-        begun[count..].iter().filter_map(|(_, op)| self.op(*op))
+        let [_, later] = self.ops_around(client, happened);
+        later.iter().filter_map(|(_, op)| self.op(*op))
     }
 
     pub(crate) fn write(&self, write: WriteId) -> Option<&WriteFacts> {
