@@ -19,7 +19,7 @@ const DEFLATED = 8;
 const NOT_FOR_FIGURES = /(^|\/)(split_(judge|surveys)\.wasm|editor\.js|offline\.js)$/;
 
 /** What no lesson loads either: the gallery's scripts, those that save a picture or translate, and the styles of pages and of the panel. */
-const NOT_FOR_LESSONS = /^(gallery\/(?!lessons|pictures)\w+|picture|language)\.js$|^(designs|history|inspector|often|practice|write)-\w+\.css$/;
+const NOT_FOR_LESSONS = /^(gallery\/(?!lessons|pictures)\w+|picture)\.js$|^(designs|history|inspector|often|practice|write)-\w+\.css$/;
 
 /** Hides the ways from a figure to the whole page. In another tab, a result would be lost. In this one, any exercise would count. */
 const NO_WAY_OUT = '.topbar,a[href^="#"][target]{display:none!important}';

@@ -1,7 +1,7 @@
 //! Times, numbers and lists in words: those of the crate `text`, each as a `String`.
 
+pub use text::language::{listed, uncapitalised};
 pub use text::number::{count, percent};
-pub use text::phrase::listed;
 pub use text::time::duration;
 
 /// A moment, as the time since the start of the run: "330 ms", "1.842 s".
@@ -17,13 +17,4 @@ pub fn clock(us: u64) -> String {
 /// A fraction of a power of ten: "1.5", "20".
 pub fn decimal(parts: u64, of: u64) -> String {
     text::number::decimal(parts, of).to_string()
-}
-
-/// A sentence without its first capital letter, for use within another one.
-pub(crate) fn uncapitalised(sentence: &str) -> String {
-    let mut chars = sentence.chars();
-    match chars.next() {
-        Some(first) => first.to_lowercase().chain(chars).collect(),
-        None => String::new(),
-    }
 }

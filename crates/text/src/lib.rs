@@ -4,13 +4,20 @@
 
 #![forbid(unsafe_code)]
 
+// The macros name this crate as its users do.
+extern crate self as text;
+
 pub mod bidi;
 pub mod confusables;
 pub mod encoding;
 pub mod escape;
 pub mod file;
 pub mod file_kind;
+pub mod language;
 pub mod number;
 pub mod phrase;
 pub mod suggestion;
 pub mod time;
+
+pub use language::tr;
+pub use text_macros::{msg, tr, trn};

@@ -27,7 +27,7 @@ pub fn choose(asked: Option<&Path>, story: &Scenario) -> Result<(), String> {
         }
         _ => return Ok(()),
     };
-    language::speak(catalogue);
+    text::language::speak(Box::leak(Box::new(catalogue)));
     language::open(story);
     Ok(())
 }

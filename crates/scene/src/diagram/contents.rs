@@ -13,7 +13,6 @@ use super::light::place;
 use super::vectors;
 use super::view::{DiagramView, room_for_messages};
 use super::why::{Delivery, Exhibits, cast};
-use crate::language::translated;
 use crate::quantity::moment;
 use crate::query::focus::Focus;
 use crate::query::moment::Moment;
@@ -323,7 +322,7 @@ impl DiagramContents {
             )
         });
         let title = violation.promise.title();
-        let words = format!("{} ✗", translated(title).as_deref().unwrap_or(title));
+        let words = format!("{title} ✗");
         self.harm = Some((
             number,
             LaneRemark {

@@ -1,7 +1,7 @@
 //! Breaks the words around a picture into lines, also in scripts that have no spaces.
 
-use crate::language::{is_square, translated};
-use crate::picture::label::{Face, measure};
+use crate::language::is_square;
+use crate::picture::label::{Face, width};
 
 /// No line begins with one of these.
 const CLOSING: &str = "。，、；：！？）」』》】”’…ー.,;:!?)";
@@ -15,8 +15,7 @@ pub fn wrap(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
     let mut line = String::new();
     // The last place at which the line may end.
     let mut end = 0;
-    let translation = translated(text);
-    for next in translation.as_deref().unwrap_or(text).chars() {
+    for next in text.chars() {
         let last = line.chars().next_back().unwrap_or(' ');
         if next.is_whitespace() {
             line.extend((last != ' ').then_some(' '));
@@ -28,7 +27,7 @@ pub fn wrap(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
         }
         let before = line.len();
         line.push(next);
-        if before > 0 && measure(&line, face, size) > room {
+        if before > 0 && width(&line, face, size) > room {
             let rest = line.split_off(if end > 0 { end } else { before });
             lines.push(line.trim_end().to_owned());
             (line, end) = (rest, 0);

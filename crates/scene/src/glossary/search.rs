@@ -1,7 +1,6 @@
 //! The search in the glossary. Case, hyphens, quotes, accents and plurals make no difference to it.
 
 use super::{TERMS, Term};
-use crate::language;
 
 /// What a search finds.
 #[derive(Debug, PartialEq, Eq)]
@@ -29,7 +28,7 @@ impl FoundTerms {
             let (answer, others) = (None, TERMS.iter().collect());
             return FoundTerms { answer, others };
         }
-        let shown = |term: &Term| language::translated(term.name).unwrap_or_default();
+        let shown = |term: &Term| text::tr(term.name).to_owned();
         let is_shown_so = |term: &&Term| stems(&shown(term)).concat() == asked.concat();
         let answer = Term::called(query).or_else(|| TERMS.iter().find(is_shown_so));
         // Without an answer, the visitor may not have typed the whole word yet. Chinese has no spaces between its words.
@@ -169,7 +168,9 @@ mod tests {
     fn a_name_is_also_found_as_it_is_shown() {
         let texts = json!({ "leader": "líder", "replication lag": "复制延迟" });
         let file = json!({ "version": 1, "texts": texts }).to_string();
-        language::speak(Catalogue::read(file.as_bytes()).unwrap());
+        text::language::speak(Box::leak(Box::new(
+            Catalogue::read(file.as_bytes()).unwrap(),
+        )));
         assert_eq!(ids("Lider").0, Some("leader"));
         assert_eq!(ids("leader").0, Some("leader"));
         assert_eq!(ids("复制延迟").0, Some("replication-lag"));

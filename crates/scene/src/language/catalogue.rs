@@ -1,181 +1,137 @@
-//! The file of a language: English texts, each with its translation.
+//! The translations of one language, checked and ready to be found.
 
 use std::collections::BTreeMap;
 
-use replication::scenario::as_json;
-use serde_json::Value as Json;
+use text::language::template::{self, HOLES_MAX};
+use text::language::{STORY, STORY_TITLE, Translations};
 use text::phrase::cut;
 
-use super::pattern::{Pattern, parts};
-use super::search::Search;
-use super::sentences;
+use super::file::{CatalogueEntry, CatalogueFile};
+use super::first_version;
+use super::plural::Plural;
 
-/// The size of the largest catalogue.
-pub const BYTES_MAX: usize = 1 << 20;
-/// The length of the longest text that is translated, and of its translation, in bytes.
-const TEXT_MAX: usize = 2000;
-/// The version of the format.
-const VERSION: u64 = 1;
-const FIELDS: [&str; 3] = ["version", "note", "texts"];
+/// The length of the longest translation, in bytes.
+const TEXT_MAX: usize = 4000;
 
-/// The translations of one language. The default one has none.
-#[derive(Debug, Default)]
+/// The translations of one language.
+#[derive(Debug)]
 pub struct Catalogue {
-    /// The texts without placeholders.
-    pub(super) plain: BTreeMap<String, String>,
-    pub(super) patterns: Vec<Pattern>,
-    /// The names and values of the open story, each with what is shown for it.
-    pub(super) names: BTreeMap<String, String>,
+    /// By context and template: the translation, or its plural forms.
+    texts: BTreeMap<String, BTreeMap<String, Vec<String>>>,
+    /// A catalogue of version 1 has none, and no contexts either.
+    plural: Option<Plural>,
 }
 
 impl Catalogue {
-    /// Reads a catalogue's file. Its JSON may have comments and the like, as that of a scenario.
+    /// Reads a catalogue's file.
     ///
     /// # Errors
     /// The error names the place, its value and what is allowed.
     pub fn read(file: &[u8]) -> Result<Self, String> {
-        if file.len() > BYTES_MAX {
-            return Err("it is too large, and at most 1 MiB is allowed".to_owned());
+        Catalogue::of(&CatalogueFile::read(file)?)
+    }
+
+    /// Checks the translations of a file.
+    ///
+    /// # Errors
+    /// As for [`Catalogue::read`].
+    pub fn of(file: &CatalogueFile) -> Result<Self, String> {
+        let plural = Plural::read(&file.plural);
+        let plural =
+            plural.map_err(|why| format!("“plural” is “{}”, but {why}", cut(&file.plural, 80)))?;
+        let forms = if file.version == 1 { 1 } else { plural.forms };
+        let mut catalogue = Catalogue {
+            texts: BTreeMap::new(),
+            plural: Some(plural).filter(|_| file.version > 1),
+        };
+        for entry in &file.entries {
+            let added = catalogue.add(entry, forms);
+            added.map_err(|why| format!("{} {why}", entry.place()))?;
         }
-        let text = text::file::text(file).map_err(|why| why.said("a catalogue is JSON"))?;
-        // Plain JSON need not be rewritten first.
-        let file: Json = serde_json::from_str(&text).or_else(|_| {
-            let json = as_json(&text).map_err(|why| why.to_string())?;
-            serde_json::from_str(&json).map_err(|why| format!("it is not JSON: {why}"))
-        })?;
-        if file["version"] != VERSION {
-            let version = cut(&file["version"].to_string(), 40);
-            return Err(format!(
-                "“version” is {version}, and only {VERSION} is allowed"
-            ));
-        }
-        let mut fields = file
-            .as_object()
-            .into_iter()
-            .flat_map(|fields| fields.keys());
-        if let Some(field) = fields.find(|field| !FIELDS.contains(&field.as_str())) {
-            let (field, known) = (cut(field, 40), FIELDS.join(", "));
-            return Err(format!(
-                "it has a field “{field}”, and only these are allowed: {known}"
-            ));
-        }
-        let texts = file["texts"].as_object();
-        let texts =
-            texts.ok_or("“texts” must be an object: English texts, each with its translation")?;
-        let mut pairs = Vec::new();
-        for (english, translation) in texts {
-            let translation = checked(english, translation)
-                .map_err(|why| format!("the translation of “{}” {why}", cut(english, 80)))?;
-            pairs.push((english.as_str(), translation));
-        }
-        let mut catalogue = Catalogue::default();
-        for (english, translation) in &pairs {
-            catalogue.add(english, translation);
-            if english.starts_with([',', ':', ';']) {
-                // It goes on from any other text.
-                catalogue.add(&format!("{{}}{english}"), &format!("{{}}{translation}"));
-            }
-        }
-        // A caption shows the first sentence apart from the others.
-        for (english, translation) in pairs {
-            let (english, translation) = (sentences::split(english), sentences::split(translation));
-            if english.len() > 1 && english.len() == translation.len() {
-                let sentences = english.into_iter().zip(translation);
-                sentences.for_each(|(english, translation)| catalogue.add(english, translation));
+        if file.version == 1 {
+            for entry in first_version::implied(&file.entries) {
+                // A sentence of a translation may have a placeholder of another sentence.
+                let _ = catalogue.add(&entry, forms);
             }
         }
         Ok(catalogue)
     }
 
-    /// Adds a text, unless it is there already, or its translation has a placeholder of another sentence.
-    fn add(&mut self, english: &str, translation: &str) {
-        match Pattern::new(english, translation) {
-            Ok(pattern) if pattern.words.len() > 1 => self.patterns.push(pattern),
-            Ok(_) if !self.plain.contains_key(english) => {
-                self.plain
-                    .insert(english.to_owned(), translation.to_owned());
+    /// Adds a text, unless it is there already, or a form of its translation is empty.
+    fn add(&mut self, entry: &CatalogueEntry, forms: usize) -> Result<(), String> {
+        let count = entry.forms.len();
+        if count != 1 && count != forms {
+            return Err(format!(
+                "has {count} forms, and “plural” says that the language has {forms}"
+            ));
+        }
+        let (key, names) = key(&entry.context, &entry.english);
+        let forms = entry.forms.iter().map(|form| match &names {
+            _ if form.len() > TEXT_MAX => Err(format!(
+                "has {} bytes, and at most {TEXT_MAX} are allowed",
+                form.len()
+            )),
+            _ if form.contains(|it| template::number(it).is_some()) => {
+                Err("has a control character, and only visible text is allowed".to_owned())
             }
-            _ => {}
+            Some(names) => with_holes(form, names),
+            None => Ok(form.clone()),
+        });
+        let forms = forms.collect::<Result<Vec<_>, _>>()?;
+        if !forms.iter().any(String::is_empty) {
+            let texts = self.texts.entry(entry.context.clone()).or_default();
+            texts.entry(key).or_insert(forms);
         }
-    }
-
-    /// Takes on the title and the names of a story. They stay as they are, unless the catalogue has this story.
-    pub(super) fn open<'a>(&mut self, title: &'a str, names: impl Iterator<Item = &'a str>) {
-        // Each round of the playground adds to its title.
-        let first = title.split([',', ':']).next().unwrap_or(title);
-        let has_story = self.plain.contains_key(title) || self.plain.contains_key(first);
-        let shown = |name: &str| {
-            let translation = self.plain.get(name).filter(|_| has_story);
-            (
-                name.to_owned(),
-                translation.map_or(name, String::as_str).to_owned(),
-            )
-        };
-        let title = Some(title).filter(|_| !has_story);
-        self.names = names.chain(title).map(shown).collect();
-    }
-
-    /// A text of the program in this language. A sentence that the catalogue lacks stays English. `None` if all do.
-    pub fn translate(&self, text: &str) -> Option<String> {
-        by_sentences(text, |sentences| Search::translate(self, sentences))
-    }
-
-    /// The same without placeholders.
-    pub(super) fn quote(&self, text: &str) -> Option<String> {
-        by_sentences(text, |sentences| self.plain.get(sentences).cloned())
+        Ok(())
     }
 }
 
-/// The translation in an entry. An empty one is the English text.
-fn checked<'a>(english: &'a str, translation: &'a Json) -> Result<&'a str, String> {
-    let Some(translation) = translation.as_str() else {
-        let value = cut(&translation.to_string(), 40);
-        return Err(format!("is {value}, and only a text is allowed"));
+impl Translations for Catalogue {
+    fn find(&self, context: &str, template: &str, count: Option<u64>) -> Option<&str> {
+        let Some(plural) = &self.plural else {
+            let forms = self
+                .texts
+                .get("")?
+                .get(template)
+                .filter(|_| count.is_none());
+            return Some(&forms?[0]);
+        };
+        match &self.texts.get(context)?.get(template)?[..] {
+            [only] => Some(only),
+            forms => Some(forms.get(plural.form(count?)?)?),
+        }
+    }
+}
+
+/// What a text is found by, and the names of its placeholders. The words of a story have none, and may have braces.
+pub fn key<'a>(context: &str, english: &'a str) -> (String, Option<Vec<&'a str>>) {
+    if [STORY, STORY_TITLE].contains(&context) {
+        return (english.to_owned(), None);
+    }
+    let (key, names) = template::read(english);
+    (key, Some(names))
+}
+
+/// A translation in which each placeholder is the hole that has its name in the English text.
+fn with_holes(translation: &str, english: &[&str]) -> Result<String, String> {
+    let (template, names) = template::read(translation);
+    if names.len().max(english.len()) > HOLES_MAX {
+        return Err(format!(
+            "has more than the {HOLES_MAX} placeholders that are allowed"
+        ));
+    }
+    let renumbered = |character| {
+        let Some(name) = template::number(character).map(|number| names[number]) else {
+            return Ok(character);
+        };
+        let place = english.iter().position(|each| *each == name);
+        place.map(template::hole).ok_or_else(|| {
+            let known = match english {
+                [] => "this text has none".to_owned(),
+                names => format!("only these are allowed: {{{}}}", names.join("}, {")),
+            };
+            format!("has the placeholder {{{}}}, and {known}", cut(name, 40))
+        })
     };
-    if translation.len() > TEXT_MAX {
-        let bytes = translation.len();
-        return Err(format!(
-            "has {bytes} bytes, and at most {TEXT_MAX} are allowed"
-        ));
-    }
-    if let Err(unknown) = Pattern::new(english, translation) {
-        let known = match &parts(english).1[..] {
-            [] => "this text has none".to_owned(),
-            names => format!("only these are allowed: {{{}}}", names.join("}, {")),
-        };
-        return Err(format!(
-            "has the placeholder {{{}}}, and {known}",
-            cut(unknown, 40)
-        ));
-    }
-    Ok(if translation.is_empty() {
-        english
-    } else {
-        translation
-    })
-}
-
-/// Translates a text from its beginning, each time with as many sentences as `find` knows together.
-fn by_sentences(text: &str, find: impl Fn(&str) -> Option<String>) -> Option<String> {
-    if text.len() > TEXT_MAX {
-        return None;
-    }
-    let words = text.trim_start();
-    let mut whole = text[..text.len() - words.len()].to_owned();
-    let mut edges = sentences::starts(words);
-    edges.push(words.len());
-    let mut first = 0;
-    while first + 1 < edges.len() {
-        let up_to = |last: usize| words[edges[first]..edges[last]].trim_end();
-        let mut lasts = (first + 1..edges.len()).rev();
-        let found = lasts.find_map(|last| Some((last, find(up_to(last))?)));
-        let (last, said) = found.unwrap_or_else(|| (first + 1, up_to(first + 1).to_owned()));
-        let space = &words[edges[first] + up_to(last).len()..edges[last]];
-        whole += &said;
-        if space != " " || !sentences::is_closed(&said) {
-            whole += space;
-        }
-        first = last;
-    }
-    (whole != text).then_some(whole)
+    template.chars().map(renumbered).collect()
 }

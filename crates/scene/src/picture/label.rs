@@ -4,7 +4,7 @@
 //! The widths are those of DejaVu Sans, one of the widest fonts that a page may fall back to. Any other font leaves a
 //! little more room.
 
-use crate::language::{is_square, translated};
+use crate::language::is_square;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::tone::Tone;
 
@@ -77,13 +77,8 @@ impl Face {
     }
 }
 
-/// The width of `text` in pixels, in the language in use.
+/// The width of `text` in pixels.
 pub fn width(text: &str, face: Face, size: f64) -> f64 {
-    measure(translated(text).as_deref().unwrap_or(text), face, size)
-}
-
-/// The width of exactly these characters.
-pub(crate) fn measure(text: &str, face: Face, size: f64) -> f64 {
     let em: f64 = match face {
         Face::Mono | Face::Value | Face::Inverse => {
             let squares = text.chars().filter(|it| is_square(*it)).count();
@@ -98,9 +93,7 @@ pub(crate) fn measure(text: &str, face: Face, size: f64) -> f64 {
 
 /// `text`, or as much of it as fits into `room` pixels, with an ellipsis.
 pub fn fit(text: &str, face: Face, size: f64, room: f64) -> String {
-    let translation = translated(text);
-    let text = translation.as_deref().unwrap_or(text);
-    if measure(text, face, size) <= room {
+    if width(text, face, size) <= room {
         return text.to_owned();
     }
     let mut kept: Vec<char> = text.chars().collect();
@@ -116,7 +109,7 @@ pub fn fit(text: &str, face: Face, size: f64, room: f64) -> String {
         if is_name && kept.len() > 2 {
             shorter.push_str(number);
         }
-        if measure(&shorter, face, size) <= room {
+        if width(&shorter, face, size) <= room {
             return shorter;
         }
     }
@@ -126,8 +119,7 @@ pub fn fit(text: &str, face: Face, size: f64, room: f64) -> String {
 /// `text` in lines that are at most `room` pixels wide. A word that is wider has a line of its own.
 pub fn lines(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
-    let translation = translated(text);
-    for mut rest in translation.as_deref().unwrap_or(text).split_whitespace() {
+    for mut rest in text.split_whitespace() {
         let mut space = " ";
         while !rest.is_empty() {
             // A line may also end before a square character, unless that is a mark.
@@ -136,7 +128,7 @@ pub fn lines(text: &str, face: Face, size: f64, room: f64) -> Vec<String> {
             let word;
             (word, rest) = rest.split_at(end.map_or(rest.len(), |(end, _)| end));
             match lines.last_mut() {
-                Some(line) if measure(&format!("{line}{space}{word}"), face, size) <= room => {
+                Some(line) if width(&format!("{line}{space}{word}"), face, size) <= room => {
                     *line += space;
                     *line += word;
                 }

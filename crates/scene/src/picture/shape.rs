@@ -8,7 +8,6 @@ use std::fmt::Write;
 
 use text::escape;
 
-use crate::language::translated;
 use crate::picture::geometry::{Point, Rect, tenths};
 use crate::picture::label::{Face, Label, TextAnchor};
 
@@ -119,10 +118,7 @@ impl Shape {
             // Writing to a string can't fail.
             let _ = write!(head, " {name}=\"{value}\"");
         }
-        (
-            head,
-            escape::markup(translated(words).as_deref().unwrap_or(words)),
-        )
+        (head, escape::markup(words))
     }
 }
 

@@ -3,7 +3,7 @@
 use super::signs::Spot;
 use crate::layout::Sizes;
 use crate::picture::geometry::{Point, Rect};
-use crate::picture::label::{Face, TextAnchor, fit, lines, measure, width};
+use crate::picture::label::{Face, TextAnchor, fit, lines, width};
 use crate::picture::shape::{Form, Shape};
 
 /// Shapes that are being drawn, from the bottom up.
@@ -142,7 +142,7 @@ pub(super) struct Style<'a>(pub Face, pub f64, pub &'a str);
 pub(super) fn slack(text: &str, size: f64) -> f64 {
     let words: Vec<&str> = text.split(' ').collect();
     let lacks = |pair: &[&str]| {
-        let [widest, now] = ["000 ms", &pair.join(" ")].map(|it| measure(it, Face::Plain, size));
+        let [widest, now] = ["000 ms", &pair.join(" ")].map(|it| width(it, Face::Plain, size));
         let more = widest - now;
         matches!(pair[1], "s" | "ms").then_some(more.max(0.0))
     };

@@ -68,13 +68,11 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     );
     // The pages of `docs/` are not in it, so neither are the links to them. Nor is the script of the element.
     body += "<style>a[href$=\".html\"],.shared:has(#share-element){display:none!important}</style>";
-    for name in ["picture.js", "language.js"] {
-        let text = read(&dist.join(name))?;
-        let _ = write!(
-            body,
-            "<script type=\"text/plain\" id=\"{name}\">{text}</script>"
-        );
-    }
+    let picture = read(&dist.join("picture.js"))?;
+    let _ = write!(
+        body,
+        "<script type=\"text/plain\" id=\"picture.js\">{picture}</script>"
+    );
     let program = script.trim_end_matches(".js");
     let main = format!("{program}_bg.wasm");
     let mut files = vec![dist.join(&main)];

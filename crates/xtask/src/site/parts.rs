@@ -60,7 +60,6 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
         "boot.js",
         "chips.js",
         "docs.js",
-        "language.js",
         "worker.js",
         "replica-scope.js",
     ];

@@ -13,7 +13,8 @@ use crate::shell;
 /// Which other crates of the workspace each crate may name in its `Cargo.toml`. A crate that is not listed is
 /// refused.
 const ALLOWED: &[(&str, &[&str])] = &[
-    ("text", &[]),
+    ("text_macros", &[]),
+    ("text", &["text_macros"]),
     ("replication", &["text"]),
     ("scene", &["text", "replication"]),
     ("text_form", &["text", "replication"]),
@@ -45,6 +46,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     (
         "web",
         &[
+            "text",
             "replication",
             "scene",
             "controls",

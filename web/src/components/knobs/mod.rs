@@ -15,7 +15,6 @@ use controls::settings_tab::{groups, in_toolbar, is_found};
 use controls::writing::story_of;
 use replication::primitives::time::SimTime;
 use replication::scenario::presets::presets;
-use scene::language::translated;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -185,9 +184,5 @@ fn SettingsTab(props: &Props) -> Html {
 
 /// Whether a search finds these texts, in English or in the page's language.
 fn finds(query: &str, texts: &[&str]) -> bool {
-    let in_language = || {
-        let texts: Vec<String> = texts.iter().filter_map(|text| translated(text)).collect();
-        is_found(query, &Vec::from_iter(texts.iter().map(String::as_str)))
-    };
-    is_found(query, texts) || in_language()
+    is_found(query, texts)
 }

@@ -101,7 +101,7 @@ impl StripBasis {
             app: app.clone(),
             size,
             markers: app.player().markers(),
-            sample: scene::language::translated("no answer"),
+            sample: Some(text::tr!("no answer").to_owned()),
         }
     }
 

@@ -3,6 +3,9 @@
 use serde::Serialize;
 use serde_json::Value as Json;
 
+use text::language::name;
+use text::tr;
+
 use crate::primitives::ids::{ClientId, KeyId, NodeId, Place, TextId, Value};
 use crate::primitives::names::Promise;
 
@@ -113,15 +116,17 @@ pub struct Names {
     pub idempotency_keys: Vec<String>,
 }
 
+/// The methods give a name as it is shown, which for a translated story is its translation. The fields have it as it is
+/// written, and only that may go into a document.
 impl Names {
     /// A replica's name.
     pub fn node(&self, node: NodeId) -> &str {
-        &self.nodes[usize::from(node.0)]
+        name(&self.nodes[usize::from(node.0)])
     }
 
     /// A client's name.
     pub fn client(&self, client: ClientId) -> &str {
-        &self.clients[usize::from(client.0)]
+        name(&self.clients[usize::from(client.0)])
     }
 
     /// The name of a replica or a client.
@@ -134,19 +139,19 @@ impl Names {
 
     /// A key's name.
     pub fn key(&self, key: KeyId) -> &str {
-        &self.keys[usize::from(key.0)]
+        name(&self.keys[usize::from(key.0)])
     }
 
     /// A value in words: a number, a text, or "nothing".
     pub fn value(&self, value: Value) -> String {
         match value {
-            Value::Absent => "nothing".to_owned(),
+            Value::Absent => tr!("nothing").to_owned(),
             Value::Number(number) => number.to_string(),
-            Value::Text(TextId(text)) => self.texts[usize::from(text)].clone(),
+            Value::Text(TextId(text)) => name(&self.texts[usize::from(text)]).to_owned(),
             Value::Set(items) => {
                 let items = items
                     .iter()
-                    .map(|item| self.items[usize::from(item.0)].as_str());
+                    .map(|item| name(&self.items[usize::from(item.0)]));
                 format!("{{{}}}", items.collect::<Vec<_>>().join(", "))
             }
         }

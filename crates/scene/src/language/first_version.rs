@@ -1,15 +1,29 @@
-//! Where sentences end, also in scripts that have no spaces.
+//! In a catalogue of version 1, an entry also stands for each of its sentences.
+
+use super::file::CatalogueEntry;
 
 /// What may follow the mark at the end of a sentence.
 const CLOSING: [char; 4] = ['”', '」', ')', '）'];
 
-/// Whether a character is of a script whose characters are squares, and stand without spaces.
-pub(crate) fn is_square(character: char) -> bool {
-    matches!(character, '\u{2e80}'..='\u{d7af}' | '\u{f900}'..='\u{faff}' | '\u{ff00}'..='\u{ffef}' | '\u{20000}'..='\u{3ffff}')
+/// The texts that the entries stand for, besides their own.
+pub(super) fn implied(entries: &[CatalogueEntry]) -> Vec<CatalogueEntry> {
+    let mut implied = Vec::new();
+    for entry in entries {
+        let (english, translation) = (split(&entry.english), split(&entry.forms[0]));
+        if english.len() > 1 && english.len() == translation.len() {
+            implied.extend(english.into_iter().zip(translation));
+        }
+    }
+    let entry = |(english, translation): (&str, &str)| CatalogueEntry {
+        context: String::new(),
+        english: english.to_owned(),
+        forms: vec![translation.to_owned()],
+    };
+    implied.into_iter().map(entry).collect()
 }
 
 /// Where each sentence of a text begins, in bytes.
-pub(super) fn starts(text: &str) -> Vec<usize> {
+fn starts(text: &str) -> Vec<usize> {
     let mut starts = vec![0];
     let mut is_quoted = false;
     for (at, next) in text.char_indices() {
@@ -29,7 +43,7 @@ pub(super) fn starts(text: &str) -> Vec<usize> {
 }
 
 /// The sentences of a text, without the spaces between them.
-pub(super) fn split(text: &str) -> Vec<&str> {
+fn split(text: &str) -> Vec<&str> {
     let starts = starts(text);
     let ends = starts.iter().copied().skip(1).chain([text.len()]);
     let sentences = starts.iter().zip(ends);
@@ -39,7 +53,7 @@ pub(super) fn split(text: &str) -> Vec<&str> {
 }
 
 /// Whether a text ends with a mark that no space follows.
-pub(super) fn is_closed(text: &str) -> bool {
+fn is_closed(text: &str) -> bool {
     let text = text.strip_suffix('）').unwrap_or(text);
     text.ends_with(['。', '！', '？'])
 }

@@ -1,0 +1,70 @@
+//! Puts texts together, in the language in use.
+
+use super::reworded;
+use crate::tr;
+
+/// "A", "A and B", "A, B and C".
+pub fn listed<T: AsRef<str>>(items: &[T]) -> String {
+    list(&strs(items), &|most, last| tr!("{most} and {last}"))
+}
+
+/// "A", "A or B", "A, B or C".
+pub fn either<T: AsRef<str>>(items: &[T]) -> String {
+    list(&strs(items), &|most, last| tr!("{most} or {last}"))
+}
+
+/// The parts of one sentence, with a template such as `|a, b| tr!("{a}; {b}")` between each two.
+pub fn joined<T: AsRef<str>>(parts: &[T], join: &dyn Fn(&str, &str) -> String) -> String {
+    fold(&strs(parts), join)
+}
+
+/// Whole sentences, one after the other. Empty ones are left out. Each has its own language.
+pub fn sentences<T: AsRef<str>>(all: &[T]) -> String {
+    let mut text = String::new();
+    for sentence in strs(all).into_iter().filter(|it| !it.is_empty()) {
+        // These marks have their space in them.
+        if !text.is_empty() && !text.ends_with(['。', '！', '？']) {
+            text.push(' ');
+        }
+        text += sentence;
+    }
+    text
+}
+
+/// The text with a capital letter at its beginning.
+pub fn capital(text: &str) -> String {
+    reworded(text, &|text| {
+        let mut rest = text.chars();
+        let first = rest.next().into_iter().flat_map(char::to_uppercase);
+        first.chain(rest).collect()
+    })
+}
+
+/// A sentence without its first capital letter, for use within another one.
+pub fn uncapitalised(text: &str) -> String {
+    reworded(text, &|text| {
+        let mut rest = text.chars();
+        let first = rest.next().into_iter().flat_map(char::to_lowercase);
+        first.chain(rest).collect()
+    })
+}
+
+fn strs<T: AsRef<str>>(items: &[T]) -> Vec<&str> {
+    items.iter().map(AsRef::as_ref).collect()
+}
+
+fn list(items: &[&str], end: &dyn Fn(&str, &str) -> String) -> String {
+    let comma = |most: &str, next: &str| tr!(context: "list", "{most}, {next}");
+    match items {
+        [most @ .., last] if !most.is_empty() => end(&fold(most, &comma), last),
+        _ => items.concat(),
+    }
+}
+
+fn fold(parts: &[&str], join: &dyn Fn(&str, &str) -> String) -> String {
+    let Some((first, rest)) = parts.split_first() else {
+        return String::new();
+    };
+    let first = (*first).to_owned();
+    rest.iter().fold(first, |all, next| join(&all, next))
+}
