@@ -25,6 +25,7 @@ use replication::scenario::pg_stat_replication::round_trip_us;
 use replication::survey::Asked;
 use serde_json::Value as Json;
 
+use crate::catalogue::CatalogueFormat;
 use crate::survey::precision::Precision;
 pub use values::{ALL_PROMISES, Shard, SurveyFormat, TWO_LEADERS};
 use values::{ExpectedNames, change, expected, seed_range, up_to};
@@ -138,6 +139,18 @@ pub enum CliCommand {
         /// Scenarios in JSON or the text form
         #[arg(value_name = "FILE", required = true, value_hint = FilePath)]
         files: Vec<OsString>,
+    },
+    /// List what a language's catalogue is missing, or convert it to PO and back
+    ///
+    /// `replicascope catalogue en --format po > de.po` starts a translation, and
+    /// `replicascope catalogue de.po --format json > de.json` makes the file for the site.
+    Catalogue {
+        /// A catalogue in JSON or PO, one of `en`, `es` and `zh`, or - for standard input
+        #[arg(value_name = "FILE", value_hint = FilePath)]
+        file: OsString,
+        /// Print the catalogue in this format
+        #[arg(long, value_name = "FORMAT")]
+        format: Option<CatalogueFormat>,
     },
     /// List the built-in stories, puzzles, known figures and histories, or print one as a start for your own
     ///

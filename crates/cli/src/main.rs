@@ -5,6 +5,7 @@
 #![forbid(unsafe_code)]
 
 mod arguments;
+mod catalogue;
 mod excerpt;
 mod explore;
 mod files;
@@ -116,6 +117,7 @@ fn carry_out(command: CliCommand, audience: Audience) -> Result<Outcome, Vec<Str
         CliCommand::Picture(arguments) => picture::picture(&arguments),
         CliCommand::Questions(arguments) => questions::questions(&arguments),
         CliCommand::Gallery { site, files } => gallery::gallery(&site, &files),
+        CliCommand::Catalogue { file, format } => catalogue::catalogue(&file, format),
         CliCommand::Stories { name: None } => Ok(Outcome::fine(stories::list())),
         CliCommand::Stories { name: Some(name) } => {
             stories::text(&name).map(|text| Outcome::fine(text.to_owned()))

@@ -98,6 +98,7 @@ impl Audience {
             CliCommand::History(history) => history.json,
             CliCommand::Lag(lag) => lag.json,
             CliCommand::Questions(questions) => questions.json,
+            CliCommand::Catalogue { format, .. } => format.is_some(),
             CliCommand::Stories { name } | CliCommand::Presets { name } => name.is_some(),
             CliCommand::Completions { .. } | CliCommand::Man | CliCommand::Translate { .. } => true,
             CliCommand::Check { .. } | CliCommand::Gallery { .. } | CliCommand::Picture(_) => false,

@@ -9,6 +9,7 @@ mod documents;
 mod english;
 mod fix;
 mod install;
+mod languages;
 mod order;
 mod project;
 mod semver;
@@ -41,6 +42,7 @@ cargo xtask COMMAND
   platforms [NAME]    follow the recipes for MkDocs, Quarto, Vite and others, and look at each in a browser
                         --no-build as above; the pictures are in target/platforms/pictures/
   texts               write the manuals and the learning path as pages; only Trunk calls this
+  languages           extract the texts into web/languages/en.json, and list what each translation is missing
   pictures            each scenario at its most telling moment, as PNGs in pictures/
                         --out DIR puts them elsewhere, --scenario NAME takes only that one
   animation           make the pictures of the README and of the manual again
@@ -109,6 +111,10 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
         Some("texts") => {
             arguments.done()?;
             documents::write(&project)
+        }
+        Some("languages") => {
+            arguments.done()?;
+            languages::update(&project)
         }
         Some("pictures") => {
             let out = arguments.values("--out")?.pop();

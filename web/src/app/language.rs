@@ -3,13 +3,13 @@
 use std::cell::{Cell, RefCell};
 
 use scene::language::{ENGLISH, of_story};
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 use crate::app::shipped_languages::{ORIGINAL, TRANSLATED, TRANSLATED_BY};
 use crate::app::stories;
 use crate::platform;
-use crate::platform::listeners::use_listener;
 
 /// Where a choice is kept: the visitor's for later visits, and that of an address until the tab is closed.
 /// `web/docs.js` keeps it there, too.
@@ -18,7 +18,7 @@ const KEY: &str = "replicascope.language";
 thread_local! {
     /// The last choice, of the visitor or of an address. It is `None` until the storages have been read.
     static CHOSEN: RefCell<Option<String>> = const { RefCell::new(None) };
-    static IS_TRANSLATING: Cell<bool> = const { Cell::new(false) };
+    static CHANGES: Cell<u32> = const { Cell::new(0) };
 }
 
 /// The tag that the address or the visitor has chosen. It is empty if neither has.
@@ -43,24 +43,14 @@ pub fn wanted(app: &AppContext) -> String {
     chosen.unwrap_or_else(|| story.to_owned())
 }
 
-/// Whether the page or its story is in another language than English.
-pub fn is_foreign(app: &AppContext) -> bool {
-    wanted(app) != ENGLISH || of_story(&app.store().scenario).is_some_and(|tag| tag != ENGLISH)
+/// How often the language in use has changed. What keeps words has this as its key, and so is drawn anew.
+pub fn changes() -> u32 {
+    CHANGES.get()
 }
 
-/// Notes whether `web/language.js` has anything to do.
-pub fn set_translating(is_translating: bool) {
-    IS_TRANSLATING.set(is_translating);
-}
-
-/// Whether it has. The component is drawn again when the language changes.
-#[hook]
-pub fn use_translating() -> bool {
-    let again = use_force_update();
-    use_listener(platform::document, "translated", move |_| {
-        again.force_update()
-    });
-    IS_TRANSLATING.get()
+/// Counts such a change.
+pub fn note_change() {
+    CHANGES.set(CHANGES.get() + 1);
 }
 
 /// The list in which the visitor chooses. It also has the language of an address or a story, if that is another one.
@@ -83,10 +73,10 @@ pub fn LanguageChoice(props: &AppProps) -> Html {
     };
     let is_shipped = wanted == ORIGINAL.0 || TRANSLATED.iter().any(|(tag, _)| wanted == *tag);
     html! {
-        <select ref={list} class="language" aria-label="Language" {onchange}>
+        <select ref={list} class="language" aria-label={tr!("Language")} {onchange}>
             { option(ORIGINAL) }
             if !is_shipped { { option((&wanted, &wanted)) } }
-            <optgroup label={TRANSLATED_BY}>{ for TRANSLATED.map(option) }</optgroup>
+            <optgroup label={tr(TRANSLATED_BY)}>{ for TRANSLATED.map(option) }</optgroup>
         </select>
     }
 }

@@ -352,7 +352,7 @@ fn draw(app: &AppContext, view: &LateView) -> Html {
             <>
                 <Flow app={app.clone()}/>
                 <Title app={app.clone()}/>
-                if language::is_foreign(&app) { <Asked {app} view={LateView::Translator}/> }
+                if language::wanted(&app) != scene::language::ENGLISH { <Asked {app} view={LateView::Translator}/> }
             </>
         },
         LateView::DiagramInPlace => html! { <DiagramInPlace {app}/> },

@@ -82,7 +82,13 @@ struct Wanted {
 
 /// Opens a run for the screen.
 fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
-    run::open(for_screen(scenario), seed)
+    run::open(shown(scenario), seed)
+}
+
+/// The scenario for a run on the screen. From now on, names are shown as those of this story are.
+fn shown(scenario: Arc<Scenario>) -> Arc<Scenario> {
+    scene::language::open(&scenario);
+    for_screen(scenario)
 }
 
 /// Owns a run and moves its cursor. It is cheap to clone: all clones are the same player.
@@ -279,9 +285,23 @@ impl Player {
     pub fn fork(&self, scenario: Arc<Scenario>, at: SimTime) {
         let forked = self.with(|run, _| match run.happened() > COPIED_MAX {
             true => open(scenario, run.seed()),
-            false => run.fork(for_screen(scenario)),
+            false => run.fork(shown(scenario)),
         });
         self.put(forked, at);
+    }
+
+    /// Call this when the language has changed. A run keeps the words that it has made, so it is opened again.
+    pub fn reword(&self) {
+        let at = self.now();
+        self.with(|run, _| scene::language::open(run.scenario()));
+        self.0.watched.open_again();
+        self.0.is_stopped.set(false);
+        self.look_ahead(&platform::now_ms);
+        self.0.watched.align();
+        match self.is_waiting() {
+            true => self.changed(),
+            false => self.arrive(at),
+        }
     }
 
     fn put(&self, run: Box<dyn Run>, at: SimTime) {
@@ -368,7 +388,7 @@ impl Player {
         self.0.is_stopped.set(true);
     }
 
-    /// Call this when there is something new to know about the run, or the language has changed.
+    /// Call this when there is something new to know about the run.
     pub fn changed(&self) {
         self.look_ahead(&platform::now_ms);
         Inner::plan_look_ahead(&self.0);
@@ -378,12 +398,14 @@ impl Player {
     /// Starts time at a speed, up to a moment or without end. With no speed, it stops time.
     pub fn pace(&self, speed: Option<Speed>, until: Option<SimTime>) {
         let now_ms = platform::now_ms();
-        let cursor = self.0.watched.now();
+        let (cursor, ran) = (self.0.watched.now(), self.0.runs());
         self.0.clock.borrow_mut().set(speed, until, cursor, now_ms);
         Inner::beat(&self.0);
         match speed {
             Some(_) if self.0.again.get() == Again::Turn => self.0.paint(Some(self.0.pace())),
             Some(_) => {}
+            // A frame may have moved the cursor since the page was drawn as paused.
+            None if ran => self.0.show(false),
             None => self.0.paint(None),
         }
     }

@@ -7,4 +7,4 @@ pub const ORIGINAL: (&str, &str) = ("en", "English");
 pub const TRANSLATED: [(&str, &str); 2] = [("es", "Español"), ("zh", "中文")];
 
 /// The heading above those.
-pub const TRANSLATED_BY: &str = "Translated by a model";
+pub const TRANSLATED_BY: &str = text::msg!("Translated by a model");

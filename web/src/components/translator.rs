@@ -1,30 +1,41 @@
-//! Loads the catalogue of the page's language, and translates for `web/language.js`, which rewrites the page's texts.
+//! Loads the catalogue of the page's language, and has the page drawn again in that language.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
+use gloo_timers::callback::Timeout;
 use scene::language::{self, Catalogue, ENGLISH};
+use text::language::{is_translating, speak_english};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::language::{set_translating, wanted};
+use crate::app::language::{note_change, wanted};
 use crate::platform;
+
+/// The catalogue for a language. English needs none.
+type Found = Result<Option<&'static Catalogue>, String>;
+
+thread_local! {
+    /// The catalogues that have been read, by their paths. They stay, because the page may still have their texts.
+    static READ: RefCell<Vec<(String, &'static Catalogue)>> = const { RefCell::new(Vec::new()) };
+}
 
 /// Keeps the page in the language that is wanted. It draws only the error of a bad or missing catalogue.
 #[component]
 pub fn Translator(props: &AppProps) -> Html {
-    let app = &props.app;
     let error = use_state_eq(|| None::<String>);
+    let app = props.app.clone();
+    use_effect_with((), |()| move || speak(&app, None));
     {
-        let (app, error) = (app.clone(), error.setter());
+        let (app, error) = (props.app.clone(), error.setter());
         use_effect_with(wanted(&app), move |tag| {
-            let (asked, ended) = (tag.clone(), app.clone());
+            let asked = tag.clone();
             // The page may want another language before this one has come.
             let wait = Rc::new(());
             let is_awaited = Rc::downgrade(&wait);
-            let heard = Callback::from(move |found: Result<Option<Catalogue>, String>| {
+            let heard = Callback::from(move |found: Found| {
                 if is_awaited.strong_count() > 0 {
                     error.set(found.as_ref().err().cloned());
-                    set_translating(true);
                     speak(&app, found.ok().flatten().map(|found| (&*asked, found)));
                 }
             });
@@ -32,11 +43,7 @@ pub fn Translator(props: &AppProps) -> Html {
                 Ok(names) => find(names.into_iter().map(str::to_owned).collect(), heard),
                 Err(why) => heard.emit(Err(format!("The story’s language is “{tag}”, but {why}."))),
             }
-            move || {
-                drop(wait);
-                set_translating(false);
-                speak(&ended, None);
-            }
+            move || drop(wait)
         });
     }
     let Some(why) = &*error else {
@@ -55,29 +62,54 @@ pub fn Translator(props: &AppProps) -> Html {
 }
 
 /// Reads the first of these catalogues that the site has. There is at least one name.
-fn find(mut names: Vec<String>, heard: Callback<Result<Option<Catalogue>, String>>) {
+fn find(mut names: Vec<String>, heard: Callback<Found>) {
     if names.last().is_some_and(|name| name == ENGLISH) {
         return heard.emit(Ok(None));
     }
     let path = format!("languages/{}.json", names.remove(0));
+    let known = READ.with_borrow(|read| Some(read.iter().find(|(each, _)| *each == path)?.1));
+    if known.is_some() {
+        return heard.emit(Ok(known));
+    }
     let file = path.clone();
     let read = Callback::from(move |bytes: Option<Vec<u8>>| {
         match bytes {
+        Some(bytes) => heard.emit(keep(&path, &bytes)),
         None if names.is_empty() => heard.emit(Err(format!(
             "The page stays English, because {path} did not load. Check that the site has this language, and your connection."
         ))),
         None => find(names.clone(), heard.clone()),
-        Some(bytes) => heard.emit(Catalogue::read(&bytes).map(Some).map_err(|why| {
-            format!("The page stays English, because {path} can’t be used: {why}.")
-        })),
     }
     });
     platform::read_file_bytes(&file, read);
 }
 
-fn speak(app: &AppContext, found: Option<(&str, Catalogue)>) {
-    if let Some((_, catalogue)) = found {
-        text::language::speak(Box::leak(Box::new(catalogue)));
+fn keep(path: &str, bytes: &[u8]) -> Found {
+    let refused = |why| format!("The page stays English, because {path} can’t be used: {why}.");
+    let catalogue = &*Box::leak(Box::new(Catalogue::read(bytes).map_err(refused)?));
+    READ.with_borrow_mut(|read| read.push((path.to_owned(), catalogue)));
+    Ok(Some(catalogue))
+}
+
+/// Shows the page in the language of this tag and catalogue, or in English.
+fn speak(app: &AppContext, found: Option<(&str, &'static Catalogue)>) {
+    match found {
+        Some((_, catalogue)) => text::language::speak(catalogue),
+        None if is_translating() => speak_english(),
+        None => return,
     }
-    app.player().changed();
+    if let Some(root) = platform::document().and_then(|page| page.document_element()) {
+        let _ = root.set_attribute("lang", found.map_or(ENGLISH, |(tag, _)| tag));
+    }
+    if platform::focused().is_some_and(|it| it.matches(".ways .language") == Ok(true)) {
+        // The list is drawn anew. On a phone it is then in the closed menu.
+        let focus = || {
+            [".more-ways", ".ways .language"]
+                .into_iter()
+                .for_each(platform::focus_on)
+        };
+        Timeout::new(0, focus).forget();
+    }
+    note_change();
+    app.reword();
 }

@@ -4,11 +4,13 @@ use std::sync::Arc;
 
 use controls::playground::{self, Setup};
 use gloo_timers::callback::Timeout;
+use text::tr;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, use_app};
+use crate::app::language;
 use crate::app::late::{self, Asked, Late, LateView, Missing};
 use crate::app::recording::use_recording;
 use crate::app::store::{Open, PageState};
@@ -51,34 +53,40 @@ pub fn Watch() -> Html {
     let is_return = *use_state(stories::is_return);
     let store = app.store();
     let has_failed = stories::failure(&app).is_some();
+    let language = language::changes();
+    // These pages are English, and hold what the visitor has given them.
+    let keeps_work = matches!(beside, Some(Page::Write | Page::History));
+    let page_language = if keeps_work { 0 } else { language };
     html! {
         <div class={classes!("app", is_small.then_some("small"), (store.revision == 0 && store.refused.is_none() && stories::is_awaited()).then_some("awaits"))}>
-            <div>
+            <div key={language}>
                 if is_small { { head(&app) } } else if !store.lecture { <Topbar app={app.clone()}/> }
                 if !is_small && !store.lecture && is_return && stories::is_return() {
-                    <nav class="return" aria-label="Next story"><Late app={app.clone()} view={LateView::Unseen}/></nav>
+                    <nav class="return" aria-label={tr!("Next story")}><Late app={app.clone()} view={LateView::Unseen}/></nav>
                 }
                 <Missing/>
                 if let Some(why) = &store.refused {
                     <div class="error" role="alert">
                         <p>{ why }</p>
-                        if !has_failed { <button type="button" onclick={app.does(AppContext::accept)}>{ "Close" }</button> }
+                        if !has_failed { <button type="button" onclick={app.does(AppContext::accept)}>{ tr!("Close") }</button> }
                     </div>
                 }
             </div>
-            if has_failed {
-                // The reason is all that there is to see.
-            } else if let Some(page) = beside {
-                <Asked key={page.name()} app={app.clone()} view={LateView::Page(page, back)}/>
-            } else if store.scenario.is_puzzle() {
-                <Asked app={app.clone()} view={LateView::Puzzle}/>
-            } else if store.beside.is_some() {
-                <Asked app={app.clone()} view={LateView::Compare}/>
-            } else if is_small {
-                <Small app={app.clone()}/>
-            } else {
-                { whole(&app) }
-            }
+            <><key={page_language}>
+                if has_failed {
+                    // The reason is all that there is to see.
+                } else if let Some(page) = beside {
+                    <Asked key={page.name()} app={app.clone()} view={LateView::Page(page, back)}/>
+                } else if store.scenario.is_puzzle() {
+                    <Asked app={app.clone()} view={LateView::Puzzle}/>
+                } else if store.beside.is_some() {
+                    <Asked app={app.clone()} view={LateView::Compare}/>
+                } else if is_small {
+                    <Small app={app.clone()}/>
+                } else {
+                    { whole(&app) }
+                }
+            </></>
             if store.open == Open::Keys { <Asked app={app.clone()} view={LateView::Keys}/> }
             if store.open == Open::Share { <Asked app={app.clone()} view={LateView::Share}/> }
             <Late app={app.clone()} view={LateView::TermCard}/>
@@ -111,7 +119,7 @@ fn whole(app: &AppContext) -> Html {
                 { notices(app) }
             }
             if store.panel.is_some() {
-                <section class="inspector" aria-label="Panel"><Late app={app.clone()} view={LateView::Inspector}/></section>
+                <section class="inspector" aria-label={tr!("Panel")}><Late app={app.clone()} view={LateView::Inspector}/></section>
             }
         </main>
     }
@@ -144,8 +152,8 @@ fn head(app: &AppContext) -> Html {
     html! {
         <header class="head-row">
             if stories::failure(app).is_none() {
-                <h1>{ &app.store().scenario.title }</h1>
-                <a class="quiet" href={stories::whole_page()} {onclick} target="_blank" rel="noopener">{ "Open in Replicascope" }</a>
+                <h1>{ text::language::title(&app.store().scenario.title) }</h1>
+                <a class="quiet" href={stories::whole_page()} {onclick} target="_blank" rel="noopener">{ tr!("Open in Replicascope") }</a>
             }
         </header>
     }

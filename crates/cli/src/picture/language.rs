@@ -7,12 +7,8 @@ use std::path::Path;
 use replication::scenario::Scenario;
 use scene::language::{self, BYTES_MAX, Catalogue, ENGLISH};
 
+use crate::catalogue::SHIPPED;
 use crate::shown;
-
-const SHIPPED: [(&str, &str); 2] = [
-    ("es", include_str!("../../../../web/languages/es.json")),
-    ("zh", include_str!("../../../../web/languages/zh.json")),
-];
 
 /// From now on, pictures are in the language that `--lang` asks for. Without it they are in the story's, if the command has that.
 pub fn choose(asked: Option<&Path>, story: &Scenario) -> Result<(), String> {
@@ -21,11 +17,12 @@ pub fn choose(asked: Option<&Path>, story: &Scenario) -> Result<(), String> {
     let name = names.and_then(|names| names.last().copied());
     let shipped = SHIPPED.iter().find(|(each, _)| Some(*each) == name);
     let catalogue = match (shipped, asked) {
+        _ if name == Some(ENGLISH) => return Ok(()),
         (Some((_, text)), _) => Catalogue::read(text.as_bytes())?,
-        (None, Some(path)) if name != Some(ENGLISH) => {
+        (None, Some(path)) => {
             read(path).map_err(|why| format!("--lang {}: {why}", shown(path.as_os_str())))?
         }
-        _ => return Ok(()),
+        (None, None) => return Ok(()),
     };
     text::language::speak(Box::leak(Box::new(catalogue)));
     language::open(story);

@@ -9,7 +9,7 @@ use replication::fixes::{Attempt, SEEDS, Sample};
 use replication::primitives::late::Late;
 use replication::primitives::time::SimTime;
 use replication::promise::{PromiseId, State};
-use replication::run::{End, Run};
+use replication::run::{self, End, Run};
 use replication::scenario::Scenario;
 use scene::narration::retold::ChangedBy;
 use scene::timeline::Marker;
@@ -110,6 +110,23 @@ impl CachedRun {
         let is_told = scene::is_told(last.run.as_ref(), &last.index);
         let before = first.or_else(|| is_told.then(|| Rc::new(RefCell::new(last))));
         self.tell_after(before, ChangedBy::Reader);
+    }
+
+    /// Opens the run again, at its start, and so the runs that it is compared with. Their words are then in the
+    /// language that is in use now.
+    pub fn open_again(&mut self) {
+        let run = run::open(Arc::clone(self.run.scenario()), self.run.seed());
+        let last = mem::replace(self, CachedRun::of(run));
+        (self.before, self.harmed) = (last.before, last.harmed);
+        if let Some(before) = &mut self.before {
+            before.cached.borrow_mut().open_again();
+            before.compared = None;
+        }
+        if let Some(harmed) = &mut self.harmed {
+            let at = harmed.run.now();
+            harmed.open_again();
+            harmed.seek(at);
+        }
     }
 
     /// The round of the playground before a change, with its cursor at the violation at which the visitor made it.
@@ -302,7 +319,6 @@ impl CachedRun {
 mod tests {
     use std::cell::Cell;
 
-    use replication::run;
     use replication::scenario::NarrationEvent;
     use serde_json::{Value as Json, json};
 

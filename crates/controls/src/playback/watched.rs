@@ -56,6 +56,14 @@ impl Watched {
         self.forget_pair();
     }
 
+    /// Opens both runs again, at their start, so that their words are in the language that is in use now.
+    pub fn open_again(&self) {
+        for cached in iter::once(&self.own).chain(&*self.beside.borrow()) {
+            cached.borrow_mut().open_again();
+        }
+        self.forget_pair();
+    }
+
     /// Compares this run with the story that a link has changed, so that the narration says what is different.
     pub fn tell_like(&self, story: Box<dyn Run>) {
         self.own.borrow_mut().tell_like(story);

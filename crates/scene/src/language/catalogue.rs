@@ -57,6 +57,30 @@ impl Catalogue {
         Ok(catalogue)
     }
 
+    /// The translation of an entry of the English catalogue, with the placeholders of that entry.
+    pub fn translation_of(&self, english: &CatalogueEntry) -> Option<Vec<String>> {
+        let context = &english.context;
+        let allowed = key(context, &english.english).1.unwrap_or_default();
+        let named = |form: &str, english: &str| {
+            let names = key(context, english).1.unwrap_or_default();
+            let name = |number: usize| names.get(number).filter(|name| allowed.contains(name));
+            let each = form.chars().map(|it| match template::number(it) {
+                Some(number) => name(number).map(|name| format!("{{{name}}}")),
+                None => Some(it.to_string()),
+            });
+            each.collect::<Option<String>>()
+        };
+        if self.plural.is_none() {
+            let form = |it: &String| named(self.find(context, &key(context, it).0, None)?, it);
+            return english.forms.iter().map(form).collect();
+        }
+        let forms = self.texts.get(context)?;
+        let forms = forms.get(&key(context, &english.english).0)?;
+        // Several forms are of no use to a text without a count.
+        let forms = Some(forms).filter(|it| it.len() == 1 || english.forms.len() > 1)?;
+        forms.iter().map(|it| named(it, &english.english)).collect()
+    }
+
     /// Adds a text, unless it is there already, or a form of its translation is empty.
     fn add(&mut self, entry: &CatalogueEntry, forms: usize) -> Result<(), String> {
         let count = entry.forms.len();

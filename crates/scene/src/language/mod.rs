@@ -9,7 +9,7 @@ mod tests;
 
 pub use catalogue::{Catalogue, key};
 pub use file::{BYTES_MAX, CatalogueEntry, CatalogueFile, VERSION};
-pub use plural::ENGLISH_PLURAL;
+pub use plural::{ENGLISH_PLURAL, Plural};
 use replication::scenario::Scenario;
 
 /// The tag of the language that needs no catalogue.

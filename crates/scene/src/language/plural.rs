@@ -17,14 +17,17 @@ const LEVELS: [&[&str]; 6] = [
 ];
 
 /// A rule that has been checked.
-#[derive(Debug, Default)]
-pub(super) struct Plural {
+#[derive(Debug)]
+pub struct Plural {
+    /// How many forms the language has.
     pub forms: usize,
     /// An expression of C in `n`.
     formula: String,
 }
 
 impl Plural {
+    /// Reads a rule.
+    ///
     /// # Errors
     /// What is wrong with the rule.
     pub fn read(rule: &str) -> Result<Plural, String> {

@@ -58,6 +58,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("xtask", &["text", "replication"]),
     ("swarm", &["replication", "history"]),
     ("conformance", &["replication"]),
+    ("extract", &["text", "replication", "scene", "controls"]),
     ("parts", &[]),
     ("trials", &[]),
 ];

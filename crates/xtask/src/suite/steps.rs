@@ -187,6 +187,16 @@ pub const STEPS: &[TestStep] = &[
         check: checks::own_commands,
     },
     TestStep {
+        name: "languages",
+        what: "the English catalogue has exactly the texts of the code, the stories and the lessons",
+        needs: &["build"],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::Quick,
+        usual_s: 5,
+        check: |project, _| verdict(crate::languages::check(project)),
+    },
+    TestStep {
         name: "swarm",
         what: "random scenarios keep what theory guarantees, and break what it does not",
         needs: &["build"],

@@ -33,7 +33,8 @@ use crate::app::stories;
 use crate::workers::fixes::FixWorker;
 pub use playground::ToolbarRequest;
 
-const CHOOSE_FIRST: &str = "Choose first what to compare with: the lecture view then shows both.";
+const CHOOSE_FIRST: &str =
+    text::msg!("Choose first what to compare with: the lecture view then shows both.");
 
 /// The properties of a component that only needs a context.
 #[derive(PartialEq, Properties)]
@@ -333,7 +334,7 @@ impl AppContext {
     /// Opens or closes the lecture view.
     pub fn toggle_lecture(&self) {
         if self.is_choosing() && !self.store.lecture {
-            return self.complain(CHOOSE_FIRST.to_owned());
+            return self.complain(text::tr(CHOOSE_FIRST).to_owned());
         }
         self.show_lecture(!self.store.lecture);
     }
@@ -616,6 +617,12 @@ impl AppContext {
             true => self.player.fork(scenario, at),
             false => self.player.replace(scenario, self.store.seed, at),
         }
+    }
+
+    /// Call this when the language has changed.
+    pub fn reword(&self) {
+        self.search.forget();
+        self.player.reword();
     }
 
     /// Whether the run is over at the cursor. Then the visitor can't do anything there.
