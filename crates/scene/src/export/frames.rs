@@ -8,6 +8,8 @@ use std::fmt::Write;
 use replication::primitives::time::SimTime;
 use replication::scenario::NarrationEvent;
 use text::escape;
+use text::language::{self, sentences, told};
+use text::{msg, tr};
 
 use super::shots::Shot;
 use super::still::Still;
@@ -32,7 +34,7 @@ const DIAGRAM_HEIGHT: (u32, u32) = (30, 64);
 /// The size of a slide. A larger picture of a diagram is laid out for this size and then enlarged, so its type grows.
 pub const SLIDE: (u32, u32) = (960, 540);
 /// The title of a text that has none.
-const UNTITLED: &str = "A figure";
+const UNTITLED: &str = msg!("A figure");
 /// How many of its author's last lines a diagram has.
 const SAID_MAX: usize = 3;
 /// The least height of the stage or the diagram.
@@ -178,7 +180,10 @@ impl Frames {
         }
         out.text += "</g>\n";
         if !self.look.is_exam {
-            let title = text::escape::line(&self.still.run().scenario().title);
+            let title = text::escape::line(match self.still.run().scenario().title.as_str() {
+                UNTITLED => tr(UNTITLED),
+                title => language::title(title),
+            });
             let _ = writeln!(out.text, "<title>{}</title>", escape::markup(&title));
         }
         out.finish()
@@ -225,7 +230,7 @@ impl Frames {
     fn title(&self, shapes: &mut Vec<Shape>) -> u32 {
         match self.still.run().scenario().title.as_str() {
             UNTITLED => MARGIN / 2,
-            title => self.write(title, TITLE, MARGIN / 2, shapes) + MARGIN / 4,
+            title => self.write(language::title(title), TITLE, MARGIN / 2, shapes) + MARGIN / 4,
         }
     }
 
@@ -254,7 +259,7 @@ impl Frames {
             .filter(|it| is_whole && it.on == NarrationEvent::End);
         let said: Vec<&str> = steps
             .map(|(_, say)| say)
-            .chain(last.map(|it| it.say.as_str()))
+            .chain(last.map(|it| told(&it.say)))
             .collect();
         let narrated = || {
             let mut lines = told_lines(run, index).into_iter();
@@ -264,12 +269,12 @@ impl Frames {
                     .filter(|(at, _)| view.window.holds(at.0))
                     .max_by_key(|(at, _)| *at),
             };
-            let title = violation.map(|it| format!("{}.", it.title));
+            let title = violation.map(|it| tr!("{title}.", title = it.title));
             line.map(|(_, say)| say.to_owned()).or(title)
         };
         let headline = match said.is_empty() {
             true => narrated().unwrap_or_default(),
-            false => said[said.len().saturating_sub(SAID_MAX)..].join(" "),
+            false => sentences(&said[said.len().saturating_sub(SAID_MAX)..]),
         };
         Caption {
             headline,

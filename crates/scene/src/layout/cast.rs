@@ -4,6 +4,9 @@ use replication::primitives::ids::{NodeId, Place};
 use replication::scenario::{
     Conflicts, Intervention, ProtocolKind, Scenario, Target, Targets, Versions,
 };
+use text::language::{is_translating, name};
+
+use crate::language::is_square;
 
 /// What decides the positions, besides the size.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -68,7 +71,7 @@ impl Cast {
             is_wordy: has_siblings
                 || structure.keys > 1
                 || !names.items.is_empty()
-                || names.texts.iter().any(|text| text.len() > SHORT_MAX),
+                || names.texts.iter().any(|text| name(text).len() > SHORT_MAX),
             regions: names.regions.len(),
             ..Cast::default()
         };
@@ -87,11 +90,12 @@ impl Cast {
     }
 }
 
-/// How many characters the longest name has.
+/// How many characters the longest name has, as it is shown. In a translation, a square character counts as two.
 fn longest(names: &[String]) -> usize {
+    let length = |it: char| 1 + usize::from(is_square(it) && is_translating());
     names
         .iter()
-        .fold(0, |most, name| most.max(name.chars().count()))
+        .fold(0, |most, it| most.max(name(it).chars().map(length).sum()))
 }
 
 /// Whether the stage draws a proxy.

@@ -2,6 +2,8 @@
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::trace::Seq;
+use text::language::{tr, tr_in};
+use text::msg;
 
 use super::chips::{ChipShape, Flight, half_size, tone};
 use crate::picture::geometry::{Curve, Point};
@@ -19,94 +21,103 @@ const WRITE: WriteId = WriteId(7);
 const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     (
         ChipShape::Request,
-        "Value with an outline",
+        msg!(context: "what a sign looks like", "Value with an outline"),
         "$40",
-        "A client’s write. It keeps its colour everywhere.",
+        msg!("A client’s write. It keeps its colour everywhere."),
     ),
     (
         ChipShape::Replicate,
-        "Value",
+        msg!(context: "what a sign looks like", "Value"),
         "$40",
-        "That write, on its way to another copy.",
+        msg!("That write, on its way to another copy."),
     ),
     (
         ChipShape::NoOp,
-        "Small bar",
+        msg!(context: "what a sign looks like", "Small bar"),
         "",
-        "The first log entry of a new leader, on its way to another copy. It changes no data.",
+        msg!(
+            "The first log entry of a new leader, on its way to another copy. It changes no data."
+        ),
     ),
     (
         ChipShape::AckCheck,
-        "Green disc with a tick",
+        msg!(context: "what a sign looks like", "Green disc with a tick"),
         "",
-        "“I have it”: a copy tells the sender.",
+        msg!("“I have it”: a copy tells the sender."),
     ),
     (
         ChipShape::Done,
-        "Green ring with a tick",
+        msg!(context: "what a sign looks like", "Green ring with a tick"),
         "",
-        "“Done”: the client hears that its write is safe. How safe it is depends on the settings.",
+        msg!(
+            "“Done”: the client hears that its write is safe. How safe it is depends on the settings."
+        ),
     ),
     (
         ChipShape::ReadRequest,
-        "Circle with a question mark",
+        msg!(context: "what a sign looks like", "Circle with a question mark"),
         "",
-        "A client asks for a value.",
+        msg!("A client asks for a value."),
     ),
     (
         ChipShape::Answer,
-        "Value with a blue outline",
+        msg!(context: "what a sign looks like", "Value with a blue outline"),
         "$40",
-        "The answer: a value, in the colour of the write that made it.",
+        msg!("The answer: a value, in the colour of the write that made it."),
     ),
     (
         ChipShape::Refusal,
-        "Oval with a reason",
-        "too few",
-        "A refusal: no answer rather than a wrong one.",
+        msg!(context: "what a sign looks like", "Oval with a reason"),
+        msg!(context: "on a message", "too few"),
+        msg!("A refusal: no answer rather than a wrong one."),
     ),
     (
         ChipShape::Heartbeat,
-        "Dot",
+        msg!(context: "what a sign looks like", "Dot"),
         "",
-        "“I am alive.” If none arrives for long, the sender is considered down.",
+        msg!("“I am alive.” If none arrives for long, the sender is considered down."),
     ),
     (
         ChipShape::VoteRequest,
-        "Box with a question mark",
+        msg!(context: "what a sign looks like", "Box with a question mark"),
         "",
-        "“May I lead?”",
+        msg!("“May I lead?”"),
     ),
-    (ChipShape::Vote, "Box with a tick", "", "“You may.”"),
+    (
+        ChipShape::Vote,
+        msg!(context: "what a sign looks like", "Box with a tick"),
+        "",
+        msg!("“You may.”"),
+    ),
     (
         ChipShape::Appoint,
-        "Box with a crown",
+        msg!(context: "what a sign looks like", "Box with a crown"),
         "",
-        "“Lead!”: the failover manager, or whoever counted the votes, appoints a replica.",
+        msg!("“Lead!”: the failover manager, or whoever counted the votes, appoints a replica."),
     ),
     (
         ChipShape::Hint,
-        "Value in a box",
+        msg!(context: "what a sign looks like", "Value in a box"),
         "$40",
-        "A hint: kept for a replica that can’t be reached.",
+        msg!("A hint: kept for a replica that can’t be reached."),
     ),
     (
         ChipShape::Handoff,
-        "Value in a box with an outline",
+        msg!(context: "what a sign looks like", "Value in a box with an outline"),
         "$40",
-        "The hint, handed over once the replica is back.",
+        msg!("The hint, handed over once the replica is back."),
     ),
     (
         ChipShape::Repair,
-        "Circle with a plus",
+        msg!(context: "what a sign looks like", "Circle with a plus"),
         "",
-        "A repair: a value that a copy misses.",
+        msg!("A repair: a value that a copy misses."),
     ),
     (
         ChipShape::Snapshot,
-        "Stack of squares",
-        "all",
-        "A snapshot: all data at once.",
+        msg!(context: "what a sign looks like", "Stack of squares"),
+        msg!(context: "on a message", "all"),
+        msg!("A snapshot: all data at once."),
     ),
 ];
 
@@ -125,9 +136,9 @@ pub struct LegendRow {
 pub fn legend() -> Vec<LegendRow> {
     let row =
         |(shape, looks, text, words): &(ChipShape, &'static str, &str, &'static str)| LegendRow {
-            flight: flight(*shape, text),
-            looks,
-            words,
+            flight: flight(*shape, tr_in("on a message", text)),
+            looks: tr_in("what a sign looks like", looks),
+            words: tr(words),
         };
     ROWS.iter().map(row).collect()
 }

@@ -14,6 +14,8 @@ use replication::primitives::time::SimTime;
 use replication::promise::AnyViolation;
 use replication::run::Run;
 use replication::trace::{Kind, MessageKind, Record, Seq};
+use text::language::joined;
+use text::tr;
 
 use crate::layout::Layout;
 use crate::picture::geometry::Point;
@@ -204,14 +206,18 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
             let values = answered
                 .iter()
                 .map(|(key, held)| moment.shown(*key, held.value));
-            values.collect::<Vec<String>>().join(" · ")
+            joined(&values.collect::<Vec<String>>(), &|one, next| {
+                tr!("{one} · {next}")
+            })
         }
         (ChipShape::Request, Some(write)) => moment.requested(write),
         (ChipShape::Replicate | ChipShape::Hint | ChipShape::Handoff, Some(write)) => {
             moment.written(write)
         }
-        (ChipShape::Snapshot, _) => "all".to_owned(),
-        (ChipShape::Refusal, _) if moment.has_many_leaders() => "refused".to_owned(),
+        (ChipShape::Snapshot, _) => tr!(context: "on a message", "all").to_owned(),
+        (ChipShape::Refusal, _) if moment.has_many_leaders() => {
+            tr!(context: "a request", "refused").to_owned()
+        }
         (ChipShape::Refusal, _) => refusal(message.kind).to_owned(),
         _ => String::new(),
     };
@@ -299,9 +305,9 @@ fn shape(message: &Message, asks: bool) -> ChipShape {
 /// Why a client gets no answer, in a word or two.
 fn refusal(kind: MessageKind) -> &'static str {
     match kind {
-        MessageKind::TooStale => "misses it",
-        MessageKind::PositionLost => "lost",
-        _ => "too few",
+        MessageKind::TooStale => tr!(context: "on a message", "misses it"),
+        MessageKind::PositionLost => tr!(context: "on a message", "lost"),
+        _ => tr!(context: "on a message", "too few"),
     }
 }
 
@@ -362,32 +368,49 @@ fn aria(
         .map(|write| format!(" {}", write.0))
         .unwrap_or_default();
     let what = match shape {
-        ChipShape::Request | ChipShape::Replicate => format!("Write{number}"),
-        ChipShape::NoOp => "A new leader’s first entry, no write".to_owned(),
-        ChipShape::AckCheck if write.is_none() => "Acknowledgement".to_owned(),
-        ChipShape::AckCheck => format!("Acknowledgement of write{number}"),
-        ChipShape::Done => format!("“Done” for write{number}"),
-        ChipShape::ReadRequest => "Read".to_owned(),
-        ChipShape::Answer => format!("Answer {text}"),
-        ChipShape::Refusal => format!("Refusal: {text}"),
-        ChipShape::Hint => format!("Hint with write{number}"),
-        ChipShape::Handoff => format!("Hand-off of write{number}"),
-        ChipShape::Repair => format!("Repair with write{number}"),
-        ChipShape::Compare => "Comparison".to_owned(),
-        ChipShape::Snapshot => "Snapshot".to_owned(),
-        ChipShape::Inspect => "“Which writes do you have?”".to_owned(),
-        ChipShape::Inspected => "How far it is".to_owned(),
-        ChipShape::Pulse => "Sign of life".to_owned(),
-        ChipShape::Heartbeat if message.kind == MessageKind::Ask => "Question".to_owned(),
-        ChipShape::Heartbeat => "Heartbeat".to_owned(),
-        ChipShape::VoteRequest => "Request for a vote".to_owned(),
-        ChipShape::Vote => "Vote".to_owned(),
-        ChipShape::Appoint => "Appointment as leader".to_owned(),
-        ChipShape::Ask => "Question".to_owned(),
-        ChipShape::Told => "Reply".to_owned(),
+        ChipShape::Request | ChipShape::Replicate => match write {
+            Some(WriteId(number)) => tr!(context: "a message", "Write {number}"),
+            None => tr!(context: "a message", "Write").to_owned(),
+        },
+        ChipShape::NoOp => tr!("A new leader’s first entry, no write").to_owned(),
+        ChipShape::AckCheck if write.is_none() => {
+            tr!(context: "a message", "Acknowledgement").to_owned()
+        }
+        ChipShape::AckCheck => {
+            tr!(context: "a message; the number brings its space", "Acknowledgement of write{number}")
+        }
+        ChipShape::Done => {
+            tr!(context: "a message; the number brings its space", "“Done” for write{number}")
+        }
+        ChipShape::ReadRequest => tr!(context: "a message", "Read").to_owned(),
+        ChipShape::Answer => tr!(context: "a message", "Answer {text}"),
+        ChipShape::Refusal => tr!("Refusal: {text}"),
+        ChipShape::Hint => {
+            tr!(context: "a message; the number brings its space", "Hint with write{number}")
+        }
+        ChipShape::Handoff => {
+            tr!(context: "a message; the number brings its space", "Hand-off of write{number}")
+        }
+        ChipShape::Repair => {
+            tr!(context: "a message; the number brings its space", "Repair with write{number}")
+        }
+        ChipShape::Compare => tr!(context: "a message", "Comparison").to_owned(),
+        ChipShape::Snapshot => tr!(context: "a message", "Snapshot").to_owned(),
+        ChipShape::Inspect => tr!("“Which writes do you have?”").to_owned(),
+        ChipShape::Inspected => tr!(context: "a message", "How far it is").to_owned(),
+        ChipShape::Pulse => tr!(context: "a message", "Sign of life").to_owned(),
+        ChipShape::Heartbeat if message.kind == MessageKind::Ask => {
+            tr!(context: "a message", "Question").to_owned()
+        }
+        ChipShape::Heartbeat => tr!(context: "a message", "Heartbeat").to_owned(),
+        ChipShape::VoteRequest => tr!(context: "a message", "Request for a vote").to_owned(),
+        ChipShape::Vote => tr!(context: "a message", "Vote").to_owned(),
+        ChipShape::Appoint => tr!(context: "a message", "Appointment as leader").to_owned(),
+        ChipShape::Ask => tr!(context: "a message", "Question").to_owned(),
+        ChipShape::Told => tr!(context: "a message", "Reply").to_owned(),
     };
     let (from, to) = (moment.place(message.from), moment.place(message.to));
-    format!("{what}, from {from} to {to}")
+    tr!("{what}, from {from} to {to}")
 }
 
 /// How many records to look back for an answer's values. One step never makes more.

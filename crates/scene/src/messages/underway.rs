@@ -3,6 +3,7 @@
 use replication::primitives::ids::Place;
 use replication::run::Run;
 use replication::trace::{MessageKind, Seq};
+use text::tr;
 
 use crate::phrases::events::what;
 use crate::quantity::duration;
@@ -37,9 +38,17 @@ pub fn underway(run: &dyn Run, index: &SceneIndex) -> Vec<Underway> {
         let (sending, message) = now.message(*seq)?;
         let trip = Trip::of(&now, sending, &message);
         let left_us = trip.ends_us.checked_sub(now.now_us).filter(|us| *us > 0)?;
-        let fate = match trip.end {
-            TripEnd::Lost => "is on the wire, and will be lost".to_owned(),
-            _ => format!("is due in {}", duration(left_us)),
+        let (what, from, to) = (
+            what(&now, &message),
+            now.place(message.from),
+            now.place(message.to),
+        );
+        let says = match trip.end {
+            TripEnd::Lost => tr!("{what} from {from} to {to} is on the wire, and will be lost."),
+            _ => tr!(
+                "{what} from {from} to {to} is due in {time}.",
+                time = duration(left_us)
+            ),
         };
         Some(Underway {
             seq: *seq,
@@ -47,12 +56,7 @@ pub fn underway(run: &dyn Run, index: &SceneIndex) -> Vec<Underway> {
             to: message.to,
             kind: message.kind,
             chatter: is_chatter(message.kind, asks),
-            says: format!(
-                "{} from {} to {} {fate}.",
-                what(&now, &message),
-                now.place(message.from),
-                now.place(message.to)
-            ),
+            says,
         })
     };
     now.in_flight().iter().filter_map(underway).collect()

@@ -6,6 +6,7 @@ use replication::promise::{AnyViolation, Promise, PromiseId};
 use replication::run::Run;
 use replication::scenario::{Narration, NarrationEvent, Scenario, StepTrigger};
 use replication::trace::{Kind, Seq};
+use text::language;
 
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
@@ -87,6 +88,7 @@ pub(crate) struct NarrationLine<'a> {
     pub after: usize,
     /// The time from which it is said, once these records have happened.
     pub at: SimTime,
+    /// Its words, as they are shown: those of a shipped story are translated already.
     pub say: &'a str,
 }
 
@@ -107,7 +109,11 @@ pub(crate) fn step_lines<'a>(
     index: &'a SceneIndex,
 ) -> impl Iterator<Item = NarrationLine<'a>> {
     let (run, records) = (now.run, now.run.records());
-    index.step_lines().iter().filter_map(move |(cue, say)| match *cue {
+    let lines = index
+        .step_lines()
+        .iter()
+        .map(|(cue, say)| (*cue, language::told(say)));
+    lines.filter_map(move |(cue, say)| match cue {
         StepTrigger::Ended(op) => {
             let (ended, _) = now.index.op(op)?.ended?;
             // If the step sees something wrong, its line is the one about that.
@@ -135,7 +141,7 @@ pub(crate) fn lines<'a>(
             NarrationEvent::End => now.run.ended().map(|_| usize::MAX),
             event => set_off(now, event, number),
         };
-        Some(NarrationLine::after(now, after?, &line.say))
+        Some(NarrationLine::after(now, after?, language::told(&line.say)))
     });
     let retold = index.retold().iter();
     let retold = retold.map(|(after, say)| NarrationLine::after(now, *after, say));

@@ -2,6 +2,7 @@
 
 use replication::run::Run;
 use replication::trace::{Kind, Outcome};
+use text::tr;
 
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
@@ -47,14 +48,14 @@ pub fn discarded_writes(run: &dyn Run, index: &SceneIndex) -> Vec<DiscardedWrite
         let told = matches!(ended, Some((_, Outcome::Written { .. })));
         let client = now.names.client(facts.op.client);
         let heard = match ended {
-            Some((_, Outcome::Written { .. })) => format!("{client} had heard “done”"),
-            Some(_) => format!("{client} never heard whether it was done"),
-            None => format!("{client} still waits"),
+            Some((_, Outcome::Written { .. })) => tr!("{client} had heard “done”"),
+            Some(_) => tr!("{client} never heard whether it was done"),
+            None => tr!("{client} still waits"),
         };
         let (number, key) = (now.number(write), now.names.key(facts.key));
-        let words = format!(
-            "{number}, {key}: {} discarded it. {heard}.",
-            now.names.node(node)
+        let words = tr!(
+            "{number}, {key}: {replica} discarded it. {heard}.",
+            replica = now.names.node(node)
         );
         list.push(DiscardedWrite {
             number: write.0,

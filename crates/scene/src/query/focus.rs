@@ -5,6 +5,7 @@ use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::scenario::ProtocolKind;
 use replication::trace::{Action, Kind, Seq};
+use text::tr;
 
 /// The selected violation, with everybody and everything that is part of it.
 #[derive(Clone, Debug, Default)]
@@ -55,10 +56,9 @@ impl Focus {
         }
         let kinds = || violation.evidence.iter().filter_map(|seq| kind(*seq));
         let is_named = |op: OpId| {
-            let rest = violation
-                .title
-                .strip_prefix(run.scenario().names.client(op.client));
-            rest.is_some_and(|rest| rest.starts_with('’'))
+            let writer = run.scenario().names.client(op.client);
+            // This must be the same text that the promise has made its title from.
+            violation.title == tr!("{writer}’s change was dropped, and nobody was told")
         };
         focus.lost = kinds().find_map(|kind| match (violation.promise, *kind) {
             // The evidence has both writes of a conflict. Only the title says whose was dropped.

@@ -10,6 +10,7 @@ use replication::primitives::ids::{
 use replication::run::{ClientView, NodeView, Run};
 use replication::scenario::{Names, Options, ProtocolKind, ReadPolicy, Structure};
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
+use text::tr;
 
 use crate::quantity::listed;
 use crate::query::index::SceneIndex;
@@ -107,7 +108,7 @@ impl<'a> Moment<'a> {
     /// "photo and balance".
     pub fn key_names(&self, keys: KeySet) -> String {
         let names: Vec<&str> = keys.iter().map(|key| self.names.key(key)).collect();
-        text::phrase::listed(&names)
+        listed(&names)
     }
 
     /// "#7".
@@ -119,7 +120,11 @@ impl<'a> Moment<'a> {
     /// Then no replica shows a #6.
     pub fn number_sent(&self, write: WriteId) -> String {
         match self.index.repeats(write, self.happened) {
-            Some(earlier) => format!("#{} (same as #{})", write.0, earlier.0),
+            Some(earlier) => tr!(
+                "#{number} (same as #{earlier})",
+                number = write.0,
+                earlier = earlier.0
+            ),
             None => self.number(write),
         }
     }
@@ -128,7 +133,11 @@ impl<'a> Moment<'a> {
     pub fn held(&self, held: Held) -> String {
         match (held.value, held.write) {
             (Value::Absent, _) | (_, None) => self.value(held.value),
-            (value, Some(write)) => format!("{} (#{})", self.value(value), write.0),
+            (value, Some(write)) => tr!(
+                "{value} ({write})",
+                value = self.value(value),
+                write = self.number(write)
+            ),
         }
     }
 
@@ -137,7 +146,7 @@ impl<'a> Moment<'a> {
         self.names
             .items
             .get(usize::from(item.0))
-            .map_or("", String::as_str)
+            .map_or("", |item| text::language::name(item))
     }
 
     /// A value as people see it: a number has a true minus sign, and a set is a list of its items.
@@ -151,7 +160,7 @@ impl<'a> Moment<'a> {
     /// A value in a sentence. A text is in quotes.
     pub fn quoted(&self, value: Value) -> String {
         match value {
-            Value::Text(_) => format!("“{}”", self.value(value)),
+            Value::Text(_) => tr!("“{value}”", value = self.value(value)),
             _ => self.value(value),
         }
     }

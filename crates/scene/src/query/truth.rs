@@ -2,8 +2,9 @@
 
 use replication::primitives::ids::{ClientId, KeyId, Value, WriteId};
 use replication::trace::Outcome;
+use text::{tr, trn};
 
-use crate::quantity::{count, listed};
+use crate::quantity::listed;
 use crate::query::moment::Moment;
 use crate::query::trace_index::Acked;
 
@@ -34,14 +35,17 @@ impl Truth {
 pub(crate) fn truth(now: &Moment<'_>, key: KeyId) -> Option<Truth> {
     let front = now.truths(key)?;
     let of = now.copies(key).len();
-    let copies = count(of as u64, "copy", "copies");
+    let copies = trn!(of, "{of} copy", "{of} copies");
     let writes: Vec<WriteId> = front.acked.iter().map(|acked| acked.write).collect();
     if front.merged.is_some() {
         // How many replicas show everything that was acknowledged.
         let whole = now
             .replicas()
             .filter(|node| !now.is_stale(key, &node.held, &node.siblings));
-        let note = format!("all that is “done”, on {} of {copies}", whole.count());
+        let note = tr!(
+            "all that is “done”, on {have} of {copies}",
+            have = whole.count()
+        );
         return Some(Truth {
             writes,
             merged: front.merged,
@@ -56,7 +60,7 @@ pub(crate) fn truth(now: &Moment<'_>, key: KeyId) -> Option<Truth> {
         return Some(Truth {
             writes: vec![surfaced.write],
             merged: None,
-            note: format!("{number}, never “done”, but seen, on {on} of {copies}"),
+            note: tr!("{number}, never “done”, but seen, on {on} of {copies}"),
         });
     }
     Some(Truth {
@@ -72,38 +76,50 @@ fn note(now: &Moment<'_>, key: KeyId, front: &[Acked], copies: &str) -> String {
     let have = |acked: &Acked| now.holders(acked).len();
     let have = front.iter().map(have).min().unwrap_or(0);
     if have == 0 {
-        return format!("{number} was “done”, but it is lost: no disk has it");
+        return trn!(
+            numbers.len(),
+            "{number} was “done”, but it is lost: no disk has it",
+            "{number} was “done”, but it is lost: no disk has it"
+        );
     }
     let [acked] = front else {
-        let all = if numbers.len() == 2 { "both" } else { "all" };
-        return format!("{number}, “done”, {all} kept, on {have} of {copies}");
+        return match numbers.len() {
+            2 => tr!("{number}, “done”, both kept, on {have} of {copies}"),
+            _ => tr!("{number}, “done”, all kept, on {have} of {copies}"),
+        };
     };
     if now.is_abandoned(acked) {
-        return format!("{number}, “done”, on {have} of {copies}, to be discarded");
+        return tr!("{number}, “done”, on {have} of {copies}, to be discarded");
     }
     if let Some(surfaced) = now.surfaced(key, acked) {
         let (other, on) = (now.number(surfaced.write), surfaced.on);
-        return format!(
+        return tr!(
             "{number} is the last “done” write; {other} is not “done”, and is on {on} of {copies}"
         );
     }
-    let unheard = unheard(now, acked.write).map_or(String::new(), |client| {
-        format!(", but {} got no answer", now.names.client(client))
+    let but_no_answer = unheard(now, acked.write).map_or(String::new(), |client| {
+        tr!(
+            ", but {client} got no answer",
+            client = now.names.client(client)
+        )
     });
     // If each replica evaluates a statement for itself, the values may differ.
     let made = now.values_of(key, acked.write);
     if made > 1 {
-        return format!(
-            "{number}, “done”, on {have} of {copies}, as {made} different values{unheard}"
+        return trn!(
+            made,
+            "{number}, “done”, on {have} of {copies}, as {made} different value{but_no_answer}",
+            "{number}, “done”, on {have} of {copies}, as {made} different values{but_no_answer}"
         );
     }
     // Without a log, a replica may have a later write in its place.
     match now.replaced(key, acked) {
-        0 => format!("{number}, “done”, on {have} of {copies}{unheard}"),
-        newer => format!(
-            "{number}, “done”, on {} of {copies}{unheard}; {newer} {} a newer one",
-            have - newer,
-            if newer == 1 { "has" } else { "have" }
+        0 => tr!("{number}, “done”, on {have} of {copies}{but_no_answer}"),
+        newer => trn!(
+            newer,
+            "{number}, “done”, on {have} of {copies}{but_no_answer}; {newer} has a newer one",
+            "{number}, “done”, on {have} of {copies}{but_no_answer}; {newer} have a newer one",
+            have = have - newer
         ),
     }
 }

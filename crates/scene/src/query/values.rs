@@ -2,6 +2,7 @@
 
 use replication::primitives::ids::{Change, Function, KeyId, Value, WriteId};
 use replication::scenario::ShownAs;
+use text::{tr, trn};
 
 use crate::picture::tone::Hue;
 use crate::query::moment::Moment;
@@ -25,13 +26,14 @@ impl Moment<'_> {
                 format!("{sign}${}", number.unsigned_abs())
             }
             Value::Set(items) if self.is_counted(value) => {
-                format!("{} items", items.iter().count())
+                let count = items.iter().count();
+                trn!(count, "{count} item", "{count} items")
             }
             Value::Set(items) if items.iter().next().is_some() => {
                 let items: Vec<&str> = items.iter().map(|item| self.item(item)).collect();
                 items.join(", ")
             }
-            Value::Absent | Value::Set(_) => "empty".to_owned(),
+            Value::Absent | Value::Set(_) => tr!(context: "a value", "empty").to_owned(),
             _ => self.value(value),
         }
     }
@@ -53,7 +55,7 @@ impl Moment<'_> {
     /// The same for a write that may not have begun.
     pub fn change(&self, key: KeyId, change: Change) -> String {
         match change {
-            Change::Set(Value::Absent) => "erase".to_owned(),
+            Change::Set(Value::Absent) => tr!(context: "a write that deletes", "erase").to_owned(),
             Change::Set(value) => self.shown(key, value),
             Change::Add(by) => {
                 let sign = if by < 0 { "" } else { "+" };

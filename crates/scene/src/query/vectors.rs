@@ -3,6 +3,7 @@
 use replication::primitives::ids::{Dot, NodeId, Vector, Version, WriteId};
 use replication::scenario::{Conflicts, Versions};
 use replication::trace::{Detail, DetailKind, Kind, Record};
+use text::tr;
 
 use crate::query::moment::Moment;
 
@@ -43,7 +44,7 @@ impl<'a> Moment<'a> {
             let name = || self.names.node(node);
             match own {
                 Some(Dot { counter, .. }) if counter > count + 1 => {
-                    Some(format!("{} {counter} (saw {count})", name()))
+                    Some(tr!("{replica} {counter} (saw {count})", replica = name()))
                 }
                 Some(Dot { counter, .. }) => Some(format!("{} {counter}", name())),
                 None => (count > 0).then(|| format!("{} {count}", name())),

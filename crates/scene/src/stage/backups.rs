@@ -2,9 +2,10 @@
 
 use replication::run::Run;
 use replication::trace::Kind;
+use text::{tr, trn};
 
 use crate::picture::tone::Tone;
-use crate::quantity::{count, listed, moment};
+use crate::quantity::{listed, moment};
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 
@@ -52,12 +53,12 @@ fn strip(now: &Moment<'_>) -> Option<BackupStrip> {
     let row = |backup: &replication::run::BackupView| {
         let at = moment(backup.at.0);
         let (mark, fate) = match backup.worked {
-            true => ("✓", "there is a copy"),
-            false => ("✗", "failed, and nobody was told"),
+            true => ("✓", tr!("there is a copy")),
+            false => ("✗", tr!("failed, and nobody was told")),
         };
         BackupRow {
             at_us: backup.at.0,
-            words: format!("{at}: {fate}"),
+            words: tr!("{at}: {fate}"),
             at,
             worked: backup.worked,
             mark,
@@ -75,19 +76,24 @@ fn strip(now: &Moment<'_>) -> Option<BackupStrip> {
         .collect();
     let (words, tone) = match (good.len() as u64, failed) {
         (0, true) => (
-            "There is no backup: they fail, and nobody is told.".to_owned(),
+            tr!("There is no backup: they fail, and nobody is told.").to_owned(),
             Tone::Bad,
         ),
-        (0, false) => ("There is no backup yet.".to_owned(), Tone::Muted),
+        (0, false) => (tr!("There is no backup yet.").to_owned(), Tone::Muted),
         (kept, failed) => {
-            let backups = count(kept, "backup is", "backups are");
-            let fate = if failed {
-                "; the last one failed, and nobody was told"
+            let last_failed = if failed {
+                tr!("; the last one failed, and nobody was told")
             } else {
                 ""
             };
             let tone = if failed { Tone::Bad } else { Tone::Ok };
-            (format!("{backups} kept, of {}{fate}.", listed(&good)), tone)
+            let words = trn!(
+                kept,
+                "{kept} backup is kept, of {times}{last_failed}.",
+                "{kept} backups are kept, of {times}{last_failed}.",
+                times = listed(&good)
+            );
+            (words, tone)
         }
     };
     Some(BackupStrip { rows, words, tone })

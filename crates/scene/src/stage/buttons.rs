@@ -4,6 +4,8 @@
 //! when the visitor points, taps or tabs. So they take the room that texts leave, and cover none.
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
+use text::language::capital;
+use text::tr;
 
 use super::pen::{Pen, Style};
 use super::picture::Stage;
@@ -68,11 +70,20 @@ impl Stage {
                 continue;
             }
             let client = ClientId(i as u8);
+            let name = &person.name;
             let both = [
-                (Press::Write(client), "Write", "write"),
-                (Press::Read(client), "Read", "read"),
+                (
+                    Press::Write(client),
+                    tr!(context: "button", "Write"),
+                    tr!("Let {name} write"),
+                ),
+                (
+                    Press::Read(client),
+                    tr!(context: "button", "Read"),
+                    tr!("Let {name} read"),
+                ),
             ];
-            for (place, (press, word, verb)) in both.into_iter().enumerate() {
+            for (place, (press, word, aria)) in both.into_iter().enumerate() {
                 let rect = seat.buttons.cell(2, 1, place).inset(0.25 * m.gap, 0.0);
                 let mut pen = Pen::new(m);
                 pen.rect("face", rect, 0.8 * m.gap);
@@ -87,7 +98,7 @@ impl Stage {
                     class: "button",
                     rect,
                     shapes: pen.shapes,
-                    aria: format!("Let {} {verb}", person.name),
+                    aria,
                 });
             }
         }
@@ -103,13 +114,19 @@ impl Stage {
         texts.extend(cuts.map(|wire| Rect::around(wire.curve.at(0.5), m.chip_r, m.chip_r)));
         for (i, node) in self.nodes.iter().enumerate() {
             let id = NodeId(i as u8);
-            let (press, verb) = match node.up {
-                true => (Press::Crash(id), "Crash"),
-                false => (Press::Restart(id), "Restart"),
+            let (press, aria) = match node.up {
+                true => (
+                    Press::Crash(id),
+                    tr!("crash {replica}", replica = node.name),
+                ),
+                false => (
+                    Press::Restart(id),
+                    tr!("restart {replica}", replica = node.name),
+                ),
             };
             let (corner, body) = (self.layout.nodes[i].switch(), node.rect);
             let left = Point::new(body.x - ICON_R, body.centre().y);
-            let aria = format!("{verb} {}", node.name);
+            let aria = capital(&aria);
             let mut places = [
                 corner,
                 corner.moved(6.0, -6.0),
@@ -142,16 +159,27 @@ impl Stage {
             let (press, aria) = match (wire.is_cut, other) {
                 (false, Some(to)) => (
                     Press::Cut(node, other),
-                    format!("Cut {} from {}", name(node), name(to)),
+                    tr!(
+                        "Cut {replica} from {other}",
+                        replica = name(node),
+                        other = name(to)
+                    ),
                 ),
-                (false, None) => (Press::Cut(node, other), format!("Cut {} off", name(node))),
+                (false, None) => (
+                    Press::Cut(node, other),
+                    tr!("Cut {replica} off", replica = name(node)),
+                ),
                 (true, Some(to)) => {
-                    let aria = format!("Heal the link between {} and {}", name(node), name(to));
+                    let aria = tr!(
+                        "Heal the link between {replica} and {other}",
+                        replica = name(node),
+                        other = name(to)
+                    );
                     (Press::Heal(node, other), aria)
                 }
                 (true, None) => (
                     Press::Heal(node, other),
-                    format!("Heal the links of {}", name(node)),
+                    tr!("Heal the links of {replica}", replica = name(node)),
                 ),
             };
             let mut places = along.iter().map(|t| wire.curve.at(1.0 - t));

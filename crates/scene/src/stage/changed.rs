@@ -7,6 +7,7 @@
 use replication::primitives::ids::{Held, KeyId, NodeId, OpId, Place, Places, WriteId};
 use replication::scenario::Conflicts;
 use replication::trace::Kind;
+use text::tr;
 
 use super::exchange::Exchange;
 use super::pen::Style;
@@ -202,14 +203,14 @@ pub(super) fn draw_tags(
     wires: &mut [Wire],
     signs: &mut Signs<'_>,
 ) {
-    const WORD: &str = "was";
     let m = &context.layout.metrics;
     let bodies = Vec::from_iter(nodes.iter().map(|node| node.rect));
     for (node, (text, write), is_bad) in &context.changes.tags {
         let Some(body) = bodies.get(usize::from(node.0)).copied() else {
             continue;
         };
-        let word_w = signs.pen.tag_size(WORD).0;
+        let was = tr!(context: "before a copy’s earlier value", "was");
+        let word_w = signs.pen.tag_size(was).0;
         let value_w = (width(text, Face::Title, m.small) + m.small).min(9.0 * m.small);
         let (w, h) = (word_w + value_w + 3.0, m.line + 4.0);
         let wish = Wish {
@@ -235,7 +236,7 @@ pub(super) fn draw_tags(
         pen.tether(tone, &spot);
         pen.rect(&format!("tag-body of-past {tone}"), at, 0.5 * h);
         let word = Rect { w: word_w, ..at };
-        pen.note(&format!("tag {tone}"), word, TextAnchor::Middle, WORD);
+        pen.note(&format!("tag {tone}"), word, TextAnchor::Middle, was);
         let pill = Rect::new(word.right(), at.y + 3.0, value_w, h - 6.0);
         pen.rect(&format!("pill of-past {hue}"), pill, 0.5 * pill.h);
         let class = format!("noted on-hue {hue}");

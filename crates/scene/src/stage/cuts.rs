@@ -3,6 +3,7 @@
 use replication::primitives::ids::{Place, Places};
 use replication::scenario::Topology;
 use replication::trace::Kind;
+use text::tr;
 
 use super::Context;
 use super::pen::slack;
@@ -74,7 +75,7 @@ pub(super) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs
                 told.push(wire.link);
             }
         } else if is_ring && one != other && wire.stands && distances == 0 {
-            distances |= u64::from(tag(signs, wire, "t-muted", "ring: one way round"));
+            distances |= u64::from(tag(signs, wire, "t-muted", tr!("ring: one way round")));
         } else if !is_ring
             && one != other
             && far_us >= FAR_US
@@ -87,7 +88,7 @@ pub(super) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs
                 signs,
                 wire,
                 "t-muted",
-                &format!("{} apart", duration(far_us)),
+                &tr!("{time} apart", time = duration(far_us)),
             ) {
                 distances |= pair;
             }
@@ -132,10 +133,16 @@ fn words(now: &Moment<'_>, these: Places, those: Places, both: bool) -> String {
         }
         _ => false,
     });
-    let ways = if both { "cut" } else { "cut one way" };
+    let ways = if both {
+        tr!(context: "state of a link", "cut")
+    } else {
+        tr!(context: "state of a link", "cut one way")
+    };
     match began.map_or(0, |record| now.now_us.saturating_sub(record.at.0)) {
         0..1000 => ways.to_owned(),
-        for_us => format!("{ways} for {}", duration(for_us)),
+        for_us => {
+            tr!(context: "a state, and how long it has lasted", "{state} for {time}", state = ways, time = duration(for_us))
+        }
     }
 }
 

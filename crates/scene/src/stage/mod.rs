@@ -179,7 +179,9 @@ fn drawn(
         }
         .inset(1.4 * m.gap, 0.0);
         let style = Style(Face::Title, m.small, "t-muted region-name");
-        let w = signs.pen.text(style, line, TextAnchor::Start, name);
+        let w = signs
+            .pen
+            .text(style, line, TextAnchor::Start, text::language::name(name));
         signs.reserve(Rect { w, ..line });
     }
     let mut wires = wires::wires(context);

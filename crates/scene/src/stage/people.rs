@@ -4,9 +4,11 @@ use replication::primitives::ids::Place;
 use replication::run::ClientView;
 use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Outcome};
+use text::tr;
 
 use super::pen::{Pen, classes};
 use super::picture::Actor;
+use super::spoken::with_comma;
 use super::waits::Wait;
 use super::{Context, screen};
 use crate::picture::glyphs;
@@ -22,7 +24,7 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
     let name = now.names.client(client.id);
     let harm = context.last[number].and_then(|last| screen::harm(context, &last));
     let is_bad = harm.is_some() || (!context.is_exam && context.focus.clients.contains(&client.id));
-    let mut aria = format!("{name}, {}", doing(now, client));
+    let mut aria = with_comma(name, &doing(now, client));
 
     let mut pen = Pen::new(m);
     let at = seat.body.centre();
@@ -46,7 +48,11 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
         wait.draw(&mut pen, seat.wait, at.x);
     }
     if let Some(violation) = harm {
-        aria += &format!(", broken promise: {}", violation.promise.title());
+        let more = tr!(
+            ", broken promise: {title}",
+            title = tr(violation.promise.title())
+        );
+        aria = tr!("{aria}{more}");
     }
     Actor {
         place: Place::Client(client.id),
@@ -68,8 +74,11 @@ pub(crate) fn aside(moment: &Moment<'_>, client: &ClientView) -> Option<(Vec<Str
         let names: Vec<&str> = nodes.map(|node| moment.names.node(node.id)).collect();
         let names = listed(&names);
         return Some((
-            vec![format!("avoids {names}"), "avoids".to_owned()],
-            format!("does not read from {names}"),
+            vec![
+                tr!("avoids {names}"),
+                tr!(context: "what a person does", "avoids").to_owned(),
+            ],
+            tr!("does not read from {names}"),
         ));
     }
     if !matches!(moment.run.settings().reads, ReadPolicy::SessionToken { .. }) {
@@ -83,33 +92,41 @@ pub(crate) fn aside(moment: &Moment<'_>, client: &ClientView) -> Option<(Vec<Str
     let short = format!("({},{})", newest.epoch, newest.index);
     let all = tokens.join(" ");
     Some((
-        vec![format!("token {all}"), format!("token {short}"), short],
-        format!("carries the token {all}"),
+        vec![tr!("token {all}"), tr!("token {short}"), short],
+        tr!("carries the token {all}"),
     ))
 }
 
 /// What a client is doing, or did last.
 pub(crate) fn doing(moment: &Moment<'_>, client: &ClientView) -> String {
     let Some(LastOp { action, ended, .. }) = moment.last_op(client.id) else {
-        return "has done nothing yet".to_owned();
+        return tr!("has done nothing yet").to_owned();
     };
     match (action, ended) {
-        (Action::Write { write, .. }, None) => format!("waits for “done” for #{}", write.0),
+        (Action::Write { write, .. }, None) => {
+            tr!("waits for “done” for #{number}", number = write.0)
+        }
         (Action::Write { write, .. }, Some(Outcome::Refused)) => {
-            format!("#{} was refused", write.0)
+            tr!("#{number} was refused", number = write.0)
         }
-        (Action::Write { write, .. }, Some(Outcome::Unknown)) => format!("#{}: no answer", write.0),
+        (Action::Write { write, .. }, Some(Outcome::Unknown)) => {
+            tr!("#{number}: no answer", number = write.0)
+        }
         (Action::Write { write, .. }, Some(_)) => {
-            format!("has written {}", moment.number_sent(write))
+            tr!("has written {write}", write = moment.number_sent(write))
         }
-        (Action::Read { keys }, None) => format!("reads {}", moment.key_names(keys)),
-        (Action::Read { .. }, Some(Outcome::PositionLost)) => "was told: position lost".to_owned(),
-        (Action::Read { .. }, Some(Outcome::Refused)) => "was refused".to_owned(),
-        (Action::Read { .. }, Some(Outcome::Unknown)) => "got no answer".to_owned(),
+        (Action::Read { keys }, None) => tr!("reads {keys}", keys = moment.key_names(keys)),
+        (Action::Read { .. }, Some(Outcome::PositionLost)) => {
+            tr!("was told: position lost").to_owned()
+        }
+        (Action::Read { .. }, Some(Outcome::Refused)) => {
+            tr!(context: "what a person does", "was refused").to_owned()
+        }
+        (Action::Read { .. }, Some(Outcome::Unknown)) => tr!("got no answer").to_owned(),
         (Action::Read { keys }, Some(_)) => {
             let seen = |key| moment.held_words(&client.seen, &client.siblings, key);
             let seen: Vec<String> = keys.iter().map(seen).collect();
-            format!("saw {}", listed(&seen))
+            tr!("saw {values}", values = listed(&seen))
         }
     }
 }

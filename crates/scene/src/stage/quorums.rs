@@ -3,6 +3,7 @@
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::trace::{Action, Kind, Seq};
+use text::tr;
 
 use super::Context;
 use super::changed::Changes;
@@ -223,7 +224,7 @@ pub(super) fn draw(
             false => Point::new(start.centre().x, edge),
         };
         let name = match (exchange.have(), exchange.need.unwrap_or(usual)) {
-            (have, need) if have < need => format!("{letter}: {have} of {need}"),
+            (have, need) if have < need => tr!("{letter}: {have} of {need}"),
             (_, need) => format!("{letter} = {need}"),
         };
         names.push((name, class, runs, towards));
@@ -256,7 +257,10 @@ pub(super) fn draw(
         let lit = padded(boxes[node], 0.16, 1.2).within(layout.stage.grown(-2.0));
         ground.rect("overlap", lit.grown(-1.2), 1.5 * m.gap);
         // Beside a column, there is room to say what the light means.
-        let (words, towards) = ("in both", Point::new(lit.right(), lit.centre().y));
+        let (words, towards) = (
+            tr!(context: "a copy is in two quorums", "in both"),
+            Point::new(lit.right(), lit.centre().y),
+        );
         let wish = Wish {
             at: &[lit],
             towards,

@@ -2,6 +2,7 @@
 
 use replication::primitives::ids::{Held, KeyId, Place, Value};
 use replication::run::{NodeView, Role};
+use text::tr;
 
 use super::Context;
 use super::cells::{self, Cell, CellState};
@@ -77,7 +78,8 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     let discarded = rows.iter().flatten().flatten().filter(is_doomed).count();
     let mut aria = aria(now, node, discarded);
     if !waits_for.is_empty() {
-        aria += &format!(", a write {waits_for}");
+        let more = tr!(", a write {waits_for_whom}", waits_for_whom = waits_for);
+        aria = tr!("{aria}{more}");
     }
     // Of many leaders, none waits. That is not worth a line below the name.
     let wait = wait.filter(|_| !now.has_many_leaders());
@@ -123,10 +125,10 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
         match keys.get(row) {
             None => parts.push(match node.hints.last() {
                 Some(hint) => (now.written(hint.write), Some(hint.write), false),
-                None => ("no copy".to_owned(), None, false),
+                None => (tr!("no copy").to_owned(), None, false),
             }),
             Some(_) if row + 1 == rows && keys.len() > rows && rows > 1 => {
-                parts.push((format!("+{} more", keys.len() - row), None, false));
+                parts.push((tr!("+{keys} more", keys = keys.len() - row), None, false));
             }
             Some(key) => {
                 for held in now.kept(node, *key) {
@@ -179,12 +181,12 @@ fn words(now: &Moment<'_>, key: KeyId, held: Held, size: f64, room: f64) -> Stri
     let shown = now.shown(key, held.value);
     let name = now.names.key(key);
     let named = |name: &str| match held.value {
-        Value::Absent => format!("no {name}"),
-        _ => format!("{name}: {shown}"),
+        Value::Absent => tr!(context: "a key has no value", "no {name}"),
+        _ => tr!("{name}: {shown}"),
     };
     match held.value {
         Value::Absent if now.structure.keys == 1 && held.write.is_some() => {
-            return "deleted".to_owned();
+            return tr!(context: "a value", "deleted").to_owned();
         }
         _ if now.structure.keys == 1 => return shown,
         _ => {}

@@ -6,6 +6,7 @@ use replication::primitives::ids::{Held, KeyId, Value, WriteId};
 use replication::promise::{AnyViolation, PromiseId};
 use replication::run::ClientView;
 use replication::trace::{Action, Kind, Outcome};
+use text::tr;
 
 use super::Context;
 use super::exchange::Exchange;
@@ -83,17 +84,17 @@ pub(super) fn draw(
     let body = Rect::new(inside.x, head.bottom(), inside.w, inside.h - head.h);
     let is_write = last.write().is_some();
     let (tone, status) = match (last.ended, is_write) {
-        (None, true) => ("t-muted", "saving…"),
-        (None, false) => ("t-muted", "reading…"),
-        (Some(Outcome::Written { .. }), _) => ("t-ok", "saved ✓"),
-        (Some(Outcome::Answered), _) => ("t-muted", "sees"),
-        (Some(Outcome::Refused), _) => ("t-warn", "refused"),
-        (Some(Outcome::PositionLost), _) => ("t-warn", "position lost"),
-        (Some(Outcome::Unknown), _) => ("t-warn", "no answer"),
+        (None, true) => ("t-muted", tr!("saving…")),
+        (None, false) => ("t-muted", tr!("reading…")),
+        (Some(Outcome::Written { .. }), _) => ("t-ok", tr!("saved ✓")),
+        (Some(Outcome::Answered), _) => ("t-muted", tr!(context: "on a person’s screen", "sees")),
+        (Some(Outcome::Refused), _) => ("t-warn", tr!(context: "a request", "refused")),
+        (Some(Outcome::PositionLost), _) => ("t-warn", tr!("position lost")),
+        (Some(Outcome::Unknown), _) => ("t-warn", tr!("no answer")),
     };
     let (tone, status) = match harm {
-        Some(_) if is_write => ("t-bad", "saved, but lost"),
-        Some(violation) => ("t-bad", violation.promise.title()),
+        Some(_) if is_write => ("t-bad", tr!("saved, but lost")),
+        Some(violation) => ("t-bad", tr(violation.promise.title())),
         None => (tone, status),
     };
     let is_roomy = width(status, Face::Title, m.small) <= head.w;
@@ -139,14 +140,24 @@ pub(super) fn draw(
     let (upper, lower) = (body.cell(1, 2, 0), body.cell(1, 2, 1));
     match harm.and_then(|violation| Harm::of(now, violation, &last)) {
         Some(Harm::OwnWrite(key, wrote)) => {
-            row(pen, upper, "wrote", &[wrote]);
-            row(pen, lower, "saw", &seen(key));
+            row(
+                pen,
+                upper,
+                tr!(context: "on a person’s screen", "wrote"),
+                &[wrote],
+            );
+            row(
+                pen,
+                lower,
+                tr!(context: "on a person’s screen", "saw"),
+                &seen(key),
+            );
         }
         Some(Harm::WentBack(key, before)) => went_back(pen, body, before, &seen(key)),
         Some(Harm::Gap { missing, shown }) => {
             let gap = upper.inset(0.0, 0.15 * m.gap);
             pen.rect("gap", gap, 0.8 * m.gap);
-            let words = format!("{} missing", now.names.key(missing));
+            let words = tr!("{key} missing", key = now.names.key(missing));
             pen.note("t-bad", gap, TextAnchor::Middle, &words);
             row(pen, lower, "", &seen(shown));
         }
@@ -155,7 +166,7 @@ pub(super) fn draw(
                 "t-bad",
                 Rect { h: m.line, ..body },
                 TextAnchor::Middle,
-                "old value",
+                tr!("old value"),
             );
             row(
                 pen,
@@ -258,7 +269,9 @@ impl Harm {
 /// What a key holds, in words.
 pub(super) fn shown(now: &Moment<'_>, key: KeyId, held: Held) -> Shown {
     let text = match held.value {
-        Value::Absent if now.structure.keys > 1 => format!("no {}", now.names.key(key)),
+        Value::Absent if now.structure.keys > 1 => {
+            tr!(context: "a key has no value", "no {key}", key = now.names.key(key))
+        }
         value => now.shown(key, value),
     };
     (text, held.write)

@@ -2,8 +2,10 @@
 
 use replication::primitives::ids::{KeyId, Place, Value};
 use replication::run::{NodeView, Role};
+use text::language::{self, joined};
+use text::{tr, trn};
 
-use crate::quantity::{count, duration, listed};
+use crate::quantity::{duration, listed};
 use crate::query::behind::Behind;
 use crate::query::moment::Moment;
 
@@ -20,76 +22,97 @@ pub(super) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> St
     let crown = moment.is_leader(node.id);
     let epoch = node.logs.iter().map(|log| log.epoch).max().unwrap_or(0);
     let mut parts = match node.role {
-        Role::Manager => vec![format!("Failover manager {name}, holds nothing")],
-        Role::Proxy => vec![format!("{name}, coordinates and holds nothing")],
-        _ => vec![format!("Replica {name}")],
+        Role::Manager => vec![tr!("Failover manager {name}, holds nothing")],
+        Role::Proxy => vec![tr!("{name}, coordinates and holds nothing")],
+        _ => vec![tr!("Replica {name}")],
     };
     let role = match () {
         () if node.role == Role::Manager => String::new(),
         () if moment.has_many_leaders() && crown => {
             let region = moment.structure.region_of(Place::Node(node.id));
             let region = moment.names.regions.get(usize::from(region.0));
-            format!("leader of {}", region.map_or("its region", String::as_str))
+            let region = region.map_or(tr!("its region"), |it| language::name(it));
+            tr!("leader of {region}")
         }
-        () if moment.is_deposed(node) => format!("old leader, of epoch {epoch}"),
-        () if crown => format!("leader in epoch {epoch}"),
-        () if node.role == Role::Candidate => format!("asks for epoch {epoch}"),
+        () if moment.is_deposed(node) => tr!("old leader, of epoch {epoch}"),
+        () if crown => tr!("leader in epoch {epoch}"),
+        () if node.role == Role::Candidate => tr!("asks for epoch {epoch}"),
         () if moment.is_leaderless() => String::new(),
-        () => "follower".to_owned(),
+        () => tr!("follower").to_owned(),
     };
     parts.push(role);
     if !node.up {
-        parts.push("down".to_owned());
+        parts.push(tr!(context: "state of a replica", "down").to_owned());
     } else {
         if node.paused {
-            parts.push("paused".to_owned());
+            parts.push(tr!(context: "state of a replica", "paused").to_owned());
         }
-        let (one, many, whom) = match moment.has_many_leaders() {
-            true => ("write", "writes", "the others"),
-            false => ("entry", "entries", "the leader"),
+        let counted = |count: u32| match moment.has_many_leaders() {
+            true => trn!(count, "{count} write", "{count} writes"),
+            false => trn!(count, "{count} entry", "{count} entries"),
         };
         match moment.behind(node) {
-            Some(Behind { entries: 0, .. }) => parts.push("caught up".to_owned()),
+            Some(Behind { entries: 0, .. }) => parts.push(tr!("caught up").to_owned()),
             Some(Behind {
                 lacked: 0, entries, ..
             }) => {
-                let entries = count(u64::from(entries), one, many);
-                parts.push(format!("has everything, and does not show {entries} yet"));
+                let entries = counted(entries);
+                parts.push(tr!("has everything, and does not show {entries} yet"));
             }
             Some(Behind { entries, us, .. }) => {
-                let entries = count(u64::from(entries), one, many);
-                parts.push(format!("{entries} and {} behind {whom}", duration(us)));
+                let (entries, time) = (counted(entries), duration(us));
+                parts.push(match moment.has_many_leaders() {
+                    true => tr!("{entries} and {time} behind the others"),
+                    false => tr!("{entries} and {time} behind the leader"),
+                });
             }
             None => {}
         }
     }
-    let says = if node.up { "shows" } else { "has on its disk" };
+
     for key in keys_of(moment, node) {
         let name = moment.names.key(key);
-        let stale = match moment.is_stale(key, &node.held, &node.siblings) {
-            true => ", older than what was acknowledged",
-            false => "",
-        };
+
         let all = Moment::all_held(&node.held, &node.siblings, key);
         let all: Vec<String> = all.map(|held| moment.value(held.value)).collect();
-        parts.push(match (node.held[usize::from(key.0)].value, all.len()) {
-            (Value::Absent, 1) => format!("{says} no {name}{stale}"),
-            _ => format!("{says} {name} {}{stale}", listed(&all)),
+        let is_absent = node.held[usize::from(key.0)].value == Value::Absent && all.len() == 1;
+        let value = listed(&all);
+        parts.push(match (node.up, is_absent) {
+            (true, true) => tr!("shows no {key}", key = name),
+            (true, false) => tr!("shows {key} {value}", key = name),
+            (false, true) => tr!("has on its disk no {key}", key = name),
+            (false, false) => tr!(
+                "has on its disk {key_and_value}",
+                key_and_value = tr!("{name} {value}")
+            ),
         });
+        if moment.is_stale(key, &node.held, &node.siblings) {
+            parts.push(tr!("older than what was acknowledged").to_owned());
+        }
     }
     if let Some(waiting) = node.waiting.last().filter(|_| node.up) {
-        let what = waiting
-            .write
-            .map_or("a read".to_owned(), |write| format!("write {}", write.0));
-        parts.push(format!(
-            "waits: {} of {}, {what}",
-            waiting.have, waiting.need
+        let what = waiting.write.map_or(
+            tr!("a read").to_owned(),
+            |write| tr!(context: "a write and its number", "write {number}", number = write.0),
+        );
+        parts.push(tr!(
+            "waits: {have} of {need}, {what}",
+            have = waiting.have,
+            need = waiting.need
         ));
     }
     if discarded > 0 {
-        let entries = count(discarded as u64, "entry", "entries");
-        parts.push(format!("{entries} will be discarded"));
+        parts.push(trn!(
+            discarded,
+            "{discarded} entry will be discarded",
+            "{discarded} entries will be discarded"
+        ));
     }
     parts.retain(|part| !part.is_empty());
-    parts.join(", ")
+    joined(&parts, &with_comma)
+}
+
+/// Two parts of what is said about somebody.
+pub(super) fn with_comma(said: &str, more: &str) -> String {
+    tr!("{said}, {more}")
 }

@@ -3,6 +3,7 @@
 use replication::primitives::ids::{ClientId, PartitionId};
 use replication::run::NodeView;
 use replication::scenario::Ack;
+use text::tr;
 
 use super::Context;
 use super::pen::{Pen, Style};
@@ -17,8 +18,16 @@ pub(super) struct Wait {
     have: u8,
     /// How many there are.
     need: u8,
-    /// Whom the write waits for: "nobody", "a majority".
-    whom: String,
+    /// What they are called, if there are any.
+    whom: Whom,
+}
+
+/// How to say whom a write waits for.
+#[derive(Clone, Copy)]
+enum Whom {
+    Number,
+    All,
+    Majority,
 }
 
 impl Wait {
@@ -26,7 +35,7 @@ impl Wait {
     pub fn of_leader(now: &Moment<'_>, node: &NodeView) -> Option<Wait> {
         if now.has_many_leaders() {
             // With one order for all, the leaders wait for the one that sets it.
-            return (!now.has_logs()).then(|| Wait::new(0, 0, ""));
+            return (!now.has_logs()).then(|| Wait::new(0, 0, Whom::Number));
         }
         // The head of a chain waits for nobody, and does not say "done".
         let log = now
@@ -34,16 +43,16 @@ impl Wait {
             .filter(|_| !now.run.scenario().is_chain())?;
         let followers = now.structure.nodes - 1;
         let (need, whom) = match now.run.settings().ack {
-            Ack::Async => (0, ""),
-            Ack::SemiSync { .. } if log.fallen_back => (0, ""),
-            Ack::SemiSync { k, .. } => (k, ""),
-            Ack::Sync => (followers, "all "),
-            Ack::Quorum => (now.structure.nodes / 2, "a majority"),
-            Ack::Standbys { count, .. } => (count, ""),
-            Ack::InSync { .. } if now.options().ack_leader_alone => (0, ""),
+            Ack::Async => (0, Whom::Number),
+            Ack::SemiSync { .. } if log.fallen_back => (0, Whom::Number),
+            Ack::SemiSync { k, .. } => (k, Whom::Number),
+            Ack::Sync => (followers, Whom::All),
+            Ack::Quorum => (now.structure.nodes / 2, Whom::Majority),
+            Ack::Standbys { count, .. } => (count, Whom::Number),
+            Ack::InSync { .. } if now.options().ack_leader_alone => (0, Whom::Number),
             Ack::InSync { min, .. } => {
                 let members = now.in_sync_members().count_ones() as u8;
-                (members.max(min).saturating_sub(1), "")
+                (members.max(min).saturating_sub(1), Whom::Number)
             }
         };
         let waiting = node.waiting.iter().rfind(|waiting| waiting.write.is_some());
@@ -71,23 +80,23 @@ impl Wait {
             _ if !context.now.is_leaderless() => None,
             Some(_) if context.is_board && own.is_some_and(|it| it.write().is_none()) => None,
             Some(write) => (write.op.client == client)
-                .then(|| Wait::new(write.have(), write.need.unwrap_or(usual), "")),
-            None => (client.0 == 0).then(|| Wait::new(0, usual, "")),
+                .then(|| Wait::new(write.have(), write.need.unwrap_or(usual), Whom::Number)),
+            None => (client.0 == 0).then(|| Wait::new(0, usual, Whom::Number)),
         }
     }
 
-    fn new(have: u8, need: u8, whom: &str) -> Wait {
-        let whom = match (need, whom) {
-            (0, _) => "nobody".to_owned(),
-            (_, "" | "all ") => format!("{whom}{need}"),
-            _ => whom.to_owned(),
-        };
+    fn new(have: u8, need: u8, whom: Whom) -> Wait {
         Wait { have, need, whom }
     }
 
     /// "waits for a majority".
     pub fn words(&self) -> String {
-        format!("waits for {}", self.whom)
+        match (self.need, self.whom) {
+            (0, _) => tr!("waits for nobody").to_owned(),
+            (need, Whom::Number) => tr!(context: "a number of copies", "waits for {need}"),
+            (need, Whom::All) => tr!("waits for all {need}"),
+            (_, Whom::Majority) => tr!("waits for a majority").to_owned(),
+        }
     }
 
     /// How many lines of notes it takes.
@@ -115,20 +124,20 @@ impl Wait {
         let above = within.h - if self.need == 0 { 0.0 } else { step };
         let h = above.min(m.line);
         let words = self.words();
-        let short = if self.need == 0 {
-            "no wait"
-        } else {
-            self.whom.trim_start_matches("a ")
+        let short = match (self.need, self.whom) {
+            (0, _) => tr!("no wait").to_owned(),
+            // A bare number would only repeat what the slots show.
+            (_, Whom::Number) => String::new(),
+            (need, Whom::All) => tr!(context: "a number of copies", "all {need}"),
+            (_, Whom::Majority) => tr!("majority").to_owned(),
         };
-        let short = short.to_owned();
         for (face, words) in [
             (Face::Title, &words),
             (Face::Plain, &words),
             (Face::Plain, &short),
         ] {
             let w = width(words, face, m.small) + 1.0;
-            // A bare number would only repeat what the slots show.
-            if w <= within.w && h >= m.small && words.len() > 2 {
+            if w <= within.w && h >= m.small && !words.is_empty() {
                 let line = Rect::new(near(w), within.y + above - h, w, h);
                 pen.text(
                     Style(face, m.small, "t-muted wait"),

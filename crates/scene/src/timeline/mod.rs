@@ -13,6 +13,7 @@ use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::run::Run;
 use replication::trace::{Kept, Kind, Outcome, Seq};
+use text::tr;
 
 use crate::phrases::events::words;
 use crate::picture::tone::Tone;
@@ -129,16 +130,16 @@ pub fn markers(run: &dyn Run, index: &SceneIndex) -> Vec<Marker> {
             Some(violation) => violation.title.clone(),
             None => words(&now, found.seq).unwrap_or_default(),
         };
-        let more = match found.more {
-            0 => String::new(),
-            more => format!(" (and {more} more)"),
+        let words = match found.more {
+            0 => words,
+            more => tr!("{words} {more}", more = tr!("(and {more} more)")),
         };
         Marker {
             seq: found.seq,
             at_us: found.at_us,
             kind: found.kind,
             tone: found.tone,
-            words: format!("{}: {words}{more}", moment(found.at_us)),
+            words: tr!("{at}: {words}", at = moment(found.at_us)),
         }
     };
     found.into_iter().map(marker).collect()

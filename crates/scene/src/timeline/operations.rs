@@ -7,6 +7,8 @@ use replication::primitives::ids::{Change, ClientId, Held, KeyId, Value, WriteId
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::trace::{Action, Kind, Outcome, Record};
+use text::language::joined;
+use text::tr;
 
 use super::strip::{BarKind, StripSource};
 use crate::picture::label::{Face, fit, width};
@@ -105,13 +107,13 @@ impl LaneOp<'_> {
             _ => (BarKind::Failed, ""),
         };
         let words = |names_keys: bool| match (outcome, self.facts.action) {
-            (Some(Outcome::Refused), _) => "refused".to_owned(),
-            (Some(Outcome::PositionLost), _) => "position lost".to_owned(),
+            (Some(Outcome::Refused), _) => tr!(context: "a request", "refused").to_owned(),
+            (Some(Outcome::PositionLost), _) => tr!("position lost").to_owned(),
             (_, Action::Write { write, key, change }) => {
                 writes(&now, write, change, names_keys.then_some(key))
             }
             (Some(Outcome::Answered), _) => reads(&now, &seen, names_keys),
-            _ => "no answer".to_owned(),
+            _ => tr!("no answer").to_owned(),
         };
         let needs = |words: &str| label_width(words) + label_width(sign) + PADDING;
         let with_keys = (now.names.keys.len() > 1).then(|| words(true));
@@ -186,24 +188,33 @@ pub fn label_width(words: &str) -> f64 {
 /// "writes $40", or with a key "writes balance = $40".
 fn writes(now: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId>) -> String {
     match (change, key.map(|key| now.names.key(key))) {
-        (Change::Set(Value::Absent), None) => "deletes".to_owned(),
-        (Change::Set(Value::Absent), Some(key)) => format!("deletes {key}"),
-        (Change::Insert(item), _) => format!("adds {}", now.item(item)),
-        (Change::Remove(item), _) => format!("removes {}", now.item(item)),
-        (Change::Set(_), Some(key)) => format!("writes {key} = {}", now.written(write)),
-        _ => format!("writes {}", now.written(write)),
+        (Change::Set(Value::Absent), None) => {
+            tr!(context: "what a person does", "deletes").to_owned()
+        }
+        (Change::Set(Value::Absent), Some(key)) => tr!("deletes {key}"),
+        (Change::Insert(item), _) => tr!("adds {item}", item = now.item(item)),
+        (Change::Remove(item), _) => tr!("removes {item}", item = now.item(item)),
+        (Change::Set(_), Some(key)) => tr!("writes {key} = {value}", value = now.written(write)),
+        _ => tr!(context: "what a person does", "writes {value}", value = now.written(write)),
     }
 }
 
 /// "reads $100", or with keys "reads x = 1, y = 0".
 fn reads(now: &Moment<'_>, seen: &[(KeyId, Held)], names_keys: bool) -> String {
     let value = |(key, held): &(KeyId, Held)| match names_keys {
-        true => format!("{} = {}", now.names.key(*key), now.shown(*key, held.value)),
-        false if held.value == Value::Absent => "nothing".to_owned(),
+        true => tr!(
+            "{key} = {value}",
+            key = now.names.key(*key),
+            value = now.shown(*key, held.value)
+        ),
+        false if held.value == Value::Absent => tr!("nothing").to_owned(),
         false => now.shown(*key, held.value),
     };
     let values: Vec<String> = seen.iter().map(value).collect();
     // A single value may be a list with commas.
-    let between = if names_keys { ", " } else { " / " };
-    format!("reads {}", values.join(between))
+    let values = joined(&values, &|one, next| match names_keys {
+        true => tr!("{one}, {next}"),
+        false => tr!("{one} / {next}"),
+    });
+    tr!(context: "what a person gets", "reads {values}")
 }

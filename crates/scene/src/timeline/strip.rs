@@ -10,6 +10,8 @@ use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::AnyViolation;
 use replication::run::Run;
+use text::language::tr_in;
+use text::msg;
 
 use super::Pacing;
 use super::operations::{LaneOp, STRIP_TYPE, near};
@@ -34,7 +36,10 @@ const NAMES_SHARE: f64 = 0.16;
 /// A bar may ask for half of the window, within these limits, in pixels.
 const BAR_WIDTH_MAX: (f64, f64) = (132.0, 220.0);
 /// What the lanes of two runs are called, and the same on a strip that is narrower than [`NARROW`] pixels.
-const RUNS: [(&str, &str); 2] = [("First", "1"), ("Second", "2")];
+const RUNS: [(&str, &str); 2] = [
+    (msg!(context: "of two runs", "First"), "1"),
+    (msg!(context: "of two runs", "Second"), "2"),
+];
 const NARROW: f64 = 320.0;
 
 /// What a strip is made from.
@@ -177,7 +182,11 @@ fn all_lanes<'a>(source: &StripSource<'a>, cursor: SimTime, is_narrow: bool) -> 
     let near = |whose| near(source, whose, cursor, SHOWN + 2);
     if source.runs.len() > 1 {
         let of_run = |(run, (long, short))| {
-            let name = if is_narrow { short } else { long };
+            let name = if is_narrow {
+                short
+            } else {
+                tr_in("of two runs", long)
+            };
             (name, near((run, people(run))))
         };
         return RUNS.into_iter().enumerate().map(of_run).collect();

@@ -4,6 +4,7 @@ use replication::primitives::ids::{ClientId, OpId, PartitionId, Place};
 use replication::promise::PromiseId;
 use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Kind, MessageKind};
+use text::tr;
 
 use super::icons::Icon;
 use super::{Fate, Note, Piece};
@@ -111,13 +112,22 @@ fn last_op(now: &Moment<'_>, client: ClientId) -> Option<(OpId, Action)> {
 fn taken_over(now: &Moment<'_>, handed: &Handed) -> Note {
     let giver = now.names.client(handed.plan.from.client);
     let long = match now.now_us < handed.arrives_us {
-        true => format!("waits for {giver}"),
-        false => format!("took over from {giver}"),
+        true => tr!("waits for {giver}"),
+        false => tr!("took over from {giver}"),
     };
-    let note = Note::new("handover", Tone::Client, &[&long, &format!("from {giver}")]);
+    let note = Note::new(
+        "handover",
+        Tone::Client,
+        &[
+            &long,
+            &tr!(context: "work taken over from a person", "from {giver}"),
+        ],
+    );
     let note = note.since_us(handed.left_us);
     match handed.plan.carries_token {
-        true => note.icon(Icon::Token).said(long + ", with the token"),
+        true => note
+            .icon(Icon::Token)
+            .said(tr!("{took_over}, with the token", took_over = long)),
         false => note.said(long),
     }
 }
@@ -127,15 +137,15 @@ fn own_routing(now: &Moment<'_>, client: ClientId) -> Option<Note> {
         return None;
     };
     let whom = match now.run.scenario().own_read_policy(op)? {
-        ReadPolicy::Leader if !now.is_leaderless() => "leader only",
-        ReadPolicy::Leader | ReadPolicy::Any => "any copy",
-        ReadPolicy::Sticky => "the same copy",
-        ReadPolicy::Nearest => "nearest copy",
-        ReadPolicy::LeaderAfterWrite { .. } => "leader after a write",
-        ReadPolicy::SessionToken { .. } => "by token",
-        ReadPolicy::LagBudget { .. } => "by lag",
+        ReadPolicy::Leader if !now.is_leaderless() => tr!("leader only"),
+        ReadPolicy::Leader | ReadPolicy::Any => tr!("any copy"),
+        ReadPolicy::Sticky => tr!("the same copy"),
+        ReadPolicy::Nearest => tr!("nearest copy"),
+        ReadPolicy::LeaderAfterWrite { .. } => tr!("leader after a write"),
+        ReadPolicy::SessionToken { .. } => tr!(context: "how a copy is chosen", "by token"),
+        ReadPolicy::LagBudget { .. } => tr!(context: "how a copy is chosen", "by lag"),
     };
-    let long = format!("this read: {whom}");
+    let long = tr!("this read: {whom}");
     let note = Note::new("routing", Tone::Client, &[&long, whom]);
     Some(note.icon(Icon::Pin).object().said(&*long))
 }
@@ -154,12 +164,18 @@ fn pool(now: &Moment<'_>, client: ClientId) -> Option<Note> {
         _ => None,
     })?;
     let leader = now.leader(partition.unwrap_or(PartitionId(0)));
-    let (tone, still) = match leader.is_some_and(|(leader, _)| leader != node) {
-        true => (Tone::Warn, "still "),
-        false => (Tone::Client, ""),
+    let replica = now.names.node(node);
+    let (tone, short) = match leader.is_some_and(|(leader, _)| leader != node) {
+        true => (
+            Tone::Warn,
+            tr!(context: "a pool of connections", "still on {replica}"),
+        ),
+        false => (
+            Tone::Client,
+            tr!(context: "a pool of connections", "on {replica}"),
+        ),
     };
-    let short = format!("{still}on {}", now.names.node(node));
-    let long = format!("pool {short}");
+    let long = tr!(context: "a pool of connections", "pool {on_replica}", on_replica = short);
     let note = Note::new("pool", tone, &[&long, &short]);
     Some(note.icon(Icon::Pin).object().said(&*long))
 }
@@ -176,14 +192,23 @@ fn stale_refill(now: &Moment<'_>, client: ClientId) -> Option<Note> {
     let key = now.index.write(write)?.key;
     let newest = now.index.newest_acked(key, now.happened)?;
     let stays = newest.write == write;
-    let long = format!("stale, and stays in {}", now.names.key(key));
-    let note = Note::new("refill", Tone::Warn, &[&long, "stale, and stays", "stays"]);
+    let key = now.names.key(key);
+    let long = tr!("stale, and stays in {key}");
+    let note = Note::new(
+        "refill",
+        Tone::Warn,
+        &[
+            &long,
+            tr!("stale, and stays"),
+            tr!(context: "a value", "stays"),
+        ],
+    );
     let note = note
         .icon(Icon::Again)
         .since(now.record(newest.seq))
         .with(Piece::of(now, write, Fate::Kept));
     stays.then(|| {
-        note.said(format!("has stored a value that is {long}"))
+        note.said(tr!("has stored a value that is stale, and stays in {key}"))
             .verdict()
     })
 }

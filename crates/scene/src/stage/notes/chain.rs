@@ -2,6 +2,7 @@
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::run::NodeView;
+use text::tr;
 
 use super::Note;
 use crate::picture::tone::Tone;
@@ -37,15 +38,33 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let members = now.chain(now.happened).filter(|_| !node.logs.is_empty())?;
     let is = |end: Option<&NodeId>| end == Some(&node.id);
     let (tone, wordings, said): (_, &[&str], _) = match (is(members.first()), is(members.last())) {
-        (true, true) => (Tone::Leader, &["head and tail"], "the head and the tail"),
-        (true, false) => (Tone::Leader, &["head: takes writes", "head"], "the head"),
-        (false, true) => (Tone::Leader, &["tail: answers", "tail"], "the tail"),
+        (true, true) => (
+            Tone::Leader,
+            &[tr!(context: "of a chain", "head and tail")],
+            tr!(context: "of a chain", "it is the head and the tail"),
+        ),
+        (true, false) => (
+            Tone::Leader,
+            &[
+                tr!(context: "of a chain", "head: takes writes"),
+                tr!(context: "of a chain", "head"),
+            ],
+            tr!(context: "of a chain", "it is the head"),
+        ),
+        (false, true) => (
+            Tone::Leader,
+            &[
+                tr!(context: "of a chain", "tail: answers"),
+                tr!(context: "of a chain", "tail"),
+            ],
+            tr!(context: "of a chain", "it is the tail"),
+        ),
         _ if members.contains(&node.id) => return None,
-        _ => (Tone::Warn, &["not in the chain", "out"], "not in the chain"),
+        _ => (
+            Tone::Warn,
+            &[tr!("not in the chain"), tr!(context: "not a member", "out")],
+            tr!("it is not in the chain"),
+        ),
     };
-    Some(
-        Note::new("chain", tone, wordings)
-            .object()
-            .said(format!("it is {said}")),
-    )
+    Some(Note::new("chain", tone, wordings).object().said(said))
 }

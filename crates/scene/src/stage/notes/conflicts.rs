@@ -1,14 +1,14 @@
 //! Two writes meet at a copy: both values, the rule that chooses, what the rule looks at, and the loser struck out.
 
-use replication::primitives::ids::{KeyId, NodeId, Value, Version, WriteId};
+use replication::primitives::ids::{Change, KeyId, NodeId, Value, Version, WriteId};
 use replication::run::NodeView;
 use replication::trace::{Kept, Kind, Record};
+use text::{tr, trn};
 
 use super::icons::Icon;
 use super::timers::reading;
 use super::{Fate, Note, Piece};
 use crate::picture::tone::Tone;
-use crate::quantity::count;
 use crate::query::moment::Moment;
 
 /// The most items of a merged set that are listed.
@@ -131,24 +131,35 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             let hashes = [won, lost].map(|it| it.and_then(Version::revision_hash));
             let is_tie = won.and_then(Version::edits) == lost.and_then(Version::edits);
             let wordings = match won {
-                Some(won) if won.wins_by_arrival() => {
-                    ["conflict: the last to arrive wins", "last to arrive"]
-                }
-                _ if hashes[0] > Some(0) && hashes[1] == Some(0) => {
-                    ["conflict: an edit beats a deletion", "the edit wins"]
-                }
+                Some(won) if won.wins_by_arrival() => [
+                    tr!("conflict: the last to arrive wins"),
+                    tr!("last to arrive"),
+                ],
+                _ if hashes[0] > Some(0) && hashes[1] == Some(0) => [
+                    tr!("conflict: an edit beats a deletion"),
+                    tr!("the edit wins"),
+                ],
                 Some(Version::Revision { .. }) if is_tie && hashes[0] > hashes[1] => {
-                    ["a tie: the higher hash wins", "the hash decides"]
+                    [tr!("a tie: the higher hash wins"), tr!("the hash decides")]
                 }
                 Some(Version::Revision { .. }) if is_tie => {
-                    ["a tie: the later region wins", "a tie"]
+                    [tr!("a tie: the later region wins"), tr!("a tie")]
                 }
-                Some(Version::Revision { .. }) => ["conflict: more edits win", "more edits win"],
-                _ if is_conflict => ["conflict: the later timestamp wins", "the later one wins"],
-                _ if second > first => {
-                    ["the newer write has the older time", "the later clock wins"]
+                Some(Version::Revision { .. }) => {
+                    [tr!("conflict: more edits win"), tr!("more edits win")]
                 }
-                _ => ["came late, and is ignored", "came late"],
+                _ if is_conflict => [
+                    tr!("conflict: the later timestamp wins"),
+                    tr!("the later one wins"),
+                ],
+                _ if second > first => [
+                    tr!("the newer write has the older time"),
+                    tr!("the later clock wins"),
+                ],
+                _ => [
+                    tr!("came late, and is ignored"),
+                    tr!(context: "a write", "came late"),
+                ],
             };
             let tone = if is_conflict || second > first {
                 Tone::Bad
@@ -160,43 +171,55 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
                 tone,
                 wordings,
                 rows,
-                format!("it has kept {one} and dropped {other}"),
+                tr!("it has kept {one} and dropped {other}"),
             )
         }
         Kept::Refused => {
             let rows = [(first, Fate::Kept), (second, Fate::Lost)]
                 .map(|(write, fate)| vec![Piece::of(now, write, fate)]);
-            let wordings = ["conflict: the second is refused", "refused"];
+            let wordings = [
+                tr!("conflict: the second is refused"),
+                tr!(context: "a request", "refused"),
+            ];
             (
                 Tone::Warn,
                 wordings,
                 rows.into(),
-                format!("it has kept {one} and refused {other}"),
+                tr!("it has kept {one} and refused {other}"),
             )
         }
         Kept::Both if siblings.len() >= PILE_MIN => {
-            let size = count(siblings.len() as u64, "sibling", "siblings");
+            let count = siblings.len();
+            let size = trn!(count, "{count} sibling", "{count} siblings");
             let rows = pile(now, &siblings);
-            let wordings = ["siblings pile up", "siblings"];
-            (Tone::Bad, wordings, rows, format!("it keeps {size}"))
+            let wordings = [tr!("siblings pile up"), tr!("siblings")];
+            (
+                Tone::Bad,
+                wordings,
+                rows,
+                tr!("it keeps {siblings}", siblings = size),
+            )
         }
         Kept::Both => {
             let rows = vec![row(first, Fate::Kept), row(second, Fate::Kept)];
-            let wordings = ["conflict: both stay, as siblings", "both stay"];
+            let wordings = [tr!("conflict: both stay, as siblings"), tr!("both stay")];
             (
                 Tone::Warn,
                 wordings,
                 rows,
-                format!("it keeps both {one} and {other}"),
+                tr!("it keeps both {one} and {other}"),
             )
         }
         Kept::Merged => {
             let rows = merged(now, node, key, [first, second]);
             (
                 Tone::Ok,
-                ["conflict: both changes merge", "merged"],
+                [
+                    tr!("conflict: both changes merge"),
+                    tr!(context: "two writes", "merged"),
+                ],
                 rows,
-                format!("it has merged {one} and {other}"),
+                tr!("it has merged {one} and {other}"),
             )
         }
     };
@@ -215,7 +238,7 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 fn pile(now: &Moment<'_>, siblings: &[WriteId]) -> Vec<Vec<Piece>> {
     let last = siblings.iter().rev().take(PILE_MIN);
     let lines = last.map(|write| vec![Piece::of(now, *write, Fate::Kept)]);
-    let all = vec![Piece::Words(format!("{} in all", siblings.len()))];
+    let all = vec![Piece::Words(tr!("{count} in all", count = siblings.len()))];
     lines.chain([all]).collect()
 }
 
@@ -229,9 +252,10 @@ fn merged(now: &Moment<'_>, node: &NodeView, key: KeyId, writes: [WriteId; 2]) -
         let mut names: Vec<&str> = items.iter().map(|item| now.item(item)).collect();
         names.sort_unstable();
         let line = |name: &str| {
-            let mut brought = writes
-                .into_iter()
-                .filter(|write| now.requested(*write) == format!("+ {name}"));
+            let mut brought = writes.into_iter().filter(|write| {
+                let change = now.index.write(*write).map(|facts| facts.change);
+                matches!(change, Some(Change::Insert(item)) if now.item(item) == name)
+            });
             vec![match brought.next() {
                 Some(write) => Piece::Value(name.to_owned(), Some(write), Fate::Kept),
                 None => Piece::Words(name.to_owned()),
@@ -254,22 +278,28 @@ fn version(now: &Moment<'_>, of: WriteId) -> Option<Version> {
 fn grounds(now: &Moment<'_>, version: Version, came_last: bool) -> Vec<Piece> {
     match version {
         _ if version.wins_by_arrival() => {
-            let place = if came_last { "came last" } else { "came first" };
+            let place = if came_last {
+                tr!(context: "a write", "came last")
+            } else {
+                tr!(context: "a write", "came first")
+            };
             vec![Piece::Words(place.to_owned())]
         }
         _ if version.revision_hash() == Some(0) => {
             vec![
                 Piece::Icon(Icon::Tombstone),
-                Piece::Words("deleted".to_owned()),
+                Piece::Words(tr!(context: "a value", "deleted").to_owned()),
             ]
         }
         Version::Stamp { at_us, .. } => {
             vec![Piece::Icon(Icon::Clock), Piece::Words(reading(at_us))]
         }
         Version::Revision { .. } => {
-            let mut words = count(version.edits().unwrap_or(0).into(), "edit", "edits");
+            let count = version.edits().unwrap_or(0);
+            let mut words = trn!(count, "{count} edit", "{count} edits");
             if let Some(hash) = version.revision_hash() {
-                words += &format!(", hash {}", hash - 1);
+                let more = tr!(", hash {number}", number = hash - 1);
+                words = tr!("{words}{more}");
             }
             vec![Piece::Icon(Icon::Pencil), Piece::Words(words)]
         }

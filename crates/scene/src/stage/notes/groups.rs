@@ -4,6 +4,7 @@ use replication::primitives::ids::{KeyId, PartitionId, Place};
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Promotion, Topology, WritePolicy};
 use replication::trace::{DetailKind, Kind, MessageKind};
+use text::{tr, trn};
 
 use super::icons::Icon;
 use super::{Note, Piece};
@@ -27,7 +28,7 @@ pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
     }
     all.extend(refusal(now, node));
     if now.is_deposed(node) {
-        all.push(Note::new("deposed", Tone::Warn, &["old leader"]).object());
+        all.push(Note::new("deposed", Tone::Warn, &[tr!("old leader")]).object());
     } else if node.role == Role::Candidate {
         all.push(votes(now, node).object());
     } else if now.is_leader(node.id) {
@@ -35,7 +36,17 @@ pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
         all.extend(partitions(now, node));
         all.extend(home(now, node));
         if now.has_many_leaders() && node.logs.iter().any(|log| log.role == Role::Leader) {
-            all.push(Note::new("order", Tone::Muted, &["sets the order", "order"]).read_out());
+            all.push(
+                Note::new(
+                    "order",
+                    Tone::Muted,
+                    &[
+                        tr!("sets the order"),
+                        tr!(context: "the sequence of writes", "order"),
+                    ],
+                )
+                .read_out(),
+            );
         }
     }
     all
@@ -52,8 +63,12 @@ fn votes(now: &Moment<'_>, node: &NodeView) -> Note {
     let places =
         (0..=usize::from(now.structure.nodes / 2)).map(|place| Piece::Ballot(place < have));
     places.fold(
-        Note::new("votes", Tone::Leader, &["asks for votes", "votes"])
-            .since(now.recent().find(|record| began(&record.kind))),
+        Note::new(
+            "votes",
+            Tone::Leader,
+            &[tr!("asks for votes"), tr!(context: "noun", "votes")],
+        )
+        .since(now.recent().find(|record| began(&record.kind))),
         Note::with,
     )
 }
@@ -77,14 +92,12 @@ fn refusal(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     });
     let name = now.names.node(candidate);
     let wordings = [
-        &*format!("no vote: {name}’s log is older"),
-        "gives no vote",
-        "no vote",
+        &*tr!("no vote: {name}’s log is older"),
+        tr!("gives no vote"),
+        tr!("no vote"),
     ];
     let note = Note::new("votes", Tone::Warn, &wordings).since_us(at.0);
-    let note = note.said(format!(
-        "it gives {name} no vote, because its own log is newer"
-    ));
+    let note = note.said(tr!("it gives {name} no vote, because its own log is newer"));
     is_over.is_none_or(|record| record.at < at).then_some(note)
 }
 
@@ -119,11 +132,11 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         let note = Note::new(
             "restart",
             Tone::Leader,
-            &["restarted, still leads", "still leads"],
+            &[tr!("restarted, still leads"), tr!("still leads")],
         );
         let note = note
             .icon(Icon::Again)
-            .said("it has restarted, and still leads");
+            .said(tr!("it has restarted, and still leads"));
         return now
             .since_last_write()
             .find(|record| is_new(&record.kind))
@@ -133,12 +146,24 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         return None;
     }
     let note = match now.structure.promotion {
-        Promotion::Reachable => {
-            Note::new("votes", Tone::Leader, &["chosen by the manager", "chosen"])
-        }
+        Promotion::Reachable => Note::new(
+            "votes",
+            Tone::Leader,
+            &[
+                tr!("chosen by the manager"),
+                tr!(context: "a new leader", "chosen"),
+            ],
+        ),
         Promotion::Majority => {
             let votes = (0..=now.structure.nodes / 2).map(|_| Piece::Ballot(true));
-            votes.fold(Note::new("votes", Tone::Leader, &["elected"]), Note::with)
+            votes.fold(
+                Note::new(
+                    "votes",
+                    Tone::Leader,
+                    &[tr!(context: "a new leader", "elected")],
+                ),
+                Note::with,
+            )
         }
     };
     Some(
@@ -162,12 +187,16 @@ fn partitions(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let mut rows: Vec<Vec<Piece>> = now.partitions().filter_map(row).collect();
     let wordings = match rows.len() {
         1 => [
-            "one partition, one order".to_owned(),
-            "1 partition".to_owned(),
+            tr!("one partition, one order").to_owned(),
+            tr!("1 partition").to_owned(),
         ],
         many => [
-            format!("{many} partitions, copied apart"),
-            format!("{many} partitions"),
+            trn!(
+                many,
+                "{many} partition, copied apart",
+                "{many} partitions, copied apart"
+            ),
+            trn!(many, "{many} partition", "{many} partitions"),
         ],
     };
     rows.truncate(PARTITIONS_MAX);
@@ -182,9 +211,13 @@ fn partitions(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 fn hub(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let is_star = now.has_many_leaders() && now.structure.topology == Topology::Star;
     (is_star && node.id.0 == 0).then(|| {
-        Note::new("hub", Tone::Leader, &["hub of the star", "hub"])
-            .object()
-            .read_out()
+        Note::new(
+            "hub",
+            Tone::Leader,
+            &[tr!("hub of the star"), tr!(context: "of a star", "hub")],
+        )
+        .object()
+        .read_out()
     })
 }
 
@@ -197,11 +230,15 @@ fn home(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .zip(homes)
         .filter(|(_, home)| now.has_many_leaders() && **home == region);
     let names: Vec<&str> = keys.map(|(key, _)| now.names.key(KeyId(key))).collect();
-    let long = format!("home of {}", listed(&names));
-    let note = Note::new("home", Tone::Leader, &[&long, "home"])
-        .icon(Icon::Home)
-        .object();
-    (!names.is_empty()).then(|| note.said(format!("it is the {long}")))
+    let long = tr!("home of {keys}", keys = listed(&names));
+    let note = Note::new(
+        "home",
+        Tone::Leader,
+        &[&long, tr!(context: "the region of a key", "home")],
+    )
+    .icon(Icon::Home)
+    .object();
+    (!names.is_empty()).then(|| note.said(tr!("it is the {home_of_keys}", home_of_keys = long)))
 }
 
 /// The members of the in-sync set as bits. `None` if there is no such set.

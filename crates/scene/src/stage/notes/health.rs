@@ -4,6 +4,7 @@ use replication::primitives::ids::{ClientId, NodeId};
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Stream};
 use replication::trace::Kind;
+use text::{tr, trn};
 
 use super::groups::in_sync_set;
 use super::icons::Icon;
@@ -11,7 +12,7 @@ use super::timers::{reading, ring};
 use super::{Fate, Note, Piece};
 use crate::phrases::places::{ahead, skew};
 use crate::picture::tone::Tone;
-use crate::quantity::{count, listed};
+use crate::quantity::listed;
 use crate::query::moment::Moment;
 use crate::stage::spoken::keys_of;
 
@@ -41,19 +42,27 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
         disk_lost: true, ..
     }) = crash.map(|record| record.kind)
     {
-        let note = Note::new("crash", Tone::Bad, &["disk lost", "no disk"]);
-        notes.push(note.icon(Icon::Disk).since(crash).said("its disk is lost"));
+        let note = Note::new("crash", Tone::Bad, &[tr!("disk lost"), tr!("no disk")]);
+        notes.push(
+            note.icon(Icon::Disk)
+                .since(crash)
+                .said(tr!("its disk is lost")),
+        );
     }
     if node.up && node.logs.iter().any(|log| log.stopped) {
         let note = Note::new(
             "stream",
             Tone::Bad,
-            &["can’t apply the log", "can’t apply", "stopped"],
+            &[
+                tr!("can’t apply the log"),
+                tr!("can’t apply"),
+                tr!(context: "state of a replica", "stopped"),
+            ],
         );
         notes.push(
             note.icon(Icon::Cross)
                 .since(moment.last_turn(|kind| matches!(kind, Kind::Stopped { .. })))
-                .said("it has stopped, since it can’t apply what it was sent"),
+                .said(tr!("it has stopped, since it can’t apply what it was sent")),
         );
     }
     let lease = || {
@@ -64,22 +73,29 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
             let note = Note::new(
                 "lease",
                 Tone::Bad,
-                &["lease over: answers nobody", "lease over"],
+                &[tr!("lease over: answers nobody"), tr!("lease over")],
             );
             notes.push(
                 note.with(Piece::Ring(0.0))
                     .object()
                     .since(lease())
-                    .said("its lease is over, and it answers nobody"),
+                    .said(tr!("its lease is over, and it answers nobody")),
             );
         }
         Some(false) if moment.run.settings().fencing.is_some() => {
-            let note = Note::new("lease", Tone::Warn, &["waits for old lease", "waits"]);
+            let note = Note::new(
+                "lease",
+                Tone::Warn,
+                &[
+                    tr!("waits for old lease"),
+                    tr!(context: "state of a replica", "waits"),
+                ],
+            );
             notes.push(
                 note.icon(Icon::Clock)
                     .object()
                     .since(lease())
-                    .said("it waits until older leases are over"),
+                    .said(tr!("it waits until older leases are over")),
             );
         }
         _ => {}
@@ -91,13 +107,21 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
         );
         let off = skew(node.skew_us);
         let wordings = [
-            &*format!("{shows}: clock {by}"),
-            &format!("clock {off}"),
+            &*tr!(
+                "{time}: clock {ahead_or_behind}",
+                time = shows,
+                ahead_or_behind = by
+            ),
+            &tr!("clock {offset}", offset = off),
             &off,
         ];
         let note = Note::new("clock", Tone::Warn, &wordings).icon(Icon::Clock);
         let set = moment.last_turn(|kind| matches!(kind, Kind::Skewed { .. }));
-        notes.push(note.object().since(set).said(format!("its clock is {by}")));
+        notes.push(
+            note.object()
+                .since(set)
+                .said(tr!("its clock is {ahead_or_behind}", ahead_or_behind = by)),
+        );
     }
     notes.extend(unsent(moment, node.id));
     notes.extend(hints(moment, node));
@@ -108,18 +132,25 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
         let note = Note::new(
             "stream",
             Tone::Muted,
-            &["other storage version", "other version", "v2"],
+            &[
+                tr!("other storage version"),
+                tr!("other version"),
+                tr!(context: "version 2", "v2"),
+            ],
         );
-        notes.push(note.icon(Icon::Disk).said("it has another storage version"));
+        notes.push(
+            note.icon(Icon::Disk)
+                .said(tr!("it has another storage version")),
+        );
     }
     let trimmed = node.logs.iter().map(|log| log.trimmed).max().unwrap_or(0);
     if trimmed > 0 {
         let wordings = [
-            &*format!("log deleted up to entry {trimmed}"),
-            &format!("{trimmed} trimmed"),
+            &*tr!("log deleted up to entry {trimmed}"),
+            &trn!(context: "entries of a log", trimmed, "{trimmed} trimmed", "{trimmed} trimmed"),
         ];
         let note = Note::new("trimmed", Tone::Muted, &wordings).icon(Icon::Log);
-        notes.push(note.said(format!("its log begins after entry {trimmed}")));
+        notes.push(note.said(tr!("its log begins after entry {trimmed}")));
     }
     notes
 }
@@ -138,14 +169,20 @@ fn unsent(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
     let writes = waiting.iter().map(|unsent| unsent.writes).max()?;
     let most = waiting.iter().filter(|unsent| unsent.writes == writes);
     let to: Vec<&str> = most.map(|unsent| moment.names.node(unsent.to)).collect();
-    let said = format!(
-        "{} still to be sent to {}",
-        count(u64::from(writes), "write", "writes"),
-        listed(&to)
+    let said = trn!(
+        writes,
+        "{writes} write still to be sent to {replicas}",
+        "{writes} writes still to be sent to {replicas}",
+        replicas = listed(&to)
     );
-    let long = format!("{} not sent", count(u64::from(writes), "write", "writes"));
+    let long = trn!(
+        writes,
+        "{writes} write not sent",
+        "{writes} writes not sent"
+    );
+    let short = trn!(writes, "{writes} unsent", "{writes} unsent");
     Some(
-        Note::new("unsent", Tone::Warn, &[&long, &format!("{writes} unsent")])
+        Note::new("unsent", Tone::Warn, &[&long, &short])
             .passing()
             .said(said),
     )
@@ -161,11 +198,16 @@ fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
         numbers.extend((!numbers.contains(&number)).then_some(number));
     }
     let homes = listed(&homes);
-    let long = match node.hints.len() {
-        1 => format!("hint for {homes}"),
-        many => format!("{many} hints for {homes}"),
-    };
-    let mut note = Note::new("hint", Tone::Warn, &[&long, &format!("for {homes}")]);
+    let count = node.hints.len();
+    let long = trn!(count, "hint for {homes}", "{count} hints for {homes}");
+    let mut note = Note::new(
+        "hint",
+        Tone::Warn,
+        &[
+            &long,
+            &tr!(context: "a hint, for these replicas", "for {homes}"),
+        ],
+    );
     let kept = Kind::HintKept {
         node: node.id,
         home: first.home,
@@ -184,10 +226,10 @@ fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if !keys_of(moment, node).is_empty() {
         note = note.with(Piece::of(moment, first.write, Fate::Awaited));
     }
-    Some(
-        note.object()
-            .said(format!("it keeps {} for {homes}", listed(&numbers))),
-    )
+    Some(note.object().said(tr!(
+        "it keeps {writes} for {homes}",
+        writes = listed(&numbers)
+    )))
 }
 
 fn evicted(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
@@ -202,19 +244,19 @@ fn evicted(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
         .iter()
         .map(|client| moment.names.client(*client))
         .collect();
-    let all = listed(&names);
-    let verb = match who.len() {
-        0 => return None,
-        1 => "reads",
-        _ => "read",
-    };
-    let short = [format!("avoided by {all}"), "avoided".to_owned()];
-    let said = format!("{all} no longer {} from it", verb.trim_end_matches('s'));
-    let said = if who.len() == 1 {
-        said.replace("read from", "reads from")
-    } else {
-        said
-    };
+    if who.is_empty() {
+        return None;
+    }
+    let people = listed(&names);
+    let short = [
+        tr!("avoided by {people}"),
+        tr!(context: "state of a replica", "avoided").to_owned(),
+    ];
+    let said = trn!(
+        who.len(),
+        "{people} no longer reads from it",
+        "{people} no longer read from it"
+    );
     let note = Note::new("avoided", Tone::Warn, &[&short[0], &short[1]]);
     Some(
         note.since(moment.last_turn(|kind| matches!(kind, Kind::Evicted { .. })))
@@ -252,8 +294,8 @@ fn standby(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
         })
     };
     let name = match first {
-        true => format!("standby {}", place + 1),
-        false => "standby".to_owned(),
+        true => tr!("standby {number}", number = place + 1),
+        false => tr!(context: "state of a replica", "standby").to_owned(),
     };
     let before = standbys[..place]
         .iter()
@@ -262,22 +304,26 @@ fn standby(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
     let (tone, state, said) = match (is_gone(&node), first) {
         (true, _) => (
             Tone::Warn,
-            ": out",
-            "it is a standby, and the leader does not count on it now".to_owned(),
+            tr!(context: "after “standby 1”", ": out"),
+            tr!("it is a standby, and the leader does not count on it now").to_owned(),
         ),
         (false, true) if before < usize::from(needed) => (
             Tone::Ok,
-            ": waited for",
-            format!("it is {name} of the list"),
+            tr!(context: "after “standby 1”", ": waited for"),
+            tr!("it is {standby_1} of the list", standby_1 = name),
         ),
         (false, true) => (
             Tone::Muted,
-            ": in reserve",
-            format!("it is {name} of the list"),
+            tr!(context: "after “standby 1”", ": in reserve"),
+            tr!("it is {standby_1} of the list", standby_1 = name),
         ),
-        (false, false) => (Tone::Muted, "", "it is a standby of the list".to_owned()),
+        (false, false) => (
+            Tone::Muted,
+            "",
+            tr!("it is a standby of the list").to_owned(),
+        ),
     };
-    let note = Note::new("standby", tone, &[&format!("{name}{state}"), &name]).object();
+    let note = Note::new("standby", tone, &[&tr!("{name}{state}"), &name]).object();
     Some(
         note.since(moment.last_turn(|kind| matches!(kind, Kind::Standby { .. })))
             .said(said),
@@ -290,18 +336,18 @@ fn in_sync(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let (tone, wordings, said) = match (members & node.id.bit(), members.count_ones()) {
         (0, _) => (
             Tone::Warn,
-            ["out of the set", "out"],
-            "it is not in the in-sync set",
+            [tr!("out of the set"), tr!(context: "not a member", "out")],
+            tr!("it is not in the in-sync set"),
         ),
         (_, 1) => (
             Tone::Ok,
-            ["alone in the in-sync set", "in sync, alone"],
-            "it is in the in-sync set",
+            [tr!("alone in the in-sync set"), tr!("in sync, alone")],
+            tr!("it is in the in-sync set"),
         ),
         _ => (
             Tone::Ok,
-            ["in the in-sync set", "in sync"],
-            "it is in the in-sync set",
+            [tr!("in the in-sync set"), tr!("in sync")],
+            tr!("it is in the in-sync set"),
         ),
     };
     let changed = moment.last_turn(|kind| matches!(kind, Kind::InSync { .. }));

@@ -29,6 +29,7 @@ use replication::trace::Record;
 use super::Context;
 use super::picture::Actor;
 use super::signs::{Price, Signs, Urgency, Wish};
+use super::spoken::with_comma;
 use crate::picture::geometry::Rect;
 use crate::picture::shape::Shape;
 use crate::picture::tone::Tone;
@@ -248,7 +249,7 @@ pub(super) fn draw(
             .filter(|note| !(context.is_exam && note.is_verdict))
         {
             if !note.said.is_empty() {
-                actor.aria += &format!(", {}", note.said);
+                actor.aria = with_comma(&actor.aria, &note.said);
             }
             all.push((note.rank(is_in_focus && !context.is_exam), owner, note));
         }

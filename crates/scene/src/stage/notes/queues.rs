@@ -6,11 +6,11 @@ use replication::run::{LogView, NodeView, Role};
 use replication::scenario::{Ack, Backlog, Visible};
 use replication::trace::{Kind, MessageKind};
 use replication::view::Waiting;
+use text::{tr, trn};
 
 use super::icons::Icon;
 use super::{Fate, Note, Piece};
 use crate::picture::tone::Tone;
-use crate::quantity::count;
 use crate::query::moment::Moment;
 
 /// How many writes of a queue are drawn.
@@ -29,12 +29,22 @@ pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
     all.into_iter().flatten().collect()
 }
 
-/// A note with the first writes of a queue. `None` if it is empty. The words for screen readers follow their number.
-fn queue(now: &Moment<'_>, note: Note, writes: &[WriteId], said: &str) -> Option<Note> {
+/// A note with the first writes of a queue. `None` if it is empty. `said` puts their number in words for screen readers.
+fn queue(
+    now: &Moment<'_>,
+    note: Note,
+    writes: &[WriteId],
+    said: fn(usize) -> String,
+) -> Option<Note> {
     let drawn = writes.iter().take(DRAWN_MAX);
     let drawn = drawn.map(|write| Piece::of(now, *write, Fate::Awaited));
-    let said = format!("{} {said}", count(writes.len() as u64, "write", "writes"));
-    (!writes.is_empty()).then(|| drawn.fold(note, Note::with).passing().said(said))
+
+    (!writes.is_empty()).then(|| {
+        drawn
+            .fold(note, Note::with)
+            .passing()
+            .said(said(writes.len()))
+    })
 }
 
 /// The writes of a log that reads don't show yet, up to an index.
@@ -51,10 +61,11 @@ fn led(node: &NodeView) -> Option<&LogView> {
 fn backlog(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let log = led(node).filter(|log| log.epoch > 1)?;
     let (tone, wordings) = match now.options().backlog {
-        Backlog::AppliedFirst if !log.serving => {
-            (Tone::Warn, ["backlog first: clients wait", "backlog"])
-        }
-        Backlog::ServedStale => (Tone::Bad, ["backlog: shows old data", "backlog"]),
+        Backlog::AppliedFirst if !log.serving => (
+            Tone::Warn,
+            [tr!("backlog first: clients wait"), tr!("backlog")],
+        ),
+        Backlog::ServedStale => (Tone::Bad, [tr!("backlog: shows old data"), tr!("backlog")]),
         _ => return None,
     };
     let (inherited, promoted) = now.turns().rev().find_map(|record| match record.kind {
@@ -73,10 +84,11 @@ fn backlog(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     (log.applied < inherited).then(|| {
         let drawn = unshown(log, inherited).into_iter().take(DRAWN_MAX);
         let drawn = drawn.map(|write| Piece::of(now, write, Fate::Awaited));
-        let entries = count(u64::from(inherited - log.applied), "entry", "entries");
+        let count = inherited - log.applied;
+        let entries = trn!(count, "{count} entry", "{count} entries");
         drawn
             .fold(note, Note::with)
-            .said(format!("its backlog has {entries}"))
+            .said(tr!("its backlog has {entries}"))
     })
 }
 
@@ -89,8 +101,19 @@ pub(crate) fn is_locked(now: &Moment<'_>, node: &NodeView, waiting: &Waiting) ->
 fn locked(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let waiting = node.waiting.iter().filter(|it| is_locked(now, node, it));
     let writes: Vec<WriteId> = waiting.filter_map(|waiting| waiting.write).collect();
-    let note = Note::new("lock", Tone::Warn, &["waits for the lock", "waits"]).icon(Icon::Lock);
-    queue(now, note, &writes, "behind a lock")
+    let note = Note::new(
+        "lock",
+        Tone::Warn,
+        &[tr!("waits for the lock"), tr!(context: "a write", "waits")],
+    )
+    .icon(Icon::Lock);
+    queue(now, note, &writes, |count| {
+        trn!(
+            count,
+            "{count} write behind a lock",
+            "{count} writes behind a lock"
+        )
+    })
 }
 
 /// Kafka: what is above the high watermark.
@@ -104,9 +127,18 @@ fn hidden(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let note = Note::new(
         "watermark",
         Tone::Muted,
-        &["hidden until the set has it", "hidden"],
+        &[
+            tr!("hidden until the set has it"),
+            tr!(context: "a write", "hidden"),
+        ],
     );
-    queue(now, note, &unshown(log, log.length), "hidden from readers")
+    queue(now, note, &unshown(log, log.length), |count| {
+        trn!(
+            count,
+            "{count} write hidden from readers",
+            "{count} writes hidden from readers"
+        )
+    })
 }
 
 fn confirming(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
@@ -129,9 +161,11 @@ fn confirming(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let note = Note::new(
         "confirm",
         Tone::Leader,
-        &["asks the leader first", "asks first"],
+        &[tr!("asks the leader first"), tr!("asks first")],
     )
     .icon(Icon::Clock);
-    (last == Some(MessageKind::Inspect))
-        .then(|| note.passing().said("it confirms a read with the leader"))
+    (last == Some(MessageKind::Inspect)).then(|| {
+        note.passing()
+            .said(tr!("it confirms a read with the leader"))
+    })
 }

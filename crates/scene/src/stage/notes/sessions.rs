@@ -4,6 +4,8 @@ use replication::primitives::ids::{ClientId, NodeId, OpId, Place, Position, Writ
 use replication::run::{ClientView, NodeView, Role};
 use replication::scenario::{Does, ReadPath, ReadPolicy};
 use replication::trace::{Action, Kind, MessageKind, Outcome};
+use text::language::told;
+use text::tr;
 
 use super::icons::Icon;
 use super::timers::ring;
@@ -57,11 +59,21 @@ pub(super) fn of_node(context: &Context<'_>, node: &NodeView) -> Option<Note> {
         // An entry before the visible end of the log is old enough.
         let is_same = entry_at(log, position.index).is_none_or(|entry| entry.position == position);
         let (tone, icon, wordings) = match log.applied >= position.index && is_same {
-            true => (Tone::Ok, Icon::Check, ["has it, and may answer", "has it"]),
+            true => (
+                Tone::Ok,
+                Icon::Check,
+                [
+                    tr!("has it, and may answer"),
+                    tr!(context: "a replica, about a write", "has it"),
+                ],
+            ),
             false => (
                 Tone::Warn,
                 Icon::Cross,
-                ["lacks it, and may not answer", "lacks it"],
+                [
+                    tr!("lacks it, and may not answer"),
+                    tr!(context: "a replica, about a write", "lacks it"),
+                ],
             ),
         };
         return Some(
@@ -83,9 +95,9 @@ pub(super) fn of_node(context: &Context<'_>, node: &NodeView) -> Option<Note> {
         Tone::Ok
     };
     let words = if late_us == 0 {
-        "up to date".to_owned()
+        tr!("up to date").to_owned()
     } else {
-        format!("{} late", duration(late_us))
+        tr!("{time} late", time = duration(late_us))
     };
     let mut note = Note::new("budget", tone, &[&words])
         .object()
@@ -94,8 +106,12 @@ pub(super) fn of_node(context: &Context<'_>, node: &NodeView) -> Option<Note> {
         let report = now.last_heard(node.id, Place::Client(read.op.client), |it| {
             it.kind == MessageKind::Told
         });
-        let words =
-            report.map(|it| format!("last report: {} ago", duration(now.since_us(it.at.0))));
+        let words = report.map(|it| {
+            tr!(
+                "last report: {time} ago",
+                time = duration(now.since_us(it.at.0))
+            )
+        });
         note.rows
             .extend(words.map(|words| vec![Piece::Words(words)]));
     }
@@ -139,15 +155,15 @@ fn budget(now: &Moment<'_>, client: ClientId) -> Option<Note> {
         _ => None,
     })??;
     let limit = match path.max_us? {
-        0 => "must be the newest".to_owned(),
-        us => format!("may be {} old", duration(us)),
+        0 => tr!("must be the newest").to_owned(),
+        us => tr!("may be {time} old", time = duration(us)),
     };
-    let long = format!("{}: {limit}", path.name);
+    let long = tr!("{path}: {limit}", path = told(&path.name));
     Some(
         Note::new("budget", Tone::Client, &[&long, &limit])
             .object()
             .icon(Icon::Clock)
-            .said(format!("the answer {limit}")),
+            .said(tr!("the answer {may_be_how_old}", may_be_how_old = limit)),
     )
 }
 
@@ -186,8 +202,15 @@ fn sent_again(now: &Moment<'_>, client: ClientId) -> Option<Note> {
             .filter(has_it)
             .map(|node| now.names.node(node.id))
             .collect();
-        let long = format!("no “done”, but it is on {}", listed(&names));
-        let note = Note::new("unanswered", Tone::Warn, &[&long, "no “done”, but stored"]);
+        let long = tr!(
+            "no “done”, but it is on {replicas}",
+            replicas = listed(&names)
+        );
+        let note = Note::new(
+            "unanswered",
+            Tone::Warn,
+            &[&long, tr!("no “done”, but stored")],
+        );
         let is_it = |kind: Kind| matches!(kind, Kind::Stored { write: of, .. } if of == write);
         let stored_us = now
             .recent()
@@ -217,14 +240,21 @@ fn sent_again(now: &Moment<'_>, client: ClientId) -> Option<Note> {
         Some(_) => (
             Tone::Ok,
             Fate::Lost,
-            ["same key: counted once", "counted once"],
+            [tr!("same key: counted once"), tr!("counted once")],
         ),
         None if is_acked(first) && is_acked(write) => (
             Tone::Warn,
             Fate::Kept,
-            ["sent again: done twice", "done twice"],
+            [tr!("sent again: done twice"), tr!("done twice")],
         ),
-        None => (Tone::Client, fate(write), ["sent again", "again"]),
+        None => (
+            Tone::Client,
+            fate(write),
+            [
+                tr!("sent again"),
+                tr!(context: "a write is sent again", "again"),
+            ],
+        ),
     };
     let value = |write, fate| Piece::Value(now.requested(write), Some(write), fate);
     let note = Note::new("retry", tone, &wordings)
@@ -241,13 +271,16 @@ fn routing(now: &Moment<'_>, client: ClientId) -> Option<Note> {
         ReadPolicy::LeaderAfterWrite { window_us } => {
             let passed_us = now.since_us(outcome(now, writes(now, client).next()?.1)?.1);
             let (open, over) = (
-                ["reads from the leader", "leader only"],
-                format!("the {} at the leader are over", duration(window_us)),
+                [tr!("reads from the leader"), tr!("leader only")],
+                tr!(
+                    "the {time} at the leader are over",
+                    time = duration(window_us)
+                ),
             );
             let wordings = if passed_us < window_us {
                 open
             } else {
-                [&*over, "any copy again"]
+                [&*over, tr!("any copy again")]
             };
             let note = Note::new("session", Tone::Client, &wordings).object();
             Some(
@@ -265,10 +298,13 @@ fn routing(now: &Moment<'_>, client: ClientId) -> Option<Note> {
             let first = std::iter::from_fn(|| answers.next_if(|(of, _)| *of == copy)).last();
             let (long, moved) = match answers.next() {
                 Some((before, _)) => (
-                    format!("had to move from {} to {name}", now.names.node(before)),
+                    tr!(
+                        "had to move from {before} to {name}",
+                        before = now.names.node(before)
+                    ),
                     first,
                 ),
-                None => (format!("always reads from {name}"), None),
+                None => (tr!("always reads from {name}"), None),
             };
             let note = Note::new("session", Tone::Client, &[&long, name]).icon(Icon::Pin);
             Some(

@@ -4,12 +4,13 @@ use replication::primitives::ids::{Change, KeyId, NodeId, Value, WriteId};
 use replication::run::{LogView, NodeView, Role};
 use replication::scenario::Repair;
 use replication::trace::{Kind, MessageKind, Record};
+use text::{tr, trn};
 
 use super::icons::Icon;
 use super::timers::ring;
 use super::{Fate, Note, Piece};
 use crate::picture::tone::Tone;
-use crate::quantity::{count, duration};
+use crate::quantity::duration;
 use crate::query::leaders::entry_at;
 use crate::query::moment::Moment;
 
@@ -40,38 +41,53 @@ fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let note = |record: &Record| match record.kind {
         Kind::Restored { node: at, .. } if at == node.id && record.cause.is_some() => {
             let write = last_on_disk(now, at, record)?;
-            let wordings = ["never reached the disk", "not on disk"];
+            let wordings = [tr!("never reached the disk"), tr!("not on disk")];
             let note = Note::new("crash", Tone::Bad, &wordings)
                 .icon(Icon::Memory)
                 .with(lost(write));
             Some(
-                note.said(format!(
-                    "the crash took {} from its cache",
-                    now.number(write)
+                note.said(tr!(
+                    "the crash took {write} from its cache",
+                    write = now.number(write)
                 ))
                 .verdict(),
             )
         }
         Kind::Restored { node: at, as_of } if at == node.id => {
             let when = duration(as_of.0);
-            let wordings = [&*format!("restored to {when}"), "restored"];
+            let wordings = [
+                &*tr!("restored to {when}"),
+                tr!(context: "state of a replica", "restored"),
+            ];
             let note = Note::new("restore", Tone::Warn, &wordings).icon(Icon::Rewind);
-            Some(note.said(format!("it was restored to {when}")))
+            Some(note.said(tr!("it was restored to {when}")))
         }
         Kind::Discarded {
             node: at,
             write: Some(write),
             ..
         } if at == node.id => {
-            let note = Note::new("discard", Tone::Warn, &["thrown away"]).with(lost(write));
+            let note = Note::new(
+                "discard",
+                Tone::Warn,
+                &[tr!(context: "a write", "thrown away")],
+            )
+            .with(lost(write));
             Some(
-                note.said(format!("it has thrown {} away", now.number(write)))
+                note.said(tr!("it has thrown {write} away", write = now.number(write)))
                     .verdict(),
             )
         }
         Kind::Installed { node: at, .. } if at == node.id => {
-            let note = Note::new("snapshot", Tone::Ok, &["got a snapshot", "snapshot"]);
-            Some(note.icon(Icon::Disk).said("it has installed a snapshot"))
+            let note = Note::new(
+                "snapshot",
+                Tone::Ok,
+                &[tr!("got a snapshot"), tr!("snapshot")],
+            );
+            Some(
+                note.icon(Icon::Disk)
+                    .said(tr!("it has installed a snapshot")),
+            )
         }
         Kind::HintGone {
             node: at,
@@ -84,13 +100,16 @@ fn last_event(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             let note = Note::new(
                 "hint",
                 Tone::Warn,
-                &[&format!("hint for {home} expired"), "expired"],
+                &[
+                    &tr!("hint for {home} expired"),
+                    tr!(context: "a hint or a tombstone", "expired"),
+                ],
             );
             Some(
                 note.with(Piece::Ring(0.0))
                     .object()
                     .with(lost(write))
-                    .said(format!("its hint for {home} has expired")),
+                    .said(tr!("its hint for {home} has expired")),
             )
         }
         Kind::Stored {
@@ -125,20 +144,27 @@ fn repaired(now: &Moment<'_>, stored: &Record, write: WriteId) -> Option<Note> {
     let from = now.place(message.from);
     let (long, short) = match (message.kind, now.run.settings().repair) {
         (MessageKind::Repair, Repair::Background) => {
-            ("repaired after a read".to_owned(), "read repair")
+            (tr!("repaired after a read").to_owned(), tr!("read repair"))
         }
-        (MessageKind::Repair, _) => ("repaired before the answer".to_owned(), "read repair"),
+        (MessageKind::Repair, _) => (
+            tr!("repaired before the answer").to_owned(),
+            tr!("read repair"),
+        ),
         (MessageKind::Compare | MessageKind::Differ, _) => {
-            (format!("found by comparing with {from}"), "by comparing")
+            (tr!("found by comparing with {from}"), tr!("by comparing"))
         }
-        (MessageKind::Handoff, _) => (format!("handed over by {from}"), "handed over"),
+        (MessageKind::Handoff, _) => (
+            tr!("handed over by {from}"),
+            tr!(context: "a write", "handed over"),
+        ),
         _ => return None,
     };
     let note = Note::new("repair", Tone::Ok, &[&long, short]).icon(Icon::Repair);
-    Some(
-        note.with(Piece::of(now, write, Fate::Kept))
-            .said(format!("{} was {long}", now.number(write))),
-    )
+    Some(note.with(Piece::of(now, write, Fate::Kept)).said(tr!(
+        "{write} was {repaired_how}",
+        write = now.number(write),
+        repaired_how = long
+    )))
 }
 
 /// An acknowledged write that the leader does not have.
@@ -150,23 +176,23 @@ fn lost_by_leader(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let write = acked.find(|acked| now.is_abandoned(acked))?.write;
     let had_it = now.appended_us(node.id, write).is_some();
     let words = if had_it {
-        "lost here"
+        tr!("lost here")
     } else {
-        "never came here"
+        tr!("never came here")
     };
     Some(
-        Note::new("lost-write", Tone::Bad, &[words, "lost"])
-            .since(
-                now.last_turn(|kind| {
-                    matches!(kind, Kind::Promoted { .. } | Kind::Restarted { .. })
-                }),
-            )
-            .with(Piece::of(now, write, Fate::Lost))
-            .said(format!(
-                "it does not have {}, which was acknowledged",
-                now.number(write)
-            ))
-            .verdict(),
+        Note::new(
+            "lost-write",
+            Tone::Bad,
+            &[words, tr!(context: "a write", "lost")],
+        )
+        .since(now.last_turn(|kind| matches!(kind, Kind::Promoted { .. } | Kind::Restarted { .. })))
+        .with(Piece::of(now, write, Fate::Lost))
+        .said(tr!(
+            "it does not have {write}, which was acknowledged",
+            write = now.number(write)
+        ))
+        .verdict(),
     )
 }
 
@@ -182,12 +208,15 @@ fn diverged(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let note = Note::new(
         "diverged",
         Tone::Bad,
-        &[&format!("its own {call}"), "differs"],
+        &[
+            &tr!("its own {call}"),
+            tr!(context: "state of a replica", "differs"),
+        ],
     );
     Some(
         note.icon(Icon::Unequal)
             .since_us(now.appended_us(node.id, write).unwrap_or(0))
-            .said(format!("it has its own result of {call}"))
+            .said(tr!("it has its own result of {call}"))
             .verdict(),
     )
 }
@@ -205,7 +234,7 @@ fn on_its_way_in(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
                 Some(write) => (
                     Icon::Disk,
                     write,
-                    ["on disk, not shown yet", "not shown yet"],
+                    [tr!("on disk, not shown yet"), tr!("not shown yet")],
                 ),
                 None => {
                     let write = write_at(log, log.length).filter(|_| log.length > log.persisted)?;
@@ -214,7 +243,10 @@ fn on_its_way_in(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
                     (
                         Icon::Memory,
                         write,
-                        ["received, not on disk yet", "received"],
+                        [
+                            tr!("received, not on disk yet"),
+                            tr!(context: "a write", "received"),
+                        ],
                     )
                 }
             };
@@ -232,7 +264,7 @@ fn tombstone(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .iter()
         .filter(|held| now.is_leaderless() && held.value == Value::Absent);
     let of = deleted.find_map(|held| held.write.filter(|_| !now.has_forgotten(node.id, *held)))?;
-    let note = Note::new("tombstone", Tone::Muted, &["tombstone"])
+    let note = Note::new("tombstone", Tone::Muted, &[tr!("tombstone")])
         .object()
         .icon(Icon::Tombstone);
     let is_it = |record: &&Record| matches!(record.kind, Kind::Stored { node: at, write, newest: true, .. } if (at, write) == (node.id, of));
@@ -246,19 +278,26 @@ fn tombstone(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         timer
             .into_iter()
             .fold(note, Note::with)
-            .said("it keeps a tombstone"),
+            .said(tr!("it keeps a tombstone")),
     )
 }
 
 fn forgotten(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let is_it = |record: &&Record| matches!(record.kind, Kind::TombstoneGone { node: at, .. } if at == node.id);
     now.since_last_write().find(is_it).map(|gone| {
-        let note = Note::new("tombstone", Tone::Warn, &["tombstone expired", "expired"]);
+        let note = Note::new(
+            "tombstone",
+            Tone::Warn,
+            &[
+                tr!("tombstone expired"),
+                tr!(context: "a hint or a tombstone", "expired"),
+            ],
+        );
         note.with(Piece::Ring(0.0))
             .object()
             .since(gone)
             .icon(Icon::Tombstone)
-            .said("it has forgotten a deletion")
+            .said(tr!("it has forgotten a deletion"))
     })
 }
 
@@ -281,7 +320,10 @@ fn missed(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let note = Note::new(
         "missed",
         Tone::Warn,
-        &["missed while it was down", "missed"],
+        &[
+            tr!("missed while it was down"),
+            tr!(context: "a write", "missed"),
+        ],
     );
     Some(
         note.with(Piece::of(now, acked.write, Fate::Awaited))
@@ -299,12 +341,17 @@ fn backups(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     } else {
         Vec::new()
     };
-    let all = count(kept.len() as u64, "backup", "backups");
+    let all = trn!(
+        kept.len(),
+        "{count} backup",
+        "{count} backups",
+        count = kept.len()
+    );
     let (tone, wordings) = match kept.last()?.worked {
         true => (Tone::Muted, &[&*all][..]),
         false => (
             Tone::Bad,
-            &["backups failed, unnoticed", "backups failed"][..],
+            &[tr!("backups failed, unnoticed"), tr!("backups failed")][..],
         ),
     };
     let row = kept[kept.len().saturating_sub(SHOWN)..]

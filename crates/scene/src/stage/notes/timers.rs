@@ -6,6 +6,7 @@ use replication::primitives::ids::{ClientId, NodeId, PartitionId, Place};
 use replication::run::{NodeView, Role, TimerKind};
 use replication::scenario::{Ack, Promotion};
 use replication::trace::Kind;
+use text::tr;
 
 use super::icons::Icon;
 use super::{Note, Piece};
@@ -73,21 +74,18 @@ fn pause(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         return None;
     }
     let began = now.last_turn(|kind| *kind == Kind::Paused { node: node.id })?;
-    let (verb, until_us) = match node.paused {
-        true => ("paused", now.now_us),
+    let (state, until_us) = match node.paused {
+        true => (tr!(context: "state of a replica", "paused"), now.now_us),
         false => (
-            "was paused",
+            tr!(context: "state of a replica", "was paused"),
             now.last_turn(|kind| *kind == Kind::Resumed { node: node.id })?
                 .at
                 .0,
         ),
     };
-    let long = format!(
-        "{verb} for {}",
-        duration(until_us.saturating_sub(began.at.0))
-    );
+    let long = tr!(context: "a state, and how long it has lasted", "{state} for {time}", time = duration(until_us.saturating_sub(began.at.0)));
     Some(
-        Note::new("pause", Tone::Warn, &[&long, verb])
+        Note::new("pause", Tone::Warn, &[&long, state])
             .icon(Icon::Clock)
             .object()
             .since(began),
@@ -102,18 +100,22 @@ fn semi_sync(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         return None;
     }
     if node.logs.iter().any(|log| log.fallen_back) {
-        let wordings = ["timeout: fell back to async", "fell back to async", "async"];
+        let wordings = [
+            tr!("timeout: fell back to async"),
+            tr!("fell back to async"),
+            tr!("async"),
+        ];
         let note = Note::new("timeout", Tone::Warn, &wordings).with(Piece::Ring(0.0));
         let fell = now.last_turn(|kind| matches!(kind, Kind::FellBack { .. }));
         return Some(
             note.object()
                 .since(fell)
-                .said("it has stopped waiting for followers"),
+                .said(tr!("it has stopped waiting for followers")),
         );
     }
     let left_us = left_us(now, Place::Node(node.id), |it| it == TimerKind::FallBack)?;
     let (waited_us, left) = (timeout_us.saturating_sub(left_us), duration(left_us));
-    let wordings = [&*format!("stops waiting in {left}"), &left];
+    let wordings = [&*tr!("stops waiting in {left}"), &left];
     let note = Note::new("timeout", Tone::Warn, &wordings).running(now, waited_us, left_us);
     (now.has_fault() || 4 * waited_us > timeout_us).then_some(note)
 }
@@ -127,7 +129,7 @@ fn lease(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let left_us = left_us(now, Place::Node(node.id), |it| it == TimerKind::Lease)?;
     let passed_us = lease_us.saturating_sub(left_us);
     Some(
-        Note::new("lease", Tone::Leader, &["lease"])
+        Note::new("lease", Tone::Leader, &[tr!("lease")])
             .object()
             .with(ring(passed_us, lease_us)),
     )
@@ -155,12 +157,12 @@ fn silence(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let silent_us = now.since_us(now.last_heard(leader, Place::Node(node.id), |_| true)?.at.0);
     let (name, silent) = (now.names.node(leader), duration(silent_us));
     let wordings = [
-        &*format!("no word from {name} for {silent}"),
-        &format!("silence: {silent}"),
+        &*tr!("no word from {name} for {silent}"),
+        &tr!("silence: {silent}"),
     ];
     let note = Note::new("timeout", Tone::Warn, &wordings).running(now, silent_us, left_us);
     (silent_us > settings.heartbeat_us.min(NOTICEABLE_US))
-        .then(|| note.said(format!("it hears nothing from {name}")))
+        .then(|| note.said(tr!("it hears nothing from {name}")))
 }
 
 /// The time that a leader has to come back, once its connection has closed.
@@ -171,11 +173,11 @@ fn crash(now: &Moment<'_>, leader: NodeId, watcher: NodeId, left_us: u64) -> Opt
     }
     let (name, left) = (now.names.node(leader), duration(left_us));
     let wordings = [
-        &*format!("{name} crashed: failover in {left}"),
-        &format!("failover in {left}"),
+        &*tr!("{name} crashed: failover in {left}"),
+        &tr!("failover in {left}"),
     ];
     let note = Note::new("timeout", Tone::Warn, &wordings).running(now, down_us, left_us);
-    Some(note.said(format!("it has noticed that {name} crashed")))
+    Some(note.said(tr!("it has noticed that {name} crashed")))
 }
 
 /// Whether the leader is down, and `watcher` can tell because their connection has closed.
@@ -203,12 +205,12 @@ fn stepping_down(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         let note = Note::new(
             "step-down",
             Tone::Warn,
-            &["no majority: stepped down", "stepped down"],
+            &[tr!("no majority: stepped down"), tr!("stepped down")],
         );
         return has_stepped_down(now, last).then(|| {
             note.with(Piece::Ring(0.0))
                 .since(last)
-                .said("it has stepped down")
+                .said(tr!("it has stepped down"))
         });
     }
     let heard = |other: &NodeView| now.last_heard(other.id, Place::Node(node.id), |_| true);
@@ -223,11 +225,11 @@ fn stepping_down(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let note = Note::new(
         "step-down",
         Tone::Warn,
-        &[&format!("no majority for {silent}"), "no majority"],
+        &[&tr!("no majority for {silent}"), tr!("no majority")],
     );
     Some(
         note.running(now, silent_us, left_us)
-            .said("it misses a majority"),
+            .said(tr!("it misses a majority")),
     )
 }
 
@@ -269,7 +271,7 @@ pub(super) fn of_client(context: &Context<'_>, client: ClientId) -> Option<Note>
     let note = Note::new(
         "waiting",
         Tone::Warn,
-        &[&format!("has waited {waited}"), &waited],
+        &[&tr!("has waited {waited}"), &waited],
     );
     Some(note.running(now, waited_us, left_us))
 }

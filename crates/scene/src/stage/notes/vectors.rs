@@ -2,11 +2,14 @@
 
 use replication::primitives::ids::{Held, KeyId, Place};
 use replication::run::NodeView;
+use text::language::joined;
+use text::{tr, trn};
 
 use super::icons::Icon;
 use super::{Fate, Note, Piece};
 use crate::picture::tone::Tone;
 use crate::query::moment::Moment;
+use crate::stage::spoken::with_comma;
 
 /// The most siblings whose vectors are drawn.
 const SIBLINGS_MAX: usize = 3;
@@ -20,19 +23,18 @@ pub(super) fn held_back(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .write?;
     let held = now.held_back_at(node.id, write)?;
     let awaited = held.awaited?;
-    let more = match node.waiting.len() - 1 {
-        0 => String::new(),
-        more => format!("and {more} more "),
+    let waits = match node.waiting.len() - 1 {
+        0 => tr!(context: "between two writes", "waits for").to_owned(),
+        more => {
+            trn!(context: "between two writes", more, "and {more} more wait for", "and {more} more wait for")
+        }
     };
     let first = Piece::of(now, write, Fate::Awaited);
     let stamp = held.stamp.map(|stamp| Piece::Words(now.vector(&stamp)));
-    let verb = if more.is_empty() { "waits" } else { "wait" };
-    let reason = vec![
-        Piece::Words(format!("{more}{verb} for")),
-        Piece::of(now, awaited, Fate::Awaited),
-    ];
+
+    let reason = vec![Piece::Words(waits), Piece::of(now, awaited, Fate::Awaited)];
     let (write, awaited) = (now.number(write), now.number(awaited));
-    let short = format!("{write} waits for {awaited}");
+    let short = tr!("{write} waits for {awaited}");
     let head = [Piece::Icon(Icon::Lock), first];
     let note = Note {
         forms: vec![
@@ -53,8 +55,12 @@ pub(super) fn held_back(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if now.has_many_leaders() && now.options().causal_delivery {
         let clock = now.vector(&now.clock_of(node.id)?);
-        let note = Note::new("vector", Tone::Muted, &[&format!("has {clock}"), &clock]);
-        return Some(note.object().said(format!("its vector clock is {clock}")));
+        let note = Note::new(
+            "vector",
+            Tone::Muted,
+            &[&tr!(context: "a vector clock", "has {clock}"), &clock],
+        );
+        return Some(note.object().said(tr!("its vector clock is {clock}")));
     }
     let keys = (0..).map(KeyId).zip(&node.held);
     let (key, _) = keys
@@ -69,8 +75,8 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     }
     let said = lines
         .iter()
-        .map(|(write, vector)| format!("{} is {vector}", now.number(*write)));
-    let said = said.collect::<Vec<String>>().join(", ");
+        .map(|(write, vector)| tr!(context: "a write and its version vector", "{write} is {vector}", write = now.number(*write)));
+    let said = joined(&said.collect::<Vec<String>>(), &with_comma);
     let rows = lines.iter().map(|(write, vector)| {
         vec![
             Piece::of(now, *write, Fate::Kept),
