@@ -3,6 +3,7 @@
 
 use controls::playground;
 use gloo_timers::callback::Interval;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
@@ -78,6 +79,6 @@ pub fn waits(app: &AppContext) -> Html {
         app.flow(!flows);
     });
     html! {
-        <label class="waits"><input type="checkbox" checked={!flows} {onchange}/>{ "Wait at each sentence" }</label>
+        <label class="waits"><input type="checkbox" checked={!flows} {onchange}/>{ tr!("Wait at each sentence") }</label>
     }
 }

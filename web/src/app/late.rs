@@ -22,6 +22,7 @@ use std::rc::Rc;
 
 use replication::promise::PromiseId;
 use scene::picture::geometry::Rect;
+use text::tr;
 use wasm_bindgen::JsValue;
 #[cfg(feature = "parts")]
 use wasm_split_helpers::{SplitLoaderError as Failure, wasm_split};
@@ -606,7 +607,7 @@ pub fn Asked(props: &Props) -> Html {
     match state {
         State::Here(part) => (part.draw)(&props.app, &props.view),
         _ if address.is_none() => Html::default(),
-        _ => html! { <main><p class="notice" role="status">{ "Loading…" }</p></main> },
+        _ => html! { <main><p class="notice" role="status">{ tr!("Loading…") }</p></main> },
     }
 }
 
@@ -632,8 +633,8 @@ pub fn Missing() -> Html {
     let onclick = Callback::from(move |_: MouseEvent| missing.iter().for_each(|part| part.fetch()));
     html! {
         <div class="error" role="alert">
-            <p>{ "A part of the page did not load. Check your connection." }</p>
-            <button type="button" {onclick}>{ "Try again" }</button>
+            <p>{ tr!("A part of the page did not load. Check your connection.") }</p>
+            <button type="button" {onclick}>{ tr!("Try again") }</button>
         </div>
     }
 }

@@ -7,6 +7,8 @@ use controls::links::address::{self, Address, LinkedMoment, Play, StorySource, T
 use controls::playground;
 use controls::storage::{drafts, runs};
 use controls::writing;
+use text::language::{in_english, sentences};
+use text::tr;
 use yew::Callback;
 
 use crate::app::catalogue;
@@ -61,13 +63,15 @@ pub fn open(app: &AppContext) {
         && stories::is_small()
         && fragment.starts_with('?')
     {
-        return stories::fail(app, format!("This link is damaged. The problem: {why}."));
+        return stories::fail(app, with_problem("This link is damaged.", why));
     }
-    let opens = match fragment.starts_with('?') {
-        true => "and its own story can’t be read. You see the first story of this site instead",
-        false => "so only its story opens",
+    let damaged = match fragment.starts_with('?') {
+        true => tr!(
+            "This link is damaged, and its own story can’t be read. You see the first story of this site instead."
+        ),
+        false => tr!("This link is damaged, so only its story opens."),
     };
-    let damage = damage.map(|why| format!("This link is damaged, {opens}. The problem: {why}."));
+    let damage = damage.map(|why| with_problem(damaged, &why));
     let path = match &address.story {
         StorySource::Text(text) => return enter(app, &address, text, damage),
         StorySource::Named(name) if name == catalogue::PLAYGROUND => {
@@ -103,7 +107,7 @@ pub fn open(app: &AppContext) {
                 "The story {path} did not load. Check its name, its folder and your connection."
             )
         } else {
-            format!(
+            tr!(
                 "The story {path} did not load, so you see another one. Check its name, its folder and your connection."
             )
         };
@@ -124,12 +128,11 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
         let opened = match address::open(&address, &text) {
             Ok(opened) => opened,
             Err(why) => {
-                let what = if stories::is_small() {
-                    "figure"
-                } else {
-                    "link"
+                let refused = match stories::is_small() {
+                    true => "This figure can’t be opened.",
+                    false => tr!("This link can’t be opened."),
                 };
-                return stories::fail(&app, format!("This {what} can’t be opened. {why}"));
+                return stories::fail(&app, sentences(&[refused, &why]));
             }
         };
         let at = match opened.at {
@@ -155,7 +158,7 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
             Some(LinkedMoment::Time(_)) => app.light_here(),
             None => {}
         }
-        let question = writing::question(&text);
+        let question = in_english(|| writing::question(&text));
         let (damage, made, checked) = (damage.clone(), address.made, app.clone());
         app.player().once_there(Callback::from(move |()| {
             let differs = |made: address::Made| {
@@ -301,4 +304,9 @@ pub fn address(app: &AppContext, is_here: bool) -> Address {
 fn without_parts(fragment: &str) -> Address {
     let name = fragment.split('?').next().unwrap_or_default();
     Address::read(name).unwrap_or_default()
+}
+
+/// A sentence, and then the reader's error, which is English in every language.
+fn with_problem(sentence: &str, why: &str) -> String {
+    sentences(&[sentence, &format!("The problem: {why}.")])
 }

@@ -1,5 +1,7 @@
 //! The stories that this browser has played to their end. There is no account: only the browser keeps the list.
 
+use text::language::title;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::catalogue::{self, Story};
@@ -25,8 +27,8 @@ pub fn Onward(props: &AppProps) -> Html {
     let store = props.app.store();
     let stories = catalogue::use_stories();
     // After a change, the title has the name of the change at its end.
-    let title = store.scenario.title.split(" · ").next();
-    let has_title = |story: &Story| Some(story.title.as_str()) == title;
+    let written = store.scenario.title.split(" · ").next();
+    let has_title = |story: &Story| Some(story.title.as_str()) == written;
     // A known figure may have the title of a story.
     let named = stories
         .iter()
@@ -52,7 +54,7 @@ pub fn Onward(props: &AppProps) -> Html {
     });
     match next {
         Some(next) => html! {
-            <a class="onward" href={format!("#{}", next.file)}>{ format!("Next story: {}", next.title) }</a>
+            <a class="onward" href={format!("#{}", next.file)}>{ tr!("Next story: {title}", title = title(&next.title)) }</a>
         },
         None => Html::default(),
     }
@@ -67,7 +69,7 @@ pub fn Unseen() -> Html {
     let next = all.find(|story| !story.is_twin && !is_seen(story) && !is_open(story));
     match next.filter(|_| !is_new_here) {
         Some(next) => html! {
-            <a class="quiet" href={format!("#{}", next.file)}>{ format!("Welcome back. Your next story: {}", next.title) }</a>
+            <a class="quiet" href={format!("#{}", next.file)}>{ tr!("Welcome back. Your next story: {title}", title = title(&next.title)) }</a>
         },
         None => Html::default(),
     }

@@ -7,6 +7,7 @@ use std::cell::{Cell, RefCell};
 
 use controls::judged::EXAMPLE_NAMES;
 use controls::playground;
+use text::tr;
 use yew::Callback;
 
 use crate::app::catalogue;
@@ -81,7 +82,7 @@ pub fn arrive(app: &AppContext) {
 }
 
 /// Says why the story in the address can't be opened. A figure then shows no run: readers would take it for the one that the
-/// author means.
+/// author means. Its host page is told `why`, too, so what a figure can say here stays English.
 pub fn fail(app: &AppContext, why: String) {
     if is_small() {
         HAS_FAILED.set(true);
@@ -280,7 +281,7 @@ pub fn open_named(app: &AppContext) {
         match text {
             Some(text) if !text.trim_start().starts_with(['{', '<']) => open_as_link(&app),
             Some(text) => open(&app, &text, fragment.clone()),
-            None => app.complain(format!(
+            None => app.complain(tr!(
                 "There is no story called “{name}” here, or it did not load. Check the link and your connection."
             )),
         }

@@ -1,6 +1,7 @@
 //! A figure: caption, stage or diagram, and player. A page can have several, because no figure uses
 //! global state.
 
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, Part};
@@ -30,7 +31,7 @@ pub fn Figure(props: &Props) -> Html {
     // The figure of a story is about that story's promise alone.
     let has_lamps = !props.is_small || app.store().is_playground();
     html! {
-        <section class="figure" aria-label="The run">
+        <section class="figure" aria-label={tr!("The run")}>
             <div class={classes!("heading", (!app.store().is_playground()).then_some("of-story"))}>
                 { in_turn(app, Part::Said, caption) }
                 if has_lamps { <Late app={app.clone()} view={LateView::Lamps}/> }

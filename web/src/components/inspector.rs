@@ -1,5 +1,6 @@
 //! The panel beside the stage, with one tab open at a time. On a phone it is a sheet below the stage.
 
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
@@ -34,14 +35,14 @@ pub fn Inspector(props: &AppProps) -> Html {
     html! {
         <>
             <div class="inspector-head">
-                <div role="tablist" aria-label="Panel" {onkeydown}>
+                <div role="tablist" aria-label={tr!(context: "at the side of the page", "Panel")} {onkeydown}>
                     for tab in tabs { { button(app, *tab, *tab == open) } }
                 </div>
-                <button type="button" class="quiet icon" aria-label="Close the panel" onclick={app.does(|app: &AppContext| app.show_panel(None))}>{ "✕" }</button>
+                <button type="button" class="quiet icon" aria-label={tr!("Close the panel")} onclick={app.does(|app: &AppContext| app.show_panel(None))}>{ "✕" }</button>
             </div>
             // It scrolls, and may contain nothing that takes the focus. With a key, each tab begins at its top.
             for tab in [open] {
-                <div key={tab.title()} class="inspector-body" role="tabpanel" aria-label={tab.title()} tabindex="0">{ content(app, tab) }</div>
+                <div key={tab as usize} class="inspector-body" role="tabpanel" aria-label={tab.title()} tabindex="0">{ content(app, tab) }</div>
             }
         </>
     }

@@ -1,22 +1,28 @@
 //! The title of the browser's tab. Screen readers and people with many tabs tell pages apart by it.
 
+use text::language::{title, tr};
 use yew::prelude::*;
 
 use crate::app::context::AppProps;
 use crate::pages::Page;
 use crate::platform;
 
+thread_local! {
+    /// The title with which the page has come. It outlasts the component, which is made again when the language changes.
+    static SITE: Option<String> = platform::document().map(|document| document.title());
+}
+
 /// Puts the name of what the address shows before the title of the site. It draws nothing.
 #[component]
 pub fn Title(props: &AppProps) -> Html {
-    let site = use_state(|| platform::document().map(|document| document.title()));
+    let site = SITE.with(|site| Some(tr(site.as_ref()?).to_owned()));
     let name = match Page::asked() {
         Some(page) => Some(page.title()),
         None if platform::fragment().is_empty() => None,
-        None => Some(&*props.app.store().scenario.title),
+        None => Some(title(&props.app.store().scenario.title)),
     };
     use_effect_with(name.map(str::to_owned), move |name| {
-        if let (Some(document), Some(site)) = (platform::document(), &*site) {
+        if let (Some(document), Some(site)) = (platform::document(), &site) {
             let name = name.as_ref().map(|name| format!("{name} · {site}"));
             document.set_title(name.as_ref().unwrap_or(site));
         }

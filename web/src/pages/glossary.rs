@@ -1,10 +1,11 @@
 //! The glossary: every technical term in alphabetical order, or those that a search finds.
 
 use scene::glossary::{FoundTerms, Term};
+use text::language::is_translating;
+use text::tr;
 use yew::prelude::*;
 
-use crate::app::language::use_translating;
-use crate::components::dialogs::terms::Prose;
+use crate::components::dialogs::terms::{Prose, term_name};
 use crate::pages::{Back, Page};
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -16,8 +17,7 @@ const QUERY: &str = "q=";
 #[component]
 pub fn Glossary(props: &Back) -> Html {
     let query = use_state_eq(query_in_address);
-    // The names that can be found depend on the language.
-    use_translating();
+
     let follows = query.setter();
     use_listener(web_sys::window, "hashchange", move |_| {
         follows.set(query_in_address());
@@ -36,19 +36,19 @@ pub fn Glossary(props: &Back) -> Html {
     let (found, is_search) = (FoundTerms::of(&query), !query.trim().is_empty());
     let said = match is_search {
         true => found.said(),
-        false => "What the words mean on this page. Some entries also name the words that other systems use.".to_owned(),
+        false => tr!("What the words mean on this page. Some entries also name the words that other systems use.").to_owned(),
     };
     html! {
         <main class="limits glossary" id="glossary" tabindex="-1">
-            <nav aria-label="Back">{ back(&props.back) }</nav>
+            <nav aria-label={tr!(context: "link to the page before", "Back")}>{ back(&props.back) }</nav>
             <h2>{ Page::Glossary.title() }</h2>
             <div role="search">
-                <input type="search" aria-label="Search for a word" placeholder="Search for a word" autocapitalize="none" spellcheck="false" value={(*query).clone()} {oninput}/>
+                <input type="search" aria-label={tr!("Search for a word")} placeholder={tr!("Search for a word")} autocapitalize="none" spellcheck="false" value={(*query).clone()} {oninput}/>
             </div>
             <p class="intro" role="status">{ said }</p>
             if let Some(term) = found.answer { <dl class="answer">{ row(term) }</dl> }
             if !found.others.is_empty() { <dl class="terms">{ for found.others.iter().copied().map(row) }</dl> }
-            if is_search { <p><button type="button" {onclick}>{ "All words" }</button></p> }
+            if is_search { <p><button type="button" {onclick}>{ tr!("All words") }</button></p> }
         </main>
     }
 }
@@ -59,7 +59,7 @@ fn back(to_the_run: &str) -> Html {
     let site = platform::site();
     let folder = &site[..site.rfind('/').map_or(0, |slash| slash + 1)];
     let Some(from) = from.filter(|from| to_the_run == "#" && from.starts_with(folder)) else {
-        return html! { <a class="back" href={to_the_run.to_owned()}>{ "← Back to the run" }</a> };
+        return html! { <a class="back" href={to_the_run.to_owned()}>{ tr!("← Back to the run") }</a> };
     };
     // The history also knows how far that page was scrolled. A new tab has none.
     let onclick = Callback::from(|event: MouseEvent| {
@@ -69,7 +69,7 @@ fn back(to_the_run: &str) -> Html {
             _ = history.back();
         }
     });
-    html! { <a class="back" href={from} {onclick}>{ "← Back" }</a> }
+    html! { <a class="back" href={from} {onclick}>{ tr!("← Back") }</a> }
 }
 
 fn query_in_address() -> String {
@@ -91,10 +91,10 @@ fn address_of(query: &str) -> String {
 fn row(term: &Term) -> Html {
     html! {
         <div key={term.id}>
-            <dt>{ term.name }</dt>
+            <dt>{ term_name(term) }</dt>
             <dd>
-                <Prose text={term.means} after={term.name}/>
-                if !term.synonyms.is_empty() { <span class="also">{ format!(" Also: {}.", term.synonyms.join(", ")) }</span> }
+                <Prose text={tr(term.means)} after={term.name}/>
+                if !term.synonyms.is_empty() && !is_translating() { <span class="also">{ format!(" Also: {}.", term.synonyms.join(", ")) }</span> }
             </dd>
         </div>
     }

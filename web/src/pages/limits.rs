@@ -23,7 +23,7 @@ pub fn Limits(props: &Back) -> Html {
         }
     };
     html! {
-        <main class="limits" id="limits" tabindex="-1">
+        <main class="limits" id="limits" tabindex="-1" lang="en">
             <nav><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
             <h2>{ Page::Limits.title() }</h2>
             <p class="intro">

@@ -1,5 +1,6 @@
 //! Whole pages.
 
+use text::tr;
 use yew::prelude::*;
 
 use crate::platform;
@@ -63,8 +64,8 @@ impl Page {
         match self {
             Page::Limits => "What this does not model",
             Page::History => "Judge a history",
-            Page::Glossary => "What the words mean",
-            Page::Practice => "Practice",
+            Page::Glossary => tr!("What the words mean"),
+            Page::Practice => tr!(context: "page of the site", "Practice"),
             Page::Write => "Write your own",
         }
     }

@@ -13,6 +13,7 @@ use scene::export::frames::{Frames, PictureStyle, SLIDE, Subject};
 use scene::export::shots::{longest_span, motion, rest};
 use scene::export::still::Still;
 use scene::export::wrap::wrap;
+use text::language::title;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CssStyleDeclaration, Element, SvgGraphicsElement, XmlSerializer};
 
@@ -84,7 +85,7 @@ const LETTERS: f64 = 13.0;
 /// # Errors
 /// If there is no such part, or the browser can't.
 pub fn draw(app: &AppContext, parts: &str, has_words: bool) -> Result<String, JsValue> {
-    let title = &app.store().scenario.title;
+    let title = title(&app.store().scenario.title);
     let is_dark = is_dark(app);
     if parts == DIAGRAM {
         return platform::on_paper(is_dark, || slide(app, has_words));
@@ -145,7 +146,7 @@ fn slide(app: &AppContext, has_words: bool) -> Result<String, JsValue> {
     let title = if app.is_exam {
         ""
     } else {
-        &app.store().scenario.title
+        title(&app.store().scenario.title)
     };
     finished(
         &picture?.ok_or(JsValue::NULL)?,

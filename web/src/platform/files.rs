@@ -10,6 +10,8 @@ use controls::storage::files::file_name;
 use gloo_events::EventListener;
 use js_sys::{Array, Reflect, Uint8Array};
 use replication::scenario::Scenario;
+use text::language::{in_english, sentences};
+use text::{msg, tr};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, Element, Event, HtmlAnchorElement, Url};
 use yew::Callback;
@@ -50,17 +52,23 @@ pub enum File {
 
 /// All files, with what the page calls them.
 const FILES: [(&str, File); 11] = [
-    ("Picture of the stage (SVG)", File::Svg(RUN)),
-    ("Picture of the stage (PNG)", File::Png(RUN)),
-    ("Moving picture of the stage (GIF)", File::Gif),
-    ("Space-time diagram (SVG)", File::Svg(DIAGRAM)),
-    ("Space-time diagram (PNG)", File::Png(DIAGRAM)),
-    ("The story, to open again (JSON)", File::Story),
-    ("All records: JSON Lines", File::Run(Format::Trace)),
-    ("All records: table (CSV)", File::Run(Format::Csv)),
-    ("What clients saw: JSON Lines", File::Run(Format::History)),
-    ("What clients saw: Jepsen (EDN)", File::Run(Format::Edn)),
-    ("Log for ShiViz", File::Run(Format::Shiviz)),
+    (msg!("Picture of the stage (SVG)"), File::Svg(RUN)),
+    (msg!("Picture of the stage (PNG)"), File::Png(RUN)),
+    (msg!("Moving picture of the stage (GIF)"), File::Gif),
+    (msg!("Space-time diagram (SVG)"), File::Svg(DIAGRAM)),
+    (msg!("Space-time diagram (PNG)"), File::Png(DIAGRAM)),
+    (msg!("The story, to open again (JSON)"), File::Story),
+    (msg!("All records: JSON Lines"), File::Run(Format::Trace)),
+    (msg!("All records: table (CSV)"), File::Run(Format::Csv)),
+    (
+        msg!("What clients saw: JSON Lines"),
+        File::Run(Format::History),
+    ),
+    (
+        msg!("What clients saw: Jepsen (EDN)"),
+        File::Run(Format::Edn),
+    ),
+    (msg!("Log for ShiViz"), File::Run(Format::Shiviz)),
 ];
 
 /// Those that can be saved now: there are only pictures of what is on the page.
@@ -84,7 +92,7 @@ pub fn save(app: &AppContext, file: File, has_words: bool, told: Callback<String
     let name = file_name(&app.store().scenario.title);
     let offered = |text: &str, ending| {
         offer(&file_of(text)?, &format!("{name}.{ending}"))?;
-        told.emit("Saved.".to_owned());
+        told.emit(tr!("Saved.").to_owned());
         Ok(())
     };
     let saved = match file {
@@ -102,14 +110,14 @@ pub fn save(app: &AppContext, file: File, has_words: bool, told: Callback<String
             let given = [("data-frames", &*frames), ("data-scheme", theme)];
             paint(&given, &format!("{name}.gif"), &told)
         }
-        File::Story => offered(&story(app), "json"),
+        File::Story => offered(&in_english(|| story(app)), "json"),
         File::Run(format) => {
             save_run(app, format, name.clone(), told.clone());
             Ok(())
         }
     };
     if saved.is_err() {
-        told.emit(REFUSED.to_owned());
+        told.emit(tr(REFUSED).to_owned());
     }
 }
 
@@ -123,16 +131,16 @@ fn story(app: &AppContext) -> String {
 
 /// Has the browser save the whole run. `told` hears how that went.
 fn save_run(app: &AppContext, format: Format, name: String, told: Callback<String>) {
-    told.emit("Saving…".to_owned());
+    told.emit(tr!("Saving…").to_owned());
     let worker = Rc::new(RefCell::new(None::<Worker>));
     let at_it = worker.clone();
     let heard = Callback::from(move |written: Option<ExportedRun>| {
         let saved = written.and_then(|ExportedRun { gaps, file }| {
             let name = format!("{name}.{}", format.ending());
             offer(&file, &name).ok()?;
-            Some(format!("Saved. {gaps}"))
+            Some(sentences(&[tr!("Saved."), &gaps]))
         });
-        told.emit(saved.unwrap_or_else(|| REFUSED.to_owned()));
+        told.emit(saved.unwrap_or_else(|| tr(REFUSED).to_owned()));
         at_it.take();
     });
     let hired = worker::write_run(app.store(), format, heard);
@@ -141,7 +149,7 @@ fn save_run(app: &AppContext, format: Format, name: String, told: Callback<Strin
     }
 }
 
-const REFUSED: &str = "This file can’t be made here. Choose another one.";
+const REFUSED: &str = msg!("This file can’t be made here. Choose another one.");
 
 /// A file with this text.
 pub fn file_of(text: &str) -> Result<Blob, JsValue> {
@@ -172,7 +180,7 @@ pub fn script(name: &str) -> Result<Element, JsValue> {
 
 /// Has the script draw a picture, which it finds in these attributes of its own tag.
 fn paint(given: &[(&str, &str)], name: &str, told: &Callback<String>) -> Result<(), JsValue> {
-    told.emit("Saving…".to_owned());
+    told.emit(tr!("Saving…").to_owned());
     let document = platform::document().ok_or(JsValue::NULL)?;
     let script = script(PAINTER)?;
     for (attribute, value) in given {
@@ -180,7 +188,7 @@ fn paint(given: &[(&str, &str)], name: &str, told: &Callback<String>) -> Result<
     }
     script.set_attribute("data-name", name)?;
     encode_for(&script);
-    for (event, words) in [("saved", "Saved."), ("error", REFUSED)] {
+    for (event, words) in [("saved", tr!("Saved.")), ("error", tr(REFUSED))] {
         let told = told.clone();
         EventListener::once(&script, event, move |_| told.emit(words.to_owned())).forget();
     }

@@ -12,6 +12,11 @@ impl Term {
         TERMS.iter().find(|term| term.id == id)
     }
 
+    /// Its name in the language in use.
+    pub fn shown_name(&self) -> &'static str {
+        text::language::tr_in("term", self.name)
+    }
+
     /// All words that lead to it, except its name.
     pub fn other_words(&self) -> impl Iterator<Item = &'static str> {
         self.synonyms.iter().chain(self.found_by).copied()

@@ -1,5 +1,8 @@
 //! The search in the glossary. Case, hyphens, quotes, accents and plurals make no difference to it.
 
+use text::language::is_translating;
+use text::{tr, trn};
+
 use super::{TERMS, Term};
 
 /// What a search finds.
@@ -21,15 +24,19 @@ impl Term {
 }
 
 impl FoundTerms {
-    /// Searches in English, and in the names as the language in use shows them. A query without words finds all terms.
+    /// Searches in English, and in the language in use. A query without words finds all terms, in the order of their shown names.
     pub fn of(query: &str) -> Self {
+        let mut all = Vec::from_iter(TERMS);
+        if is_translating() {
+            all.sort_by_cached_key(|term| String::from_iter(term.shown_name().chars().map(plain)));
+        }
         let asked = stems(query);
         if asked.is_empty() {
-            let (answer, others) = (None, TERMS.iter().collect());
+            let (answer, others) = (None, all);
             return FoundTerms { answer, others };
         }
-        let shown = |term: &Term| text::tr(term.name).to_owned();
-        let is_shown_so = |term: &&Term| stems(&shown(term)).concat() == asked.concat();
+
+        let is_shown_so = |term: &&Term| stems(term.shown_name()).concat() == asked.concat();
         let answer = Term::called(query).or_else(|| TERMS.iter().find(is_shown_so));
         // Without an answer, the visitor may not have typed the whole word yet. Chinese has no spaces between its words.
         let fits = |word: &str, asked: &str| match asked.is_ascii() {
@@ -43,13 +50,15 @@ impl FoundTerms {
         };
         let ranked = |term: &'static Term| {
             let places = [
-                has(term.name) || has(&shown(term)),
+                has(term.name) || has(term.shown_name()),
                 term.other_words().any(has),
-                has(&format!("{} {}", term.name, term.means)),
+                has(&format!("{} {}", term.name, term.means))
+                    || is_translating()
+                        && has(&format!("{} {}", term.shown_name(), tr(term.means))),
             ];
             Some((places.iter().position(|has| *has)?, term))
         };
-        let others = TERMS.iter().filter(|term| Some(*term) != answer);
+        let others = all.into_iter().filter(|term| Some(*term) != answer);
         let found = Vec::from_iter(others.filter_map(ranked));
         let of_rank = |rank| found.iter().filter(move |(own, _)| *own == rank);
         let others = (0..3).flat_map(of_rank).map(|(_, term)| *term).collect();
@@ -59,9 +68,8 @@ impl FoundTerms {
     /// How many terms were found, as a sentence.
     pub fn said(&self) -> String {
         match self.others.len() + usize::from(self.answer.is_some()) {
-            0 => "No entry has this word. Try a shorter word, or another one.".to_owned(),
-            1 => "One entry was found.".to_owned(),
-            count => format!("{count} entries were found."),
+            0 => tr!("No entry has this word. Try a shorter word, or another one.").to_owned(),
+            count => trn!(count, "One entry was found.", "{count} entries were found."),
         }
     }
 }

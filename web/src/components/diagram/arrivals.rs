@@ -9,6 +9,7 @@ use replication::run::Run;
 use replication::trace::{Kind, Seq};
 use scene::diagram::{Axis, DiagramItem};
 use scene::picture::geometry::Point;
+use text::{msg, tr};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -17,7 +18,7 @@ use super::hands::{STILL, point_of};
 use crate::paint::number;
 
 /// The keys, for screen readers.
-pub const KEYS: &str = "Left and Right move the arrival of a message. Delete drops it.";
+pub const KEYS: &str = msg!("Left and Right move the arrival of a message. Delete drops it.");
 /// With more messages than this, their ends can't be told apart.
 const MESSAGES_MAX: usize = 120;
 /// A message that is pulled this far up or down is dropped, in pixels.
@@ -99,17 +100,17 @@ impl Arrivals {
     /// The buttons for the chosen message, or else how to choose one.
     pub fn buttons(&self) -> Html {
         let Some(sent) = self.chosen() else {
-            return html! { <p class="diagram-title">{ "Drag a ring: when does that message arrive?" }</p> };
+            return html! { <p class="diagram-title">{ tr!("Drag a ring: when does that message arrive?") }</p> };
         };
         let button = |words: &'static str, key: &'static str, to| {
             let onclick = self.hears(move |this, _: &MouseEvent| this.step(sent, to));
             html! { <button type="button" title={key} {onclick}>{ words }</button> }
         };
         html! {
-            <div class="diagram-tools moves" role="group" aria-label="Arrival of the chosen message">
-                { button("Earlier", "Left arrow", ArrivalMove::Earlier) }
-                { button("Later", "Right arrow", ArrivalMove::Later) }
-                { button("Drop it", "Delete", ArrivalMove::Drop) }
+            <div class="diagram-tools moves" role="group" aria-label={tr!("Arrival of the chosen message")}>
+                { button(tr!(context: "button: move a message", "Earlier"), tr!(context: "key of the keyboard", "Left arrow"), ArrivalMove::Earlier) }
+                { button(tr!(context: "button: move a message", "Later"), tr!(context: "key of the keyboard", "Right arrow"), ArrivalMove::Later) }
+                { button(tr!("Drop it"), tr!(context: "key of the keyboard", "Delete"), ArrivalMove::Drop) }
             </div>
         }
     }

@@ -20,6 +20,7 @@ use scene::diagram::{
 };
 use scene::picture::geometry::Point;
 use scene::{Diagram as Picture, space_time};
+use text::tr;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -250,8 +251,8 @@ fn Opened(props: &Turning) -> Html {
                 ref={area}
                 tabindex="0"
                 role={if lines.is_empty() { "group" } else { "listbox" }}
-                aria-label="What happened, in order of time"
-                aria-description={arrivals.as_ref().map(|_| arrivals::KEYS)}
+                aria-label={tr!("What happened, in order of time")}
+                aria-description={arrivals.as_ref().map(|_| tr(arrivals::KEYS))}
                 aria-activedescendant={active_at.map(option_id)}
                 onclick={drawn.then_some(onclick)}
                 {onkeydown}
@@ -273,7 +274,7 @@ fn Opened(props: &Turning) -> Html {
                         { option(option_id(place), thing, words, active_at == Some(place), thing.at_us > now_us, as_text.then(|| go.clone())) }
                     }
                 </ol>
-                if *as_text && !listed { <p class="why">{ "Pause to read what is here." }</p> }
+                if *as_text && !listed { <p class="why">{ tr!("Pause to read what is here.") }</p> }
             </div>
         </>
     }

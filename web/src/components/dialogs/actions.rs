@@ -3,6 +3,7 @@
 use replication::primitives::ids::{ClientId, NodeId, Place, RegionId};
 use replication::primitives::time::SimTime;
 use scene::quantity::decimal;
+use text::{language, tr};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
@@ -25,7 +26,7 @@ pub fn verbs(app: &AppContext) -> Html {
         kept && run.backups().iter().any(|backup| backup.worked)
     });
     html! {
-        <section aria-label="Break something">
+        <section aria-label={tr!("Break something")}>
             <ul class="verbs">
                 { for replicas.map(|node| replica(app, node)) }
                 if regions.len() > 1 { { for regions.map(|id| region(app, id)) } }
@@ -34,7 +35,7 @@ pub fn verbs(app: &AppContext) -> Html {
                 { for all.iter().map(|command| button(app, command, None)) }
             </div>
             if point_in_time { <BackTo app={app.clone()}/> }
-            <p class="lead">{ "Have someone write or read" }</p>
+            <p class="lead">{ tr!("Have someone write or read") }</p>
             <ul class="verbs">
                 { for clients.map(|id| client(app, id)) }
             </ul>
@@ -42,20 +43,15 @@ pub fn verbs(app: &AppContext) -> Html {
     }
 }
 
-/// A button for a command. With `whose`, its name also says what the command applies to.
-pub fn button(app: &AppContext, command: &Command, whose: Option<&str>) -> Html {
+/// A button for a command. With `about`, it shows only that verb, and its name also says what the command applies to.
+pub fn button(app: &AppContext, command: &Command, about: Option<(&str, &str)>) -> Html {
     let does = command.does.clone();
     let onclick: Callback<MouseEvent> = app.does(move |app| {
         app.act_all(&does);
         app.close();
     });
-    let name = command
-        .name
-        .strip_suffix(" it")
-        .filter(|_| whose.is_some())
-        .unwrap_or(&command.name)
-        .to_owned();
-    let aria = whose.map(|whose| format!("{name} {whose}"));
+    let name = about.map_or(&*command.name, |(verb, _)| verb);
+    let aria = about.map(|(verb, whom)| tr!(context: "a verb and its object", "{verb} {whom}"));
     html! { <button type="button" aria-label={aria} {onclick}>{ name }</button> }
 }
 
@@ -69,30 +65,47 @@ fn replica(app: &AppContext, node: NodeId) -> Html {
     let name = app.store().scenario.names.node(node).to_owned();
     let (groups, state) = app.with(|run, _| {
         let view = run.nodes().into_iter().find(|view| view.id == node);
-        let state = view.map_or("", |view| match (view.up, view.paused) {
-            (false, _) => ", down",
-            (true, true) => ", paused",
-            (true, false) => "",
-        });
+        let state = view.map(|view| (view.up, view.paused));
         (commands::of_node(run, node), state)
     });
+    // The verb is that of the first command.
+    let (who, verb) = match state {
+        Some((false, _)) => (
+            tr!(
+                "{a}, {b}",
+                a = name,
+                b = tr!(context: "state of a replica", "down")
+            ),
+            tr!(context: "button", "Restart"),
+        ),
+        Some((true, true)) => (
+            tr!(
+                "{a}, {b}",
+                a = name,
+                b = tr!(context: "state of a replica", "paused")
+            ),
+            tr!(context: "button", "Resume"),
+        ),
+        _ => (name.clone(), tr!(context: "button", "Crash")),
+    };
     let first = groups.first().and_then(|group| group.commands.first());
     html! {
         <li key={node.0.to_string()}>
-            <span class="who">{ &name }{ state }</span>
-            { for first.map(|command| button(app, command, Some(&name))) }
-            { more(app, Place::Node(node), format!("More… that can be done to {name}"), "More…") }
+            <span class="who">{ who }</span>
+            { for first.map(|command| button(app, command, Some((verb, &name)))) }
+            { more(app, Place::Node(node), tr!("More… that can be done to {name}"), tr!("More…")) }
         </li>
     }
 }
 
 fn region(app: &AppContext, region: RegionId) -> Html {
-    let name = app.store().scenario.names.regions[usize::from(region.0)].clone();
+    let name = language::name(&app.store().scenario.names.regions[usize::from(region.0)]);
+    let whom = tr!("the region {name}");
     let group = app.with(|run, _| commands::of_region(run, region));
     html! {
-        <li key={format!("region {name}")}>
-            <span class="who">{ format!("all of {name}") }</span>
-            { for group.commands.iter().map(|command| button(app, command, Some(&format!("the region {name}")))) }
+        <li key={format!("region {}", region.0)}>
+            <span class="who">{ tr!(context: "a whole region", "all of {name}") }</span>
+            { for group.commands.iter().map(|command| button(app, command, Some((&command.name, &whom)))) }
         </li>
     }
 }
@@ -102,7 +115,7 @@ fn client(app: &AppContext, client: ClientId) -> Html {
     html! {
         <li key={client.0.to_string()}>
             <span class="who">{ &name }</span>
-            { more(app, Place::Client(client), format!("Choose… what {name} writes or reads"), "Choose…") }
+            { more(app, Place::Client(client), tr!("Choose… what {name} writes or reads"), tr!("Choose…")) }
         </li>
     }
 }
@@ -128,9 +141,9 @@ fn BackTo(props: &AppProps) -> Html {
     };
     html! {
         <form class="back-to" {onsubmit}>
-            <label for="back-to">{ "Restore all to this time (s)" }</label>
+            <label for="back-to">{ tr!("Restore all to this time (s)") }</label>
             <input id="back-to" ref={field} type="text" inputmode="decimal" value={decimal(newest_us, 1_000_000)} autocomplete="off"/>
-            <button type="submit">{ "Restore" }</button>
+            <button type="submit">{ tr!(context: "button", "Restore") }</button>
         </form>
     }
 }

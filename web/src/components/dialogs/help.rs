@@ -1,6 +1,7 @@
 //! Help on one screen: what visitors can do, the first signs on the stage, and the keys. The other signs and keys are folded.
 
 use controls::texts::help::{KEYS, MORE_KEYS, THINGS_TO_DO};
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppProps;
@@ -11,20 +12,20 @@ use crate::components::stage::legend;
 #[component]
 pub fn Keys(props: &AppProps) -> Html {
     html! {
-        <Modal app={props.app.clone()} class="help" title="Help">
+        <Modal app={props.app.clone()} class="help" title={tr!(context: "the help of the page", "Help")}>
             <ul>
-                for thing in THINGS_TO_DO { <li>{ thing }</li> }
+                for thing in THINGS_TO_DO { <li>{ tr(thing) }</li> }
             </ul>
-            <h3>{ "On the stage" }</h3>
+            <h3>{ tr!("On the stage") }</h3>
             { legend::first_signs() }
-            <details><summary>{ "More signs" }</summary>{ legend::more_signs() }</details>
+            <details><summary>{ tr!("More signs") }</summary>{ legend::more_signs() }</details>
             <div class="keyboard">
-                <h3>{ "Keys" }</h3>
+                <h3>{ tr!(context: "of the keyboard", "Keys") }</h3>
                 { keys(&KEYS) }
                 <details>
-                    <summary>{ "More keys" }</summary>
+                    <summary>{ tr!("More keys") }</summary>
                     { keys(&MORE_KEYS) }
-                    <p>{ "A field or a slider that has the focus keeps its own keys." }</p>
+                    <p>{ tr!("A field or a slider that has the focus keeps its own keys.") }</p>
                 </details>
             </div>
         </Modal>
@@ -34,7 +35,7 @@ pub fn Keys(props: &AppProps) -> Html {
 fn keys(keys: &[(&'static str, &'static str)]) -> Html {
     html! {
         <dl class="keys">
-            for (key, does) in keys { <div><dt><kbd translate="no">{ *key }</kbd></dt><dd>{ *does }</dd></div> }
+            for (key, does) in keys { <div><dt><kbd translate="no">{ tr(key) }</kbd></dt><dd>{ tr(does) }</dd></div> }
         </dl>
     }
 }

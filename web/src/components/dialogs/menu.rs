@@ -4,6 +4,7 @@
 use replication::primitives::ids::Place;
 use replication::trace::Seq;
 use scene::picture::geometry::Rect;
+use text::tr;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -150,16 +151,16 @@ pub fn Menu(props: &Props) -> Html {
             let message = app.with(|run, index| commands::of_message(run, index, seq));
             let body = match message {
                 Some(message) => group(app, &message),
-                None => html! { <p>{ "It is no longer on the wire." }</p> },
+                None => html! { <p>{ tr!("It is no longer on the wire.") }</p> },
             };
-            ("This message".to_owned(), body)
+            (tr!("This message").to_owned(), body)
         }
     };
     html! {
         <div class="menu" ref={menu} role="dialog" aria-label={name.clone()} {onkeydown} {onfocusout}>
             <h3>
                 { name }
-                <button type="button" class="icon quiet" aria-label="Close" onclick={app.does(AppContext::close)}>{ "✕" }</button>
+                <button type="button" class="icon quiet" aria-label={tr!(context: "button", "Close")} onclick={app.does(AppContext::close)}>{ "✕" }</button>
             </h3>
             <div class="body">{ body }</div>
         </div>
@@ -225,11 +226,11 @@ fn Links(props: &LinksProps) -> Html {
     html! {
         <div class="group">
             <label>
-                { "One of its links" }
+                { tr!("One of its links") }
                 <select {onchange}>
-                    <option key="choose" value="" selected={chosen.is_none()}>{ "choose…" }</option>
+                    <option key="choose" value="" selected={chosen.is_none()}>{ tr!("choose…") }</option>
                     for (number, other) in others.iter().enumerate() {
-                        <option key={number} value={number.to_string()} selected={*chosen == Some(number)}>{ format!("to {}", names.place(*other)) }</option>
+                        <option key={number} value={number.to_string()} selected={*chosen == Some(number)}>{ tr!(context: "a link to a replica or a client", "to {place}", place = names.place(*other)) }</option>
                     }
                 </select>
             </label>

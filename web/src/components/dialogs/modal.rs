@@ -1,5 +1,6 @@
 //! A dialog above everything else. The browser keeps the focus in it, and the browser's Back closes it.
 
+use text::tr;
 use wasm_bindgen::JsValue;
 use web_sys::{History, HtmlDialogElement};
 use yew::prelude::*;
@@ -61,7 +62,7 @@ pub fn Modal(props: &Props) -> Html {
         <dialog ref={dialog} class={props.class} aria-labelledby="dialog-title" {oncancel} onclose={leave.reform(|_| ())}>
             <h2 id="dialog-title" tabindex="-1" autofocus=true>{ props.title }</h2>
             { props.children.clone() }
-            <div class="row stays"><button type="button" onclick={leave.reform(|_| ())}>{ "Close" }</button></div>
+            <div class="row stays"><button type="button" onclick={leave.reform(|_| ())}>{ tr!(context: "button", "Close") }</button></div>
         </dialog>
     }
 }

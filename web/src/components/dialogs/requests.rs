@@ -3,6 +3,7 @@
 use controls::editing::requests;
 use replication::primitives::ids::{ClientId, KeyId};
 use replication::scenario::{ProtocolKind, ReadPolicy, Scenario, Stream};
+use text::{language, tr};
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
@@ -24,7 +25,9 @@ pub fn Wishes(props: &Props) -> Html {
     let Props { app, client } = props;
     let scenario = &app.store().scenario;
     let names = &scenario.names;
-    let name = names.client(ClientId(*client)).to_owned();
+    let name = names.client(ClientId(*client));
+    // A request goes into the story's document, so it has the names as they are written.
+    let written = &names.clients[usize::from(*client)];
     let (value, read) = (use_node_ref(), use_node_ref());
     let (w, r, path) = (use_node_ref(), use_node_ref(), use_node_ref());
     let (key, way) = (use_state(|| 0usize), use_state(|| 0usize));
@@ -39,18 +42,22 @@ pub fn Wishes(props: &Props) -> Html {
     });
     let ways = requests::ways(scenario, KeyId(*key as u8), stream == Stream::Statement);
     let does = ways[(*way).min(ways.len() - 1)];
+    let (of_items, proposal) = requests::proposal(scenario, &ways);
+    let shown_proposal = language::name(&proposal).to_owned();
     let write = {
-        let (app, name, value, w) = (app.clone(), name.clone(), value.clone(), w.clone());
+        let (app, name, value, w) = (app.clone(), written.clone(), value.clone(), w.clone());
         let key = names.keys.get(*key).cloned().unwrap_or_default();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             let (value, w) = (value_of(&value), value_of(&w));
-            app.act(requests::write(&name, &key, does, &value, &w));
+            let is_proposed = value == language::name(&proposal);
+            let value = if is_proposed { &proposal } else { &value };
+            app.act(requests::write(&name, &key, does, value, &w));
             app.close();
         })
     };
     let look = {
-        let (app, name) = (app.clone(), name.clone());
+        let (app, name) = (app.clone(), written.clone());
         let (read, r, path) = (read.clone(), r.clone(), path.clone());
         let all = names.keys.clone();
         Callback::from(move |event: SubmitEvent| {
@@ -84,56 +91,56 @@ pub fn Wishes(props: &Props) -> Html {
         names
             .keys
             .iter()
-            .map(|key| html! { <option value={key.clone()}>{ key }</option> })
+            .map(|key| html! { <option value={key.clone()}>{ language::name(key) }</option> })
     };
     let busy = app.with(|run, _| {
         run.clients()
             .get(usize::from(*client))
             .is_some_and(|client| client.busy.is_some())
     });
-    let (of_items, proposal) = requests::proposal(scenario, &ways);
+
     html! {
         <>
             <p>
-                if busy { { format!("{name} is waiting for an answer, and will do this afterwards.") } }
-                else { { format!("{name} will do it now: press play to watch.") } }
+                if busy { { tr!("{name} is waiting for an answer, and will do this afterwards.") } }
+                else { { tr!("{name} will do it now: press play to watch.") } }
             </p>
             <form onsubmit={write}>
                 <div class="row">
-                    <label>{ "Key" }<select onchange={choose(&key, Some(&way))}>{ for keys() }</select></label>
+                    <label>{ tr!(context: "of a database", "Key") }<select onchange={choose(&key, Some(&way))}>{ for keys() }</select></label>
                     <label>
-                        { "What" }
+                        { tr!(context: "label: which kind of write", "What") }
                         <select key={*key} onchange={choose(&way, None)}>
                             for (i, way) in ways.iter().enumerate() { <option value={way.name} selected={i == 0}>{ way.words }</option> }
                         </select>
                     </label>
                     if does.asks_for_value() {
-                        <label>{ if of_items { "Item" } else { "New value" } }<input ref={value} type="text" value={proposal} maxlength="40"/></label>
+                        <label>{ if of_items { tr!(context: "of a set", "Item") } else { tr!("New value") } }<input ref={value} type="text" value={shown_proposal} maxlength="40"/></label>
                     }
                     { quorum(scenario, "W", &w) }
                 </div>
-                <button type="submit">{ "Write" }</button>
+                <button type="submit">{ tr!(context: "button", "Write") }</button>
             </form>
             <form onsubmit={look}>
                 <div class="row">
                     <label>
-                        { "Key" }
+                        { tr!(context: "of a database", "Key") }
                         <select ref={read}>
                             { for keys() }
-                            if names.keys.len() > 1 { <option value="">{ "all of them, in one view" }</option> }
+                            if names.keys.len() > 1 { <option value="">{ tr!("all of them, in one view") }</option> }
                         </select>
                     </label>
                     { quorum(scenario, "R", &r) }
                     if matches!(policy, ReadPolicy::LagBudget { .. }) && paths.len() > 1 {
                         <label>
-                            { "Read path" }
+                            { tr!("Read path") }
                             <select ref={path}>
                                 for (i, path) in paths.iter().enumerate() { <option value={path.clone()} selected={i == 0}>{ path }</option> }
                             </select>
                         </label>
                     }
                 </div>
-                <button type="submit">{ "Read" }</button>
+                <button type="submit">{ tr!(context: "button", "Read") }</button>
             </form>
         </>
     }
@@ -147,8 +154,8 @@ fn quorum(scenario: &Scenario, which: &'static str, select: &NodeRef) -> Html {
     html! {
         <label>
             { which }
-            <select ref={select.clone()} aria-label={format!("{which} of this request")}>
-                <option value="" selected=true>{ "as set" }</option>
+            <select ref={select.clone()} aria-label={tr!("{which} of this request")}>
+                <option value="" selected=true>{ tr!(context: "as the settings say", "as set") }</option>
                 for n in 1..=scenario.structure.copies { <option value={n.to_string()}>{ n }</option> }
             </select>
         </label>

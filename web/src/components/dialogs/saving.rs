@@ -1,6 +1,7 @@
 //! The rows of Share that save files. They have their own state, because Share packs the whole story into its links
 //! each time that it is drawn.
 
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -48,16 +49,16 @@ pub fn Saving(props: &Props) -> Html {
     html! {
         <>
             <div class="shared">
-                <label for="share-file">{ "File" }</label>
+                <label for="share-file">{ tr!(context: "label", "File") }</label>
                 <select id="share-file" ref={file}>
                     for (place, (name, _)) in files::offered().enumerate() {
-                        <option value={name} selected={place == 0}>{ name }</option>
+                        <option value={name} selected={place == 0}>{ tr(name) }</option>
                     }
                 </select>
-                <button type="button" onclick={save}>{ "Save" }</button>
+                <button type="button" onclick={save}>{ tr!(context: "button", "Save") }</button>
             </div>
-            <label class="flip"><input type="checkbox" checked={*has_words} onchange={onwords}/><span>{ "Add title and explanation to pictures" }</span></label>
-            <label class="flip"><input type="checkbox" checked={app.is_exam} onchange={app.does(AppContext::toggle_exam)}/><span>{ "For an exam: don’t mark what went wrong" }</span></label>
+            <label class="flip"><input type="checkbox" checked={*has_words} onchange={onwords}/><span>{ tr!("Add title and explanation to pictures") }</span></label>
+            <label class="flip"><input type="checkbox" checked={app.is_exam} onchange={app.does(AppContext::toggle_exam)}/><span>{ tr!("For an exam: don’t mark what went wrong") }</span></label>
             <Scorm element={&props.element} has_goal={props.has_goal} told={Callback::from({ let saved = saved.setter(); move |words| saved.set(words) })}/>
             <p role="status">{ &*saved }</p>
         </>

@@ -1,6 +1,7 @@
 //! The row of Share that saves a SCORM package. `web/scorm/save.js` makes it, and is loaded only then.
 
 use gloo_events::EventListener;
+use text::{msg, tr};
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
@@ -10,7 +11,7 @@ use crate::platform;
 const SCRIPT: &str = "scorm/save.js";
 
 const NOT_LOADED: &str =
-    "The package can’t be made: a script did not load. Check your connection, and try again.";
+    msg!("The package can’t be made: a script did not load. Check your connection, and try again.");
 
 /// The properties of the row.
 #[derive(PartialEq, Properties)]
@@ -30,30 +31,30 @@ pub fn Scorm(props: &Props) -> Html {
     let onclick = {
         let (list, element, told) = (list.clone(), props.element.clone(), props.told.clone());
         Callback::from(move |_: MouseEvent| {
-            told.emit("Saving…".to_owned());
+            told.emit(tr!("Saving…").to_owned());
             if save(&platform::value_of(&list), &element, &told).is_err() {
-                told.emit(NOT_LOADED.to_owned());
+                told.emit(tr(NOT_LOADED).to_owned());
             }
         })
     };
     let this = match props.has_goal {
-        true => ("exercise", "This exercise"),
-        false => ("figure", "This figure"),
+        true => ("exercise", tr!("This exercise")),
+        false => ("figure", tr!("This figure")),
     };
     let is_one_file =
         platform::document().is_some_and(|page| page.get_element_by_id(SCRIPT).is_some());
-    let contents = [this, ("lessons", "All lessons")];
+    let contents = [this, ("lessons", tr!("All lessons"))];
     let contents = &contents[..if is_one_file { 1 } else { 2 }];
     html! {
         <div class="shared">
-            <label for="share-scorm">{ "Package for Moodle or Canvas, with a grade" }</label>
+            <label for="share-scorm">{ tr!("Package for Moodle or Canvas, with a grade") }</label>
             <select id="share-scorm" ref={list}>
                 for (place, (content, name)) in contents.iter().enumerate() {
                     <option value={format!("{content} 1.2")} selected={place == 0}>{ format!("{name} (SCORM 1.2)") }</option>
                     <option value={format!("{content} 2004")}>{ format!("{name} (SCORM 2004)") }</option>
                 }
             </select>
-            <button type="button" aria-label="Save the package" {onclick}>{ "Save" }</button>
+            <button type="button" aria-label={tr!("Save the package")} {onclick}>{ tr!(context: "button", "Save") }</button>
         </div>
     }
 }
@@ -72,7 +73,7 @@ fn save(package: &str, element: &str, told: &Callback<String>) -> Result<(), JsV
         let (told, tag) = (told.clone(), script.clone());
         let listener = EventListener::once(&script, event, move |_| {
             let answer = tag.get_attribute("data-answer");
-            told.emit(answer.unwrap_or_else(|| NOT_LOADED.to_owned()));
+            told.emit(answer.unwrap_or_else(|| tr(NOT_LOADED).to_owned()));
             tag.remove();
         });
         listener.forget();

@@ -3,6 +3,8 @@
 use controls::knobs::{Board, told};
 use controls::links::address::{Address, Below, Theme, shared};
 use replication::fixes::from_the_start;
+use text::language::in_english;
+use text::{msg, tr};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
@@ -16,9 +18,9 @@ use crate::platform;
 
 /// The colours of what is shared.
 const THEMES: [(&str, Option<Theme>); 3] = [
-    ("Like the reader’s device", None),
-    ("Always light", Some(Theme::Light)),
-    ("Always dark", Some(Theme::Dark)),
+    (msg!("Like the reader’s device"), None),
+    (msg!("Always light"), Some(Theme::Light)),
+    (msg!("Always dark"), Some(Theme::Dark)),
 ];
 
 /// The dialog.
@@ -45,7 +47,7 @@ pub fn Share(props: &AppProps) -> Html {
             theme: *theme,
             ..links::address(app, is_here)
         };
-        shared(&address, &platform::site(), &scenario.title, below)
+        in_english(|| shared(&address, &platform::site(), &scenario.title, below))
     };
     let (link, figure) = (texts(*link_here).link, texts(*figure_here));
     // A link from the editor leads to the editor.
@@ -81,42 +83,42 @@ pub fn Share(props: &AppProps) -> Html {
             }
         });
         let said = if *copied == Some(id) {
-            "Copied"
+            tr!(context: "button", "Copied")
         } else {
-            "Copy"
+            tr!(context: "button", "Copy")
         };
         html! {
             <div class="shared">
                 <label for={id}>{ name }</label>
                 <textarea {id} {rows} readonly=true value={text}/>
-                <button type="button" aria-label={format!("{said}: {name}")} {onclick}>{ said }</button>
+                <button type="button" aria-label={tr!("{said}: {name}")} {onclick}>{ said }</button>
             </div>
         }
     };
     html! {
-        <Modal app={app.clone()} class="share" title="Share this run">
-            <p>{ "The link contains the story and your settings. Nothing is stored on a server." }</p>
+        <Modal app={app.clone()} class="share" title={tr!("Share this run")}>
+            <p>{ tr!("The link contains the story and your settings. Nothing is stored on a server.") }</p>
             if is_file {
-                <p>{ "You have opened this page from a file, so these links work only on this computer. To share one, open the site on the web." }</p>
+                <p>{ tr!("You have opened this page from a file, so these links work only on this computer. To share one, open the site on the web.") }</p>
             }
             if has_late_settings {
-                <p>{ "You have changed settings during the run. If a link or a figure starts at the beginning, they apply from there. So it can end differently." }</p>
+                <p>{ tr!("You have changed settings during the run. If a link or a figure starts at the beginning, they apply from there. So it can end differently.") }</p>
             }
             <label class="field">
-                <span>{ "Colours" }</span>{ " " }
+                <span>{ tr!("Colours") }</span>{ " " }
                 <select onchange={ontheme}>
                     for (place, (name, each)) in THEMES.iter().enumerate() {
-                        <option value={place.to_string()} selected={*each == *theme}>{ *name }</option>
+                        <option value={place.to_string()} selected={*each == *theme}>{ tr(name) }</option>
                     }
                 </select>
             </label>
-            { text("share-link", "Link", "2", link) }
-            { moment(&link_here, "The link opens at this moment") }
-            { text("share-frame", "Figure for your page", "3", figure.frame) }
-            { text("share-element", "Figure that sets its own height (needs scripts in your page)", "3", figure.element.clone()) }
-            { moment(&figure_here, "The figures start at this moment") }
+            { text("share-link", tr!(context: "web address", "Link"), "2", link) }
+            { moment(&link_here, tr!("The link opens at this moment")) }
+            { text("share-frame", tr!("Figure for your page"), "3", figure.frame) }
+            { text("share-element", tr!("Figure that sets its own height (needs scripts in your page)"), "3", figure.element.clone()) }
+            { moment(&figure_here, tr!("The figures start at this moment")) }
             <Saving app={app.clone()} element={figure.element} has_goal={below.has_goal}/>
-            <a class="quiet" href="embedding.html" target="_blank">{ "How to put a figure into a course page" }</a>
+            <a class="quiet" href="embedding.html" target="_blank">{ tr!("How to put a figure into a course page") }</a>
         </Modal>
     }
 }

@@ -1,10 +1,11 @@
 //! Terms of the field, explained where they are met: a word in a text, and the card that says what it means.
 
 use scene::glossary::{Term, marked_after};
+use text::language::is_translating;
+use text::tr;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use crate::app::language::use_translating;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
@@ -25,7 +26,7 @@ pub struct Props {
 #[component]
 pub fn Prose(props: &Props) -> Html {
     // The terms are English, and a sentence is translated as a whole.
-    if use_translating() {
+    if is_translating() {
         return html! { { &props.text } };
     }
     let pieces = marked_after(&props.after, &props.text);
@@ -108,13 +109,13 @@ pub fn TermCard() -> Html {
     html! {
         <div id="term-card" class="term-card" ref={card} popover="auto" role="dialog" tabindex="-1" aria-labelledby="term-name">
             // A tap beside the card does not close it on every iPhone.
-            <button type="button" class="icon quiet close" aria-label="Close" popovertarget="term-card" popovertargetaction="hide">{ "✕" }</button>
+            <button type="button" class="icon quiet close" aria-label={tr!(context: "button", "Close")} popovertarget="term-card" popovertargetaction="hide">{ "✕" }</button>
             if let Some(term) = term {
-                <h3 id="term-name">{ term.name }</h3>
-                <p>{ term.means }</p>
-                <p class="more"><a href="#glossary">{ "All words" }</a></p>
+                <h3 id="term-name">{ term_name(term) }</h3>
+                <p>{ tr(term.means) }</p>
+                <p class="more"><a href="#glossary">{ tr!("All words") }</a></p>
             } else {
-                <h3 id="term-name">{ "A word" }</h3>
+                <h3 id="term-name">{ tr!("A word") }</h3>
             }
         </div>
     }
@@ -132,4 +133,17 @@ fn place(card: &HtmlElement, word: &Element) {
         false => (at.top - GAP - h).max(GAP),
     };
     platform::put_at(card, left, top);
+}
+
+/// The name of a term. In another language, its English names stand beside it, because books and manuals use these.
+pub fn term_name(term: &Term) -> Html {
+    let shown = term.shown_name();
+    let names = [term.name].into_iter().chain(term.synonyms.iter().copied());
+    let english = Vec::from_iter(names.filter(|name| is_translating() && *name != shown));
+    html! {
+        <>
+            { shown }
+            if !english.is_empty() { <small lang="en" data-english="">{ format!(" ({})", english.join(", ")) }</small> }
+        </>
+    }
 }

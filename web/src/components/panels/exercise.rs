@@ -10,6 +10,8 @@ use controls::searches::fixes::{Job, WorkProgress};
 use controls::writing::story_of;
 use replication::fixes::Attempt;
 use replication::primitives::time::SimTime;
+use text::language::in_english;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
@@ -62,22 +64,22 @@ pub fn Exercise(props: &Turning) -> Html {
     let is_going = matches!(found, Some(Some((WorkProgress::Going, ..))));
     let is_void = breaks_a_lock(&exercise, scenario);
     html! {
-        <section class="exercise" aria-label="Exercise">
+        <section class="exercise" aria-label={tr!("Exercise")}>
             <p>{ task(goal, &board) }</p>
             <div class="row">
                 // Both actions use the same button, so that it keeps the focus.
-                <button type="button" onclick={if is_going { stop } else { start }}>{ if is_going { "Cancel" } else { "Check my settings" } }</button>
+                <button type="button" onclick={if is_going { stop } else { start }}>{ if is_going { tr!(context: "button", "Cancel") } else { tr!("Check my settings") } }</button>
                 if let Some(Some((_, (made, of), ..))) = found.as_ref().filter(|_| is_going) {
-                    <progress max={of.to_string()} value={made.to_string()} aria-label="Runs tried"></progress>
+                    <progress max={of.to_string()} value={made.to_string()} aria-label={tr!("Runs tried")}></progress>
                 }
                 <p role="status">
-                    if is_void { { LOCKED } } else if let Some(Some((_, _, said, _))) = &found { { said } }
+                    if is_void { { tr(LOCKED) } } else if let Some(Some((_, _, said, _))) = &found { { said } }
                 </p>
                 if is_void {
-                    <button type="button" class="link" onclick={app.does(start_again)}>{ "Start again" }</button>
+                    <button type="button" class="link" onclick={app.does(start_again)}>{ tr!("Start again") }</button>
                 }
                 if let Some(Some((_, _, _, Some(seed)))) = found {
-                    <button type="button" class="link" onclick={app.does(move |app| show(app, seed))}>{ "Show me such a run" }</button>
+                    <button type="button" class="link" onclick={app.does(move |app| show(app, seed))}>{ tr!("Show me such a run") }</button>
                 }
             </div>
         </section>
@@ -107,7 +109,7 @@ pub fn use_attempt() -> FixWorker<Attempt> {
     let (is_done, told) = (is_done == Some(true), attempt.clone());
     use_effect_with(is_done, move |is_done| {
         if *is_done {
-            told.look(|job| say(&HostEvent::result(job.work())));
+            told.look(|job| say(&in_english(|| HostEvent::result(job.work()))));
         }
     });
     attempt

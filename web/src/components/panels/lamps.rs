@@ -3,6 +3,7 @@
 use controls::playback::lamps::{ALWAYS, Lamp, violation_of};
 use controls::playground::{Setup, WEAKEST};
 use replication::promise::PromiseId;
+use text::{tr, trn};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -23,15 +24,25 @@ pub fn lamps(app: &AppContext) -> Html {
     let view = |lamp: Lamp| {
         let (promise, count) = (lamp.promise, lamp.count);
         let (class, sign, state) = match (count, lamp.is_tested) {
-            (0, false) => ("unknown", "–", "not tested yet".to_owned()),
-            (0, true) => ("kept", "✓", "kept".to_owned()),
-            (1, _) => ("broken", "✗", "broken once".to_owned()),
-            _ => ("broken", "✗", format!("broken {count} times")),
+            (0, false) => (
+                "unknown",
+                "–",
+                tr!(context: "a promise", "not tested yet").to_owned(),
+            ),
+            (0, true) => ("kept", "✓", tr!(context: "a promise", "kept").to_owned()),
+
+            _ => (
+                "broken",
+                "✗",
+                trn!(count, "broken once", "broken {count} times"),
+            ),
         };
         let does = match count {
-            0 if store.is_playground() => "Show how it breaks",
-            0 if app.with(|run, _| violation_of(run, promise)).is_none() => "Show all promises",
-            _ => "Go to that moment",
+            0 if store.is_playground() => tr!("Show how it breaks"),
+            0 if app.with(|run, _| violation_of(run, promise)).is_none() => {
+                tr!("Show all promises")
+            }
+            _ => tr!("Go to that moment"),
         };
         html! {
             <button
@@ -39,12 +50,12 @@ pub fn lamps(app: &AppContext) -> Html {
                 type="button"
                 data-promise={promise.name()}
                 class={classes!("lamp", class, (lit == Some(promise)).then_some("lit"))}
-                title={format!("{}\n{does}", promise.meaning())}
+                title={format!("{}\n{does}", tr(promise.meaning()))}
                 onclick={app.does(move |app| app.show_promise(promise))}
             >
                 <i aria-hidden="true">{ sign }</i>
-                <span>{ promise.title() }</span>
-                <small class="unseen">{ format!("{state}. {does}") }</small>
+                <span>{ tr(promise.title()) }</span>
+                <small class="unseen">{ tr!("{state}. {does}") }</small>
                 // With a new key, the number is drawn afresh, and flashes.
                 if count > 0 { <b key={count} aria-hidden="true">{ count }</b> }
             </button>
@@ -52,10 +63,10 @@ pub fn lamps(app: &AppContext) -> Html {
     };
     html! {
         <>
-        <div class="lamps" role="group" aria-label="Promises">
+        <div class="lamps" role="group" aria-label={tr!("Promises")}>
             <>{ for lamps.into_iter().map(view) }</>
             if more > 0 && !stories::is_small() {
-                <button type="button" class="lamp more" aria-label={format!("+{more} broken: show all promises")} title="Show all promises" onclick={app.does(|app: &AppContext| app.show_panel(Some(PanelTab::Why)))}>{ format!("+{more}") }</button>
+                <button type="button" class="lamp more" aria-label={trn!(more, "+{more} broken: show all promises", "+{more} broken: show all promises")} title={tr!("Show all promises")} onclick={app.does(|app: &AppContext| app.show_panel(Some(PanelTab::Why)))}>{ format!("+{more}") }</button>
             }
         </div>
         if let Open::Lamp(promise) = store.open { <LampQuestion key={promise.name()} app={app.clone()} {promise}/> }
@@ -89,15 +100,15 @@ fn LampQuestion(props: &QuestionProps) -> Html {
             to_lamp();
         }
     });
-    let (title, own) = (
-        promise.title(),
+    let (title, mode) = (
+        tr(promise.title()),
         Setup::of(&app.store().scenario).mode.name(),
     );
     html! {
         <div class="lamp-question" role="alertdialog" aria-labelledby="lamp-question" {onkeydown}>
-            <p id="lamp-question">{ format!("“{title}” did not break with {own}. Try another mode?") }</p>
-            <button type="button" class="primary" onclick={switch}>{ format!("Switch to {}", WEAKEST.name()) }</button>
-            <button type="button" onclick={stay}>{ format!("Stay with {own}") }</button>
+            <p id="lamp-question">{ tr!("“{title}” did not break with {mode}. Try another mode?") }</p>
+            <button type="button" class="primary" onclick={switch}>{ tr!("Switch to {mode}", mode = WEAKEST.name()) }</button>
+            <button type="button" onclick={stay}>{ tr!("Stay with {mode}") }</button>
         </div>
     }
 }
@@ -107,7 +118,7 @@ pub fn unlit() -> Html {
     html! {
         <div class="lamps">
             for promise in ALWAYS {
-                <span class="lamp unknown"><i aria-hidden="true">{ "–" }</i><span>{ promise.title() }</span></span>
+                <span class="lamp unknown"><i aria-hidden="true">{ "–" }</i><span>{ tr(promise.title()) }</span></span>
             }
         </div>
     }

@@ -8,6 +8,7 @@ use gloo_timers::callback::Timeout;
 use replication::fixes::Fix;
 use replication::promise::PromiseId;
 use replication::scenario::Scenario;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, Part, use_turns};
@@ -96,9 +97,9 @@ pub fn Offer(props: &AppProps) -> Html {
             if let Some(fix) = &fix { { try_it(app, fix, number) } }
             // An open panel has tabs for these.
             if !stories::is_small() && store.panel.is_none() {
-                <button type="button" onclick={open(PanelTab::Why)}>{ "Why?" }</button>
+                <button type="button" onclick={open(PanelTab::Why)}>{ tr!("Why?") }</button>
                 <button type="button" onclick={open(PanelTab::Fixes)}>
-                    { if fix.is_some() { "Other fixes" } else { "Look for a fix" } }
+                    { if fix.is_some() { tr!("Other fixes") } else { tr!("Look for a fix") } }
                 </button>
             }
         </div>
@@ -107,7 +108,7 @@ pub fn Offer(props: &AppProps) -> Html {
 
 /// The button that runs the violation with this number again, with a fix.
 fn try_it(app: &AppContext, fix: &Fix, number: usize) -> Html {
-    let words = format!("Try: {}", fix.name);
+    let words = tr!("Try: {fix}", fix = fix.name);
     let (app, why, fix) = (app.clone(), fix.why.clone(), fix.clone());
     let onclick = Callback::from(move |event: MouseEvent| {
         // This button disappears with the violation, so the player gets the focus.

@@ -1,9 +1,11 @@
 //! Where the bar at the top leads. `crates/xtask` includes this file, for the pages that have no program.
 
+use text::msg;
+
 /// A link of the bar.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Link {
-    /// What it is called.
+    /// What it is called, in English. Its translation has the context "page of the site".
     pub label: &'static str,
     /// Its address: a file of the site, or what follows the address of the page with the program.
     pub address: &'static str,
@@ -14,26 +16,38 @@ const fn link(label: &'static str, address: &'static str) -> Link {
 }
 
 /// If the visitor has changed the playground in this tab, the link leads to that run instead.
-pub const PLAYGROUND: Link = link("Playground", "#playground");
+pub const PLAYGROUND: Link = link(
+    msg!(context: "page of the site", "Playground"),
+    "#playground",
+);
 /// The gallery. On a phone, only this link is outside the menu.
-pub const STORIES: Link = link("Stories", "stories.html");
+pub const STORIES: Link = link(msg!(context: "page of the site", "Stories"), "stories.html");
 /// The lessons.
-pub const LEARN: Link = link("Learn", "learn.html");
+pub const LEARN: Link = link(msg!(context: "page of the site", "Learn"), "learn.html");
 /// The first puzzle.
-pub const PUZZLES: Link = link("Puzzles", "#puzzle-own-write");
+pub const PUZZLES: Link = link(
+    msg!(context: "page of the site", "Puzzles"),
+    "#puzzle-own-write",
+);
 /// Real systems under the same conditions.
-pub const COMPARE: Link = link("Compare", "#compare");
+pub const COMPARE: Link = link(msg!(context: "page of the site", "Compare"), "#compare");
 /// The editor.
-pub const WRITE: Link = link("Write", "#write");
+pub const WRITE: Link = link(msg!(context: "page of the site", "Write"), "#write");
 
 /// The places, in their order.
 pub const PLACES: [Link; 6] = [PLAYGROUND, STORIES, LEARN, PUZZLES, COMPARE, WRITE];
 
 /// The pages that are only in the menu.
 pub const OTHERS: [Link; 5] = [
-    link("Practice", "#practice"),
-    link("Judge a history", "#history"),
-    link("Words", "#glossary"),
-    link("What is left out", "#limits"),
-    link("Manual", "manual.html"),
+    link(msg!(context: "page of the site", "Practice"), "#practice"),
+    link(
+        msg!(context: "page of the site", "Judge a history"),
+        "#history",
+    ),
+    link(msg!(context: "page of the site", "Words"), "#glossary"),
+    link(
+        msg!(context: "page of the site", "What is left out"),
+        "#limits",
+    ),
+    link(msg!(context: "page of the site", "Manual"), "manual.html"),
 ];

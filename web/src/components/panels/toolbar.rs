@@ -2,6 +2,7 @@
 
 use controls::knobs::change_name;
 use controls::playground::{self, Mode, Parameter, Setup};
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, ToolbarRequest};
@@ -35,7 +36,7 @@ pub fn Toolbar(props: &Props) -> Html {
     let onclick =
         app.does(move |app: &AppContext| app.show_panel((!is_open).then_some(PanelTab::Settings)));
     html! {
-        <section class="toolbar" aria-label="Main settings">
+        <section class="toolbar" aria-label={tr!("Main settings")}>
             if is_playground {
                 { modes(app, Setup::of(&store.scenario).mode) }
                 { dials(app, Setup::of(&store.scenario)) }
@@ -44,7 +45,7 @@ pub fn Toolbar(props: &Props) -> Html {
                 <div class="story-knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
             }
             if props.has_more {
-                <button type="button" class="more-settings" aria-expanded={if is_open { "true" } else { "false" }} {onclick}>{ "More settings" }</button>
+                <button type="button" class="more-settings" aria-expanded={if is_open { "true" } else { "false" }} {onclick}>{ tr!("More settings") }</button>
             }
         </section>
     }
@@ -52,7 +53,7 @@ pub fn Toolbar(props: &Props) -> Html {
 
 fn modes(app: &AppContext, chosen: Mode) -> Html {
     html! {
-        <div class="modes" role="radiogroup" aria-label="Mode">
+        <div class="modes" role="radiogroup" aria-label={tr!(context: "of replication", "Mode")}>
             for mode in Mode::ALL {
                 <label>
                     <input type="radio" name="mode" checked={mode == chosen} onchange={app.does(move |app| wish(app, ToolbarRequest::Mode(mode)))}/>
@@ -106,7 +107,7 @@ pub fn Extras(props: &AppProps) -> Html {
         })
     };
     html! {
-        <button type="button" class="extras" aria-label={format!("Take back: {words}")} title={format!("Take back: {words}")} {onclick}>
+        <button type="button" class="extras" aria-label={tr!("Take back: {change}", change = words)} title={tr!("Take back: {change}", change = words)} {onclick}>
             <span>{ words }</span>{ "✕" }
         </button>
     }

@@ -1,5 +1,7 @@
 //! The top of the page: the ways to the playground, the stories and everything else.
 
+use text::language::{title, tr_in};
+use text::tr;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
@@ -10,6 +12,7 @@ use crate::app::late::{Late, LateView};
 use crate::app::store::Open;
 use crate::app::stories;
 use crate::components::panels::places::{self, Link};
+use crate::components::stage::caption::language_of;
 use crate::pages::Page;
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -70,6 +73,7 @@ pub fn Ways(props: &AppProps) -> Html {
     let pressed = |is_on: bool| if is_on { "true" } else { "false" };
     let here = place_of(app);
     let is_puzzle = here == Some(places::PUZZLES);
+    let label = |link: Link| tr_in("page of the site", link.label);
     let tab = |place: Link| {
         let class = classes!("tab", (place == places::STORIES).then_some("stories"));
         let current = (here == Some(place)).then_some("page");
@@ -79,33 +83,34 @@ pub fn Ways(props: &AppProps) -> Html {
         };
         html! {
             if place == places::STORIES && is_one_file() {
-                <button type="button" {class} aria-haspopup="dialog">{ place.label }</button>
+                <button type="button" {class} aria-haspopup="dialog">{ label(place) }</button>
             } else {
-                <a {class} {href} aria-current={current}>{ place.label }</a>
+                <a {class} {href} aria-current={current}>{ label(place) }</a>
             }
         }
     };
-    let other = |link: Link| html! { <a href={link.address}>{ link.label }</a> };
+    let other = |link: Link| html! { <a href={link.address}>{ label(link) }</a> };
+    let title = title(&app.store().scenario.title);
     let is_there = |link: &Link| link.address.starts_with('#') || !is_one_file();
     html! {
-        <nav class={classes!("ways", is_open.then_some("open"))} aria-label="Site">
-            if here == Some(places::STORIES) { <span class="story">{ &app.store().scenario.title }</span> }
+        <nav class={classes!("ways", is_open.then_some("open"))} aria-label={tr!(context: "this web site", "Site")}>
+            if here == Some(places::STORIES) { <span class="story" lang={language_of(app, title)}>{ title }</span> }
             { tab(places::STORIES) }
-            <button type="button" class="more-ways" aria-label="Menu" aria-expanded={pressed(*is_open)} onclick={ontoggle}>{ "⋯" }</button>
+            <button type="button" class="more-ways" aria-label={tr!("Menu")} aria-expanded={pressed(*is_open)} onclick={ontoggle}>{ "⋯" }</button>
             <div class="listed">
                 <>{ for places::PLACES.into_iter().filter(|it| is_there(it) || *it == places::STORIES).map(tab) }</>
                 <LanguageChoice app={app.clone()}/>
-                <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ "Share" }</button>
+                <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ tr!(context: "button", "Share") }</button>
                 <div class="other-ways">
                     if !is_puzzle {
-                        <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.does(AppContext::toggle_comparing)}>{ "Side by side" }</button>
+                        <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.does(AppContext::toggle_comparing)}>{ tr!("Side by side") }</button>
                     }
                     if !app.is_choosing() && !is_puzzle {
-                        <button type="button" class="to-lecture" onclick={app.does(AppContext::toggle_lecture)}>{ "Lecture" }</button>
+                        <button type="button" class="to-lecture" onclick={app.does(AppContext::toggle_lecture)}>{ tr!(context: "view for a projector", "Lecture") }</button>
                     }
                     <>{ for places::OTHERS.into_iter().filter(is_there).map(other) }</>
-                    <button type="button" class="keys" aria-haspopup="dialog" onclick={shows(Open::Keys)}>{ "Help" }</button>
-                    <button type="button" class="theme" aria-pressed={pressed(dark)} onclick={ontheme}>{ "Dark" }</button>
+                    <button type="button" class="keys" aria-haspopup="dialog" onclick={shows(Open::Keys)}>{ tr!(context: "the help of the page", "Help") }</button>
+                    <button type="button" class="theme" aria-pressed={pressed(dark)} onclick={ontheme}>{ tr!(context: "colour theme", "Dark") }</button>
                 </div>
             </div>
         </nav>

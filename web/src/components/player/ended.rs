@@ -1,6 +1,7 @@
 //! How a run ended.
 
 use controls::texts::words::over;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -13,7 +14,7 @@ pub fn ended(app: &AppContext) -> Html {
     match player.with_beside(|run, _| scene::verdict_words(run)) {
         None => html! { <span>{ end }{ " " }{ first }</span> },
         Some(second) => {
-            html! { <span>{ end }<b>{ " First run: " }</b>{ first }<b>{ " Second run: " }</b>{ second }</span> }
+            html! { <span>{ end }<b>{ " " }{ tr!("First run:") }{ " " }</b>{ first }<b>{ " " }{ tr!("Second run:") }{ " " }</b>{ second }</span> }
         }
     }
 }

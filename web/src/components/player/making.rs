@@ -1,6 +1,7 @@
 //! Says that a long run is still being made, and lets the visitor stop that.
 
 use gloo_timers::callback::Interval;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
@@ -33,8 +34,8 @@ pub fn Making(props: &AppProps) -> Html {
     html! {
         if let Some(percent) = made.filter(|_| is_making) {
             <span class="making">
-                <span role="status">{ "Running…" }</span>{ format!(" {percent} % ") }
-                <button type="button" class="link" onclick={stop}>{ "Stop" }</button>
+                <span role="status">{ tr!("Running…") }</span>{ format!(" {percent} % ") }
+                <button type="button" class="link" onclick={stop}>{ tr!(context: "button", "Stop") }</button>
             </span>
         }
     }

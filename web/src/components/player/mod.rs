@@ -13,6 +13,7 @@ pub mod tools;
 
 use replication::primitives::time::SimTime;
 use scene::quantity::{clock, moment};
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -44,18 +45,20 @@ pub fn transport(app: &AppContext) -> Html {
         })
     };
     let (play, picture) = match (store.is_going(), store.stopped, player.over().is_some()) {
-        (true, _, _) => ("Pause", PAUSE),
-        (false, _, true) => ("Play again", AGAIN),
-        (false, Some(Stopped::Violation), _) => ("Go on", PLAY),
-        (false, Some(Stopped::Told), _) => ("Next", PLAY),
-        _ => ("Play", PLAY),
+        (true, _, _) => (tr!(context: "button of the player", "Pause"), PAUSE),
+        (false, _, true) => (tr!("Play again"), AGAIN),
+        (false, Some(Stopped::Violation), _) => {
+            (tr!(context: "button of the player", "Go on"), PLAY)
+        }
+        (false, Some(Stopped::Told), _) => (tr!(context: "button of the player", "Next"), PLAY),
+        _ => (tr!(context: "button of the player", "Play"), PLAY),
     };
     let class = match shows_tools(app) {
         true => "transport with-tools",
         false => "transport",
     };
     html! {
-        <div {class} role="group" aria-label="Player">
+        <div {class} role="group" aria-label={tr!(context: "the controls that play a run", "Player")}>
             <button type="button" class="primary play" onclick={app.does(AppContext::toggle)}>
                 <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
                 <span>{ play }</span>
@@ -64,7 +67,7 @@ pub fn transport(app: &AppContext) -> Html {
                 <Late app={app.clone()} view={LateView::Timeline}/>
                 <input
                     type="range"
-                    aria-label="Moment of the run"
+                    aria-label={tr!("Moment of the run")}
                     min="0"
                     max={length_us.div_ceil(place_us).to_string()}
                     step="1"

@@ -1,5 +1,6 @@
 //! The notices of the player: why the run has stopped, and what the visitor can do next.
 
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -32,8 +33,8 @@ pub fn notices(app: &AppContext) -> Html {
             { status(app) }
             if let Some(notice) = &store.notice { <span class="notice-words">{ notice }</span> }
             if store.branches.parent().is_some() && store.beside.is_none() && store.panel != Some(PanelTab::Settings) {
-                <button type="button" class="link" onclick={undo}>{ "Undo your last change" }</button>
-                <button type="button" class="link" onclick={app.does(AppContext::compare_with_parent)}>{ "Compare with the previous run" }</button>
+                <button type="button" class="link" onclick={undo}>{ tr!("Undo your last change") }</button>
+                <button type="button" class="link" onclick={app.does(AppContext::compare_with_parent)}>{ tr!("Compare with the previous run") }</button>
             }
             if progress::is_at_end(app) && !stories::is_small() { <Onward app={app.clone()}/> }
         </div>
@@ -44,7 +45,7 @@ pub fn notices(app: &AppContext) -> Html {
 fn status(app: &AppContext) -> Html {
     let (store, player) = (app.store(), app.player());
     if store.stopped == Some(Stopped::Violation) && player.is_pair() {
-        return html! { <strong class="paused-note">{ "Paused: a promise was broken." }</strong> };
+        return html! { <strong class="paused-note">{ tr!("Paused: a promise was broken.") }</strong> };
     }
     // The narration already says how the story ended.
     let is_said = !stories::is_small() && app.with(scene::is_told);

@@ -91,8 +91,6 @@ struct StripBasis {
     size: (f64, f64),
     /// They are new objects whenever a run is replaced, or more of it is known.
     markers: Vec<Rc<[Marker]>>,
-    /// One of the strip's labels. It changes with the language.
-    sample: Option<String>,
 }
 
 impl StripBasis {
@@ -101,7 +99,6 @@ impl StripBasis {
             app: app.clone(),
             size,
             markers: app.player().markers(),
-            sample: Some(text::tr!("no answer").to_owned()),
         }
     }
 
@@ -109,7 +106,6 @@ impl StripBasis {
         let mut markers = self.markers.iter().zip(&other.markers);
         self.app.is_of_same_intent(&other.app)
             && (self.size, self.markers.len()) == (other.size, other.markers.len())
-            && self.sample == other.sample
             && markers.all(|(one, other)| Rc::ptr_eq(one, other))
     }
 

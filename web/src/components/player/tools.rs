@@ -2,6 +2,7 @@
 
 use controls::playback::speed::Speed;
 use replication::primitives::time::SimTime;
+use text::tr;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -48,8 +49,8 @@ pub fn PlayerTools(props: &AppProps) -> Html {
                     type="button"
                     class="to-tools"
                     ref={opener}
-                    aria-label={format!("{speed}: speed and steps")}
-                    title="Speed and steps"
+                    aria-label={tr!("{speed}: speed and steps")}
+                    title={tr!("Speed and steps")}
                     aria-expanded={is_open.to_string()}
                     onclick={toggle}
                     onkeydown={onkeydown.clone()}
@@ -81,9 +82,9 @@ fn switch(app: &AppContext, then: Callback<()>) -> Html {
         html! { <button type="button" aria-pressed={is_chosen.to_string()} {onclick}>{ name }</button> }
     };
     html! {
-        <div class="switch" role="group" aria-label="Picture">
-            { side(RunPicture::Stage, "Stage") }
-            { side(RunPicture::Diagram, "Diagram") }
+        <div class="switch" role="group" aria-label={tr!("Picture")}>
+            { side(RunPicture::Stage, tr!(context: "the picture of a run", "Stage")) }
+            { side(RunPicture::Diagram, tr!("Diagram")) }
         </div>
     }
 }
@@ -94,12 +95,12 @@ fn steps(app: &AppContext) -> Html {
     let mut broken = player.each(|run, _| !run.all_violations().is_empty());
     html! {
         <>
-            <button type="button" class="icon to-start" aria-label="To the start" title="To the start" aria-disabled={idle(player.now() == app.start())} onclick={app.does(AppContext::restart)}>{ "|◂" }</button>
-            <button type="button" aria-disabled={idle(at_start)} onclick={app.does(AppContext::step_back)}>{ "◂ step" }</button>
-            <button type="button" aria-disabled={idle(player.over().is_some())} onclick={app.does(AppContext::step)}>{ "step ▸" }</button>
+            <button type="button" class="icon to-start" aria-label={tr!("To the start")} title={tr!("To the start")} aria-disabled={idle(player.now() == app.start())} onclick={app.does(AppContext::restart)}>{ "|◂" }</button>
+            <button type="button" aria-disabled={idle(at_start)} onclick={app.does(AppContext::step_back)}>{ tr!(context: "button of the player", "◂ step") }</button>
+            <button type="button" aria-disabled={idle(player.over().is_some())} onclick={app.does(AppContext::step)}>{ tr!(context: "button of the player", "step ▸") }</button>
             if broken.any(|is_broken| is_broken) {
-                <button type="button" class="icon" aria-label="Previous broken promise" title="Previous broken promise (Shift+N)" aria-disabled={idle(player.violation_behind().is_none())} onclick={app.does(AppContext::previous_violation)}>{ "◂ ✗" }</button>
-                <button type="button" class="icon" aria-label="Next broken promise" title="Next broken promise (N)" aria-disabled={idle(player.is_known() && player.violation_ahead().is_none())} onclick={app.does(AppContext::next_violation)}>{ "✗ ▸" }</button>
+                <button type="button" class="icon" aria-label={tr!("Previous broken promise")} title={tr!("Previous broken promise (Shift+N)")} aria-disabled={idle(player.violation_behind().is_none())} onclick={app.does(AppContext::previous_violation)}>{ "◂ ✗" }</button>
+                <button type="button" class="icon" aria-label={tr!("Next broken promise")} title={tr!("Next broken promise (N)")} aria-disabled={idle(player.is_known() && player.violation_ahead().is_none())} onclick={app.does(AppContext::next_violation)}>{ "✗ ▸" }</button>
             }
         </>
     }
@@ -116,7 +117,7 @@ fn speed_slider(app: &AppContext) -> Html {
     html! {
         <span class="speed">
             <label>
-                { "Speed" }
+                { tr!("Speed") }
                 <input type="range" min="0" max={Speed::LAST.to_string()} step="1" value={speed.step().to_string()} aria-valuetext={speed.written()} {oninput}/>
             </label>
             <output>{ speed.written() }</output>

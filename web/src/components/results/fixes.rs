@@ -8,6 +8,7 @@ use controls::searches::fixes::{Job, WorkProgress};
 use replication::fixes::Finding;
 use replication::promise::PromiseId;
 use scene::FixRow;
+use text::{tr, trn};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
@@ -55,8 +56,8 @@ pub fn FixesTab(props: &Turning) -> Html {
             <>
                 { question(promise) }
                 if is_exercise {
-                    <p>{ "This gives the answer to the exercise away." }</p>
-                    <button type="button" onclick={app.does(move |app| { platform::focus_on(".inspector-body"); app.search(promise); })}>{ "Look for a fix" }</button>
+                    <p>{ tr!("This gives the answer to the exercise away.") }</p>
+                    <button type="button" onclick={app.does(move |app| { platform::focus_on(".inspector-body"); app.search(promise); })}>{ tr!("Look for a fix") }</button>
                 }
             </>
         },
@@ -65,9 +66,9 @@ pub fn FixesTab(props: &Turning) -> Html {
             html! { <>{ question(promise) }{ list.unwrap_or_default() }</> }
         }
         (None, None) if app.player().is_known() => {
-            html! { <h2>{ "No promise breaks in this run." }</h2> }
+            html! { <h2>{ tr!("No promise breaks in this run.") }</h2> }
         }
-        (None, None) => html! { <h2>{ "No promise is broken so far." }</h2> },
+        (None, None) => html! { <h2>{ tr!("No promise is broken so far.") }</h2> },
     };
     html! { <div class="fixes">{ content }</div> }
 }
@@ -92,7 +93,7 @@ fn wanted(
 }
 
 fn question(promise: PromiseId) -> Html {
-    html! { <h2>{ format!("What keeps {}?", promise.title()) }</h2> }
+    html! { <h2>{ tr!("What keeps {promise}?", promise = tr(promise.title())) }</h2> }
 }
 
 /// The rows, and how far the search is.
@@ -109,16 +110,16 @@ fn list(app: &AppContext, job: &Job, in_force: InForce) -> Html {
         <>
             // Screen readers only hear the end. Before that, the number changes faster than it can be read out.
             <p role="status" class={is_plain.then_some("unseen")}>if !is_going { { &status } }</p>
-            { group(app, &holding, in_force, |count| format!("{count} more that help")) }
+            { group(app, &holding, in_force, |count| trn!(count, "{count} more that help", "{count} more that help")) }
             if is_going {
-                <progress max={of.to_string()} value={done.to_string()} aria-label="Changes tried"></progress>
+                <progress max={of.to_string()} value={done.to_string()} aria-label={tr!("Changes tried")}></progress>
                 <p class="tried">{ &status }</p>
             }
             if !failing.rows.is_empty() {
-                <h3>{ "Sounds right, and is not" }</h3>
-                { group(app, &failing, in_force, |count| format!("{count} more")) }
+                <h3>{ tr!("Sounds right, and is not") }</h3>
+                { group(app, &failing, in_force, |count| trn!(context: "fixes", count, "{count} more", "{count} more")) }
             }
-            if is_plain && !is_going { { folded("How we tested", html! { <p>{ &status }</p> }) } }
+            if is_plain && !is_going { { folded(tr!("How we tested"), html! { <p>{ &status }</p> }) } }
         </>
     }
 }
@@ -153,8 +154,11 @@ fn fix(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
         _ => row.mark,
     };
     let (word, title) = match is_applied {
-        true => ("Trying", Some("Take it back")),
-        false => ("Try", None),
+        true => (
+            tr!(context: "button: this fix is being tried", "Trying"),
+            Some(tr!("Take it back")),
+        ),
+        false => (tr!(context: "button: try a fix", "Try"), None),
     };
     let onclick = app.does(move |app| app.try_fix((!is_applied).then_some(number)));
     html! {
@@ -169,7 +173,7 @@ fn fix(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
                 </summary>
                 { details(app, row) }
             </details>
-            <button type="button" class={classes!("try", is_applied.then_some("primary"))} aria-label={format!("{word}: {}", row.name)} {title} {onclick}>{ word }</button>
+            <button type="button" class={classes!("try", is_applied.then_some("primary"))} aria-label={tr!("{word}: {fix}", fix = row.name)} {title} {onclick}>{ word }</button>
         </li>
     }
 }
@@ -181,15 +185,15 @@ fn details(app: &AppContext, row: &FixRow) -> Html {
     html! {
         <div class="more">
             <p>{ &row.why }</p>
-            <p>{ format!("{}.", row.verdict) }</p>
+            <p>{ tr!("{clause}.", clause = row.verdict) }</p>
             if let Some(still) = &row.still { <p class="again">{ still }</p> }
-            if !row.breaks.is_empty() && row.finding != Finding::HoldsBut { <p>{ format!("{}.", row.breaks) }</p> }
+            if !row.breaks.is_empty() && row.finding != Finding::HoldsBut { <p>{ tr!("{clause}.", clause = row.breaks) }</p> }
             if helps && row.gist != row.price { <p>{ &row.price }</p> }
-            if !row.also_keeps.is_empty() { <p>{ format!("Other promises are kept, too: {}.", row.also_keeps) }</p> }
+            if !row.also_keeps.is_empty() { <p>{ tr!("Other promises are kept, too: {promises}.", promises = row.also_keeps) }</p> }
             for truth in &row.truth { <p>{ truth }</p> }
             for how in row.how.iter().skip(helps.into()) { <p class="how">{ how }</p> }
             <table>
-                <thead><tr><td></td><th scope="col">{ "without it" }</th><th scope="col">{ "with it" }</th></tr></thead>
+                <thead><tr><td></td><th scope="col">{ tr!(context: "without the fix", "without it") }</th><th scope="col">{ tr!(context: "with the fix", "with it") }</th></tr></thead>
                 <tbody>
                     for pair in &row.measured {
                         <tr class={(pair.now != pair.then).then_some("other")}>
@@ -198,7 +202,7 @@ fn details(app: &AppContext, row: &FixRow) -> Html {
                     }
                 </tbody>
             </table>
-            <button type="button" class="link" aria-label={format!("See both side by side: {}", row.name)} onclick={beside}>{ "See both side by side" }</button>
+            <button type="button" class="link" aria-label={tr!("See both side by side: {fix}", fix = row.name)} onclick={beside}>{ tr!("See both side by side") }</button>
         </div>
     }
 }

@@ -4,6 +4,8 @@ use scene::charts::{
     Chart, ChartRow, ChartShape, Measure, PLOT_H, PLOT_W, recovery, stopped_early,
 };
 use scene::{ChartData, Tone};
+use text::language::sentences;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{Turning, use_turns};
@@ -24,7 +26,7 @@ pub fn Measured(props: &Turning) -> Html {
     html! {
         <div class="measured">
             if let Some(stopped) = stopped {
-                <p class="stopped-early">{ stopped }{ " All numbers cover only that time." }</p>
+                <p class="stopped-early">{ sentences(&[&*stopped, tr!("All numbers cover only that time.")]) }</p>
             }
             <div class="trilemma">{ for measures.iter().map(measure) }</div>
             { for charts.iter().map(chart) }
@@ -73,7 +75,7 @@ fn chart(chart: &Chart) -> Html {
 fn row(row: &ChartRow, cursor: Option<f64>) -> Html {
     let (w, h) = (PLOT_W.to_string(), PLOT_H.to_string());
     html! {
-        <tr key={row.name.clone()}>
+        <tr>
             <th scope="row">{ &row.name }</th>
             <td class="plot">
                 <svg viewBox={format!("0 0 {w} {h}")} preserveAspectRatio="none" aria-hidden="true">

@@ -2,6 +2,8 @@
 
 use replication::promise::State;
 use scene::PromiseRow;
+use text::language::joined;
+use text::{tr, trn};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -16,16 +18,36 @@ pub fn on_paper(app: &AppContext) -> Html {
         .partition(|row| app.player().cached().tests(row.promise));
     let others: Vec<&str> = others.iter().map(|row| row.title).collect();
     let view = |row: &PromiseRow| {
-        let note = row.note.replacen(" so far", "", usize::from(is_short));
+        let note = match is_short && row.state == State::Kept {
+            true => {
+                let checked = app.with(|run, _| run.verdict_of(row.promise).checked);
+                trn!(
+                    checked,
+                    "{kept} · {checked} checked",
+                    "{kept} · {checked} checked",
+                    kept = tr!(context: "a promise", "kept")
+                )
+            }
+            false => row.note.clone(),
+        };
         html! { <li key={row.promise.name()} class={class_of(row)}>{ name(row) }<span class="state">{ note }</span></li> }
     };
     html! {
         <div class="on-paper">
-            <h2>{ "Promises" }</h2>
+            <h2>{ tr!("Promises") }</h2>
             <ul class={classes!("promises", is_short.then_some("short"))}>{ for tested.into_iter().map(view) }</ul>
             if !others.is_empty() {
-                <p class="untested">{ format!("not tested {}: {}", if app.player().is_known() { "here" } else { "so far" }, others.join(", ")) }</p>
+                <p class="untested">{ untested(&others, app.player().is_known()) }</p>
             }
         </div>
     }
+}
+
+fn untested(titles: &[&str], is_known: bool) -> String {
+    let promises = joined(titles, &|most, next| tr!(context: "list", "{most}, {next}"));
+    let when = match is_known {
+        true => tr!(context: "in this run", "here"),
+        false => tr!("so far"),
+    };
+    tr!("not tested {when}: {promises}")
 }

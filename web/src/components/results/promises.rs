@@ -3,6 +3,7 @@
 use controls::playback::verdicts::Verdicts;
 use replication::promise::State;
 use scene::PromiseRow;
+use text::{tr, trn};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -15,12 +16,12 @@ pub(super) fn promises(app: &AppContext, verdicts: &Verdicts, is_unfolded: bool)
     let kept_name = html! {
         <>
             <span class="sign" aria-hidden="true">{ "✓" }</span>
-            <span>{ format!("{} kept", kept.len()) }</span>
-            if at_risk > 0 { <span class="state">{ format!("{at_risk} at risk") }</span> }
+            <span>{ trn!(context: "promises", kept.len(), "{count} kept", "{count} kept", count = kept.len()) }</span>
+            if at_risk > 0 { <span class="state">{ trn!(context: "promises", at_risk, "{count} at risk", "{count} at risk", count = at_risk) }</span> }
         </>
     };
     let untested_name = html! {
-        <><span class="sign" aria-hidden="true">{ "–" }</span><span>{ format!("{} not tested", untested.len()) }</span></>
+        <><span class="sign" aria-hidden="true">{ "–" }</span><span>{ trn!(context: "promises", untested.len(), "{count} not tested", "{count} not tested", count = untested.len()) }</span></>
     };
     let group = |class: &'static str, name: Html, rows: &[PromiseRow]| {
         html! {
@@ -34,7 +35,7 @@ pub(super) fn promises(app: &AppContext, verdicts: &Verdicts, is_unfolded: bool)
     };
     html! {
         <section class="promises" aria-labelledby="promises-title">
-            <h3 id="promises-title">{ "All promises" }</h3>
+            <h3 id="promises-title">{ tr!("All promises") }</h3>
             <div>{ for verdicts.broken.iter().map(|row| broken(app, row)) }</div>
             { group("all-kept", kept_name, kept) }
             { group("all-untested", untested_name, untested) }
@@ -46,7 +47,7 @@ fn broken(app: &AppContext, row: &PromiseRow) -> Html {
     let promise = row.promise;
     let onclick = app.does(move |app| app.show_promise(promise));
     html! {
-        <button key={promise.name()} type="button" class={class_of(row)} title={format!("{}\n{}", promise.meaning(), row.note)} {onclick}>
+        <button key={promise.name()} type="button" class={class_of(row)} title={format!("{}\n{}", tr(promise.meaning()), row.note)} {onclick}>
             { name(row) }
             <span class="state">{ row.violations }</span>
         </button>
@@ -57,7 +58,7 @@ fn unbroken(row: &PromiseRow) -> Html {
     html! {
         <details key={row.promise.name()} class={class_of(row)}>
             <summary>{ name(row) }</summary>
-            <p><Prose text={row.promise.meaning()}/></p>
+            <p><Prose text={tr(row.promise.meaning())}/></p>
             <p class="state">{ &row.note }</p>
         </details>
     }

@@ -8,6 +8,7 @@ use replication::promise::{AnyViolation, DETAILS_MAX};
 use replication::scenario::Scenario;
 use scene::Walkthrough;
 use scene::quantity::moment;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -85,8 +86,8 @@ pub(super) fn violation(app: &AppContext, case: &ToldCase) -> Html {
     let (width, height) = (number(sketch.width), number(sketch.height));
     html! {
         <section class="violation" aria-labelledby="violation-title">
-            <h2 id="violation-title"><Prose text={promise.title()}/></h2>
-            <p>{ promise.meaning() }</p>
+            <h2 id="violation-title"><Prose text={tr(promise.title())}/></h2>
+            <p>{ tr(promise.meaning()) }</p>
             // The steps say the same.
             <svg class="scene sketch" viewBox={format!("0 0 {width} {height}")} {width} {height} aria-hidden="true">
                 { shapes(&sketch.shapes()) }
@@ -96,7 +97,7 @@ pub(super) fn violation(app: &AppContext, case: &ToldCase) -> Html {
                 for step in steps { <li class={step.is_harm.then_some("harm")}>{ &step.words }</li> }
             </ol>
             <div class="cases">
-                if case.is_here(app) { { cases(app, case.number) } } else { <p>{ "In an earlier round" }</p> }
+                if case.is_here(app) { { cases(app, case.number) } } else { <p>{ tr!("In an earlier round") }</p> }
             </div>
         </section>
     }
@@ -122,9 +123,9 @@ fn cases(app: &AppContext, number: usize) -> Html {
     };
     html! {
         <>
-            { way(earlier, "earlier", "Earlier case", "‹") }
-            <button type="button" class="link at" title="Go to that moment" onclick={app.does(move |app| app.show_violation(number))}>{ format!("at {}", moment(at.0)) }</button>
-            { way(later, "later", "Later case", "›") }
+            { way(earlier, "earlier", tr!("Earlier case"), "‹") }
+            <button type="button" class="link at" title={tr!("Go to that moment")} onclick={app.does(move |app| app.show_violation(number))}>{ tr!(context: "a moment", "at {time}", time = moment(at.0)) }</button>
+            { way(later, "later", tr!("Later case"), "›") }
         </>
     }
 }
@@ -138,9 +139,9 @@ pub(super) fn exactly(app: &AppContext, case: &ToldCase) -> Html {
             if case.is_here(app) { <p>{ app.with(|run, index| scene::plain_words(run, index, violation)) }</p> }
             <p>{ &violation.sentence }</p>
             if count > DETAILS_MAX {
-                <p>{ format!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>
+                <p>{ tr!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>
             }
         </>
     };
-    folded("Exactly what happened", content)
+    folded(tr!("Exactly what happened"), content)
 }

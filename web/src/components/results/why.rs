@@ -1,12 +1,15 @@
 //! The tab “Why”: one violation, all promises, and more about the run on request.
 
 use controls::playback::verdicts::Verdicts;
+use text::language::told;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Part, Turning, use_turns};
 use crate::components::results::measured::Measured;
 use crate::components::results::promises::promises;
 use crate::components::results::violation::{ToldCase, exactly, violation};
+use crate::components::stage::caption::language_of;
 use crate::platform;
 
 /// The controls that must not move, with a finger or a pointer on them. After a tap, a touch screen still reports hovering.
@@ -38,7 +41,7 @@ pub fn Why(props: &Turning) -> Html {
             if let Some(case) = case {
                 { violation(app, case) }
             } else {
-                <h2>{ "No promise is broken so far." }</h2>
+                <h2>{ tr!("No promise is broken so far.") }</h2>
             }
             <div class="lists">
                 if let Some(case) = case { { exactly(app, case) } }
@@ -48,7 +51,7 @@ pub fn Why(props: &Turning) -> Html {
                 { backups(app) }
                 { summary(app) }
                 <details class="line" {ontoggle}>
-                    <summary>{ "Measured so far" }</summary>
+                    <summary>{ tr!("Measured so far") }</summary>
                     if *measures { <Measured app={props.app.clone()} part={Part::Measured}/> }
                 </details>
             </div>
@@ -73,10 +76,10 @@ pub(super) fn folded(name: impl Into<AttrValue>, content: Html) -> Html {
 fn true_values(app: &AppContext) -> Html {
     let mut lines = app.with(scene::true_values);
     if lines.is_empty() {
-        lines.push("No write is “done” yet.".to_owned());
+        lines.push(tr!("No write is “done” yet.").to_owned());
     }
     folded(
-        "True values",
+        tr!("True values"),
         html! { for line in lines { <p>{ line }</p> } },
     )
 }
@@ -94,7 +97,10 @@ fn discarded(app: &AppContext) -> Html {
             }
         </ul>
     };
-    folded("Thrown away", list)
+    folded(
+        tr!(context: "heading: writes that were thrown away", "Thrown away"),
+        list,
+    )
 }
 
 /// The backups that are kept, if there are any.
@@ -112,15 +118,15 @@ fn backups(app: &AppContext) -> Html {
             <p>{ strip.words }</p>
         </>
     };
-    folded("Backups", content)
+    folded(tr!("Backups"), content)
 }
 
 /// What the story is about. A changed run has no story, so this is the story of the first run.
 fn summary(app: &AppContext) -> Html {
-    let story = &app.store().branches.first().scenario.story;
+    let story = told(&app.store().branches.first().scenario.story);
     let whose = match app.store().scenario.story.is_empty() {
-        true => "The original story",
-        false => "This story",
+        true => tr!("The original story"),
+        false => tr!("This story"),
     };
-    html! { if !story.is_empty() { { folded(whose, html! { <p>{ story }</p> }) } } }
+    html! { if !story.is_empty() { { folded(whose, html! { <p lang={language_of(app, story)}>{ story }</p> }) } } }
 }

@@ -2,6 +2,7 @@
 
 use controls::playground;
 use controls::texts::announcements::{Announced, Situation, broken_beside};
+use text::language::sentences;
 use yew::prelude::*;
 
 use crate::app::context::{Turning, use_turns};
@@ -25,7 +26,7 @@ pub fn Announce(props: &Turning) -> Html {
         let beside = || app.player().with_beside(|run, _| broken_beside(run))?;
         let words = told.borrow_mut().words(&moment, beside);
         match playground::answer(app.player(), lit) {
-            Some(answer) => format!("{words} {} {}", answer.headline, answer.text),
+            Some(answer) => sentences(&[words, answer.headline, answer.text]),
             None => words,
         }
     });

@@ -1,10 +1,13 @@
 //! The sentence above the stage, which says what it shows.
 
 use controls::playground;
+use scene::language::{ENGLISH, of_story};
 use scene::{Caption, ToldMoment};
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
+use crate::app::language;
 use crate::app::late::{Late, LateView};
 use crate::platform;
 
@@ -16,7 +19,12 @@ pub fn caption(app: &AppContext) -> Html {
 /// The caption before the narrator is loaded. Nothing can go wrong until then.
 pub fn untold(app: &AppContext) -> Html {
     match app.store().is_playground() {
-        true => view(app, app.with(|run, _| playground::calm(run)), None),
+        true => view(
+            app,
+            app.with(|run, _| playground::calm(run)),
+            None,
+            [None, None],
+        ),
         false => Html::default(),
     }
 }
@@ -26,7 +34,9 @@ pub fn narration(app: &AppContext) -> Html {
     let store = app.store();
     if !store.is_playground() {
         let about = app.with_lit(scene::told_moment);
-        return view(app, app.with_lit(scene::caption), about);
+        let caption = app.with_lit(scene::caption);
+        let languages = [&caption.headline, &caption.text].map(|it| language_of(app, it));
+        return view(app, caption, about, languages);
     }
     let mut caption = app.with_lit(|_, _, lit| playground::caption(app.player(), lit));
     // The playground has no row for notices. If a lamp has set up this round, what it has changed comes first.
@@ -37,19 +47,41 @@ pub fn narration(app: &AppContext) -> Html {
         Some(notice) => caption.text = notice,
         None => {}
     }
-    view(app, caption, None)
+    view(app, caption, None, [None, None])
+}
+
+/// The tag of the story's language, if a text is shown as its author wrote it and the page is in another language.
+pub fn language_of(app: &AppContext, shown: &str) -> Option<String> {
+    let scenario = &app.store().branches.first().scenario;
+    let tag = of_story(scenario).unwrap_or(ENGLISH);
+    // A headline gets a full stop.
+    let shown = shown.trim_end_matches('.');
+    if shown.is_empty() || tag == language::wanted(app) {
+        return None;
+    }
+    let steps = scenario.step_lines();
+    let mut written = [&*scenario.title, &*scenario.story]
+        .into_iter()
+        .chain(scenario.narration.iter().map(|line| &*line.say))
+        .chain(steps.iter().map(|line| line.say));
+    written.any(|it| it.contains(shown)).then(|| tag.to_owned())
 }
 
 /// A sentence that is `about` another moment than the stage says so.
-fn view(app: &AppContext, caption: Caption, about: Option<ToldMoment>) -> Html {
+fn view(
+    app: &AppContext,
+    caption: Caption,
+    about: Option<ToldMoment>,
+    [of_headline, of_text]: [Option<String>; 2],
+) -> Html {
     let headline = AttrValue::from(caption.headline);
     html! {
         <div class="caption" onclick={pauses_for_words(app)}>
             <div class="words">
-                if about == Some(ToldMoment::Earlier) { <span class="when earlier">{ "Earlier" }</span> }
-                if about == Some(ToldMoment::WholeStory) { <span class="when">{ "The story" }</span> }
-                <h2><Late app={app.clone()} view={LateView::Prose(headline.clone(), AttrValue::default())}/></h2>
-                <p><Late app={app.clone()} view={LateView::Prose(caption.text.into(), headline)}/></p>
+                if about == Some(ToldMoment::Earlier) { <span class="when earlier">{ tr!(context: "a sentence is about an earlier moment", "Earlier") }</span> }
+                if about == Some(ToldMoment::WholeStory) { <span class="when">{ tr!("The story") }</span> }
+                <h2 lang={of_headline}><Late app={app.clone()} view={LateView::Prose(headline.clone(), AttrValue::default())}/></h2>
+                <p lang={of_text}><Late app={app.clone()} view={LateView::Prose(caption.text.into(), headline)}/></p>
             </div>
         </div>
     }

@@ -7,6 +7,7 @@ use scene::messages::legend::{CHIP_RADIUS, LegendRow, legend};
 use scene::picture::geometry::{Point, Rect};
 use scene::picture::glyphs;
 use scene::stage::CellState;
+use text::tr;
 use yew::prelude::*;
 
 use crate::paint::{number, shapes};
@@ -34,7 +35,7 @@ pub fn first_signs() -> Html {
     };
     html! {
         <dl class="legend">
-            { drawn(cylinder, "Cylinder", COPY) }
+            { drawn(cylinder, tr!(context: "sign on the stage", "Cylinder"), tr(COPY)) }
             { crown(CROWNS[0]) }
             { messages(true) }
         </dl>
@@ -48,13 +49,13 @@ pub fn more_signs() -> Html {
         <dl class="legend">
             for (looks, words, picture) in signs() { { drawn(picture, looks, words) } }
             { messages(false) }
-            { drawn(html! { <path class="lost" d={glyphs::cross(Point::default(), 0.5 * CHIP_RADIUS)}/> }, "Cross", CROSS) }
-            for (state, looks, words) in CELLS { { cell(state, looks, words) } }
+            { drawn(html! { <path class="lost" d={glyphs::cross(Point::default(), 0.5 * CHIP_RADIUS)}/> }, tr!(context: "sign on the stage", "Cross"), tr(CROSS)) }
+            for (state, looks, words) in CELLS { { cell(state, tr(looks), tr(words)) } }
             { crown(CROWNS[1]) }
         </dl>
-        <h3>{ "On the time line" }</h3>
+        <h3>{ tr!("On the time line") }</h3>
         <dl class="legend">
-            for (shape, looks, up, words) in MARKS { { mark(shape, looks, up, words) } }
+            for (shape, looks, up, words) in MARKS { { mark(shape, tr(looks), up, tr(words)) } }
         </dl>
         </>
     }
@@ -63,7 +64,7 @@ pub fn more_signs() -> Html {
 fn crown((class, looks, words): (&'static str, &'static str, &'static str)) -> Html {
     let at = Rect::around(Point::default(), 18.0, 11.0);
     let picture = html! { <g {class}><path class="crown" d={glyphs::crown(at)}/></g> };
-    drawn(picture, looks, words)
+    drawn(picture, tr(looks), tr(words))
 }
 
 /// The messages that a newcomer sees first, or the others.
@@ -84,38 +85,40 @@ fn signs() -> [(&'static str, &'static str, Html); 7] {
     };
     [
         (
-            "Slots",
-            "A write is “done” when all its slots are filled. Each acknowledgement fills one.",
+            tr!(context: "sign on the stage", "Slots"),
+            tr!("A write is “done” when all its slots are filled. Each acknowledgement fills one."),
             slots,
         ),
         (
-            "Solid outline",
-            "The copies that acknowledged the last write (the write quorum, W).",
+            tr!("Solid outline"),
+            tr!("The copies that acknowledged the last write (the write quorum, W)."),
             outline("quorum write v2"),
         ),
         (
-            "Dashed outline",
-            "The copies that answered the last read (the read quorum, R). A copy in both is lit.",
+            tr!("Dashed outline"),
+            tr!(
+                "The copies that answered the last read (the read quorum, R). A copy in both is lit."
+            ),
             outline("quorum read"),
         ),
         (
-            "Dashed line",
-            "The path of a read.",
+            tr!("Dashed line"),
+            tr!("The path of a read."),
             html! { <path class="wire read" d="M-24 0h48"/> },
         ),
         (
-            "Ring",
-            "A timeout or a lease. When the ring is empty, its time is over.",
+            tr!(context: "sign on the stage", "Ring"),
+            tr!("A timeout or a lease. When the ring is empty, its time is over."),
             html! { <><circle class="ring" r="7"/><path class="ring left t-warn" d="M0 -7a7 7 0 1 1-7 7"/></> },
         ),
         (
-            "Value with a line through it",
-            "A write that is lost here, or has lost a conflict.",
+            tr!("Value with a line through it"),
+            tr!("A write that is lost here, or has lost a conflict."),
             html! { <>{ outline("pill hollow v2") }<path class="struck" d="M-22 3l44-6"/></> },
         ),
         (
-            "Arrow on a wire",
-            "Writes go this way. A red arrow ends at a cut.",
+            tr!("Arrow on a wire"),
+            tr!("Writes go this way. A red arrow ends at a cut."),
             html! { <><path class="wire" d="M-24 0h48"/><path class="arrow t-ink" d="M7 0l-14 6v-12z"/></> },
         ),
     ]

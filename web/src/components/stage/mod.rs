@@ -15,6 +15,8 @@ use replication::primitives::ids::Place;
 use scene::Stage as Scene;
 use scene::picture::geometry::{Point, Rect};
 use scene::stage::{Actor, Wire};
+use text::language::title;
+use text::tr;
 use web_sys::{Element, HtmlCanvasElement, SvggElement};
 use yew::prelude::*;
 
@@ -136,7 +138,7 @@ pub fn Stage(props: &Turning) -> Html {
             }
         })
     };
-    let name = app.store().scenario.title.clone();
+    let title = title(&app.store().scenario.title);
     let [width, height] = [size.0, size.1].map(number);
     // On paper the stage has another size.
     let view_box = format!("0 0 {width} {height}");
@@ -145,7 +147,7 @@ pub fn Stage(props: &Turning) -> Html {
             <svg
                 class="scene"
                 role="group"
-                aria-label={format!("Stage: {name}")}
+                aria-label={tr!("Stage: {title}")}
                 // The width is in pixels, not 100%. Otherwise the browser would lay out the drawing several times while
                 // it computes the width of the page.
                 width={width.clone()}
@@ -200,7 +202,7 @@ pub fn text_alternative(app: &AppContext) -> Html {
     let lines = app.with(scene::text_alternative);
     html! {
         <div class="unseen" data-at-us={app.player().now().0.to_string()}>
-            <p>{ "On the stage now:" }</p>
+            <p>{ tr!("On the stage now:") }</p>
             <ul>
                 for line in lines { <li>{ line }</li> }
             </ul>

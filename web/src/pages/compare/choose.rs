@@ -3,6 +3,8 @@
 use std::rc::Rc;
 
 use controls::searches::offers::Offer;
+use text::language::{sentences, title};
+use text::tr;
 use yew::prelude::*;
 
 use super::take;
@@ -21,10 +23,10 @@ pub struct Props {
 pub fn Choose(props: &Props) -> Html {
     let app = &props.app;
     let store = app.store();
-    let (title, name) = (&store.scenario.title, &store.branches.current().name);
-    let name = match store.branches.count() {
-        1 => String::new(),
-        _ => format!(" ({name})"),
+    let (title, name) = (title(&store.scenario.title), &store.branches.current().name);
+    let question = match store.branches.count() {
+        1 => tr!("Compare “{title}” with which run?"),
+        _ => tr!("Compare “{title}” ({name}) with which run?"),
     };
     let button = |group: usize, place: usize| {
         let offers = props.offers.clone();
@@ -35,7 +37,7 @@ pub fn Choose(props: &Props) -> Html {
     };
     html! {
         <div class="choose">
-            <p class="intro">{ format!("Compare “{title}”{name} with which run? If only a setting is different, delays, losses and faults stay the same.") }</p>
+            <p class="intro">{ sentences(&[&*question, tr!("If only a setting is different, delays, losses and faults stay the same.")]) }</p>
             <div class="offers">
                 for (number, offer) in props.offers.iter().enumerate() {
                     <section key={number} aria-labelledby={format!("offer-{number}")}>

@@ -13,6 +13,8 @@ use std::sync::Arc;
 use controls::searches::offers::{CompareOffer, Offer, offers};
 use replication::fixes;
 use scene::Branches;
+use text::language::title;
+use text::{msg, tr};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -25,14 +27,14 @@ use crate::components::player::notices::notices;
 use crate::components::player::transport;
 use crate::components::stage::Stage;
 use crate::components::stage::announce::Announce;
-use crate::components::stage::caption::pauses_for_words;
+use crate::components::stage::caption::{language_of, pauses_for_words};
 use crate::components::widgets::in_turn::in_turn;
 use crate::platform;
 use choose::Choose;
 use results::{Results, use_outcomes};
 use standing::Standing;
 
-const TITLE: &str = "Two runs side by side";
+const TITLE: &str = msg!("Two runs side by side");
 
 /// The list of runs to compare with, and then both runs.
 #[component]
@@ -49,20 +51,20 @@ pub fn Compare(props: &AppProps) -> Html {
     };
     let head = html! {
         <div class="compare-head">
-            <h2>{ TITLE }</h2>
+            <h2>{ tr(TITLE) }</h2>
             // In a figure that begins with two runs, nothing would lead here again.
             if !stories::is_small() || app.store().branches.parent().is_some() {
-                <button type="button" onclick={app.does(AppContext::compare_no_more)}>{ "Back to the run" }</button>
+                <button type="button" onclick={app.does(AppContext::compare_no_more)}>{ tr!("Back to the run") }</button>
             }
         </div>
     };
-    let title = app.store().scenario.title.clone();
+    let title = title(&app.store().scenario.title).to_owned();
     let lecture = is_lecture(app);
     html! {
-        <main class={classes!("compare", lecture.then_some("lecture"))} id="compare" tabindex="-1" data-figure="" data-run-title={title} aria-label="Compare">
+        <main class={classes!("compare", lecture.then_some("lecture"))} id="compare" tabindex="-1" data-figure="" data-run-title={title} aria-label={tr!(context: "page of the site", "Compare")}>
             if lecture {
                 { in_turn(app, Part::Player, lecture_bar) }
-                <h2 class="unseen">{ TITLE }</h2>
+                <h2 class="unseen">{ tr(TITLE) }</h2>
             } else {
                 { head }
             }
@@ -121,7 +123,8 @@ fn Pair(props: &PairProps) -> Html {
     }
     let as_it_is = {
         let (left, right) = (app.store().scenario.clone(), rival.scenario.clone());
-        let changed = rival.branch.is_none() && rival.name != Branches::STORY;
+        let is_story = [Branches::STORY, tr(Branches::STORY)].contains(&&*rival.name);
+        let changed = rival.branch.is_none() && !is_story;
         let key = (Arc::as_ptr(&left) as usize, Arc::as_ptr(&right) as usize);
         use_memo(key, move |_| {
             let back = changed.then(|| fixes::variant_to(&right, &left)).flatten();
@@ -136,13 +139,13 @@ fn Pair(props: &PairProps) -> Html {
     html! {
         <>
             <div class="pair" onclick={pauses_for_words(&app)}>
-                <section class="side" aria-label="First run">
+                <section class="side" aria-label={tr!("First run")}>
                     { pick_left(&app, as_it_is.as_deref()) }
                     <Standing app={app.clone()} other={other.clone()} side=0/>
                     { in_turn(&app, Part::Said, says) }
                     <Stage app={app.clone()} part={Part::Stage}/>
                 </section>
-                <section class="side" aria-label="Second run">
+                <section class="side" aria-label={tr!("Second run")}>
                     { pick_right(&app, rival, &props.offers) }
                     <Standing app={app.clone()} other={other.clone()} side=1/>
                     { in_turn(&other, Part::Said, says) }
@@ -162,7 +165,7 @@ fn Pair(props: &PairProps) -> Html {
             }
             if !lecture {
                 <div class="compare-foot">
-                    <button type="button" onclick={app.does(AppContext::go_on_with_rival)}>{ format!("Go on with “{}”", rival.name) }</button>
+                    <button type="button" onclick={app.does(AppContext::go_on_with_rival)}>{ tr!("Go on with “{run}”", run = rival.name) }</button>
                 </div>
             }
         </>
@@ -172,10 +175,11 @@ fn Pair(props: &PairProps) -> Html {
 /// The caption of one run.
 fn says(app: &AppContext) -> Html {
     let caption = app.with_lit(scene::state_caption);
+    let of_text = language_of(app, &caption.text);
     let headline = AttrValue::from(caption.headline);
     html! {
         <p class="says">
-            <strong><Prose text={headline.clone()}/></strong>{ " " }<span><Prose text={caption.text} after={headline}/></span>
+            <strong lang={language_of(app, &headline)}><Prose text={headline.clone()}/></strong>{ " " }<span lang={of_text}><Prose text={caption.text} after={headline}/></span>
         </p>
     }
 }
@@ -194,13 +198,13 @@ fn pick_left(app: &AppContext, setting: Option<&str>) -> Html {
     };
     html! {
         <label class="field">
-            <span>{ "First" }</span>
+            <span>{ tr!(context: "the first of two runs", "First") }</span>
             <select class="left" {onchange}>
                 for row in rows {
                     <option key={row.id} value={row.id.to_string()} selected={row.id == current}>
                         { match setting.filter(|_| row.id == current) {
                             Some(setting) if is_alone => setting.to_owned(),
-                            Some(setting) => format!("{setting} ({})", row.name),
+                            Some(setting) => tr!("{setting} ({run})", run = row.name),
                             None => row.name.clone(),
                         } }
                     </option>
@@ -237,7 +241,7 @@ fn pick_right(app: &AppContext, rival: &Rival, groups: &Rc<Vec<Offer>>) -> Html 
     let groups: Vec<Html> = groups.collect();
     html! {
         <label class="field">
-            <span>{ "Second" }</span>
+            <span>{ tr!(context: "the second of two runs", "Second") }</span>
             <select class="right" {onchange}>
                 if !known { <option value="" selected=true>{ rival.name.clone() }</option> }
                 { for groups }

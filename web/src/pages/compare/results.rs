@@ -7,6 +7,7 @@ use std::sync::Arc;
 use gloo_timers::callback::Timeout;
 use scene::narration::compare::unequal_lengths;
 use scene::{OutcomeRow, RunSummary, outcome_rows};
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Part, use_turns};
@@ -100,7 +101,7 @@ pub fn Results(props: &Props) -> Html {
     let course = app.player().course();
     let there = app.player().parting().map(|at| {
         let onclick: Callback<MouseEvent> = app.does(move |app| app.wait_at(at));
-        html! { <button type="button" class="link" {onclick}>{ "Go there" }</button> }
+        html! { <button type="button" class="link" {onclick}>{ tr!("Go there") }</button> }
     });
     let rows = props
         .outcomes
@@ -109,7 +110,7 @@ pub fn Results(props: &Props) -> Html {
         .map(|(left, right)| (outcome_rows(left, right), left.clone(), right.clone()));
     html! {
         <section class="outcome" aria-labelledby="outcome-title">
-            <h3 id="outcome-title">{ "The first difference, and how each run ended" }</h3>
+            <h3 id="outcome-title">{ tr!("The first difference, and how each run ended") }</h3>
             if let Some(course) = &course {
                 <p class="parting-words" role="status">{ course.words() }{ " " }{ for there }</p>
             }
@@ -119,7 +120,7 @@ pub fn Results(props: &Props) -> Html {
                 }
                 { tables(props, &rows, &left.fingerprint, &right.fingerprint) }
             } else {
-                <p>{ "Running both to their ends…" }</p>
+                <p>{ tr!("Running both to their ends…") }</p>
             }
         </section>
     }
@@ -132,18 +133,18 @@ fn tables(props: &Props, rows: &[OutcomeRow], left: &str, right: &str) -> Html {
     html! {
         <>
             if other.is_empty() {
-                <p>{ "All results are the same." }</p>
+                <p>{ tr!("All results are the same.") }</p>
             } else {
                 { table("different", sides, &other) }
             }
             <details>
-                <summary>{ "What is the same in both, and the fingerprints" }</summary>
+                <summary>{ tr!("What is the same in both, and the fingerprints") }</summary>
                 { table("same", sides, &same) }
                 <dl class="fingerprints">
-                    <dt>{ "First" }</dt><dd data-fingerprint="left">{ left }</dd>
-                    <dt>{ "Second" }</dt><dd data-fingerprint="right">{ right }</dd>
+                    <dt>{ tr!(context: "the first of two runs", "First") }</dt><dd data-fingerprint="left">{ left }</dd>
+                    <dt>{ tr!(context: "the second of two runs", "Second") }</dt><dd data-fingerprint="right">{ right }</dd>
                 </dl>
-                <p>{ "A hash over every record of a run: the same wherever the same scenario runs under the same seed." }</p>
+                <p>{ tr!("A hash over every record of a run: the same wherever the same scenario runs under the same seed.") }</p>
             </details>
         </>
     }
@@ -160,7 +161,7 @@ fn table(
             <thead><tr><td></td><th scope="col">{ left.clone() }</th><th scope="col">{ right.clone() }</th></tr></thead>
             <tbody>
                 for row in rows {
-                    <tr key={row.name.clone()}>
+                    <tr>
                         <th scope="row">{ &row.name }</th>{ cell(&row.left, row.bad.0) }{ cell(&row.right, row.bad.1) }
                     </tr>
                 }

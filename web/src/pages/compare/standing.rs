@@ -3,6 +3,7 @@
 use replication::promise::State;
 use scene::narration::compare::verdicts;
 use scene::quantity::clock;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Part, use_turns};
@@ -28,15 +29,15 @@ pub fn Standing(props: &Props) -> Html {
         })
     });
     let (class, sign, word) = match state {
-        State::Unknown => ("unknown", "–", "not tested yet"),
-        State::Kept => ("kept", "✓", "kept"),
-        State::AtRisk => ("unknown", "!", "at risk"),
-        State::Broken => ("broken lit", "✗", "broken"),
+        State::Unknown => ("unknown", "–", tr!(context: "a promise", "not tested yet")),
+        State::Kept => ("kept", "✓", tr!(context: "a promise", "kept")),
+        State::AtRisk => ("unknown", "!", tr!(context: "a promise", "at risk")),
+        State::Broken => ("broken lit", "✗", tr!(context: "a promise", "broken")),
     };
     html! {
         <div class="standing">
             if !app.is_exam {
-                <p class={classes!("lamp", class)}><i aria-hidden="true">{ sign }</i>{ format!(" {}: {word}", promise.title()) }</p>
+                <p class={classes!("lamp", class)}><i aria-hidden="true">{ sign }</i>{ " " }{ tr!("{promise}: {word}", promise = tr(promise.title())) }</p>
             }
             <span class="time" data-clock-us={now.0.to_string()}>{ clock(now.0) }</span>
         </div>

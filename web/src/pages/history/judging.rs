@@ -7,6 +7,7 @@ use ::exports::Format;
 use controls::judged::{Judged, SAVE_AS_CSV, example, text_in};
 use controls::storage::drafts;
 use js_sys::Uint8Array;
+use text::language::in_english;
 use wasm_bindgen::{JsCast, JsValue};
 use yew::prelude::*;
 
@@ -239,7 +240,7 @@ fn start(
     let worker = Worker::spawn::<JudgeHistory>(done.clone());
     let worker = worker.filter(|worker| worker.send(&request).is_ok());
     if worker.is_none() {
-        done.emit(request.answer().ok());
+        done.emit(in_english(|| request.answer()).ok());
     }
     worker
 }

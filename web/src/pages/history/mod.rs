@@ -70,7 +70,7 @@ pub fn HistoryPage(props: &Props) -> Html {
         said
     };
     html! {
-        <main class={classes!("history", judged.map(|_| "judged"))} id="history" tabindex="-1">
+        <main class={classes!("history", judged.map(|_| "judged"))} id="history" tabindex="-1" lang="en">
             <div class="history-head">
                 <h2>{ Page::History.title() }</h2>
                 <nav><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>

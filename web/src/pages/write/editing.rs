@@ -6,6 +6,7 @@ use std::rc::{Rc, Weak};
 use controls::storage::drafts;
 use controls::writing::{self, NamedMoment, Problem, Written, arrivals};
 use gloo_timers::callback::Timeout;
+use text::language::in_english;
 use yew::Callback;
 
 use super::field::EditorField;
@@ -111,8 +112,8 @@ impl Editing {
             self.state.borrow_mut().before_drag = text.clone();
         }
         let before = self.state().before_drag.clone();
-        let after =
-            (self.picture).with(|run, _| arrivals::moved(&before, run, moved.sent, moved.to));
+        let after = (self.picture)
+            .with(|run, _| in_english(|| arrivals::moved(&before, run, moved.sent, moved.to)));
         match after {
             Ok(after) if after != *text => {
                 self.show(&after);
@@ -159,13 +160,13 @@ impl Editing {
     }
 
     fn read(&self) {
-        let read = Written::read(&self.state().text);
+        let read = in_english(|| Written::read(&self.state().text));
         self.show_read(read);
     }
 
     /// Both reading a long text and drawing it take long, so the browser gets a turn between them.
     fn read_in_two_tasks(&self) {
-        let read = Written::read(&self.state().text);
+        let read = in_english(|| Written::read(&self.state().text));
         self.after(0, |it| it.show_read(read));
     }
 
@@ -192,7 +193,9 @@ impl Editing {
     fn show_problems(&self) {
         let state = self.state();
         let read = state.read.as_ref();
-        let problems = read.map_or(Vec::new(), |read| writing::problems(&state.text, read));
+        let problems = read.map_or(Vec::new(), |read| {
+            in_english(|| writing::problems(&state.text, read))
+        });
         drop(state);
         self.set_problems(problems);
     }

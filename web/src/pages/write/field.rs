@@ -6,6 +6,7 @@ use controls::writing::{Problem, hints};
 use gloo_events::EventListener;
 use js_sys::Reflect;
 use serde_json::Value as Json;
+use text::language::in_english;
 use yew::prelude::*;
 
 use crate::components::panels::topbar::is_one_file;
@@ -95,7 +96,7 @@ impl EditorField {
 
     /// Gives the editor the colours of the text, and the words that fit at the cursor.
     pub fn hint(&self, text: &str, cursor: Option<usize>) {
-        self.set("hints", &hints::hints(text, cursor));
+        self.set("hints", &in_english(|| hints::hints(text, cursor)));
     }
 
     /// Has the editor mark these problems.

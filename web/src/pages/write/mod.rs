@@ -12,6 +12,7 @@ use std::sync::Arc;
 use controls::playground::is_round;
 use controls::writing::{self, EXAMPLE, EXTENSION};
 use replication::scenario::limits::FILE_BYTES;
+use text::tr;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -98,8 +99,8 @@ pub fn Write(props: &AppProps) -> Html {
     let has_error = state.problems.iter().any(|problem| problem.is_error);
     html! {
         <main class={classes!("write", has_error.then_some("outdated"))} id={Page::Write.name()} tabindex="-1" data-figure="">
-            <h2 class="unseen">{ Page::Write.title() }</h2>
-            <section class="source" aria-label="The text">
+            <h2 class="unseen" lang="en">{ Page::Write.title() }</h2>
+            <section class="source" aria-label="The text" lang="en">
                 <div class="around-text" ref={around_field}>
                     if let Some(kind) = kind { { editing.field.view(kind, has_error) } }
                 </div>
@@ -125,7 +126,7 @@ pub fn Write(props: &AppProps) -> Html {
                     <a class="quiet" href="scenarios.html" target="_blank">{ "How to write a story" }</a>
                 </div>
             </section>
-            <section class="figure" aria-label="The run">
+            <section class="figure" aria-label={tr!("The run")}>
                 <div class="heading">{ in_turn(&picture, Part::Said, caption) }</div>
                 <Stage app={picture.clone()} part={Part::Stage}/>
                 { verdicts(&picture) }
@@ -182,7 +183,7 @@ fn verdicts(picture: &AppContext) -> Html {
     });
     let is_clean = broken.is_empty() && picture.player().is_known();
     html! {
-        <div class="outcome">
+        <div class="outcome" lang="en">
             <button type="button" class="play" onclick={picture.does(AppContext::toggle)}>
                 { if picture.store().playing { "Pause" } else { "Play" } }
             </button>

@@ -8,6 +8,7 @@ use controls::storage::drafts::{self, Own};
 use controls::storage::files::file_name;
 use controls::writing::{self, EXAMPLE, NamedMoment};
 use js_sys::Uint8Array;
+use text::language::in_english;
 
 use super::editing::Editing;
 use crate::app::context::AppContext;
@@ -106,7 +107,7 @@ pub fn keep(editing: &Editing, app: &AppContext) {
 
 /// The text of the run that the visitor came from.
 pub fn text_of_run(app: &AppContext) -> String {
-    drafts::text_of_run(&own_stories(), app.store())
+    in_english(|| drafts::text_of_run(&own_stories(), app.store()))
 }
 
 /// Has the browser save the text as it is, even with a mistake.
