@@ -3,6 +3,8 @@
 use replication::primitives::ids::{PartitionId, Place, Places};
 use replication::primitives::ordered::sort_by_key;
 use replication::trace::{Kind, Seq};
+use text::language::joined;
+use text::tr;
 
 use super::axis::Window;
 use crate::phrases::places::skew;
@@ -81,7 +83,11 @@ impl FaultIntervals {
         };
         match kind {
             Kind::Crashed { node, .. } => {
-                begin(BandKind::Down, node, "down");
+                begin(
+                    BandKind::Down,
+                    node,
+                    tr!(context: "the state of a replica", "down"),
+                );
                 // A replica that is down is no longer paused, and leads nothing.
                 for partition in now.partitions() {
                     self.end(BandKind::Leads(partition), Place::Node(node), at_us);
@@ -96,8 +102,11 @@ impl FaultIntervals {
             } => {
                 let (kind, place) = (BandKind::Leads(partition), Place::Node(node));
                 let words = match now.structure.partitions {
-                    0 | 1 => format!("leader, epoch {epoch}"),
-                    _ => format!("partition {}, epoch {epoch}", partition.0 + 1),
+                    0 | 1 => tr!("leader, epoch {epoch}"),
+                    _ => tr!(
+                        "partition {number}, epoch {epoch}",
+                        number = partition.0 + 1
+                    ),
                 };
                 self.end(kind, place, at_us);
                 self.begin(kind, place, (seq, at_us), words);
@@ -108,22 +117,31 @@ impl FaultIntervals {
                 self.end(BandKind::Leads(partition), Place::Node(node), at_us);
             }
             Kind::Restarted { node } => self.end(BandKind::Down, Place::Node(node), at_us),
-            Kind::Paused { node } => begin(BandKind::Paused, node, "paused"),
+            Kind::Paused { node } => begin(
+                BandKind::Paused,
+                node,
+                tr!(context: "the state of a replica", "paused"),
+            ),
             Kind::Resumed { node } => self.end(BandKind::Paused, Place::Node(node), at_us),
             Kind::Skewed { node, by_us } => {
                 self.end(BandKind::Skewed, Place::Node(node), at_us);
                 if by_us != 0 {
-                    let label = format!("clock {}", skew(by_us));
+                    let label = tr!(context: "how far a clock is off", "clock {offset}", offset = skew(by_us));
                     self.begin(BandKind::Skewed, Place::Node(node), (seq, at_us), label);
                 }
             }
             Kind::Cut { from, to, .. } => {
-                self.links_are(BandKind::CutOff, (from, to), (seq, at_us), "cut off");
+                self.links_are(
+                    BandKind::CutOff,
+                    (from, to),
+                    (seq, at_us),
+                    tr!(context: "the state of a replica", "cut off"),
+                );
             }
             Kind::Slowed { from, to, by_us } => {
                 self.heal(BandKind::Slow, from, to, at_us);
                 if by_us > 0 {
-                    let label = format!("+{} on its links", duration(by_us));
+                    let label = tr!("+{time} on its links", time = duration(by_us));
                     self.links_are(BandKind::Slow, (from, to), (seq, at_us), &label);
                 }
             }
@@ -153,8 +171,10 @@ impl FaultIntervals {
             links.for_each(|(.., other)| others.insert(*other));
             let names: Vec<&str> = others.iter().map(|it| now.place(it)).collect();
             let words = match names.len() {
-                ..=NAMED_MAX => format!("cut off from {}", names.join(", ")),
-                _ => "cut off".to_owned(),
+                ..=NAMED_MAX => {
+                    tr!(context: "the state of a replica", "cut off from {others}", others = joined(&names, &|most, next| tr!(context: "list", "{most}, {next}")))
+                }
+                _ => tr!(context: "the state of a replica", "cut off").to_owned(),
             };
             if words != before {
                 self.end(BandKind::CutOff, place, since.1);

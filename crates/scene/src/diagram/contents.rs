@@ -4,7 +4,9 @@ use replication::primitives::ids::{Change, KeyId, KeySet, OpId, Place, Value, Wr
 use replication::primitives::ordered::sort_by_key;
 use replication::promise::PromiseId;
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
+use text::language::joined;
 use text::phrase::cut;
+use text::tr;
 
 use super::axis::Window;
 use super::bands::{Band, bands};
@@ -126,7 +128,7 @@ impl DiagramContents {
                     more.clear();
                 }
                 DiagramContents {
-                    footnote: "Other messages are left out.",
+                    footnote: tr!("Other messages are left out."),
                     ..DiagramContents::of_evidence(exhibits, view.window, more)
                 }
             }
@@ -136,7 +138,7 @@ impl DiagramContents {
                 let (sent, ops) = (sent.unwrap_or_default(), operations(now, view.window));
                 let mut contents = DiagramContents::with(now, view.window, replicas, &sent, &ops);
                 if is_empty {
-                    contents.footnote = "There are too many messages to draw.";
+                    contents.footnote = tr!("There are too many messages to draw.");
                 }
                 contents.remarks.extend(vectors::remarks(now, &contents));
                 contents
@@ -144,7 +146,7 @@ impl DiagramContents {
         };
         if contents.holdings.iter().any(|it| it.hidden_by.is_some()) && contents.footnote.is_empty()
         {
-            contents.footnote = "Stripes: the copy has the write, but does not show it yet.";
+            contents.footnote = tr!("Stripes: the copy has the write, but does not show it yet.");
         }
         if let (Some(number), Some(exhibits), false) = (view.violation, &exhibits, view.is_exam) {
             contents.mark_victims(now, exhibits.violation.promise);
@@ -235,10 +237,13 @@ impl DiagramContents {
                 let value = cut(&now.asked_by(write), VALUE_MAX);
                 let (named, short) = (now.named(key, &value), now.with_key(key, &value, keys));
                 let wordings = match change {
-                    Change::Set(Value::Absent) => verb_only("delete", now.names.key(key)),
+                    Change::Set(Value::Absent) => verb_only(
+                        tr!(context: "what a client does, in a diagram", "delete {key}", key = now.names.key(key)),
+                        tr!(context: "what a client does, in a diagram", "delete"),
+                    ),
                     Change::Set(_) | Change::Call(_) => [
-                        format!("write {named}"),
-                        format!("write {short}"),
+                        tr!(context: "what a client does, in a diagram", "write {value}", value = named),
+                        tr!(context: "what a client does, in a diagram", "write {value}", value = short),
                         short,
                         value,
                     ],
@@ -254,10 +259,17 @@ impl DiagramContents {
                     None => (values.clone(), values.clone()),
                 };
                 let wordings = match values.is_empty() {
-                    true => verb_only("read", &names.join(", ")),
+                    true => {
+                        let keys =
+                            joined(&names, &|most, next| tr!(context: "list", "{most}, {next}"));
+                        verb_only(
+                            tr!(context: "what a client does, in a diagram", "read {keys}"),
+                            tr!(context: "what a client does, in a diagram", "read"),
+                        )
+                    }
                     false => [
-                        format!("read: {named}"),
-                        format!("read: {short}"),
+                        tr!(context: "what a client does, in a diagram", "read: {value}", value = named),
+                        tr!(context: "what a client does, in a diagram", "read: {value}", value = short),
                         short,
                         values,
                     ],
@@ -266,8 +278,10 @@ impl DiagramContents {
             }
         };
         let failure = match outcome {
-            Some(Outcome::Unknown) => Some("no answer"),
-            Some(Outcome::Refused | Outcome::PositionLost) => Some("refused"),
+            Some(Outcome::Unknown) => Some(tr!(context: "a request", "no answer")),
+            Some(Outcome::Refused | Outcome::PositionLost) => {
+                Some(tr!(context: "a request", "refused"))
+            }
             _ => None,
         };
         let place = Place::Client(op.client);
@@ -321,7 +335,7 @@ impl DiagramContents {
                 now.time_of(violation.at),
             )
         });
-        let title = violation.promise.title();
+        let title = tr(violation.promise.title());
         let words = format!("{title} ✗");
         self.harm = Some((
             number,
@@ -340,7 +354,7 @@ impl DiagramContents {
                 .lacking()
                 .find(|it| Place::Node(it.0) == passage.to)?;
             let late = Window::new(needed.at.0, passage.during.to_us);
-            let words = format!("{} too late", moment(late.length_us()));
+            let words = tr!("{time} too late", time = moment(late.length_us()));
             let is_late = needed.at.0 < passage.during.to_us && self.window.holds(late.to_us);
             is_late.then_some((passage.to, late, words))
         });
@@ -348,8 +362,7 @@ impl DiagramContents {
 }
 
 /// The wordings of an operation that has no value.
-fn verb_only(verb: &str, keys: &str) -> [String; 4] {
-    let whole = format!("{verb} {keys}");
+fn verb_only(whole: String, verb: &str) -> [String; 4] {
     [whole.clone(), whole.clone(), whole, verb.to_owned()]
 }
 
@@ -461,29 +474,48 @@ fn passage(now: &Moment<'_>, seq: Seq) -> Option<Passage> {
 fn look(now: &Moment<'_>, message: &Message) -> (&'static str, &'static str) {
     match message.kind {
         MessageKind::Read | MessageKind::Fetch => ("m-asks", ""),
-        MessageKind::Done => ("m-done", "done"),
+        MessageKind::Done => ("m-done", tr!(context: "a message in a diagram", "done")),
         MessageKind::Ack if message.carries.upto.is_none() => ("m-other", ""),
         MessageKind::Ack
         | MessageKind::Stored
         | MessageKind::Hinted
         | MessageKind::HandedOff
         | MessageKind::Repaired
-        | MessageKind::Replicated => ("m-other", "ok"),
-        MessageKind::VoteRequest => ("m-leads", "vote?"),
-        MessageKind::Vote => ("m-leads", "vote"),
-        MessageKind::Appoint if now.run.scenario().is_chain() => ("m-leads", "new chain"),
-        MessageKind::Appoint => ("m-leads", "you lead"),
+        | MessageKind::Replicated => ("m-other", tr!(context: "a message in a diagram", "ok")),
+        MessageKind::VoteRequest => ("m-leads", tr!(context: "a message in a diagram", "vote?")),
+        MessageKind::Vote => ("m-leads", tr!(context: "a message in a diagram", "vote")),
+        MessageKind::Appoint if now.run.scenario().is_chain() => (
+            "m-leads",
+            tr!(context: "a message in a diagram", "new chain"),
+        ),
+        MessageKind::Appoint => (
+            "m-leads",
+            tr!(context: "a message in a diagram", "you lead"),
+        ),
         MessageKind::Inspect | MessageKind::Inspected => ("m-leads", ""),
-        MessageKind::Append if message.carries_no_op() => ("m-leads", "I lead"),
-        MessageKind::Ask => ("m-other", "who leads?"),
-        MessageKind::NotLeader => ("m-other", "not the leader"),
-        MessageKind::TooStale | MessageKind::PositionLost | MessageKind::Refused => {
-            ("m-other", "refused")
+        MessageKind::Append if message.carries_no_op() => {
+            ("m-leads", tr!(context: "a message in a diagram", "I lead"))
         }
-        MessageKind::Compare => ("m-other", "compare"),
-        MessageKind::Repair | MessageKind::Differ => ("", "repair"),
-        MessageKind::Hint | MessageKind::Handoff => ("", "hint"),
-        MessageKind::Snapshot => ("", "snapshot"),
+        MessageKind::Ask => (
+            "m-other",
+            tr!(context: "a message in a diagram", "who leads?"),
+        ),
+        MessageKind::NotLeader => (
+            "m-other",
+            tr!(context: "a message in a diagram", "not the leader"),
+        ),
+        MessageKind::TooStale | MessageKind::PositionLost | MessageKind::Refused => {
+            ("m-other", tr!(context: "a request", "refused"))
+        }
+        MessageKind::Compare => ("m-other", tr!(context: "a message in a diagram", "compare")),
+        MessageKind::Repair | MessageKind::Differ => {
+            ("", tr!(context: "a message in a diagram", "repair"))
+        }
+        MessageKind::Hint | MessageKind::Handoff => (
+            "",
+            tr!(context: "a write that is kept for another replica", "hint"),
+        ),
+        MessageKind::Snapshot => ("", tr!(context: "a message in a diagram", "snapshot")),
         _ => ("", ""),
     }
 }
@@ -558,7 +590,7 @@ fn handovers(now: &Moment<'_>, ops: &[OpId]) -> impl Iterator<Item = Passage> {
             during: Window::new(handed.left_us, now.time_of(seq)),
             arrives: true,
             colour: "m-other",
-            words: "hands over".to_owned(),
+            words: tr!(context: "a client passes its work to another", "hands over").to_owned(),
             is_one_of_many: false,
         })
     })
@@ -579,28 +611,38 @@ fn drops(now: &Moment<'_>, window: Window, made: &MadeValues) -> Vec<LaneRemark>
                 write,
                 expired: true,
                 ..
-            } => (node, format!("drops {}", value(write))),
+            } => (
+                node,
+                tr!(context: "what a replica does, in a diagram", "drops {write}", write = value(write)),
+            ),
             Kind::Stored {
                 node,
                 write,
                 newest: false,
                 ..
-            } if !now.merges(write) && !now.has_version_vectors() => {
-                (node, format!("drops {}", value(write)))
-            }
+            } if !now.merges(write) && !now.has_version_vectors() => (
+                node,
+                tr!(context: "what a replica does, in a diagram", "drops {write}", write = value(write)),
+            ),
             Kind::HintKept {
                 node, home, write, ..
             } => (
                 node,
-                format!("keeps {} for {}", value(write), now.names.node(home)),
+                tr!(context: "what a replica does, in a diagram", "keeps {write} for {who}", write = value(write), who = now.names.node(home)),
             ),
             Kind::Crashed {
                 node,
                 disk_lost: true,
-            } => (node, "disk lost".to_owned()),
-            Kind::Restored { node, .. } => (node, "restored".to_owned()),
-            Kind::LeaseLost { node, .. } => (node, "lease ends".to_owned()),
-            Kind::Stopped { node, .. } => (node, "stops".to_owned()),
+            } => (node, tr!("disk lost").to_owned()),
+            Kind::Restored { node, .. } => (
+                node,
+                tr!(context: "a replica, from a backup", "restored").to_owned(),
+            ),
+            Kind::LeaseLost { node, .. } => (node, tr!("lease ends").to_owned()),
+            Kind::Stopped { node, .. } => (
+                node,
+                tr!(context: "what a replica does, in a diagram", "stops").to_owned(),
+            ),
             _ => return None,
         };
         Some(LaneRemark {

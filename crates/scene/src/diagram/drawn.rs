@@ -4,6 +4,7 @@ use replication::primitives::ids::Place;
 use replication::primitives::ordered::sort_by_key;
 use replication::trace::{Kind, Record};
 use text::phrase::cut;
+use text::tr;
 
 use super::bands::{Band, BandKind};
 use super::contents::{DiagramContents, LINES_MAX, LaneRemark, Passage, VALUE_MAX};
@@ -384,7 +385,10 @@ impl<'a> Drafting<'a> {
                 });
             let spots: Vec<_> = spots.collect();
             // Words that are longer than their band, or that find no room, lose their details.
-            let words = band.words.split(" from ").next().unwrap_or_default();
+            let words = match band.kind {
+                BandKind::CutOff => tr!(context: "the state of a replica", "cut off"),
+                _ => &band.words,
+            };
             if free == 0.0 && words != band.words || self.room.put(label, &spots).is_none() {
                 self.room.put(WantedLabel { words, ..label }, &spots);
             }

@@ -5,6 +5,7 @@ use replication::primitives::ids::{Change, KeyId, KeySet, NodeId, Value, Version
 use replication::primitives::ordered::sort_by_key;
 use replication::scenario::Conflicts;
 use replication::trace::Kind;
+use text::tr;
 
 use super::axis::Window;
 use crate::query::moment::Moment;
@@ -300,7 +301,10 @@ impl Moment<'_> {
     /// "x = 1", or "cart + milk".
     pub(super) fn named(&self, key: KeyId, value: &str) -> String {
         let is_change = value.starts_with("+ ") || value.starts_with("− ");
-        let sign = if is_change { "" } else { "= " };
-        format!("{} {sign}{value}", self.names.key(key))
+        let key = self.names.key(key);
+        match is_change {
+            true => tr!(context: "a key and its value", "{key} {value}"),
+            false => tr!("{key} = {value}"),
+        }
     }
 }

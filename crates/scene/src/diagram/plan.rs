@@ -246,7 +246,7 @@ pub(super) fn region<'a>(now: &Moment<'a>, place: Place) -> Option<(RegionId, &'
     let are_copies = regions.len() >= now.structure.nodes.into() && now.has_many_leaders()
         || regions.iter().all(|name| now.names.nodes.contains(name));
     let name = regions.get(usize::from(of.0))?;
-    (regions.len() > 1 && !are_copies).then_some((of, name))
+    (regions.len() > 1 && !are_copies).then(|| (of, text::language::name(name)))
 }
 
 /// The width of bold words.

@@ -3,6 +3,7 @@
 use replication::primitives::ordered::sort_by_key;
 use replication::run::Run;
 use replication::trace::{Kind, Seq};
+use text::tr;
 
 use super::parts::Diagram;
 use super::why::Delivery;
@@ -110,15 +111,23 @@ fn tell(now: &Moment<'_>, about: DiagramItem) -> String {
     match about {
         DiagramItem::Message(seq) if let Some(said) = handing_over(now, seq) => said,
         DiagramItem::Message(seq) => {
-            format!("{}: {}", at(seq), sending(now, seq).unwrap_or_default())
+            tr!(
+                "{time}: {what}",
+                time = at(seq),
+                what = sending(now, seq).unwrap_or_default()
+            )
         }
-        DiagramItem::Event(seq) => format!("{}: {}", at(seq), words(now, seq).unwrap_or_default()),
+        DiagramItem::Event(seq) => tr!(
+            "{time}: {what}",
+            time = at(seq),
+            what = words(now, seq).unwrap_or_default()
+        ),
         DiagramItem::Violation(number) => match now.run.all_violations().get(number) {
-            Some(violation) => format!(
-                "{}: {}. Broken: {}.",
-                at(violation.at),
-                violation.title,
-                violation.promise.title()
+            Some(violation) => tr!(
+                "{time}: {what}. Broken: {promise}.",
+                time = at(violation.at),
+                what = violation.title,
+                promise = tr(violation.promise.title())
             ),
             None => String::new(),
         },
@@ -134,7 +143,7 @@ fn handing_over(now: &Moment<'_>, seq: Seq) -> Option<String> {
     let handed = now.handed_to(op)?;
     let [from, to] = [handed.plan.from, op].map(|op| now.names.client(op.client));
     let (left, taken) = (moment(handed.left_us), moment(record.at.0));
-    Some(format!(
+    Some(tr!(
         "{left}: {from} hands over; {to} takes over at {taken}."
     ))
 }
@@ -146,23 +155,24 @@ fn sending(now: &Moment<'_>, seq: Seq) -> Option<String> {
     let what = uncapitalised(&what(now, &message));
     let trip = Trip::of(now, record, &message);
     let ends_us = trip.ends_us;
-    let held_up = match trip.holds.is_empty() {
-        true => "",
-        false => "is held up, and ",
-    };
+
     let fate = match now.delivery(record, &message).0 {
-        Delivery::LinkIsCut => "it is lost: the link is cut".to_owned(),
-        Delivery::ReceiverIsDown => format!("it finds {to} down at {}", moment(ends_us)),
+        Delivery::LinkIsCut => tr!("it is lost: the link is cut").to_owned(),
+        Delivery::ReceiverIsDown => tr!("it finds {to} down at {time}", time = moment(ends_us)),
         _ => match trip.end {
-            TripEnd::Dropped => format!("it is dropped at {}", moment(ends_us)),
-            TripEnd::Lost => "it is lost on the way".to_owned(),
+            TripEnd::Dropped => tr!("it is dropped at {time}", time = moment(ends_us)),
+            TripEnd::Lost => tr!("it is lost on the way").to_owned(),
             TripEnd::Arrives => {
                 let later = duration(ends_us - trip.sent_us);
-                format!("it {held_up}arrives {later} later, at {}", moment(ends_us))
+                let time = moment(ends_us);
+                match trip.holds.is_empty() {
+                    true => tr!("it arrives {later} later, at {time}"),
+                    false => tr!("it is held up, and arrives {later} later, at {time}"),
+                }
             }
         },
     };
-    Some(format!("{from} sends {to} {what}; {fate}."))
+    Some(tr!("{from} sends {to} {message}; {fate}.", message = what))
 }
 
 /// How far a point is from a line.

@@ -2,6 +2,7 @@
 
 use replication::primitives::ids::{Place, WriteId};
 use replication::trace::{Kind, Record};
+use text::tr;
 
 use super::contents::{DiagramContents, LINES_MAX, LaneRemark};
 use super::plan::all_places;
@@ -48,7 +49,11 @@ fn of_writes(now: &Moment<'_>, records: &[Record]) -> Vec<LaneRemark> {
         let (node, words) = match record.kind {
             Kind::Delivered => {
                 let held = now.held_back_by(record)?;
-                let words = format!("{} waits for {}", name(held.write), name(held.awaited?));
+                let words = tr!(
+                    "{write} waits for {awaited}",
+                    write = name(held.write),
+                    awaited = name(held.awaited?)
+                );
                 (held.node, words)
             }
             Kind::Stored { write, .. } if !named.contains(&write) => {

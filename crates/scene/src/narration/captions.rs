@@ -7,9 +7,11 @@ use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, PromiseId, State};
 use replication::run::Run;
 use replication::trace::Kind;
+use text::{tr, trn};
 
 use crate::narration::reading_time::reading_us;
 use crate::narration::state::state_words;
+use crate::phrases::full_stop;
 use crate::phrases::promises::tally;
 use crate::picture::tone::Tone;
 use crate::quantity::listed;
@@ -51,7 +53,7 @@ pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) 
     let now = Moment::of(run, index);
     let scenario = run.scenario();
     let line = narration(&now, index, focus).map(|line| line.say);
-    let told = line.unwrap_or(&scenario.story);
+    let told = line.unwrap_or_else(|| text::language::told(&scenario.story));
     if told.is_empty() {
         // Nobody tells this run: what is seen speaks for itself.
         return untold(&now);
@@ -119,7 +121,7 @@ pub fn told_moment(
 fn stopped(sentence: &str) -> String {
     match sentence.ends_with(['.', '!', '?', '…', '”', '。', '！', '？']) {
         true => sentence.to_owned(),
-        false => format!("{sentence}."),
+        false => full_stop(sentence),
     }
 }
 
@@ -176,18 +178,24 @@ pub fn verdict_words(run: &dyn Run) -> String {
     let others = broken().any(|each| !is_about(run, each));
     let broken: Vec<String> = broken()
         .filter(|each| is_about(run, *each))
-        .map(|each| format!("“{}”", each.title()))
+        .map(|each| tr!("“{title}”", title = tr(each.title())))
         .collect();
     match (tested.count(), broken.len()) {
-        (0, _) => "This run tested no promise.".to_owned(),
-        (_, 0) if others => "The promises that this story is about were kept.".to_owned(),
-        (_, 0) => "No promise was broken.".to_owned(),
+        (0, _) => tr!("This run tested no promise.").to_owned(),
+        (_, 0) if others => tr!("The promises that this story is about were kept.").to_owned(),
+        (_, 0) => tr!("No promise was broken.").to_owned(),
         // More of them are seen at a glance among the promises.
-        (_, 1) => format!("{} was broken.", broken[0]),
-        (_, 2..=3) => {
-            format!("{} were broken.", listed(&broken))
-        }
-        (_, count) => format!("{count} promises were broken."),
+        (_, count @ 1..=3) => trn!(
+            count,
+            "{promises} was broken.",
+            "{promises} were broken.",
+            promises = listed(&broken)
+        ),
+        (_, count) => trn!(
+            count,
+            "{count} promise was broken.",
+            "{count} promises were broken."
+        ),
     }
 }
 
@@ -195,19 +203,35 @@ pub fn verdict_words(run: &dyn Run) -> String {
 pub fn promise_rows(run: &dyn Run, index: &SceneIndex) -> Vec<PromiseRow> {
     let now = Moment::of(run, index);
     let over = run.ended().is_some_and(|(_, at)| at <= run.now());
-    let kept = if over { "kept" } else { "kept so far" };
+    let kept = if over {
+        tr!(context: "a promise", "kept")
+    } else {
+        tr!(context: "a promise", "kept so far")
+    };
     let row = |promise: PromiseId| {
         let verdict = run.verdict_of(promise);
         let (checked, violations) = (verdict.checked, verdict.violations);
         let (mark, tone, note) = match verdict.state {
-            State::Unknown => ("–", Tone::Muted, "not tested yet".to_owned()),
-            State::Kept => ("✓", Tone::Ok, format!("{kept} · {checked} checked")),
+            State::Unknown => (
+                "–",
+                Tone::Muted,
+                tr!(context: "a promise", "not tested yet").to_owned(),
+            ),
+            State::Kept => (
+                "✓",
+                Tone::Ok,
+                trn!(
+                    checked,
+                    "{kept} · {checked} checked",
+                    "{kept} · {checked} checked"
+                ),
+            ),
             State::AtRisk => ("!", Tone::Warn, risk_words(&now)),
             State::Broken => ("✗", Tone::Bad, tally(promise, verdict)),
         };
         PromiseRow {
             promise,
-            title: promise.title(),
+            title: tr(promise.title()),
             state: verdict.state,
             mark,
             note,
@@ -299,7 +323,7 @@ pub(super) fn first_sentence(text: &str) -> (&str, &str) {
                 end = Some(text.len() - rest.len());
                 break;
             }
-            '"' | '”' | '’' | ')' => {}
+            '"' | '”' | '»' | '’' | ')' => {}
             c if c.is_whitespace() && ended => {
                 let next = text[i..].trim_start().chars().next();
                 // "No. 7" and "v. 2" go on in small letters or digits.
@@ -337,12 +361,15 @@ fn risk_words(now: &Moment<'_>) -> String {
             match down {
                 Some(node) => {
                     let name = now.names.node(node.id);
-                    format!("only {name} has #{}, and it is down", acked.write.0)
+                    tr!(
+                        "only {name} has #{number}, and it is down",
+                        number = acked.write.0
+                    )
                 }
-                None => format!("#{} is at risk now", acked.write.0),
+                None => tr!("#{number} is at risk now", number = acked.write.0),
             }
         }
-        None => "one more crash could break it".to_owned(),
+        None => tr!("one more crash could break it").to_owned(),
     }
 }
 

@@ -6,7 +6,10 @@
 use replication::fixes::{Finding, FixSearch, Price, Standing, Tried, compare_for};
 use replication::measure::Latency;
 use replication::promise::Promise;
+use text::language::{capital, name, tr_in};
+use text::{msg, tr, trn};
 
+use crate::phrases::full_stop;
 use crate::quantity::{duration, listed};
 
 /// A change that was tried.
@@ -79,7 +82,10 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
         // Compared with itself, a run has only the reason, and no other promises.
         Finding::Untested => capital(&compare_for(tried.after, tried.after, promise).verdict),
         Finding::Luck => capital(&search.verdict(&tried)),
-        _ => format!("The promise is {}", search.verdict(&tried)),
+        _ => tr!(
+            "The promise is {kept_or_broken}",
+            kept_or_broken = search.verdict(&tried)
+        ),
     };
     let [now, then] = &tried.prices;
     let not_in = search.not_in(tried.number);
@@ -93,11 +99,13 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
     );
     let gist = match (finding, search.other_timing(tried.number)) {
         (Finding::Holds, _) => price.clone(),
-        (Finding::HoldsBut, _) => format!("{breaks}."),
-        (Finding::Luck, Some((timing, _))) => format!("Broken if {timing}."),
-        (Finding::Luck, None) => format!("Broken in {}.", tried.seeds.share(tried.seeds.broken)),
-        (Finding::Broken, _) => "Still broken in this run.".to_owned(),
-        (Finding::Unproven | Finding::Untested, _) => format!("{verdict}."),
+        (Finding::HoldsBut, _) => full_stop(&breaks),
+        (Finding::Luck, Some((timing, _))) => tr!(context: "a promise", "Broken if {timing}."),
+        (Finding::Luck, None) => {
+            tr!(context: "a promise", "Broken in {some_runs}.", some_runs = tried.seeds.share(tried.seeds.broken))
+        }
+        (Finding::Broken, _) => tr!("Still broken in this run.").to_owned(),
+        (Finding::Unproven | Finding::Untested, _) => full_stop(&verdict),
     };
     Some(FixRow {
         number: tried.number,
@@ -107,7 +115,7 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
         why: tried.fix.why.clone(),
         verdict,
         gist,
-        not_in: not_in.map_or_else(String::new, |system| format!("Not available in {system}")),
+        not_in: not_in.map_or_else(String::new, |system| tr!("Not available in {system}")),
         how,
         breaks,
         also_keeps: titles(&comparison.also_kept),
@@ -122,45 +130,46 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
 fn breaks(often: &[Promise], here: &[Promise]) -> String {
     let mut only_here = here.to_vec();
     only_here.retain(|promise| !often.contains(promise));
-    let (often, here) = (titles(often), titles(&only_here));
-    match (often.is_empty(), here.is_empty()) {
+    let (promises, others) = (titles(often), titles(&only_here));
+    match (promises.is_empty(), others.is_empty()) {
         (true, true) => String::new(),
-        (true, false) => format!("In this run it breaks {here}"),
-        (false, true) => format!("It breaks {often}"),
-        (false, false) => format!("It breaks {often}. In this run it also breaks {here}"),
+        (true, false) => tr!("In this run it breaks {promises}", promises = others),
+        (false, true) => tr!("It breaks {promises}"),
+        (false, false) => tr!("It breaks {promises}. In this run it also breaks {others}"),
     }
 }
 
 fn titles(promises: &[Promise]) -> String {
-    let titles: Vec<&str> = promises.iter().map(|promise| promise.title()).collect();
+    let titles: Vec<&str> = promises.iter().map(|promise| tr(promise.title())).collect();
     listed(&titles)
-}
-
-/// The same with a capital letter.
-fn capital(words: &str) -> String {
-    let (first, rest) = words.split_at(usize::from(!words.is_empty()));
-    first.to_uppercase() + rest
 }
 
 fn broken(before: &Standing, standing: &Standing) -> String {
     let (violations, checked) = (standing.violations, standing.checked);
     // One check can find several violations.
     match violations <= checked {
-        _ if 2 * violations <= before.violations => format!(
-            "Still broken in this run, but less often: {} instead of {}",
-            times(violations),
-            times(before.violations)
+        _ if 2 * violations <= before.violations => tr!(
+            "Still broken in this run, but less often: {how_often} instead of {how_often_before}",
+            how_often = times(violations),
+            how_often_before = times(before.violations)
         ),
-        true => format!("Still broken in this run: {violations} of {checked} checks failed"),
-        false => format!("Still broken in this run, {}", times(violations)),
+        true => trn!(
+            violations,
+            "Still broken in this run: {violations} of {checked} checks failed",
+            "Still broken in this run: {violations} of {checked} checks failed"
+        ),
+        false => tr!(
+            "Still broken in this run, {how_often}",
+            how_often = times(violations)
+        ),
     }
 }
 
 fn times(count: u32) -> String {
     match count {
-        1 => "once".to_owned(),
-        2 => "twice".to_owned(),
-        count => format!("{count} times"),
+        1 => tr!("once").to_owned(),
+        2 => tr!("twice").to_owned(),
+        count => trn!(count, "{count} times", "{count} times"),
     }
 }
 
@@ -168,36 +177,44 @@ fn times(count: u32) -> String {
 fn price(now: &Price, then: &Price) -> String {
     let mut worse = Vec::new();
     let latencies = [
-        ("writes", now.write_latency_us, then.write_latency_us),
-        ("reads", now.read_latency_us, then.read_latency_us),
+        (
+            tr!(context: "noun: the subject of “take 5 ms longer”", "writes"),
+            now.write_latency_us,
+            then.write_latency_us,
+        ),
+        (
+            tr!(context: "noun: the subject of “take 5 ms longer”", "reads"),
+            now.read_latency_us,
+            then.read_latency_us,
+        ),
     ];
-    for (what, now, then) in latencies {
+    for (requests, now, then) in latencies {
         let (Some(now), Some(then)) = (now, then) else {
             continue;
         };
         let longer = |now: u64, then: u64| then > now + now / 10 + 1_000;
         if longer(now.p50, then.p50) {
-            worse.push(format!(
-                "{what} take {} longer",
-                duration(then.p50 - now.p50)
+            worse.push(tr!(
+                "{requests} take {time} longer",
+                time = duration(then.p50 - now.p50)
             ));
         } else if longer(now.p99, then.p99) {
             let more = duration(then.p99 - now.p99);
-            worse.push(format!("the slowest {what} take {more} longer"));
+            worse.push(tr!("the slowest {requests} take {more} longer"));
         }
     }
     let failed = |price: &Price| COUNTS.iter().map(|(_, number)| number(price)).sum::<u32>();
     if failed(then) > failed(now) {
-        worse.push("more requests fail".to_owned());
+        worse.push(tr!("more requests fail").to_owned());
     }
     if let (Some(now), Some(then)) = (&now.busiest, &then.busiest)
         && then.percent() > now.percent() + 5
     {
-        worse.push(format!("{} has more work", then.node));
+        worse.push(tr!("{who} has more work", who = name(&then.node)));
     }
     match worse.is_empty() {
-        true => "It costs nothing here.".to_owned(),
-        false => capital(&format!("{}.", listed(&worse))),
+        true => tr!("It costs nothing here.").to_owned(),
+        false => capital(&full_stop(&listed(&worse))),
     }
 }
 
@@ -212,18 +229,34 @@ pub(crate) fn measured(now: &Price, then: &Price) -> Vec<BeforeAfter> {
         then: rank(of(then), at),
     };
     let mut pairs = vec![
-        latency("a usual write", |price| price.write_latency_us, |us| us.p50),
-        latency("a slow write", |price| price.write_latency_us, |us| us.p99),
-        latency("a usual read", |price| price.read_latency_us, |us| us.p50),
-        latency("a slow read", |price| price.read_latency_us, |us| us.p99),
+        latency(
+            tr!("a usual write"),
+            |price| price.write_latency_us,
+            |us| us.p50,
+        ),
+        latency(
+            tr!("a slow write"),
+            |price| price.write_latency_us,
+            |us| us.p99,
+        ),
+        latency(
+            tr!("a usual read"),
+            |price| price.read_latency_us,
+            |us| us.p50,
+        ),
+        latency(
+            tr!("a slow read"),
+            |price| price.read_latency_us,
+            |us| us.p99,
+        ),
     ];
     pairs.extend(COUNTS.map(|(name, number)| BeforeAfter {
-        name,
+        name: tr_in("requests that a table counts", name),
         now: number(now).to_string(),
         then: number(then).to_string(),
     }));
     pairs.push(BeforeAfter {
-        name: "busiest copy",
+        name: tr!("busiest copy"),
         now: load(now),
         then: load(then),
     });
@@ -234,14 +267,22 @@ type Count = (&'static str, fn(&Price) -> u32);
 
 /// Operations that did not go well for clients.
 const COUNTS: [Count; 4] = [
-    ("refused", |price| {
-        price.writes.refused + price.reads.refused
-    }),
-    ("writes without an answer", |price| price.writes.unknown),
-    ("reads without an answer", |price| price.reads.unknown),
-    ("under way at the end", |price| {
-        price.writes.pending + price.reads.pending
-    }),
+    (
+        msg!(context: "requests that a table counts", "refused"),
+        |price| price.writes.refused + price.reads.refused,
+    ),
+    (
+        msg!(context: "requests that a table counts", "writes without an answer"),
+        |price| price.writes.unknown,
+    ),
+    (
+        msg!(context: "requests that a table counts", "reads without an answer"),
+        |price| price.reads.unknown,
+    ),
+    (
+        msg!(context: "requests that a table counts", "under way at the end"),
+        |price| price.writes.pending + price.reads.pending,
+    ),
 ];
 
 /// "67 % on L".
@@ -249,7 +290,7 @@ fn load(price: &Price) -> String {
     let load = price.busiest.as_ref();
     load.map_or_else(
         || "–".to_owned(),
-        |load| format!("{} % on {}", load.percent(), load.node),
+        |load| tr!(context: "a share of the work, on a replica", "{percent} % on {who}", percent = load.percent(), who = name(&load.node)),
     )
 }
 

@@ -7,6 +7,8 @@ use replication::primitives::ids::{NodeId, Places};
 use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::trace::{Kept, Kind, Record};
+use text::language::sentences;
+use text::{tr, trn};
 
 use crate::narration::captions::{Caption, first_sentence};
 use crate::narration::reading_time::reading_ms;
@@ -83,7 +85,7 @@ fn last_conflict<'a>(now: &Moment<'a>) -> Option<(String, &'a Record)> {
         Kept::Came => (now.written(came), now.written(there)),
         Kept::Both | Kept::Merged | Kept::Refused => return None,
     };
-    let say = format!("A conflict: {won} wins over {lost}.");
+    let say = tr!("A conflict: {won} wins over {lost}.");
     Some((say, record))
 }
 
@@ -111,7 +113,7 @@ fn lasting(now: &Moment<'_>, record: &Record) -> Option<String> {
         Kind::Restarted { .. } if is_last_change_of_leader(now, record) => {
             let restart = passing(now, record)?;
             let leadership = leadership_words(now)?;
-            Some(format!("{restart} {}", first_sentence(&leadership).0))
+            Some(sentences(&[&restart, first_sentence(&leadership).0]))
         }
         Kind::Cut { from, to, .. } => match cut_links(now, from, to) {
             0 => None,
@@ -175,8 +177,10 @@ fn cut_links(now: &Moment<'_>, from: Places, to: Places) -> usize {
 fn down_words(now: &Moment<'_>) -> String {
     let down = now.nodes().iter().filter(|node| !node.up);
     let names: Vec<&str> = down.map(|node| now.names.node(node.id)).collect();
-    match names[..] {
-        [name] => format!("{name} is down."),
-        _ => format!("{} are down.", listed(&names)),
-    }
+    trn!(
+        names.len(),
+        "{who} is down.",
+        "{who} are down.",
+        who = listed(&names)
+    )
 }

@@ -7,6 +7,8 @@ use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::scenario::NarrationEvent;
 use replication::trace::{Action, Kind, Outcome};
+use text::language::{sentences, told};
+use text::{tr, trn};
 
 use crate::narration::branches::change_words;
 use crate::narration::captions::{Caption, first_sentence};
@@ -62,12 +64,15 @@ pub fn answer(
     let say = match seen(&now, &before, violation, ChangedBy::Reader) {
         Some((_, say)) => say,
         None if is_kept => {
-            let broken = lit.map(|lit| this_run("still breaks", &[lit.promise]));
-            helped(run, &[violation.promise], None) + &broken.unwrap_or_default()
+            let broken = lit.map(|lit| still_breaks(&[lit.promise]));
+            sentences(&[
+                helped(run, &[violation.promise], None),
+                broken.unwrap_or_default(),
+            ])
         }
         None => return None,
     };
-    let (headline, text) = first_sentence(say.trim_end());
+    let (headline, text) = first_sentence(&say);
     Some(Caption {
         headline: headline.to_owned(),
         text: text.to_owned(),
@@ -97,13 +102,13 @@ fn retold(
         || old.structure != new.structure;
     let start = is_from_start.then(|| {
         let seeds = (now.run.seed(), now.run.seed());
-        let words = change_words(old, new, seeds);
-        let here = if by == ChangedBy::Reader {
-            "now"
+        let change = change_words(old, new, seeds);
+        let now_or_here = if by == ChangedBy::Reader {
+            tr!(context: "in “What is different …”", "now")
         } else {
-            "here"
+            tr!(context: "in “What is different …”", "here")
         };
-        (0, format!("What is different {here}: {words}."))
+        (0, tr!("What is different {now_or_here}: {change}."))
     });
     let own = numbered(&old.narration);
     // The first line is about the settings, and the last one about the results. Both may be wrong now.
@@ -114,7 +119,7 @@ fn retold(
     let own = own.filter(|(line, _)| reads_same || line.on != NarrationEvent::Acknowledged);
     let own = own.filter_map(|(line, number)| {
         let at = set_off(now, line.on, number).filter(|at| *at <= same)?;
-        Some((at, line.say.clone()))
+        Some((at, told(&line.say).to_owned()))
     });
     let seen = first_breaks(before.run).filter_map(|violation| seen(now, before, violation, by));
     let end = now.run.ended().and_then(|_| {
@@ -175,15 +180,17 @@ fn seen(
         _ => of.quoted(value),
     };
     let say = match (found, by) {
-        (Some(found), ChangedBy::Reader) if found.value != held.value => format!(
-            "Now {who} sees {}. Before your change, it was {}.",
-            shown(now, found.value),
-            shown(before, held.value)
+        (Some(found), ChangedBy::Reader) if found.value != held.value => tr!(
+            "Now {who} sees {value}. Before your change, it was {old_value}.",
+            value = shown(now, found.value),
+            old_value = shown(before, held.value)
         ),
-        (Some(_), ChangedBy::Reader) => format!("This time, what {who} sees is right."),
-        (Some(found), ChangedBy::Link) => format!("{who} sees {}.", shown(now, found.value)),
+        (Some(_), ChangedBy::Reader) => tr!("This time, what {who} sees is right."),
+        (Some(found), ChangedBy::Link) => {
+            tr!("{who} sees {value}.", value = shown(now, found.value))
+        }
         (None, _) if outcome == Outcome::Answered => return None,
-        (None, _) => format!("{who} gets no answer."),
+        (None, _) => tr!("{who} gets no answer."),
     };
     Some((ended.index() + 1, say))
 }
@@ -201,79 +208,111 @@ fn end(
     let broken = told_breaks(now.run).map(|first| first.promise);
     let (still, more): (Vec<_>, Vec<_>) = broken.partition(was_broken);
     let kept = saved(now.run, before.run);
-    let mut said = match (by, kept.is_empty()) {
+    let first = match (by, kept.is_empty()) {
         (ChangedBy::Reader, false) => helped(now.run, &kept, others),
-        (ChangedBy::Reader, true) if !still.is_empty() => "Your change has not helped. ".to_owned(),
-        _ => this_run("keeps", &kept),
+        (ChangedBy::Reader, true) if !still.is_empty() => {
+            tr!("Your change has not helped.").to_owned()
+        }
+        _ => keeps(&kept),
     };
-    said += &this_run("still breaks", &still);
-    said += &this_run("now breaks", &more);
+    let mut said = vec![
+        first,
+        still_breaks(&still),
+        this_run(&more, |promises| tr!("This run now breaks {promises}.")),
+    ];
     // A write that is never "done" can't break a promise, but it is missing all the same.
     if !kept.is_empty()
         && let [after, at_first] = [now, before].map(|run| Served::of(run).not_done)
         && after > at_first
     {
-        said += &format!("But {}, so the client must try again.", not_done(after));
+        said.push(tr!(
+            "But {clause}, so the client must try again.",
+            clause = not_done(after)
+        ));
     }
-    (!said.is_empty()).then(|| said.trim_end().to_owned())
+    Some(sentences(&said)).filter(|said| !said.is_empty())
 }
 
 /// What a change is worth that keeps these promises in one run. Other runs tell whether that was luck.
 fn helped(run: &dyn Run, kept: &[PromiseId], others: Option<&Sample>) -> String {
     // The other runs judge only the standard promises.
     let Some(others) = others.filter(|_| kept.iter().all(|it| it.standard().is_some())) else {
-        return format!(
-            "Your change has helped this time. {}",
-            this_run("keeps", kept)
+        return tr!(
+            "Your change has helped this time. {sentence}",
+            sentence = keeps(kept)
         );
     };
     let broken = |promise: PromiseId| promise.standard().map_or(0, |it| others.broken(it));
     let (sure, lucky): (Vec<_>, Vec<_>) = kept.iter().partition(|it| broken(**it) == 0);
     let is_meant = |promise: &&PromiseId| is_about(run, **promise);
-    let tried = format!(
-        "We ran this story {} more times with other delays",
-        others.len()
+    let we_ran_it = trn!(
+        others.len(),
+        "We ran this story {count} more times with other delays",
+        "We ran this story {count} more times with other delays",
+        count = others.len()
     );
     let luck = lucky
         .iter()
         .find(is_meant)
         .or(lucky.first().filter(|_| sure.is_empty()));
     let luck = luck.map(|promise| {
-        format!(
-            "{tried}, and “{}” was broken in {} of them. ",
-            promise.title(),
-            broken(*promise)
+        tr!(
+            "{we_ran_it}, and “{promise}” was broken in {count} of them.",
+            promise = tr(promise.title()),
+            count = broken(*promise)
         )
     });
     match luck {
-        None => format!(
-            "Your change has helped. {}{tried}, and the result was the same. ",
-            this_run("keeps", &sure)
+        None => tr!(
+            "Your change has helped. {sentence}{we_ran_it}, and the result was the same.",
+            sentence = followed(&keeps(&sure))
         ),
         Some(luck) if sure.iter().any(|promise| is_meant(&promise)) => {
-            format!(
-                "Your change has helped in part. {}{luck}",
-                this_run("keeps", &sure)
+            tr!(
+                "Your change has helped in part. {sentence}{next_sentence}",
+                sentence = followed(&keeps(&sure)),
+                next_sentence = luck
             )
         }
-        Some(luck) => format!("This run went well, but that was luck. {luck}"),
+        Some(luck) => tr!(
+            "This run went well, but that was luck. {sentence}",
+            sentence = luck
+        ),
     }
 }
 
-/// A sentence such as "This run keeps …", and a space. It is empty without promises.
-fn this_run(does: &str, promises: &[PromiseId]) -> String {
+/// A sentence about some promises. It is empty without promises.
+fn this_run(promises: &[PromiseId], say: fn(String) -> String) -> String {
     match promises {
         [] => String::new(),
-        promises => format!("This run {does} {}. ", named(promises)),
+        promises => say(named(promises)),
     }
+}
+
+fn keeps(promises: &[PromiseId]) -> String {
+    this_run(promises, |promises| tr!("This run keeps {promises}."))
+}
+
+fn still_breaks(promises: &[PromiseId]) -> String {
+    this_run(promises, |promises| {
+        tr!("This run still breaks {promises}.")
+    })
+}
+
+/// A sentence with the space before the next one.
+fn followed(sentence: &str) -> String {
+    tr!(context: "a sentence that another one follows, with a space between them", "{sentence} ")
 }
 
 /// How many writes are not "done", in words.
 fn not_done(writes: usize) -> String {
     match writes {
-        0 => "every write is “done”".to_owned(),
-        1 => "1 write is not “done”".to_owned(),
-        count => format!("{count} writes are not “done”"),
+        0 => tr!("every write is “done”").to_owned(),
+        count => trn!(
+            count,
+            "1 write is not “done”",
+            "{count} writes are not “done”"
+        ),
     }
 }
 
@@ -286,34 +325,44 @@ fn served(now: &Moment<'_>, before: &Moment<'_>, by: ChangedBy) -> Option<String
     let (is_better, here, was) = if new.not_done != old.not_done {
         let here = not_done(new.not_done);
         let was = match old.not_done {
-            0 => "every write was".to_owned(),
-            1 => "1 was not".to_owned(),
-            count => format!("{count} were not"),
+            0 => {
+                tr!(context: "writes; “done” is left out at the end", "every write was").to_owned()
+            }
+            count => {
+                trn!(context: "writes; “done” is left out at the end", count, "1 was not", "{count} were not")
+            }
         };
         (new.not_done < old.not_done, here, was)
     } else if new.longest_us.abs_diff(old.longest_us) > new.longest_us.min(old.longest_us) {
-        let was = format!("it was {}", duration(old.longest_us));
-        let here = format!("the longest wait for an answer is {wait}");
+        let was =
+            tr!(context: "the longest wait", "it was {time}", time = duration(old.longest_us));
+        let here = tr!("the longest wait for an answer is {wait}");
         (new.longest_us < old.longest_us, here, was)
     } else {
         let mut broken = first_breaks(now.run).chain(first_breaks(before.run));
-        let what = match broken.next() {
-            None => "No promise",
-            Some(_) => "No promise that this story is about",
+        let say = match (broken.next(), by) {
+            (None, ChangedBy::Reader) => tr!("No promise is broken, with or without your change."),
+            (None, ChangedBy::Link) => tr!("No promise is broken here."),
+            (Some(_), ChangedBy::Reader) => {
+                tr!("No promise that this story is about is broken, with or without your change.")
+            }
+            (Some(_), ChangedBy::Link) => {
+                tr!("No promise that this story is about is broken here.")
+            }
         };
-        return Some(match by {
-            ChangedBy::Reader => format!("{what} is broken, with or without your change."),
-            ChangedBy::Link => format!("{what} is broken here."),
-        });
+        return Some(say.to_owned());
     };
-    let helped = if is_better {
-        "Your change has helped. "
-    } else {
-        ""
+    let sentence = match is_better {
+        true => followed(tr!("Your change has helped.")),
+        false => String::new(),
     };
     Some(match by {
-        ChangedBy::Reader => format!("{helped}Now {here}. Before your change, {was}."),
-        ChangedBy::Link => format!("Here, {here}."),
+        ChangedBy::Reader => tr!(
+            "{sentence}Now {clause}. Before your change, {old_clause}.",
+            clause = here,
+            old_clause = was
+        ),
+        ChangedBy::Link => tr!("Here, {clause}.", clause = here),
     })
 }
 
@@ -355,11 +404,15 @@ impl Served {
 fn named(promises: &[PromiseId]) -> String {
     let mut names: Vec<String> = promises
         .iter()
-        .map(|promise| format!("“{}”", promise.title()))
+        .map(|promise| tr!("“{title}”", title = tr(promise.title())))
         .collect();
     if names.len() > NAMES_MAX {
         let others = names.split_off(NAMES_MAX - 1).len();
-        names.push(format!("{others} other promises"));
+        names.push(trn!(
+            others,
+            "{others} other promise",
+            "{others} other promises"
+        ));
     }
     listed(&names)
 }

@@ -4,11 +4,14 @@ use replication::primitives::ids::{Held, KeyId, NodeId, Place, Places, WriteId};
 use replication::run::{NodeView, Role};
 use replication::scenario::Promotion;
 use replication::trace::{Kept, Kind, Outcome};
+use text::language::sentences;
+use text::{tr, trn};
 
 use crate::layout::draws_proxy;
 use crate::phrases::events::words;
 use crate::phrases::places::{ahead, cut_off, cuts, places};
-use crate::quantity::{count, duration, listed, moment};
+use crate::phrases::{added, full_stop};
+use crate::quantity::{duration, listed, moment};
 use crate::query::moment::Moment;
 use crate::query::trace_index::Acked;
 use crate::stage::notes::health::lease_over;
@@ -39,14 +42,11 @@ pub(crate) fn state_words(now: &Moment<'_>) -> String {
             .iter()
             .any(|client| now.last_op(client.id).is_some()) =>
         {
-            "No write is “done” yet.".to_owned()
+            tr!("No write is “done” yet.").to_owned()
         }
-        None => "Nothing has been written yet.".to_owned(),
+        None => tr!("Nothing has been written yet.").to_owned(),
     });
-    match trouble {
-        Some(trouble) => format!("{trouble} {ordinary}"),
-        None => ordinary,
-    }
+    sentences(&[trouble.unwrap_or_default(), ordinary])
 }
 
 /// What has just happened and can't be seen for long.
@@ -82,56 +82,58 @@ fn news_words(now: &Moment<'_>) -> Option<String> {
                 // Values that exist side by side can be seen on the stage.
                 Kept::Both => return None,
                 Kept::Merged => {
-                    return Some(format!(
-                        "At {} #{} and #{} of {} have met and are merged: neither had seen the other, and both count.",
-                        node(at),
-                        there.0,
-                        came.0,
-                        now.names.key(key)
+                    return Some(tr!(
+                        "At {replica} #{one} and #{other} of {key} have met and are merged: neither had seen the other, and both count.",
+                        replica = node(at),
+                        one = there.0,
+                        other = came.0,
+                        key = now.names.key(key)
                     ));
                 }
             };
-            Some(format!(
-                "At {} #{} and #{} of {} have met, and neither had seen the other: #{} wins, and #{} is {}.",
-                node(at),
-                there.0,
-                came.0,
-                now.names.key(key),
-                won.0,
-                lost.0,
-                match kept {
-                    Kept::Refused => "refused".to_owned(),
-                    _ => format!("dropped{}", told_done(now, lost)),
+            Some(tr!(
+                "At {replica} #{one} and #{other} of {key} have met, and neither had seen the other: #{won} wins, and #{lost} is {fate}.",
+                replica = node(at),
+                one = there.0,
+                other = came.0,
+                key = now.names.key(key),
+                won = won.0,
+                lost = lost.0,
+                fate = match kept {
+                    Kept::Refused => tr!(context: "in “write #3 is …”", "refused").to_owned(),
+                    _ =>
+                        tr!(context: "in “write #3 is …”", "dropped{although}", although = told_done(now, lost)),
                 }
             ))
         }
         Kind::Restored { node, as_of } if record.cause.is_some() => {
             Some(crate::phrases::events::unflushed(now, node, as_of))
         }
-        Kind::Restored { node: at, as_of } => Some(format!(
-            "{}’s disk has been replaced by a copy as of {}: what came after that is gone there.",
-            node(at),
-            moment(as_of.0)
+        Kind::Restored { node: at, as_of } => Some(tr!(
+            "{who}’s disk has been replaced by a copy as of {time}: what came after that is gone there.",
+            who = node(at),
+            time = moment(as_of.0)
         )),
-        Kind::NothingToRestore { node: at } => {
-            Some(format!("There is no backup to restore {} from.", node(at)))
-        }
+        Kind::NothingToRestore { node: at } => Some(tr!(
+            "There is no backup to restore {who} from.",
+            who = node(at)
+        )),
         Kind::Ended { op, outcome } => {
             let name = now.names.client(op.client);
             if outcome == Outcome::Unknown {
                 let number = now.write_of(op)?.0;
-                return Some(format!(
+                return Some(tr!(
                     "{name} got no answer for #{number}. Perhaps the write is stored, or will be stored later."
                 ));
             }
-            Some(format!(
+            Some(tr!(
                 "{name} is told that the position is lost: no replica still has what {name} saw."
             ))
         }
         Kind::Dropped | Kind::Delayed { .. } => words(now, record.seq),
-        Kind::Installed { node: at, .. } => Some(format!(
-            "{} has installed a snapshot, since the log no longer reaches back to where it was.",
-            node(at)
+        Kind::Installed { node: at, .. } => Some(tr!(
+            "{who} has installed a snapshot, since the log no longer reaches back to where it was.",
+            who = node(at)
         )),
         _ => None,
     }
@@ -145,7 +147,10 @@ fn told_done(now: &Moment<'_>, write: WriteId) -> String {
             .then_some(facts.op.client)
     });
     match told {
-        Some(client) => format!(", although {} heard “done”", now.names.client(client)),
+        Some(client) => tr!(
+            ", although {who} heard “done”",
+            who = now.names.client(client)
+        ),
         None => String::new(),
     }
 }
@@ -155,7 +160,7 @@ pub(super) fn cut_words(now: &Moment<'_>) -> Option<String> {
     let (from, to, both) = cuts(&now.run.links()).first().copied()?;
     if !both {
         let (one, other) = (places(now, from, to), places(now, to, from));
-        return Some(format!(
+        return Some(tr!(
             "Messages from {one} to {other} are lost; the other way they arrive."
         ));
     }
@@ -165,11 +170,13 @@ pub(super) fn cut_words(now: &Moment<'_>) -> Option<String> {
             .filter(|node| side.contains(Place::Node(node.id)));
         nodes.any(|node| node.up && !node.paused && now.is_leader(node.id))
     };
-    let rest = match !now.has_logs() && leads(from) && leads(to) {
-        true => "; each goes on saying “done” for what reaches it",
-        false => "",
-    };
-    Some(format!("{}{rest}.", cut_off(now, from, to)))
+    let mut clause = cut_off(now, from, to);
+    if !now.has_logs() && leads(from) && leads(to) {
+        let more =
+            tr!(context: "each side of a cut", "; each goes on saying “done” for what reaches it");
+        clause = tr!("{clause}{more}");
+    }
+    Some(full_stop(&clause))
 }
 
 /// Several values that exist side by side.
@@ -178,15 +185,20 @@ fn sibling_words(now: &Moment<'_>) -> Option<String> {
     let (key, _) = most.siblings.first()?;
     let all: Vec<Held> = Moment::all_held(&most.held, &most.siblings, *key).collect();
     let words: Vec<String> = all.iter().map(|held| now.held(*held)).collect();
-    let many = ["Two", "Three", "Four", "Five"];
+    let many = [
+        tr!(context: "before “versions”", "Two"),
+        tr!(context: "before “versions”", "Three"),
+        tr!(context: "before “versions”", "Four"),
+        tr!(context: "before “versions”", "Five"),
+    ];
     let count = many
         .get(all.len().saturating_sub(2))
         .copied()
-        .unwrap_or("Many");
-    Some(format!(
-        "{count} versions of {} stand side by side: {}.",
-        now.names.key(*key),
-        listed(&words)
+        .unwrap_or(tr!(context: "before “versions”", "Many"));
+    Some(tr!(
+        "{count} versions of {key} stand side by side: {values}.",
+        key = now.names.key(*key),
+        values = listed(&words)
     ))
 }
 
@@ -223,12 +235,12 @@ fn parted_words(now: &Moment<'_>) -> Option<String> {
         }
         let parts: Vec<String> = shown
             .iter()
-            .map(|(held, names)| format!("{} in {}", now.held(*held), listed(names)))
+            .map(|(held, names)| tr!(context: "a value in some regions", "{value} in {regions}", value = now.held(*held), regions = listed(names)))
             .collect();
-        Some(format!(
-            "The value of {} is {}: the copies have not all heard of each other’s writes yet.",
-            now.names.key(key),
-            listed(&parts)
+        Some(tr!(
+            "The value of {key} is {values}: the copies have not all heard of each other’s writes yet.",
+            key = now.names.key(key),
+            values = listed(&parts)
         ))
     })
 }
@@ -237,13 +249,13 @@ fn parted_words(now: &Moment<'_>) -> Option<String> {
 fn trouble_words(now: &Moment<'_>) -> Option<String> {
     let name = |node: &NodeView| now.names.node(node.id);
     if let Some(node) = now.nodes().iter().find(|node| node.up && node.paused) {
-        return Some(format!("{} is paused: new messages wait.", name(node)));
+        return Some(tr!("{who} is paused: new messages wait.", who = name(node)));
     }
     let stopped = |node: &&NodeView| node.up && node.logs.iter().any(|log| log.stopped);
     if let Some(node) = now.replicas().find(stopped) {
-        return Some(format!(
-            "{} has stopped, since it can’t apply what it was sent.",
-            name(node)
+        return Some(tr!(
+            "{who} has stopped, since it can’t apply what it was sent.",
+            who = name(node)
         ));
     }
     let hints = now
@@ -251,10 +263,10 @@ fn trouble_words(now: &Moment<'_>) -> Option<String> {
         .flat_map(|node| node.hints.iter().map(move |hint| (node, hint)));
     if let Some((node, hint)) = hints.last() {
         let home = now.names.node(hint.home);
-        return Some(format!(
-            "{} keeps a hint for {home}: #{}.",
-            name(node),
-            hint.write.0
+        return Some(tr!(
+            "{who} keeps a hint for {home}: #{number}.",
+            who = name(node),
+            number = hint.write.0
         ));
     }
     if let Some(client) = now.clients().iter().find(|client| client.evicted != 0) {
@@ -262,17 +274,17 @@ fn trouble_words(now: &Moment<'_>) -> Option<String> {
             .replicas()
             .filter(|node| client.evicted & node.id.bit() != 0);
         let nodes: Vec<&str> = nodes.map(name).collect();
-        return Some(format!(
-            "{} no longer reads from {}, which lags too much.",
-            now.names.client(client.id),
-            listed(&nodes)
+        return Some(tr!(
+            "{who} no longer reads from {replicas}, which lags too much.",
+            who = now.names.client(client.id),
+            replicas = listed(&nodes)
         ));
     }
     if let Some(node) = now.replicas().find(|node| node.skew_us != 0) {
-        return Some(format!(
-            "{}’s clock is {}.",
-            name(node),
-            ahead(node.skew_us)
+        return Some(tr!(
+            "{who}’s clock is {ahead_or_behind}.",
+            who = name(node),
+            ahead_or_behind = ahead(node.skew_us)
         ));
     }
     let links = now.run.links();
@@ -282,20 +294,19 @@ fn trouble_words(now: &Moment<'_>) -> Option<String> {
             .any(|other| (other.from, other.to) == (link.to, link.from));
         let (from, to) = (now.place(link.from), now.place(link.to));
         let slow = duration(link.slow_us);
-        let others = if links.len() > 1 + usize::from(both) {
-            " and elsewhere"
-        } else {
-            ""
+        let and_elsewhere = match links.len() > 1 + usize::from(both) {
+            true => added(tr!(context: "on other links too", "and elsewhere")),
+            false => String::new(),
         };
         return Some(match both {
-            true => format!("Messages between {from} and {to}{others} take {slow} longer."),
-            false => format!("Messages from {from} to {to}{others} take {slow} longer."),
+            true => tr!("Messages between {from} and {to}{and_elsewhere} take {slow} longer."),
+            false => tr!("Messages from {from} to {to}{and_elsewhere} take {slow} longer."),
         });
     }
     let last = now.last_turn(|kind| matches!(kind, Kind::BackedUp { .. }));
     let last = last.map(|record| record.kind);
     if let Some(Kind::BackedUp { worked: false, .. }) = last {
-        return Some("The last backup failed, and nobody was told.".to_owned());
+        return Some(tr!("The last backup failed, and nobody was told.").to_owned());
     }
     None
 }
@@ -312,14 +323,14 @@ fn diverged_words(now: &Moment<'_>) -> Option<String> {
         let other = now.replicas().find(|node| {
             held(node).is_some_and(|held| held.write == own.write && held.value != own.value)
         })?;
-        Some(format!(
-            "{} has become {} at {} and {} at {}: the replicas no longer agree on {}, and nothing tells them.",
-            now.number(own.write?),
-            now.value(own.value),
-            now.names.node(leader.id),
-            now.value(held(other)?.value),
-            now.names.node(other.id),
-            now.names.key(key)
+        Some(tr!(
+            "{write} has become {value} at {replica} and {other_value} at {other_replica}: the replicas no longer agree on {key}, and nothing tells them.",
+            write = now.number(own.write?),
+            value = now.value(own.value),
+            replica = now.names.node(leader.id),
+            other_value = now.value(held(other)?.value),
+            other_replica = now.names.node(other.id),
+            key = now.names.key(key)
         ))
     })
 }
@@ -332,19 +343,19 @@ pub(super) fn leadership_words(now: &Moment<'_>) -> Option<String> {
         let log = deposed.logs.iter().find(|log| log.role == Role::Leader)?;
         let (leader, leading) = now.leader(log.partition)?;
         if !log.serving {
-            return Some(format!(
-                "{} leads, in epoch {}. {} does not know it yet; its lease is over, and it answers nobody.",
-                now.names.node(leader),
-                leading.epoch,
-                now.names.node(deposed.id)
+            return Some(tr!(
+                "{who} leads, in epoch {epoch}. {old_leader} does not know it yet; its lease is over, and it answers nobody.",
+                who = now.names.node(leader),
+                epoch = leading.epoch,
+                old_leader = now.names.node(deposed.id)
             ));
         }
-        return Some(format!(
-            "{} leads, in epoch {}. {} does not know it yet, and believes that it still leads in epoch {}.",
-            now.names.node(leader),
-            leading.epoch,
-            now.names.node(deposed.id),
-            log.epoch
+        return Some(tr!(
+            "{who} leads, in epoch {epoch}. {old_leader} does not know it yet, and believes that it still leads in epoch {old_epoch}.",
+            who = now.names.node(leader),
+            epoch = leading.epoch,
+            old_leader = now.names.node(deposed.id),
+            old_epoch = log.epoch
         ));
     }
     let silent = now
@@ -354,12 +365,12 @@ pub(super) fn leadership_words(now: &Moment<'_>) -> Option<String> {
         let name = now.names.node(node.id);
         return Some(match over {
             true => {
-                format!("{name} can’t reach a majority; its lease is over, and it answers nobody.")
+                tr!("{name} can’t reach a majority; its lease is over, and it answers nobody.")
             }
             false if now.run.settings().fencing.is_none() => {
-                format!("{name} leads, and applies its backlog before it says “done”.")
+                tr!("{name} leads, and applies its backlog before it says “done”.")
             }
-            false => format!(
+            false => tr!(
                 "{name} leads, and waits until all older leases are over before it says “done” or serves."
             ),
         });
@@ -378,42 +389,44 @@ pub(super) fn leadership_words(now: &Moment<'_>) -> Option<String> {
     let can_elect = 2 * up > usize::from(now.structure.nodes);
     let next = match asks {
         _ if now.structure.promotion == Promotion::Majority && !can_elect => {
-            "An election needs a majority, and too few copies are up.".to_owned()
+            tr!("An election needs a majority, and too few copies are up.").to_owned()
         }
         Some(node) => {
             let epoch = node.logs.first().map_or(0, |log| log.epoch);
-            format!(
-                "{} asks the others for epoch {epoch}.",
-                now.names.node(node.id)
+            tr!(
+                "{who} asks the others for epoch {epoch}.",
+                who = now.names.node(node.id)
             )
         }
         None => match now.managers().next() {
             _ if let Some(manager) = now.managers().find(|it| has_noticed(it)) => {
-                format!("The {} has noticed the crash.", now.names.node(manager.id))
+                tr!(
+                    "The {manager} has noticed the crash.",
+                    manager = now.names.node(manager.id)
+                )
             }
             None if now.replicas().any(has_noticed) => {
-                "The followers have noticed the crash.".to_owned()
+                tr!("The followers have noticed the crash.").to_owned()
             }
-            Some(manager) => format!(
-                "The {} has not noticed yet, or is asking the other replicas which writes they have.",
-                now.names.node(manager.id)
+            Some(manager) => tr!(
+                "The {manager} has not noticed yet, or is asking the other replicas which writes they have.",
+                manager = now.names.node(manager.id)
             ),
-            None => {
-                "The followers have not noticed yet, or will soon elect a new leader.".to_owned()
-            }
+            None => tr!("The followers have not noticed yet, or will soon elect a new leader.")
+                .to_owned(),
         },
     };
     let since = match now.down_since_us(last.node) {
         Some(since) if !now.nodes()[usize::from(last.node.0)].up => match now.now_us - since {
-            0..1_000 => format!("Nobody leads: {name} has just gone down."),
-            down_us => format!(
-                "Nobody leads: {name} has been down for {}.",
-                duration(down_us)
+            0..1_000 => tr!("Nobody leads: {name} has just gone down."),
+            down_us => tr!(
+                "Nobody leads: {name} has been down for {time}.",
+                time = duration(down_us)
             ),
         },
-        _ => "Nobody leads.".to_owned(),
+        _ => tr!("Nobody leads.").to_owned(),
     };
-    Some(format!("{since} {next}"))
+    Some(sentences(&[since, next]))
 }
 
 /// Whether a node is a proxy that the stage leaves out. A caption does not name it then.
@@ -442,11 +455,14 @@ fn waiting_words(now: &Moment<'_>) -> Option<String> {
     if waiting.need < 2 {
         return None;
     }
-    let name = capital(name);
-    let have = count(waiting.have.into(), "copy has", "copies have");
-    Some(format!(
-        "{name} can’t say “done” yet: {have} #{}, and it needs {} copies.",
-        write.0, waiting.need
+    Some(trn!(
+        waiting.have,
+        "{name} can’t say “done” yet: {have} copy has #{number}, and it needs {need} copies.",
+        "{name} can’t say “done” yet: {have} copies have #{number}, and it needs {need} copies.",
+        name = as_subject(name),
+        have = waiting.have,
+        number = write.0,
+        need = waiting.need
     ))
 }
 
@@ -454,15 +470,15 @@ fn waiting_words(now: &Moment<'_>) -> Option<String> {
 fn progress_words(now: &Moment<'_>, acked: &Acked) -> String {
     let by = match now.is_leader(acked.by) {
         true if now.has_many_leaders() => {
-            format!("The leader of {}", now.names.node(acked.by))
+            tr!("The leader of {region}", region = now.names.node(acked.by))
         }
-        true => "The leader".to_owned(),
-        false => now.names.node(acked.by).to_owned(),
+        true => tr!("The leader").to_owned(),
+        false => as_subject(now.names.node(acked.by)),
     };
     let number = acked.write.0;
     let said = match now.run.scenario().clients_coordinate() || is_unseen(now, acked.by) {
-        true => format!("#{number} is “done”."),
-        false => format!("{} said “done” for #{number}.", capital(&by)),
+        true => tr!("#{number} is “done”."),
+        false => tr!("{who} said “done” for #{number}.", who = by),
     };
     let Some(key) = now.index.write(acked.write).map(|facts| facts.key) else {
         return said;
@@ -470,7 +486,7 @@ fn progress_words(now: &Moment<'_>, acked: &Acked) -> String {
     let copies = now.copies(key);
     let holders = now.holders(acked);
     let name = |node: &NodeId| match now.is_deposed(&now.nodes()[usize::from(node.0)]) {
-        true => "The old leader",
+        true => tr!("The old leader"),
         false => now.names.node(*node),
     };
     let lacking: Vec<&str> = copies
@@ -486,44 +502,59 @@ fn progress_words(now: &Moment<'_>, acked: &Acked) -> String {
     let rest = match (holders.len(), lacking.len()) {
         _ if let Some(surfaced) = now.surfaced(key, acked) => {
             // A number at the start would run into that of the write before it.
-            let on = match surfaced.on {
-                on if on == copies.len() => "all copies".to_owned(),
-                on => format!("{on} of {} copies", copies.len()),
+            let some_copies = match surfaced.on {
+                on if on == copies.len() => tr!("all copies").to_owned(),
+                on => trn!(
+                    copies.len(),
+                    "{on} of {all} copies",
+                    "{on} of {all} copies",
+                    all = copies.len()
+                ),
             };
             let number = surfaced.write.0;
-            format!("The later write #{number} is on {on}, but it was never acknowledged.")
+            tr!("The later write #{number} is on {some_copies}, but it was never acknowledged.")
         }
         (_, 0) if now.replaced(key, acked) > 0 => {
-            "All copies have it, or what came after it.".to_owned()
+            tr!("All copies have it, or what came after it.").to_owned()
         }
-        (_, 0) if down.len() == copies.len() => "All copies have it, and all are down.".to_owned(),
+        (_, 0) if down.len() == copies.len() => {
+            tr!("All copies have it, and all are down.").to_owned()
+        }
         (_, 0) if !down.is_empty() => {
-            let are = if down.len() == 1 { "is" } else { "are" };
-            format!("All copies have it; {} {are} down.", listed(&down))
+            trn!(
+                down.len(),
+                "All copies have it; {who} is down.",
+                "All copies have it; {who} are down.",
+                who = listed(&down)
+            )
         }
-        (1, 0) => format!("Only {} has it.", now.names.node(holders[0])),
+        (1, 0) => tr!("Only {who} has it.", who = now.names.node(holders[0])),
         (_, 0) => match now.replicas().all(|node| {
             !copies.contains(&node.id) || !now.is_stale(key, &node.held, &node.siblings)
         }) {
-            true => "All copies have it and show it.".to_owned(),
-            false => "All copies have it, but some still show the old value.".to_owned(),
+            true => tr!("All copies have it and show it.").to_owned(),
+            false => tr!("All copies have it, but some still show the old value.").to_owned(),
         },
-        (0, _) => "No disk has it.".to_owned(),
+        (0, _) => tr!("No disk has it.").to_owned(),
         _ if now.is_abandoned(acked) => {
             let holders: Vec<&str> = holders.iter().map(|node| now.names.node(*node)).collect();
             let holders = listed(&holders);
-            format!("The new leader does not have it. So {holders} will have to discard it.")
+            tr!("The new leader does not have it. So {holders} will have to discard it.")
         }
-        (_, 1) => format!("{} does not have it yet.", lacking[0]),
-        _ => format!("{} do not have it yet.", listed(&lacking)),
+        (_, count) => trn!(
+            count,
+            "{who} does not have it yet.",
+            "{who} do not have it yet.",
+            who = listed(&lacking)
+        ),
     };
-    format!("{said} {rest}")
+    sentences(&[said, rest])
 }
 
-fn capital(text: &str) -> String {
-    let mut chars = text.chars();
-    match chars.next() {
-        Some(first) if first.is_lowercase() => format!("The {text}"),
-        _ => text.to_owned(),
+/// A name at the beginning of a sentence. One in small letters is a role: "The proxy".
+fn as_subject(name: &str) -> String {
+    match name.starts_with(char::is_lowercase) {
+        true => tr!(context: "before a role such as manager or proxy", "The {role}", role = name),
+        false => name.to_owned(),
     }
 }

@@ -3,9 +3,11 @@
 use replication::primitives::ids::{KeyId, Value};
 use replication::run::{NodeView, Role, Run};
 use replication::trace::MessageKind;
+use text::language::sentences;
+use text::{tr, trn};
 
 use crate::phrases::places::{cuts, places};
-use crate::quantity::{count, duration, listed, moment};
+use crate::quantity::{duration, listed, moment};
 use crate::query::behind::Behind;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
@@ -16,12 +18,13 @@ use crate::stage::people;
 /// The stage in plain lines, for screen readers and terminals.
 pub fn text_alternative(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
     let now = Moment::of(run, index);
-    let mut lines = vec![format!("At {}.", moment(now.now_us))];
+    let mut lines =
+        vec![tr!(context: "a moment of the run", "At {time}.", time = moment(now.now_us))];
     lines.extend(now.clients().iter().map(|client| {
         let doing = people::doing(&now, client);
         let aside = people::aside(&now, client);
-        let aside = aside.map_or(String::new(), |(_, said)| format!(", and {said}"));
-        format!("{} {doing}{aside}.", now.names.client(client.id))
+        let aside = aside.map_or(String::new(), |(_, said)| tr!(", and {said}"));
+        tr!(context: "who does what", "{who} {doing}{and_more}.", who = now.names.client(client.id), and_more = aside)
     }));
     lines.extend(now.real_nodes().iter().map(|node| node_line(&now, node)));
     lines.extend(true_values(run, index));
@@ -38,9 +41,9 @@ pub fn true_values(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
     let line = |key: KeyId| {
         let truth = truth(&now, key)?;
         let (name, value) = (now.names.key(key), truth.value(&now));
-        Some(format!(
-            "The value of {name} should be {value}: {}.",
-            truth.note
+        Some(tr!(
+            "The value of {name} should be {value}: {note}.",
+            note = truth.note
         ))
     };
     (0..now.structure.keys)
@@ -55,18 +58,18 @@ fn link_lines(now: &Moment<'_>) -> Vec<String> {
     let cut = cuts(&links).into_iter().map(|(from, to, both)| {
         let (from, to) = (places(now, from, to), places(now, to, from));
         match both {
-            true => format!("Cut: {from} from {to}."),
-            false => format!("Cut one way: from {from} to {to}."),
+            true => tr!(context: "a network link", "Cut: {from} from {to}."),
+            false => tr!(context: "a network link", "Cut one way: from {from} to {to}."),
         }
     });
     let mut lines: Vec<String> = cut.collect();
     let slow = links.iter().filter(|link| link.slow_us > 0).map(|link| {
         let (from, to) = (now.place(link.from), now.place(link.to));
-        format!("{from} to {to} (+{})", duration(link.slow_us))
+        tr!(context: "a network link", "{from} to {to} (+{time})", time = duration(link.slow_us))
     });
     let slow: Vec<String> = slow.collect();
     if !slow.is_empty() {
-        lines.push(format!("Slow: {}.", listed(&slow)));
+        lines.push(tr!(context: "a network link", "Slow: {links}.", links = listed(&slow)));
     }
     lines
 }
@@ -75,30 +78,32 @@ fn node_line(now: &Moment<'_>, node: &NodeView) -> String {
     let name = now.names.node(node.id);
     let mut parts = Vec::new();
     if !node.up {
-        parts.push("is down".to_owned());
+        parts.push(tr!(context: "said of a replica", "is down").to_owned());
     } else if node.role == Role::Manager {
-        parts.push("watches the leader and holds nothing".to_owned());
+        parts.push(tr!("watches the leader and holds nothing").to_owned());
     } else if now.has_many_leaders() {
         if now.is_leader(node.id) {
-            parts.push("leads its region".to_owned());
+            parts.push(tr!(context: "said of a replica", "leads its region").to_owned());
         }
         parts.extend(behind_words(now, node));
     } else if now.is_deposed(node) {
-        parts.push("believes that it leads, and was replaced".to_owned());
+        parts.push(tr!("believes that it leads, and was replaced").to_owned());
     } else if now.is_leader(node.id) {
         let epoch = node.logs.iter().map(|log| log.epoch).max().unwrap_or(0);
-        parts.push(format!("leads in epoch {epoch}"));
+        parts.push(tr!(context: "said of a replica", "leads in epoch {epoch}"));
     } else {
         match node.role {
-            Role::Proxy => parts.push("coordinates".to_owned()),
-            Role::Candidate => parts.push("asks to lead".to_owned()),
+            Role::Proxy => parts.push(tr!(context: "said of a replica", "coordinates").to_owned()),
+            Role::Candidate => {
+                parts.push(tr!(context: "said of a replica", "asks to lead").to_owned())
+            }
             _ => parts.extend(behind_words(now, node)),
         }
     }
     if node.up && node.paused {
-        parts.push("is paused".to_owned());
+        parts.push(tr!(context: "said of a replica", "is paused").to_owned());
     }
-    let says = if node.up { "shows" } else { "would show" };
+
     let keys = (0..now.structure.keys).map(KeyId);
     let held = keys
         .filter(|key| now.copies(*key).contains(&node.id) && node.held.len() > usize::from(key.0));
@@ -107,47 +112,55 @@ fn node_line(now: &Moment<'_>, node: &NodeView) -> String {
             let name = now.names.key(key);
             let first = node.held[usize::from(key.0)];
             match (first.write, first.value) {
-                (None, Value::Absent) => format!("no {name}"),
+                (None, Value::Absent) => {
+                    tr!(context: "in “shows no …”: the key has no value", "no {key}", key = name)
+                }
                 _ => {
                     let held = now.held_words(&node.held, &node.siblings, key);
-                    format!("{name} {held}")
+                    tr!(context: "a key and its value", "{key} {value}", key = name, value = held)
                 }
             }
         })
         .collect();
     if !values.is_empty() {
-        parts.push(format!("{says} {}", listed(&values)));
+        let values = listed(&values);
+        parts.push(match node.up {
+            true => tr!(context: "said of a replica", "shows {values}"),
+            false => tr!(context: "said of a replica", "would show {values}"),
+        });
     }
     for waiting in node.waiting.iter().filter(|_| node.up) {
-        let what = waiting
-            .write
-            .map_or("a read".to_owned(), |write| format!("#{}", write.0));
-        parts.push(format!(
-            "has {} of {} for {what}",
-            waiting.have, waiting.need
+        let what = waiting.write.map_or(
+            tr!(context: "noun: a client’s request", "a read").to_owned(),
+            |write| format!("#{}", write.0),
+        );
+        parts.push(tr!(
+            context: "said of a replica that waits for answers", "has {have} of {need} for {what}",
+            have = waiting.have, need = waiting.need
         ));
     }
     if parts.is_empty() {
-        parts.push("holds no copy".to_owned());
+        parts.push(tr!(context: "said of a replica", "holds no copy").to_owned());
     }
-    let mut line = format!("{name} {}.", listed(&parts));
+    let mut all =
+        vec![tr!(context: "who does what", "{who} {does}.", who = name, does = listed(&parts))];
     for note in health::notes(now, node) {
-        line += &format!(" Also, {}.", note.said);
+        all.push(tr!("Also, {clause}.", clause = note.said));
     }
-    line
+    sentences(&all)
 }
 
 fn behind_words(now: &Moment<'_>, node: &NodeView) -> Option<String> {
     let Behind { entries, us, .. } = now.behind(node)?;
-    let (one, many) = match now.has_many_leaders() {
-        true => ("write", "writes"),
-        false => ("entry", "entries"),
-    };
+
     Some(match entries {
-        0 => "is caught up".to_owned(),
+        0 => tr!(context: "said of a replica", "is caught up").to_owned(),
         _ => {
-            let entries = count(u64::from(entries), one, many);
-            format!("is {entries} and {} behind", duration(us))
+            let entries = match now.has_many_leaders() {
+                true => trn!(entries, "{entries} write", "{entries} writes"),
+                false => trn!(context: "of a log", entries, "{entries} entry", "{entries} entries"),
+            };
+            tr!(context: "said of a replica", "is {entries} and {time} behind", time = duration(us))
         }
     })
 }
@@ -170,12 +183,12 @@ fn flying(now: &Moment<'_>) -> Option<String> {
                 | MessageKind::Repair
         );
         if message.kind == MessageKind::Snapshot {
-            writes.push(format!("a snapshot to {}", now.place(message.to)));
+            writes.push(tr!(context: "a message on its way", "a snapshot to {to}", to = now.place(message.to)));
         }
         if carries_one && let Some(write) = message.carries.write {
-            writes.push(format!("#{} to {}", write.0, now.place(message.to)));
+            writes.push(tr!(context: "a message on its way", "#{number} to {to}", number = write.0, to = now.place(message.to)));
         }
     }
     writes.dedup();
-    (!writes.is_empty()).then(|| format!("On the wire: {}.", listed(&writes)))
+    (!writes.is_empty()).then(|| tr!("On the wire: {messages}.", messages = listed(&writes)))
 }

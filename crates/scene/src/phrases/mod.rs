@@ -4,3 +4,15 @@ pub mod events;
 pub(crate) mod places;
 pub(crate) mod promises;
 pub(crate) mod settings;
+
+use text::tr;
+
+/// Optional words at the end of others, with the space before them.
+pub(crate) fn added(words: &str) -> String {
+    tr!(context: "words that follow others, with a space between them", " {words}")
+}
+
+/// A clause with its full stop.
+pub(crate) fn full_stop(clause: &str) -> String {
+    tr!("{clause}.")
+}

@@ -2,17 +2,19 @@
 
 use replication::primitives::ids::{ClientId, NodeId, Place, Places, RegionId};
 use replication::run::LinkView;
+use text::language::name;
+use text::{tr, trn};
 
-use crate::quantity::{count, duration, listed};
+use crate::quantity::{duration, listed};
 use crate::query::moment::Moment;
 
 /// "200 ms ahead", "200 ms behind".
 pub(crate) fn ahead(by_us: i64) -> String {
     let by = duration(by_us.unsigned_abs());
     match by_us {
-        0 => "right".to_owned(),
-        1.. => format!("{by} ahead"),
-        _ => format!("{by} behind"),
+        0 => tr!(context: "a clock that is …", "right").to_owned(),
+        1.. => tr!(context: "a clock that is …", "{by} ahead"),
+        _ => tr!(context: "a clock that is …", "{by} behind"),
     }
 }
 
@@ -24,10 +26,15 @@ pub(crate) fn skew(by_us: i64) -> String {
 
 /// Some places in words: "F1 and Bob", "us-east", "everybody else". `those` are on the other side of a cut.
 pub(crate) fn places(moment: &Moment<'_>, these: Places, those: Places) -> String {
+    side(moment, these, those).0
+}
+
+/// The words of [`places`], and how many names they list. "everybody else" lists none.
+fn side(moment: &Moment<'_>, these: Places, those: Places) -> (String, usize) {
     let all = everywhere(moment);
     let mine = minus(these, those);
     if mine == Places::default() {
-        return "nobody".to_owned();
+        return (tr!("nobody").to_owned(), 1);
     }
     let mut left = mine;
     let mut names: Vec<String> = Vec::new();
@@ -36,7 +43,7 @@ pub(crate) fn places(moment: &Moment<'_>, these: Places, those: Places) -> Strin
         let nodes_only = Places { clients: 0, ..its };
         for group in [its, nodes_only] {
             if size(group) > 1 && minus(group, left) == Places::default() {
-                names.push(moment.names.regions[region].clone());
+                names.push(name(&moment.names.regions[region]).to_owned());
                 left = minus(left, group);
             }
         }
@@ -44,7 +51,7 @@ pub(crate) fn places(moment: &Moment<'_>, these: Places, those: Places) -> Strin
     // The larger side is everybody who is not on the smaller one.
     let is_rest = mine == minus(all, those) && size(mine) > size(those);
     if is_rest && left != Places::default() {
-        return "everybody else".to_owned();
+        return (tr!("everybody else").to_owned(), 0);
     }
     let singles: Vec<Place> = left.iter().collect();
     let shown = if singles.len() > 4 { 3 } else { singles.len() };
@@ -54,9 +61,10 @@ pub(crate) fn places(moment: &Moment<'_>, these: Places, those: Places) -> Strin
             .map(|place| moment.place(*place).to_owned()),
     );
     if shown < singles.len() {
-        names.push(count((singles.len() - shown) as u64, "other", "others"));
+        let count = singles.len() - shown;
+        names.push(trn!(context: "replicas or clients, at the end of a list", count, "{count} other", "{count} others"));
     }
-    listed(&names)
+    (listed(&names), names.len())
 }
 
 /// "A is cut off from everybody else", "east and west are cut off from each other".
@@ -67,12 +75,14 @@ pub(crate) fn cut_off(moment: &Moment<'_>, from: Places, to: Places) -> String {
     } else {
         (to, from)
     };
-    let (one, other) = (places(moment, these, those), places(moment, those, these));
-    let several = |words: &str| words.contains(" and ");
-    match (several(&one), several(&other) || other == "everybody else") {
-        (false, false) => format!("{one} and {other} are cut off from each other"),
-        (false, true) => format!("{one} is cut off from {other}"),
-        (true, _) => format!("{one} are cut off from {other}"),
+    let ((one, ones), (other, others)) = (side(moment, these, those), side(moment, those, these));
+    match (ones.max(1), others) {
+        (1, 1) => tr!("{one} and {other} are cut off from each other"),
+        (count, _) => trn!(
+            count,
+            "{one} is cut off from {other}",
+            "{one} are cut off from {other}"
+        ),
     }
 }
 

@@ -4,6 +4,7 @@ use replication::primitives::ids::{Change, KeyId, NodeId, OpId, Place, Value, Wr
 use replication::promise::{AnyViolation, PromiseId};
 use replication::scenario::ShownAs;
 use replication::trace::{Action, Kind, Record, Seq};
+use text::tr;
 
 use crate::query::focus::Focus;
 use crate::query::moment::Moment;
@@ -202,7 +203,7 @@ impl<'a> Exhibits<'a> {
         let words = self.plain_write_words(write);
         let mut others = self.writes.iter().filter(|(_, it, _)| *it != write);
         match others.any(|(_, other, _)| self.plain_write_words(*other) == words) {
-            true => format!("{words} (#{})", write.0),
+            true => tr!("{words} ({number})", number = format!("#{}", write.0)),
             false => words,
         }
     }
@@ -217,12 +218,12 @@ impl<'a> Exhibits<'a> {
             !now.has_many_leaders() && self.violation.promise != PromiseId::AtMostOnce;
         let key = now.names.key(facts.key);
         match (facts.change, facts.value.filter(|_| shows_result)) {
-            (Change::Set(Value::Absent), _) => format!("the deletion of {key}"),
+            (Change::Set(Value::Absent), _) => tr!("the deletion of {key}"),
             (Change::Set(value), _) | (Change::Add(_), Some(value)) => {
                 self.value_words(facts.key, value)
             }
-            (Change::Call(_), _) => format!("{key} = {}", now.requested(write)),
-            _ => format!("{key} {}", now.requested(write)),
+            (Change::Call(_), _) => tr!("{key} = {value}", value = now.requested(write)),
+            _ => tr!(context: "a key and its value", "{key} {value}", value = now.requested(write)),
         }
     }
 
@@ -239,7 +240,7 @@ impl<'a> Exhibits<'a> {
         };
         match speaks {
             true => words,
-            false => format!("{} = {words}", now.names.key(key)),
+            false => tr!("{key} = {words}", key = now.names.key(key)),
         }
     }
 }

@@ -4,6 +4,7 @@ use replication::primitives::ids::{Change, NodeId, Place, Value, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::promise::PromiseId;
 use replication::trace::{Action, Kept, Kind, Outcome, Record, Seq};
+use text::{tr, trn};
 
 use super::evidence::{Delivery, Exhibits};
 use crate::diagram::light::place;
@@ -91,18 +92,22 @@ fn sentence(exhibits: &Exhibits<'_>, spots: &[StepSpot], happening: Happening) -
         .collect();
     names.dedup();
     let who = listed(&names);
-    match (happening, names.len()) {
-        (Happening::Stores(write), 1) => format!("{who} stores {write}."),
-        (Happening::Stores(write), _) => format!("{who} store {write}."),
-        (Happening::Answers { reader, value }, 1) => {
-            format!("{who} answers {reader} with {value}.")
-        }
-        (Happening::Answers { reader, value }, _) => format!("{who} answer {reader} with {value}."),
-        (Happening::Forgets(write), 1) => format!("{who} forgets {write}."),
-        (Happening::Forgets(write), _) => format!("{who} forget {write}."),
-        (Happening::GetsLate { write, by }, 1) => format!("{who} gets {write}, {by} too late."),
-        (Happening::GetsLate { write, by }, _) => format!("{who} get {write}, {by} too late."),
-        (Happening::Other(sentence), _) => sentence,
+    let count = names.len();
+    match happening {
+        Happening::Stores(write) => trn!(count, "{who} stores {write}.", "{who} store {write}."),
+        Happening::Answers { reader, value } => trn!(
+            count,
+            "{who} answers {reader} with {value}.",
+            "{who} answer {reader} with {value}."
+        ),
+        Happening::Forgets(write) => trn!(count, "{who} forgets {write}.", "{who} forget {write}."),
+        Happening::GetsLate { write, by } => trn!(
+            count,
+            "{who} gets {write}, {time} too late.",
+            "{who} get {write}, {time} too late.",
+            time = by
+        ),
+        Happening::Other(sentence) => sentence,
     }
 }
 
@@ -131,7 +136,11 @@ fn happening(exhibits: &Exhibits<'_>, record: &Record) -> Option<Happening> {
             node,
             write: Some(write),
             ..
-        } => format!("{} puts {} into its log.", name(node), words(write)),
+        } => tr!(
+            "{who} puts {write} into its log.",
+            who = name(node),
+            write = words(write)
+        ),
         Kind::TombstoneGone { write, .. } => return Some(Happening::Forgets(words(write))),
         Kind::Acknowledged {
             node,
@@ -149,16 +158,20 @@ fn happening(exhibits: &Exhibits<'_>, record: &Record) -> Option<Happening> {
                 exhibits.has(|kind| matches!(*kind, Kind::Ended { op: it, .. } if it == op));
             let (who, write) = (now.worker(node, op), words(write));
             match (is_replaced, is_heard) {
-                (true, _) => format!("{who}, the old leader, says “done” for {write}."),
+                (true, _) => tr!("{who}, the old leader, says “done” for {write}."),
                 (false, true) => return None,
-                (false, false) => format!("{who} says “done” for {write}."),
+                (false, false) => tr!("{who} says “done” for {write}."),
             }
         }
         Kind::Promoted { node, .. } => {
             let missed = exhibits.missed;
             match missed.filter(|write| exhibits.begins_before(*write, record.seq)) {
-                Some(write) => format!("{} becomes leader without {}.", name(node), words(write)),
-                None => format!("{} becomes leader.", name(node)),
+                Some(write) => tr!(
+                    "{who} becomes leader without {write}.",
+                    who = name(node),
+                    write = words(write)
+                ),
+                None => tr!("{who} becomes leader.", who = name(node)),
             }
         }
         Kind::Conflict {
@@ -173,7 +186,12 @@ fn happening(exhibits: &Exhibits<'_>, record: &Record) -> Option<Happening> {
         },
         Kind::HintKept {
             node, home, write, ..
-        } => format!("{} keeps {} for {}.", name(node), words(write), name(home)),
+        } => tr!(
+            "{who} keeps {write} for {home}.",
+            who = name(node),
+            write = words(write),
+            home = name(home)
+        ),
         Kind::HintGone {
             node,
             home,
@@ -182,16 +200,19 @@ fn happening(exhibits: &Exhibits<'_>, record: &Record) -> Option<Happening> {
             ..
         } => {
             let (node, write, home) = (name(node), words(write), name(home));
-            format!("{node} drops {write}, which it kept for {home}.")
+            tr!("{node} drops {write}, which it kept for {home}.")
         }
         Kind::Crashed {
             node,
             disk_lost: false,
-        } => format!("{} crashes.", name(node)),
+        } => tr!("{who} crashes.", who = name(node)),
         Kind::Stopped { node, .. } => {
-            format!("{} stops: it can’t read the log’s format.", name(node))
+            tr!(
+                "{who} stops: it can’t read the log’s format.",
+                who = name(node)
+            )
         }
-        Kind::Rested { .. } => "Nothing changes any more, and the copies differ.".to_owned(),
+        Kind::Rested { .. } => tr!("Nothing changes any more, and the copies differ.").to_owned(),
         // The end of a message has a step of its own.
         Kind::Sent { .. }
         | Kind::Delivered
@@ -213,8 +234,8 @@ fn of_client(exhibits: &Exhibits<'_>, record: &Record) -> Option<String> {
             action: Action::Write { write, key, change },
             ..
         } if !is_implied(exhibits, record, write, change) => match change {
-            Change::Set(Value::Absent) => format!("{who} deletes {}.", now.names.key(key)),
-            _ => format!("{who} writes {}.", exhibits.write_words(write)),
+            Change::Set(Value::Absent) => tr!("{who} deletes {key}.", key = now.names.key(key)),
+            _ => tr!("{who} writes {write}.", write = exhibits.write_words(write)),
         },
         Kind::Saw {
             op,
@@ -227,16 +248,16 @@ fn of_client(exhibits: &Exhibits<'_>, record: &Record) -> Option<String> {
                     if (read, of, it) == (op, key, held))
             };
             let (value, from) = (exhibits.value_words(key, held.value), now.names.node(from));
-            (!exhibits.has(is_served)).then(|| format!("{who} sees {value}, from {from}."))?
+            (!exhibits.has(is_served)).then(|| tr!("{who} sees {value}, from {from}."))?
         }
         Kind::Ended { op, outcome } => {
             let Some(write) = now.write_of(op).map(|write| exhibits.write_words(write)) else {
                 return events::words(now, record.seq);
             };
             match outcome {
-                Outcome::Written { .. } => format!("{who} hears “done” for {write}."),
-                Outcome::Unknown => format!("{who} gets no answer for {write}."),
-                _ => format!("{who} hears that {write} is refused."),
+                Outcome::Written { .. } => tr!("{who} hears “done” for {write}."),
+                Outcome::Unknown => tr!("{who} gets no answer for {write}."),
+                _ => tr!("{who} hears that {write} is refused."),
             }
         }
         _ => return None,
@@ -279,10 +300,16 @@ fn stored(exhibits: &Exhibits<'_>, record: &Record, node: NodeId, write: WriteId
         (Kind::Stored { newest: true, .. }, Some(there)) => keeps(exhibits, node, write, there),
         (Kind::Stored { newest: false, .. }, Some(there)) => keeps(exhibits, node, there, write),
         (Kind::Stored { newest: false, .. }, None) => {
-            format!("{who} gets {words}, but counts its own value as newer.")
+            tr!(
+                "{who} gets {write}, but counts its own value as newer.",
+                write = words
+            )
         }
         (Kind::Persisted { .. }, _) if hides => {
-            format!("{who} stores {words}, but does not show it yet.")
+            tr!(
+                "{who} stores {write}, but does not show it yet.",
+                write = words
+            )
         }
         _ => return Happening::Stores(words),
     })
@@ -291,7 +318,7 @@ fn stored(exhibits: &Exhibits<'_>, record: &Record, node: NodeId, write: WriteId
 fn keeps(exhibits: &Exhibits<'_>, node: NodeId, kept: WriteId, dropped: WriteId) -> String {
     let [kept, dropped] = [kept, dropped].map(|write| exhibits.write_words(write));
     let who = exhibits.now.names.node(node);
-    format!("{who} keeps {kept}, and drops {dropped}.")
+    tr!("{who} keeps {kept}, and drops {dropped}.")
 }
 
 /// What becomes of a message that should have brought a write.
@@ -317,10 +344,10 @@ fn end_of_message(
             let by = moment(us);
             return Some((spot, Happening::GetsLate { write, by }));
         }
-        (Delivery::Arrives, None) => format!("{to} gets {write}."),
-        (Delivery::Lost, _) => format!("{to} does not get {write}: the message is lost."),
-        (Delivery::LinkIsCut, _) => format!("{to} does not get {write}: the link is cut."),
-        (Delivery::ReceiverIsDown, _) => format!("{to} is down, and does not get {write}."),
+        (Delivery::Arrives, None) => tr!("{to} gets {write}."),
+        (Delivery::Lost, _) => tr!("{to} does not get {write}: the message is lost."),
+        (Delivery::LinkIsCut, _) => tr!("{to} does not get {write}: the link is cut."),
+        (Delivery::ReceiverIsDown, _) => tr!("{to} is down, and does not get {write}."),
     };
     Some((spot, Happening::Other(sentence)))
 }

@@ -10,10 +10,13 @@ use replication::scenario::{
     Scripted, Target, Targets, Topology, Versions, Winner,
 };
 use replication::trace::MessageKind;
+use text::language::title;
+use text::{msg, tr, trn};
 
+use crate::phrases::added;
 use crate::phrases::events::kind_words;
 use crate::phrases::settings::{differences, set_by};
-use crate::quantity::{count, duration, listed, moment, uncapitalised};
+use crate::quantity::{duration, listed, moment, uncapitalised};
 
 /// The first run, or one that was made from another.
 #[derive(Clone, Debug)]
@@ -47,15 +50,15 @@ impl Branches {
     /// The most branches that are kept.
     pub const MAX: usize = 50;
 
-    /// The name of a story that nobody has changed.
-    pub const STORY: &str = "the story as it was";
+    /// The name of a story that nobody has changed, in English.
+    pub const STORY: &str = msg!("the story as it was");
 
     /// A story that nobody has changed.
     pub fn of(scenario: Arc<Scenario>, seed: u64) -> Self {
         let first = Branch {
             id: 0,
             parent: None,
-            name: Self::STORY.to_owned(),
+            name: tr(Self::STORY).to_owned(),
             scenario,
             seed,
             cursor: SimTime::ZERO,
@@ -220,10 +223,10 @@ impl Branches {
 pub fn change_words(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> String {
     let (seed_before, seed_after) = seeds;
     if seed_before != seed_after && before.structure == after.structure {
-        return format!("seed {seed_after}");
+        return tr!(context: "of random numbers", "seed {seed_after}");
     }
     if before.title != after.title && before.clients != after.clients {
-        return after.title.clone();
+        return title(&after.title).to_owned();
     }
     if before.structure != after.structure || winner(before) != winner(after) {
         return structure_words(before, after);
@@ -232,19 +235,20 @@ pub fn change_words(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> S
         let mut known = before.script.iter();
         known.any(|other| other.at == entry.at && other.does == entry.does)
     };
-    let mut added = (0..)
+    let mut new = (0..)
         .zip(&after.script)
         .filter(|(_, entry)| !is_known(entry));
-    if let (Some((place, first)), true) = (added.next(), after.settings == before.settings) {
+    if let (Some((place, first)), true) = (new.next(), after.settings == before.settings) {
         let mut words = match &first.does {
             Intervention::Set(_) => short(&set_by(after, place)),
             does => intervention_words(after, does),
         };
-        let others = added.count();
+        let others = new.count();
         if others > 0 {
-            words += &format!(" and {others} more");
+            let more = trn!(context: "changes", others, "and {others} more", "and {others} more");
+            words = tr!("{words}{more}", more = added(&more));
         }
-        return format!("{words} at {}", moment(first.at.0));
+        return tr!(context: "a change and its time", "{change} at {time}", change = words, time = moment(first.at.0));
     }
     short(&differences(
         (&before.settings, &before.document),
@@ -254,19 +258,24 @@ pub fn change_words(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> S
 
 fn short(differences: &[String]) -> String {
     match differences {
-        [] => "changed".to_owned(),
+        [] => tr!("changed").to_owned(),
         [only] => only.clone(),
-        [one, other] => format!("{one}, and {other}"),
-        [first, others @ ..] => format!("{first}, and {} other settings", others.len()),
+        [one, other] => tr!("{one}, and {other}"),
+        [first, others @ ..] => trn!(
+            others.len(),
+            "{first}, and {count} other setting",
+            "{first}, and {count} other settings",
+            count = others.len()
+        ),
     }
 }
 
 /// "many leaders".
 pub fn protocol_words(kind: ProtocolKind) -> &'static str {
     match kind {
-        ProtocolKind::SingleLeader => "one leader",
-        ProtocolKind::MultiLeader => "many leaders",
-        ProtocolKind::Leaderless => "no leader",
+        ProtocolKind::SingleLeader => tr!("one leader"),
+        ProtocolKind::MultiLeader => tr!("many leaders"),
+        ProtocolKind::Leaderless => tr!("no leader"),
     }
 }
 
@@ -280,53 +289,65 @@ fn structure_words(before: &Scenario, after: &Scenario) -> String {
         return protocol_words(is.kind).to_owned();
     }
     match (before.is_chain(), after.is_chain()) {
-        (false, true) => return "a chain".to_owned(),
-        (true, false) => return "no chain".to_owned(),
+        (false, true) => return tr!("a chain").to_owned(),
+        (true, false) => return tr!("no chain").to_owned(),
         _ => {}
     }
-    if was.copies != is.copies {
-        return count(is.copies.into(), "copy", "copies");
-    }
-    if was.nodes != is.nodes {
-        return count(is.nodes.into(), "copy", "copies");
+    if was.copies != is.copies || was.nodes != is.nodes {
+        let count = if was.copies == is.copies {
+            is.nodes
+        } else {
+            is.copies
+        };
+        return trn!(count, "{count} copy", "{count} copies");
     }
     if was.partitions != is.partitions {
-        return count(is.partitions.into(), "partition", "partitions");
+        return trn!(
+            is.partitions,
+            "{count} partition",
+            "{count} partitions",
+            count = is.partitions
+        );
     }
     if was.regions != is.regions {
-        return count(is.regions.into(), "region", "regions");
+        return trn!(
+            is.regions,
+            "{count} region",
+            "{count} regions",
+            count = is.regions
+        );
     }
     if was.keys != is.keys {
-        return count(is.keys.into(), "key", "keys");
+        return trn!(is.keys, "{count} key", "{count} keys", count = is.keys);
     }
     let words = if was.conflicts != is.conflicts || winner(before) != winner(after) {
         match is.conflicts {
-            _ if winner(after) == Winner::Edit => "an edit wins over a deletion",
-            _ if winner(after) == Winner::LastToArrive => "the last to arrive wins",
-            Conflicts::LastWriteWins => "the last write wins",
-            Conflicts::HighestVersion => "the highest version wins",
-            Conflicts::Merge => "changes are merged",
-            Conflicts::Siblings => "both versions stay",
-            Conflicts::Refuse => "the later write is refused",
+            _ if winner(after) == Winner::Edit => tr!("an edit wins over a deletion"),
+            _ if winner(after) == Winner::LastToArrive => tr!("the last to arrive wins"),
+            Conflicts::LastWriteWins => tr!("the last write wins"),
+            Conflicts::HighestVersion => tr!("the highest version wins"),
+            Conflicts::Merge => tr!("changes are merged"),
+            Conflicts::Siblings => tr!("both versions stay"),
+            Conflicts::Refuse => tr!("the later write is refused"),
         }
     } else if was.topology != is.topology {
         match is.topology {
-            Topology::AllToAll => "each leader sends to all others",
-            Topology::Ring => "the leaders form a ring",
-            Topology::Star => "the leaders form a star",
+            Topology::AllToAll => tr!("each leader sends to all others"),
+            Topology::Ring => tr!("the leaders form a ring"),
+            Topology::Star => tr!("the leaders form a star"),
         }
     } else if was.versions != is.versions {
         match is.versions {
-            Versions::Timestamps => "the newer timestamp wins",
-            Versions::Dotted => "both versions stay",
+            Versions::Timestamps => tr!("the newer timestamp wins"),
+            Versions::Dotted => tr!("both versions stay"),
         }
     } else if was.promotion != is.promotion {
         match is.promotion {
-            Promotion::Majority => "a majority elects the leader",
-            Promotion::Reachable => "a manager chooses the leader",
+            Promotion::Majority => tr!("a majority elects the leader"),
+            Promotion::Reachable => tr!("a manager chooses the leader"),
         }
     } else {
-        "another set-up"
+        tr!("another set-up")
     };
     words.to_owned()
 }
@@ -335,21 +356,21 @@ fn intervention_words(scenario: &Scenario, does: &Intervention) -> String {
     let names = &scenario.names;
     let one = |target: &Target| match target {
         Target::Node(node) => names.node(*node),
-        Target::Leader => "the leader",
+        Target::Leader => tr!("the leader"),
     };
     let some = |targets: &Targets| {
         let places = targets.places.iter().map(|place| names.place(place));
         let mut places: Vec<&str> = places.collect();
         if targets.leader {
-            places.push("the leader");
+            places.push(tr!("the leader"));
         }
         match places.len() {
             0..=3 => listed(&places),
-            all => format!("{all} places"),
+            all => trn!(context: "replicas or clients", all, "{all} place", "{all} places"),
         }
     };
     let others = |to: &Option<Targets>| match to {
-        Some(to) => format!(" from {}", some(to)),
+        Some(to) => added(&tr!(context: "in “cut A from B”", "from {others}", others = some(to))),
         None => String::new(),
     };
     let message = |which: &OnTheWire| {
@@ -358,45 +379,70 @@ fn intervention_words(scenario: &Scenario, does: &Intervention) -> String {
             // Most of these messages carry a write, so the words for that are used for all.
             Some(MessageKind::Append) => kind_words(MessageKind::Store, None),
             Some(kind) => kind_words(kind, None),
-            None => "A message".to_owned(),
+            None => tr!("A message").to_owned(),
         };
-        format!("{} from {from} to {to}", uncapitalised(&what))
+        tr!(
+            "{message} from {from} to {to}",
+            message = uncapitalised(&what)
+        )
     };
     match does {
-        Intervention::Crash { node, .. } => format!("crash {}", one(node)),
-        Intervention::Restart(node) => format!("restart {}", one(node)),
-        Intervention::Pause(node) => format!("pause {}", one(node)),
-        Intervention::Resume(node) => format!("resume {}", one(node)),
-        Intervention::Skew { node, .. } => format!("set the clock of {}", one(node)),
-        Intervention::Cut { from, to, .. } => format!("cut {}{}", some(from), others(to)),
-        Intervention::Heal { from: None, .. } => "heal all links".to_owned(),
+        Intervention::Crash { node, .. } => {
+            tr!(context: "a change, as the name of a run", "crash {who}", who = one(node))
+        }
+        Intervention::Restart(node) => {
+            tr!(context: "a change, as the name of a run", "restart {who}", who = one(node))
+        }
+        Intervention::Pause(node) => {
+            tr!(context: "a change, as the name of a run", "pause {who}", who = one(node))
+        }
+        Intervention::Resume(node) => {
+            tr!(context: "a change, as the name of a run", "resume {who}", who = one(node))
+        }
+        Intervention::Skew { node, .. } => {
+            tr!(context: "a change, as the name of a run", "set the clock of {who}", who = one(node))
+        }
+        Intervention::Cut { from, to, .. } => {
+            tr!(context: "a change, as the name of a run", "cut {who}{from_others}", who = some(from), from_others = others(to))
+        }
+        Intervention::Heal { from: None, .. } => {
+            tr!(context: "a change, as the name of a run", "heal all links").to_owned()
+        }
         Intervention::Heal {
             from: Some(from), ..
-        } => format!("heal {}", some(from)),
-        Intervention::Slow { from, by_us: 0, .. } => format!("{} no longer slow", some(from)),
-        Intervention::Slow { from, by_us, .. } => {
-            format!("slow {} by {}", some(from), duration(*by_us))
+        } => tr!(context: "a change, as the name of a run", "heal {who}", who = some(from)),
+        Intervention::Slow { from, by_us: 0, .. } => {
+            tr!(context: "a change, as the name of a run", "{who} no longer slow", who = some(from))
         }
-        Intervention::Drop(which) => format!("drop {}", message(which)),
+        Intervention::Slow { from, by_us, .. } => {
+            tr!(context: "a change, as the name of a run", "slow {who} by {time}", who = some(from), time = duration(*by_us))
+        }
+        Intervention::Drop(which) => {
+            tr!(context: "a change, as the name of a run", "drop {message}", message = message(which))
+        }
         Intervention::Delay { which, by_us } => {
-            format!("hold up {} by {}", message(which), duration(*by_us))
+            tr!(context: "a change, as the name of a run", "hold up {message} by {time}", message = message(which), time = duration(*by_us))
         }
         Intervention::Restore {
             node: Some(node), ..
-        } => format!("restore {}", one(node)),
-        Intervention::Restore { node: None, .. } => "restore all".to_owned(),
-        Intervention::Promote { node, .. } => format!("{} is to lead", names.node(*node)),
+        } => tr!(context: "a change, as the name of a run", "restore {who}", who = one(node)),
+        Intervention::Restore { node: None, .. } => {
+            tr!(context: "a change, as the name of a run", "restore all").to_owned()
+        }
+        Intervention::Promote { node, .. } => {
+            tr!(context: "a change, as the name of a run", "{who} is to lead", who = names.node(*node))
+        }
         Intervention::Do { client, act } => {
             let name = names.client(*client);
             match act.deed {
-                ClientOperation::Write(key, _) => format!("{name} writes {}", names.key(key)),
+                ClientOperation::Write(key, _) => tr!("{name} writes {key}", key = names.key(key)),
                 ClientOperation::Read(keys) => {
                     let keys: Vec<&str> = keys.iter().map(|key| names.key(key)).collect();
-                    format!("{name} reads {}", listed(&keys))
+                    tr!("{name} reads {keys}", keys = listed(&keys))
                 }
             }
         }
-        _ => "something done".to_owned(),
+        _ => tr!(context: "a change, as the name of a run", "something done").to_owned(),
     }
 }
 

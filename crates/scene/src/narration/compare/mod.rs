@@ -10,6 +10,8 @@ use replication::measure::{Metrics, measure_run};
 use replication::promise::{Promise, State};
 use replication::run::Run;
 use replication::trace::{Kind, Record, fingerprint};
+use text::language::{is_translating, name, reworded, sentences};
+use text::{tr, trn};
 
 use crate::charts::Ending;
 use crate::narration::fixes::measured;
@@ -42,15 +44,22 @@ impl Course {
     /// The comparison, in a sentence or two.
     pub fn words(&self) -> String {
         match self {
-            Course::Apart => "They are set up differently from the start.".to_owned(),
-            Course::Same { to_the_end: true } => "The same from the start to the end.".to_owned(),
-            Course::Same { to_the_end: false } => "The same, as far as both are known.".to_owned(),
+            Course::Apart => {
+                tr!(context: "two runs", "They are set up differently from the start.").to_owned()
+            }
+            Course::Same { to_the_end: true } => {
+                tr!(context: "two runs", "The same from the start to the end.").to_owned()
+            }
+            Course::Same { to_the_end: false } => {
+                tr!(context: "two runs", "The same, as far as both are known.").to_owned()
+            }
             Course::Parted { at_us: 0, words } => {
-                format!("The runs differ from the start. {words}")
+                sentences(&[tr!("The runs differ from the start."), words])
             }
-            Course::Parted { at_us, words } => {
-                format!("The same until {}. {words}", moment(*at_us))
-            }
+            Course::Parted { at_us, words } => sentences(&[
+                &tr!(context: "two runs", "The same until {time}.", time = moment(*at_us)),
+                words,
+            ]),
         }
     }
 }
@@ -86,16 +95,26 @@ pub fn unequal_lengths(left: &RunSummary, right: &RunSummary) -> Option<String> 
     let (one, other) = (left.ending?, right.ending?);
     let is_stopped = one.limit().or(other.limit()).is_some();
     let differ = one.length_us() != other.length_us();
-    let sentence = |which: &str, ending: Ending| match ending.stopped_early() {
-        Some(stopped) => format!("The {which} run {stopped}."),
-        None => format!("The {which} run lasts {}.", duration(ending.length_us())),
-    };
     (is_stopped || differ).then(|| {
-        let mut words = format!("{} {}", sentence("first", one), sentence("second", other));
-        if differ {
-            words += " So their numbers cover different lengths of time.";
-        }
-        words
+        let first = match one.stopped_early() {
+            Some(stopped_early) => tr!("The first run {stopped_early}."),
+            None => tr!(
+                "The first run lasts {time}.",
+                time = duration(one.length_us())
+            ),
+        };
+        let second = match other.stopped_early() {
+            Some(stopped_early) => tr!("The second run {stopped_early}."),
+            None => tr!(
+                "The second run lasts {time}.",
+                time = duration(other.length_us())
+            ),
+        };
+        let so = match differ {
+            true => tr!("So their numbers cover different lengths of time."),
+            false => "",
+        };
+        sentences(&[&first, &second, so])
     })
 }
 
@@ -164,6 +183,17 @@ impl<'a> Side<'a> {
 
     fn words(&self, record: &Record) -> Option<String> {
         words(&self.now, record.seq)
+    }
+
+    /// A [`clause`] in any language. A translated one loses its capital unless it begins with a name.
+    fn clause(&self, sentence: &str) -> String {
+        let (clause, names) = (clause(sentence), self.now.names);
+        let is_first = |it: &String| name(it).split(' ').next() == clause.split(' ').next();
+        let all = [&names.nodes, &names.clients, &names.regions];
+        match is_translating() && !all.into_iter().flatten().any(is_first) {
+            true => uncapitalised(&clause),
+            false => clause,
+        }
     }
 
     /// The told records from place `from` on that happened at this moment.
@@ -248,30 +278,29 @@ fn parting(
 ) -> Option<String> {
     match (left.1, right.1) {
         (None, None) => None,
-        (Some(mine), Some(theirs)) => Some(format!(
-            "In the first run: {} In the second: {}",
-            left.0.words(mine)?,
-            right.0.words(theirs)?
+        (Some(mine), Some(theirs)) => Some(tr!(
+            "In the first run: {sentence} In the second: {other_sentence}",
+            sentence = left.0.words(mine)?,
+            other_sentence = right.0.words(theirs)?
         )),
-        (Some(mine), None) => one_sided((left.0, "first"), mine, (right.0, "second")),
-        (None, Some(theirs)) => one_sided((right.0, "second"), theirs, (left.0, "first")),
+        (Some(mine), None) => one_sided(left.0, mine, right.0, true),
+        (None, Some(theirs)) => one_sided(right.0, theirs, left.0, false),
     }
 }
 
-/// A sentence for use within another one. Names keep their capitals.
+/// A sentence for use within another one. Names keep their capitals. For a translated one, see [`Side::clause`].
 fn clause(sentence: &str) -> String {
-    let sentence = sentence.trim_end_matches('.');
-    match sentence.split_once(' ') {
-        Some(("The" | "A" | "All" | "Nobody" | "From", _)) => uncapitalised(sentence),
-        _ => sentence.to_owned(),
+    let clause = reworded(sentence, &|it| it.trim_end_matches(['.', '。']).to_owned());
+    match clause.split_once(' ') {
+        Some(("The" | "A" | "All" | "Nobody" | "From", _)) if !is_translating() => {
+            uncapitalised(&clause)
+        }
+        _ => clause,
     }
 }
 
-fn one_sided(
-    (here, this): (&Side<'_>, &str),
-    record: &Record,
-    (there, that): (&Side<'_>, &str),
-) -> Option<String> {
+/// What happens `here` and not `there`. `is_first` says whether it happens in the first run.
+fn one_sided(here: &Side<'_>, record: &Record, there: &Side<'_>, is_first: bool) -> Option<String> {
     let sentence = here.words(record)?;
     let after = there.told.partition_point(|other| other.at <= record.at);
     let later = &there.told[after..];
@@ -280,21 +309,34 @@ fn one_sided(
         .find(|other| are_same((here, record), (there, other)));
     let close = || later.iter().find(|other| is_about_the_same(record, other));
     let other = match same {
-        Some(same) => format!("in the {that}, this happens at {}", moment(same.at.0)),
+        Some(same) => tr!("this happens at {time}", time = moment(same.at.0)),
         None => match close().and_then(|close| Some((close.at.0, there.words(close)?))) {
-            Some((at_us, words)) => {
-                format!("in the {that}, at {}, {}", moment(at_us), clause(&words))
+            Some((at_us, words)) => tr!(
+                "at {time}, {clause}",
+                time = moment(at_us),
+                clause = there.clause(&words)
+            ),
+            None => {
+                return Some(match (there.known_us == u64::MAX, is_first) {
+                    (true, true) => tr!("Only in the first run: {sentence}"),
+                    (true, false) => tr!("Only in the second run: {sentence}"),
+                    (false, true) => tr!("So far only in the first run: {sentence}"),
+                    (false, false) => tr!("So far only in the second run: {sentence}"),
+                });
             }
-            None if there.known_us == u64::MAX => {
-                return Some(format!("Only in the {this} run: {sentence}"));
-            }
-            None => return Some(format!("So far only in the {this} run: {sentence}")),
         },
     };
-    Some(format!(
-        "In the {this} run, {}; {other}.",
-        clause(&sentence)
-    ))
+    let clause = here.clause(&sentence);
+    Some(match is_first {
+        true => tr!(
+            "In the first run, {clause}; in the second, {other_clause}.",
+            other_clause = other
+        ),
+        false => tr!(
+            "In the second run, {clause}; in the first, {other_clause}.",
+            other_clause = other
+        ),
+    })
 }
 
 /// Whether two records are about the same thing, perhaps with another result.
@@ -320,7 +362,7 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
         let broken = (one.state == State::Broken, other.state == State::Broken);
         if broken.0 || broken.1 || one.state != other.state {
             rows.push(OutcomeRow {
-                name: promise.title().to_owned(),
+                name: tr(promise.title()).to_owned(),
                 left: standing(one),
                 right: standing(other),
                 bad: broken,
@@ -329,11 +371,11 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
     }
     if let (Some(one), Some(other)) = (left.ending, right.ending) {
         let length = |ending: Ending| match ending.limit() {
-            Some(_) => format!("{}, stopped early", duration(ending.length_us())),
+            Some(_) => tr!("{time}, stopped early", time = duration(ending.length_us())),
             None => duration(ending.length_us()),
         };
         rows.push(OutcomeRow {
-            name: "simulated time".to_owned(),
+            name: tr!("simulated time").to_owned(),
             left: length(one),
             right: length(other),
             bad: (one.limit().is_some(), other.limit().is_some()),
@@ -349,27 +391,27 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
             });
         };
     number(
-        "acknowledged writes lost",
+        tr!("acknowledged writes lost"),
         |of| of.metrics.acked_writes_lost.to_string(),
         |of| of.metrics.acked_writes_lost > 0,
     );
     number(
-        "time span of lost writes",
+        tr!("time span of lost writes"),
         |of| milliseconds(of.metrics.rpo_ms),
         |of| of.metrics.rpo_ms > 0,
     );
     number(
-        "longest time without service",
+        tr!("longest time without service"),
         |of| milliseconds(of.metrics.rto_ms),
         |of| of.metrics.rto_ms > 0,
     );
     number(
-        "stale reads",
-        |of| format!("{} of {}", of.metrics.stale_reads, of.metrics.reads),
+        tr!("stale reads"),
+        |of| tr!(context: "a part of a total", "{part} of {all}", part = of.metrics.stale_reads, all = of.metrics.reads),
         |of| of.metrics.stale_reads > 0,
     );
     number(
-        "answered",
+        tr!(context: "requests that a table counts", "answered"),
         |of| of.metrics.operations.ok.to_string(),
         |_| false,
     );
@@ -382,7 +424,7 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
     }));
     let truths = left.trial.truth.iter().zip(&right.trial.truth);
     rows.extend(truths.map(|(one, other)| OutcomeRow {
-        name: format!("{} in the end", one.key),
+        name: tr!(context: "a key’s last value", "{key} in the end", key = one.key),
         left: one.values.join(" | "),
         right: other.values.join(" | "),
         bad: (false, false),
@@ -393,7 +435,7 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
 /// "none", "339 ms", "30 s".
 fn milliseconds(ms: u64) -> String {
     match ms {
-        0 => "none".to_owned(),
+        0 => tr!(context: "no time at all", "none").to_owned(),
         ms => duration(ms * 1000),
     }
 }
@@ -401,11 +443,17 @@ fn milliseconds(ms: u64) -> String {
 fn standing(standing: &replication::fixes::Standing) -> String {
     let (checked, violations) = (standing.checked, standing.violations);
     match standing.state {
-        State::Unknown => "– not tested".to_owned(),
-        State::Kept => format!("✓ kept, {checked} checked"),
-        State::AtRisk => "! kept, and at risk".to_owned(),
-        State::Broken if violations <= checked => format!("✗ broken, {violations} of {checked}"),
-        State::Broken => format!("✗ broken, {violations} times"),
+        State::Unknown => tr!(context: "a promise", "– not tested").to_owned(),
+        State::Kept => {
+            trn!(context: "a promise", checked, "✓ kept, {checked} checked", "✓ kept, {checked} checked")
+        }
+        State::AtRisk => tr!(context: "a promise", "! kept, and at risk").to_owned(),
+        State::Broken if violations <= checked => {
+            tr!(context: "a promise", "✗ broken, {violations} of {checked}")
+        }
+        State::Broken => {
+            trn!(context: "a promise", violations, "✗ broken, {violations} times", "✗ broken, {violations} times")
+        }
     }
 }
 

@@ -3,32 +3,37 @@
 use replication::primitives::ids::OpId;
 use replication::scenario::ReadPolicy;
 use replication::trace::Action;
+use text::language::sentences;
+use text::tr;
 
 use crate::phrases::settings::reads_name;
 use crate::query::moment::Moment;
 
-/// Sentences that follow the one about the operation, each after a space.
+/// Sentences that follow the one about the operation.
 pub(super) fn words(moment: &Moment<'_>, op: OpId, action: Action) -> String {
     let (scenario, names) = (moment.run.scenario(), moment.names);
     let name = names.client(op.client);
-    let mut said = String::new();
+    let mut said = Vec::new();
     if let Some(handover) = scenario.handover(op) {
         let giver = names.client(handover.from.client);
-        let token = match handover.carries_token {
-            true => ", with the session token",
+        let with_token = match handover.carries_token {
+            true => tr!(", with the session token"),
             false => "",
         };
-        said += &format!(" {giver} has handed over to {name}{token}.");
+        said.push(tr!("{giver} has handed over to {name}{with_token}."));
     }
     if let Some(source) = scenario.refill_source(op) {
-        said += &format!(" That is what {name} saw of {}.", names.key(source));
+        said.push(tr!(
+            "That is what {name} saw of {key}.",
+            key = names.key(source)
+        ));
     }
     match (action, scenario.own_read_policy(op)) {
         (Action::Read { .. }, Some(ReadPolicy::Leader)) if moment.is_leaderless() => {}
         (Action::Read { .. }, Some(policy)) => {
-            said += &format!(" This read goes to {}.", reads_name(policy));
+            said.push(tr!("This read goes to {whom}.", whom = reads_name(policy)));
         }
         _ => {}
     }
-    said
+    sentences(&said)
 }

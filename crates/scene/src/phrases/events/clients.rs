@@ -3,7 +3,9 @@
 use replication::primitives::ids::{Change, Value};
 use replication::promise::explain::words::call;
 use replication::trace::{Action, Kind, Outcome};
+use text::tr;
 
+use crate::phrases::{added, full_stop};
 use crate::quantity::duration;
 use crate::query::moment::Moment;
 
@@ -15,9 +17,11 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             match action {
                 Action::Write { write, key, change } => {
                     let does = change_words(moment, names.key(key), change);
-                    format!("{name} {does} (#{}).", write.0)
+                    tr!(context: "who does what, and the number of the write", "{name} {does} (#{number}).", number = write.0)
                 }
-                Action::Read { keys } => format!("{name} reads {}.", moment.key_names(keys)),
+                Action::Read { keys } => {
+                    full_stop(&tr!("{name} reads {keys}", keys = moment.key_names(keys)))
+                }
             }
         }
         Kind::Saw {
@@ -25,47 +29,55 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             key,
             from,
             held,
-        } => format!(
-            "{} sees {}: {}, from {}.",
-            names.client(op.client),
-            names.key(key),
-            moment.held(held),
-            names.node(from)
+        } => tr!(
+            "{who} sees {key}: {value}, from {replica}.",
+            who = names.client(op.client),
+            key = names.key(key),
+            value = moment.held(held),
+            replica = names.node(from)
         ),
         Kind::Ended { op, outcome } => {
             let name = names.client(op.client);
             let write = moment.write_of(op);
-            let what = write.map_or("read".to_owned(), |write| format!("write #{}", write.0));
+            let request = match write {
+                Some(write) => {
+                    tr!(context: "noun: a client’s request", "write #{number}", number = write.0)
+                }
+                None => tr!(context: "noun: a client’s request", "read").to_owned(),
+            };
             match outcome {
                 Outcome::Written { .. } => {
-                    let number = write.map_or(String::new(), |write| format!(" for #{}", write.0));
-                    format!("{name} hears “done”{number}.")
+                    let for_write = write.map_or(String::new(), |write| {
+                        let number = write.0;
+                        added(&tr!(context: "after “hears “done””", "for #{number}"))
+                    });
+                    tr!("{name} hears “done”{for_write}.")
                 }
                 Outcome::Answered => return None,
-                Outcome::Refused => format!("{name}’s {what} was refused: nothing was done."),
-                Outcome::PositionLost => format!(
+                Outcome::Refused => tr!("{name}’s {request} was refused: nothing was done."),
+                Outcome::PositionLost => tr!(
                     "{name} is told that the position is lost: no replica still has what {name} saw."
                 ),
-                Outcome::Unknown if write.is_some() => format!(
-                    "{name}’s {what} got no answer in time. It may have happened, or may still happen."
+                Outcome::Unknown if write.is_some() => tr!(
+                    "{name}’s {request} got no answer in time. It may have happened, or may still happen."
                 ),
-                Outcome::Unknown => format!("{name}’s {what} got no answer in time."),
+                Outcome::Unknown => tr!("{name}’s {request} got no answer in time."),
             }
         }
         Kind::Evicted {
             client,
             node,
             lag_us,
-        } => format!(
-            "{} no longer reads from {}, which is {} behind.",
-            names.client(client),
-            names.node(node),
-            duration(lag_us)
+        } => tr!(
+            "{who} no longer reads from {replica}, which is {time} behind.",
+            who = names.client(client),
+            replica = names.node(node),
+            time = duration(lag_us)
         ),
-        Kind::LetBack { client, node } => format!(
-            "{} reads from {} again: it has caught up.",
-            names.client(client),
-            names.node(node)
+        Kind::LetBack { client, node } => tr!(
+            "{who} reads from {replica} again: it has caught up.",
+            who = names.client(client),
+            replica = names.node(node)
         ),
         _ => return None,
     };
@@ -75,12 +87,24 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
 /// "sets balance to 40", "takes 60 from balance".
 fn change_words(moment: &Moment<'_>, key: &str, change: Change) -> String {
     match change {
-        Change::Set(Value::Absent) => format!("clears {key}"),
-        Change::Set(value) => format!("sets {key} to {}", moment.value(value)),
-        Change::Add(by) if by < 0 => format!("takes {} from {key}", by.unsigned_abs()),
-        Change::Add(by) => format!("adds {by} to {key}"),
-        Change::Insert(item) => format!("puts {} into {key}", moment.item(item)),
-        Change::Remove(item) => format!("takes {} out of {key}", moment.item(item)),
-        Change::Call(function) => format!("sets {key} to {}", call(function)),
+        Change::Set(Value::Absent) => tr!(context: "after a client’s name", "clears {key}"),
+        Change::Set(value) => {
+            tr!(context: "after a client’s name", "sets {key} to {value}", value = moment.value(value))
+        }
+        Change::Add(by) if by < 0 => {
+            tr!(context: "after a client’s name; with a number", "takes {amount} from {key}", amount = by.unsigned_abs())
+        }
+        Change::Add(by) => {
+            tr!(context: "after a client’s name; with a number", "adds {by} to {key}")
+        }
+        Change::Insert(item) => {
+            tr!(context: "after a client’s name", "puts {item} into {key}", item = moment.item(item))
+        }
+        Change::Remove(item) => {
+            tr!(context: "after a client’s name", "takes {item} out of {key}", item = moment.item(item))
+        }
+        Change::Call(function) => {
+            tr!(context: "after a client’s name", "sets {key} to {value}", value = call(function))
+        }
     }
 }

@@ -1,6 +1,7 @@
 //! What a replica does with a version of a key, and with a write that it keeps for another replica.
 
 use replication::trace::{Kept, Kind};
+use text::tr;
 
 use crate::query::moment::Moment;
 
@@ -13,42 +14,58 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             newest,
             ..
         } => match newest {
-            true => format!("{} stored #{}.", name(node), write.0),
-            false => format!(
-                "{} got #{}, but keeps its own value, which is newer.",
-                name(node),
-                write.0
+            true => tr!(
+                "{who} stored #{number}.",
+                who = name(node),
+                number = write.0
+            ),
+            false => tr!(
+                "{who} got #{number}, but keeps its own value, which is newer.",
+                who = name(node),
+                number = write.0
             ),
         },
         Kind::Served {
             node, key, held, ..
-        } => format!(
-            "{} looked up {}: {}.",
-            name(node),
-            moment.names.key(key),
-            moment.held(held)
+        } => tr!(
+            "{who} looked up {key}: {value}.",
+            who = name(node),
+            key = moment.names.key(key),
+            value = moment.held(held)
         ),
         Kind::Acknowledged { op, write, .. } if moment.run.scenario().clients_coordinate() => {
-            format!(
-                "{} knows that enough copies have #{}.",
-                moment.names.client(op.client),
-                write.0
+            tr!(
+                "{who} knows that enough copies have #{number}.",
+                who = moment.names.client(op.client),
+                number = write.0
             )
         }
         Kind::Acknowledged { node, write, .. } => {
-            format!("{} says “done” for #{}.", name(node), write.0)
+            tr!(
+                "{who} says “done” for #{number}.",
+                who = name(node),
+                number = write.0
+            )
         }
         Kind::Doubted { node, of, gone } => match gone {
-            true => format!("{} considers {} down.", name(node), name(of)),
-            false => format!("{} hears that {} is back.", name(node), name(of)),
+            true => tr!(
+                "{who} considers {other} down.",
+                who = name(node),
+                other = name(of)
+            ),
+            false => tr!(
+                "{who} hears that {other} is back.",
+                who = name(node),
+                other = name(of)
+            ),
         },
         Kind::HintKept {
             node, home, write, ..
-        } => format!(
-            "{} keeps #{} for {}, which seems to be down.",
-            name(node),
-            write.0,
-            name(home)
+        } => tr!(
+            "{who} keeps #{number} for {home}, which seems to be down.",
+            who = name(node),
+            number = write.0,
+            home = name(home)
         ),
         Kind::HintGone {
             node,
@@ -59,17 +76,17 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
         } => {
             let (node, home, write) = (name(node), name(home), write.0);
             match expired {
-                true => format!("{node} drops the hint for {home} (#{write}): it is too old."),
-                false => format!("{node} has handed #{write} over to {home}."),
+                true => tr!("{node} drops the hint for {home} (#{write}): it is too old."),
+                false => tr!("{node} has handed #{write} over to {home}."),
             }
         }
         Kind::TombstoneGone {
             node, key, write, ..
-        } => format!(
-            "{} drops the tombstone of {} (#{}), which is too old. It no longer knows about the deletion.",
-            name(node),
-            moment.names.key(key),
-            write.0
+        } => tr!(
+            "{who} drops the tombstone of {key} (#{number}), which is too old. It no longer knows about the deletion.",
+            who = name(node),
+            key = moment.names.key(key),
+            number = write.0
         ),
         Kind::Conflict {
             node,
@@ -80,16 +97,16 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
         } => {
             let (there, came) = (there.0, came.0);
             let fate = match kept {
-                Kept::There => format!("#{there} stays, #{came} is dropped."),
-                Kept::Came => format!("#{came} wins, #{there} is dropped."),
-                Kept::Both => "both stay, side by side.".to_owned(),
-                Kept::Merged => "they are merged.".to_owned(),
-                Kept::Refused => format!("#{there} came first, and #{came} is refused."),
+                Kept::There => tr!("#{there} stays, #{came} is dropped."),
+                Kept::Came => tr!("#{came} wins, #{there} is dropped."),
+                Kept::Both => tr!("both stay, side by side.").to_owned(),
+                Kept::Merged => tr!("they are merged.").to_owned(),
+                Kept::Refused => tr!("#{there} came first, and #{came} is refused."),
             };
-            format!(
-                "At {}, #{there} and #{came} of {} are in conflict, as neither had seen the other: {fate}",
-                name(node),
-                moment.names.key(key)
+            tr!(
+                "At {replica}, #{there} and #{came} of {key} are in conflict, as neither had seen the other: {fate}",
+                replica = name(node),
+                key = moment.names.key(key)
             )
         }
         _ => return None,

@@ -1,7 +1,9 @@
 //! What happens to replicas, links and disks, and how they recover.
 
 use replication::trace::Kind;
+use text::tr;
 
+use crate::phrases::full_stop;
 use crate::phrases::places::{ahead, cut_off, places};
 use crate::quantity::{duration, moment as moment_of};
 use crate::query::moment::Moment;
@@ -13,59 +15,69 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
         Kind::Crashed {
             node,
             disk_lost: true,
-        } => format!("{} crashes, and its disk is lost too.", name(node)),
-        Kind::Crashed { node, .. } => format!("{} crashes; its memory is gone.", name(node)),
-        Kind::Restarted { node } => format!("{} starts again from its disk.", name(node)),
-        Kind::Paused { node } => format!("{} is paused: new messages wait.", name(node)),
+        } => tr!("{who} crashes, and its disk is lost too.", who = name(node)),
+        Kind::Crashed { node, .. } => tr!("{who} crashes; its memory is gone.", who = name(node)),
+        Kind::Restarted { node } => tr!("{who} starts again from its disk.", who = name(node)),
+        Kind::Paused { node } => tr!("{who} is paused: new messages wait.", who = name(node)),
         Kind::Resumed { node } => {
-            format!("{} goes on, and does not notice the pause.", name(node))
+            tr!(
+                "{who} goes on, and does not notice the pause.",
+                who = name(node)
+            )
         }
-        Kind::Skewed { node, by_us: 0 } => format!("{}’s clock is right again.", name(node)),
+        Kind::Skewed { node, by_us: 0 } => tr!("{who}’s clock is right again.", who = name(node)),
         Kind::Skewed { node, by_us } => {
-            format!("{}’s clock is {} from now on.", name(node), ahead(by_us))
+            tr!(
+                "{who}’s clock is {ahead_or_behind} from now on.",
+                who = name(node),
+                ahead_or_behind = ahead(by_us)
+            )
         }
         Kind::Cut {
             from,
             to,
             both_ways: true,
-        } => format!("{}.", cut_off(moment, from, to)),
+        } => full_stop(&cut_off(moment, from, to)),
         Kind::Cut { from, to, .. } => {
             let (from, to) = sides(from, to);
-            format!("All messages from {from} to {to} are lost from now on.")
+            tr!("All messages from {from} to {to} are lost from now on.")
         }
-        Kind::Healed { from, to } if from == to => "All links work again.".to_owned(),
+        Kind::Healed { from, to } if from == to => tr!("All links work again.").to_owned(),
         Kind::Healed { from, to } => {
             let (from, to) = sides(from, to);
-            format!("The links between {from} and {to} work again.")
+            tr!("The links between {from} and {to} work again.")
         }
         Kind::Slowed { from, to, by_us } => {
             let (from, to) = sides(from, to);
             match by_us {
-                0 => format!("Messages between {from} and {to} are as fast as usual again."),
+                0 => tr!("Messages between {from} and {to} are as fast as usual again."),
                 by_us => {
                     let longer = duration(by_us);
-                    format!("Messages between {from} and {to} take {longer} longer.")
+                    tr!("Messages between {from} and {to} take {longer} longer.")
                 }
             }
         }
         Kind::BackedUp { number, worked } => match worked {
-            true => format!("Backup {number} is made."),
-            false => format!("Backup {number} fails, and nobody is told."),
+            true => tr!("Backup {number} is made."),
+            false => tr!("Backup {number} fails, and nobody is told."),
         },
-        Kind::Restored { node, as_of } => format!(
-            "{}’s disk is replaced by a copy as of {}.",
-            name(node),
-            moment_of(as_of.0)
+        Kind::Restored { node, as_of } => tr!(
+            "{who}’s disk is replaced by a copy as of {time}.",
+            who = name(node),
+            time = moment_of(as_of.0)
         ),
         Kind::Ordered { node, forced } => match forced {
-            true => format!("Somebody orders {} to lead at once.", name(node)),
-            false => format!(
-                "Somebody orders a change of leader: {} is to lead once it has everything.",
-                name(node)
+            true => tr!("Somebody orders {who} to lead at once.", who = name(node)),
+            false => tr!(
+                "Somebody orders a change of leader: {who} is to lead once it has everything.",
+                who = name(node)
             ),
         },
         Kind::NothingToRestore { node } => {
-            format!("There is no backup to restore {} from.", name(node))
+            tr!(
+                "There is no backup to restore {who} from.",
+                who = name(node)
+            )
         }
         _ => return None,
     };

@@ -3,8 +3,10 @@
 use replication::primitives::ids::{NodeId, PartitionId, Place};
 use replication::scenario::{Ack, Backlog};
 use replication::trace::{Kind, MessageKind, Record};
+use text::tr;
 
 use super::logs::{entry, of};
+use crate::phrases::added;
 use crate::quantity::{duration, listed};
 use crate::query::moment::Moment;
 
@@ -20,85 +22,89 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
         _ => None,
     });
     let sentence = match record.kind {
-        Kind::Suspected { node, .. } if moment.has_many_leaders() => format!(
-            "{} can’t reach the node that puts writes in order, and asks to take over.",
-            name(node)
+        Kind::Suspected { node, .. } if moment.has_many_leaders() => tr!(
+            "{who} can’t reach the node that puts writes in order, and asks to take over.",
+            who = name(node)
         ),
         Kind::Promoted { node, .. } if moment.has_many_leaders() => {
-            format!("{} puts all writes in order from now on.", name(node))
-        }
-        Kind::SteppedDown { node, .. } if moment.has_many_leaders() => {
-            format!("{} no longer keeps the order of the writes.", name(node))
-        }
-        Kind::Suspected { node, .. } if crashed.is_some() && moment.options().notice_crashes => {
-            let who = if moment.structure.is_manager(node) {
-                "The "
-            } else {
-                ""
-            };
-            format!(
-                "{who}{} has noticed that {} crashed, and starts a failover.",
-                name(node),
-                crashed?
+            tr!(
+                "{who} puts all writes in order from now on.",
+                who = name(node)
             )
         }
-        Kind::Suspected { node, .. } if is_told_of_restart(moment, cause) => format!(
-            "The {} hears that the leader has restarted, and asks the replicas which writes they have.",
-            name(node)
+        Kind::SteppedDown { node, .. } if moment.has_many_leaders() => {
+            tr!(
+                "{who} no longer keeps the order of the writes.",
+                who = name(node)
+            )
+        }
+        Kind::Suspected { node, .. } if crashed.is_some() && moment.options().notice_crashes => {
+            let who = match moment.structure.is_manager(node) {
+                true => {
+                    tr!(context: "before a role such as manager or proxy", "The {role}", role = name(node))
+                }
+                false => name(node).to_owned(),
+            };
+            tr!(
+                "{who} has noticed that {other} crashed, and starts a failover.",
+                other = crashed?
+            )
+        }
+        Kind::Suspected { node, .. } if is_told_of_restart(moment, cause) => tr!(
+            "The {manager} hears that the leader has restarted, and asks the replicas which writes they have.",
+            manager = name(node)
         ),
         Kind::Suspected { node, .. } if moment.structure.is_manager(node) => {
             let then = match moment.structure.managers {
-                1 => "asks the other replicas which writes they have",
-                _ => "asks the other managers whether they can reach it",
+                1 => tr!("asks the other replicas which writes they have"),
+                _ => tr!("asks the other managers whether they can reach it"),
             };
-            format!(
-                "The {} has not heard from the leader for too long, and {then}.{}",
-                name(node),
-                long_wait(moment, node)
+            tr!(
+                "The {manager} has not heard from the leader for too long, and {then}.{next_sentence}",
+                manager = name(node),
+                next_sentence = long_wait(moment, node)
             )
         }
         Kind::Suspected {
             node,
             partition,
             epoch,
-        } => format!(
-            "{} has not heard from its leader{} for too long, and asks for epoch {epoch}.",
-            name(node),
-            of(partition)
+        } => tr!(
+            "{who} has not heard from its leader{of_partition} for too long, and asks for epoch {epoch}.",
+            who = name(node),
+            of_partition = of(partition)
         ),
         Kind::Promoted {
             node,
             partition,
             epoch,
             ..
-        } => format!(
-            "{} becomes leader{}, in epoch {epoch}.",
-            name(node),
-            of(partition)
+        } => tr!(
+            "{who} becomes leader{of_partition}, in epoch {epoch}.",
+            who = name(node),
+            of_partition = of(partition)
         ),
         Kind::SteppedDown {
             node,
             partition,
             epoch,
         } if led(moment, node, partition, epoch) => {
-            let why = match has_stepped_down(moment, record) {
-                true => "has not heard from a majority for too long",
-                false => "hands over",
-            };
-            format!(
-                "{} {why}, and no longer leads{}.",
-                name(node),
-                of(partition)
-            )
+            let (who, of_partition) = (name(node), of(partition));
+            match has_stepped_down(moment, record) {
+                true => tr!(
+                    "{who} has not heard from a majority for too long, and no longer leads{of_partition}."
+                ),
+                false => tr!("{who} hands over, and no longer leads{of_partition}."),
+            }
         }
         Kind::SteppedDown {
             node,
             partition,
             epoch,
-        } => format!(
-            "{} hears of epoch {epoch} and no longer leads{}.",
-            name(node),
-            of(partition)
+        } => tr!(
+            "{who} hears of epoch {epoch} and no longer leads{of_partition}.",
+            who = name(node),
+            of_partition = of(partition)
         ),
         Kind::Discarded {
             node,
@@ -111,60 +117,64 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
                 .iter()
                 .take_while(|later| later.cause == record.cause);
             let why = match at_once.any(is_promoted) {
-                true => "it has not applied it, and leads from now on",
-                false => "its new leader does not have it",
+                true => tr!("it has not applied it, and leads from now on"),
+                false => tr!("its new leader does not have it"),
             };
-            format!("{} discards {}: {why}.", name(node), entry(moment, write))
+            tr!(
+                "{who} discards {entry}: {why}.",
+                who = name(node),
+                entry = entry(moment, write)
+            )
         }
         Kind::Serving {
             node, partition, ..
         } if moment.run.settings().fencing.is_none()
             && moment.options().backlog == Backlog::AppliedFirst =>
         {
-            format!(
-                "{}{} has applied all that it had, and answers clients.",
-                name(node),
-                of(partition)
+            tr!(
+                "{who}{of_partition} has applied all that it had, and answers clients.",
+                who = name(node),
+                of_partition = of(partition)
             )
         }
         Kind::Serving {
             node,
             partition,
             epoch,
-        } => format!(
-            "{}{} has waited until all older leases are over, and answers clients in epoch {epoch}.",
-            name(node),
-            of(partition)
+        } => tr!(
+            "{who}{of_partition} has waited until all older leases are over, and answers clients in epoch {epoch}.",
+            who = name(node),
+            of_partition = of(partition)
         ),
-        Kind::LeaseLost { node, partition } if has_short_leases(moment) => format!(
-            "{}{} stops saying “done”, because its lease is over before the next heartbeat. Leases must be longer than the time between two heartbeats.",
-            name(node),
-            of(partition)
+        Kind::LeaseLost { node, partition } if has_short_leases(moment) => tr!(
+            "{who}{of_partition} stops saying “done”, because its lease is over before the next heartbeat. Leases must be longer than the time between two heartbeats.",
+            who = name(node),
+            of_partition = of(partition)
         ),
-        Kind::LeaseLost { node, partition } => format!(
-            "{}{} has not heard from a majority for too long. Its lease is over, and it stops saying “done”.",
-            name(node),
-            of(partition)
+        Kind::LeaseLost { node, partition } => tr!(
+            "{who}{of_partition} has not heard from a majority for too long. Its lease is over, and it stops saying “done”.",
+            who = name(node),
+            of_partition = of(partition)
         ),
-        Kind::LeaseRegained { node, partition } => format!(
-            "{}{} hears from a majority again, and answers clients.",
-            name(node),
-            of(partition)
+        Kind::LeaseRegained { node, partition } => tr!(
+            "{who}{of_partition} hears from a majority again, and answers clients.",
+            who = name(node),
+            of_partition = of(partition)
         ),
-        Kind::FellBack { node, partition } if moment.options().ack_each_write => format!(
-            "{}{} stops waiting for its followers for one write, and says “done” alone.",
-            name(node),
-            of(partition)
+        Kind::FellBack { node, partition } if moment.options().ack_each_write => tr!(
+            "{who}{of_partition} stops waiting for its followers for one write, and says “done” alone.",
+            who = name(node),
+            of_partition = of(partition)
         ),
-        Kind::FellBack { node, partition } => format!(
-            "{}{} stops waiting for its followers: from now on, it says “done” alone.",
-            name(node),
-            of(partition)
+        Kind::FellBack { node, partition } => tr!(
+            "{who}{of_partition} stops waiting for its followers: from now on, it says “done” alone.",
+            who = name(node),
+            of_partition = of(partition)
         ),
-        Kind::BackInSync { node, partition } => format!(
-            "{}{} waits for its followers again.",
-            name(node),
-            of(partition)
+        Kind::BackInSync { node, partition } => tr!(
+            "{who}{of_partition} waits for its followers again.",
+            who = name(node),
+            of_partition = of(partition)
         ),
         Kind::Standby {
             node,
@@ -172,14 +182,14 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
             of: standby,
             connected,
         } => {
-            let (node, of, standby) = (name(node), of(partition), name(standby));
+            let (node, of_partition, standby) = (name(node), of(partition), name(standby));
             match connected {
-                true => format!("{node}{of} considers {standby} connected."),
+                true => tr!("{node}{of_partition} considers {standby} connected."),
                 false if crashed == Some(standby) => {
-                    format!("{node}{of} considers {standby} down: its connection has closed.")
+                    tr!("{node}{of_partition} considers {standby} down: its connection has closed.")
                 }
-                false => format!(
-                    "{node}{of} considers {standby} down: it has not answered for too long."
+                false => tr!(
+                    "{node}{of_partition} considers {standby} down: it has not answered for too long."
                 ),
             }
         }
@@ -188,7 +198,7 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
             partition,
             members,
         } => {
-            let (leader, of) = (name(node), of(partition));
+            let (leader, of_partition) = (name(node), of(partition));
             let names: Vec<&str> = moment
                 .structure
                 .replicas()
@@ -197,14 +207,17 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
                 .collect();
             let then = match moment.run.settings().ack {
                 Ack::InSync { min, .. } if members.count_ones() < u32::from(min) => {
-                    format!("That is too few: {leader} takes no writes.")
+                    tr!("That is too few: {leader} takes no writes.")
                 }
                 _ if names.len() == 1 || moment.options().ack_leader_alone => {
-                    format!("{leader} says “done” alone.")
+                    tr!("{leader} says “done” alone.")
                 }
-                _ => "“Done” waits for each of them.".to_owned(),
+                _ => tr!("“Done” waits for each of them.").to_owned(),
             };
-            format!("The in-sync set{of} is now {}. {then}", listed(&names))
+            tr!(
+                "The in-sync set{of_partition} is now {who}. {then}",
+                who = listed(&names)
+            )
         }
         _ => return None,
     };
@@ -216,16 +229,21 @@ fn of_chain(moment: &Moment<'_>, record: &Record) -> Option<String> {
     let members = moment.chain(record.seq.index() + 1)?;
     let name = |node| moment.names.node(node);
     Some(match record.kind {
-        Kind::Promoted { node, .. } => format!("{} becomes the head of the chain.", name(node)),
-        Kind::SteppedDown { node, .. } => format!("{} is no longer the head.", name(node)),
-        Kind::Discarded { node, write, .. } => format!(
-            "{} discards {}: the chain does not have it.",
-            name(node),
-            entry(moment, write)
+        Kind::Promoted { node, .. } => {
+            tr!("{who} becomes the head of the chain.", who = name(node))
+        }
+        Kind::SteppedDown { node, .. } => tr!("{who} is no longer the head.", who = name(node)),
+        Kind::Discarded { node, write, .. } => tr!(
+            "{who} discards {entry}: the chain does not have it.",
+            who = name(node),
+            entry = entry(moment, write)
         ),
         Kind::InSync { .. } => {
             let names: Vec<&str> = members.into_iter().map(name).collect();
-            format!("From head to tail, the chain is now {}.", listed(&names))
+            tr!(
+                "From head to tail, the chain is now {replicas}.",
+                replicas = listed(&names)
+            )
         }
         _ => return None,
     })
@@ -276,10 +294,10 @@ fn long_wait(moment: &Moment<'_>, manager: NodeId) -> String {
     let wait_us = network.slow_round_trip_us(Place::Node(manager), moment.structure);
     match wait_us.min(settings.failure_timeout_us) {
         0..1_000_000 => String::new(),
-        us => format!(
-            " A slow answer can take {}, so it waits that long.",
-            duration(us)
-        ),
+        us => added(&tr!(
+            "A slow answer can take {time}, so it waits that long.",
+            time = duration(us)
+        )),
     }
 }
 

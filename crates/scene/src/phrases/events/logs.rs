@@ -3,63 +3,72 @@
 use replication::primitives::ids::{PartitionId, Position, WriteId};
 use replication::scenario::Ack;
 use replication::trace::Kind;
+use text::tr;
 
+use crate::phrases::added;
 use crate::query::moment::Moment;
 
 pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
     let name = |node| moment.names.node(node);
     let sentence = match *kind {
         Kind::Persisted { node, write, .. } => {
-            format!("{} persisted {}.", name(node), entry(moment, write))
+            tr!(
+                "{who} persisted {entry}.",
+                who = name(node),
+                entry = entry(moment, write)
+            )
         }
         Kind::Applied {
             node,
             partition,
             position,
         } => {
-            let upto = up_to(moment, partition, position);
-            format!("{} now shows {upto}.", name(node))
+            let writes = up_to(moment, partition, position);
+            tr!("{who} now shows {writes}.", who = name(node))
         }
         Kind::Committed {
             node,
             partition,
             position,
         } => {
-            let upto = up_to(moment, partition, position);
+            let writes = up_to(moment, partition, position);
             let is_set = matches!(moment.run.settings().ack, Ack::InSync { .. });
             let who = if is_set && moment.options().ack_high_watermark {
-                "the in-sync set"
+                tr!("the in-sync set")
             } else {
-                "a majority"
+                tr!("a majority")
             };
-            format!("{} knows that {who} has {upto}.", name(node))
+            tr!(
+                "{replica} knows that {who} has {writes}.",
+                replica = name(node)
+            )
         }
         Kind::Trimmed {
             node,
             partition,
             position,
-        } => format!(
-            "{} drops its log{} up to entry {}. A replica that needs these entries gets a snapshot.",
-            name(node),
-            of(moment, partition),
-            position.index
+        } => tr!(
+            "{who} drops its log{of_partition} up to entry {number}. A replica that needs these entries gets a snapshot.",
+            who = name(node),
+            of_partition = of(moment, partition),
+            number = position.index
         ),
         Kind::Installed {
             node,
             partition,
             position,
         } => {
-            let upto = up_to(moment, partition, position);
-            format!("{} installs a snapshot of {upto}.", name(node))
+            let writes = up_to(moment, partition, position);
+            tr!("{who} installs a snapshot of {writes}.", who = name(node))
         }
         Kind::Stopped {
             node,
             partition,
             position,
-        } => format!(
-            "{} can’t apply {}, which is in another version’s format: it stops.",
-            name(node),
-            entry_at(moment, partition, position)
+        } => tr!(
+            "{who} can’t apply {entry}, which is in another version’s format: it stops.",
+            who = name(node),
+            entry = entry_at(moment, partition, position)
         ),
         Kind::Evaluated {
             node,
@@ -67,23 +76,23 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             position,
             key,
             value,
-        } => format!(
-            "{} runs {} itself: {} is {} there.",
-            name(node),
-            entry_at(moment, partition, position),
-            moment.names.key(key),
-            moment.value(value)
+        } => tr!(
+            "{who} runs {entry} itself: {key} is {value} there.",
+            who = name(node),
+            entry = entry_at(moment, partition, position),
+            key = moment.names.key(key),
+            value = moment.value(value)
         ),
         Kind::Recognised {
             node,
             write,
             earlier,
             ..
-        } => format!(
-            "{} already has #{}, with the same idempotency key as #{}, and writes nothing new.",
-            name(node),
-            earlier.0,
-            write.0
+        } => tr!(
+            "{who} already has #{earlier}, with the same idempotency key as #{number}, and writes nothing new.",
+            who = name(node),
+            earlier = earlier.0,
+            number = write.0
         ),
         _ => return None,
     };
@@ -94,23 +103,28 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
 pub(super) fn of(moment: &Moment<'_>, partition: PartitionId) -> String {
     match moment.structure.partitions {
         0 | 1 => String::new(),
-        _ => format!(" of partition {}", partition.0 + 1),
+        _ => added(
+            &tr!(context: "after a replica’s name, “leader”, “leads”, “log” or “everything”", "of partition {number}", number = partition.0 + 1),
+        ),
     }
 }
 
 /// "everything up to #3": each partition has a log of its own.
 pub(super) fn up_to(moment: &Moment<'_>, partition: PartitionId, position: Position) -> String {
-    let of = of(moment, partition);
+    let of_partition = of(moment, partition);
     match write_at(moment, partition, position) {
-        Some(write) => format!("everything{of} up to #{}", write.0),
-        None => format!("everything{of} up to entry {} of the log", position.index),
+        Some(write) => tr!("everything{of_partition} up to #{number}", number = write.0),
+        None => tr!(
+            "everything{of_partition} up to entry {number} of the log",
+            number = position.index
+        ),
     }
 }
 
 fn entry_at(moment: &Moment<'_>, partition: PartitionId, position: Position) -> String {
     match write_at(moment, partition, position) {
         Some(write) => format!("#{}", write.0),
-        None => format!("entry {}", position.index),
+        None => tr!(context: "of a log", "entry {number}", number = position.index),
     }
 }
 
@@ -121,7 +135,7 @@ fn write_at(moment: &Moment<'_>, partition: PartitionId, position: Position) -> 
 pub(super) fn entry(moment: &Moment<'_>, write: Option<WriteId>) -> String {
     match write {
         Some(write) => format!("#{}", write.0),
-        None if moment.has_many_leaders() => "an empty entry".to_owned(),
-        None => "its leader’s first entry".to_owned(),
+        None if moment.has_many_leaders() => tr!("an empty entry").to_owned(),
+        None => tr!("its leader’s first entry").to_owned(),
     }
 }

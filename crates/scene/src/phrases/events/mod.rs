@@ -4,6 +4,8 @@ use replication::primitives::ids::OpId;
 use replication::primitives::late::Late;
 use replication::run::Run;
 use replication::trace::{Action, Kind, Record, Seq};
+use text::language::sentences;
+use text::tr;
 
 use crate::phrases::settings::changed;
 use crate::quantity::duration;
@@ -118,10 +120,10 @@ pub(crate) fn unflushed(
     node: replication::primitives::ids::NodeId,
     as_of: replication::primitives::time::SimTime,
 ) -> String {
-    format!(
-        "{} last flushed its disk at {}: what came after that is gone there.",
-        moment.names.node(node),
-        crate::quantity::moment(as_of.0)
+    tr!(
+        "{who} last flushed its disk at {time}: what came after that is gone there.",
+        who = moment.names.node(node),
+        time = crate::quantity::moment(as_of.0)
     )
 }
 
@@ -146,7 +148,10 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
             let more = LATER
                 .get(arrive)
                 .map(|it| (it.application)(moment, *op, *action));
-            Some(clients::words(moment, kind)? + &more.unwrap_or_default())
+            Some(sentences(&[
+                clients::words(moment, kind)?,
+                more.unwrap_or_default(),
+            ]))
         }
         Kind::Saw { .. } | Kind::Ended { .. } | Kind::Evicted { .. } | Kind::LetBack { .. } => {
             clients::words(moment, kind)
@@ -198,7 +203,7 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         Kind::Changed { script } => Some((LATER.get(arrive)?.changed)(moment, *script)),
         Kind::Rested { since } => {
             let quiet = duration(record.at.since_us(*since));
-            Some(format!("Nothing has changed for {quiet}."))
+            Some(tr!("Nothing has changed for {quiet}."))
         }
     }
 }

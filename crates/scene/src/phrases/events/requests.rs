@@ -2,6 +2,7 @@
 
 use replication::primitives::ids::Place;
 use replication::trace::{Kind, MessageKind, Record};
+use text::tr;
 
 use super::{leaders, messages};
 use crate::query::moment::Moment;
@@ -27,23 +28,27 @@ fn asked(moment: &Moment<'_>, message: &Message) -> Option<String> {
     };
     let from_client = matches!(message.from, Place::Client(_));
     (is_request && from_client).then(|| {
-        let what = messages::what(moment, message);
+        let request = messages::what(moment, message);
         let (from, to) = (moment.place(message.from), moment.place(message.to));
-        format!("{what} goes from {from} to {to}.")
+        tr!("{request} goes from {from} to {to}.")
     })
 }
 
 fn turned_away(moment: &Moment<'_>, message: &Message) -> Option<String> {
-    let why = match message.kind {
+    let does = match message.kind {
         MessageKind::NotLeader if moment.run.scenario().is_chain() => {
-            "is not at that end of the chain"
+            tr!(context: "said of a replica", "is not at that end of the chain")
         }
-        MessageKind::NotLeader if moment.has_logs() => "does not lead",
-        MessageKind::NotLeader => "takes no requests now",
-        MessageKind::Refused if moment.has_many_leaders() => "refuses the request",
-        MessageKind::Refused => "reaches too few copies",
+        MessageKind::NotLeader if moment.has_logs() => {
+            tr!(context: "said of a replica", "does not lead")
+        }
+        MessageKind::NotLeader => tr!(context: "said of a replica", "takes no requests now"),
+        MessageKind::Refused if moment.has_many_leaders() => {
+            tr!(context: "said of a replica", "refuses the request")
+        }
+        MessageKind::Refused => tr!(context: "said of a replica", "reaches too few copies"),
         _ => return None,
     };
     let (from, to) = (moment.place(message.from), moment.place(message.to));
-    Some(format!("{to} hears that {from} {why}."))
+    Some(tr!("{to} hears that {from} {does}."))
 }

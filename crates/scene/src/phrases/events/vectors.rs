@@ -1,6 +1,8 @@
 //! The vectors of writes, and the writes that wait for others.
 
 use replication::trace::{Kind, Record};
+use text::language::sentences;
+use text::tr;
 
 use super::clients;
 use crate::query::moment::Moment;
@@ -11,24 +13,26 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
         Kind::Stored { newest: true, .. } => {
             let (node, write, vector) = moment.stored_vector(record)?;
             let (name, value) = (moment.names.node(node), moment.written(write));
-            Some(format!("{name} stored #{}: {value} {vector}.", write.0))
+            let value = tr!("{value} {vector}");
+            let number = tr!("{number}: {value}", number = write.0);
+            Some(tr!("{name} stored #{number}."))
         }
         Kind::Saw { held, .. } if moment.has_version_vectors() => {
             let vector = moment.version_vector(held.version?)?;
             let seen = clients::words(moment, &record.kind)?;
-            Some(format!("{seen} Its version is {vector}."))
+            Some(sentences(&[seen, tr!("Its version is {vector}.")]))
         }
         Kind::Delivered => {
             let held = moment.held_back_by(record)?;
             let (name, write) = (moment.names.node(held.node), moment.number(held.write));
             let awaited = held.awaited.map(|write| moment.number(write));
-            let awaited = awaited.unwrap_or_else(|| "an earlier write".to_owned());
+            let awaited = awaited.unwrap_or_else(|| tr!("an earlier write").to_owned());
             Some(match held.stamp {
-                Some(stamp) => format!(
-                    "{name} holds back {write} {}: it waits for {awaited}.",
-                    moment.vector(&stamp)
+                Some(stamp) => tr!(
+                    "{name} holds back {write}: it waits for {awaited}.",
+                    write = format!("{write} {}", moment.vector(&stamp))
                 ),
-                None => format!(
+                None => tr!(
                     "{name} does not take {write} yet: it waits for {awaited}, which the writer knows."
                 ),
             })
