@@ -4,6 +4,7 @@ use std::fmt;
 
 use text::escape::quoted;
 use text::phrase::listed;
+use text::tr;
 
 use crate::{LessonChapter, Question, QuestionKind, QuestionVersion, SEED_MAX};
 
@@ -41,7 +42,7 @@ impl QuestionSeries {
     /// What people call it.
     pub fn title(self) -> String {
         match self {
-            QuestionSeries::Usual => "Quorums and consistency".to_owned(),
+            QuestionSeries::Usual => tr!("Quorums and consistency").to_owned(),
             QuestionSeries::Kind(kind) => kind.title().to_owned(),
             QuestionSeries::Chapter(it) => format!("{}. {}", it.number(), it.title()),
         }

@@ -1,25 +1,72 @@
 //! The chapters of the lessons: which questions each asks, and which paragraph teaches an answer.
 
+use text::language::tr_in;
+use text::msg;
+
 use crate::QuestionKind::{self, *};
 
 /// The name of each chapter in addresses, its title, and the kinds that take turns in it.
 const CHAPTERS: [(&str, &str, &[QuestionKind]); 12] = [
-    ("why-copies", "Why copies?", &[Survival]),
-    ("done", "What does “done” mean?", &[Done]),
-    ("lag", "A copy is late", &[Lag]),
-    ("sessions", "Never back in time", &[Session]),
-    ("failover", "The leader fails", &[Failover]),
-    ("catching-up", "Copies catch up", &[CatchUp]),
-    ("many-leaders", "Two leaders", &[Conflict]),
-    ("no-leader", "No leader", &[Read, Quorum]),
-    ("healing", "Copies heal", &[Repair]),
-    ("consistency", "How consistent?", &[Promise, Consistency]),
+    (
+        "why-copies",
+        msg!(context: "title of a chapter", "Why copies?"),
+        &[Survival],
+    ),
+    (
+        "done",
+        msg!(context: "title of a chapter", "What does “done” mean?"),
+        &[Done],
+    ),
+    (
+        "lag",
+        msg!(context: "title of a chapter", "A copy is late"),
+        &[Lag],
+    ),
+    (
+        "sessions",
+        msg!(context: "title of a chapter", "Never back in time"),
+        &[Session],
+    ),
+    (
+        "failover",
+        msg!(context: "title of a chapter", "The leader fails"),
+        &[Failover],
+    ),
+    (
+        "catching-up",
+        msg!(context: "title of a chapter", "Copies catch up"),
+        &[CatchUp],
+    ),
+    (
+        "many-leaders",
+        msg!(context: "title of a chapter", "Two leaders"),
+        &[Conflict],
+    ),
+    (
+        "no-leader",
+        msg!(context: "title of a chapter", "No leader"),
+        &[Read, Quorum],
+    ),
+    (
+        "healing",
+        msg!(context: "title of a chapter", "Copies heal"),
+        &[Repair],
+    ),
+    (
+        "consistency",
+        msg!(context: "title of a chapter", "How consistent?"),
+        &[Promise, Consistency],
+    ),
     (
         "trade-offs",
-        "One leader, many or none",
+        msg!(context: "title of a chapter", "One leader, many or none"),
         &[Done, Conflict, Quorum, Failover],
     ),
-    ("choosing", "Review a design", &QuestionKind::ALL),
+    (
+        "choosing",
+        msg!(context: "title of a chapter", "Review a design"),
+        &QuestionKind::ALL,
+    ),
 ];
 
 /// A chapter of the lessons.
@@ -47,7 +94,7 @@ impl LessonChapter {
 
     /// Its title.
     pub fn title(self) -> &'static str {
-        CHAPTERS[self.0].1
+        tr_in("title of a chapter", CHAPTERS[self.0].1)
     }
 
     /// Its number, from 1.

@@ -3,6 +3,7 @@
 use serde::Serialize;
 use text::escape::quoted;
 use text::number::grouped;
+use text::{tr, trn};
 
 use crate::dice::Dice;
 use crate::{ClassSeed, Question, QuestionKind, QuestionVersion};
@@ -41,7 +42,7 @@ pub struct Variant {
     pub questions: Vec<Question>,
 }
 
-/// What stands for the names if there is only a count.
+/// What stands for the names if there is only a count. Seeds depend on these words, so they are never translated.
 pub fn numbered(count: usize) -> Vec<String> {
     Vec::from_iter((1..=count).map(|number| format!("Variant {number}")))
 }
@@ -57,18 +58,21 @@ impl ClassPlan {
     pub fn check(&self, students: usize) -> Result<(), String> {
         if !(1..=TITLE_CHARS_MAX).contains(&self.title.trim().chars().count()) {
             let title = quoted(&self.title);
-            return Err(format!(
-                "the title {title} is not allowed: it needs 1 to {TITLE_CHARS_MAX} characters"
+            return Err(tr!(
+                "the title {title} is not allowed: it needs 1 to {most} characters",
+                most = TITLE_CHARS_MAX
             ));
         }
         if self.kinds.is_empty() {
-            return Err("at least one kind of question is needed".to_owned());
+            return Err(tr!("at least one kind of question is needed").to_owned());
         }
         let each = self.kinds.len() * self.each;
         if students * each > QUESTIONS_MAX {
-            let [students, most] = [students, QUESTIONS_MAX].map(|count| grouped(count as u64));
-            return Err(format!(
-                "{students} students with {each} questions each are not allowed: at most {most} questions in all"
+            let [count, most] = [students, QUESTIONS_MAX].map(|count| grouped(count as u64));
+            return Err(trn!(
+                students,
+                "{count} student with {each} questions is not allowed: at most {most} questions in all",
+                "{count} students with {each} questions each are not allowed: at most {most} questions in all"
             ));
         }
         Ok(())
@@ -80,9 +84,8 @@ impl ClassPlan {
         let new = ClassSeed { version, ..old };
         let differs = |kind| matches!(kind, &QuestionKind::Consistency | &QuestionKind::Promise);
         (old != new && self.kinds.iter().any(differs)).then(|| {
-            format!(
-                "the seed {old} gives the questions of version {}. For a new quiz, the seed {new} gives fairer ones",
-                old.version.number()
+            tr!("the seed {old} gives the questions of version {version}. For a new quiz, the seed {new} gives fairer ones",
+                version = old.version.number()
             )
         })
     }

@@ -3,6 +3,7 @@
 /// How often [`Dice::until`] tries. The rarest facts take some thousand tries.
 const TRIES_MAX: u32 = 1 << 20;
 
+#[derive(Clone)]
 pub struct Dice(u64);
 
 impl Dice {

@@ -14,6 +14,9 @@
 //!
 //! Each kind draws its key evenly among the choices, and has facts that fit it. So the choices alone tell nothing.
 //! All versions draw facts in the same way. They differ in the sizes, and in which facts fit.
+//!
+//! A question's words are in the language in use. Its facts, its proofs, the order of its choices and its key are the same in
+//! every language. The questions of a class, and their files, must be made [`text::language::in_english`].
 
 #![forbid(unsafe_code)]
 

@@ -1,6 +1,8 @@
 //! A question, as plain data.
 
 use serde::{Serialize, Serializer};
+use text::language::tr_in;
+use text::{msg, tr};
 
 use crate::dice::Dice;
 use crate::drawing::Illustration;
@@ -40,18 +42,27 @@ pub enum QuestionKind {
 
 /// The name and the title of each kind.
 const NAMES: [(&str, &str); QuestionKind::ALL.len()] = [
-    ("read", "Reads"),
-    ("consistency", "Histories"),
-    ("quorum", "Quorums"),
-    ("promise", "Promises"),
-    ("survival", "Broken machines"),
-    ("done", "Acknowledgements"),
-    ("lag", "Lag"),
-    ("session", "Sessions"),
-    ("failover", "Failover"),
-    ("catch-up", "Catching up"),
-    ("conflict", "Conflicts"),
-    ("repair", "Read repair"),
+    ("read", msg!(context: "kind of question", "Reads")),
+    (
+        "consistency",
+        msg!(context: "kind of question", "Histories"),
+    ),
+    ("quorum", msg!(context: "kind of question", "Quorums")),
+    ("promise", msg!(context: "kind of question", "Promises")),
+    (
+        "survival",
+        msg!(context: "kind of question", "Broken machines"),
+    ),
+    (
+        "done",
+        msg!(context: "kind of question", "Acknowledgements"),
+    ),
+    ("lag", msg!(context: "kind of question", "Lag")),
+    ("session", msg!(context: "kind of question", "Sessions")),
+    ("failover", msg!(context: "kind of question", "Failover")),
+    ("catch-up", msg!(context: "kind of question", "Catching up")),
+    ("conflict", msg!(context: "kind of question", "Conflicts")),
+    ("repair", msg!(context: "kind of question", "Read repair")),
 ];
 
 impl QuestionKind {
@@ -85,7 +96,7 @@ impl QuestionKind {
 
     /// What people call it.
     pub fn title(self) -> &'static str {
-        NAMES[self as usize].1
+        tr_in("kind of question", NAMES[self as usize].1)
     }
 
     /// The kind of this name.
@@ -125,7 +136,7 @@ pub struct Question {
     pub terms: &'static [DefinedTerm],
 }
 
-/// A term that a question uses.
+/// A term that a question uses, in English.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct DefinedTerm {
@@ -133,6 +144,13 @@ pub struct DefinedTerm {
     pub name: &'static str,
     /// Its definition.
     pub means: &'static str,
+}
+
+impl DefinedTerm {
+    /// The term and its definition, in the language in use.
+    pub fn shown(&self) -> (&'static str, &'static str) {
+        (tr_in("technical term", self.name), tr(self.means))
+    }
 }
 
 /// A possible answer.
@@ -168,7 +186,7 @@ pub struct Evidence {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Witness {
-    /// A run, in the text form.
+    /// A run, in the text form. It is English in every language.
     Run(String),
     /// An order that explains a history, or one for each person who reads.
     Orders(Vec<Vec<usize>>),

@@ -3,6 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
+use text::tr;
+
 use crate::SEED_MAX;
 
 /// Which questions the seeds give. Once a version is released, its facts, choices and keys never change.
@@ -56,7 +58,10 @@ impl FromStr for ClassSeed {
         });
         let prefix = QuestionVersion::NEWEST.prefix();
         seed.ok_or_else(|| {
-            format!("a whole number from 0 to {SEED_MAX}, alone or after “{prefix}”")
+            tr!(
+                "a whole number from 0 to {most}, alone or after “{prefix}”",
+                most = SEED_MAX
+            )
         })
     }
 }

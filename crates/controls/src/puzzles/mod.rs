@@ -11,6 +11,8 @@ use replication::promise::PromiseId;
 use replication::scenario::{PuzzleReason, Scenario};
 use scene::board::{PuzzleBoard, board, finding};
 use serde_json::json;
+use text::language::{sentences, title, told};
+use text::{tr, trn};
 
 use crate::links::address::{Address, LinkedMoment, StorySource};
 use levels::Grade;
@@ -85,7 +87,9 @@ impl PuzzleSession {
                 None => {
                     self.go_back_to(0);
                     self.has_moved = false;
-                    return Err("The moves in this link don’t fit the puzzle, so it starts again.");
+                    return Err(tr!(
+                        "The moves in this link don’t fit the puzzle, so it starts again."
+                    ));
                 }
             }
         }
@@ -264,40 +268,57 @@ impl PuzzleSession {
 
     /// The headline, and the sentence below it.
     pub fn caption(&self) -> (String, String) {
-        let (game, why) = (&self.game, &self.game.puzzle().why);
+        let (game, why) = (&self.game, told(&self.game.puzzle().why));
         if game.position().is_won {
             let played = game.played().len() as u32;
             let score = match game.best() {
-                Outlook::Wins { moves } if moves == played => ". Nothing is shorter.".to_owned(),
-                Outlook::Wins { moves } => format!(". The best is {moves}."),
-                _ => ".".to_owned(),
+                Outlook::Wins { moves } if moves == played => tr!("Nothing is shorter.").to_owned(),
+                Outlook::Wins { moves } => tr!(context: "the fewest moves", "The best is {moves}."),
+                _ => String::new(),
             };
-            return (format!("Solved in {}{score}", moves(played)), why.clone());
+            let solved = trn!(
+                played,
+                "Solved in {played} move.",
+                "Solved in {played} moves."
+            );
+            return (sentences(&[solved, score]), why.to_owned());
         }
         if self.mark().is_some() {
-            let why = format!("{why} The computer tried every order of moves, and none works.");
-            return ("Right: it can’t be done.".to_owned(), why.trim().to_owned());
+            let why = sentences(&[
+                why,
+                tr!("The computer tried every order of moves, and none works."),
+            ]);
+            return (
+                tr!("Right: it can’t be done.").to_owned(),
+                why.trim().to_owned(),
+            );
         }
-        (self.task.clone(), self.story.clone())
+        (title(&self.task).to_owned(), told(&self.story).to_owned())
     }
 
     /// The answer to what the visitor has just asked or said.
     pub fn answer(&self) -> Option<String> {
-        let but = self.chosen().and_then(|it| it.but.as_deref());
+        let but = self.chosen().and_then(|it| it.but.as_deref()).map(told);
         if self.mark().is_some() || but.is_none() && self.is_choosing() {
             return None;
         }
         Some(match (self.asked?, self.game.best(), self.pointed()) {
             (Asked::Claim(_), Outlook::Wins { moves: best }, _) => {
-                let can = format!("It can be done, in {}. Keep trying.", moves(best));
-                but.map_or(can.clone(), |but| format!("{but} {can}"))
+                let can = trn!(
+                    best,
+                    "It can be done, in {best} move. Keep trying.",
+                    "It can be done, in {best} moves. Keep trying."
+                );
+                sentences(&[but.unwrap_or_default(), &can])
             }
-            _ if but.is_some() => format!("That is not the reason. {}", but?),
-            (_, _, Some(Pointed::Move(_))) => "Next, tap what is marked in yellow.".to_owned(),
-            (_, _, Some(Pointed::Undo)) => "There is no way from here. Undo a move.".to_owned(),
-            (_, _, Some(Pointed::Claim)) => "Perhaps it can’t be done.".to_owned(),
+            _ if but.is_some() => sentences(&[tr!("That is not the reason."), but?]),
+            (_, _, Some(Pointed::Move(_))) => tr!("Next, tap what is marked in yellow.").to_owned(),
+            (_, _, Some(Pointed::Undo)) => {
+                tr!("There is no way from here. Undo a move.").to_owned()
+            }
+            (_, _, Some(Pointed::Claim)) => tr!("Perhaps it can’t be done.").to_owned(),
             (_, Outlook::Stopped { .. }, _) => finding(&self.game),
-            _ => "The computer is still thinking…".to_owned(),
+            _ => tr!("The computer is still thinking…").to_owned(),
         })
     }
 
@@ -324,19 +345,12 @@ impl PuzzleSession {
     }
 
     fn address_of(&self, run: Scenario) -> String {
-        let told = run.with("/story", json!(self.game.puzzle().why));
+        let explained = run.with("/story", json!(self.game.puzzle().why));
         let address = Address {
-            story: StorySource::Text(told.unwrap_or(run).document.to_string()),
+            story: StorySource::Text(explained.unwrap_or(run).document.to_string()),
             at: Some(LinkedMoment::Broken),
             ..Address::default()
         };
         address.to_string()
-    }
-}
-
-fn moves(count: u32) -> String {
-    match count {
-        1 => "1 move".to_owned(),
-        _ => format!("{count} moves"),
     }
 }

@@ -3,6 +3,8 @@
 use replication::explore::game::Game;
 use replication::scenario::{ClientOperation, Does, ProtocolKind, Scenario};
 use scene::stage::draws_proxy;
+use text::language::in_english;
+use text::{msg, tr, trn};
 
 /// A rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,69 +22,89 @@ pub fn travel(game: &Game, before: Option<&Game>) -> PuzzleRule {
         // The messages of a proxy that is not drawn look like those of people.
         let has_hidden_proxy = level.structure.proxy().is_some() && !draws_proxy(level);
         match game.requests_arrive_at_once() && !has_hidden_proxy {
-            true => "People’s messages arrive by themselves.",
-            false => "People’s messages wait for your tap too.",
+            true => msg!("People’s messages arrive by themselves."),
+            false => msg!("People’s messages wait for your tap too."),
         }
     };
     PuzzleRule {
-        words: words(game).to_owned(),
+        words: tr(words(game)).to_owned(),
         is_new: before.is_some_and(|it| words(it) != words(game)),
     }
 }
 
 /// The other rules of a game, compared with those of the level `before`, if there is one.
 pub fn rules(game: &Game, before: Option<&Game>) -> Vec<PuzzleRule> {
-    let mut all = sentences(game);
-    let old = before.map(sentences);
-    let (now, then) = (game.puzzle(), before.unwrap_or(game).puzzle());
-    if then.crashes > 0 && now.crashes == 0 {
-        all.push("No copy crashes here.".to_owned());
-    }
-    if then.cuts > 0 && now.cuts == 0 {
-        all.push("No message is lost here.".to_owned());
-    }
-    let rule = |words: String| PuzzleRule {
-        is_new: old.as_ref().is_some_and(|old| !old.contains(&words)),
+    let old = in_english(|| before.map(sentences));
+    let english = in_english(|| with_changes(game, before));
+    let rule = |(words, english)| PuzzleRule {
+        is_new: old.as_ref().is_some_and(|old| !old.contains(english)),
         words,
     };
-    all.into_iter().map(rule).collect()
+    let all = with_changes(game, before).into_iter();
+    all.zip(&english).map(rule).collect()
+}
+
+/// The rules of a game, and what the level before allowed and this one does not.
+fn with_changes(game: &Game, before: Option<&Game>) -> Vec<String> {
+    let mut all = sentences(game);
+    let (now, then) = (game.puzzle(), before.unwrap_or(game).puzzle());
+    if then.crashes > 0 && now.crashes == 0 {
+        all.push(tr!("No copy crashes here.").to_owned());
+    }
+    if then.cuts > 0 && now.cuts == 0 {
+        all.push(tr!("No message is lost here.").to_owned());
+    }
+    all
 }
 
 fn sentences(game: &Game) -> Vec<String> {
     let (puzzle, level) = (game.puzzle(), game.position().run.scenario());
     let structure = &level.structure;
     let is_leaderless = structure.kind == ProtocolKind::Leaderless;
-    let mut all = vec!["Tap a button or a message.".to_owned()];
+    let mut all = vec![tr!("Tap a button or a message.").to_owned()];
     if !is_leaderless && writes(level) > 1 {
-        all.push("Messages of one log keep their order, and others can overtake.".to_owned());
+        all.push(tr!("Messages of one log keep their order, and others can overtake.").to_owned());
     } else if is_leaderless || puzzle.elections > 0 {
-        all.push("A message can overtake another one.".to_owned());
+        all.push(tr!("A message can overtake another one.").to_owned());
     }
     if !is_leaderless && structure.keys > 1 {
-        all.push("The squares at a copy are its log.".to_owned());
+        all.push(tr!("The squares at a copy are its log.").to_owned());
     }
     if structure.partitions > 1 {
-        all.push("A read is one message for each partition.".to_owned());
+        all.push(tr!("A read is one message for each partition.").to_owned());
     }
     if game.applying_is_a_move() {
-        all.push("A follower shows a write only when you tap Apply.".to_owned());
+        all.push(tr!("A follower shows a write only when you tap Apply.").to_owned());
     }
     all.extend(match puzzle.crashes {
         0 => None,
-        1 => Some("You may crash one copy.".to_owned()),
-        count => Some(format!("You may crash a copy {count} times.")),
+        count => Some(trn!(
+            count,
+            "You may crash one copy.",
+            "You may crash a copy {count} times."
+        )),
     });
     all.extend(match (puzzle.elections, puzzle.crashes) {
         (0, _) => None,
-        (1, 0) => Some("You may start one election, without a crash.".to_owned()),
-        (1, _) => Some("After a crash, you may start one election.".to_owned()),
-        (count, 0) => Some(format!("You may start {count} elections, without a crash.")),
-        (count, _) => Some(format!("After a crash, you may start {count} elections.")),
+        (count, 0) => Some(trn!(
+            count,
+            "You may start one election, without a crash.",
+            "You may start {count} elections, without a crash."
+        )),
+        (count, _) => Some(trn!(
+            count,
+            "After a crash, you may start one election.",
+            "After a crash, you may start {count} elections."
+        )),
     });
+    let button = tr!(context: "button that loses a message", "Cut");
     all.extend(match puzzle.cuts {
         0 => None,
-        1 => Some("With Cut, you may lose one message.".to_owned()),
-        count => Some(format!("With Cut, you may lose {count} messages.")),
+        count => Some(trn!(
+            count,
+            "With {button}, you may lose one message.",
+            "With {button}, you may lose {count} messages."
+        )),
     });
     all
 }

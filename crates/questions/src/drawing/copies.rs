@@ -1,6 +1,6 @@
 //! A row of copies, and the people who ask them.
 
-use super::{Centre, ColourName, Illustration, Line, Pill, WIDTH, ink_on};
+use super::{Centre, ColourName, Illustration, Line, Pill, WIDTH, ink_on, letters};
 
 /// How far a copy reaches above and below its middle.
 pub const REACH: i32 = 24;
@@ -86,6 +86,6 @@ impl CopyRow {
 
 /// What somebody does or gets, in the middle of the picture.
 pub fn person(picture: &mut Illustration, y: i32, hue: ColourName, pill: Pill, words: &str) {
-    let width = 32 + 9 * words.chars().count() as i32;
+    let width = 32 + 9 * letters(words);
     picture.pill((WIDTH / 2, y), (width, 34), hue, pill, words);
 }

@@ -30,6 +30,17 @@ fn ink_on(colour: ColourName) -> ColourName {
     }
 }
 
+/// How wide a text is, in Latin letters. A Chinese character counts as two.
+pub fn letters(words: &str) -> i32 {
+    let each = words.chars().map(|it| 1 + i32::from(it >= '\u{2e80}'));
+    each.sum()
+}
+
+/// A font size for a place that has room for so many letters of this size. A long translation gets a smaller one.
+pub fn fitting(size: i32, room: i32, words: &str) -> i32 {
+    (size * room / letters(words).max(room)).max(size * 2 / 3)
+}
+
 /// The middle of something, from the left and from the top.
 pub type Centre = (i32, i32);
 
@@ -111,9 +122,10 @@ impl Illustration {
         self.lettered(at, 14, "ink", look, words);
     }
 
-    /// Text that begins at a point.
+    /// Text that begins at a point, at the left of a row.
     pub(crate) fn label(&mut self, at: Centre, words: &str) {
-        self.lettered(at, 13, "ink", " text-anchor=\"start\"", words);
+        let size = fitting(13, 20, words);
+        self.lettered(at, size, "ink", " text-anchor=\"start\"", words);
     }
 
     fn lettered(&mut self, (x, y): Centre, size: i32, colour: ColourName, look: &str, words: &str) {

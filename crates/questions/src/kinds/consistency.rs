@@ -1,6 +1,8 @@
 //! Is this history linearizable, sequential or causal? The crate `history` judges it.
 
 use history::{Budget, Consistency, Judge, Report, Verdict};
+use text::language::sentences;
+use text::{msg, tr};
 
 use super::lanes::{self, DURATION_MIN, END, LaneOperation, Marks};
 use super::{CHOICES, Facts, KEYS, Setting, term};
@@ -14,18 +16,24 @@ use crate::{
 const MODELS: [(Consistency, &str, &str); 3] = [
     (
         Consistency::Linearizable,
-        "Linearizable",
-        "It is not linearizable. No order of the marked operations fits both their times and their values.",
+        msg!("Linearizable"),
+        msg!(
+            "It is not linearizable. No order of the marked operations fits both their times and their values."
+        ),
     ),
     (
         Consistency::Sequential,
-        "Sequential, not linearizable",
-        "It is not sequential. No order of the marked operations fits both each person’s order and the values.",
+        msg!("Sequential, not linearizable"),
+        msg!(
+            "It is not sequential. No order of the marked operations fits both each person’s order and the values."
+        ),
     ),
     (
         Consistency::Causal,
-        "Causal, not sequential",
-        "It is not causal. A marked read misses a write that came before it, by what people did and saw.",
+        msg!("Causal, not sequential"),
+        msg!(
+            "It is not causal. A marked read misses a write that came before it, by what people did and saw."
+        ),
     ),
 ];
 /// Where each of them is taught.
@@ -34,29 +42,37 @@ const LESSONS: [Paragraph; 3] = [
     Paragraph::Sequential,
     Paragraph::Causal,
 ];
-const NONE: &str = "Not even causal";
+const NONE: &str = msg!("Not even causal");
 /// A lane has room for this many operations.
 const LANE_MAX: usize = 3;
 const TERMS: &[DefinedTerm] = &[
     term(
-        "Valid order",
-        "Each read returns the last write to its key before it in this order, or 0 if there is none.",
+        msg!(context: "technical term", "Valid order"),
+        msg!(
+            "Each read returns the last write to its key before it in this order, or 0 if there is none."
+        ),
     ),
     term(
-        "Sequential",
-        "All operations have a valid order that keeps each person’s own order.",
+        msg!(context: "technical term", "Sequential"),
+        msg!("All operations have a valid order that keeps each person’s own order."),
     ),
     term(
-        "Linearizable",
-        "All operations have a valid order that keeps real time: if a bar ends before another begins, it comes first.",
+        msg!(context: "technical term", "Linearizable"),
+        msg!(
+            "All operations have a valid order that keeps real time: if a bar ends before another begins, it comes first."
+        ),
     ),
     term(
-        "Causal",
-        "For each person, all writes and that person’s reads have a valid order with causes first. People’s orders may differ.",
+        msg!(context: "technical term", "Causal"),
+        msg!(
+            "For each person, all writes and that person’s reads have a valid order with causes first. People’s orders may differ."
+        ),
     ),
     term(
-        "Causes",
-        "The causes of an operation are the same person’s earlier operations, the write that it reads, and all their causes.",
+        msg!(context: "technical term", "Causes"),
+        msg!(
+            "The causes of an operation are the same person’s earlier operations, the write that it reads, and all their causes."
+        ),
     ),
 ];
 
@@ -75,21 +91,25 @@ pub fn question(version: QuestionVersion, seed: u64, dice: &mut Dice) -> Questio
     });
     let words = MODELS.iter().map(|(_, words, _)| *words).chain([NONE]);
     let choices = words.enumerate().map(|(choice, words)| AnswerChoice {
-        words: words.to_owned(),
+        words: tr(words).to_owned(),
         evidence: match choice >= key && key < MODELS.len() {
             true if choice == key && key > 0 => both_halves(&operations, key),
             true => kept(&operations, key),
             false => broken(&operations, choice.min(MODELS.len() - 1)),
         },
     });
-    let start = ["x starts", "x and y start"][keys - 1];
+    let start = match keys {
+        1 => tr!("x starts at 0."),
+        _ => tr!("x and y start at 0."),
+    };
     Question {
         kind: QuestionKind::Consistency,
         seed,
-        ask: "How consistent is this history?",
-        given: format!(
-            "{start} at 0. “x = 1” is a write. A bar lasts from a request to its answer."
-        ),
+        ask: tr!("How consistent is this history?"),
+        given: sentences(&[
+            start,
+            tr!("“x = 1” is a write. A bar lasts from a request to its answer."),
+        ]),
         picture: lanes::over_time(&operations, Marks::Nothing),
         choices: choices.collect(),
         key,
@@ -252,7 +272,7 @@ fn broken(operations: &[LaneOperation], model: usize) -> Evidence {
     let ((model, _, words), lesson) = (MODELS[model], LESSONS[model]);
     let witness = witness(operations, model);
     Evidence {
-        words: words.to_owned(),
+        words: tr(words).to_owned(),
         picture: lanes::over_time(operations, Marks::Witness(&witness)),
         proof: Some(Witness::Witness(witness)),
         asked: None,
@@ -264,7 +284,7 @@ fn broken(operations: &[LaneOperation], model: usize) -> Evidence {
 fn both_halves(operations: &[LaneOperation], model: usize) -> Evidence {
     let (kept, broken) = (kept(operations, model), broken(operations, model - 1));
     Evidence {
-        words: format!("{} {}", broken.words, kept.words),
+        words: sentences(&[&broken.words, &kept.words]),
         asked: Some(broken.picture),
         ..kept
     }
@@ -282,19 +302,25 @@ fn kept(operations: &[LaneOperation], model: usize) -> Evidence {
     };
     let (words, picture, orders) = match model {
         Consistency::Linearizable => (
-            "It is linearizable. Each operation can take effect at its number, within its bar.",
+            tr!(
+                "It is linearizable. Each operation can take effect at its number, within its bar."
+            ),
             lanes::over_time(operations, Marks::Moments(&order())),
             vec![order()],
         ),
         Consistency::Sequential => (
-            "It is sequential. The numbered order ignores time, keeps each person’s order, and explains every read.",
+            tr!(
+                "It is sequential. The numbered order ignores time, keeps each person’s order, and explains every read."
+            ),
             lanes::over_time(operations, Marks::Order(&order())),
             vec![order()],
         ),
         _ => {
             let views = views(operations);
             (
-                "It is causal. People may see the writes in different orders, if causes come first.",
+                tr!(
+                    "It is causal. People may see the writes in different orders, if causes come first."
+                ),
                 lanes::views(operations, &views),
                 views.into_iter().map(|(_, order)| order).collect(),
             )

@@ -1,8 +1,10 @@
 //! The pictures of a history: a lane for each person, and a bar for each operation.
 
 use serde::Serialize;
+use text::language::{joined, sentences};
+use text::tr;
 
-use super::PEOPLE;
+use super::{PEOPLE, shown_name};
 use crate::drawing::{Centre, ColourName, HEIGHT, HUES, INITIAL, Illustration, Line, Pill, WIDTH};
 
 /// The last moment of a history.
@@ -40,13 +42,18 @@ impl LaneOperation {
     fn words(self) -> String {
         match self.writes {
             true => format!("{} = {}", self.key, self.value),
-            false => format!("reads {}: {}", self.key, self.value),
+            false => {
+                tr!(context: "short label in a picture", "reads {key}: {value}", key = self.key, value = self.value)
+            }
         }
     }
 
     fn told(self) -> String {
-        let verb = if self.writes { "writes " } else { "" };
-        format!("{} {verb}{}", PEOPLE[self.person], self.words())
+        let (who, key, value) = (shown_name(PEOPLE[self.person]), self.key, self.value);
+        match self.writes {
+            true => tr!("{who} writes {key} = {value}"),
+            false => tr!("{who} reads {key}: {value}"),
+        }
     }
 
     fn draw(self, picture: &mut Illustration, at: Centre, size: Centre) {
@@ -67,20 +74,32 @@ fn x_of(time: usize) -> i32 {
     (WIDTH - END as i32 * PIXELS_PER_TIME) / 2 + time as i32 * PIXELS_PER_TIME
 }
 
-fn told(history: &[LaneOperation], places: &[usize], between: &str) -> String {
-    Vec::from_iter(places.iter().map(|place| history[*place].told())).join(between)
+fn told(history: &[LaneOperation], places: &[usize]) -> Vec<String> {
+    Vec::from_iter(places.iter().map(|place| history[*place].told()))
+}
+
+fn told_in_order(history: &[LaneOperation], order: &[usize]) -> String {
+    joined(&told(history, order), &|first, next| {
+        tr!("{first}, then {next}")
+    })
 }
 
 pub fn over_time(history: &[LaneOperation], marks: Marks<'_>) -> Illustration {
     let mut picture = Illustration::new(match marks {
         Marks::Nothing => {
-            let each = history
-                .iter()
-                .map(|it| format!("From {} to {}, {}.", it.begins, it.ends, it.told()));
-            Vec::from_iter(each).join(" ")
+            let each = history.iter().map(|it| {
+                let (start_time, end_time, event) = (it.begins, it.ends, it.told());
+                tr!("From {start_time} to {end_time}, {event}.")
+            });
+            sentences(&Vec::from_iter(each))
         }
-        Marks::Witness(places) => format!("These are marked: {}.", told(history, places, "; ")),
-        Marks::Order(order) | Marks::Moments(order) => told(history, order, ", then ") + ".",
+        Marks::Witness(places) => {
+            let operations = joined(&told(history, places), &|a, b| tr!("{a}; {b}"));
+            tr!("These are marked: {operations}.")
+        }
+        Marks::Order(order) | Marks::Moments(order) => {
+            tr!("{clause}.", clause = told_in_order(history, order))
+        }
     });
     let people = history.iter().map(|it| it.person + 1).max().unwrap_or(1);
     let y_of = |person: usize| (2 * person as i32 + 1) * AXIS_Y / (2 * people as i32) + 4;
@@ -92,7 +111,12 @@ pub fn over_time(history: &[LaneOperation], marks: Marks<'_>) -> Illustration {
         picture.stroke(&String::from_iter(grid), "wire", Line::Thin)
     });
     picture.arrow((x_of(0), AXIS_Y), (x_of(END), AXIS_Y), "wire", Line::Solid);
-    picture.text((x_of(END) - 20, AXIS_Y + 13), 13, "ink-2", "time");
+    picture.text(
+        (x_of(END) - 20, AXIS_Y + 13),
+        13,
+        "ink-2",
+        tr!(context: "label of an axis", "time"),
+    );
     let numbered: Vec<Centre> = match marks {
         Marks::Nothing | Marks::Witness(_) => Vec::new(),
         Marks::Order(order) => order.iter().map(|place| middle(&history[*place])).collect(),
@@ -110,7 +134,7 @@ pub fn over_time(history: &[LaneOperation], marks: Marks<'_>) -> Illustration {
         picture.line(pair[0], pair[1], "ink-2", Line::Thin);
     }
     for (person, name) in PEOPLE[..people].iter().enumerate() {
-        picture.heading((x_of(0) + 3, y_of(person) - 30), name);
+        picture.heading((x_of(0) + 3, y_of(person) - 30), shown_name(name));
     }
     for (place, operation) in history.iter().enumerate() {
         let (at, width) = (
@@ -153,17 +177,16 @@ fn moments(history: &[LaneOperation], order: &[usize]) -> Vec<i32> {
 pub fn views(history: &[LaneOperation], views: &[(usize, Vec<usize>)]) -> Illustration {
     const IN_A_ROW: i32 = 3;
     let each = views.iter().map(|(person, order)| {
-        format!(
-            "For {}: {}.",
-            PEOPLE[*person],
-            told(history, order, ", then ")
-        )
+        let (who, operations) = (shown_name(PEOPLE[*person]), told_in_order(history, order));
+        tr!(context: "how a person sees it", "For {who}: {operations}.")
     });
-    let mut picture = Illustration::new(Vec::from_iter(each).join(" "));
+    let mut picture = Illustration::new(sentences(&Vec::from_iter(each)));
     let pitch = HEIGHT / views.len() as i32;
     for (number, (person, order)) in (0..).zip(views) {
         let top = number * pitch + (pitch - 90) / 2;
-        picture.heading((10, top + 12), &format!("{}’s order", PEOPLE[*person]));
+        let who = shown_name(PEOPLE[*person]);
+        let heading = tr!(context: "sequence of operations", "{who}’s order");
+        picture.heading((10, top + 12), &heading);
         for (step, place) in (0..).zip(order) {
             let (x, y) = (72 + step % IN_A_ROW * 116, top + 38 + step / IN_A_ROW * 32);
             if step > 0 {

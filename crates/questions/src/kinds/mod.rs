@@ -8,17 +8,31 @@ pub mod quorum;
 pub mod read;
 
 use serde::Serialize;
+use text::language::tr_in;
+use text::msg;
 
 use crate::DefinedTerm;
 
 /// How many choices a question has.
 pub const CHOICES: usize = 4;
-const PEOPLE: [&str; 3] = ["Mia", "Noah", "Zoe"];
-const COPIES: [&str; 7] = ["Oslo", "Lima", "Pune", "Kobe", "Baku", "Cork", "Suva"];
+const PEOPLE: [&str; 3] = [
+    msg!(context: "name of a person or a city", "Mia"),
+    msg!(context: "name of a person or a city", "Noah"),
+    msg!(context: "name of a person or a city", "Zoe"),
+];
+const COPIES: [&str; 7] = [
+    msg!(context: "name of a person or a city", "Oslo"),
+    msg!(context: "name of a person or a city", "Lima"),
+    msg!(context: "name of a person or a city", "Pune"),
+    msg!(context: "name of a person or a city", "Kobe"),
+    msg!(context: "name of a person or a city", "Baku"),
+    msg!(context: "name of a person or a city", "Cork"),
+    msg!(context: "name of a person or a city", "Suva"),
+];
 const KEYS: [char; 3] = ['x', 'y', 'z'];
 const DOWN: DefinedTerm = term(
-    "Down",
-    "A copy that is down does not answer, and no other machine stands in for it.",
+    msg!(context: "technical term", "Down"),
+    msg!("A copy that is down does not answer, and no other machine stands in for it."),
 );
 
 /// All that decides the answer. Programs read it as JSON.
@@ -46,14 +60,19 @@ const fn term(name: &'static str, means: &'static str) -> DefinedTerm {
     DefinedTerm { name, means }
 }
 
-/// The names of these copies.
+/// The names of these copies, as they are written in a run.
 fn names(copies: &[usize]) -> Vec<&'static str> {
     copies.iter().map(|copy| COPIES[*copy]).collect()
 }
 
-/// "1 copy" or "2 copies".
-fn copies(count: usize) -> String {
-    text::number::count(count as u64, "copy", "copies")
+/// The name of a person or a city, as it is shown.
+fn shown_name(written: &str) -> &str {
+    tr_in("name of a person or a city", written)
+}
+
+/// The names of these copies, as they are shown.
+fn shown_names(copies: &[usize]) -> Vec<&'static str> {
+    names(copies).into_iter().map(shown_name).collect()
 }
 
 /// The first lines of a run in the text form.

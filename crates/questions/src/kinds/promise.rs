@@ -5,8 +5,10 @@
 //! read returns all that its copy has.
 
 use serde::Serialize;
+use text::language::{in_english, sentences, tr_in};
+use text::{msg, tr};
 
-use super::{CHOICES, COPIES, Facts, KEYS, PEOPLE, Setting, run_head, term};
+use super::{CHOICES, COPIES, Facts, KEYS, PEOPLE, Setting, run_head, shown_name, term};
 use crate::dice::Dice;
 use crate::drawing::{HEIGHT, HUES, INITIAL, Illustration, Line, Pill};
 use crate::{
@@ -30,74 +32,80 @@ struct Guarantee {
 const GUARANTEES: [Guarantee; CHOICES] = [
     Guarantee {
         name: "read_your_writes",
-        title: "Read your writes",
+        title: msg!(context: "technical term", "Read your writes"),
         follows_writes: true,
         binds_writes: false,
-        kept: "Nobody misses their own write.",
+        kept: msg!("Nobody misses their own write."),
     },
     Guarantee {
         name: "monotonic_reads",
-        title: "Monotonic reads",
+        title: msg!(context: "technical term", "Monotonic reads"),
         follows_writes: false,
         binds_writes: false,
-        kept: "Nobody reads a new value and then the old one.",
+        kept: msg!("Nobody reads a new value and then the old one."),
     },
     Guarantee {
         name: "monotonic_writes",
-        title: "Monotonic writes",
+        title: msg!(context: "technical term", "Monotonic writes"),
         follows_writes: true,
         binds_writes: true,
-        kept: "Each copy gets a person’s writes in their order.",
+        kept: msg!("Each copy gets a person’s writes in their order."),
     },
     Guarantee {
         name: "writes_follow_reads",
-        title: "Writes follow reads",
+        title: msg!(context: "technical term", "Writes follow reads"),
         follows_writes: false,
         binds_writes: true,
-        kept: "No copy gets a write before what its writer had read.",
+        kept: msg!("No copy gets a write before what its writer had read."),
     },
 ];
 
 const PROMISE: DefinedTerm = term(
-    "Promise",
-    "One of four session guarantees (client-centric models). Each person is one session.",
+    msg!(context: "technical term", "Promise"),
+    msg!("One of four session guarantees (client-centric models). Each person is one session."),
 );
 const TERMS_FOR_KEYS: &[DefinedTerm] = &[
     PROMISE,
     term(
         GUARANTEES[0].title,
-        "After a person has written a key, their reads of that key return that write.",
+        msg!("After a person has written a key, their reads of that key return that write."),
     ),
     term(
         GUARANTEES[1].title,
-        "After a person has read a write, their reads of that key never return an older value.",
+        msg!(
+            "After a person has read a write, their reads of that key never return an older value."
+        ),
     ),
     term(
         GUARANTEES[2].title,
-        "A copy gets a write only after all earlier writes of the same person, also those to other keys.",
+        msg!(
+            "A copy gets a write only after all earlier writes of the same person, also those to other keys."
+        ),
     ),
     term(
         GUARANTEES[3].title,
-        "A copy gets a write only after all writes that its writer had read before, also those to other keys.",
+        msg!(
+            "A copy gets a write only after all writes that its writer had read before, also those to other keys."
+        ),
     ),
 ];
 const TERMS_FOR_SET: &[DefinedTerm] = &[
     PROMISE,
     term(
         GUARANTEES[0].title,
-        "A read shows all items that the same person has added before.",
+        msg!("A read shows all items that the same person has added before."),
     ),
     term(
         GUARANTEES[1].title,
-        "A read shows all items that the same person has read before.",
+        msg!("A read shows all items that the same person has read before."),
     ),
     term(
         GUARANTEES[2].title,
-        "A copy gets an item only after all items that the same person had added before it.",
+        msg!("A copy gets an item only after all items that the same person had added before it."),
     ),
     term(
         GUARANTEES[3].title,
-        "A copy gets an item only after all items that its writer had read before adding it.",
+        msg!("A copy gets an item only after all items that its writer had read before adding it."),
     ),
 ];
 
@@ -172,16 +180,16 @@ pub fn question(version: QuestionVersion, seed: u64, dice: &mut Dice) -> Questio
         (failures == 1 && tested >= 3).then_some((story, failure))
     });
     let (why, marked) = (broken.why(&story, failure), picture(&story, Some(failure)));
-    let run = run(&story, broken, failure, &why);
+    let run = in_english(|| run(&story, broken, failure));
     let choices = GUARANTEES
         .iter()
         .enumerate()
         .map(|(choice, it)| AnswerChoice {
-            words: it.title.to_owned(),
+            words: tr_in("technical term", it.title).to_owned(),
             evidence: Evidence {
                 words: match choice == key {
                     true => why.clone(),
-                    false => format!("{} But {why}", it.kept),
+                    false => sentences(&[tr(it.kept), &tr!("But {sentence}", sentence = why)]),
                 },
                 picture: marked.clone(),
                 proof: Some(Witness::Run(run.clone())),
@@ -191,18 +199,22 @@ pub fn question(version: QuestionVersion, seed: u64, dice: &mut Dice) -> Questio
         });
     let (given, terms) = match is_set {
         true => (
-            "The only data item is a set, the cart. It starts empty. Time runs down, and a stripe shows that a copy has an item.",
+            tr!(
+                "The only data item is a set, the cart. It starts empty. Time runs down, and a stripe shows that a copy has an item."
+            ),
             TERMS_FOR_SET,
         ),
         false => (
-            "Time runs down, and all keys start at 0. A stripe shows that a copy has a write. A promise can break at a copy even if no read shows it.",
+            tr!(
+                "Time runs down, and all keys start at 0. A stripe shows that a copy has a write. A promise can break at a copy even if no read shows it."
+            ),
             TERMS_FOR_KEYS,
         ),
     };
     Question {
         kind: QuestionKind::Promise,
         seed,
-        ask: "Which promise broke in this run?",
+        ask: tr!("Which promise broke in this run?"),
         given: given.to_owned(),
         picture: picture(&story, None),
         choices: choices.collect(),
@@ -309,21 +321,34 @@ impl Guarantee {
     }
 
     fn why(&self, story: &PromiseStory, failure: Test) -> String {
-        let person = PEOPLE[story.steps[failure.earlier].person];
-        let (writes, writing) = story.verb();
-        let verb = if self.follows_writes { writes } else { "reads" };
+        let who = shown_name(PEOPLE[story.steps[failure.earlier].person]);
         let (old, new) = (story.what(failure.earlier), story.what(failure.later));
         if !self.binds_writes {
-            return format!("{person} {verb} {old}, and later reads {new}.");
+            return match (self.follows_writes, story.is_set) {
+                (true, true) => tr!("{who} adds {old}, and later reads {new}."),
+                (true, false) => tr!("{who} writes {old}, and later reads {new}."),
+                (false, _) => tr!("{who} reads {old}, and later reads {new}."),
+            };
         }
-        let copy = COPIES[story.steps[failure.effect].copy];
+        let copy = shown_name(COPIES[story.steps[failure.effect].copy]);
         let missed = match story.is_set {
             true => failure.known.to_string(),
             false => old.clone(),
         };
-        format!(
-            "{person} {verb} {old} before {writing} {new}, and {copy} gets {new} without {missed}."
-        )
+        match (self.follows_writes, story.is_set) {
+            (true, true) => {
+                tr!("{who} adds {old} before adding {new}, and {copy} gets {new} without {missed}.")
+            }
+            (true, false) => tr!(
+                "{who} writes {old} before writing {new}, and {copy} gets {new} without {missed}."
+            ),
+            (false, true) => tr!(
+                "{who} reads {old} before adding {new}, and {copy} gets {new} without {missed}."
+            ),
+            (false, false) => tr!(
+                "{who} reads {old} before writing {new}, and {copy} gets {new} without {missed}."
+            ),
+        }
     }
 }
 
@@ -376,14 +401,6 @@ impl PromiseStory {
         })
     }
 
-    /// The word for a write, in two forms.
-    fn verb(&self) -> (&'static str, &'static str) {
-        match self.is_set {
-            true => ("adds", "adding"),
-            false => ("writes", "writing"),
-        }
-    }
-
     /// What a step writes or reads: "x = 1", or in a set "x" and "{x, y}".
     fn what(&self, place: usize) -> String {
         let step = self.steps[place];
@@ -399,16 +416,17 @@ impl PromiseStory {
 
     fn told(&self, place: usize) -> String {
         let (step, what) = (self.steps[place], self.what(place));
-        let (person, copy) = (PEOPLE[step.person], COPIES[step.copy]);
+        let [who, copy] = [PEOPLE[step.person], COPIES[step.copy]].map(shown_name);
         match step.action {
-            Action::Write => format!("{person} {} {what} at {copy}.", self.verb().0),
-            Action::Read => format!("{person} reads {what} at {copy}."),
-            Action::Arrival => format!("{what} reaches {copy}."),
+            Action::Write if self.is_set => tr!("{who} adds {what} at {copy}."),
+            Action::Write => tr!("{who} writes {what} at {copy}."),
+            Action::Read => tr!("{who} reads {what} at {copy}."),
+            Action::Arrival => tr!("{what} reaches {copy}."),
         }
     }
 }
 
-fn run(story: &PromiseStory, broken: &Guarantee, failure: Test, why: &str) -> String {
+fn run(story: &PromiseStory, broken: &Guarantee, failure: Test) -> String {
     let mut run = if story.is_set {
         let (title, copies) = (broken.title, COPIES[..COPY_COUNT].join(", "));
         format!("version 1\ntitle {title}\nleaders {copies}  merge\nstart cart = {{}}\n")
@@ -435,7 +453,7 @@ fn run(story: &PromiseStory, broken: &Guarantee, failure: Test, why: &str) -> St
             (Action::Arrival, true) => format!("cart = {what} reaches {copy}\n"),
         };
         if place == failure.effect {
-            run += &format!("say {why}\n");
+            run += &format!("say {}\n", broken.why(story, failure));
         }
     }
     run + &format!("expect broken {}\n", broken.name)
@@ -446,7 +464,7 @@ fn picture(story: &PromiseStory, failure: Option<Test>) -> Illustration {
     const TOP: i32 = 26;
     let steps = &story.steps;
     let told = (0..steps.len()).map(|place| story.told(place));
-    let mut picture = Illustration::new(Vec::from_iter(told).join(" "));
+    let mut picture = Illustration::new(sentences(&Vec::from_iter(told)));
     let x_of = |copy: usize| 106 + 100 * copy as i32;
     let y_of =
         |place: usize| TOP + (2 * place as i32 + 1) * (HEIGHT - TOP) / (2 * steps.len() as i32);
@@ -466,7 +484,7 @@ fn picture(story: &PromiseStory, failure: Option<Test>) -> Illustration {
         picture.halo((180, y_of(place)), (354, 31));
     }
     for (copy, name) in COPIES[..COPY_COUNT].iter().enumerate() {
-        picture.bold((x_of(copy), 13), 14, "ink", name);
+        picture.bold((x_of(copy), 13), 14, "ink", shown_name(name));
         let column = format!("M{} {TOP}V{HEIGHT}h30V{TOP}z", x_of(copy) - 15);
         picture.shape(&column, "sunken", "rule");
     }
@@ -481,10 +499,19 @@ fn picture(story: &PromiseStory, failure: Option<Test>) -> Illustration {
     for (place, step) in steps.iter().enumerate() {
         let (x, y, what) = (x_of(step.copy), y_of(place), story.what(place));
         let (pill, words) = match step.action {
-            Action::Write if story.is_set => (Pill::Filled, format!("adds {what}")),
+            Action::Write if story.is_set => (
+                Pill::Filled,
+                tr!(context: "short label in a picture", "adds {what}"),
+            ),
             Action::Write => (Pill::Filled, what),
-            Action::Read if story.is_set => (Pill::Hollow, format!("reads {what}")),
-            Action::Read => (Pill::Hollow, format!("reads {}: {}", step.key, step.value)),
+            Action::Read if story.is_set => (
+                Pill::Hollow,
+                tr!(context: "short label in a picture", "reads {what}"),
+            ),
+            Action::Read => (
+                Pill::Hollow,
+                tr!(context: "short label in a picture", "reads {key}: {value}", key = step.key, value = step.value),
+            ),
             Action::Arrival => {
                 let write = steps.iter().find(|it| it.key == step.key).unwrap_or(step);
                 let (from, side) = (stripe_x(write), (x - x_of(write.copy)).signum());
@@ -498,7 +525,7 @@ fn picture(story: &PromiseStory, failure: Option<Test>) -> Illustration {
                 continue;
             }
         };
-        picture.heading((10, y), PEOPLE[step.person]);
+        picture.heading((10, y), shown_name(PEOPLE[step.person]));
         picture.pill((x, y), (width, 23), hue(step), pill, &words);
     }
     picture

@@ -1,11 +1,13 @@
 //! Which W and R suffice? A store has two or three requirements, and only one pair meets them all.
 
 use serde::Serialize;
+use text::language::{in_english, sentences};
+use text::{msg, tr, trn};
 
-use super::{CHOICES, COPIES, DOWN, Facts, Setting, copies, names, run_head, term};
+use super::{CHOICES, COPIES, DOWN, Facts, Setting, names, run_head, term};
 use crate::dice::Dice;
 use crate::drawing::copies::{CopyRow, REACH, person};
-use crate::drawing::{HEIGHT, HUES, INITIAL, Illustration, Line, Pill, WIDTH};
+use crate::drawing::{HEIGHT, HUES, INITIAL, Illustration, Line, Pill, WIDTH, fitting};
 use crate::{AnswerChoice, DefinedTerm, Evidence, Paragraph, Question, QuestionKind, Witness};
 
 const NEW: &str = HUES[0];
@@ -13,17 +15,19 @@ const WRITER_Y: i32 = 36;
 const READER_Y: i32 = HEIGHT - WRITER_Y;
 const TERMS: &[DefinedTerm] = &[
     term(
-        "W (write quorum)",
-        "A write is done when any W of the N copies have it. The other copies may not have it yet.",
+        msg!(context: "technical term", "W (write quorum)"),
+        msg!(
+            "A write is done when any W of the N copies have it. The other copies may not have it yet."
+        ),
     ),
     term(
-        "R (read quorum)",
-        "A read asks any R of the N copies, and takes the newest value.",
+        msg!(context: "technical term", "R (read quorum)"),
+        msg!("A read asks any R of the N copies, and takes the newest value."),
     ),
     DOWN,
     term(
-        "Survives",
-        "At least one copy still has the write, no matter which disks are lost.",
+        msg!(context: "technical term", "Survives"),
+        msg!("At least one copy still has the write, no matter which disks are lost."),
     ),
 ];
 
@@ -86,16 +90,22 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
     // Books teach overlap as the rule of quorums, so a question without it has to say so.
     let waived = match needs.needs.contains(&Need::FreshReads) {
         true => "",
-        false => " Reads may return old values, so W + R > N is not required.",
+        false => tr!("Reads may return old values, so W + R > N is not required."),
     };
+    let count = needs.needs.len();
     Question {
         kind: QuestionKind::Quorum,
         seed,
-        ask: "Which W and R suffice?",
-        given: format!(
-            "There are N = {n} copies. W and R must meet these {} requirements, and no other rule applies.{waived}",
-            needs.needs.len()
-        ),
+        ask: tr!("Which W and R suffice?"),
+        given: sentences(&[
+            &trn!(n, "There is N = {n} copy.", "There are N = {n} copies."),
+            &trn!(
+                count,
+                "W and R must meet this requirement, and no other rule applies.",
+                "W and R must meet these {count} requirements, and no other rule applies."
+            ),
+            waived,
+        ]),
         picture: needs.picture(),
         choices: choices.collect(),
         key,
@@ -135,11 +145,22 @@ fn single_out(needs: &[Need], key: Quorums, offered: &[Quorums]) -> bool {
 impl Need {
     fn words(self) -> String {
         match self {
-            Need::FreshReads => "A read sees every write that is done".to_owned(),
-            Need::WritesWithout(down) => format!("Writes work with {} down", copies(down)),
-            Need::ReadsWithout(down) => format!("Reads work with {} down", copies(down)),
-            Need::SurvivesLossOf(1) => "A done write survives a lost disk".to_owned(),
-            Need::SurvivesLossOf(lost) => format!("A done write survives {lost} lost disks"),
+            Need::FreshReads => tr!("A read sees every write that is done").to_owned(),
+            Need::WritesWithout(down) => trn!(
+                down,
+                "Writes work with {down} copy down",
+                "Writes work with {down} copies down"
+            ),
+            Need::ReadsWithout(down) => trn!(
+                down,
+                "Reads work with {down} copy down",
+                "Reads work with {down} copies down"
+            ),
+            Need::SurvivesLossOf(lost) => trn!(
+                lost,
+                "A done write survives a lost disk",
+                "A done write survives {lost} lost disks"
+            ),
         }
     }
 }
@@ -147,13 +168,13 @@ impl Need {
 impl Needs {
     fn met_by(&self, Quorums { n, w, r }: Quorums) -> Evidence {
         let sums = self.needs.iter().map(|need| match need {
-            Need::FreshReads => format!("Quorums overlap: {w} + {r} > {n}."),
-            Need::WritesWithout(down) => format!("Writes work: {w} ≤ {n} − {down}."),
-            Need::ReadsWithout(down) => format!("Reads work: {r} ≤ {n} − {down}."),
-            Need::SurvivesLossOf(lost) => format!("A disk is left: {w} > {lost}."),
+            Need::FreshReads => tr!("Quorums overlap: {w} + {r} > {n}."),
+            Need::WritesWithout(down) => tr!("Writes work: {w} ≤ {n} − {down}."),
+            Need::ReadsWithout(down) => tr!("Reads work: {r} ≤ {n} − {down}."),
+            Need::SurvivesLossOf(lost) => tr!("A disk is left: {w} > {lost}."),
         });
         Evidence {
-            words: Vec::from_iter(sums).join(" "),
+            words: sentences(&Vec::from_iter(sums)),
             picture: self.picture(),
             proof: None,
             asked: None,
@@ -162,8 +183,11 @@ impl Needs {
     }
 
     fn picture(&self) -> Illustration {
-        let words = self.needs.iter().map(|need| need.words() + ".");
-        let mut picture = Illustration::new(Vec::from_iter(words).join(" "));
+        let words = self
+            .needs
+            .iter()
+            .map(|need| tr!("{clause}.", clause = need.words()));
+        let mut picture = Illustration::new(sentences(&Vec::from_iter(words)));
         let pitch = HEIGHT / self.needs.len() as i32;
         for (place, need) in (0..).zip(&self.needs) {
             let (count, y) = (self.n, place * pitch + pitch / 2 + 13);
@@ -175,12 +199,16 @@ impl Needs {
                     Line::Thin,
                 );
             }
-            picture.bold((WIDTH / 2, y - REACH - 17), 15, "ink", &need.words());
+            let words = need.words();
+            let size = fitting(15, 42, &words);
+            picture.bold((WIDTH / 2, y - REACH - 17), size, "ink", &words);
             match *need {
                 Need::FreshReads => {
-                    picture.pill((86, y), (128, 34), NEW, Pill::Filled, "x = 1, done");
+                    let written = tr!(context: "short label in a picture", "x = 1, done");
+                    let read = tr!(context: "short label in a picture", "reads {key}: {value}", key = 'x', value = 1);
+                    picture.pill((86, y), (128, 34), NEW, Pill::Filled, written);
                     picture.arrow((160, y), (WIDTH - 160, y), "wire", Line::Solid);
-                    picture.pill((WIDTH - 86, y), (128, 34), NEW, Pill::Hollow, "reads x: 1");
+                    picture.pill((WIDTH - 86, y), (128, 34), NEW, Pill::Hollow, &read);
                 }
                 Need::WritesWithout(down)
                 | Need::ReadsWithout(down)
@@ -211,36 +239,52 @@ impl Quorums {
         }
     }
 
-    /// A run in which the store lacks this.
-    fn failure(self, need: Need, asked: Illustration) -> Evidence {
+    /// What goes wrong if the store lacks this.
+    fn harm(self, need: Need) -> String {
         let Quorums { n, w, r } = self;
-        let words = match need {
+        match need {
             Need::FreshReads => {
-                format!("The read can miss the write: {w} + {r} is not more than {n}.")
+                tr!("The read can miss the write: {w} + {r} is not more than {n}.")
             }
             Need::WritesWithout(down) => {
-                format!(
-                    "The write waits for {w} copies, but only {} can answer.",
-                    n - down
+                trn!(
+                    w,
+                    "The write waits for {w} copy, but only {up} can answer.",
+                    "The write waits for {w} copies, but only {up} can answer.",
+                    up = n - down
                 )
             }
             Need::ReadsWithout(down) => {
-                format!(
-                    "The read waits for {r} copies, but only {} can answer.",
-                    n - down
+                trn!(
+                    r,
+                    "The read waits for {r} copy, but only {up} can answer.",
+                    "The read waits for {r} copies, but only {up} can answer.",
+                    up = n - down
                 )
             }
             Need::SurvivesLossOf(_) => {
-                format!(
-                    "The write is done when it is on {}. No other disk has to have it.",
-                    copies(w)
+                trn!(
+                    w,
+                    "The write is done when it is on {w} copy. No other disk has to have it.",
+                    "The write is done when it is on {w} copies. No other disk has to have it."
                 )
             }
-        };
+        }
+    }
+
+    /// A run in which the store lacks this.
+    fn failure(self, need: Need, asked: Illustration) -> Evidence {
+        let words = self.harm(need);
+        let required = tr!(
+            "One requirement is “{requirement}”.",
+            requirement = need.words()
+        );
         Evidence {
             picture: self.picture(need, words.clone()),
-            proof: Some(Witness::Run(self.run(need, &words))),
-            words: format!("One requirement is “{}”. {words}", need.words()),
+            proof: Some(Witness::Run(
+                self.run(need, &in_english(|| self.harm(need))),
+            )),
+            words: sentences(&[required, words]),
             asked: Some(asked),
             lesson: match need {
                 Need::FreshReads => Paragraph::MakeTheGroupsOverlap,
@@ -329,13 +373,25 @@ impl Quorums {
             REACH + 3,
             ("read", Line::Dashed),
         );
-        let done = "Mia: x = 1, done";
+        let done = tr!(context: "short label in a picture", "Mia: x = 1, done");
         let mut harm = |y, words: &str| person(&mut picture, y, "bad", Pill::Hollow, words);
         match need {
-            Need::FreshReads => harm(READER_Y, "Noah gets 0"),
-            Need::WritesWithout(down) => harm(WRITER_Y, &format!("Mia waits: {} of {w}", n - down)),
-            Need::ReadsWithout(down) => harm(READER_Y, &format!("Noah waits: {} of {r}", n - down)),
-            Need::SurvivesLossOf(_) => harm(READER_Y, "x = 1 is lost"),
+            Need::FreshReads => harm(
+                READER_Y,
+                &tr!(context: "short label in a picture", "Noah gets {value}", value = 0),
+            ),
+            Need::WritesWithout(down) => harm(
+                WRITER_Y,
+                &tr!(context: "short label in a picture", "Mia waits: {answers} of {w}", answers = n - down),
+            ),
+            Need::ReadsWithout(down) => harm(
+                READER_Y,
+                &tr!(context: "short label in a picture", "Noah waits: {answers} of {r}", answers = n - down),
+            ),
+            Need::SurvivesLossOf(_) => harm(
+                READER_Y,
+                tr!(context: "short label in a picture", "x = 1 is lost"),
+            ),
         }
         if matches!(need, Need::FreshReads | Need::SurvivesLossOf(_)) {
             person(&mut picture, WRITER_Y, NEW, Pill::Filled, done);

@@ -1,9 +1,12 @@
 //! What can this read return? The copies hold three versions of a key, and a read takes the newest that R of them have.
 
 use serde::Serialize;
-use text::phrase::listed;
+use text::language::{either, in_english, joined, listed, sentences};
+use text::{msg, tr, trn};
 
-use super::{CHOICES, COPIES, DOWN, Facts, Setting, copies, names, run_head, term};
+use super::{
+    CHOICES, COPIES, DOWN, Facts, Setting, names, run_head, shown_name, shown_names, term,
+};
 use crate::dice::Dice;
 use crate::drawing::copies::{CopyRow, REACH, person};
 use crate::drawing::{HUES, Illustration, Line, Pill, WIDTH};
@@ -15,8 +18,8 @@ const VERSIONS: usize = 3;
 const READER_Y: i32 = 254;
 const TERMS: &[DefinedTerm] = &[
     term(
-        "On its way",
-        "The write may reach that copy before the read, or after it.",
+        msg!(context: "technical term", "On its way"),
+        msg!("The write may reach that copy before the read, or after it."),
     ),
     DOWN,
 ];
@@ -60,8 +63,10 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
     Question {
         kind: QuestionKind::Read,
         seed,
-        ask: "What can Noah’s read return?",
-        given: format!(
+        ask: tr!("What can Noah’s read return?"),
+        given: trn!(
+            r,
+            "He asks any {r} copy that is up, and takes the newest value. No other write is on its way.",
             "He asks any {r} copies that are up, and takes the newest value. No other write is on its way."
         ),
         picture: store.picture(None, &[]),
@@ -70,11 +75,6 @@ pub fn question(seed: u64, dice: &mut Dice) -> Question {
         terms: TERMS,
         facts: Facts(Setting::Read(store)),
     }
-}
-
-/// "A, B or C".
-fn one_of(all: &[impl AsRef<str>]) -> String {
-    listed(all).replace(" and ", " or ")
 }
 
 impl StoreSetup {
@@ -134,8 +134,8 @@ impl StoreSetup {
     fn either(&self, versions: &[usize]) -> String {
         let values = Vec::from_iter(versions.iter().map(|it| self.values[*it].to_string()));
         match &values[..] {
-            [only] => format!("Only {only}"),
-            _ => one_of(&values),
+            [value] => tr!(context: "answer to choose", "Only {value}"),
+            _ => either(&values),
         }
     }
 
@@ -151,7 +151,7 @@ impl StoreSetup {
                 let others = (0..VERSIONS).filter(|version| !possible.contains(version));
                 let each = can.chain(others.map(|version| self.cannot(version).words));
                 Evidence {
-                    words: Vec::from_iter(each).join(" "),
+                    words: sentences(&Vec::from_iter(each)),
                     // The picture shows the oldest result, which is the one that surprises.
                     ..self.can(possible[0])
                 }
@@ -159,18 +159,25 @@ impl StoreSetup {
         }
     }
 
+    /// How the read goes if it returns this value.
+    fn how(reading: &Reading, value: u8) -> String {
+        let copies = listed(&shown_names(&reading.asked));
+        match reading.updated.map(|copy| shown_name(COPIES[copy])) {
+            Some(copy) => {
+                tr!("Noah gets {value} if {value} reaches {copy} first, and he asks {copies}.")
+            }
+            None => tr!("Noah gets {value} if he asks {copies}."),
+        }
+    }
+
     fn can(&self, version: usize) -> Evidence {
         let reading = self.reading(version).expect("the version is possible");
-        let (value, asked) = (self.values[version], listed(&names(&reading.asked)));
-        let first = reading
-            .updated
-            .map(|copy| format!("{value} reaches {} first, and ", COPIES[copy]));
-        let first = first.unwrap_or_default();
-        let words = format!("Noah gets {value} if {first}he asks {asked}.");
+        let value = self.values[version];
+        let says = in_english(|| Self::how(&reading, value));
         Evidence {
             picture: self.picture(Some((&reading, version)), &[]),
-            proof: Some(Witness::Run(self.run(&reading, value, &words))),
-            words,
+            proof: Some(Witness::Run(self.run(&reading, value, &says))),
+            words: Self::how(&reading, value),
             asked: None,
             lesson: match reading.updated {
                 Some(_) => Paragraph::BeforeDone,
@@ -183,23 +190,32 @@ impl StoreSetup {
         let value = self.values[version];
         let (why, witness) = if self.source(version).is_some() {
             let newer = self.up(|copy| copy.version > version);
-            let (r, names) = (self.r, one_of(&names(&newer)));
+            let (r, copies) = (self.r, either(&shown_names(&newer)));
             (
-                format!("Any {r} copies that are up include {names}, with a newer value."),
+                trn!(
+                    r,
+                    "Any {r} copy that is up includes {copies}, with a newer value.",
+                    "Any {r} copies that are up include {copies}, with a newer value."
+                ),
                 newer,
             )
         } else {
             let having = (0..self.copies.len()).filter(|it| self.copies[*it].version == version);
             match Vec::from_iter(having) {
-                down if down.is_empty() => ("No copy has it, or will get it.".to_owned(), down),
+                down if down.is_empty() => {
+                    (tr!("No copy has it, or will get it.").to_owned(), down)
+                }
                 down => (
-                    format!("Only {} has it, and is down.", COPIES[down[0]]),
+                    tr!(
+                        "Only {copy} has it, and is down.",
+                        copy = shown_name(COPIES[down[0]])
+                    ),
                     down,
                 ),
             }
         };
         Evidence {
-            words: format!("Noah can’t get {value}. {why}"),
+            words: sentences(&[tr!("Noah can’t get {value}."), why]),
             picture: self.picture(None, &witness),
             proof: Some(Witness::Witness(witness)),
             asked: None,
@@ -235,24 +251,37 @@ impl StoreSetup {
     }
 
     fn words(&self) -> String {
-        let values = Vec::from_iter(self.values.iter().map(u8::to_string)).join(", then ");
+        let values = Vec::from_iter(self.values.iter().map(u8::to_string));
+        let values = joined(&values, &|first, next| tr!("{first}, then {next}"));
         let each = self.copies.iter().zip(COPIES).map(|(copy, name)| {
-            let more = match copy.coming {
-                Some(version) => format!(", and {} is on its way there", self.values[version]),
-                None if copy.is_down => ", and is down".to_owned(),
-                None => String::new(),
-            };
-            format!(" {name} has {}{more}.", self.values[copy.version])
+            let (name, value) = (shown_name(name), self.values[copy.version]);
+            match copy.coming.map(|version| self.values[version]) {
+                Some(newer) => tr!("{name} has {value}, and {newer} is on its way there."),
+                None if copy.is_down => tr!("{name} has {value}, and is down."),
+                None => tr!("{name} has {value}."),
+            }
         });
-        format!("x was {values}.{}", String::from_iter(each))
+        sentences(&Vec::from_iter(
+            [tr!("x was {values}.")].into_iter().chain(each),
+        ))
     }
 
     /// The copies, perhaps with a read and the version that it returns, or with those that prevent a result.
     fn picture(&self, read: Option<(&Reading, usize)>, blamed: &[usize]) -> Illustration {
         let mut picture = Illustration::new(self.words());
         let value = |version: usize| self.values[version].to_string();
-        picture.text((56, 24), 13, "ink-2", "oldest");
-        picture.text((WIDTH - 56, 24), 13, "ink-2", "newest");
+        picture.text(
+            (56, 24),
+            13,
+            "ink-2",
+            tr!(context: "short label of a value", "oldest"),
+        );
+        picture.text(
+            (WIDTH - 56, 24),
+            13,
+            "ink-2",
+            tr!(context: "short label of a value", "newest"),
+        );
         for (version, x) in [112, 180, 248].into_iter().enumerate() {
             picture.pill(
                 (x, 24),
@@ -276,8 +305,16 @@ impl StoreSetup {
             let has_arrived = read.is_some_and(|(reading, _)| reading.updated == Some(place));
             if let Some(version) = copy.coming {
                 let (words, pill, line) = match has_arrived {
-                    true => ("arrives", Pill::Filled, Line::Solid),
-                    false => ("on its way", Pill::Dashed, Line::Dashed),
+                    true => (
+                        tr!(context: "short label of a value", "arrives"),
+                        Pill::Filled,
+                        Line::Solid,
+                    ),
+                    false => (
+                        tr!(context: "short label of a value", "on its way"),
+                        Pill::Dashed,
+                        Line::Dashed,
+                    ),
                 };
                 picture.text((x, 64), 13, "ink-2", words);
                 picture.pill((x, 88), (34, 26), HUES[version], pill, &value(version));
@@ -291,9 +328,14 @@ impl StoreSetup {
                 &value(version),
                 copy.is_down,
             );
-            picture.bold((x, y + REACH + 16), 14, "ink", COPIES[place]);
+            picture.bold((x, y + REACH + 16), 14, "ink", shown_name(COPIES[place]));
             if copy.is_down {
-                picture.bold((x, y - REACH - 16), 13, "bad", "down");
+                picture.bold(
+                    (x, y - REACH - 16),
+                    13,
+                    "bad",
+                    tr!(context: "short label of a machine that does not work", "down"),
+                );
             }
         }
         match read {
@@ -305,11 +347,11 @@ impl StoreSetup {
                     REACH + 28,
                     ("read", Line::Dashed),
                 );
-                let words = format!("Noah gets {}", value(version));
+                let words = tr!(context: "short label in a picture", "Noah gets {value}", value = value(version));
                 person(&mut picture, READER_Y, HUES[version], Pill::Filled, &words);
             }
             None => {
-                let words = format!("Noah asks {}", copies(self.r));
+                let words = trn!(context: "short label in a picture", self.r, "Noah asks {r} copy", "Noah asks {r} copies", r = self.r);
                 person(&mut picture, READER_Y, "read", Pill::Dashed, &words);
             }
         }

@@ -4,6 +4,7 @@ mod brute_force;
 mod files;
 mod golden;
 mod guessing;
+mod languages;
 mod names;
 mod played;
 mod practice;

@@ -3,6 +3,7 @@
 use replication::explore::game::Move;
 use replication::primitives::ids::{ClientId, NodeId, Place};
 use replication::scenario::{ClientOperation, Does};
+use text::tr;
 
 use super::card::PieceCard;
 use super::room::{Room, Spot};
@@ -31,20 +32,36 @@ impl MoveButton {
         };
         match does {
             Move::Step { client, step, .. } => Self::of_step(does, (client, step), table, room),
-            Move::Crash(node) => of_node(node, format!("Crash {}", name(node))),
-            Move::Restart(node) => of_node(node, format!("Restart {}", name(node))),
-            Move::Stand(node) => of_node(node, format!("Elect {}", name(node))),
-            Move::Apply(node, _) => of_node(node, format!("Apply at {}", name(node))),
+            Move::Crash(node) => of_node(
+                node,
+                tr!(context: "button of a puzzle", "Crash {copy}", copy = name(node)),
+            ),
+            Move::Restart(node) => of_node(
+                node,
+                tr!(context: "button of a puzzle", "Restart {copy}", copy = name(node)),
+            ),
+            Move::Stand(node) => of_node(
+                node,
+                tr!(context: "button of a puzzle", "Elect {copy}", copy = name(node)),
+            ),
+            Move::Apply(node, _) => of_node(
+                node,
+                tr!(context: "button of a puzzle", "Apply at {copy}", copy = name(node)),
+            ),
             Move::Cut(seq) => {
                 let flight = table.flight(seq)?;
-                let label = labels::label(table, &flight).words;
+                let message = labels::label(table, &flight).words;
                 let [from, to] = [flight.from, flight.to].map(|it| table.now.place(it));
-                let card = PieceCard::of("Cut", &format!("lose “{label}”"), table.stage);
+                let card = PieceCard::of(
+                    tr!(context: "button that loses a message", "Cut"),
+                    &tr!(context: "below the button “Cut”", "lose “{message}”"),
+                    table.stage,
+                );
                 Some(MoveButton {
                     class: "fault",
                     spots: room.beside(room.of(Move::Deliver(seq))?, card.rect),
                     card,
-                    aria: format!("Cut, and lose “{label}” from {from} to {to}"),
+                    aria: tr!("Cut, and lose “{message}” from {from} to {to}"),
                 })
             }
             _ => None,
@@ -65,13 +82,21 @@ impl MoveButton {
         };
         let position = table.game.position_after(table.played);
         let copies = table.names(position.receivers(does).map(Place::Node));
-        let who = &plan.name;
-        let (words, below) = match steps.get(step)?.act.deed {
-            ClientOperation::Write(key, change) => (
-                format!("{who}: Write {}", now.change(key, change)),
-                format!("to {copies}"),
+        let who = text::language::name(&plan.name);
+        let (words, below, aria) = match steps.get(step)?.act.deed {
+            ClientOperation::Write(key, change) => {
+                let value = now.change(key, change);
+                (
+                    tr!(context: "button of a puzzle", "{who}: Write {value}"),
+                    tr!(context: "where a write goes", "to {copies}"),
+                    tr!("{who}: Write {value} to {copies}"),
+                )
+            }
+            ClientOperation::Read(_) => (
+                tr!(context: "button of a puzzle", "{who}: Read"),
+                tr!(context: "whom a read asks", "from {copies}"),
+                tr!("{who}: Read from {copies}"),
             ),
-            ClientOperation::Read(_) => (format!("{who}: Read"), format!("from {copies}")),
         };
         let below = if copies.is_empty() { "" } else { &below };
         let card = PieceCard::of(&words, below, table.stage);
@@ -86,7 +111,7 @@ impl MoveButton {
         };
         Some(MoveButton {
             class: "deed",
-            aria: format!("{words} {below}").trim_end().to_owned(),
+            aria: if copies.is_empty() { words } else { aria },
             card,
             spots,
         })

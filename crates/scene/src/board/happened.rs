@@ -3,8 +3,9 @@
 use replication::explore::game::Move;
 use replication::primitives::ids::{ClientId, KeyId, NodeId, OpId, Place, Value};
 use replication::trace::{Action, DetailKind, Kind, MessageKind, Outcome, Seq};
+use text::{tr, trn};
 
-use super::labels::{Objection, label, objection};
+use super::labels::{Objection, i_lead, label, objection, saved};
 use super::{Piece, Table, people};
 use crate::messages::{ChipShape, Flight};
 use crate::quantity::listed;
@@ -13,7 +14,9 @@ use crate::records::Message;
 
 /// The sentences. `old` are the pieces before the move. Empty before the first move.
 pub fn sentences(table: &Table<'_>, old: &[Piece]) -> String {
-    Vec::from_iter(of_move(table).into_iter().chain(of_dropped(table, old))).join(" ")
+    text::language::sentences(
+        &[of_move(table), of_dropped(table, old)].map(Option::unwrap_or_default),
+    )
 }
 
 /// The messages that have left the board, although they have neither arrived nor been cut.
@@ -35,14 +38,14 @@ fn of_dropped(table: &Table<'_>, old: &[Piece]) -> Option<String> {
         [] => None,
         [only] => {
             let flight = table.flight(only)?;
-            let (words, to) = (label(table, &flight).words, table.now.place(flight.to));
-            Some(format!(
-                "“{words}” to {to} no longer matters, so it is gone."
-            ))
+            let (message, to) = (label(table, &flight).words, table.now.place(flight.to));
+            Some(tr!("“{message}” to {to} no longer matters, so it is gone."))
         }
-        ref all => Some(format!(
-            "{} messages no longer matter, so they are gone.",
-            all.len()
+        ref all => Some(trn!(
+            all.len(),
+            "{count} message no longer matters, so it is gone.",
+            "{count} messages no longer matter, so they are gone.",
+            count = all.len()
         )),
     }
 }
@@ -55,15 +58,24 @@ fn of_move(table: &Table<'_>) -> Option<String> {
         Move::Deliver(seq) => of_arrival(table, seq)?,
         Move::Cut(seq) => {
             let flight = table.flight(seq)?;
-            let (words, to) = (label(table, &flight).words, table.now.place(flight.to));
-            format!("“{words}” is lost on its way to {to}.")
+            let (message, to) = (label(table, &flight).words, table.now.place(flight.to));
+            tr!("“{message}” is lost on its way to {to}.")
         }
-        Move::Crash(node) => format!("{} crashes, and answers nobody.", name(node)),
-        Move::Restart(node) => format!("{} runs again, with what is on its disk.", name(node)),
-        Move::Stand(node) => format!("{} wants to lead, and asks for votes.", name(node)),
+        Move::Crash(node) => tr!("{copy} crashes, and answers nobody.", copy = name(node)),
+        Move::Restart(node) => tr!(
+            "{copy} runs again, with what is on its disk.",
+            copy = name(node)
+        ),
+        Move::Stand(node) => tr!(
+            "{copy} wants to lead, and asks for votes.",
+            copy = name(node)
+        ),
         Move::Apply(node, _) => match now_shown(table, Place::Node(node)) {
-            Some(value) => format!("{} applies its log, and now shows {value}.", name(node)),
-            None => format!("{} applies its log.", name(node)),
+            Some(value) => tr!(
+                "{copy} applies its log, and now shows {value}.",
+                copy = name(node)
+            ),
+            None => tr!("{copy} applies its log.", copy = name(node)),
         },
         _ => return None,
     })
@@ -85,66 +97,75 @@ fn of_step(table: &Table<'_>, client: ClientId) -> Option<String> {
     let awaited = is_held_back.then(|| last_append(table, &asked)).flatten();
     let meets_no_leader = sent(table).any(|(_, it)| it.kind == MessageKind::NotLeader);
     Some(match (value, ended(table)) {
-        _ if asked.is_empty() => format!("{who} finds no copy to ask."),
+        _ if asked.is_empty() => tr!("{who} finds no copy to ask."),
         (Some(value), Some((_, Outcome::Written { .. }))) => {
-            format!("{who} writes {value} to {copies}, and hears “saved” at once.")
+            tr!(
+                "{who} writes {value} to {copies}, and hears “{saved}” at once.",
+                saved = saved()
+            )
         }
         (None, Some((op, Outcome::Answered))) => {
-            format!("{who} reads from {copies}, and sees {}.", seen(now, op))
+            tr!(
+                "{who} reads from {copies}, and sees {value}.",
+                value = seen(now, op)
+            )
         }
         (_, Some(_)) if meets_no_leader => {
-            format!("{who} asks {copies}, which is not the leader and refuses.")
+            tr!("{who} asks {copies}, which is not the leader and refuses.")
         }
-        (_, Some(_)) => format!("{who} asks {copies}, and is refused."),
+        (_, Some(_)) => tr!("{who} asks {copies}, and is refused."),
         _ if meets_no_leader => {
-            format!("{who} asks {copies}, but is refused by a copy that is not the leader.")
+            tr!("{who} asks {copies}, but is refused by a copy that is not the leader.")
         }
         _ if asked.len() == 1 && has(|it| *it == Kind::Undelivered) => {
-            format!("{who} asks {copies}, which is down, and gets no answer.")
+            tr!("{who} asks {copies}, which is down, and gets no answer.")
         }
         (Some(value), None) => match awaited {
-            Some(words) => format!(
-                "{who} writes {value} to {copies}, which holds it until a follower’s answer to “{words}” arrives."
+            Some(message) => tr!(
+                "{who} writes {value} to {copies}, which holds it until a follower’s answer to “{message}” arrives."
             ),
-            None => format!("{who} sends {value} to {copies}, and waits for “saved”."),
+            None => tr!(
+                "{who} sends {value} to {copies}, and waits for “{saved}”.",
+                saved = saved()
+            ),
         },
-        (None, None) => format!("{who} sends a read to {copies}, and waits."),
+        (None, None) => tr!("{who} sends a read to {copies}, and waits."),
     })
 }
 
 fn of_arrival(table: &Table<'_>, seq: Seq) -> Option<String> {
     let now = &table.now;
     let flight = table.flight(seq)?;
-    let words = label(table, &flight).words;
+    let message = label(table, &flight).words;
     let (from, to) = (now.place(flight.from), now.place(flight.to));
     let has = |is: fn(&Kind) -> bool| table.news().iter().any(|it| is(&it.kind));
     if has(|it| *it == Kind::Undelivered) {
-        return Some(format!("{to} is down, so “{words}” is lost."));
+        return Some(tr!("{to} is down, so “{message}” is lost."));
     }
     if let Some((op, outcome)) = ended(table) {
         let who = now.names.client(op.client);
         return Some(match outcome {
             Outcome::Written { .. } if flight.shape == ChipShape::Done => {
-                format!("{who} hears “saved” from {from}.")
+                tr!("{who} hears “{saved}” from {from}.", saved = saved())
             }
             Outcome::Written { .. } => {
-                format!("{to} gets “{words}” from {from}, and now {who}’s write is saved.")
+                tr!("{to} gets “{message}” from {from}, and now {who}’s write is saved.")
             }
             Outcome::Answered if has_picked_newest(table, op) => {
                 let seen = seen(now, op);
-                format!(
-                    "{to} gets “{words}” from {from}. The answers differ, and the newest wins: {who} sees {seen}."
+                tr!(
+                    "{to} gets “{message}” from {from}. The answers differ, and the newest wins: {who} sees {seen}."
                 )
             }
             Outcome::Answered if flight.to == Place::Client(op.client) => {
                 let seen = seen(now, op);
-                format!("{to} gets “{words}” from {from}, has enough answers, and sees {seen}.")
+                tr!("{to} gets “{message}” from {from}, has enough answers, and sees {seen}.")
             }
             Outcome::Answered => {
                 let seen = seen(now, op);
-                format!("{to} gets “{words}” from {from}, and now {who} sees {seen}.")
+                tr!("{to} gets “{message}” from {from}, and now {who} sees {seen}.")
             }
-            _ => format!("{to} gets “{words}” from {from}, and {who} is refused."),
+            _ => tr!("{to} gets “{message}” from {from}, and {who} is refused."),
         });
     }
     let is_news = |cause: Option<Seq>| table.news().iter().any(|it| Some(it.seq) == cause);
@@ -156,31 +177,32 @@ fn of_arrival(table: &Table<'_>, seq: Seq) -> Option<String> {
     let announces = sent(table).any(|(_, it)| it.carries_no_op()) && !is_won;
     let is_gap = objection(table, now.record(seq)?) == Some(Objection::Gap);
     Some(match (objects, now_shown(table, flight.to), answer) {
-        _ if refuses_vote => format!("{to} gives {from} no vote, because {from} has an older log."),
-        _ if announces && has(|it| matches!(it, Kind::Promoted { .. })) => format!(
-            "{to} becomes the leader. Before it sends writes to a follower, “I lead” and the answer to it must arrive."
+        _ if refuses_vote => tr!("{to} gives {from} no vote, because {from} has an older log."),
+        _ if announces && has(|it| matches!(it, Kind::Promoted { .. })) => tr!(
+            "{to} becomes the leader. Before it sends writes to a follower, “{i_lead}” and the answer to it must arrive.",
+            i_lead = i_lead()
         ),
         _ if has(|it| matches!(it, Kind::Promoted { .. })) => {
-            format!("{to} gets “{words}” from {from}, and becomes the leader.")
+            tr!("{to} gets “{message}” from {from}, and becomes the leader.")
         }
         _ if has(|it| matches!(it, Kind::SteppedDown { .. })) => {
-            format!("{to} gets “{words}” from {from}, and stops leading.")
+            tr!("{to} gets “{message}” from {from}, and stops leading.")
         }
         (Some(Objection::Gap), ..) => {
-            format!("{to} refuses “{words}”, because an earlier entry is missing from its log.")
+            tr!("{to} refuses “{message}”, because an earlier entry is missing from its log.")
         }
         (Some(Objection::Replaced), ..) => {
-            format!("{to} refuses “{words}” from {from}, because it knows of a later election.")
+            tr!("{to} refuses “{message}” from {from}, because it knows of a later election.")
         }
-        (_, Some(value), _) => format!("{to} gets “{words}” from {from}, and now shows {value}."),
-        (_, _, Some(answer)) => format!("{to} gets “{words}” from {from}, and sends “{answer}”."),
-        _ if is_gap && sent(table).next().is_none() => format!(
-            "{to} gets “{words}” from {from}. It would send again after a timeout, but a puzzle has no timeouts."
+        (_, Some(value), _) => tr!("{to} gets “{message}” from {from}, and now shows {value}."),
+        (_, _, Some(answer)) => tr!("{to} gets “{message}” from {from}, and sends “{answer}”."),
+        _ if is_gap && sent(table).next().is_none() => tr!(
+            "{to} gets “{message}” from {from}. It would send again after a timeout, but a puzzle has no timeouts."
         ),
         _ if is_waiting(now, flight.to) => {
-            format!("{to} gets “{words}” from {from}, and waits for more.")
+            tr!("{to} gets “{message}” from {from}, and waits for more.")
         }
-        _ => format!("{to} gets “{words}” from {from}."),
+        _ => tr!("{to} gets “{message}” from {from}."),
     })
 }
 
@@ -261,7 +283,7 @@ fn named(now: &Moment<'_>, key: KeyId, value: Value) -> String {
     let (name, shown) = (now.names.key(key), now.shown(key, value));
     match now.structure.keys {
         0 | 1 => shown,
-        _ if value == Value::Absent => format!("“no {name}”"),
-        _ => format!("“{name}: {shown}”"),
+        _ if value == Value::Absent => tr!(context: "a key has no value", "“no {name}”"),
+        _ => tr!("“{name}: {shown}”"),
     }
 }

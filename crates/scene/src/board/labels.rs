@@ -2,6 +2,7 @@
 
 use replication::primitives::ids::{KeyId, KeySet, Place, Value};
 use replication::trace::{Action, Kind, MessageKind, Record};
+use text::tr;
 
 use super::Table;
 use crate::messages::Flight;
@@ -36,6 +37,16 @@ pub fn label(table: &Table<'_>, flight: &Flight) -> MessageLabel {
     MessageLabel { words, tone }
 }
 
+/// The words on a new leader's first entry.
+pub fn i_lead() -> &'static str {
+    tr!(context: "short words on a message", "I lead")
+}
+
+/// The words on the answer to a write that is done.
+pub fn saved() -> &'static str {
+    tr!(context: "short words on a message", "saved")
+}
+
 /// A new leader's first entry stands out, and a heartbeat stands back.
 fn tone(message: &Message) -> &'static str {
     match message.kind {
@@ -47,14 +58,20 @@ fn tone(message: &Message) -> &'static str {
 
 fn refusal(table: &Table<'_>, record: &Record, message: &Message) -> Option<&'static str> {
     Some(match message.kind {
-        MessageKind::NotLeader => "refused: I don’t lead",
-        MessageKind::TooStale => "refused: I am behind",
-        MessageKind::PositionLost => "refused: that write is lost",
-        MessageKind::Refused if table.now.has_many_leaders() => "refused: a conflict",
-        MessageKind::Refused => "refused: too few copies",
+        MessageKind::NotLeader => tr!(context: "short words on a message", "refused: I don’t lead"),
+        MessageKind::TooStale => tr!(context: "short words on a message", "refused: I am behind"),
+        MessageKind::PositionLost => {
+            tr!(context: "short words on a message", "refused: that write is lost")
+        }
+        MessageKind::Refused if table.now.has_many_leaders() => {
+            tr!(context: "short words on a message", "refused: a conflict")
+        }
+        MessageKind::Refused => tr!(context: "short words on a message", "refused: too few copies"),
         _ => match objection(table, record)? {
-            Objection::Replaced => "refused: there was an election",
-            Objection::Gap => "refused: a gap in my log",
+            Objection::Replaced => {
+                tr!(context: "short words on a message", "refused: there was an election")
+            }
+            Objection::Gap => tr!(context: "short words on a message", "refused: a gap in my log"),
             Objection::Behind => return None,
         },
     })
@@ -70,40 +87,64 @@ fn words(table: &Table<'_>, flight: &Flight, message: &Message) -> String {
     let words = match (message.kind, value) {
         (M::Read | M::Fetch | M::Answer | M::Fetched, _) => return of_read(table, flight, message),
         (M::Append | M::Replicate, Some(value)) if carries.entries > 1 => {
-            return format!("log up to {value}");
+            return tr!(context: "short words on a message", "log up to {value}");
         }
         (M::Write | M::Append | M::Replicate | M::Store | M::Handoff, Some(value)) => {
-            return format!("write {value}");
+            return tr!(context: "short words on a message", "write {value}");
         }
         (M::Ack | M::Stored | M::Replicated | M::HandedOff | M::Repaired, Some(value)) => {
-            return format!("I have {value}");
+            return tr!(context: "short words on a message", "I have {value}");
         }
-        (M::Hint, Some(value)) => return format!("keep {value} for another copy"),
-        (M::Hinted, Some(value)) => return format!("I keep {value}"),
-        (M::Repair | M::Differ, Some(value)) => return format!("repair: {value}"),
-        (M::Certify, Some(value)) => return format!("may I write {value}?"),
-        (M::Append, None) if carries.entries > 0 => "I lead",
-        (M::Ack, None) if carries.upto.is_none() => "send me the rest",
-        (M::Ack, None) => "I follow you",
-        (M::Write | M::Replicate | M::Store | M::Handoff | M::Hint, _) => "write",
-        (M::Stored | M::Replicated | M::HandedOff | M::Repaired | M::Hinted, _) => "I have it",
-        (M::Repair | M::Differ, _) => "repair",
-        (M::Done, _) => "saved",
-        (M::Ask, _) if !now.asks_for_lag() => "who leads?",
-        (M::Told, _) if !now.asks_for_lag() => "the leader that I know",
-        (M::Inspect | M::Certify, _) if carries.op.is_some() => "how far is the log?",
-        (M::Append | M::Ask | M::Inspect | M::Certify, _) => "how far are you?",
-        (M::Told | M::Inspected, _) => "I am this far",
-        (M::Certified, _) => "its place in the log",
-        (M::Heartbeat, _) => "I am alive",
-        (M::Alive | M::Pong, _) => "I hear you",
-        (M::Ping, _) => "are you there?",
-        (M::VoteRequest, _) => "vote for me",
-        (M::Vote, _) => "my vote",
-        (M::Appoint, _) => "you lead",
-        (M::Snapshot, _) => "all my data",
-        (M::Compare, _) => "what do you have?",
-        (M::NotLeader | M::TooStale | M::PositionLost | M::Refused, _) => "refused",
+        (M::Hint, Some(value)) => {
+            return tr!(context: "short words on a message", "keep {value} for another copy");
+        }
+        (M::Hinted, Some(value)) => {
+            return tr!(context: "short words on a message", "I keep {value}");
+        }
+        (M::Repair | M::Differ, Some(value)) => {
+            return tr!(context: "short words on a message", "repair: {value}");
+        }
+        (M::Certify, Some(value)) => {
+            return tr!(context: "short words on a message", "may I write {value}?");
+        }
+        (M::Append, None) if carries.entries > 0 => i_lead(),
+        (M::Ack, None) if carries.upto.is_none() => {
+            tr!(context: "short words on a message", "send me the rest")
+        }
+        (M::Ack, None) => tr!(context: "short words on a message", "I follow you"),
+        (M::Write | M::Replicate | M::Store | M::Handoff | M::Hint, _) => {
+            tr!(context: "short words on a message", "write")
+        }
+        (M::Stored | M::Replicated | M::HandedOff | M::Repaired | M::Hinted, _) => {
+            tr!(context: "short words on a message", "I have it")
+        }
+        (M::Repair | M::Differ, _) => tr!(context: "short words on a message", "repair"),
+        (M::Done, _) => saved(),
+        (M::Ask, _) if !now.asks_for_lag() => {
+            tr!(context: "short words on a message", "who leads?")
+        }
+        (M::Told, _) if !now.asks_for_lag() => {
+            tr!(context: "short words on a message", "the leader that I know")
+        }
+        (M::Inspect | M::Certify, _) if carries.op.is_some() => {
+            tr!(context: "short words on a message", "how far is the log?")
+        }
+        (M::Append | M::Ask | M::Inspect | M::Certify, _) => {
+            tr!(context: "short words on a message", "how far are you?")
+        }
+        (M::Told | M::Inspected, _) => tr!(context: "short words on a message", "I am this far"),
+        (M::Certified, _) => tr!(context: "short words on a message", "its place in the log"),
+        (M::Heartbeat, _) => tr!(context: "short words on a message", "I am alive"),
+        (M::Alive | M::Pong, _) => tr!(context: "short words on a message", "I hear you"),
+        (M::Ping, _) => tr!(context: "short words on a message", "are you there?"),
+        (M::VoteRequest, _) => tr!(context: "short words on a message", "vote for me"),
+        (M::Vote, _) => tr!(context: "short words on a message", "my vote"),
+        (M::Appoint, _) => tr!(context: "short words on a message", "you lead"),
+        (M::Snapshot, _) => tr!(context: "short words on a message", "all my data"),
+        (M::Compare, _) => tr!(context: "short words on a message", "what do you have?"),
+        (M::NotLeader | M::TooStale | M::PositionLost | M::Refused, _) => {
+            tr!(context: "short words on a message", "refused")
+        }
     };
     words.to_owned()
 }
@@ -128,17 +169,21 @@ fn of_read(table: &Table<'_>, flight: &Flight, message: &Message) -> String {
     });
     let is_answer = matches!(message.kind, MessageKind::Answer | MessageKind::Fetched);
     match (is_answer, is_late, keys) {
-        (false, false, None) => "read".to_owned(),
-        (false, true, None) => "late read".to_owned(),
-        (false, false, Some(keys)) => format!("read {keys}"),
-        (false, true, Some(keys)) => format!("late read of {keys}"),
-        (true, false, None) => format!("it is {value}"),
-        (true, true, None) => format!("late: it is {value}"),
-        (true, false, Some(keys)) if *value == now.shown(KeyId(0), Value::Absent) => {
-            format!("no {keys}")
+        (false, false, None) => tr!(context: "short words on a message", "read").to_owned(),
+        (false, true, None) => tr!(context: "short words on a message", "late read").to_owned(),
+        (false, false, Some(keys)) => tr!(context: "short words on a message", "read {keys}"),
+        (false, true, Some(keys)) => {
+            tr!(context: "short words on a message", "late read of {keys}")
         }
-        (true, false, Some(keys)) => format!("{keys}: {value}"),
-        (true, true, Some(keys)) => format!("late: {keys}: {value}"),
+        (true, false, None) => tr!(context: "short words on a message", "it is {value}"),
+        (true, true, None) => tr!(context: "short words on a message", "late: it is {value}"),
+        (true, false, Some(keys)) if *value == now.shown(KeyId(0), Value::Absent) => {
+            tr!(context: "short words on a message", "no {keys}")
+        }
+        (true, false, Some(keys)) => tr!("{keys}: {value}"),
+        (true, true, Some(keys)) => {
+            tr!(context: "short words on a message", "late: {keys}: {value}")
+        }
     }
 }
 

@@ -15,6 +15,7 @@ use std::rc::Rc;
 use replication::explore::game::{Game, Move};
 use replication::primitives::ids::Place;
 use replication::trace::{Kind, Record, Seq};
+use text::tr;
 
 use crate::layout::{Cast, Layout};
 use crate::messages::{ChipShape, Flight, flights_of};
@@ -199,8 +200,10 @@ impl Table<'_> {
         let is_down = |it: &&Actor| it.place == flight.to && !it.up;
         let below = match (is_free, self.stage.nodes.iter().find(is_down)) {
             (true, _) => format!("{} → {}", card::short(from), card::short(to)),
-            (false, Some(_)) => format!("{} is down", card::short(to)),
-            (false, None) => "next in line".to_owned(),
+            (false, Some(_)) => tr!("{copy} is down", copy = card::short(to)),
+            (false, None) => {
+                tr!(context: "a message waits behind another one", "next in line").to_owned()
+            }
         };
         let class = match flight.shape {
             _ if !label.tone.is_empty() => label.tone.to_owned(),
@@ -218,7 +221,10 @@ impl Table<'_> {
             comes_from: None,
             class,
             shapes: Vec::new(),
-            aria: format!("Deliver “{}” from {from} to {to}", label.words),
+            aria: tr!(
+                "Deliver “{message}” from {from} to {to}",
+                message = label.words
+            ),
         };
         (card, piece)
     }
@@ -231,6 +237,6 @@ impl Table<'_> {
                 names.push(name);
             }
         }
-        text::phrase::listed(&names)
+        text::language::listed(&names)
     }
 }

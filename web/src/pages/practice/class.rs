@@ -9,6 +9,8 @@ use questions::{
     ClassPlan, ClassSeed, EACH_MAX, NAMES_BYTES_MAX, QuestionKind, QuestionVersion, Roster,
     STUDENTS_MAX, Variant, numbered,
 };
+use text::language::{in_english, reworded, sentences, untranslated};
+use text::{msg, tr};
 use web_sys::HtmlInputElement;
 use yew::platform::spawn_local;
 use yew::platform::time::sleep;
@@ -27,13 +29,13 @@ type Writer = fn(&ClassPlan, &[Variant]) -> String;
 
 /// Each file's button, the end of its name, and its writer.
 const FILES: [(&str, &str, Writer); 3] = [
-    ("Save the sheets and the key", ".html", |plan, all| {
+    (msg!("Save the sheets and the key"), ".html", |plan, all| {
         sheet(plan, all, Key::AtTheEnd)
     }),
-    ("Save only the sheets", "-no-key.html", |plan, all| {
+    (msg!("Save only the sheets"), "-no-key.html", |plan, all| {
         sheet(plan, all, Key::LeftOut)
     }),
-    ("Save for Moodle", ".xml", moodle),
+    (msg!("Save for Moodle"), ".xml", moodle),
 ];
 
 #[derive(Clone, Default)]
@@ -47,17 +49,18 @@ struct Fields {
 }
 
 impl Fields {
-    /// The plan, the students, and doubts about both.
+    /// The plan, the students, and warnings about both.
     fn read(&self) -> Result<(ClassPlan, Vec<String>, Vec<String>), String> {
         let names = platform::value_of(&self.names);
         let (students, mut doubts) = if names.trim().is_empty() {
             (
-                numbered(number(&self.count, "Variants", STUDENTS_MAX as u64)? as usize),
+                numbered(number(&self.count, tr!("Variants"), STUDENTS_MAX as u64)? as usize),
                 Vec::new(),
             )
         } else {
-            let names = Roster::read(names.as_bytes())?;
-            (names.students, names.doubts)
+            let names = roster(names.as_bytes())?;
+            let doubts = warnings(&names);
+            (names.students, doubts)
         };
         let is_on = |field: &NodeRef| {
             field
@@ -71,19 +74,24 @@ impl Fields {
             kinds: kinds
                 .filter_map(|(kind, field)| is_on(field).then_some(kind))
                 .collect(),
-            each: number(&self.each, "Questions of each kind", EACH_MAX as u64)? as usize,
-            seed: seed.map_err(|allowed| format!("“Seed” needs {allowed}"))?,
+            each: number(&self.each, tr!("Questions of each kind"), EACH_MAX as u64)? as usize,
+            seed: seed.map_err(|allowed| tr!("“{label}” needs {allowed}", label = tr!("Seed")))?,
         };
         plan.check(students.len())?;
-        doubts.extend(plan.doubt());
+        doubts.extend(plan.doubt().map(|doubt| warning(&doubt)));
         Ok((plan, students, doubts))
     }
+}
+
+/// Reads a list of names. Its errors are English in every language.
+fn roster(file: &[u8]) -> Result<Roster, String> {
+    Roster::read(file).map_err(|why| untranslated(&why).to_owned())
 }
 
 fn number(field: &NodeRef, label: &str, most: u64) -> Result<u64, String> {
     let number = platform::value_of(field).trim().parse().ok();
     let number = number.filter(|number| (1..=most).contains(number));
-    number.ok_or_else(|| format!("“{label}” needs a whole number from 1 to {most}"))
+    number.ok_or_else(|| tr!("“{label}” needs a whole number from 1 to {most}"))
 }
 
 /// What happened last, or why it was refused.
@@ -99,27 +107,36 @@ async fn save(
     let (plan, students, doubts) = fields.read()?;
     let (mut variants, mut since_ms) = (Vec::new(), platform::now_ms());
     for place in 0..students.len() {
-        variants.push(plan.variant(&students, place));
+        variants.push(in_english(|| plan.variant(&students, place)));
         if platform::now_ms() - since_ms > BUSY_MS {
-            told.set(Ok(format!(
-                "Making variant {} of {}…",
-                place + 1,
-                students.len()
+            told.set(Ok(tr!(
+                "Making variant {number} of {all}…",
+                number = place + 1,
+                all = students.len()
             )));
             sleep(Duration::ZERO).await;
             since_ms = platform::now_ms();
         }
     }
     let name = file_name(&plan.title) + ending;
-    let saved =
-        files::file_of(&write(&plan, &variants)).and_then(|file| files::offer(&file, &name));
-    saved.map_err(|_| "this browser can’t save files here")?;
-    Ok(said(&format!("Saved as {name}."), students.len(), &doubts))
+    let content = in_english(|| write(&plan, &variants));
+    let saved = files::file_of(&content).and_then(|file| files::offer(&file, &name));
+    saved.map_err(|_| tr!("this browser can’t save files here"))?;
+    Ok(said(&tr!("Saved as {name}."), students.len(), &doubts))
 }
 
-fn said(what: &str, students: usize, doubts: &[String]) -> String {
-    let doubts = doubts.iter().map(|doubt| format!("\nWarning: {doubt}."));
-    format!("{what} Students: {students}.{}", String::from_iter(doubts))
+fn warning(doubt: &str) -> String {
+    tr!("Warning: {doubt}.")
+}
+
+fn warnings(names: &Roster) -> Vec<String> {
+    Vec::from_iter(names.doubts.iter().map(|it| warning(untranslated(it))))
+}
+
+/// Each warning has a line of its own.
+fn said(what: &str, students: usize, warnings: &[String]) -> String {
+    let lines = warnings.iter().map(|warning| format!("\n{warning}"));
+    sentences(&[what, &tr!("Students: {students}.")]) + &String::from_iter(lines)
 }
 
 /// Puts the names of a file into their field.
@@ -127,14 +144,16 @@ fn open(
     field: &NodeRef,
     (name, bytes): (String, Result<Uint8Array, String>),
 ) -> Result<String, String> {
-    let names = bytes.and_then(|bytes| Roster::read(&bytes.to_vec()));
-    let names =
-        names.map_err(|why| format!("“{name}” was not opened: {}.", why.trim_end_matches('.')))?;
+    let names = bytes.and_then(|bytes| roster(&bytes.to_vec()));
+    let names = names.map_err(|why| {
+        let why = reworded(&why, &|why| why.trim_end_matches(['.', '。']).to_owned());
+        tr!("“{name}” was not opened: {why}.")
+    })?;
     platform::set_value(field, &names.text());
     Ok(said(
-        &format!("Opened “{name}”."),
+        &tr!("Opened “{name}”."),
         names.students.len(),
-        &names.doubts,
+        &warnings(&names),
     ))
 }
 
@@ -177,36 +196,36 @@ pub fn ForClass() -> Html {
             if !is_busy.replace(true) {
                 spawn_local(async move {
                     let saved = save(&fields, ending, write, &told).await;
-                    told.set(saved.map_err(|why| format!("Nothing was saved: {why}.")));
+                    told.set(saved.map_err(|why| tr!("Nothing was saved: {why}.")));
                     is_busy.replace(false);
                 });
             }
         });
-        html! { <button type="button" {onclick}>{ words }</button> }
+        html! { <button type="button" {onclick}>{ tr(words) }</button> }
     });
     let numeric = |label: &str, field: &NodeRef| {
         html! { <label>{ label }<input type="text" inputmode="numeric" ref={field}/></label> }
     };
     html! {
         <details class="for-class">
-            <summary>{ "For teachers: a variant for each student" }</summary>
-            <label>{ "Names, one on each line. They stay on this device." }<textarea ref={&fields.names} rows="4" spellcheck="false"/></label>
+            <summary>{ tr!("For teachers: a variant for each student") }</summary>
+            <label>{ tr!("Names, one on each line. They stay on this device.") }<textarea ref={&fields.names} rows="4" spellcheck="false"/></label>
             <div>
                 <label class="file">
-                    { "Open a list…" }
+                    { tr!("Open a list…") }
                     <input type="file" accept=".csv,.tsv,.txt,text/csv,text/plain" onchange={onfile}/>
                 </label>
-                { numeric("Variants, if there are no names", &fields.count) }
+                { numeric(tr!("Variants, if there are no names"), &fields.count) }
             </div>
-            <div role="group" aria-label="Kinds of questions">
+            <div role="group" aria-label={tr!("Kinds of questions")}>
                 for (kind, field) in QuestionKind::ALL.iter().zip(&fields.kinds) {
                     <label class="flip"><input type="checkbox" ref={field}/><span>{ kind.title() }</span></label>
                 }
             </div>
             <div>
-                { numeric("Questions of each kind", &fields.each) }
-                <label>{ "Title" }<input type="text" ref={&fields.title}/></label>
-                <label>{ "Seed" }<input type="text" spellcheck="false" autocapitalize="none" ref={&fields.seed}/></label>
+                { numeric(tr!("Questions of each kind"), &fields.each) }
+                <label>{ tr!("Title") }<input type="text" ref={&fields.title}/></label>
+                <label>{ tr!("Seed") }<input type="text" spellcheck="false" autocapitalize="none" ref={&fields.seed}/></label>
             </div>
             <div>{ for buttons }</div>
             <p role="status">{ told.as_deref().unwrap_or_default() }</p>

@@ -6,9 +6,11 @@ use std::cell::RefCell;
 
 use controls::links::address::{self as links, Play, StorySource};
 use questions::{
-    Illustration, PracticeProgress, Question, QuestionAddress, QuestionSeries, QuestionVersion,
-    Witness,
+    DefinedTerm, Illustration, PracticeProgress, Question, QuestionAddress, QuestionSeries,
+    QuestionVersion, Witness,
 };
+use text::language::sentences;
+use text::tr;
 use yew::prelude::*;
 
 use crate::components::panels::topbar::is_one_file;
@@ -128,24 +130,24 @@ pub fn Practice(props: &Back) -> Html {
     });
     let has_lessons = !is_one_file();
     html! {
-        <main class="practice" id="practice" tabindex="-1" lang="en" translate="no">
+        <main class="practice" id="practice" tabindex="-1">
             <div class="practice-head">
                 <h2>{ Page::Practice.title() }</h2>
-                if answered > 0 { <p class="score">{ format!("{right} of {answered} right") }</p> }
-                <nav aria-label="Back"><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
+                if answered > 0 { <p class="score">{ tr!(context: "score", "{right} of {answered} right") }</p> }
+                <nav aria-label={tr!(context: "link to the page before", "Back")}><a class="back" href={props.back.clone()}>{ tr!("← Back to the run") }</a></nav>
             </div>
             <div class="practice-chapter">
-                <select aria-label="Chapter" ref={list} {onchange}>
+                <select aria-label={tr!("Chapter")} ref={list} {onchange}>
                     for series in listed {
                         <option key={series.to_string()} value={series.to_string()}>{ series.title() }</option>
                     }
                 </select>
                 if let Some(chapter) = address.series.chapter().filter(|_| has_lessons) {
-                    <a class="quiet" href={chapter.lesson()}>{ "Read the lesson" }</a>
+                    <a class="quiet" href={chapter.lesson()}>{ tr!("Read the lesson") }</a>
                 }
             </div>
             if let Some(why) = damage {
-                <p class="refused" role="alert">{ format!("This link is damaged, so you see another question. {why}.") }</p>
+                <p class="refused" role="alert">{ sentences(&[tr!("This link is damaged, so you see another question."), &format!("{why}.")]) }</p>
             }
             <div class="question">
                 <div class="asking">
@@ -154,31 +156,31 @@ pub fn Practice(props: &Back) -> Html {
                 </div>
                 <div class="drawing">{ drawn(picture) }</div>
                 <div class="answering">
-                    <div class="answers" role="group" aria-label="Choices">{ choices(&question, progress.chosen(), &choose) }</div>
+                    <div class="answers" role="group" aria-label={tr!(context: "answers to choose from", "Choices")}>{ choices(&question, progress.chosen(), &choose) }</div>
                     <p class="reason" role="status">
                         if let Some((is_right, evidence)) = evidence {
-                            <b class={if is_right { "is-right" } else { "is-wrong" }}>{ if is_right { "Right. " } else { "No. " } }</b>
+                            <b class={if is_right { "is-right" } else { "is-wrong" }}>{ if is_right { tr!(context: "verdict on an answer", "Right.") } else { tr!(context: "verdict on an answer", "No.") } }{ " " }</b>
                             { &evidence.words }
                         }
                     </p>
                     if let Some((is_right, evidence)) = evidence {
                         <div class="what-next">
-                            <button type="button" class="primary" onclick={go_on(address.series)}>{ "Next" }</button>
-                            if !is_right && has_lessons { <a class="quiet" href={evidence.lesson.address()}>{ "Read why" }</a> }
-                            if let Some(Witness::Run(run)) = &evidence.proof { <a class="quiet" href={link_to(run)}>{ "Watch this run" }</a> }
+                            <button type="button" class="primary" onclick={go_on(address.series)}>{ tr!(context: "button: next question", "Next") }</button>
+                            if !is_right && has_lessons { <a class="quiet" href={evidence.lesson.address()}>{ tr!("Read why") }</a> }
+                            if let Some(Witness::Run(run)) = &evidence.proof { <a class="quiet" href={link_to(run)}>{ tr!("Watch this run") }</a> }
                         </div>
                         if let Some(next) = progress.offer().filter(|_| is_right) {
                             <button type="button" onclick={go_on(QuestionSeries::Chapter(next))}>
-                                { format!("Go on to chapter {}: {}", next.number(), next.title()) }
+                                { tr!("Go on to chapter {number}: {title}", number = next.number(), title = next.title()) }
                             </button>
                         }
                         if evidence.asked.is_some() { <div class="evidence">{ drawn(&evidence.picture) }</div> }
                     }
                 </div>
             </div>
-            <div class="defined" role="group" aria-label="Definitions">
-                for term in question.terms {
-                    <p><b>{ term.name }{ ": " }</b>{ term.means }</p>
+            <div class="defined" role="group" aria-label={tr!("Definitions")}>
+                for (term, means) in question.terms.iter().map(DefinedTerm::shown) {
+                    <p><b>{ tr!("{term}:") }{ " " }</b>{ means }</p>
                 }
             </div>
             <ForClass/>
@@ -197,15 +199,15 @@ fn choices(question: &Question, chosen: Option<(usize, usize)>, choose: &Callbac
     let buttons = question.choices.iter().enumerate().map(|(place, choice)| {
         let onclick = choose.reform(move |_: MouseEvent| place);
         let verdict = chosen.and_then(|(first, shown)| match place {
-            _ if place == key => Some(("is-right", "✓", "right: ")),
-            _ if place == first || place == shown => Some(("is-wrong", "✗", "wrong: ")),
+            _ if place == key => Some(("is-right", "✓", tr!(context: "verdict on an answer", "right:"))),
+            _ if place == first || place == shown => Some(("is-wrong", "✗", tr!(context: "verdict on an answer", "wrong:"))),
             _ => None,
         });
         let is_shown = chosen.is_some_and(|(_, shown)| shown == place);
         html! {
             <button type="button" class={verdict.map(|(class, ..)| class)} aria-current={is_shown.then_some("true")} {onclick}>
                 if let Some((_, sign, spoken)) = verdict {
-                    <i aria-hidden="true">{ sign }</i><span class="unseen">{ spoken }</span>
+                    <i aria-hidden="true">{ sign }</i><span class="unseen">{ spoken }{ " " }</span>
                 }
                 { &choice.words }
             </button>

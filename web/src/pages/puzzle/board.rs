@@ -4,6 +4,7 @@ use controls::puzzles::Pointed;
 use replication::explore::game::Move;
 use scene::board::{Piece, PuzzleBoard};
 use scene::picture::geometry::length;
+use text::tr;
 use yew::prelude::*;
 
 use crate::components::stage::hit;
@@ -36,7 +37,7 @@ pub fn view(
     let [width, height] = [stage.width, stage.height].map(number);
     let view_box = format!("0 0 {width} {height}");
     html! {
-        <svg class="scene" role="group" aria-label="Moves" {width} {height} viewBox={view_box}>
+        <svg class="scene" role="group" aria-label={tr!(context: "of a game", "Moves")} {width} {height} viewBox={view_box}>
             <g aria-hidden="true">{ shapes(&board.guides) }</g>
             for group in stage.groups() {
                 <g class={group.class.to_owned()} role={(!group.aria.is_empty()).then_some("img")} aria-label={(!group.aria.is_empty()).then(|| group.aria.to_owned())}>

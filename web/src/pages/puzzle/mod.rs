@@ -10,6 +10,8 @@ use controls::links::host::HostEvent;
 use controls::puzzles::levels::{self, Grade, LEVELS};
 use controls::puzzles::{Pointed, PuzzleSession};
 use gloo_timers::callback::Interval;
+use text::language::{sentences, tr_in};
+use text::{msg, tr};
 use yew::prelude::*;
 
 use crate::app::context::AppProps;
@@ -50,7 +52,7 @@ pub fn Puzzle(props: &AppProps) -> Html {
             html! { <Playing key={Rc::as_ptr(session).addr()} session={session.clone()}/> }
         }
         Err(why) => html! {
-            <main><div class="error" role="alert"><p>{ format!("This puzzle can’t be played. {why}") }</p></div></main>
+            <main><div class="error" role="alert"><p>{ sentences(&[tr!("This puzzle can’t be played."), why]) }</p></div></main>
         },
     }
 }
@@ -121,7 +123,7 @@ fn Playing(props: &Props) -> Html {
     });
     let button = |words: &'static str, class: Option<&'static str>, act: fn(&mut PuzzleSession)| {
         let onclick = change.reform(move |_: MouseEvent| Rc::new(act) as _);
-        html! { <button key={words} type="button" {class} {onclick}>{ words }</button> }
+        html! { <button key={words} type="button" {class} {onclick}>{ tr_in("button of a puzzle", words) }</button> }
     };
     let points_at = |it| (pointed == Some(it)).then_some("hinted");
     let is_last = level == Some(LEVELS.len() - 1) && !stories::is_small();
@@ -129,49 +131,81 @@ fn Playing(props: &Props) -> Html {
     if mark.is_some() {
         let next = level.and_then(|level| LEVELS.get(level + 1));
         actions.extend(next.filter(|_| !stories::is_small()).map(|next| {
-            html! { <a key="next" class="next" href={format!("#{next}")}>{ "Next level" }</a> }
+            html! { <a key="next" class="next" href={format!("#{next}")}>{ tr!("Next level") }</a> }
         }));
         actions.extend(is_last.then(|| {
-            html! { <a key="learn" class="next" href={LEARN.address}>{ "To the lessons" }</a> }
+            html! { <a key="learn" class="next" href={LEARN.address}>{ tr!("To the lessons") }</a> }
         }));
         actions.extend(session.solution().map(|run| {
             let target = stories::is_small().then_some("_blank");
-            html! { <a key="run" href={format!("#{run}")} {target}>{ "Watch this run" }</a> }
+            html! { <a key="run" href={format!("#{run}")} {target}>{ tr!("Watch this run") }</a> }
         }));
-        actions.push(button("Play again", None, PuzzleSession::restart));
+        actions.push(button(
+            msg!(context: "button of a puzzle", "Play again"),
+            None,
+            PuzzleSession::restart,
+        ));
     } else if has_reasons {
-        actions.push(button("Back to the puzzle", None, PuzzleSession::withdraw));
+        actions.push(button(
+            msg!(context: "button of a puzzle", "Back to the puzzle"),
+            None,
+            PuzzleSession::withdraw,
+        ));
     } else {
         if played > 0 {
             actions.push(button(
-                "Undo",
+                msg!(context: "button of a puzzle", "Undo"),
                 points_at(Pointed::Undo),
                 PuzzleSession::undo,
             ));
-            actions.push(button("Start again", None, PuzzleSession::restart));
+            actions.push(button(
+                msg!(context: "button of a puzzle", "Start again"),
+                None,
+                PuzzleSession::restart,
+            ));
         }
-        actions.push(button("Hint", Some("ask-for-hint"), PuzzleSession::hint));
+        actions.push(button(
+            msg!(context: "button of a puzzle", "Hint"),
+            Some("ask-for-hint"),
+            PuzzleSession::hint,
+        ));
         if session.can_claim() {
             let class = points_at(Pointed::Claim);
-            actions.push(button("It can’t be done", class, PuzzleSession::claim));
+            actions.push(button(
+                msg!(context: "button of a puzzle", "It can’t be done"),
+                class,
+                PuzzleSession::claim,
+            ));
         }
     }
     let (headline, line) = session.caption();
     let is_lost = mark.is_none() && session.is_kept();
     let (lamp, sign, state) = match (session.game().position().is_won, mark) {
-        (true, _) => ("lamp broken lit", "✗", "Broken: "),
-        (_, None) if !is_lost => ("lamp", "–", "To break: "),
-        _ => ("lamp kept", "✓", "Kept: "),
+        (true, _) => (
+            "lamp broken lit",
+            "✗",
+            tr!(context: "before the name of a promise", "Broken:"),
+        ),
+        (_, None) if !is_lost => (
+            "lamp",
+            "–",
+            tr!(context: "before the name of a promise", "To break:"),
+        ),
+        _ => (
+            "lamp kept",
+            "✓",
+            tr!(context: "before the name of a promise", "Kept:"),
+        ),
     };
     html! {
         <main class={classes!("puzzle", mark.map(|_| "solved"))} tabindex="-1" data-moves={played.to_string()}>
             <div class="task">
                 <div class="caption" role="status">
-                    <h2>{ headline }if mark == Some(Grade::Star) { <span class="star" role="img" aria-label="A star">{ " ★" }</span> }</h2>
+                    <h2>{ headline }if mark == Some(Grade::Star) { <span class="star" role="img" aria-label={tr!(context: "reward", "A star")}>{ " ★" }</span> }</h2>
                     <p><Prose text={line}/></p>
                     if mark.is_none() && !has_reasons { { note::standing_rule(session.game(), before.as_deref()) } }
                 </div>
-                <span class={lamp}><i aria-hidden="true">{ sign }</i><small class="unseen">{ state }</small><Prose text={session.game().puzzle().promise.title()}/></span>
+                <span class={lamp}><i aria-hidden="true">{ sign }</i><small class="unseen">{ state }{ " " }</small><Prose text={tr(session.game().puzzle().promise.title())}/></span>
             </div>
             <div class="stage" ref={area} data-stage-ready={drawn.is_some().then_some("")}>{ drawn }</div>
             if has_reasons { { note::reasons(&session, &on_reason) } }
@@ -233,17 +267,18 @@ fn use_search(session: &Rc<RefCell<PuzzleSession>>, redraw: UseForceUpdateHandle
 /// A link to each level, with its mark.
 fn strip(here: Option<usize>, kept: &str) -> Html {
     let link = |(place, level): (usize, &&str)| {
+        let number = place + 1;
         let (class, sign, said) = match levels::mark_of(kept, level) {
-            None => (None, "", ""),
-            Some(Grade::Solved) => (Some("done"), "✓", ", solved"),
-            Some(Grade::Star) => (Some("done"), "★", ", solved with a star"),
+            None => (None, "", tr!(context: "of a game", "Level {number}")),
+            Some(Grade::Solved) => (Some("done"), "✓", tr!("Level {number}, solved")),
+            Some(Grade::Star) => (Some("done"), "★", tr!("Level {number}, solved with a star")),
         };
         let current = (here == Some(place)).then_some("page");
         html! {
-            <a {class} href={format!("#{level}")} aria-current={current} aria-label={format!("Level {}{said}", place + 1)}>
-                { place + 1 }<i>{ sign }</i>
+            <a {class} href={format!("#{level}")} aria-current={current} aria-label={said}>
+                { number }<i>{ sign }</i>
             </a>
         }
     };
-    html! { <nav class="levels" aria-label="Levels">{ for LEVELS.iter().enumerate().map(link) }</nav> }
+    html! { <nav class="levels" aria-label={tr!(context: "of a game", "Levels")}>{ for LEVELS.iter().enumerate().map(link) }</nav> }
 }

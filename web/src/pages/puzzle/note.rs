@@ -8,6 +8,8 @@ use controls::puzzles::{Pointed, PuzzleSession};
 use replication::explore::game::Game;
 use replication::scenario::Scenario;
 use scene::board::PuzzleBoard;
+use text::language::{sentences, told};
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::catalogue;
@@ -29,15 +31,15 @@ pub fn view(
             <p><Prose text={answer}/>if let Some(piece) = hinted { <span class="unseen">{ " " }{ &piece.aria }</span> }</p>
         }
     } else if is_last && !is_open {
-        html! { <p>{ "That was the last puzzle. The lessons explain what you have seen." }</p> }
+        html! { <p>{ tr!("That was the last puzzle. The lessons explain what you have seen.") }</p> }
     } else if !session.reasons().is_empty() {
-        html! { <p>{ "Choose the right reason at the first try to earn the star." }</p> }
+        html! { <p>{ tr!("Choose the right reason at the first try to earn the star.") }</p> }
     } else if session.game().played().len() > 0 {
         html! {
             <>
                 <p><Prose text={board.map(|it| it.happened.clone()).unwrap_or_default()}/></p>
                 if is_open && session.is_kept() {
-                    <p class="lost-game">{ "That did not work. Undo, or start again. Some puzzles can’t be done." }</p>
+                    <p class="lost-game">{ tr!("That did not work. Undo, or start again. Some puzzles can’t be done.") }</p>
                 }
             </>
         }
@@ -47,9 +49,9 @@ pub fn view(
         let [new, old] = [new, old].map(|it| Vec::from_iter(it.into_iter().map(|it| it.words)));
         html! {
             <p>
-                <Prose text={old.join(" ")}/>
+                <Prose text={sentences(&old)}/>
                 if !new.is_empty() {
-                    { " " }{ as_new(new.join(" ")) }
+                    { " " }{ as_new(sentences(&new)) }
                 }
             </p>
         }
@@ -65,7 +67,7 @@ pub fn standing_rule(game: &Game, before: Option<&Game>) -> Html {
 
 /// Rules that the level before did not have.
 fn as_new(words: String) -> Html {
-    html! { <><mark>{ "New" }</mark>{ " " }<span class="new"><Prose text={words}/></span></> }
+    html! { <><mark>{ tr!(context: "mark on a rule", "New") }</mark>{ " " }<span class="new"><Prose text={words}/></span></> }
 }
 
 /// The reasons why it can't be done, to choose from.
@@ -73,11 +75,11 @@ pub fn reasons(session: &PuzzleSession, on_reason: &Callback<usize>) -> Html {
     let buttons = session.reasons().iter().enumerate().map(|(place, reason)| {
         let is_wrong = reason.but.is_some() && session.chosen() == Some(reason);
         let onclick = on_reason.reform(move |_: MouseEvent| place);
-        html! { <button type="button" class={is_wrong.then_some("wrong")} {onclick}>{ &reason.say }</button> }
+        html! { <button type="button" class={is_wrong.then_some("wrong")} {onclick}>{ told(&reason.say) }</button> }
     });
     html! {
         <div class="reasons" role="group" aria-labelledby="why-not">
-            <h3 id="why-not">{ "Why can’t it be done?" }</h3>
+            <h3 id="why-not">{ tr!("Why can’t it be done?") }</h3>
             { for buttons }
         </div>
     }

@@ -1,5 +1,8 @@
 //! What does a copy get, and what does it throw away, when it comes back?
 
+use text::language::sentences;
+use text::{msg, tr, trn};
+
 use super::failover::orders;
 use super::replay::TaleRun;
 use super::tale::{Datum, Tale, TaleRule, TaleStep};
@@ -11,30 +14,31 @@ use crate::Paragraph;
 use crate::dice::Dice;
 use crate::kinds::term;
 
-const GIVEN: &str =
-    "Replication is asynchronous. A copy that comes back makes its log the same as the leader’s.";
+const GIVEN: &str = msg!(
+    "Replication is asynchronous. A copy that comes back makes its log the same as the leader’s."
+);
 
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         QuestionForm {
-            ask: "What does the follower get when it is back?",
+            ask: msg!("What does the follower get when it is back?"),
             choices: None,
             draw: follower,
         },
         QuestionForm {
-            ask: "What does L do when it is back?",
+            ask: msg!("What does L do when it is back?"),
             choices: None,
             draw: old_leader,
         },
     ],
     terms: &[
         term(
-            "Log",
-            "The list of all writes that a copy has, oldest first.",
+            msg!(context: "technical term", "Log"),
+            msg!("The list of all writes that a copy has, oldest first."),
         ),
         term(
-            "Position",
-            "How far a copy is in the log. It asks only for the writes after that.",
+            msg!(context: "technical term", "Position"),
+            msg!("How far a copy is in the log. It asks only for the writes after that."),
         ),
         ASYNCHRONOUS,
         LEADER,
@@ -80,23 +84,27 @@ fn follower(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     steps.insert(dice.between(counts[copy - 1], 4), fault);
     steps.push(TaleStep::Restart { copy });
     let tale = Tale::new(&LEADER_AND_FOLLOWERS[..3], TaleRule::Async, steps);
-    let ([had, _, gets], name) = (changes(&tale, copy)?, tale.copies[copy]);
+    let ([had, _, gets], name) = (changes(&tale, copy)?, tale.shown_name(copy));
     let position = match is_empty {
-        true => format!("{name} has lost its data, so it is at position 0."),
-        false => format!(
-            "{name} still has {} on its disk, so it is at position {}.",
-            some(&had),
-            had.len()
+        true => tr!("{name} has lost its data, so it is at position 0."),
+        false => tr!(
+            "{name} still has {products} on its disk, so it is at position {position}.",
+            products = some(&had),
+            position = had.len()
         ),
     };
     Some(Solved {
-        given: format!(
-            "{GIVEN} A crash leaves its disk as it is. If it breaks, it comes back empty."
-        ),
+        given: sentences(&[
+            tr(GIVEN),
+            tr!("A crash leaves its disk as it is. If it breaks, it comes back empty."),
+        ]),
         answer: as_choice(&gets),
         why: vec![
             position,
-            format!("It gets the rest of the log: {}.", some(&gets)),
+            tr!(
+                "It gets the rest of the log: {products}.",
+                products = some(&gets)
+            ),
         ],
         marks: rings(&tale, &gets, true),
         lesson: Paragraph::AskForTheRest,
@@ -124,20 +132,44 @@ fn old_leader(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     }
     steps.push(TaleStep::Restart { copy: 0 });
     let tale = Tale::new(&LEADER_AND_FOLLOWERS[..3], TaleRule::Async, steps);
-    let ([_, drops, gets], name) = (changes(&tale, 0)?, tale.copies[new]);
+    let ([_, drops, gets], name) = (changes(&tale, 0)?, tale.shown_name(new));
     let dropped = match &drops[..] {
-        [] => format!("{name} has all that L had, so L drops nothing."),
-        drops => format!("{name} never got {}, so L must drop that.", some(drops)),
+        [] => tr!("{name} has all that L had, so L drops nothing."),
+        drops => trn!(
+            drops.len(),
+            "{name} never got {products}, so L must drop that.",
+            "{name} never got {products}, so L must drop that.",
+            products = some(drops)
+        ),
     };
     let got = match &gets[..] {
-        [] => format!("{name} has taken no order since, so L gets nothing."),
-        gets => format!("L gets {}, which {name} took while L was down.", some(gets)),
+        [] => tr!("{name} has taken no order since, so L gets nothing."),
+        gets => trn!(
+            gets.len(),
+            "L gets {products}, which {name} took while L was down.",
+            "L gets {products}, which {name} took while L was down.",
+            products = some(gets)
+        ),
     };
+    let answer = sentences(&[
+        match &drops[..] {
+            [] => tr!(context: "what a copy does when it is back", "Drops nothing.").to_owned(),
+            drops => {
+                tr!(context: "what a copy does when it is back", "Drops {products}.", products = some(drops))
+            }
+        },
+        match &gets[..] {
+            [] => tr!(context: "what a copy does when it is back", "Gets nothing").to_owned(),
+            gets => {
+                tr!(context: "what a copy does when it is back", "Gets {products}", products = some(gets))
+            }
+        },
+    ]);
     let mut marks = rings(&tale, &drops, false);
     marks.extend(rings(&tale, &gets, true));
     Some(Solved {
-        given: format!("{GIVEN} L comes back as a follower, with its disk."),
-        answer: format!("Drops {}. Gets {}", some(&drops), some(&gets)),
+        given: sentences(&[tr(GIVEN), tr!("L comes back as a follower, with its disk.")]),
+        answer,
         why: vec![dropped, got],
         marks,
         lesson: Paragraph::TheOldLeaderComesBack,

@@ -1,17 +1,26 @@
 //! What stays when several leaders take writes to the same data?
 
-use text::phrase::listed;
+use text::language::listed;
+use text::{msg, tr};
 
 use super::replay::TaleRun;
 use super::tale::{Datum, SECONDS_APART, SKEW_SECONDS, START_SECOND, Tale, TaleRule, TaleStep};
-use super::{CellMark, DIGITS, QuestionForm, QuestionSubject, Solved, as_choice};
+use super::{CellMark, DIGITS, QuestionForm, QuestionSubject, Solved, as_choice, shown_item};
 use crate::Paragraph;
 use crate::dice::Dice;
 use crate::kinds::term;
 
-const LEADERS: [&str; 3] = ["New York", "Tokyo", "Paris"];
+const LEADERS: [&str; 3] = [
+    msg!(context: "name of a person or a city", "New York"),
+    msg!(context: "name of a person or a city", "Tokyo"),
+    msg!(context: "name of a person or a city", "Paris"),
+];
 /// The person at each leader.
-const LOCALS: [&str; 3] = ["Nora", "Taro", "Paul"];
+const LOCALS: [&str; 3] = [
+    msg!(context: "name of a person or a city", "Nora"),
+    msg!(context: "name of a person or a city", "Taro"),
+    msg!(context: "name of a person or a city", "Paul"),
+];
 const WRITES: usize = 4;
 /// What can be in the cart. It starts with the first two.
 const CART: [&str; 3] = ["tea", "jam", "egg"];
@@ -19,7 +28,7 @@ const CART: [&str; 3] = ["tea", "jam", "egg"];
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         QuestionForm {
-            ask: "Which value stays in the end?",
+            ask: msg!("Which value stays in the end?"),
             choices: Some(|shared| {
                 let numbers = numbers(shared);
                 std::array::from_fn(|place| numbers[place].label())
@@ -27,32 +36,38 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
             draw: last_write,
         },
         QuestionForm {
-            ask: "Which values stay in the end?",
+            ask: msg!("Which values stay in the end?"),
             choices: None,
             draw: siblings,
         },
         QuestionForm {
-            ask: "What is in the cart in the end?",
+            ask: msg!("What is in the cart in the end?"),
             choices: None,
             draw: merged,
         },
     ],
     terms: &[
         term(
-            "Conflict",
-            "Two leaders take writes to the same data, and neither has the other’s write yet.",
+            msg!(context: "technical term", "Conflict"),
+            msg!(
+                "Two leaders take writes to the same data, and neither has the other’s write yet."
+            ),
         ),
         term(
-            "Last write wins",
-            "Each write gets a timestamp from its leader’s clock. Only the write with the highest one stays.",
+            msg!(context: "technical term", "Last write wins"),
+            msg!(
+                "Each write gets a timestamp from its leader’s clock. Only the write with the highest one stays."
+            ),
         ),
         term(
-            "Siblings",
-            "Writes that are in conflict all stay. Version vectors tell which writes a leader had.",
+            msg!(context: "technical term", "Siblings"),
+            msg!(
+                "Writes that are in conflict all stay. Version vectors tell which writes a leader had."
+            ),
         ),
         term(
-            "Merge",
-            "The leaders join their changes, so that all end with the same cart.",
+            msg!(context: "technical term", "Merge"),
+            msg!("The leaders join their changes, so that all end with the same cart."),
         ),
     ],
 };
@@ -107,9 +122,9 @@ fn marks(tale: &Tale, kept: &[String]) -> Vec<CellMark> {
 
 fn results(tale: &Tale, kept: &[String]) -> impl Iterator<Item = CellMark> {
     let words = if kept.is_empty() {
-        "empty".to_owned()
+        tr!(context: "a shopping cart, one short word", "empty").to_owned()
     } else {
-        kept.join(" ")
+        Vec::from_iter(kept.iter().map(|it| shown_item(it))).join(" ")
     };
     (0..tale.copies.len()).map(move |copy| CellMark::ring(WRITES, copy, true).saying(&words))
 }
@@ -120,13 +135,13 @@ fn last_write(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let kept = agreed(&tale, &labels(&tale))?;
     let stamps = tale.writes().map(|(step, what, at)| {
         let stamp = (START_SECOND + step * SECONDS_APART) as i32 + tale.clocks[at];
-        format!("{stamp} s (value {})", what.label())
+        tr!("{stamp} s (value {value})", value = what.shown())
     });
     Some(Solved {
-        given: "Three leaders take writes to one value, and the last write wins. The times at the left are true. Each leader uses its own clock.".to_owned(),
+        given: tr!("Three leaders take writes to one value, and the last write wins. The times at the left are true. Each leader uses its own clock.").to_owned(),
         why: vec![
-            format!("The timestamps are {}.", listed(&Vec::from_iter(stamps))),
-            format!("The value {} has the highest one, so the others are dropped.", kept.first()?),
+            tr!("The timestamps are {stamps}.", stamps = listed(&Vec::from_iter(stamps))),
+            tr!("The value {value} has the highest one, so the others are dropped.", value = kept.first()?),
         ],
         answer: kept.concat(),
         marks: marks(&tale, &kept),
@@ -144,16 +159,16 @@ fn siblings(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
             .writes()
             .find(|(later, _, at)| *later > step && tale.reached(step, step).contains(at));
         match next.filter(|_| !kept.contains(&what)) {
-            Some((_, new, at)) => format!(
-                "{} already has {what}, so {} replaces it.",
-                tale.copies[at],
-                new.label()
+            Some((_, new, at)) => tr!(
+                "{leader} already has {what}, so {newer} replaces it.",
+                leader = tale.shown_name(at),
+                newer = new.shown()
             ),
-            None => format!("No later writer has seen {what}, so it stays."),
+            None => tr!("No later writer has seen {what}, so it stays."),
         }
     });
     Some(Solved {
-        given: "Three leaders take writes to one value, and keep siblings. A write replaces only the values that its leader has at that moment.".to_owned(),
+        given: tr!("Three leaders take writes to one value, and keep siblings. A write replaces only the values that its leader has at that moment.").to_owned(),
         answer: as_choice(&kept),
         why: why.collect(),
         marks: marks(&tale, &kept),
@@ -187,19 +202,20 @@ fn merged(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let why = CART.into_iter().filter_map(|item| {
         let steps = [Datum::Addition(item), Datum::Removal(item)]
             .map(|it| step_of(it).map(|step| step + 1));
-        Some(match (kept.iter().any(|it| it == item), steps) {
+        let product = shown_item(item);
+Some(match (kept.iter().any(|it| it == item), steps) {
             (true, [Some(added), Some(removed)]) => {
-                format!("The leader in step {removed} had not seen the {item} of step {added}, so that {item} stays.")
+                tr!("The leader in step {removed} had not seen the {product} of step {added}, so that {product} stays.")
             }
-            (true, _) => format!("Nobody removes {item}."),
+            (true, _) => tr!("Nobody removes {product}."),
             (false, [_, Some(removed)]) => {
-                format!("Step {removed} removes {item}, and no new {item} is added after it or elsewhere.")
+                tr!("Step {removed} removes {product}, and no new {product} is added after it or elsewhere.")
             }
             (false, _) => return None,
         })
     });
     Some(Solved {
-        given: "The cart starts with tea and jam, and two leaders merge their changes. A removal takes out only what its leader has seen. If an item is added again, that is new.".to_owned(),
+        given: tr!("The cart starts with tea and jam, and two leaders merge their changes. A removal takes out only what its leader has seen. If an item is added again, that is new.").to_owned(),
         answer: as_choice(&kept),
         why: why.collect(),
         marks: results(&tale, &kept).collect(),

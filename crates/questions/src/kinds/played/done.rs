@@ -1,6 +1,7 @@
 //! When is a write acknowledged, and is it safe then?
 
-use text::phrase::listed;
+use text::language::{listed, sentences, tr_in};
+use text::{msg, tr, trn};
 
 use super::replay::TaleRun;
 use super::tale::{Datum, Tale, TaleRule, TaleStep};
@@ -19,22 +20,22 @@ const RULES: [TaleRule; 4] = [
     TaleRule::Sync,
 ];
 const FATES: [&str; 4] = [
-    "Acknowledged, and survives",
-    "Acknowledged, but lost",
-    "Not acknowledged, but survives",
-    "Not acknowledged, and lost",
+    msg!(context: "what happens to an order in a shop", "Acknowledged, and survives"),
+    msg!(context: "what happens to an order in a shop", "Acknowledged, but lost"),
+    msg!(context: "what happens to an order in a shop", "Not acknowledged, but survives"),
+    msg!(context: "what happens to an order in a shop", "Not acknowledged, and lost"),
 ];
 
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         QuestionForm {
-            ask: "When does Alice hear “done”?",
+            ask: msg!("When does Alice hear “done”?"),
             choices: None,
             draw: moment,
         },
         QuestionForm {
-            ask: "What happens to Alice’s order?",
-            choices: Some(|_| FATES.map(String::from)),
+            ask: msg!("What happens to Alice’s order?"),
+            choices: Some(|_| std::array::from_fn(fate_in_words)),
             draw: fate,
         },
     ],
@@ -43,17 +44,22 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
         ASYNCHRONOUS,
         SEMI_SYNCHRONOUS,
         term(
-            "Quorum (majority)",
-            "The leader waits until more than half of all machines have the write. The leader itself counts.",
+            msg!(context: "technical term", "Quorum (majority)"),
+            msg!(
+                "The leader waits until more than half of all machines have the write. The leader itself counts."
+            ),
         ),
         term(
-            "Synchronous",
-            "The leader waits until all followers have the write.",
+            msg!(context: "technical term", "Synchronous"),
+            msg!("The leader waits until all followers have the write."),
         ),
         LEADER,
         CRASHES,
         BREAKS,
-        term("Survives", "A machine that works still has the order."),
+        term(
+            msg!(context: "technical term", "Survives"),
+            msg!("A machine that works still has the order."),
+        ),
     ],
 };
 
@@ -61,23 +67,23 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
 pub(super) fn rule_in_words(rule: TaleRule) -> (&'static str, &'static str, Paragraph) {
     match rule {
         TaleRule::SemiSync => (
-            "Replication is semi-synchronous.",
-            "The leader waits for one follower.",
+            tr!("Replication is semi-synchronous."),
+            tr!("The leader waits for one follower."),
             Paragraph::WaitForOne,
         ),
         TaleRule::Majority => (
-            "The leader waits for a quorum (majority).",
-            "The leader waits for more than half of all machines, itself included.",
+            tr!("The leader waits for a quorum (majority)."),
+            tr!("The leader waits for more than half of all machines, itself included."),
             Paragraph::WaitForAMajority,
         ),
         TaleRule::Sync => (
-            "Replication is synchronous.",
-            "The leader waits for all followers.",
+            tr!("Replication is synchronous."),
+            tr!("The leader waits for all followers."),
             Paragraph::WaitForEverybody,
         ),
         _ => (
-            "Replication is asynchronous.",
-            "The leader waits for nobody.",
+            tr!("Replication is asynchronous."),
+            tr!("The leader waits for nobody."),
             Paragraph::TheLeaderBreaks,
         ),
     }
@@ -85,9 +91,14 @@ pub(super) fn rule_in_words(rule: TaleRule) -> (&'static str, &'static str, Para
 
 /// Who has the write of the first step after this one.
 fn spread(tale: &Tale, step: usize) -> String {
-    let reached = tale.names(&tale.reached(0, step));
+    let reached = tale.shown_names(&tale.reached(0, step));
     let (count, all) = (reached.len(), tale.copies.len());
-    format!("{count} of {all} machines ({})", listed(&reached))
+    trn!(
+        all,
+        "{count} of {all} machine ({names})",
+        "{count} of {all} machines ({names})",
+        names = listed(&reached)
+    )
 }
 
 fn moment(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
@@ -104,31 +115,39 @@ fn moment(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let step = TaleRun::of(&tale)?.acknowledged(0);
     let (answer, why) = match step {
         Some(step) => (
-            format!("After step {}", step + 1),
-            format!(
-                "After step {}, the order is on {}.",
-                step + 1,
-                spread(&tale, step)
+            tr!("After step {number}", number = step + 1),
+            tr!(
+                "After step {number}, the order is on {machines}.",
+                number = step + 1,
+                machines = spread(&tale, step)
             ),
         ),
         None => (
-            "Never".to_owned(),
-            format!("But the order reaches only {}.", spread(&tale, count)),
+            tr!(context: "when does she hear “done”", "Never").to_owned(),
+            tr!(
+                "But the order reaches only {machines}.",
+                machines = spread(&tale, count)
+            ),
         ),
     };
     let marks = step
         .into_iter()
         .flat_map(|step| (0..count).map(move |copy| CellMark::ring(step, copy, true)));
     Some(Solved {
-        given: format!(
-            "{given} A follower confirms a write as soon as it has it. No machine comes back."
-        ),
+        given: sentences(&[
+            given,
+            tr!("A follower confirms a write as soon as it has it. No machine comes back."),
+        ]),
         answer,
         why: vec![waits.to_owned(), why],
         marks: marks.collect(),
         lesson,
         tale,
     })
+}
+
+fn fate_in_words(place: usize) -> String {
+    tr_in("what happens to an order in a shop", FATES[place]).to_owned()
 }
 
 fn fate(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
@@ -149,21 +168,25 @@ fn fate(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let (given, waits, lesson) = rule_in_words(tale.rule);
     let run = TaleRun::of(&tale)?;
     let (is_done, holders) = (run.acknowledged(0).is_some(), run.holders(item));
-    let spread = spread(&tale, tale.steps.len());
+    let machines = spread(&tale, tale.steps.len());
     let heard = match is_done {
-        true => format!("The order reaches {spread}, so Alice hears “done”."),
-        false => format!("The order reaches only {spread}, so Alice never hears “done”."),
+        true => tr!("The order reaches {machines}, so Alice hears “done”."),
+        false => tr!("The order reaches only {machines}, so Alice never hears “done”."),
     };
     let left = match &holders[..] {
-        [] => "Every machine that has it breaks.".to_owned(),
-        holders => format!("It survives on {}.", listed(&tale.names(holders))),
+        [] => tr!("Every machine that has it breaks.").to_owned(),
+        holders => tr!(
+            "It survives on {machines}.",
+            machines = listed(&tale.shown_names(holders))
+        ),
     };
     let cells = (0..tale.steps.len()).flat_map(|step| (0..count).map(move |copy| (step, copy)));
     Some(Solved {
-        given: format!(
-            "{given} A follower confirms a write as soon as it has it. No other message arrives."
-        ),
-        answer: FATES[2 * usize::from(!is_done) + usize::from(holders.is_empty())].to_owned(),
+        given: sentences(&[
+            given,
+            tr!("A follower confirms a write as soon as it has it. No other message arrives."),
+        ]),
+        answer: fate_in_words(2 * usize::from(!is_done) + usize::from(holders.is_empty())),
         why: vec![waits.to_owned(), heard, left],
         marks: Vec::from_iter(
             cells.map(|(step, copy)| CellMark::ring(step, copy, holders.contains(&copy))),

@@ -1,6 +1,7 @@
 //! Who takes over when the leader fails, what is lost, and what if the old leader is still alive?
 
-use text::phrase::listed;
+use text::language::{listed, sentences, tr_in};
+use text::{msg, tr, trn};
 
 use super::done::rule_in_words;
 use super::replay::TaleRun;
@@ -11,39 +12,48 @@ use super::{
 };
 use crate::Paragraph;
 use crate::dice::Dice;
-use crate::kinds::term;
+use crate::kinds::{shown_name, term};
 
-const HEARERS: [&str; 4] = ["Both", "Only Alice", "Only Bob", "Nobody"];
+const HEARERS: [&str; 4] = [
+    msg!(context: "who hears “done”", "Both"),
+    msg!(context: "who hears “done”", "Only Alice"),
+    msg!(context: "who hears “done”", "Only Bob"),
+    msg!(context: "who hears “done”", "Nobody"),
+];
 
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         ELECTION,
         ELECTION,
         QuestionForm {
-            ask: "Who hears “done”?",
-            choices: Some(|_| HEARERS.map(String::from)),
+            ask: msg!("Who hears “done”?"),
+            choices: Some(|_| std::array::from_fn(hearers)),
             draw: two_leaders,
         },
     ],
     terms: &[
         term(
-            "Failover",
-            "Here a manager chooses the new leader, without a vote. Of the followers that are up, it takes the one with the most writes.",
+            msg!(context: "technical term", "Failover"),
+            msg!(
+                "Here a manager chooses the new leader, without a vote. Of the followers that are up, it takes the one with the most writes."
+            ),
         ),
         term(
-            "Lost in a failover",
-            "The new leader does not have the write.",
+            msg!(context: "technical term", "Lost in a failover"),
+            msg!("The new leader does not have the write."),
         ),
         ACKNOWLEDGED,
         ASYNCHRONOUS,
         SEMI_SYNCHRONOUS,
         term(
-            "Lease",
-            "The right to lead for a short time. More than half of all machines, the leader included, must keep renewing it.",
+            msg!(context: "technical term", "Lease"),
+            msg!(
+                "The right to lead for a short time. More than half of all machines, the leader included, must keep renewing it."
+            ),
         ),
         term(
-            "Split brain",
-            "Two leaders acknowledge writes, and neither knows of the other.",
+            msg!(context: "technical term", "Split brain"),
+            msg!("Two leaders acknowledge writes, and neither knows of the other."),
         ),
         LEADER,
         CRASHES,
@@ -52,7 +62,7 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
 
 /// It has more to vary than the other form, so it is asked twice as often.
 const ELECTION: QuestionForm = QuestionForm {
-    ask: "Who takes over, and which acknowledged orders are lost?",
+    ask: msg!("Who takes over, and which acknowledged orders are lost?"),
     choices: None,
     draw: election,
 };
@@ -90,40 +100,51 @@ fn election(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let tale = Tale::new(&LEADER_AND_FOLLOWERS[..4], rule, steps);
     let run = TaleRun::of(&tale)?;
     let leader = run.new_leader()?;
-    let (name, held) = (tale.copies[leader], &run.holdings()[leader]);
+    let (name, held) = (tale.shown_name(leader), &run.holdings()[leader]);
     let missing = (0..goods.len()).filter(|step| !held.iter().any(|it| it == goods[*step]));
     let (lost, open): (Vec<_>, Vec<_>) =
         missing.partition(|step| run.acknowledged(*step).is_some());
     let named = |steps: &[usize]| some(&Vec::from_iter(steps.iter().map(|step| goods[*step])));
-    let mut why = vec![format!(
+    let mut why = vec![tr!(
         "Of the followers that are up, {name} has the most orders."
     )];
     why.push(match &lost[..] {
-        [] => "It has all that were acknowledged.".to_owned(),
-        lost => format!(
-            "L said “done” for {}, which the new leader does not have.",
-            named(lost)
+        [] => tr!("It has all that were acknowledged.").to_owned(),
+        lost => trn!(
+            lost.len(),
+            "L said “done” for {products}, which the new leader does not have.",
+            "L said “done” for {products}, which the new leader does not have.",
+            products = named(lost)
         ),
     });
     if !open.is_empty() {
-        why.push(format!(
-            "L never said “done” for {}, which no follower got.",
-            named(&open)
+        why.push(trn!(
+            open.len(),
+            "L never said “done” for {products}, which no follower got.",
+            "L never said “done” for {products}, which no follower got.",
+            products = named(&open)
         ));
     }
     let mut marks = Vec::from_iter(lost.iter().map(|step| CellMark::ring(*step, 0, false)));
-    marks.push(CellMark::ring(tale.steps.len() - 1, leader, true).saying("leads"));
+    marks.push(
+        CellMark::ring(tale.steps.len() - 1, leader, true)
+            .saying(tr!(context: "a machine is now the leader, one short word", "leads")),
+    );
     Some(Solved {
-        given: format!(
-            "{} A follower has only the orders that the picture shows.",
-            rule_in_words(rule).0
-        ),
-        answer: format!("{name} leads. Lost: {}", named(&lost)),
+        given: sentences(&[
+            rule_in_words(rule).0,
+            tr!("A follower has only the orders that the picture shows."),
+        ]),
+        answer: tr!("{name} leads. Lost: {products}", products = named(&lost)),
         why,
         marks,
         lesson: Paragraph::WhoTakesOver,
         tale,
     })
+}
+
+fn hearers(place: usize) -> String {
+    tr_in("who hears “done”", HEARERS[place]).to_owned()
 }
 
 fn two_leaders(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
@@ -152,36 +173,39 @@ fn two_leaders(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
         .zip(heard)
         .zip(CLIENTS)
         .map(|(((_, what, at), is_done), who)| {
-            let leader = tale.copies[at];
+            let (leader, who) = (tale.shown_name(at), shown_name(who));
             let others = run.holders(&what.label()).into_iter().filter(|it| *it != at);
-            let followers = listed(&tale.names(&Vec::from_iter(others)));
+            let followers = listed(&tale.shown_names(&Vec::from_iter(others)));
             let side = if at < before { before } else { count - before };
             match (is_done, has_lease, rule) {
-                (true, true, _) => format!("{leader} has {side} of {count} machines on its side, so it has a lease, and {who} hears “done”."),
-                (false, true, _) => format!("{leader} has only {side} of {count} machines on its side, so it has no lease, and {who} never hears “done”."),
-                (true, _, TaleRule::Async) => format!("{leader} waits for nobody, so {who} hears “done”."),
-                (true, ..) => format!("{leader} reaches {followers}, so {who} hears “done”."),
-                (false, ..) => format!("{leader} reaches no follower, so {who} never hears “done”."),
+                (true, true, _) => trn!(count, "{leader} has {side} of {count} machine on its side, so it has a lease, and {who} hears “done”.", "{leader} has {side} of {count} machines on its side, so it has a lease, and {who} hears “done”."),
+                (false, true, _) => trn!(count, "{leader} has only {side} of {count} machine on its side, so it has no lease, and {who} never hears “done”.", "{leader} has only {side} of {count} machines on its side, so it has no lease, and {who} never hears “done”."),
+                (true, _, TaleRule::Async) => tr!("{leader} waits for nobody, so {who} hears “done”."),
+                (true, ..) => tr!("{leader} reaches {followers}, so {who} hears “done”."),
+                (false, ..) => tr!("{leader} reaches no follower, so {who} never hears “done”."),
             }
         });
-    let both = (heard == [true; 2]).then(|| "That is a split brain.".to_owned());
+    let both = (heard == [true; 2]).then(|| tr!("That is a split brain.").to_owned());
     let (lease, lesson) = match has_lease {
         true => (
-            "A leader needs a lease from a majority, and the split lasts long.",
+            tr!("A leader needs a lease from a majority, and the split lasts long."),
             Paragraph::StopTheOldLeader,
         ),
-        false => ("There are no leases.", Paragraph::SilentButAlive),
+        false => (tr!("There are no leases."), Paragraph::SilentButAlive),
     };
     let marks = tale
         .writes()
         .zip(heard)
         .map(|((step, _, at), is_done)| CellMark::ring(step, at, is_done));
     Some(Solved {
-        given: format!(
-            "{} No message crosses the dashed line. Each follower follows the leader on its side. {lease}",
-            rule_in_words(rule).0
-        ),
-        answer: HEARERS[2 * usize::from(!heard[0]) + usize::from(!heard[1])].to_owned(),
+        given: sentences(&[
+            rule_in_words(rule).0,
+            tr!(
+                "No message crosses the dashed line. Each follower follows the leader on its side."
+            ),
+            lease,
+        ]),
+        answer: hearers(2 * usize::from(!heard[0]) + usize::from(!heard[1])),
         why: why.chain(both).collect(),
         marks: marks.collect(),
         lesson,

@@ -1,6 +1,7 @@
 //! What does a read return while followers are behind?
 
-use text::phrase::listed;
+use text::language::listed;
+use text::{msg, tr};
 
 use super::replay::TaleRun;
 use super::tale::{Datum, Tale, TaleRule, TaleStep};
@@ -11,17 +12,19 @@ use crate::Paragraph;
 use crate::dice::Dice;
 use crate::kinds::term;
 
-const GIVEN: &str = "Replication is asynchronous, and all copies start with 0. A follower gets a write only when the picture shows it. A read asks one copy.";
+const GIVEN: &str = msg!(
+    "Replication is asynchronous, and all copies start with 0. A follower gets a write only when the picture shows it. A read asks one copy."
+);
 
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         QuestionForm {
-            ask: "What do the two reads return?",
+            ask: msg!("What do the two reads return?"),
             choices: None,
             draw: results,
         },
         QuestionForm {
-            ask: "Which reads are stale?",
+            ask: msg!("Which reads are stale?"),
             choices: None,
             draw: stale_reads,
         },
@@ -29,8 +32,10 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
     terms: &[
         LEADER,
         term(
-            "Stale read",
-            "It returns an old value, although the leader has already said “done” for a newer one.",
+            msg!(context: "technical term", "Stale read"),
+            msg!(
+                "It returns an old value, although the leader has already said “done” for a newer one."
+            ),
         ),
     ],
 };
@@ -108,11 +113,11 @@ fn solved(tale: Tale, reads: &[LateRead], answer: String, lesson: Paragraph) -> 
              value,
              newest,
          }| {
-            let (step, copy) = (step + 1, tale.copies[*copy]);
+            let (step, copy) = (step + 1, tale.shown_name(*copy));
             match value == newest {
-                true => format!("In step {step}, {copy} has the newest value, {value}."),
+                true => tr!("In step {step}, {copy} has the newest value, {value}."),
                 false => {
-                    format!("In step {step}, {copy} still has {value}, not {newest}: a stale read.")
+                    tr!("In step {step}, {copy} still has {value}, not {newest}: a stale read.")
                 }
             }
         },
@@ -121,7 +126,7 @@ fn solved(tale: Tale, reads: &[LateRead], answer: String, lesson: Paragraph) -> 
         .iter()
         .map(|it| CellMark::ring(it.step, it.copy, it.value == it.newest).saying(&it.value));
     Solved {
-        given: GIVEN.to_owned(),
+        given: tr(GIVEN).to_owned(),
         answer,
         why: why.collect(),
         marks: marks.collect(),
@@ -132,7 +137,11 @@ fn solved(tale: Tale, reads: &[LateRead], answer: String, lesson: Paragraph) -> 
 
 fn results(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let (tale, reads) = story(2, shared, dice)?;
-    let answer = format!("{}, then {}", reads[0].value, reads[1].value);
+    let answer = tr!(
+        "{first}, then {next}",
+        first = reads[0].value,
+        next = reads[1].value
+    );
     Some(solved(tale, &reads, answer, Paragraph::AskAnyCopy))
 }
 
@@ -140,9 +149,9 @@ fn stale_reads(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let (tale, reads) = story(3, shared, dice)?;
     let stale = reads.iter().filter(|it| it.value != it.newest);
     let answer = match &Vec::from_iter(stale.map(|it| (it.step + 1).to_string()))[..] {
-        [] => "None".to_owned(),
-        [step] => format!("Only step {step}"),
-        steps => format!("Steps {}", listed(steps)),
+        [] => tr!(context: "which reads are stale", "None").to_owned(),
+        [step] => tr!("Only step {step}"),
+        steps => tr!("Steps {numbers}", numbers = listed(steps)),
     };
     Some(solved(tale, &reads, answer, Paragraph::ARace))
 }

@@ -1,9 +1,12 @@
 //! The picture of a story: a column for each copy, and a row for each step. Time runs down.
 
-use text::phrase::listed;
+use text::language::{listed, sentences, tr_in};
+use text::tr;
 
-use super::tale::{Datum, SECONDS_APART, START_SECOND, Tale, TaleRule, TaleStep};
-use crate::drawing::{Centre, ColourName, HEIGHT, Illustration, Line, Pill, WIDTH};
+use super::shown_item;
+use super::tale::{Datum, NOTHING, SECONDS_APART, START_SECOND, Tale, TaleRule, TaleStep};
+use crate::drawing::{Centre, ColourName, HEIGHT, Illustration, Line, Pill, WIDTH, letters};
+use crate::kinds::shown_name;
 
 /// The colours of the writes, in their order.
 const HUES: [ColourName; 4] = ["write-1", "write-2", "write-3", "write-0"];
@@ -44,20 +47,36 @@ struct TaleGrid<'a> {
 }
 
 pub fn of(tale: &Tale, marks: &[CellMark]) -> Illustration {
-    let steps =
-        (0..tale.steps.len()).map(|step| format!("Step {}: {}", step + 1, told(tale, step)));
-    let clocks = tale.copies.iter().zip(&tale.clocks);
-    let words = [format!("The copies are {}.", listed(&tale.copies))]
+    let steps = (0..tale.steps.len()).map(|step| {
+        tr!(
+            "Step {number}: {sentences}",
+            number = step + 1,
+            sentences = told(tale, step)
+        )
+    });
+    let names = tale.shown_names(&Vec::from_iter(0..tale.copies.len()));
+    let clocks = names
+        .iter()
+        .zip(&tale.clocks)
+        .map(|(name, skew)| match skew {
+            0 => tr!("The clock of {name} is right."),
+            ..0 => tr!("The clock of {name} is {seconds} s slow.", seconds = -skew),
+            _ => tr!("The clock of {name} is {seconds} s fast.", seconds = skew),
+        });
+    let words = [tr!("The copies are {names}.", names = listed(&names))]
         .into_iter()
-        .chain(clocks.map(|(name, skew)| format!("The clock of {name} is {}.", clock(*skew))))
+        .chain(clocks)
         .chain(steps);
     let mut grid = TaleGrid {
         tale,
         marks,
-        picture: Illustration::new(Vec::from_iter(words).join(" ")),
+        picture: Illustration::new(sentences(&Vec::from_iter(words))),
     };
     if !tale.clocks.is_empty() {
-        grid.picture.label((23, 31), "Its clock is");
+        grid.picture.label(
+            (23, 31),
+            tr!(context: "before “right” or “10 s slow”", "Its clock is"),
+        );
     }
     (0..tale.copies.len()).for_each(|copy| grid.column(copy));
     (0..tale.steps.len()).for_each(|step| grid.row(step));
@@ -66,9 +85,9 @@ pub fn of(tale: &Tale, marks: &[CellMark]) -> Illustration {
 
 fn clock(skew: i32) -> String {
     match skew {
-        0 => "right".to_owned(),
-        ..0 => format!("{} s slow", -skew),
-        _ => format!("{skew} s fast"),
+        0 => tr!(context: "short label of a clock", "right").to_owned(),
+        ..0 => tr!(context: "short label of a clock", "{seconds} s slow", seconds = -skew),
+        _ => tr!(context: "short label of a clock", "{seconds} s fast", seconds = skew),
     }
 }
 
@@ -77,65 +96,99 @@ fn written(tale: &Tale, write: usize) -> (String, ColourName) {
     let mut writes = tale.writes().zip(HUES.into_iter().cycle());
     let found = writes.find(|((step, ..), _)| *step == write);
     let ((_, what, _), hue) = found.expect("the step is a write");
-    (what.label(), hue)
+    (what.shown(), hue)
 }
 
 /// What stands at the left of a row.
 fn label(tale: &Tale, step: usize) -> String {
-    let name = |copy: &usize| tale.copies[*copy];
+    let name = |copy: &usize| tale.shown_name(*copy);
     match &tale.steps[step] {
-        TaleStep::Write { who, what, .. } => match what {
-            _ if tale.rule == TaleRule::LastWriteWins => {
-                format!("{who} writes at {} s", START_SECOND + step * SECONDS_APART)
+        TaleStep::Write { who, what, .. } => {
+            let who = shown_name(who);
+            match what {
+                _ if tale.rule == TaleRule::LastWriteWins => {
+                    let time = START_SECOND + step * SECONDS_APART;
+                    tr!(context: "short label in a picture", "{who} writes at {time} s")
+                }
+                Datum::Number(number) => {
+                    tr!(context: "short label in a picture", "{who} writes {number}")
+                }
+                Datum::Order(it) => {
+                    tr!(context: "short label in a picture", "{who} orders {product}", product = shown_item(it))
+                }
+                Datum::Post(_) => {
+                    tr!(context: "short label in a picture", "{who} posts {letter}", letter = what.shown())
+                }
+                Datum::Addition(it) => {
+                    tr!(context: "short label in a picture", "{who} adds {product}", product = shown_item(it))
+                }
+                Datum::Removal(it) => {
+                    tr!(context: "short label in a picture", "{who} removes {product}", product = shown_item(it))
+                }
             }
-            Datum::Number(number) => format!("{who} writes {number}"),
-            Datum::Order(item) => format!("{who} orders {item}"),
-            Datum::Post(_) => format!("{who} posts {}", what.label()),
-            Datum::Addition(item) => format!("{who} adds {item}"),
-            Datum::Removal(item) => format!("{who} removes {item}"),
-        },
-        TaleStep::Arrival { write, copy } => {
-            format!("{} reaches {}", written(tale, *write).0, name(copy))
         }
-        TaleStep::Read { who, .. } => format!("{who} reads"),
-        TaleStep::Crash { copy } => format!("{} crashes", name(copy)),
-        TaleStep::Break { copy } => format!("{} breaks", name(copy)),
-        TaleStep::Restart { copy } => format!("{} comes back", name(copy)),
-        TaleStep::Takeover { copy } => format!("{} takes over", name(copy)),
-        TaleStep::Cut { .. } => "The network splits".to_owned(),
-        TaleStep::Election => "Failover".to_owned(),
-        TaleStep::Exchange => "All writes arrive".to_owned(),
-        TaleStep::End => "In the end".to_owned(),
+        TaleStep::Arrival { write, copy } => {
+            let (value, copy) = (written(tale, *write).0, name(copy));
+            tr!(context: "short label in a picture", "{value} reaches {copy}")
+        }
+        TaleStep::Read { who, .. } => {
+            tr!(context: "short label in a picture", "{who} reads", who = shown_name(who))
+        }
+        TaleStep::Crash { copy } => {
+            tr!(context: "short label in a picture", "{copy} crashes", copy = name(copy))
+        }
+        TaleStep::Break { copy } => {
+            tr!(context: "short label in a picture", "{copy} breaks", copy = name(copy))
+        }
+        TaleStep::Restart { copy } => {
+            tr!(context: "short label in a picture", "{copy} comes back", copy = name(copy))
+        }
+        TaleStep::Takeover { copy } => {
+            tr!(context: "short label in a picture", "{copy} takes over", copy = name(copy))
+        }
+        TaleStep::Cut { .. } => {
+            tr!(context: "short label in a picture", "The network splits").to_owned()
+        }
+        TaleStep::Election => tr!(context: "short label in a picture", "Failover").to_owned(),
+        TaleStep::Exchange => {
+            tr!(context: "short label in a picture", "All writes arrive").to_owned()
+        }
+        TaleStep::End => tr!(context: "short label in a picture", "In the end").to_owned(),
     }
 }
 
 /// All that a row shows, in words.
 fn told(tale: &Tale, step: usize) -> String {
-    let (label, names) = (label(tale, step), |copies| listed(&tale.names(copies)));
+    let event = label(tale, step);
+    let names = |copies: &[usize]| listed(&tale.shown_names(copies));
     match &tale.steps[step] {
         TaleStep::Write {
             what, at, reaches, ..
         } => {
-            let (what, at) = (what.label(), tale.copies[*at]);
+            let (value, copy) = (what.shown(), tale.shown_name(*at));
             match &reaches[..] {
-                _ if tale.is_cut() => format!("{label}, and sends that to {at}."),
-                [] => format!("{label}. Only {at} has {what}."),
-                _ => format!(
-                    "{label}. {at} has {what}, and it reaches {}.",
-                    names(reaches)
+                _ if tale.is_cut() => tr!("{event}, and sends that to {copy}."),
+                [] => tr!("{event}. Only {copy} has {value}."),
+                _ => tr!(
+                    "{event}. {copy} has {value}, and it reaches {others}.",
+                    others = names(reaches)
                 ),
             }
         }
-        TaleStep::Read { from, result, .. } => match result {
-            Some(result) => format!("{label} from {}, and sees {result}.", names(from)),
-            None => format!("{label} from {}.", names(from)),
-        },
-        TaleStep::Cut { before } => {
-            let (near, far) = tale.copies.split_at(*before);
-            let (near, far) = (listed(near), listed(far));
-            format!("{label}, with {near} on one side, and {far} on the other.")
+        TaleStep::Read { who, from, result } => {
+            let (who, copies) = (shown_name(who), names(from));
+            match result.as_deref() {
+                Some(NOTHING) => tr!("{who} reads from {copies}, and sees nothing."),
+                Some(value) => tr!("{who} reads from {copies}, and sees {value}."),
+                None => tr!("{who} reads from {copies}."),
+            }
         }
-        _ => format!("{label}."),
+        TaleStep::Cut { before } => {
+            let [near, far] =
+                [0..*before, *before..tale.copies.len()].map(|side| names(&Vec::from_iter(side)));
+            tr!("The network splits, with {near} on one side, and {far} on the other.")
+        }
+        _ => tr!("{event}."),
     }
 }
 
@@ -154,13 +207,13 @@ impl TaleGrid<'_> {
         let (tale, x) = (self.tale, self.x(copy));
         let (colour, below) = match tale.clocks.get(copy) {
             Some(skew) => ("ink", clock(*skew)),
-            None if tale.rule.has_one_leader() && copy == 0 => ("leader", "leader".to_owned()),
+            None if tale.rule.has_one_leader() && copy == 0 => ("leader", tr!("leader").to_owned()),
             None if tale.rule.has_one_leader() => ("follower", String::new()),
             None => ("ink", String::new()),
         };
         let has_note = tale.rule.has_one_leader() || !tale.clocks.is_empty();
         let y = if has_note { 15 } else { 26 };
-        self.picture.bold((x, y), 14, colour, tale.copies[copy]);
+        self.picture.bold((x, y), 14, colour, tale.shown_name(copy));
         if !below.is_empty() {
             self.picture.text((x, 31), 13, colour, &below);
         }
@@ -206,9 +259,14 @@ impl TaleGrid<'_> {
                 self.sent(step, *write, origin.map_or(0, |(.., at)| at), &[*copy]);
             }
             TaleStep::Read { from, result, .. } => {
-                let words = result
-                    .as_deref()
-                    .unwrap_or(if from.len() > 1 { "asks" } else { "?" });
+                let words = match result.as_deref() {
+                    Some(NOTHING) => tr_in("what a read shows, one short word", NOTHING),
+                    Some(posts) => posts,
+                    None if from.len() > 1 => {
+                        tr!(context: "a reader asks this copy, one short word", "asks")
+                    }
+                    None => "?",
+                };
                 for copy in from {
                     self.cell(step, *copy, "read", Pill::Hollow, words);
                 }
@@ -216,8 +274,20 @@ impl TaleGrid<'_> {
             TaleStep::Crash { copy } | TaleStep::Break { copy } => {
                 self.picture.cross((self.x(*copy), y), 7);
             }
-            TaleStep::Restart { copy } => self.cell(step, *copy, "ink-2", Pill::Hollow, "back"),
-            TaleStep::Takeover { copy } => self.cell(step, *copy, "leader", Pill::Hollow, "leads"),
+            TaleStep::Restart { copy } => self.cell(
+                step,
+                *copy,
+                "ink-2",
+                Pill::Hollow,
+                tr!(context: "a machine is back, one short word", "back"),
+            ),
+            TaleStep::Takeover { copy } => self.cell(
+                step,
+                *copy,
+                "leader",
+                Pill::Hollow,
+                tr!(context: "a machine is now the leader, one short word", "leads"),
+            ),
             TaleStep::Cut { before } => {
                 let x = (self.x(before - 1) + self.x(*before)) / 2;
                 self.picture
@@ -280,5 +350,5 @@ impl TaleGrid<'_> {
 
 /// The size of a label with these words.
 fn size(words: &str) -> Centre {
-    ((10 + 7 * words.chars().count() as i32).max(24), PILL_HEIGHT)
+    ((10 + 7 * letters(words)).max(24), PILL_HEIGHT)
 }

@@ -1,28 +1,31 @@
 //! What do the copies hold after reads have repaired some of them?
 
-use text::phrase::listed;
+use text::language::listed;
+use text::{msg, tr};
 
 use super::replay::TaleRun;
 use super::tale::{Datum, Tale, TaleRule, TaleStep};
 use super::{CellMark, DIGITS, QuestionForm, QuestionSubject, Solved, some_copies};
 use crate::Paragraph;
 use crate::dice::Dice;
-use crate::kinds::{COPIES, term};
+use crate::kinds::{COPIES, shown_name, term};
 
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[QuestionForm {
-        ask: "What do the copies hold in the end?",
+        ask: msg!("What do the copies hold in the end?"),
         choices: None,
         draw: repaired,
     }],
     terms: &[
         term(
-            "Read repair",
-            "A read takes the newest value among the copies that it asks, and writes it to those of them that have an older one.",
+            msg!(context: "technical term", "Read repair"),
+            msg!(
+                "A read takes the newest value among the copies that it asks, and writes it to those of them that have an older one."
+            ),
         ),
         term(
-            "Newest",
-            "The value that was written last. It need not be the largest number.",
+            msg!(context: "technical term", "Newest"),
+            msg!("The value that was written last. It need not be the largest number."),
         ),
     ],
 };
@@ -54,12 +57,12 @@ fn repaired(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
         };
         let (before, after) = (run.holdings_after(step - 1), run.holdings_after(step));
         let repaired = Vec::from_iter(from.iter().copied().filter(|it| before[*it] != after[*it]));
-        let value = run.result(step).concat();
+        let (who, value) = (shown_name(who), run.result(step).concat());
         why.push(match &repaired[..] {
-            [] => format!("All copies that {who} asks have {value}, so nothing changes."),
-            _ => format!(
-                "{who} finds {value}, and writes it to {}.",
-                listed(&tale.names(&repaired))
+            [] => tr!("All copies that {who} asks have {value}, so nothing changes."),
+            _ => tr!(
+                "{who} finds {value}, and writes it to {copies}.",
+                copies = listed(&tale.shown_names(&repaired))
             ),
         });
         marks.extend(
@@ -68,7 +71,7 @@ fn repaired(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
                 .map(|copy| CellMark::ring(step, *copy, true).saying(&value)),
         );
     }
-    why.push("A read changes no copy that it does not ask.".to_owned());
+    why.push(tr!("A read changes no copy that it does not ask.").to_owned());
     let held = Vec::from_iter(
         run.holdings()
             .into_iter()
@@ -82,7 +85,7 @@ fn repaired(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
             .map(|it| CellMark::ring(end, *it, held[*it] == newest).saying(&held[*it])),
     );
     Some(Solved {
-        given: "All copies start with 0. A write reaches only the copies that are shown. Reads do read repair. A choice lists the copies from left to right.".to_owned(),
+        given: tr!("All copies start with 0. A write reaches only the copies that are shown. Reads do read repair. A choice lists the copies from left to right.").to_owned(),
         answer: held.join(", "),
         why,
         marks,

@@ -6,6 +6,7 @@ use replication::primitives::ids::{KeyId, OpId, Value};
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::trace::{Kind, Outcome};
+use text::language::in_english;
 
 use super::Tale;
 
@@ -21,6 +22,10 @@ pub struct TaleRun {
 impl TaleRun {
     /// `None` if the protocol can't make the story true.
     pub fn of(tale: &Tale) -> Option<TaleRun> {
+        in_english(|| TaleRun::played(tale))
+    }
+
+    fn played(tale: &Tale) -> Option<TaleRun> {
         let (text, ends) = tale.text();
         let compiled = text_form::read(&text).ok()?;
         let over = ends.iter().map(|end| {
@@ -47,7 +52,7 @@ impl TaleRun {
         })
     }
 
-    /// A number, the items of a set, or else the name of the key: it is an order or a post.
+    /// A number, the items of a set, or else the name of the key: it is an order or a post. All are as they are written.
     fn words(&self, key: KeyId, value: Value) -> Vec<String> {
         let names = &self.run.scenario().names;
         match value {

@@ -1,58 +1,68 @@
 //! Which of three promises broke in a chat, if any? The monitors judge it.
 
+use text::language::tr_in;
+use text::{msg, tr};
+
 use super::replay::TaleRun;
-use super::tale::{Datum, Tale, TaleRule, TaleStep};
+use super::tale::{Datum, NOTHING, Tale, TaleRule, TaleStep};
 use super::{CLIENTS, CellMark, QuestionForm, QuestionSubject, Solved, some_copies};
 use crate::Paragraph;
 use crate::dice::Dice;
-use crate::kinds::{COPIES, term};
+use crate::kinds::{COPIES, shown_name, term};
 
-const TITLES: [&str; 4] = [
-    "Read your writes",
-    "Monotonic reads",
-    "Consistent prefix",
-    "None of them",
+const TITLES: [&str; 3] = [
+    msg!(context: "technical term", "Read your writes"),
+    msg!(context: "technical term", "Monotonic reads"),
+    msg!(context: "technical term", "Consistent prefix"),
 ];
 /// For each promise: its monitor, what it means that it holds, and where it is taught.
 const PROMISES: [(&str, &str, Paragraph); 3] = [
     (
         "read_your_writes",
-        "Nobody misses their own post.",
+        msg!("Nobody misses their own post."),
         Paragraph::ChooseWhoAnswers,
     ),
     (
         "monotonic_reads",
-        "Nobody sees a post disappear.",
+        msg!("Nobody sees a post disappear."),
         Paragraph::StayWithOneCopy,
     ),
     (
         "consistent_prefix",
-        "Nobody sees A without Q.",
+        msg!("Nobody sees A without Q."),
         Paragraph::TheAnswerBeforeTheQuestion,
     ),
 ];
 
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[QuestionForm {
-        ask: "Which promise broke in this chat?",
-        choices: Some(|_| TITLES.map(String::from)),
+        ask: msg!("Which promise broke in this chat?"),
+        choices: Some(|_| std::array::from_fn(choice)),
         draw: chat,
     }],
     terms: &[
         term(
-            "Read your writes",
-            "After you have written something, your reads show it.",
+            msg!(context: "technical term", "Read your writes"),
+            msg!("After you have written something, your reads show it."),
         ),
         term(
-            "Monotonic reads",
-            "After you have seen something, your later reads show it too.",
+            msg!(context: "technical term", "Monotonic reads"),
+            msg!("After you have seen something, your later reads show it too."),
         ),
         term(
-            "Consistent prefix",
-            "If a read shows a write, it also shows the writes that this one followed.",
+            msg!(context: "technical term", "Consistent prefix"),
+            msg!("If a read shows a write, it also shows the writes that this one followed."),
         ),
     ],
 };
+
+/// The promise at this place, or none of them.
+fn choice(place: usize) -> String {
+    let title = TITLES.get(place).map(|it| tr_in("technical term", it));
+    title
+        .unwrap_or(tr!(context: "which promise broke", "None of them"))
+        .to_owned()
+}
 
 fn chat(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let people = dice.some_of(&CLIENTS[..3], 3);
@@ -89,7 +99,7 @@ fn chat(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
                 .filter(|key| seen.iter().any(|it| it == key));
             *result = Some(
                 match &Vec::from_iter(posts.map(|key| Datum::Post(key).label()))[..] {
-                    [] => "nothing".to_owned(),
+                    [] => NOTHING.to_owned(),
                     posts => posts.join(", "),
                 },
             );
@@ -112,13 +122,13 @@ fn chat(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
             let TaleStep::Read { who, from, .. } = tale.steps.get(step)? else {
                 return None;
             };
-            let number = step + 1;
+            let (number, who) = (step + 1, shown_name(who));
             why.push(match promise {
-                0 => format!("In step {number}, {who} does not see a post that {who} has made."),
-                1 => format!(
+                0 => tr!("In step {number}, {who} does not see a post that {who} has made."),
+                1 => tr!(
                     "In step {number}, {who} no longer sees a post that an earlier read showed."
                 ),
-                _ => format!("In step {number}, {who} sees the answer without its question."),
+                _ => tr!("In step {number}, {who} sees the answer without its question."),
             });
             marks.push(CellMark::ring(step, from[0], false));
             promise
@@ -129,10 +139,10 @@ fn chat(_: &mut Dice, dice: &mut Dice) -> Option<Solved> {
         .iter()
         .enumerate()
         .filter(|(place, _)| *place != key);
-    why.extend(kept.map(|(_, (_, kept, _))| (*kept).to_owned()));
+    why.extend(kept.map(|(_, (_, kept, _))| tr(kept).to_owned()));
     Some(Solved {
-        given: "Q is a question, and A is its answer. A read shows all posts that its copy has. At most one promise broke.".to_owned(),
-        answer: TITLES[key].to_owned(),
+        given: tr!("Q is a question, and A is its answer. A read shows all posts that its copy has. At most one promise broke.").to_owned(),
+        answer: choice(key),
         why,
         marks,
         lesson: PROMISES.get(key).map_or(Paragraph::ThreePromises, |it| it.2),

@@ -1,11 +1,13 @@
 //! What survives when machines break? Data survives if one machine that has it does.
 
-use text::phrase::listed;
+use text::language::{listed, sentences};
+use text::{msg, tr};
 
 use super::replay::TaleRun;
 use super::tale::{Datum, Tale, TaleRule, TaleStep};
 use super::{
-    BREAKS, CLIENTS, CellMark, GOODS, QuestionForm, QuestionSubject, Solved, as_choice, some_copies,
+    BREAKS, CLIENTS, CellMark, GOODS, QuestionForm, QuestionSubject, Solved, as_choice, shown_item,
+    some_copies,
 };
 use crate::Paragraph;
 use crate::dice::Dice;
@@ -13,24 +15,27 @@ use crate::kinds::{COPIES, term};
 
 const MACHINES: [usize; 4] = [0, 1, 2, 3];
 const GIVEN: &str =
-    "Read the steps from the top. A machine has an order only if the picture shows it there.";
+    msg!("Read the steps from the top. A machine has an order only if the picture shows it there.");
 
 pub const SUBJECT: QuestionSubject = QuestionSubject {
     forms: &[
         QuestionForm {
-            ask: "Which orders survive?",
+            ask: msg!("Which orders survive?"),
             choices: None,
             draw: survivors,
         },
         QuestionForm {
-            ask: "Which two machines may break?",
+            ask: msg!("Which two machines may break?"),
             choices: None,
             draw: spare_pair,
         },
     ],
     terms: &[
         BREAKS,
-        term("Survives", "A machine that works still has the order."),
+        term(
+            msg!(context: "technical term", "Survives"),
+            msg!("A machine that works still has the order."),
+        ),
     ],
 };
 
@@ -56,6 +61,11 @@ fn rings(tale: &Tale, copies: &[usize], is_good: bool) -> Vec<CellMark> {
     Vec::from_iter(cells.map(|(step, copy)| CellMark::ring(step, copy, is_good)))
 }
 
+fn still_on(tale: &Tale, item: &str, copies: &[usize]) -> String {
+    let (product, machines) = (shown_item(item), listed(&tale.shown_names(copies)));
+    tr!("There is still {product} on {machines}.")
+}
+
 fn survivors(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let count = shared.between(3, 4);
     let goods = shared.some_of(&GOODS, count);
@@ -65,13 +75,16 @@ fn survivors(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
         .extend(broken.iter().map(|it| TaleStep::Break { copy: *it }));
     let run = TaleRun::of(&tale)?;
     let why = goods.iter().map(|item| match &run.holders(item)[..] {
-        [] => format!("No machine with {item} is left."),
-        holders => format!("There is still {item} on {}.", listed(&tale.names(holders))),
+        [] => tr!(
+            "No machine with {product} is left.",
+            product = shown_item(item)
+        ),
+        holders => still_on(&tale, item, holders),
     });
     let left = Vec::from_iter(MACHINES.into_iter().filter(|it| !broken.contains(it)));
     let kept = goods.iter().filter(|item| !run.holders(item).is_empty());
     Some(Solved {
-        given: GIVEN.to_owned(),
+        given: tr(GIVEN).to_owned(),
         answer: as_choice(&Vec::from_iter(kept)),
         why: why.collect(),
         marks: rings(&tale, &left, true),
@@ -95,19 +108,20 @@ fn spare_pair(shared: &mut Dice, dice: &mut Dice) -> Option<Solved> {
     let [pair] = Vec::from_iter(spare)[..] else {
         return None;
     };
-    let answer = listed(&tale.names(&pair));
-    let each = goods.iter().zip(&holders).map(|(item, holders)| {
-        format!(
-            "There is still {item} on {}.",
-            listed(&tale.names(&without(holders, pair)))
-        )
-    });
+    let answer = listed(&tale.shown_names(&pair));
+    let each = goods
+        .iter()
+        .zip(&holders)
+        .map(|(item, holders)| still_on(&tale, item, &without(holders, pair)));
     Some(Solved {
-        given: format!("Both break after the last step, and every order must survive. {GIVEN}"),
+        given: sentences(&[
+            tr!("Both break after the last step, and every order must survive."),
+            tr(GIVEN),
+        ]),
         why: vec![
-            format!("Suppose that {answer} break."),
-            Vec::from_iter(each).join(" "),
-            "With any other pair, some order is lost.".to_owned(),
+            tr!("Suppose that {two_machines} break.", two_machines = answer),
+            sentences(&Vec::from_iter(each)),
+            tr!("With any other pair, some order is lost.").to_owned(),
         ],
         answer,
         marks: rings(&tale, &without(&MACHINES, pair), true),

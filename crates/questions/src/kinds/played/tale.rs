@@ -1,6 +1,10 @@
 //! A story as data, and in the text form.
 
 use serde::Serialize;
+use text::{msg, tr};
+
+use super::shown_item;
+use crate::kinds::shown_name;
 
 /// Under [`TaleRule::LastWriteWins`], so many seconds lie between two writes. No sum of them equals the error of a clock.
 pub const SECONDS_APART: usize = 3;
@@ -8,6 +12,9 @@ pub const SECONDS_APART: usize = 3;
 pub const START_SECOND: usize = 20;
 /// How far a wrong clock is off in the text form.
 pub const SKEW_SECONDS: i32 = 10;
+
+/// The result of a read that shows no post.
+pub const NOTHING: &str = msg!(context: "what a read shows, one short word", "nothing");
 
 /// A few copies, their rule, and what happens to them. Copies and steps are numbered from 0.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -140,8 +147,21 @@ impl Tale {
         }
     }
 
-    /// The names of these copies.
-    pub fn names(&self, copies: &[usize]) -> Vec<&'static str> {
+    /// The name of a copy, as it is shown. L, F1 and so on are the same in every language.
+    pub fn shown_name(&self, copy: usize) -> &'static str {
+        match self.rule.has_one_leader() {
+            true => self.copies[copy],
+            false => shown_name(self.copies[copy]),
+        }
+    }
+
+    /// The names of these copies, as they are shown.
+    pub fn shown_names(&self, copies: &[usize]) -> Vec<&'static str> {
+        copies.iter().map(|copy| self.shown_name(*copy)).collect()
+    }
+
+    /// The names of these copies, as they are written.
+    fn names(&self, copies: &[usize]) -> Vec<&'static str> {
         copies.iter().map(|copy| self.copies[*copy]).collect()
     }
 
@@ -304,6 +324,16 @@ impl Tale {
 
 impl Datum {
     /// How the picture and the reasons call it.
+    pub fn shown(self) -> String {
+        match self {
+            Datum::Number(_) | Datum::Post(_) => self.label(),
+            Datum::Order(item) => shown_item(item).to_owned(),
+            Datum::Addition(item) => tr!("+ {item}", item = shown_item(item)),
+            Datum::Removal(item) => tr!("− {item}", item = shown_item(item)),
+        }
+    }
+
+    /// The same in English, as a run has it.
     pub fn label(self) -> String {
         match self {
             Datum::Number(number) => number.to_string(),

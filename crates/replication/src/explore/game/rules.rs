@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use text::language::{in_english, sentences};
+
 use super::outlook::{Lookahead, Outlook};
 use super::{GamePosition, Move, ValueFormat};
 use crate::explore::bounds::{check, check_game};
@@ -244,13 +246,15 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
 
     fn solution(&mut self, way: &[Event]) -> Scenario {
         let path = self.path(way);
-        let found = replay(&self.level, &self.system, &path, self.sought, &self.bounds);
+        let found =
+            in_english(|| replay(&self.level, &self.system, &path, self.sought, &self.bounds));
         Arc::unwrap_or_clone(found.scenario)
     }
 
     fn sentence(&self, start: &Turn, shown: ValueFormat<'_>) -> String {
         let found = words::of_outlook(start.outlook, self.system.is_tested());
-        found + &words::of_only_results(&start.results, &self.level, shown)
+        let results = words::of_only_results(&start.results, &self.level, shown);
+        sentences(&[&found, results.trim_start()])
     }
 
     fn is_direct(&self) -> bool {
